@@ -13,7 +13,7 @@ RUN useradd --create-home --shell /bin/bash dev && echo 'dev ALL=(ALL) NOPASSWD:
 
 COPY . .
 # Git for Windows checks out links as text files. So the links are made again, and this lab is used, not the clone's.
-RUN for link in lab/*/*/*/part.h; do ln -sfr node/mend/part.h "$link"; done && chmod -R a+rX .
+RUN for link in lab/*/*/*/part.h; do ln -sfr node/plugin/part.h "$link"; done && chmod -R a+rX .
 ENV DYNAMOCS_LAB=/opt/dynamocs/lab
 # A laptop's Docker has many processors, but little memory for each compiler.
 ARG JOBS=2

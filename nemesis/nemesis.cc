@@ -5,8 +5,8 @@
 
 #include <algorithm>
 
-#include "nemesis/draft.h"
 #include "nemesis/partitions.h"
+#include "nemesis/schedule_builder.h"
 
 namespace nemesis {
 namespace {
@@ -46,20 +46,20 @@ bool keeps_others_away(const Nemesis& nemesis) {
 
 // Draws a schedule in which the nemeses that keep others away wait at least `rest` after each of their faults.
 tl::expected<Schedule, std::string> draw_with_rest(Settings settings, Millis rest) {
-  Draft draft(settings);
+  ScheduleBuilder builder(settings);
   for (const Nemesis* nemesis : in_order_of_drawing(settings.nemeses)) {
     if (nemesis->draw == nullptr) continue;
-    const size_t before = draft.faults().size();
+    const size_t before = builder.faults().size();
     settings.least_rest = keeps_others_away(*nemesis) ? rest : Millis(0);
-    nemesis->draw(draft);
-    if (draft.faults().size() > before) continue;
+    nemesis->draw(builder);
+    if (builder.faults().size() > before) continue;
     return tl::make_unexpected(
         fmt::format("a time limit of {} ms leaves no time for the nemesis {} at an interval of {} ms{}",
                     settings.time_limit.count(), nemesis->name, settings.interval.count(),
                     before == 0 ? "" : ": it must keep away from the faults of the other nemeses, and from repairs"));
   }
   Schedule schedule;
-  schedule.faults = draft.faults();
+  schedule.faults = builder.faults();
   std::stable_sort(schedule.faults.begin(), schedule.faults.end(),
                    [](const FaultEvent& a, const FaultEvent& b) { return a.at < b.at; });
   return schedule;

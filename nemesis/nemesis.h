@@ -44,17 +44,17 @@ struct Settings {
   bool same_disks = false;  // the same nodes lose their disks each time, because nothing shows when a loss is repaired
 };
 
-class Draft;
+class ScheduleBuilder;
 
 // To add a nemesis that uses existing actions (action.h), write one file in nemesis/faults/ and add a line to all.cc:
 //
-//   void draw_late_cut(Draft& draft) {
-//     const Settings& settings = draft.settings;
+//   void draw_late_cut(ScheduleBuilder& builder) {
+//     const Settings& settings = builder.settings;
 //     FaultEvent cut = event_of(settings.time_limit / 2, FaultEvent::Action::kPartition);
 //     cut.shape = "isolate-one";
 //     cut.cuts = isolate_one(settings.nodes).cuts;
-//     draft.add(cut);
-//     draft.add(event_of(settings.time_limit, FaultEvent::Action::kHeal));
+//     builder.add(cut);
+//     builder.add(event_of(settings.time_limit, FaultEvent::Action::kHeal));
 //   }
 //   Nemesis late_cut() {
 //     return {.name = "late-cut", .what = "one node is alone for the second half of the run",
@@ -62,8 +62,9 @@ class Draft;
 //   }
 struct Nemesis {
   std::string_view name;
-  std::string_view what;           // one line for `harness list nemeses`
-  void (*draw)(Draft&) = nullptr;  // adds the nemesis's faults to the schedule under construction (draft.h)
+  std::string_view what;  // one line for `harness list nemeses`
+  void (*draw)(ScheduleBuilder&) =
+      nullptr;  // adds the nemesis's faults to the schedule under construction (schedule_builder.h)
   // Returns why the nemesis cannot be used with these settings, or "" if it can. May be null.
   std::string (*why_not)(const Settings&) = nullptr;
   // The actions that the nemesis may schedule, except those that only undo a fault. The hosts must support all of them.
@@ -81,7 +82,7 @@ struct Nemesis {
   bool loses_too_many = false;  // loses W or more disks at once, so acknowledged writes may be lost
   bool changes_members = false;
   bool spoils_clocks = false;
-  bool strikes_alone = false;  // no other fault may overlap this nemesis's faults (Draft::reserve)
+  bool strikes_alone = false;  // no other fault may overlap this nemesis's faults (ScheduleBuilder::reserve)
 
   // What the nemesis needs from the store.
   bool needs_disk = false;            // storage that keeps something on a disk

@@ -62,7 +62,7 @@ add_library(node_core STATIC
   commands/transaction.cc
   client/client_api.cc
   client/pipelines.cc
-  mend/mended_part.cc
+  plugin/plugin_part.cc
   node.cc
 )
 cold_sources(node_core

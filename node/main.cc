@@ -17,7 +17,7 @@
 #include "node/runtime/command_line.h"
 #include "node/runtime/entropy.h"
 #include "node/runtime/lmdb_storage.h"
-#include "node/runtime/mended_library.h"
+#include "node/runtime/plugin_library.h"
 #include "node/runtime/redis_storage.h"
 #include "node/runtime/runtime.h"
 #include "node/test_hooks.h"
@@ -147,10 +147,10 @@ int main(int argc, char** argv) {
     return 0;
   }
   auto& line = std::get<node::CommandLine>(*parsed);
-  if (!line.options.mend.empty()) {
-    const auto mended = node::load_mended(line.options.mend);
-    if (!mended) return complain(kBadArguments, "--mend: " + mended.error());
-    line.options.mended = *mended;
+  if (!line.options.plugin_file.empty()) {
+    const auto plug = node::load_plugin(line.options.plugin_file);
+    if (!plug) return complain(kBadArguments, "--mend: " + plug.error());
+    line.options.plug = *plug;
   }
   return run(line);
 }

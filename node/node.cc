@@ -12,7 +12,7 @@
 #include "node/base/holds.h"
 #include "node/client/client_api.h"
 #include "node/handoff/handoff.h"
-#include "node/mend/mended_part.h"
+#include "node/plugin/plugin_part.h"
 #include "node/reconfiguration/heartbeats.h"
 #include "node/reconfiguration/membership.h"
 #include "node/test_hooks.h"
@@ -72,7 +72,7 @@ struct Node::Core {
   Membership membership;
   Heartbeats heartbeats;
   ClientApi client_api;
-  std::unique_ptr<MendedPart> part;  // a student's plug-in, or null
+  std::unique_ptr<PluginPart> part;  // a student's plug-in, or null
   struct Question {
     NodeIndex from = Ring::kNobody;
     RequestId id;
@@ -167,7 +167,7 @@ void Node::Core::load(Turn& turn, std::vector<StoredItem>& image, bool more) {
 
 void Node::Core::begin(Turn& turn) {
   const Options& options = replica.options();
-  if (options.mended != nullptr) part = std::make_unique<MendedPart>(turn, replica, coordinator, membership);
+  if (options.plug != nullptr) part = std::make_unique<PluginPart>(turn, replica, coordinator, membership);
   if (!owner_known) {
     replica.journal.write(turn, replica.timers, Table::kState, kOwnerKey, replica.options().name);
   }
@@ -188,7 +188,7 @@ void Node::Core::begin(Turn& turn) {
 
 bool Node::Core::compares_replicas() const {
   return replica.options().anti_entropy && !replica.hooks.planted(Bug::kNoAntiEntropy) &&
-         !replica.hooks.mended(mend::Role::kTrees);
+         !replica.hooks.has_plugin(plugin::Role::kTrees);
 }
 
 bool Node::Core::load(StoredItem& item) {
@@ -295,7 +295,7 @@ bool Node::Core::check_epoch(Turn& turn, NodeIndex from, const Message& message)
   const bool request = holds<WriteRequest, ReadRequest>(body);
   const bool answer = holds<WriteReply, ReadReply>(body);
   const bool harmless = holds<Repair, Forward, ForwardReply, Heartbeat, Gossip, Hello>(body);
-  if (replica.hooks.mended(mend::Role::kTables)) {
+  if (replica.hooks.has_plugin(plugin::Role::kTables)) {
     part->on_other_table(turn, from, message.epoch);
     return harmless || ((request || answer) && part->hears(turn, message.epoch, request));
   }
@@ -361,8 +361,8 @@ bool Node::Core::on_sync(Turn& turn, NodeIndex from, const RequestId& id, Body& 
     reaper.on_agree(turn, from, id, *agree);
   } else if (auto* reap = std::get_if<Reap>(&body)) {
     reaper.on_reap(turn, *reap);
-  } else if (auto* mended = std::get_if<PartMessage>(&body)) {
-    if (part) part->on_message(turn, from, *mended);
+  } else if (auto* of_plugin = std::get_if<PartMessage>(&body)) {
+    if (part) part->on_message(turn, from, *of_plugin);
   } else {
     return false;
   }
@@ -435,7 +435,7 @@ void Node::Core::on_write(Turn& turn, NodeIndex from, const RequestId& id, const
 }
 
 void Node::Core::on_persisted(Turn& turn, uint64_t through) {
-  if (replica.hooks.mended(mend::Role::kJournal)) {
+  if (replica.hooks.has_plugin(plugin::Role::kJournal)) {
     part->on_synced(turn, through);
   } else if (replica.hooks.rare_path("show-late", through)) {
     replica.timers.add(turn.now + TestHooks::kWhile, {Timer::Kind::kShowLate, through});

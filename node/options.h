@@ -14,7 +14,7 @@
 #include "node/base/time.h"
 #include "node/bugs.h"
 
-namespace mend {
+namespace plugin {
 struct Plug;
 }
 
@@ -114,8 +114,8 @@ struct Options {
   bool non_expanding = false;
   bool debug_commands = false;
   Bug bug = Bug::kNone;
-  std::string mend;                    // path of a student's plug-in library (mend/part.h); empty: none
-  const mend::Plug* mended = nullptr;  // the plug-in loaded from the path in `mend`
+  std::string plugin_file;             // path of a student's plug-in library (plugin/part.h); empty: none
+  const plugin::Plug* plug = nullptr;  // the plug-in loaded from the path in `plugin_file`
   // The seed for test hooks that force rarely used code paths to run often (test_hooks.h). 0, the production value,
   // disables them.
   uint64_t rare_paths = 0;

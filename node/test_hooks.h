@@ -2,7 +2,7 @@
 //
 //   planted bug    violates a guarantee, to show that the checkers notice (--bug, bugs.h)
 //   rare path      makes a legal but rare event common (--rare-paths; FoundationDB calls this BUGGIFY)
-//   mended part    replaces a part of the node with a student's plug-in (--mend, mend/part.h)
+//   plugin         replaces a part of the node with a student's plug-in (--mend, plugin/part.h)
 //   experiment     turns the node into a different store, whose staleness is known (--experiment)
 //
 // To damage a record on purpose, a test sends DEBUG DIVERGE (commands/debug.h).
@@ -16,8 +16,8 @@
 #include <cstdint>
 #include <string_view>
 
-#include "node/mend/part.h"
 #include "node/options.h"
+#include "node/plugin/part.h"
 
 namespace node {
 
@@ -32,7 +32,7 @@ class TestHooks {
       : bug_(options.bug),
         rare_paths_(options.rare_paths),
         non_expanding_(options.non_expanding),
-        mended_(options.mended) {}
+        plug_(options.plug) {}
 
   bool planted(Bug bug) const { return bug == bug_; }
 
@@ -55,11 +55,11 @@ class TestHooks {
   bool non_expanding() const { return non_expanding_; }
 
   // Whether a student's plug-in replaces the node's own code for this role.
-  bool mended(mend::Role role) const { return mended_ != nullptr && mended_->role == role; }
+  bool has_plugin(plugin::Role role) const { return plug_ != nullptr && plug_->role == role; }
 
   // Whether the node keeps records that belong to other nodes, instead of passing them on. Tests of hinted handoff need
   // this, because passing a record on would hide that a hint was delivered to the wrong node.
-  bool keeps_what_is_not_its_own() const { return planted(Bug::kMisdeliverHints) || mended(mend::Role::kHints); }
+  bool keeps_what_is_not_its_own() const { return planted(Bug::kMisdeliverHints) || has_plugin(plugin::Role::kHints); }
 
  private:
   bool drawn(std::string_view point, uint64_t occasion) const;
@@ -67,7 +67,7 @@ class TestHooks {
   Bug bug_ = Bug::kNone;
   uint64_t rare_paths_ = 0;
   bool non_expanding_ = false;
-  const mend::Plug* mended_ = nullptr;
+  const plugin::Plug* plug_ = nullptr;
 };
 
 }  // namespace node

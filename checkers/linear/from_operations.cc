@@ -22,7 +22,7 @@ class Translator {
  public:
   explicit Translator(const CheckerInput& input)
       : input_(input),
-        model_(input.subject.name),
+        model_(input.data_type.name),
         transactions_(model_ == "multi-register" || model_ == "list-append") {}
 
   Translation translate(std::optional<Nanos> end) {
@@ -33,8 +33,8 @@ class Translator {
     if (!set_initial()) {
       out_.refused = fmt::format(
           "{}: the models are register, cas-register, multi-register, list-append, mutex, reentrant-mutex and kv",
-          model_.empty() ? "it does not show what its keys are (" + input_.subject.why + ")"
-                         : "a " + input_.subject.name + " cannot be checked for linearizability");
+          model_.empty() ? "it does not show what its keys are (" + input_.data_type.why + ")"
+                         : "a " + input_.data_type.name + " cannot be checked for linearizability");
       return std::move(out_);
     }
     if (model_ == "list-append" && !note_lists()) return std::move(out_);
@@ -71,7 +71,7 @@ class Translator {
 
   // Returns false, and says why in `refused`, if `operation` lacks a part of `source` that may matter.
   bool takes_whole(const Source& source, const Operation& operation) {
-    const bool guessed = input_.judging.model.empty();
+    const bool guessed = input_.options.model.empty();
     for (const auto& [name, value] : field_names_.telling_fields(source)) {
       if (guessed || (!is_lock() && field_names_.kind_of(name) == FieldNames::Kind::kCondition))
         return refuse(fmt::format("{} with a field \"{}\"", source.f(), name));
@@ -112,7 +112,7 @@ class Translator {
 
   // Returns false if the model is not supported.
   bool set_initial() {
-    const std::optional<checkers::Value>& asked = input_.judging.initial;
+    const std::optional<checkers::Value>& asked = input_.options.initial;
     if (model_ == "kv") {
       out_.history.initial = text(asked ? std::string_view(asked->string()) : std::string_view());
     } else if (is_lock() || model_ == "list-append") {
@@ -181,7 +181,7 @@ class Translator {
       operation.value = acquires ? held : 0;
       return model_ != "reentrant-mutex" || is_outermost(source, acquires);
     } else if (model_ == "kv") {
-      const bool empties = f == "delete" && source.argument().is_null() && !input_.judging.initial;
+      const bool empties = f == "delete" && source.argument().is_null() && !input_.options.initial;
       if (f != "get" && f != "put" && f != "append" && !empties) return refuse(f);
       operation.kind = f == "get" ? Kind::kRead : f == "append" ? Kind::kAppend : Kind::kWrite;
       if (f == "get" && operation.returned == kOpen) return false;

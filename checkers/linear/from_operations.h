@@ -29,7 +29,7 @@ struct Translation {
   std::string refused;                     // why the operations cannot be judged, or empty
 };
 
-// Translates the operations for the data type in `input.subject` (subject.h). If the cut-off time `end` is given,
+// Translates the operations for the data type in `input.data_type` (data_type.h). If the cut-off time `end` is given,
 // operations that are open at that time get an unknown outcome, and later operations are left out.
 Translation translate(const CheckerInput& input, std::optional<Nanos> end);
 

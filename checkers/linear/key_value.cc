@@ -227,7 +227,7 @@ tl::expected<KeyValueCalls, std::string> calls_in(const List& operations, bool w
 Result check_key_value(const CheckerInput& input, linear::StepHistory history) {
   const auto calls = calls_in(history.operations, true);
   if (!calls) {
-    Result result = result_of("linearizable", input.terms.linearizable.text);
+    Result result = result_of("linearizable", input.promises.linearizable.text);
     result.summary = fmt::format("not judged: {}; --model ./PROGRAM takes a model of your own", calls.error());
     return result;
   }
@@ -243,7 +243,7 @@ Result check_key_value(const CheckerInput& input, linear::StepHistory history) {
   for (const Conventions::Append meaning : meanings_of_appends(*calls)) {
     conventions.append_returns = meaning;
     KeyValueModel model(*calls, conventions);
-    Result result = check_by_steps(input, history, model, List{input.judging.initial.value_or(Value()), 0});
+    Result result = check_by_steps(input, history, model, List{input.options.initial.value_or(Value()), 0});
     result.summary += kAppendWords[static_cast<size_t>(meaning)];
     if (conventions.versions) result.summary += "; a put needs the version that it names, and adds 1";
     if (result.verdict != Verdict::kInvalid) return result;

@@ -74,16 +74,16 @@ class StepCheck {
         size_(std::ssize(history.items)),
         split_(history, model),
         table_(model, split_.operations.values, initial),
-        budget_(input.judging) {}
+        budget_(input.options) {}
 
   Result check() {
-    ProgressMeter progress(input_.judging, "linearizable", static_cast<size_t>(size_));
+    ProgressMeter progress(input_.options, "linearizable", static_cast<size_t>(size_));
     for (size_t key = 0; key < split_.parts.size() && model_.failure().empty(); ++key) {
       undecided_ += budget_.spent() || !decide(key);
       progress.advance(split_.parts[key].size());
     }
     table_.ask_again();
-    Result result = result_of("linearizable", input_.terms.linearizable.text);
+    Result result = result_of("linearizable", input_.promises.linearizable.text);
     if (model_.failure().empty()) {
       summarize(result);
     } else {

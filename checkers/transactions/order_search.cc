@@ -155,8 +155,8 @@ class OrderSearch {
   // True if the guessed order is probably right: it agrees with real time, and its pair of chains has been in only a
   // few conflicts. When the search has to undo a guess, it prefers one that is not trusted.
   bool is_trusted(uint32_t guess) const {
-    constexpr size_t kPatience = 10;
-    return guess % 2 == 0 && choices_[guess / 2].by_time && choices_[guess / 2].conflicts.size() < kPatience;
+    constexpr size_t kTimeout = 10;
+    return guess % 2 == 0 && choices_[guess / 2].by_time && choices_[guess / 2].conflicts.size() < kTimeout;
   }
 
   // Picks an order for the pair of version chains in choices_[first]. If that requires undoing earlier guesses, it

@@ -40,7 +40,7 @@ struct FlagRow {
   std::vector<std::string_view> excludes = {};
   // The default value that --help shows; empty if the text `help` already names the default.
   std::string_view usual = {};
-  std::string_view letter = {};
+  std::string_view alias = {};     // another spelling on command lines, with its dashes; files always have `name`
   std::string_view only_for = {};  // the only system under test that accepts this flag; empty if all do
 };
 
@@ -137,7 +137,7 @@ FlagRow<Settings> unwritten(FlagRow<Settings> row) {
 template <typename Whole, typename Part, typename Access>
 void append(std::vector<FlagRow<Whole>>& table, const std::vector<FlagRow<Part>>& more, Access part) {
   for (const FlagRow<Part>& row : more) {
-    table.push_back({row.name, row.argument, row.group, row.help, nullptr, nullptr, row.excludes, row.usual, row.letter,
+    table.push_back({row.name, row.argument, row.group, row.help, nullptr, nullptr, row.excludes, row.usual, row.alias,
                      row.only_for});
     table.back().read = [read = row.read, part](Whole& whole, const std::string& typed) {
       return read(std::invoke(part, whole), typed);

@@ -22,7 +22,7 @@ namespace {
 
 // How long pause() waits for a process that is blocked in the kernel and has a child. Such a process is probably stuck
 // in vfork() because its child is stopped, so after this time it counts as paused.
-constexpr std::chrono::milliseconds kBlockedParentPatience{100};
+constexpr std::chrono::milliseconds kBlockedParentTimeout{100};
 
 std::vector<char*> pointers_to(const std::vector<std::string>& words) {
   std::vector<char*> pointers;
@@ -193,7 +193,7 @@ tl::expected<size_t, std::string> Subprocess::pause() {
       const ProcessState state = stop_threads(process);
       if (state == ProcessState::kEnded || state == ProcessState::kStopped) continue;
       signalled.insert(process);
-      if (state == ProcessState::kRunning || waited < kBlockedParentPatience) running = process;
+      if (state == ProcessState::kRunning || waited < kBlockedParentTimeout) running = process;
     }
     // The list can be empty just because /proc does not show the processes. So trust an empty list only if the program
     // is known to have ended.

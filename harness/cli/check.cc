@@ -71,7 +71,7 @@ std::string extent_of(const Source& source) {
                      keys == 1 ? "" : "s");
 }
 
-JudgedHistory judge_for(const CheckFlags& flags, Source source, const checkers::Judging& how) {
+JudgedHistory judge_for(const CheckFlags& flags, Source source, const checkers::CheckOptions& how) {
   checkers::PackedHistory& packed = source.packed;
   const bool whole = flags.report || source.lacks != checkers::Lacks::kNothing;
   auto judgement = whole ? std::nullopt : checkers::judge_packed(packed, how);
@@ -109,12 +109,12 @@ void print_subject(Terminal& terminal, const std::string& extent, const checkers
   std::vector<std::string_view> ran;
   for (const checkers::Result& result : judgement.results) ran.push_back(result.checker);
   if (history.test.workload.empty()) {
-    const checkers::Subject& subject = judgement.subject;
-    facts.push_back({"judged as", subject.name.empty() ? fmt::format("no known kind of data: {}", subject.why)
-                                                       : fmt::format("{}: {}", subject.name, subject.why)});
+    const checkers::DataType& data_type = judgement.data_type;
+    facts.push_back({"judged as", data_type.name.empty() ? fmt::format("no known kind of data: {}", data_type.why)
+                                                         : fmt::format("{}: {}", data_type.name, data_type.why)});
     if (flags.checkers.empty())
       facts.push_back({"checkers", fmt::format("{} ({}; others with --checker)", fmt::join(ran, ", "),
-                                               subject.name.empty() ? "figures only" : "those that fit")});
+                                               data_type.name.empty() ? "figures only" : "those that fit")});
   }
   print_facts(terminal, facts);
 }
@@ -127,13 +127,13 @@ std::string why_no_output(std::string_view flag, const std::string& file, const 
 }
 
 // Names a flag that played no part in the judgement, or returns "".
-std::string why_flags_are_idle(const checkers::Judging& how, const checkers::TestInfo& test,
+std::string why_flags_are_idle(const checkers::CheckOptions& how, const checkers::TestInfo& test,
                                const checkers::Judgement& judgement) {
-  const std::string& subject = judgement.subject.name;
-  const bool transactions = subject == "list-append" || subject == "multi-register";
+  const std::string& data_type = judgement.data_type.name;
+  const bool transactions = data_type == "list-append" || data_type == "multi-register";
   if (!how.isolation.empty() && !transactions)
     return fmt::format("--model {} is about transactions, and this history has none that are known here: {}",
-                       how.isolation, judgement.subject.why);
+                       how.isolation, judgement.data_type.why);
   if (test.workload.empty()) return "";
   if (how.quorums) return "--quorums has no effect: the history of a run says what was promised";
   if (how.negative_balances && test.workload != "bank")
@@ -149,7 +149,7 @@ int check_command(const CheckFlags& flags, const std::string& junit) {
     return complain(kBadArguments, why);
   const Signals signals;
   Workers workers(static_cast<size_t>(flags.threads.value_or(0)));
-  auto how = judging_of(flags, workers);
+  auto how = check_options_of(flags, workers);
   if (!how) return complain(kBadArguments, how.error());
   Terminal progress_terminal(stderr);
   CheckProgress progress(progress_terminal);

@@ -29,8 +29,8 @@ void leave_out_checkers(checkers::Lacks lacks, JudgedHistory& judged) {
 }
 
 // Returns true if the history's operations and faults are enough to tell that the store had to satisfy the property
-// `subject`. Returns false if that depends on other settings of the run.
-bool is_surely_promised(const checkers::History& history, const std::string& subject) {
+// `data_type`. Returns false if that depends on other settings of the run.
+bool is_surely_promised(const checkers::History& history, const std::string& data_type) {
   using checkers::Effect;
   bool linearizable = true, faults = false, data_at_risk = false;
   for (const checkers::Event& event : history.events) {
@@ -43,8 +43,9 @@ bool is_surely_promised(const checkers::History& history, const std::string& sub
     data_at_risk = data_at_risk || effect == Effect::kDown || effect == Effect::kDiskLost ||
                    effect == Effect::kRemoved || effect == Effect::kStorageLost;
   }
-  if (subject == "echo" || subject == "unique-ids" || subject == "bank") return true;
-  if (subject == "counter" || subject == "set" || subject == "queue") return linearizable ? !data_at_risk : !faults;
+  if (data_type == "echo" || data_type == "unique-ids" || data_type == "bank") return true;
+  if (data_type == "counter" || data_type == "set" || data_type == "queue")
+    return linearizable ? !data_at_risk : !faults;
   return linearizable && !data_at_risk;
 }
 
@@ -52,7 +53,7 @@ bool is_surely_promised(const checkers::History& history, const std::string& sub
 // exported history does not contain those settings.
 void doubt_violations(JudgedHistory& judged) {
   checkers::Judgement& judgement = judged.judgement;
-  if (judgement.verdict != Verdict::kInvalid || is_surely_promised(judged.history, judgement.subject.name)) return;
+  if (judgement.verdict != Verdict::kInvalid || is_surely_promised(judged.history, judgement.data_type.name)) return;
   for (checkers::Result& result : judgement.results) {
     if (result.verdict == Verdict::kInvalid) result.verdict = Verdict::kUnknown;
   }
@@ -64,7 +65,7 @@ void doubt_violations(JudgedHistory& judged) {
 
 }  // namespace
 
-Export export_asked_for(const checkers::Judging& how) {
+Export export_asked_for(const checkers::CheckOptions& how) {
   const auto& table = checkers::table_of_checkers();
   const bool of_a_run = std::any_of(table.begin(), table.end(), [&how](const checkers::Checker& checker) {
     const bool named = std::find(how.only.begin(), how.only.end(), checker.info.name) != how.only.end();
@@ -73,7 +74,7 @@ Export export_asked_for(const checkers::Judging& how) {
   return how.model.empty() && (how.only.empty() || of_a_run) ? Export::kAsRun : Export::kAsJepsens;
 }
 
-void allow_for_export(checkers::Lacks lacks, const checkers::Judging& how, JudgedHistory& judged) {
+void allow_for_export(checkers::Lacks lacks, const checkers::CheckOptions& how, JudgedHistory& judged) {
   if (lacks == checkers::Lacks::kNothing || !how.only.empty()) return;
   if (lacks != checkers::Lacks::kSettings) {
     leave_out_checkers(lacks, judged);

@@ -14,11 +14,11 @@ struct JudgedHistory {
 
 // Decides whether an exported run is judged like the original run (the default) or like any Jepsen history. The latter
 // is chosen if the user names a consistency model, or names only checkers that are meant for other tools' histories.
-Export export_asked_for(const checkers::Judging& how);
+Export export_asked_for(const checkers::CheckOptions& how);
 
 // Adjusts the checkers' results for an exported history that lacks some records, and adds a note for each change:
 // - A checker whose input is missing is dropped.
 // - The verdict invalid becomes unknown if it depends on run settings that are missing.
-void allow_for_export(checkers::Lacks lacks, const checkers::Judging& how, JudgedHistory& judged);
+void allow_for_export(checkers::Lacks lacks, const checkers::CheckOptions& how, JudgedHistory& judged);
 
 }  // namespace harness

@@ -39,7 +39,7 @@ struct FuzzFlags {
   std::string workload = "all";
   std::string nemesis;  // empty, "all", or names separated by commas
   std::string bug;
-  std::string mend;
+  std::string plugin_file;
   std::string mode;
   std::string time_limit;
   std::string require_availability;
@@ -118,7 +118,7 @@ tl::expected<CampaignSettings, std::string> campaign_of(const FuzzFlags& flags, 
   if (flags.workload != "all") frame.workload = flags.workload;
   if (!flags.nemesis.empty() && flags.nemesis != "all") frame.nemeses = comma_list(flags.nemesis);
   frame.bug = flags.bug;
-  frame.mend = flags.mend;
+  frame.plugin_file = flags.plugin_file;
   frame.mode = flags.mode;
   const auto take = [](const char* flag, const std::string& text, Millis& into) -> tl::expected<void, std::string> {
     auto duration = parse_duration(text);
@@ -169,7 +169,7 @@ tl::expected<CampaignSettings, std::string> campaign_of(const FuzzFlags& flags, 
   if (!frame.mode.empty()) tried.cluster.mode = frame.mode;
   if (frame.mode == "lin") tried.workload = frame.workload.empty() ? "register" : frame.workload;
   dynamo_of(tried.cluster).bug = frame.bug;
-  dynamo_of(tried.cluster).mend = frame.mend;
+  dynamo_of(tried.cluster).plugin_file = frame.plugin_file;
   if (frame.time_limit) tried.time_limit = *frame.time_limit;
   if (auto read = read_flags(frame.flags, tried); !read) return tl::unexpected(read.error());
   if (!frame.program.empty()) count_replicas(tried);
@@ -201,7 +201,8 @@ void add_seed_flags(CLI::App& app, FuzzFlags& f) {
       ->default_str("all");
   app.add_option("--mode", f.mode, "sloppy, strict or lin (default: drawn)")->type_name("MODE");
   app.add_option("--bug", f.bug, "plant a bug in every node; see harness list bugs")->type_name("NAME");
-  app.add_option("--mend", f.mend, "a library that replaces a part of every node, as in the course (node/mend/)")
+  app.add_option("--plugin,--mend", f.plugin_file,
+                 "a library that replaces a part of every node, as in the course (node/plugin/)")
       ->type_name("FILE");
   app.add_option("--time-limit", f.time_limit, "length of each main phase (default: drawn)")->type_name("TIME");
   app.add_option("--require-availability", f.require_availability,
@@ -229,7 +230,7 @@ std::vector<std::string> seed_arguments(const FuzzFlags& flags) {
   if (flags.nemesis != "all" || !flags.of_test.empty()) add("--nemesis", &FuzzFlags::nemesis);
   add("--mode", &FuzzFlags::mode);
   add("--bug", &FuzzFlags::bug);
-  add("--mend", &FuzzFlags::mend);
+  add("--mend", &FuzzFlags::plugin_file);
   add("--time-limit", &FuzzFlags::time_limit);
   add("--require-availability", &FuzzFlags::require_availability);
   for (const auto& [flag, value] : flags.of_runs) {

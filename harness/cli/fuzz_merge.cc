@@ -26,7 +26,7 @@ struct MergeFlags {
   uint64_t seed = 1;
   std::optional<int64_t> runs;
   std::string program;
-  std::string mend;
+  std::string plugin_file;
   std::string shrink_time = "30s";
   std::string store = "store";
   bool json = false;
@@ -44,8 +44,8 @@ tl::expected<std::vector<std::string>, std::string> arguments_to_shrink(const Se
   std::vector<std::string> arguments = task.arguments;
   for (size_t i = 0; i < arguments.size(); ++i) {
     const std::string flag = arguments[i].substr(0, arguments[i].find('='));
-    if (flag != "--bin" && flag != "--mend") continue;
-    const std::string& typed = flag == "--bin" ? flags.program : flags.mend;
+    if (flag != "--bin" && flag != "--plugin" && flag != "--mend") continue;
+    const std::string& typed = flag == "--bin" ? flags.program : flags.plugin_file;
     if (typed.empty()) return tl::unexpected(fmt::format("the search ran with {0}; give merge {0} too", flag));
     if (flag != arguments[i]) {
       arguments[i] = fmt::format("{}={}", flag, typed);
@@ -196,7 +196,8 @@ Exit codes
   app.add_option("--seed", f.seed, "the first of these seeds")->type_name("NUMBER")->capture_default_str()->needs(runs);
   app.add_option("--bin", f.program, "if the searches had --bin: that program on this machine, for shrinking")
       ->type_name("PROGRAM");
-  app.add_option("--mend", f.mend, "if the searches had --mend: that library on this machine, for shrinking")
+  app.add_option("--plugin,--mend", f.plugin_file,
+                 "if the searches had --plugin: that library on this machine, for shrinking")
       ->type_name("FILE");
   app.add_option("--shrink-time", f.shrink_time, "how long to shrink each class of failures; 0s: do not shrink")
       ->type_name("TIME")

@@ -64,7 +64,7 @@ void add_run_flags(CLI::App& app, TypedFlags& typed, const std::function<bool(co
   for (const RunFlag& flag : run_flags()) {
     if (wanted && !wanted(flag)) continue;
     const std::string name =
-        (flag.letter.empty() ? "" : fmt::format("-{},", flag.letter)) + fmt::format("--{}", flag.name);
+        (flag.alias.empty() ? "" : fmt::format("{},", flag.alias)) + fmt::format("--{}", flag.name);
     const std::string key(flag.name), help(flag.help);
     CLI::Option* option = nullptr;
     if (flag.argument.empty()) {

@@ -25,7 +25,7 @@ constexpr std::chrono::seconds kLongestStep{10};
 constexpr std::chrono::microseconds kWayToService{500};
 // How long to wait for a node's answer to `topology`. After that the node counts as ready without an answer, unless the
 // setting `strict` is on.
-constexpr std::chrono::seconds kTopologyPatience{1};
+constexpr std::chrono::seconds kTopologyTimeout{1};
 constexpr const char* kHarness = "c0";       // the client that initialises nodes
 constexpr int kInitId = 1, kTopologyId = 2;  // the msg_ids of the init and topology requests
 // Limit on output lines kept to compare two runs; they usually differ early.
@@ -152,8 +152,8 @@ void Cluster::hear(Instant now, const std::string& node, const std::string& line
   said_bytes_ += line.size();
 }
 
-sim::Inhabitants Cluster::inhabitants() {
-  sim::Inhabitants all;
+sim::NodePrograms Cluster::node_programs() {
+  sim::NodePrograms all;
   all.program = [this](int number, const std::vector<std::string>& command) {
     return std::make_unique<Node>(*this, number, command);
   };
@@ -326,7 +326,7 @@ std::string Node::why_not_ready(Instant now) const {
     }
     return "it waits for the other nodes to start";
   }
-  const bool patient = stage_ == Stage::kInit || cluster_.setup().strict || now - topology_sent_ < kTopologyPatience;
+  const bool patient = stage_ == Stage::kInit || cluster_.setup().strict || now - topology_sent_ < kTopologyTimeout;
   return stage_ != Stage::kReady && patient ? why_unanswered() : "";
 }
 

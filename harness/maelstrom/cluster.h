@@ -43,7 +43,7 @@ class Cluster {
   Cluster& operator=(const Cluster&) = delete;
 
   // Returns the hooks with which sim::Simulation starts these nodes and advances time.
-  sim::Inhabitants inhabitants();
+  sim::NodePrograms node_programs();
 
   const Setup& setup() const { return setup_; }
   // Whether the programs run under the supervisor (harness/vtime/supervisor.h), which makes their clocks, thread

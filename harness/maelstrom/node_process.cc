@@ -120,7 +120,7 @@ bool NodeProcess::settle(std::vector<std::string>& lines, std::chrono::milliseco
   using Look = RestDetector::Look;
   ProgramTimer timer(program_->process().subreaper(), limit);
   constexpr std::chrono::microseconds kSoon{50}, kLater{800};
-  std::chrono::nanoseconds patience = kSoon;
+  std::chrono::nanoseconds timeout = kSoon;
   if (!rest_detector_) rest_detector_.emplace(program_->process());
   rest_detector_->forget_last_look();
   while (!closed()) {
@@ -136,8 +136,8 @@ bool NodeProcess::settle(std::vector<std::string>& lines, std::chrono::milliseco
     // Waits before the next check, with exponential backoff to leave the processor to the program. Output ends the wait
     // at once.
     pollfd output{program_->output().fd(), POLLIN, 0};
-    patience = lines.size() > known ? kSoon : std::min<std::chrono::nanoseconds>(2 * patience, kLater);
-    const timespec time{0, patience.count()};
+    timeout = lines.size() > known ? kSoon : std::min<std::chrono::nanoseconds>(2 * timeout, kLater);
+    const timespec time{0, timeout.count()};
     ::ppoll(&output, 1, &time, nullptr);
   }
   return true;

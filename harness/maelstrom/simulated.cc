@@ -31,12 +31,12 @@ Simulated make_simulated(const RunSettings& settings, const System& system, cons
   sim::WorldSetup setup = world_setup(settings);
   const int nodes = settings.nodes + settings.cluster.spares;
   Simulated made;
-  sim::Inhabitants inhabitants;
+  sim::NodePrograms node_programs;
   const bool programs = system.can(Capability::kStandardStreams);
   if (settings.sim) setup.budget = programs ? sim::BudgetSetup::of_programs() : sim::BudgetSetup{};
   // Internal invariants are audited only for the unmodified built-in store. External programs and students' plug-ins
   // are judged only by what clients see.
-  setup.audited = !programs && dynamo_of(settings.cluster).mend.empty();
+  setup.audited = !programs && dynamo_of(settings.cluster).plugin_file.empty();
   if (programs) {
     const ProgramSettings& rules = settings.programs;
     made.cluster = std::make_unique<maelstrom::Cluster>(
@@ -49,9 +49,9 @@ Simulated make_simulated(const RunSettings& settings, const System& system, cons
                                   .topology = rules.topology.empty() ? "total" : rules.topology,
                                   .delay = setup.network.delay,
                                   .strict = rules.as_maelstrom});
-    inhabitants = made.cluster->inhabitants();
+    node_programs = made.cluster->node_programs();
   }
-  made.simulation = std::make_unique<sim::Simulation>(setup, nodes, inhabitants);
+  made.simulation = std::make_unique<sim::Simulation>(setup, nodes, node_programs);
   return made;
 }
 

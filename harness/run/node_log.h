@@ -6,7 +6,7 @@
 #include <tl/expected.hpp>
 #include <vector>
 
-#include "checkers/judging.h"
+#include "checkers/check_options.h"
 
 namespace harness {
 

@@ -6,15 +6,16 @@ target_sources(harness_search PRIVATE
   explore/explore.cc
   explore/tiny_world.cc
   fuzz/anomalies.cc
+  fuzz/shrink.cc)
+cold_sources(harness_search
   fuzz/campaign.cc
+  fuzz/children.cc
   fuzz/finding.cc
   fuzz/merge.cc
   fuzz/repeat.cc
   fuzz/search_file.cc
   fuzz/seed_set.cc
-  fuzz/shrink.cc
-  fuzz/swarm.cc
-  fuzz/children.cc)
+  fuzz/swarm.cc)
 target_sources(harness_reconcile PRIVATE
   placement/program_placement.cc
   placement/search.cc

@@ -29,13 +29,13 @@
 namespace harness {
 namespace {
 
-using checkers::Judging;
+using checkers::CheckOptions;
 using checkers::Value;
 
 constexpr std::string_view kModels[] = {
     "register", "cas-register", "multi-register", "list-append", "mutex", "reentrant-mutex", "kv"};
 
-tl::expected<void, std::string> take_model(const std::string& name, Judging& how) {
+tl::expected<void, std::string> take_model(const std::string& name, CheckOptions& how) {
   const bool of_keys = std::find(std::begin(kModels), std::end(kModels), name) != std::end(kModels);
   if (of_keys || checkers::transactions::model_named(name)) {
     (of_keys ? how.model : how.isolation) = name;
@@ -169,12 +169,12 @@ tl::expected<checkers::Quorums, std::string> parse_quorums(const std::string& te
   return checkers::Quorums{numbers[0], numbers[1], numbers[2]};
 }
 
-tl::expected<Judging, std::string> judging_of(const CheckFlags& flags, Workers& workers) {
+tl::expected<CheckOptions, std::string> check_options_of(const CheckFlags& flags, Workers& workers) {
   for (const std::string& name : flags.checkers) {
     if (auto known = check_name("checker", name, checkers::all_checkers()); !known)
       return tl::unexpected(known.error());
   }
-  Judging how;
+  CheckOptions how;
   how.only = flags.checkers;
   if (flags.model) {
     if (auto taken = take_model(*flags.model, how); !taken) return tl::unexpected(taken.error());
@@ -233,7 +233,7 @@ tl::expected<Source, std::pair<Unreadable, std::string>> read_source(const std::
   how.format = format;
   how.keyed = keyed;
   how.detects_keys = detects_keys;
-  how.for_each = [&workers](size_t count, const Judging::Work& work) { workers.for_each(count, work); };
+  how.for_each = [&workers](size_t count, const CheckOptions::Work& work) { workers.for_each(count, work); };
   how.stop = [] { return Signals::interrupted(); };
   how.progress = std::move(progress);
   auto history = standard_input ? checkers::read_named(std::cin, "standard input", how) : read_path(file, how);

@@ -8,9 +8,9 @@
 #include <tl/expected.hpp>
 #include <vector>
 
+#include "checkers/check_options.h"
 #include "checkers/formats/exported_run.h"
 #include "checkers/history_file.h"
-#include "checkers/judging.h"
 #include "checkers/packed_history.h"
 #include "harness/session/workers.h"
 
@@ -46,7 +46,7 @@ tl::expected<checkers::Quorums, std::string> parse_quorums(const std::string& te
 
 // Builds the checkers' options from the flags, and gives the checkers threads, a clock and a way to notice ctrl-C.
 // `workers` must outlive the result. The error names the flag and its allowed values.
-tl::expected<checkers::Judging, std::string> judging_of(const CheckFlags& flags, Workers& workers);
+tl::expected<checkers::CheckOptions, std::string> check_options_of(const CheckFlags& flags, Workers& workers);
 
 // A history from a file, from the folder of a run (of this harness or of Jepsen), or from standard input ("-").
 struct Source {

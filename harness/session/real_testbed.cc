@@ -36,7 +36,8 @@ std::vector<std::filesystem::path> files_to_ship(const RunSettings& settings) {
   namespace fs = std::filesystem;
   std::vector<fs::path> files = {node_program(), this_program().parent_path() / "harness-faults"};
   if (!settings.upgrade_from.empty()) files.push_back(fs::absolute(settings.upgrade_from));
-  if (const std::string& mend = dynamo_of(settings.cluster).mend; !mend.empty()) files.emplace_back(mend);
+  if (const std::string& plugin_file = dynamo_of(settings.cluster).plugin_file; !plugin_file.empty())
+    files.emplace_back(plugin_file);
   if (const fs::path target = target_file_of(settings.target); !target.empty()) files.push_back(target.parent_path());
   return files;
 }

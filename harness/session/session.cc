@@ -155,7 +155,7 @@ tl::expected<checkers::History, RunError> Session::finish() {
   return recorder_->finish().map_error([this](const std::string& why) { return failure(why); });
 }
 
-checkers::Judgement Session::judge(const checkers::History& history, size_t threads, checkers::Judging how) const {
+checkers::Judgement Session::judge(const checkers::History& history, size_t threads, checkers::CheckOptions how) const {
   Workers workers(threads);
   lend_machine(how, workers);
   how.time_budget = settings_.time_budget;

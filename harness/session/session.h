@@ -51,7 +51,7 @@ class Session {
   tl::expected<checkers::History, RunError> finish();
   // Checks the history as `harness check` does, until the time budget is used up or ctrl-C is pressed. An incomplete
   // run is never judged valid. If `threads` is 0, one thread per processor is used.
-  checkers::Judgement judge(const checkers::History& history, size_t threads, checkers::Judging how = {}) const;
+  checkers::Judgement judge(const checkers::History& history, size_t threads, checkers::CheckOptions how = {}) const;
 
   // The settings of the run. They may list fewer nemeses than were asked for, because leave_out_impossible() removes
   // those whose faults the hosts cannot carry out.

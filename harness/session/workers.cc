@@ -51,8 +51,8 @@ void Workers::for_each(size_t count, const std::function<void(size_t)>& work) {
   if (thrown) std::rethrow_exception(thrown);
 }
 
-void lend_machine(checkers::Judging& how, Workers& workers) {
-  how.for_each = [&workers](size_t count, const checkers::Judging::Work& work) { workers.for_each(count, work); };
+void lend_machine(checkers::CheckOptions& how, Workers& workers) {
+  how.for_each = [&workers](size_t count, const checkers::CheckOptions::Work& work) { workers.for_each(count, work); };
   how.clock = [] { return std::chrono::nanoseconds(SteadyClock::now().time_since_epoch()); };
   how.stop = [] { return Signals::interrupted(); };
 }

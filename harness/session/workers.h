@@ -5,7 +5,7 @@
 #include <cstddef>
 #include <functional>
 
-#include "checkers/judging.h"
+#include "checkers/check_options.h"
 
 namespace harness {
 
@@ -30,6 +30,6 @@ class Workers {
 };
 
 // Gives the checkers threads, a clock and a way to notice ctrl-C. `workers` must outlive `how`.
-void lend_machine(checkers::Judging& how, Workers& workers);
+void lend_machine(checkers::CheckOptions& how, Workers& workers);
 
 }  // namespace harness

@@ -21,7 +21,7 @@ std::vector<RunFlag> output_flags() {
       rows::unwritten({.name = "verbose",
                        .group = kOutputFlags,
                        .help = "also print promises, evidence, latencies, every fault, and the nodes' command lines",
-                       .letter = "v"},
+                       .alias = "-v"},
                       &RunSettings::verbose),
   };
 }

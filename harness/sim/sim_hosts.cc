@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "checkers/cluster/fault_effects.h"
-#include "harness/mend/isolated_part.h"
+#include "harness/plugin/isolated_part.h"
 #include "harness/sim/redis_host.h"
 #include "node/runtime/command_line.h"
 
@@ -70,10 +70,10 @@ SimHosts::Status SimHosts::start(const std::string& host, const std::vector<std:
   if (line == nullptr || node < 0) return tl::unexpected(std::string("no command line of a node of this world"));
   if (line->options.bug == node::Bug::kSkipSync)
     return tl::unexpected(std::string("only real nodes have the bug skip-sync"));
-  if (!line->options.mend.empty()) {
-    const auto part = load_isolated_part(line->options.mend);
-    if (!part) return tl::unexpected("--mend: " + part.error());
-    line->options.mended = *part;
+  if (!line->options.plugin_file.empty()) {
+    const auto part = load_isolated_part(line->options.plugin_file);
+    if (!part) return tl::unexpected("--plugin: " + part.error());
+    line->options.plug = *part;
   }
   if (line->storage == node::StorageKind::kRedis && redis_of(node) == nullptr) {
     const node::RedisOptions options{.address = line->redis, .name = host, .bug = line->options.bug};

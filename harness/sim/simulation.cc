@@ -16,11 +16,11 @@ std::vector<node::Options> named_only(int nodes, int first_number) {
 
 }  // namespace
 
-Simulation::Simulation(const WorldSetup& setup, int nodes, const Inhabitants& inhabitants)
+Simulation::Simulation(const WorldSetup& setup, int nodes, const NodePrograms& node_programs)
     : audited_(setup.audited),
       world_(setup, named_only(nodes, setup.first_number)),
-      loop_(inhabitants.loop ? inhabitants.loop(world_) : std::make_unique<SimLoop>(world_)),
-      hosts_(world_, inhabitants.program, inhabitants.loop != nullptr,
+      loop_(node_programs.loop ? node_programs.loop(world_) : std::make_unique<SimLoop>(world_)),
+      hosts_(world_, node_programs.program, node_programs.loop != nullptr,
              [this](const ProcessEnd& end) {
                loop_->post([this, end] {
                  if (on_exit_) on_exit_(end);

@@ -16,14 +16,14 @@
 namespace harness::sim {
 
 // Lets a simulation run programs other than the built-in node, for example Maelstrom nodes.
-struct Inhabitants {
+struct NodePrograms {
   SimHosts::MakeProgram program = nullptr;
   std::function<std::unique_ptr<SimLoop>(World&)> loop = nullptr;  // null for the usual loop on virtual time
 };
 
 class Simulation {
  public:
-  Simulation(const WorldSetup& setup, int nodes, const Inhabitants& inhabitants = {});
+  Simulation(const WorldSetup& setup, int nodes, const NodePrograms& node_programs = {});
 
   // Sets a callback that the loop calls whenever a node exits.
   void on_exit(std::function<void(const ProcessEnd&)> call) { on_exit_ = std::move(call); }

@@ -30,7 +30,7 @@ std::string_view to_string(Capability capability) {
       return "membership";
     case Capability::kSimulation:
       return "simulation";
-    case Capability::kMendedParts:
+    case Capability::kPlugins:
       return "mended-parts";
     case Capability::kBlackBox:
       return "black-box";

@@ -19,7 +19,7 @@ enum class Capability {
   kRepair,           // replicas that missed a write are brought up to date
   kMembership,       // nodes join and leave (Membership)
   kSimulation,       // the nodes can run in the simulated world
-  kMendedParts,      // a plug-in library can replace some of the node's algorithms (--mend)
+  kPlugins,          // a plug-in library can replace some of the node's algorithms (--plugin)
   kBlackBox,         // only the store's guarantees are known, not how it replicates
   kOneCopy,          // the store keeps one copy of the data, so it is linearizable
   kStandardStreams,  // the nodes talk on standard input and output, and the harness carries their messages

@@ -37,7 +37,7 @@ class Watchdog {
   // The watchdog gives up on a program that exceeds its allowance of CPU time by this much, or that has a thread
   // blocked in the kernel for this long in real time. The allowance grows when virtual time passes, and when the
   // program writes output.
-  static constexpr std::chrono::seconds kPatience{4};
+  static constexpr std::chrono::seconds kTimeout{4};
 
   void pay_for_time(std::chrono::nanoseconds virtual_time) { paid_ += 2 * virtual_time; }
   void pay_for_output() { paid_ += std::chrono::milliseconds(500); }

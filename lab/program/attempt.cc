@@ -9,7 +9,7 @@
 #include "checkers/verdict.h"
 #include "harness/base/duration.h"
 #include "harness/base/shell.h"
-#include "harness/mend/isolated_part.h"
+#include "harness/plugin/isolated_part.h"
 #include "harness/search/fuzz/repeatable.h"
 #include "harness/search/fuzz/shrink.h"
 #include "harness/session/run.h"
@@ -77,7 +77,7 @@ Attempt without_verdict(const Finished& finished) {
 
 std::string runs_of(const StepContext& context, const Step& step) {
   // In practice mode, plug-in exercises get even fewer runs, because compiling the plug-in takes much of the time.
-  const int share = context.exercise.kind == "mend" ? 3 * kPracticeDivisor : kPracticeDivisor;
+  const int share = context.exercise.kind == "plugin" ? 3 * kPracticeDivisor : kPracticeDivisor;
   return std::to_string(context.practice ? std::max(1, step.runs / share) : step.runs);
 }
 
@@ -97,7 +97,7 @@ void add_story(const StepContext& context, const fs::path& run, Attempt& attempt
 
 // Returns the flags that make the cluster's nodes run the student's program or plug-in.
 Words nodes_of(const StepContext& context) {
-  if (context.exercise.kind == "mend") return {"--mend", context.work.program};
+  if (context.exercise.kind == "plugin") return {"--plugin", context.work.program};
   return {"--target", "maelstrom", "--bin", shell_quoted(context.work.program)};
 }
 
@@ -218,11 +218,12 @@ std::string to_sentence(const Cost& cost, const Cost::Count& count, int limit) {
 // Measures the plug-in's cost (costs.h), such as time or bytes, for this step. The step passes if `is_enough` accepts
 // the measurement, which is then stored in Attempt::cost.
 Attempt count_cost(const StepContext& context, const Step& step,
-                   const std::function<bool(const Cost::Count&, mend::Role)>& is_enough) {
+                   const std::function<bool(const Cost::Count&, plugin::Role)>& is_enough) {
   const Cost& cost = *find_cost(step.cost);
   const Finished finished = run_apart(
       [&] {
-        const mend::Plug* part = load_isolated_part(context.work.program).value();  // build() has checked that it loads
+        const plugin::Plug* part =
+            load_isolated_part(context.work.program).value();  // build() has checked that it loads
         const Cost::Count count = cost.count(part);
         fmt::print("{}", to_sentence(cost, count, step.at_most));
         return is_enough(count, part->role) ? 0 : 1;
@@ -237,7 +238,7 @@ Attempt count_cost(const StepContext& context, const Step& step,
 
 Attempt try_cost(const StepContext& context, const Step& step) {
   return count_cost(context, step,
-                    [&step](const Cost::Count& count, mend::Role) { return count && *count <= step.at_most; });
+                    [&step](const Cost::Count& count, plugin::Role) { return count && *count <= step.at_most; });
 }
 
 // Tests a student's program that implements a pure function, such as a merge. `what` is the name that messages to the
@@ -373,7 +374,7 @@ Attempt attempt(const StepContext& context, const Step& step) {
 std::string build(const Exercise& exercise, const Work& work) {
   if (!work.program.empty()) make_runnable(work.program);
   if (std::string problem = work.build.empty() ? "" : run_in_shell(work.build); !problem.empty()) return problem;
-  return exercise.kind == "mend" ? check_part(exercise, work) : "";
+  return exercise.kind == "plugin" ? check_part(exercise, work) : "";
 }
 
 Attempt check_effect(const StepContext& context) {
@@ -381,9 +382,9 @@ Attempt check_effect(const StepContext& context) {
   const auto step = std::find_if(steps.begin(), steps.end(), [](const Step& each) { return !each.cost.empty(); });
   if (step == steps.end()) return kept();
   const Cost& cost = *find_cost(step->cost);
-  Attempt attempt = count_cost(context, *step, [&](const Cost::Count& count, mend::Role role) {
+  Attempt attempt = count_cost(context, *step, [&](const Cost::Count& count, plugin::Role role) {
     if (count && *count <= step->at_most) return true;
-    const mend::Plug empty{role, mend::make<mend::Part>};
+    const plugin::Plug empty{role, plugin::make<plugin::Part>};
     const Cost::Count idle = cost.count(&empty);
     return count && idle ? *count <= (*idle + step->at_most) / 2 : count != idle;
   });

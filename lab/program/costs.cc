@@ -29,10 +29,10 @@ class Scene {
 
   // Restarts all members with the plug-in `part` (null: the built-in code). Spare nodes get it too, but are not
   // started.
-  void restart(const mend::Plug* part) {
+  void restart(const plugin::Plug* part) {
     for (int node = 0; node < world_.size(); ++node) {
       node::Options options = nodes_[static_cast<size_t>(node)];
-      options.mended = part;
+      options.plug = part;
       world_.crash(node);
       world_.configure(node, std::move(options));
     }
@@ -163,7 +163,7 @@ Cost::Count repair_time(Scene& scene, int key, int reader) {
                                   : "leaves the replicas different: not every home gets all that the answers knew");
 }
 
-Cost::Count read_time(const mend::Plug* part) {
+Cost::Count read_time(const plugin::Plug* part) {
   constexpr int kNodes = 3;
   Scene scene(kNodes, 0, without_hints(false));
   for (const int writer : {0, 1}) {
@@ -184,7 +184,7 @@ Cost::Count read_time(const mend::Plug* part) {
   return longest;
 }
 
-Cost::Count write_time(const mend::Plug* part) {
+Cost::Count write_time(const plugin::Plug* part) {
   Scene scene(3, 0, {});
   scene.restart(part);
   scene.world().run_for(1s);
@@ -194,7 +194,7 @@ Cost::Count write_time(const mend::Plug* part) {
   return (scene.world().now() - began) / 1ms;
 }
 
-Cost::Count notes_left(const mend::Plug* part) {
+Cost::Count notes_left(const plugin::Plug* part) {
   Scene scene(5, 0, {});
   scene.write_without(4, kSceneKeys);
   scene.restart(part);
@@ -204,7 +204,7 @@ Cost::Count notes_left(const mend::Plug* part) {
 
 // Checks that the plug-in finds differences in every branch of the Merkle tree. sync_bytes() does not show that,
 // because it has only one differing key.
-bool finds_all_differences(const mend::Plug* part) {
+bool finds_all_differences(const plugin::Plug* part) {
   Scene scene(3, 0, without_hints(true));
   scene.write(kSceneKeys);
   scene.world().run_for(1s);
@@ -217,7 +217,7 @@ bool finds_all_differences(const mend::Plug* part) {
   return true;
 }
 
-Cost::Count sync_bytes(const mend::Plug* part) {
+Cost::Count sync_bytes(const plugin::Plug* part) {
   Scene scene(3, 0, without_hints(true));
   scene.write(4000);
   scene.world().run_for(1s);
@@ -236,7 +236,7 @@ Cost::Count sync_bytes(const mend::Plug* part) {
   return bytes;
 }
 
-Cost::Count tombstones_left(const mend::Plug* part) {
+Cost::Count tombstones_left(const plugin::Plug* part) {
   Scene scene(3, 0, {});
   scene.write(kSceneKeys);
   for (int number = 0; number < kSceneKeys; ++number) scene.ask({{"DEL", Scene::key(number)}});
@@ -251,7 +251,7 @@ Cost::Count tombstones_left(const mend::Plug* part) {
 // The next three functions test variants of the scenario for the cost "copies". Each returns what went wrong, or null.
 
 // Scenario: n4 starts to join, but cannot finish. It must fetch data from two old replicas, and can reach only n1.
-const char* join_that_stalls(const mend::Plug* part) {
+const char* join_that_stalls(const plugin::Plug* part) {
   Scene scene(3, 1, without_hints(false));
   scene.write(kSceneKeys);
   scene.world().run_for(1s);
@@ -263,7 +263,7 @@ const char* join_that_stalls(const mend::Plug* part) {
   return "Where the join cannot finish, n1 erases records while the change is under way, and it is still their home.";
 }
 
-const char* join_that_one_misses(const mend::Plug* part) {
+const char* join_that_one_misses(const plugin::Plug* part) {
   Scene scene(3, 1, without_hints(false));
   scene.write(kSceneKeys);
   scene.world().run_for(1s);
@@ -283,7 +283,7 @@ const char* join_that_one_misses(const mend::Plug* part) {
 
 // Tests the clean-up after a join. n1 still holds two keys for which it is no longer a replica. For one key it has the
 // only copy of a write, and for the other a stale copy.
-const char* records_left_behind(const mend::Plug* part) {
+const char* records_left_behind(const plugin::Plug* part) {
   Scene scene(3, 1, without_hints(false));
   World& world = scene.world();
   scene.write(kSceneKeys);
@@ -322,7 +322,7 @@ const char* records_left_behind(const mend::Plug* part) {
   return nullptr;
 }
 
-Cost::Count copies_kept(const mend::Plug* part) {
+Cost::Count copies_kept(const plugin::Plug* part) {
   Scene scene(3, 1, {});
   scene.write(kSceneKeys);
   scene.restart(part);

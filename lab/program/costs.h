@@ -11,7 +11,7 @@
 #include <tl/expected.hpp>
 #include <vector>
 
-#include "node/mend/part.h"
+#include "node/plugin/part.h"
 
 namespace harness::lab {
 
@@ -21,7 +21,7 @@ struct Cost {
   std::string_view name;   // as exercise.toml names it
   std::string_view scene;  // describes the measured scenario to the student
   std::string_view unit;   // describes what is counted
-  Count (*count)(const mend::Plug* part);
+  Count (*count)(const plugin::Plug* part);
 };
 
 const std::vector<Cost>& all_costs();

@@ -37,8 +37,9 @@ std::string read(const toml::table& table, Exercise& exercise) {
     fields.text(name, *text);
     if (text->empty() && fields.error_so_far().empty()) return fmt::format("{} is missing", name);
   }
-  fields.one_of("kind", {"node", "merge", "placement", "mend", "schedules", "answers"}, exercise.kind);
-  if (exercise.kind == "mend") fields.one_of("role", kRoles, exercise.role);
+  fields.one_of("kind", {"node", "merge", "placement", "plugin", "mend", "schedules", "answers"}, exercise.kind);
+  if (exercise.kind == "mend") exercise.kind = "plugin";  // its earlier name
+  if (exercise.kind == "plugin") fields.one_of("role", kRoles, exercise.role);
   fields.words("hints", exercise.hints);
   fields.section("solutions");  // only the project's tests read this section
   std::vector<std::string> costs;
@@ -52,11 +53,11 @@ std::string read(const toml::table& table, Exercise& exercise) {
     of_step.number("runs", 1, kMostRuns, step.runs);
     of_step.text("flags", flags);
     step.flags = words_of(flags);
-    if (exercise.kind == "mend" || exercise.kind == "node") {
+    if (exercise.kind == "plugin" || exercise.kind == "node") {
       of_step.words("schedules", step.schedules);
       of_step.text("checker", step.checker);
     }
-    if (exercise.kind == "mend") {
+    if (exercise.kind == "plugin") {
       of_step.one_of("cost", costs, step.cost);
       of_step.number("at-most", 0, kMostCost, step.at_most);
     }

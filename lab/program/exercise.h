@@ -23,7 +23,7 @@ struct Step {
   int at_most = 0;      // the highest value of `cost` that passes
 };
 
-// The names of the plug-in roles, in the order of mend::Role. A role says which component of the node a student's
+// The names of the plug-in roles, in the order of plugin::Role. A role says which component of the node a student's
 // plug-in replaces.
 inline const std::vector<std::string> kRoles = {"kRepair", "kJournal", "kHints", "kTrees", "kTombstones", "kTables"};
 

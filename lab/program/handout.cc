@@ -98,7 +98,7 @@ std::string without_dead_links(std::string page, const fs::path& folder, const B
 
 std::string packages_for(const Exercise& exercise) {
   if (exercise.personal()) return "unzip";
-  return exercise.kind == "mend" ? "unzip g++" : "unzip g++ nlohmann-json3-dev python3 nodejs golang-go";
+  return exercise.kind == "plugin" ? "unzip g++" : "unzip g++ nlohmann-json3-dev python3 nodejs golang-go";
 }
 
 }  // namespace

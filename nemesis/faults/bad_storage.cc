@@ -1,6 +1,6 @@
 #include <iterator>
 
-#include "nemesis/draft.h"
+#include "nemesis/schedule_builder.h"
 
 namespace nemesis::faults {
 namespace {
@@ -8,23 +8,24 @@ namespace {
 using workloads::Random;
 using Id = FaultEvent::Action;
 
-void draw_bad_storage(Draft& draft) {
-  const Settings& settings = draft.settings;
+void draw_bad_storage(ScheduleBuilder& builder) {
+  const Settings& settings = builder.settings;
   Random random = random_of("bad-storage", settings.seed);
-  Track track(settings, settings.interval / 4, settings.interval / 2, draft.and_nobody_left(draft.no_kills()), random);
+  Track track(settings, settings.interval / 4, settings.interval / 2, builder.and_nobody_left(builder.no_kills()),
+              random);
   while (const std::optional<Span> span = track.next()) {
     constexpr Id kKinds[] = {Id::kStallStorage, Id::kLruStorage,   Id::kLazyStorage,
                              Id::kTightStorage, Id::kEvictStorage, Id::kUnplug};
     const Id kind = kKinds[random.below(std::size(kKinds))];
     // These faults may also hit the Redis of a node that is down; the node then meets the fault when it restarts. Only
     // kUnplug needs a running node.
-    const Nodes exposed = kind == Id::kUnplug ? without(settings.nodes, draft.absences(), *span) : settings.nodes;
+    const Nodes exposed = kind == Id::kUnplug ? without(settings.nodes, builder.absences(), *span) : settings.nodes;
     if (exposed.empty()) continue;
     const Nodes one = choose(exposed, 1, random);
     if (info(kind).in_force.empty()) {
-      draft.add(event_of(span->from, kind, one));
+      builder.add(event_of(span->from, kind, one));
     } else {
-      draft.add({{*span, one}}, kind, info(kind).undo);
+      builder.add({{*span, one}}, kind, info(kind).undo);
     }
   }
 }

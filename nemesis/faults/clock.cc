@@ -1,4 +1,4 @@
-#include "nemesis/draft.h"
+#include "nemesis/schedule_builder.h"
 
 namespace nemesis::faults {
 namespace {
@@ -6,10 +6,10 @@ namespace {
 using workloads::Random;
 using Id = FaultEvent::Action;
 
-void draw_clocks(Draft& draft) {
-  const Settings& settings = draft.settings;
+void draw_clocks(ScheduleBuilder& builder) {
+  const Settings& settings = builder.settings;
   Random random = random_of("clock", settings.seed);
-  Track track(settings, settings.interval / 4, settings.interval / 2, draft.repairs(), random);
+  Track track(settings, settings.interval / 4, settings.interval / 2, builder.repairs(), random);
   while (const std::optional<Span> span = track.next()) {
     const size_t count = one_or_minority(settings.nodes.size(), random);
     const Nodes nodes = aimed(settings, settings.nodes, count, random);
@@ -21,23 +21,23 @@ void draw_clocks(Draft& draft) {
     } else {
       wrong.drift_millionths = between(-200'000, 200'000, random);
     }
-    draft.add(std::move(wrong));
-    draft.add(event_of(span->to, Id::kTrueClock, nodes));
+    builder.add(std::move(wrong));
+    builder.add(event_of(span->to, Id::kTrueClock, nodes));
   }
 }
 
-void draw_strobes(Draft& draft) {
-  const Settings& settings = draft.settings;
+void draw_strobes(ScheduleBuilder& builder) {
+  const Settings& settings = builder.settings;
   Random random = random_of("strobe-clock", settings.seed);
-  Track track(settings, settings.interval * 3 / 4, settings.interval / 4, draft.repairs(), random);
+  Track track(settings, settings.interval * 3 / 4, settings.interval / 4, builder.repairs(), random);
   while (const std::optional<Span> span = track.next()) {
     const size_t count = one_or_minority(settings.nodes.size(), random);
     const Nodes nodes = aimed(settings, settings.nodes, count, random);
     FaultEvent strobe = event_of(span->from, Id::kStrobeClock, nodes);
     strobe.clock_skew = Millis(4 << between(0, 14, random));    // 4 ms to a minute
     strobe.strobe_period = Millis(1 << between(0, 8, random));  // 1 to 256 ms
-    draft.add(std::move(strobe));
-    draft.add(event_of(span->to, Id::kTrueClock, nodes));
+    builder.add(std::move(strobe));
+    builder.add(event_of(span->to, Id::kTrueClock, nodes));
   }
 }
 

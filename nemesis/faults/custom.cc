@@ -1,6 +1,6 @@
 #include <utility>
 
-#include "nemesis/draft.h"
+#include "nemesis/schedule_builder.h"
 
 namespace nemesis::faults {
 namespace {
@@ -8,11 +8,11 @@ namespace {
 using workloads::Random;
 using Id = FaultEvent::Action;
 
-void add_custom(Draft& draft, const CustomFault& fault, const Strike& strike) {
+void add_custom(ScheduleBuilder& builder, const CustomFault& fault, const Strike& strike) {
   const auto add = [&](Millis at, Id action) {
     FaultEvent event = event_of(at, action, strike.nodes);
     if (info(action).operands == Action::Operands::kCustom) event.custom = fault.name;
-    draft.add(std::move(event));
+    builder.add(std::move(event));
   };
   if (fault.stops_node) add(strike.span.from, Id::kKill);
   add(strike.span.from, Id::kBeginCustom);
@@ -22,15 +22,15 @@ void add_custom(Draft& draft, const CustomFault& fault, const Strike& strike) {
 
 // Schedules the target file's custom faults, taking them in turn. Other faults are kept away from these times, because
 // the admin commands of a custom fault tend to fail during another fault.
-void draw_custom(Draft& draft) {
-  const Settings& settings = draft.settings;
+void draw_custom(ScheduleBuilder& builder) {
+  const Settings& settings = builder.settings;
   Random random = random_of("custom", settings.seed);
-  Track track(settings, settings.interval / 2, settings.interval / 4, draft.no_kills(), random);
+  Track track(settings, settings.interval / 2, settings.interval / 4, builder.no_kills(), random);
   size_t turn = random.below(settings.custom_faults.size());
   while (const std::optional<Span> span = track.next()) {
     const CustomFault& fault = settings.custom_faults[turn++ % settings.custom_faults.size()];
-    add_custom(draft, fault, {*span, aimed(settings, settings.nodes, 1, random)});
-    draft.reserve({span->from, span->to + settings.interval / 4});
+    add_custom(builder, fault, {*span, aimed(settings, settings.nodes, 1, random)});
+    builder.reserve({span->from, span->to + settings.interval / 4});
   }
 }
 

@@ -1,4 +1,4 @@
-#include "nemesis/draft.h"
+#include "nemesis/schedule_builder.h"
 
 namespace nemesis::faults {
 namespace {
@@ -6,16 +6,16 @@ namespace {
 using workloads::Random;
 using Id = FaultEvent::Action;
 
-void draw_client_cuts(Draft& draft) {
-  const Settings& settings = draft.settings;
+void draw_client_cuts(ScheduleBuilder& builder) {
+  const Settings& settings = builder.settings;
   Random random = random_of("cut-clients", settings.seed);
-  Track track(settings, settings.interval / 4, settings.interval / 2, draft.repairs(), random);
+  Track track(settings, settings.interval / 4, settings.interval / 2, builder.repairs(), random);
   std::vector<Strike> cuts;
   while (const std::optional<Span> span = track.next()) {
     const size_t count = one_or_minority(settings.nodes.size(), random);
     cuts.push_back({*span, aimed(settings, settings.nodes, count, random)});
   }
-  draft.add(cuts, Id::kCutClients, Id::kAdmitClients);
+  builder.add(cuts, Id::kCutClients, Id::kAdmitClients);
 }
 
 }  // namespace

@@ -1,6 +1,6 @@
 #include <iterator>
 
-#include "nemesis/draft.h"
+#include "nemesis/schedule_builder.h"
 
 namespace nemesis::faults {
 namespace {
@@ -10,37 +10,39 @@ using Id = FaultEvent::Action;
 
 // Schedules disk faults, but not while a node that lost its disk is recovering its data. Failing syncs and torn writes
 // take a node down, and the recovery may need that node.
-void draw_disks(Draft& draft) {
-  const Settings& settings = draft.settings;
+void draw_disks(ScheduleBuilder& builder) {
+  const Settings& settings = builder.settings;
   Random random = random_of("disk", settings.seed);
-  Track track(settings, settings.interval / 4, settings.interval / 2, draft.and_nobody_left(draft.no_kills()), random);
+  Track track(settings, settings.interval / 4, settings.interval / 2, builder.and_nobody_left(builder.no_kills()),
+              random);
   while (const std::optional<Span> span = track.next()) {
     constexpr Id kKinds[] = {Id::kSlowDisk, Id::kHangDisk, Id::kFailDisk, Id::kTearDisk};
     const Id kind = kKinds[random.below(std::size(kKinds))];
-    const Nodes living = without(settings.nodes, draft.absences(), *span);
+    const Nodes living = without(settings.nodes, builder.absences(), *span);
     if (living.empty()) continue;
     const Nodes nodes = aimed(settings, living, one_or_minority(settings.nodes.size(), random), random);
-    draft.add(event_of(span->from, kind, nodes));
+    builder.add(event_of(span->from, kind, nodes));
     // A torn write happens only in a crash, so kill the nodes halfway through the fault.
-    if (kind == Id::kTearDisk) draft.add(event_of((span->from + span->to) / 2, Id::kKill, nodes));
-    draft.add(event_of(span->to, Id::kGoodDisk, nodes));
+    if (kind == Id::kTearDisk) builder.add(event_of((span->from + span->to) / 2, Id::kKill, nodes));
+    builder.add(event_of(span->to, Id::kGoodDisk, nodes));
     const bool ended = kind == Id::kFailDisk || kind == Id::kTearDisk;
-    if (ended) draft.add(event_of(span->to, Id::kRestart, nodes));
+    if (ended) builder.add(event_of(span->to, Id::kRestart, nodes));
   }
 }
 
 // A node may exit when its disk is full, so the node is restarted after the fault.
-void draw_full_disks(Draft& draft) {
-  const Settings& settings = draft.settings;
+void draw_full_disks(ScheduleBuilder& builder) {
+  const Settings& settings = builder.settings;
   Random random = random_of("full-disk", settings.seed);
-  Track track(settings, settings.interval / 2, settings.interval / 2, draft.and_nobody_left(draft.no_kills()), random);
+  Track track(settings, settings.interval / 2, settings.interval / 2, builder.and_nobody_left(builder.no_kills()),
+              random);
   while (const std::optional<Span> span = track.next()) {
-    const Nodes living = without(settings.nodes, draft.absences(), *span);
+    const Nodes living = without(settings.nodes, builder.absences(), *span);
     if (living.empty()) continue;
     const Nodes nodes = aimed(settings, living, one_or_minority(settings.nodes.size(), random), random);
-    draft.add(event_of(span->from, Id::kFillDisk, nodes));
-    draft.add(event_of(span->to, Id::kGoodDisk, nodes));
-    draft.add(event_of(span->to, Id::kRestart, nodes));
+    builder.add(event_of(span->from, Id::kFillDisk, nodes));
+    builder.add(event_of(span->to, Id::kGoodDisk, nodes));
+    builder.add(event_of(span->to, Id::kRestart, nodes));
   }
 }
 

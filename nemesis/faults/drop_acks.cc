@@ -1,4 +1,4 @@
-#include "nemesis/draft.h"
+#include "nemesis/schedule_builder.h"
 
 namespace nemesis::faults {
 namespace {
@@ -8,17 +8,17 @@ using Id = FaultEvent::Action;
 
 // Schedules periods in which some replies to clients are lost. Each period affects either all nodes, or just under half
 // of them.
-void draw_lost_replies(Draft& draft) {
-  const Settings& settings = draft.settings;
+void draw_lost_replies(ScheduleBuilder& builder) {
+  const Settings& settings = builder.settings;
   Random random = random_of("drop-acks", settings.seed);
-  Track track(settings, settings.interval / 4, settings.interval / 2, draft.repairs(), random);
+  Track track(settings, settings.interval / 4, settings.interval / 2, builder.repairs(), random);
   std::vector<Strike> drops;
   while (const std::optional<Span> span = track.next()) {
     const size_t all = settings.nodes.size();
     const size_t count = random.below(2) == 0 ? largest_minority(all) : all;
     drops.push_back({*span, aimed(settings, settings.nodes, count, random)});
   }
-  draft.add(drops, Id::kDropAcks, Id::kPassAcks);
+  builder.add(drops, Id::kDropAcks, Id::kPassAcks);
 }
 
 }  // namespace

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "nemesis/draft.h"
+#include "nemesis/schedule_builder.h"
 
 namespace nemesis::faults {
 namespace {
@@ -20,27 +20,27 @@ size_t nodes_to_kill(const Settings& settings, Random& random) {
   return settings.max_lost_disks > 0 ? std::min(count, static_cast<size_t>(settings.max_lost_disks)) : count;
 }
 
-void draw_kills(Draft& draft) {
-  const Settings& settings = draft.settings;
+void draw_kills(ScheduleBuilder& builder) {
+  const Settings& settings = builder.settings;
   Random random = random_of("kill", settings.seed);
   // Kills start later than other faults, so that they hit work that a partition or a pause has left half done.
-  Track track(settings, settings.interval * 5 / 8, settings.interval / 4, draft.no_kills(), random);
+  Track track(settings, settings.interval * 5 / 8, settings.interval / 4, builder.no_kills(), random);
   track.outlast_elections();
-  const Nodes nodes = draft.kills_lose_disks() ? draft.may_lose_disks() : settings.nodes;
+  const Nodes nodes = builder.kills_lose_disks() ? builder.may_lose_disks() : settings.nodes;
   std::vector<Strike> kills;
   while (const std::optional<Span> span = track.next()) {
     const size_t count = std::min(nodes_to_kill(settings, random), nodes.size());
     Nodes victims =
         settings.kill_targets.empty() ? aimed(settings, nodes, count, random) : choose(nodes, count, random);
-    if (draft.kills_lose_disks())
+    if (builder.kills_lose_disks())
       victims.resize(std::min(victims.size(), static_cast<size_t>(settings.max_lost_disks)));
     kills.push_back({*span, victims});
     // Leave a gap between the end of the killed nodes' data recovery and the next kill. Other faults may not overlap a
     // recovery, so they can strike only in this gap.
-    if (draft.kills_lose_disks())
-      track.not_before(span->to + draft.repair_time() + around(settings.interval / 2, random));
+    if (builder.kills_lose_disks())
+      track.not_before(span->to + builder.repair_time() + around(settings.interval / 2, random));
   }
-  draft.add(kills, Id::kKill, Id::kRestart);
+  builder.add(kills, Id::kKill, Id::kRestart);
 }
 
 std::string why_no_kill(const Settings& settings) {

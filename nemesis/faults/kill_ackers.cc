@@ -1,6 +1,6 @@
 #include <algorithm>
 
-#include "nemesis/draft.h"
+#include "nemesis/schedule_builder.h"
 
 namespace nemesis::faults {
 namespace {
@@ -10,19 +10,19 @@ using Id = FaultEvent::Action;
 
 // Schedules kills of nodes that have just acknowledged a write. The schedule names no nodes, because they are known
 // only at run time.
-void draw_kills_of_ackers(Draft& draft) {
-  const Settings& settings = draft.settings;
+void draw_kills_of_ackers(ScheduleBuilder& builder) {
+  const Settings& settings = builder.settings;
   Random random = random_of("kill-ackers", settings.seed);
-  Track track(settings, settings.interval / 2, settings.interval / 4, draft.no_kills(), random);
+  Track track(settings, settings.interval / 2, settings.interval / 4, builder.no_kills(), random);
   const size_t most =
-      draft.kills_lose_disks() ? draft.most_lost_disks() : static_cast<size_t>(settings.write_quorum - 1);
+      builder.kills_lose_disks() ? builder.most_lost_disks() : static_cast<size_t>(settings.write_quorum - 1);
   std::vector<Strike> kills;
   while (const std::optional<Span> span = track.next()) {
     kills.push_back({*span, {}});
-    if (draft.kills_lose_disks())
-      track.not_before(span->to + draft.repair_time() + around(settings.interval / 2, random));
+    if (builder.kills_lose_disks())
+      track.not_before(span->to + builder.repair_time() + around(settings.interval / 2, random));
   }
-  draft.add(kills, Id::kKillAckers, Id::kRestartAckers, static_cast<int>(std::max<size_t>(1, most)));
+  builder.add(kills, Id::kKillAckers, Id::kRestartAckers, static_cast<int>(std::max<size_t>(1, most)));
 }
 
 }  // namespace

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "nemesis/draft.h"
+#include "nemesis/schedule_builder.h"
 
 namespace nemesis::faults {
 namespace {
@@ -18,26 +18,26 @@ constexpr Millis kSurelyOlder{3'000};
 
 constexpr char kLoseDisk[] = "lose-disk", kOldDisk[] = "old-disk", kLoseMany[] = "lose-many-disks";
 
-void draw_losses(Draft& draft, std::string_view name, const Nodes& nodes, size_t least, size_t most,
+void draw_losses(ScheduleBuilder& builder, std::string_view name, const Nodes& nodes, size_t least, size_t most,
                  Id action = Id::kLoseDisk) {
-  const Settings& settings = draft.settings;
+  const Settings& settings = builder.settings;
   Random random = random_of(name, settings.seed);
   // If the nemesis `old-disk` (which restores backups) is active too, space these disk losses further apart. That
   // leaves room between them for one of its faults and the recovery from it.
   const bool leaves_room =
       action != Id::kOldDisk && std::count(settings.nemeses.begin(), settings.nemeses.end(), kOldDisk) > 0;
-  const Millis room = leaves_room ? 2 * draft.repair_time() + settings.interval : Millis(0);
-  std::vector<Span> others = draft.no_kills();
-  for (Span& other : others) other.from -= draft.repair_time();
+  const Millis room = leaves_room ? 2 * builder.repair_time() + settings.interval : Millis(0);
+  std::vector<Span> others = builder.no_kills();
+  for (Span& other : others) other.from -= builder.repair_time();
   Track track(settings, settings.interval / 2, settings.interval / 4, std::move(others), random);
   const Millis since_copy = action == Id::kOldDisk ? kSurelyOlder : Millis(0);
   track.not_before(since_copy);
   std::vector<Strike> losses;
   while (const std::optional<Span> span = track.next()) {
     losses.push_back({*span, choose(nodes, least + random.below(most - least + 1), random)});
-    track.not_before(span->to + draft.repair_time() + room + since_copy + around(settings.interval / 2, random));
+    track.not_before(span->to + builder.repair_time() + room + since_copy + around(settings.interval / 2, random));
   }
-  draft.add(losses, action, Id::kRestart);
+  builder.add(losses, action, Id::kRestart);
   if (action != Id::kOldDisk) return;
   // Each backup is made after the recovery from the previous disk loss, and at least kSurelyOlder before it is
   // restored.
@@ -45,27 +45,27 @@ void draw_losses(Draft& draft, std::string_view name, const Nodes& nodes, size_t
   for (const Strike& loss : losses) {
     const Millis latest = std::max(earliest, loss.span.from - kSurelyOlder);
     const auto drawn = random.below(static_cast<uint64_t>((latest - earliest).count()) + 1);
-    draft.add(event_of(earliest + Millis(drawn), Id::kCopyDisk, loss.nodes));
-    earliest = loss.span.to + draft.repair_time();
+    builder.add(event_of(earliest + Millis(drawn), Id::kCopyDisk, loss.nodes));
+    earliest = loss.span.to + builder.repair_time();
   }
 }
 
-void draw_few_losses(Draft& draft) {
-  const Nodes nodes = draft.may_lose_disks();
-  draw_losses(draft, "lose-disk", nodes, 1, std::min(draft.most_lost_disks(), nodes.size()));
+void draw_few_losses(ScheduleBuilder& builder) {
+  const Nodes nodes = builder.may_lose_disks();
+  draw_losses(builder, "lose-disk", nodes, 1, std::min(builder.most_lost_disks(), nodes.size()));
 }
 
-void draw_old_disks(Draft& draft) {
-  const Nodes nodes = draft.may_lose_disks();
-  draw_losses(draft, "old-disk", nodes, 1, std::min(draft.most_lost_disks(), nodes.size()), Id::kOldDisk);
+void draw_old_disks(ScheduleBuilder& builder) {
+  const Nodes nodes = builder.may_lose_disks();
+  draw_losses(builder, "old-disk", nodes, 1, std::min(builder.most_lost_disks(), nodes.size()), Id::kOldDisk);
 }
 
 // Schedules losses of so many disks at once that acknowledged writes may be lost: at least W disks, and at most all but
 // one.
-void draw_many_losses(Draft& draft) {
-  const Nodes& nodes = draft.settings.nodes;
-  const size_t least = std::min(static_cast<size_t>(draft.settings.write_quorum), nodes.size());
-  draw_losses(draft, kLoseMany, nodes, least, std::max(nodes.size() - 1, least));
+void draw_many_losses(ScheduleBuilder& builder) {
+  const Nodes& nodes = builder.settings.nodes;
+  const size_t least = std::min(static_cast<size_t>(builder.settings.write_quorum), nodes.size());
+  draw_losses(builder, kLoseMany, nodes, least, std::max(nodes.size() - 1, least));
 }
 
 template <const char* name>

@@ -1,6 +1,6 @@
 #include <algorithm>
 
-#include "nemesis/draft.h"
+#include "nemesis/schedule_builder.h"
 
 namespace nemesis::faults {
 namespace {
@@ -10,23 +10,23 @@ using Id = FaultEvent::Action;
 
 // Returns how many members may be removed in a run. Each removal loses a disk, so the limit is W-1. If other faults
 // also lose disks, the limit is 0, because the two kinds of loss could overlap.
-int most_removals(const Draft& draft) {
-  const std::vector<std::string>& others = draft.settings.nemeses;
-  const bool disks_are_lost = draft.kills_lose_disks() || any_of(others, &Nemesis::loses_disks) ||
+int most_removals(const ScheduleBuilder& builder) {
+  const std::vector<std::string>& others = builder.settings.nemeses;
+  const bool disks_are_lost = builder.kills_lose_disks() || any_of(others, &Nemesis::loses_disks) ||
                               any_of(others, &Nemesis::needs_storage_server);
-  return disks_are_lost ? 0 : draft.settings.write_quorum - 1;
+  return disks_are_lost ? 0 : builder.settings.write_quorum - 1;
 }
 
 // Schedules membership changes: nodes join (one or two at once), leave, or die for good and are removed. Each change
 // waits for the previous one to finish. With `at_ack`, each change starts right when a write is acknowledged. The
 // departing node is then chosen at run time, among the nodes that acknowledged that write.
-void draw_changes(Draft& draft, bool at_ack) {
-  const Settings& settings = draft.settings;
+void draw_changes(ScheduleBuilder& builder, bool at_ack) {
+  const Settings& settings = builder.settings;
   Random random = random_of(at_ack ? "change-at-ack" : "membership", settings.seed);
   Track track(settings, settings.interval / 4, settings.interval / 2, {}, random);
   Nodes members = settings.nodes;
   Nodes spares = settings.spares;
-  int removals = most_removals(draft);
+  int removals = most_removals(builder);
   bool first = true;
   while (const std::optional<Span> span = track.next()) {
     FaultEvent event;
@@ -50,7 +50,7 @@ void draw_changes(Draft& draft, bool at_ack) {
     } else {
       break;
     }
-    draft.add(std::move(event));
+    builder.add(std::move(event));
     first = false;
   }
 }
@@ -66,7 +66,7 @@ std::string why_no_changes(const Settings& settings) {
 Nemesis membership() {
   return {.name = "membership",
           .what = "has nodes join, one or two at once, leave, and be removed after they have died for good",
-          .draw = [](Draft& draft) { draw_changes(draft, false); },
+          .draw = [](ScheduleBuilder& builder) { draw_changes(builder, false); },
           .why_not = why_no_changes,
           .actions = {Id::kJoin, Id::kLeave, Id::kRemove},
           .changes_members = true};
@@ -77,7 +77,7 @@ Nemesis change_at_ack() {
           .what =
               "as membership, but at the moment when a write is acknowledged; who goes is one of those that "
               "acknowledged it",
-          .draw = [](Draft& draft) { draw_changes(draft, true); },
+          .draw = [](ScheduleBuilder& builder) { draw_changes(builder, true); },
           .why_not = why_no_changes,
           .actions = {Id::kJoin, Id::kLeave, Id::kRemove},
           .changes_members = true,

@@ -1,6 +1,6 @@
 #include <set>
 
-#include "nemesis/draft.h"
+#include "nemesis/schedule_builder.h"
 
 namespace nemesis::faults {
 namespace {
@@ -8,17 +8,17 @@ namespace {
 using workloads::Random;
 using Id = FaultEvent::Action;
 
-void draw_bad_network(Draft& draft) {
-  const Settings& settings = draft.settings;
+void draw_bad_network(ScheduleBuilder& builder) {
+  const Settings& settings = builder.settings;
   Random random = random_of("bad-network", settings.seed);
-  Track track(settings, settings.interval / 4, settings.interval / 2, draft.repairs(), random);
+  Track track(settings, settings.interval / 4, settings.interval / 2, builder.repairs(), random);
   while (const std::optional<Span> span = track.next()) {
     FaultEvent bad = event_of(span->from, Id::kBadNetwork);
     bad.lost_percent = random.chance(70) ? between(1, 30, random) : 0;
     bad.doubled_percent = random.chance(50) ? between(1, 50, random) : 0;
     bad.disordered = random.chance(60) || bad.lost_percent + bad.doubled_percent == 0;
-    draft.add(bad);
-    draft.add(event_of(span->to, Id::kGoodNetwork));
+    builder.add(bad);
+    builder.add(event_of(span->to, Id::kGoodNetwork));
   }
 }
 
@@ -50,42 +50,43 @@ std::vector<Cut> draw_links(const Settings& settings, Random& random) {
   return links;
 }
 
-void draw_slow_links(Draft& draft) {
-  const Settings& settings = draft.settings;
+void draw_slow_links(ScheduleBuilder& builder) {
+  const Settings& settings = builder.settings;
   Random random = random_of("slow-links", settings.seed);
-  Track track(settings, settings.interval / 4, settings.interval / 2, draft.repairs(), random);
+  Track track(settings, settings.interval / 4, settings.interval / 2, builder.repairs(), random);
   while (const std::optional<Span> span = track.next()) {
     FaultEvent slow = event_of(span->from, Id::kSlowLinks);
     // The delay makes a coordinator try other nodes, but is too short to trigger the failure detector.
     slow.delay = Millis(between(1, 8, random) * 40);
     slow.cuts = draw_links(settings, random);
-    draft.add(std::move(slow));
-    draft.add(event_of(span->to, Id::kFastLinks));
+    builder.add(std::move(slow));
+    builder.add(event_of(span->to, Id::kFastLinks));
   }
 }
 
-void draw_narrow_links(Draft& draft) {
-  const Settings& settings = draft.settings;
+void draw_narrow_links(ScheduleBuilder& builder) {
+  const Settings& settings = builder.settings;
   Random random = random_of("narrow-links", settings.seed);
-  Track track(settings, settings.interval / 4, settings.interval / 2, draft.repairs(), random);
+  Track track(settings, settings.interval / 4, settings.interval / 2, builder.repairs(), random);
   while (const std::optional<Span> span = track.next()) {
     FaultEvent narrow = event_of(span->from, Id::kNarrowLinks);
     narrow.kilobits_per_second = 64 << between(0, 4, random);
     narrow.cuts = draw_links(settings, random);
-    draft.add(std::move(narrow));
-    draft.add(event_of(span->to, Id::kWideLinks));
+    builder.add(std::move(narrow));
+    builder.add(event_of(span->to, Id::kWideLinks));
   }
 }
 
-void draw_resets(Draft& draft) {
-  const Settings& settings = draft.settings;
+void draw_resets(ScheduleBuilder& builder) {
+  const Settings& settings = builder.settings;
   Random random = random_of("reset-connections", settings.seed);
-  Track track(settings, settings.interval / 4, settings.interval / 4, draft.and_nobody_left(draft.repairs()), random);
+  Track track(settings, settings.interval / 4, settings.interval / 4, builder.and_nobody_left(builder.repairs()),
+              random);
   while (const std::optional<Span> span = track.next()) {
-    const Nodes living = without(settings.nodes, draft.deaths(), *span);
+    const Nodes living = without(settings.nodes, builder.deaths(), *span);
     if (living.empty()) continue;
     const size_t count = one_or_minority(settings.nodes.size(), random);
-    draft.add(event_of(span->from, Id::kResetConnections, aimed(settings, living, count, random)));
+    builder.add(event_of(span->from, Id::kResetConnections, aimed(settings, living, count, random)));
   }
 }
 

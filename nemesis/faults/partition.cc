@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "nemesis/draft.h"
+#include "nemesis/schedule_builder.h"
 
 namespace nemesis::faults {
 namespace {
@@ -28,10 +28,10 @@ std::string_view shape_for(const std::string& aim, std::string_view drawn) {
   return drawn;
 }
 
-void draw_partitions(Draft& draft) {
-  const Settings& settings = draft.settings;
+void draw_partitions(ScheduleBuilder& builder) {
+  const Settings& settings = builder.settings;
   Random random = random_of("partition", settings.seed);
-  Track track(settings, settings.interval / 4, settings.interval / 2, draft.repairs(), random);
+  Track track(settings, settings.interval / 4, settings.interval / 2, builder.repairs(), random);
   track.outlast_elections();
   const std::vector<std::string> named = shapes_in(settings.partition_shape);
   std::vector<std::string_view> shapes;
@@ -47,8 +47,8 @@ void draw_partitions(Draft& draft) {
     start.shape = shape;
     start.cuts = std::move(partition.cuts);
     start.sides = std::move(partition.sides);
-    draft.add(std::move(start));
-    draft.add(event_of(span->to, Id::kHeal));
+    builder.add(std::move(start));
+    builder.add(event_of(span->to, Id::kHeal));
   }
 }
 

@@ -1,6 +1,6 @@
 #include <algorithm>
 
-#include "nemesis/draft.h"
+#include "nemesis/schedule_builder.h"
 
 namespace nemesis::faults {
 namespace {
@@ -12,12 +12,12 @@ using Id = FaultEvent::Action;
 // progress. Otherwise a cut would rarely hit a sync.
 constexpr Millis kTearingLead{250};
 
-void draw_power_losses(Draft& draft) {
-  const Settings& settings = draft.settings;
+void draw_power_losses(ScheduleBuilder& builder) {
+  const Settings& settings = builder.settings;
   Random random = random_of("power-loss", settings.seed);
-  std::vector<Span> others = draft.no_kills();
-  for (const Strike& death : draft.deaths()) others.push_back(death.span);
-  Track track(settings, settings.interval / 3, settings.interval / 4, draft.and_nobody_left(others), random);
+  std::vector<Span> others = builder.no_kills();
+  for (const Strike& death : builder.deaths()) others.push_back(death.span);
+  Track track(settings, settings.interval / 3, settings.interval / 4, builder.and_nobody_left(others), random);
   std::vector<Strike> cuts;
   std::vector<Strike> tears;
   while (const std::optional<Span> span = track.next()) {
@@ -30,8 +30,8 @@ void draw_power_losses(Draft& draft) {
   }
   // Events with equal timestamps keep the order in which they are added. Add the power cuts first, so that each happens
   // while syncs are still slow.
-  draft.add(cuts, Id::kCutPower, Id::kRestart);
-  draft.add(tears, Id::kTearDisk, Id::kGoodDisk);
+  builder.add(cuts, Id::kCutPower, Id::kRestart);
+  builder.add(tears, Id::kTearDisk, Id::kGoodDisk);
 }
 
 }  // namespace

@@ -1,6 +1,6 @@
 #include <algorithm>
 
-#include "nemesis/draft.h"
+#include "nemesis/schedule_builder.h"
 
 namespace nemesis::faults {
 namespace {
@@ -10,21 +10,21 @@ using Id = FaultEvent::Action;
 
 // Schedules a rolling upgrade: each node is back before the next one goes down. Shortens the interval if needed, so
 // that every node gets upgraded within the run.
-void draw_upgrades(Draft& draft) {
-  Settings paced = draft.settings;
+void draw_upgrades(ScheduleBuilder& builder) {
+  Settings paced = builder.settings;
   paced.interval = std::min(paced.interval, paced.time_limit * 3 / 4 / static_cast<int>(paced.nodes.size()));
   paced.least_rest = Millis(0);
   Random random = random_of("upgrade", paced.seed);
-  Track track(paced, paced.interval / 2, paced.interval / 4, draft.no_kills(), random);
+  Track track(paced, paced.interval / 2, paced.interval / 4, builder.no_kills(), random);
   std::vector<Strike> restarts;
   for (const std::string& node : shuffled(paced.nodes, random)) {
     const std::optional<Span> span = track.next();
     if (!span) break;
-    draft.add(event_of(span->from, Id::kUpgrade, {node}));
+    builder.add(event_of(span->from, Id::kUpgrade, {node}));
     // A node that is already dead needs no kill: its restart uses the new program.
-    if (!without({node}, draft.deaths(), *span).empty()) restarts.push_back({*span, {node}});
+    if (!without({node}, builder.deaths(), *span).empty()) restarts.push_back({*span, {node}});
   }
-  draft.add(restarts, Id::kKill, Id::kRestart);
+  builder.add(restarts, Id::kKill, Id::kRestart);
 }
 
 }  // namespace

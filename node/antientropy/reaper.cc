@@ -20,7 +20,7 @@ bool is_tombstone(std::string_view bytes) {
 }
 
 void Reaper::tick(Turn& turn) {
-  if (replica_.hooks.mended(mend::Role::kTombstones)) return;
+  if (replica_.hooks.has_plugin(plugin::Role::kTombstones)) return;
   if (!round_.tombstones.empty() && turn.now >= round_.ends) round_ = Round{};
   const unsigned slots = replica_.hooks.planted(Bug::kReapEarly) ? kSlots : kSlots / kTicks;
   look(turn.now, next_slot_, next_slot_ + slots);

@@ -51,8 +51,8 @@ class Coordinator {
   // records that this node does not store. Otherwise its next write of the key could reuse a dot or lower a total.
   void remember(const std::string& key, const Record& record);
 
-  // Set only if a student's plug-in (mend/part.h) replaces the built-in read repair. Called when the replicas' answers
-  // to a read differ. The callback must call on_repaired() to release the reply to the client.
+  // Set only if a student's plug-in (plugin/part.h) replaces the built-in read repair. Called when the replicas'
+  // answers to a read differ. The callback must call on_repaired() to release the reply to the client.
   std::function<void(const Request& request)> repair_elsewhere;
   void on_repaired(Turn& turn, uint64_t request);
 

@@ -14,7 +14,8 @@ void Handoff::deliver(Turn& turn) {
       ++it;
     }
   }
-  if (replica_.hints.size() == 0 || replica_.guard.may_resurrect || replica_.hooks.mended(mend::Role::kHints)) return;
+  if (replica_.hints.size() == 0 || replica_.guard.may_resurrect || replica_.hooks.has_plugin(plugin::Role::kHints))
+    return;
   for (NodeIndex home = 0; home < replica_.nodes().size(); ++home) {
     if (home == replica_.self() || !replica_.up(home, turn.now)) continue;
     if (replica_.stays(home)) deliver_to(turn, home);  // readdress() handles hints for leaving nodes

@@ -7,13 +7,13 @@ namespace node {
 void Liveness::grow(size_t nodes, NodeIndex self) {
   self_ = self;
   Peer silent;
-  silent.heard = silent.met = silent.reached = silent.vouched = started_ - patience();
+  silent.heard = silent.met = silent.reached = silent.vouched = started_ - timeout();
   peers_.resize(nodes, silent);
 }
 
 void Liveness::begin(Instant now) {
   started_ = now;
-  for (Peer& peer : peers_) peer.heard = peer.met = peer.reached = peer.vouched = now - patience();
+  for (Peer& peer : peers_) peer.heard = peer.met = peer.reached = peer.vouched = now - timeout();
 }
 
 bool Liveness::heard(NodeIndex peer, bool hears_us, Instant now) {

@@ -31,7 +31,7 @@ class Liveness {
   bool heard(NodeIndex peer, bool hears_us, Instant now);
   // Whether a heartbeat from the peer has arrived recently, regardless of whether the peer receives ours. This node
   // includes the result in its own heartbeats.
-  bool hears(NodeIndex peer, Instant now) const { return peer == self_ || now - peers_[peer].heard < patience(); }
+  bool hears(NodeIndex peer, Instant now) const { return peer == self_ || now - peers_[peer].heard < timeout(); }
   // Whether the peer's heartbeat is overdue, so that the peer should be asked for one. Always false in a small cluster,
   // where every heartbeat goes to all peers.
   bool late(NodeIndex peer, Instant now) const {
@@ -43,7 +43,7 @@ class Liveness {
   // Whether the peer is alive but unreachable from this node. The check works like SWIM's indirect probe (§4.1), but
   // needs no extra messages, because every heartbeat lists the nodes that its sender hears.
   bool cut_off(NodeIndex peer, Instant now) const {
-    return !up(peer, now) && (now - peers_[peer].vouched < patience() || hears(peer, now));
+    return !up(peer, now) && (now - peers_[peer].vouched < timeout() || hears(peer, now));
   }
   // Records that the connection to the peer broke or was restored. A broken connection does not mark the peer as down,
   // but halves the peer's timeout. Returns true if the connection's state changed.
@@ -74,9 +74,9 @@ class Liveness {
     bool was_up = false;  // whether the peer was up at the last tick
     bool linked = true;
   };
-  Duration patience() const { return suspect_after_ + between_turns_; }
+  Duration timeout() const { return suspect_after_ + between_turns_; }
   bool lately_reached(const Peer& peer, Instant now) const {
-    return now - peer.reached < (peer.linked ? patience() : between_turns_ + suspect_after_ / 2);
+    return now - peer.reached < (peer.linked ? timeout() : between_turns_ + suspect_after_ / 2);
   }
 
   NodeIndex self_ = Directory::kNobody;

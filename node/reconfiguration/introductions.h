@@ -1,7 +1,7 @@
 // The Hello exchange (wire/message.h), which answers four questions about this node and its peers.
 //
 // Do all members run the current version? Only the current version sends Hello. Tables with a cluster name, which
-// commit db89b7f cannot read, are written only after every member has sent one.
+// version 0.1.0 cannot read, are written only after every member has sent one.
 //
 // Were all members started with the same settings? Each node derives the first routing table from its own settings. A
 // node whose table differs from most others refuses clients' requests.

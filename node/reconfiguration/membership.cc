@@ -13,10 +13,10 @@ namespace node {
 
 namespace {
 
-constexpr Duration kCommandPatience = std::chrono::seconds(10);
+constexpr Duration kCommandTimeout = std::chrono::seconds(10);
 // How long a member keeps trying to carry out a join request. A short time is enough, because the joining node repeats
 // its request.
-constexpr Duration kJoinPatience = std::chrono::seconds(3);
+constexpr Duration kJoinTimeout = std::chrono::seconds(3);
 constexpr Duration kJoinInterval = std::chrono::milliseconds(500);
 constexpr Duration kSpeakInterval = std::chrono::milliseconds(20);
 constexpr Duration kRemindInterval = std::chrono::seconds(1);
@@ -264,7 +264,7 @@ void Membership::on_join(Turn& turn, const Join& request) {
   auto known =
       std::find_if(pending_.begin(), pending_.end(), [&](const PendingChange& w) { return w.change == change; });
   if (known == pending_.end()) known = pending_.insert(known, PendingChange{std::move(change), std::nullopt, {}});
-  known->until = std::max(known->until, turn.now + kJoinPatience);
+  known->until = std::max(known->until, turn.now + kJoinTimeout);
   advance_changes(turn);
 }
 
@@ -300,7 +300,7 @@ void Membership::maintain_votes(Turn& turn) {
   renewal.disk = voters.disk();
   const auto asked = [&](const PendingChange& request) { return request.change == renewal; };
   if (voters.must_be_named() && std::none_of(pending_.begin(), pending_.end(), asked)) {
-    pending_.push_back({std::move(renewal), std::nullopt, turn.now + kCommandPatience});
+    pending_.push_back({std::move(renewal), std::nullopt, turn.now + kCommandTimeout});
   }
   std::vector<std::string> dead;
   for (const PendingChange& request : pending_) {
@@ -394,7 +394,7 @@ void Membership::command(Turn& turn, ClientId client, uint64_t ticket, const Wor
   if (!replica_.member()) {
     return answer(refusal_reply(Error::Kind::kUnavailable, "this node is no member of a cluster"));
   }
-  pending_.push_back({std::move(change), std::pair(client, ticket), turn.now + kCommandPatience});
+  pending_.push_back({std::move(change), std::pair(client, ticket), turn.now + kCommandTimeout});
   advance_changes(turn);
 }
 

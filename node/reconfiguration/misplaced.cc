@@ -38,7 +38,7 @@ std::vector<NodeIndex> MisplacedRecords::homes(Slot slot) const {
 void MisplacedRecords::tick(Turn& turn) {
   if (replica_.table().epoch == 0) return;
   if (!replica_.member()) return forget_some(turn);
-  if (replica_.hooks.keeps_what_is_not_its_own() || replica_.hooks.mended(mend::Role::kTables)) return;
+  if (replica_.hooks.keeps_what_is_not_its_own() || replica_.hooks.has_plugin(plugin::Role::kTables)) return;
   for (auto it = moving_.begin(); it != moving_.end();) {
     // Discard handovers that have timed out, so that they start again.
     const bool late = turn.now - it->second.since > replica_.options().request_timeout;

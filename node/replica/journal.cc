@@ -19,7 +19,7 @@ uint64_t Journal::write(Turn& turn, Timers& timers, Table table, const std::stri
   if (hooks_.planted(Bug::kPersistLate)) {
     late_.push_back(std::move(persist));
     timers.add(turn.now + kLateness, {Timer::Kind::kLatePersist, number});
-  } else if (hooks_.mended(mend::Role::kJournal)) {
+  } else if (hooks_.has_plugin(plugin::Role::kJournal)) {
     late_.push_back(std::move(persist));
   } else {
     turn.effects.emplace_back(std::move(persist));

@@ -68,7 +68,7 @@ class Journal {
 
   const TestHooks& hooks() const { return hooks_; }
 
-  // ---- Delayed writes, used by Bug::kPersistLate and by a student's journal plug-in (mend/part.h)
+  // ---- Delayed writes, used by Bug::kPersistLate and by a student's journal plug-in (plugin/part.h)
   struct Wait {
     uint64_t number;
     Continuation then;

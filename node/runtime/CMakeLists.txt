@@ -24,7 +24,7 @@ cold_sources(node_runtime
   command_line.cc
   config_file.cc
   entropy.cc
-  mended_library.cc)
+  plugin_library.cc)
 target_link_libraries(node_runtime
   PUBLIC node_core PkgConfig::libevent Threads::Threads
   PRIVATE PkgConfig::lmdb PkgConfig::hiredis PkgConfig::tomlplusplus CLI11::CLI11 fmt::fmt)

@@ -27,7 +27,7 @@ namespace node {
 struct Greeting {
   std::string name;
   std::string life;              // the ID of the sender's current process run (its incarnation)
-  std::optional<Origin> origin;  // missing if the sender runs the old build (commit db89b7f)
+  std::optional<Origin> origin;  // missing if the sender runs the old build (version 0.1.0)
 };
 
 // Bounds of one connection.

@@ -45,7 +45,7 @@ std::string durability_of(bool append_only, const std::string& sync) {
 
 RedisKeeper::Try RedisKeeper::open() {
   if (!reached_) {
-    Try there = attempt([] { return RedisResult<void>(); }, options_.patience);
+    Try there = attempt([] { return RedisResult<void>(); }, options_.timeout);
     if (!there || *there) return there;
     reached_ = link_.now();
   }
@@ -54,15 +54,15 @@ RedisKeeper::Try RedisKeeper::open() {
 }
 
 RedisKeeper::Try RedisKeeper::read() {
-  return attempt([this] { return image_.read(); }, options_.patience);
+  return attempt([this] { return image_.read(); }, options_.timeout);
 }
 
 RedisKeeper::Try RedisKeeper::commit(const std::vector<Persist>& batch) {
-  return attempt([&] { return image_.commit(batch); }, options_.patience);
+  return attempt([&] { return image_.commit(batch); }, options_.timeout);
 }
 
-// Connects if necessary, and runs `action` once. `patience` is how long to keep retrying while Redis does not answer.
-RedisKeeper::Try RedisKeeper::attempt(const std::function<RedisResult<void>()>& action, Duration patience) {
+// Connects if necessary, and runs `action` once. `timeout` is how long to keep retrying while Redis does not answer.
+RedisKeeper::Try RedisKeeper::attempt(const std::function<RedisResult<void>()>& action, Duration timeout) {
   const Instant began = link_.now();
   const Waiting waiting = std::exchange(waiting_, std::nullopt).value_or(Waiting{began, began, kFirstPause});
   const RedisResult<void> done = connect().and_then(action);
@@ -75,7 +75,7 @@ RedisKeeper::Try RedisKeeper::attempt(const std::function<RedisResult<void>()>& 
   const RedisTrouble& trouble = done.error();
   const bool refuses = trouble.kind == RedisTrouble::Kind::kRefusing && !hurried_;
   const bool lasts = trouble.kind == RedisTrouble::Kind::kLasting || (refuses && options_.bug == Bug::kGiveUpEarly);
-  const Instant deadline = refuses ? waiting.began + kLongestRefusal : waiting.heard + patience;
+  const Instant deadline = refuses ? waiting.began + kLongestRefusal : waiting.heard + timeout;
   if (lasts || link_.now() + waiting.pause > deadline) {
     return tl::unexpected(fmt::format("redis at {}: {}", options_.address.text(), trouble.what));
   }

@@ -46,7 +46,7 @@ class RedisKeeper {
     Duration pause;
   };
 
-  Try attempt(const std::function<RedisResult<void>()>& action, Duration patience);
+  Try attempt(const std::function<RedisResult<void>()>& action, Duration timeout);
   RedisResult<void> connect();
   RedisResult<void> find_no_other_node(Instant since);
   RedisResult<std::string> read_settings();

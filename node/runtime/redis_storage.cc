@@ -35,7 +35,7 @@ class HiredisLink : public RedisLink {
 
   RedisResult<void> connect() override {
     const RedisAddress& address = options_.address;
-    const timeval limit{options_.patience.count() / 1000, options_.patience.count() % 1000 * 1000};
+    const timeval limit{options_.timeout.count() / 1000, options_.timeout.count() % 1000 * 1000};
     connection_.reset(address.path.empty() ? redisConnectWithTimeout(address.host.c_str(), address.port, limit)
                                            : redisConnectUnixWithTimeout(address.path.c_str(), limit));
     if (!connection_) return tl::unexpected(RedisTrouble{"no memory for a connection"});

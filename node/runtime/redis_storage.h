@@ -29,7 +29,7 @@ struct RedisOptions {
   RedisAddress address;
   std::string name;  // this node's name, for log lines
   // Storage fails if Redis is unreachable or silent for longer than this.
-  std::chrono::milliseconds patience{10'000};
+  std::chrono::milliseconds timeout{10'000};
   Bug bug = Bug::kNone;
 };
 

@@ -19,7 +19,7 @@ constexpr int kRoundsPerTurn = 16;
 // The clock is read only once per this many inputs, because reading it is slow compared with handling one input.
 constexpr size_t kStepsPerClockRead = 16;
 constexpr size_t kInputsPerPrefetch = 32;
-constexpr auto kFinalPatience = std::chrono::milliseconds(300);
+constexpr auto kFinalTimeout = std::chrono::milliseconds(300);
 
 Instant monotonic_now() { return std::chrono::steady_clock::now().time_since_epoch(); }
 
@@ -277,7 +277,7 @@ int Runtime::shut_down() {
     storage_->wait_until_idle();
     turn();
   }
-  server_.flush_finally(kFinalPatience);
+  server_.flush_finally(kFinalTimeout);
   storage_.reset();
   if (!halt_) {
     log_line(options_.name, "stopped");

@@ -220,8 +220,8 @@ void Server::stop_accepting() {
   for (const auto& entry : connections_) entry.second->stop_reading();
 }
 
-void Server::flush_finally(std::chrono::milliseconds patience) {
-  const auto deadline = std::chrono::steady_clock::now() + patience;
+void Server::flush_finally(std::chrono::milliseconds timeout) {
+  const auto deadline = std::chrono::steady_clock::now() + timeout;
   while (true) {
     flush();
     std::vector<pollfd> waiting;

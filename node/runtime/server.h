@@ -46,8 +46,8 @@ class Server {
   void flush();
 
   void stop_accepting();
-  // Sends the remaining output before the process exits. Waits at most `patience` for slow readers.
-  void flush_finally(std::chrono::milliseconds patience);
+  // Sends the remaining output before the process exits. Waits at most `timeout` for slow readers.
+  void flush_finally(std::chrono::milliseconds timeout);
 
   size_t connections() const { return connections_.size(); }
 

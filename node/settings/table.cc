@@ -290,8 +290,8 @@ std::vector<Setting> for_tests() {
        .example = "forget-hints"},
       {.name = "mend",
        .argument = "FILE",
-       .help = "A library that replaces a part of this node, written by a student of the course (node/mend/part.h)",
-       .form = forms::text(&Options::mend)},
+       .help = "A library that replaces a part of this node, written by a student of the course (node/plugin/part.h)",
+       .form = forms::text(&Options::plugin_file)},
       {.name = "rare-paths",
        .argument = "N",
        .help = "A seed that makes seldom-used code run often, with tiny limits, short times and late answers. It "

@@ -67,10 +67,10 @@ Verdict good_quorums(const Options& options) {
 }
 
 Verdict good_experiment(const Options& options) {
-  const bool mended = options.hints || options.anti_entropy || options.mode != Mode::kStrict;
-  if (!options.non_expanding || !mended) return {};
+  const bool repairs = options.hints || options.anti_entropy || options.mode != Mode::kStrict;
+  if (!options.non_expanding || !repairs) return {};
   return tl::unexpected<std::string>(
-      "experiment non-expanding needs mode strict, and hints and anti_entropy off: they mend what it measures");
+      "experiment non-expanding needs mode strict, and hints and anti_entropy off: they repair what it measures");
 }
 
 int64_t number_of(const Setting& setting, const Options& options) {

@@ -1,7 +1,7 @@
 // The greeting that opens a connection between nodes, `PEER name life`, and the rules for accepting it.
 //
 // `life` is the sender's incarnation (a random id, new at every start), followed by its cluster, disk and address. Old
-// nodes (commit db89b7f) use only the incarnation. The greeting lets the receiver detect three mistakes before it reads
+// nodes (version 0.1.0) use only the incarnation. The greeting lets the receiver detect three mistakes before it reads
 // any message: a node of another cluster, a second node with the same name, and a copied disk.
 //
 // These functions are pure. The runtime calls them for each new connection, with the data that the core published in

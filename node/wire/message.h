@@ -311,7 +311,7 @@ struct DiskAge {
   friend bool operator==(const DiskAge&, const DiskAge&) = default;
   static void fields(auto& wire, auto& m) { wire(m.disk, m.life, m.age); }
 };
-// A node's description of itself, sent on first contact, after a change, and periodically. Old nodes (commit db89b7f)
+// A node's description of itself, sent on first contact, after a change, and periodically. Old nodes (version 0.1.0)
 // never send Hello and ignore it, so receiving one also shows that the sender supports the current formats.
 struct Hello {
   static constexpr std::string_view kKind = "HELLO";
@@ -329,7 +329,7 @@ struct Hello {
   }
 };
 
-// A message between students' plug-ins (mend/part.h). A node without a plug-in ignores it.
+// A message between students' plug-ins (plugin/part.h). A node without a plug-in ignores it.
 struct PartMessage {
   static constexpr std::string_view kKind = "PART";
   std::string kind;

@@ -20,7 +20,7 @@ namespace harness {
 
 namespace {
 
-using checkers::Judging;
+using checkers::CheckOptions;
 using checkers::linear::Answer;
 
 constexpr int kLinearRounds = 5;
@@ -76,8 +76,8 @@ struct Measured {
 
 Measured measure(const checkers::linear::History& history, bool linearizable) {
   Workers workers(kThreads);
-  Judging how;
-  how.for_each = [&workers](size_t count, const Judging::Work& work) { workers.for_each(count, work); };
+  CheckOptions how;
+  how.for_each = [&workers](size_t count, const CheckOptions::Work& work) { workers.for_each(count, work); };
   how.clock = [] { return std::chrono::steady_clock::now().time_since_epoch(); };
 
   Measured measured;

@@ -138,7 +138,7 @@ int bench_files(const BenchFlags& flags) {
   };
   Terminal terminal(stdout);
   Workers workers(2);
-  const auto for_each = [&workers](size_t count, const checkers::Judging::Work& work) {
+  const auto for_each = [&workers](size_t count, const checkers::CheckOptions::Work& work) {
     workers.for_each(count, work);
   };
   terminal.print_line("From a file to its verdict, by two threads\n");
@@ -159,7 +159,7 @@ int bench_files(const BenchFlags& flags) {
       std::ifstream in(path, std::ios::binary);
       auto packed = checkers::read_packed_history(in, {.for_each = for_each});
       if (!packed) return;
-      const checkers::Judging how{.only = one.checkers, .for_each = for_each};
+      const checkers::CheckOptions how{.only = one.checkers, .for_each = for_each};
       auto judgement = checkers::judge_packed(*packed, how);
       if (!judgement) {
         const checkers::History history = unpack(std::move(*packed));

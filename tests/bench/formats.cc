@@ -77,7 +77,9 @@ double seconds_to_read(const Sample& sample, Workers& workers) {
   for (int round = 0; round < kReadings; ++round) {
     std::istringstream in(sample.text);
     checkers::Reading how;
-    how.for_each = [&workers](size_t count, const checkers::Judging::Work& work) { workers.for_each(count, work); };
+    how.for_each = [&workers](size_t count, const checkers::CheckOptions::Work& work) {
+      workers.for_each(count, work);
+    };
     const auto began = SteadyClock::now();
     const auto history = checkers::read_history(in, how);
     const std::chrono::duration<double> took = SteadyClock::now() - began;

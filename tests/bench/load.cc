@@ -23,7 +23,7 @@ namespace harness {
 namespace {
 
 using Clock = std::chrono::steady_clock;
-constexpr auto kPatience = std::chrono::seconds(2);
+constexpr auto kTimeout = std::chrono::seconds(2);
 constexpr auto kLate = std::chrono::milliseconds(10);
 
 tl::unexpected<std::string> failure(const char* what) {
@@ -85,7 +85,7 @@ class Load {
         result_.seconds = std::chrono::duration<double>(now - began).count();
         last_ = now;
       }
-      if (over && (open_ == 0 || now - last_ > kPatience)) break;
+      if (over && (open_ == 0 || now - last_ > kTimeout)) break;
       if (auto moved = move(); !moved) return tl::unexpected(moved.error());
     }
     std::sort(result_.ok_us.begin(), result_.ok_us.end());

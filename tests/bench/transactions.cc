@@ -172,7 +172,7 @@ int bench_transactions(const BenchFlags& flags) {
   bool all_right = true;
   for (const TransactionRow& row : rows) {
     const checkers::History history = TransactionHistory(row.shape).run();
-    checkers::Judging how;
+    checkers::CheckOptions how;
     how.only = {row.shape.on_lists ? "list-append" : "rw-register"};
     checkers::Judgement judgement;
     const HighWater memory;

@@ -112,7 +112,7 @@ struct Forger : Part {
 };
 std::unique_ptr<Part> forger(Node& node) { return std::make_unique<Forger>(node); }
 CPP
-sed -i 's/^const Plug mend::kPlug.*/std::unique_ptr<Part> forger(Node\&);\nconst Plug mend::kPlug = {Role::kTombstones, forger};/' tombstones.cc
+sed -i 's/^const Plug plugin::kPlug.*/std::unique_ptr<Part> forger(Node\&);\nconst Plug plugin::kPlug = {Role::kTombstones, forger};/' tombstones.cc
 scores 0 "the part failed in n"
 
 # A submission must score 0 if it has no plug-in, or if its plug-in replaces the wrong component of the node. Otherwise

@@ -60,7 +60,7 @@ says 1 "cart.add door milk 1" "$harness" lab check
 sed -i 's/node.erase_note(.*/std::vector<int>().at(0) = 1;/' hints.cc
 says 1 "vector::" "$harness" lab check
 sed -i '/kPlug/d' hints.cc
-says 1 "defines no mend::kPlug" "$harness" lab check
+says 1 "defines no plugin::kPlug" "$harness" lab check
 
 # Checks two things. The replay command that `lab check` prints works from outside the work folder. And the check fails
 # if the student's code calls exit().

@@ -20,8 +20,8 @@ using nemesis::FaultEvent;
 namespace {
 
 constexpr std::chrono::milliseconds kPublishInterval{100};
-constexpr std::chrono::milliseconds kLastWords{300};      // how long to wait for the last events to be sent
-constexpr std::chrono::milliseconds kTryPatience{3'000};  // longer than a node's timeout
+constexpr std::chrono::milliseconds kLastWords{300};     // how long to wait for the last events to be sent
+constexpr std::chrono::milliseconds kTryTimeout{3'000};  // longer than a node's timeout
 constexpr size_t kNotes = 50;
 constexpr size_t kShownSiblings = 20;
 
@@ -294,7 +294,7 @@ void Dashboard::try_value(const http::Request& request, const http::Server::Repl
 
 void Dashboard::next_step(const std::shared_ptr<Try>& attempt) {
   const Request& request = attempt->requests[attempt->replies.size()];
-  attempt->connection->send(request, kTryPatience, [this, attempt](const Connection::Outcome& outcome) {
+  attempt->connection->send(request, kTryTimeout, [this, attempt](const Connection::Outcome& outcome) {
     if (attempt->replies.empty())
       attempt->milliseconds = std::chrono::duration<double, std::milli>(cluster_.loop.now() - attempt->began).count();
     if (outcome.answered) attempt->replies.push_back(outcome.reply);

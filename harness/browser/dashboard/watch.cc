@@ -11,7 +11,7 @@ Watch::Watch(Loop& loop, Connector& connector, const System& system, const std::
     : loop_(loop),
       system_(system),
       inspector_(system.traits().inspector),
-      timeout_(inspector_ == nullptr ? ping_timeout : kPatience) {
+      timeout_(inspector_ == nullptr ? ping_timeout : kTimeout) {
   requests_ = inspector_ == nullptr ? std::vector<Request>{system.ping().request} : inspector_->report_requests();
   for (const Host& host : hosts) {
     auto& look = looks_[host.name];
@@ -64,7 +64,7 @@ void Watch::told(Look& look, const Connection::Outcome& outcome) {
 
 void Watch::ask_for_ranges(Look& look, int64_t table) {
   table_ = table;
-  look.connection->send(inspector_->ranges_request(), kPatience, [this, &look](const Connection::Outcome& outcome) {
+  look.connection->send(inspector_->ranges_request(), kTimeout, [this, &look](const Connection::Outcome& outcome) {
     auto ranges = outcome.answered ? inspector_->ranges(outcome.reply) : tl::unexpected(outcome.why);
     if (ranges) {
       ranges_ = std::move(*ranges);
@@ -77,7 +77,7 @@ void Watch::ask_for_ranges(Look& look, int64_t table) {
 
 void Watch::ask_for_page(Look& look) {
   look.next_page = loop_.now() + kPageInterval;
-  look.connection->send(system_.traits().dumps->page_request(look.cursor), kPatience,
+  look.connection->send(system_.traits().dumps->page_request(look.cursor), kTimeout,
                         [this, &look](const Connection::Outcome& outcome) {
                           if (outcome.answered) read_page(look, outcome.reply);
                           pause(look);

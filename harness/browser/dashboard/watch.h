@@ -44,7 +44,7 @@ class Watch {
   checkers::Map siblings() const;
 
   static constexpr std::chrono::milliseconds kInterval{200};
-  static constexpr std::chrono::milliseconds kPatience{400};
+  static constexpr std::chrono::milliseconds kTimeout{400};
   // How often the dashboard fetches the next few hundred records of the nodes' data. It scans these records for keys
   // with siblings.
   static constexpr std::chrono::milliseconds kPageInterval{1'000};

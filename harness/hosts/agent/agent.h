@@ -36,7 +36,7 @@ struct AgentSetup {
   std::map<std::string, Place> machines;  // by name
   std::string folder;                     // for the logs of processes
   uint64_t memory_mb = 0;                 // the memory limit of each process with its descendants; 0: no limit
-  Channel::Patience lease = {};           // the harness counts as gone after this much silence
+  Channel::Timeout lease = {};            // the harness counts as gone after this much silence
   int stop_fd = -1;                       // the agent stops when this descriptor is readable
   // Translates a process id into the id that the harness sees.
   std::function<pid_t(pid_t)> outside_pid = [](pid_t pid) { return pid; };

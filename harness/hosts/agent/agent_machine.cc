@@ -23,9 +23,9 @@ Machine::Result<std::string> AgentLink::request(const Message& message, std::chr
   const std::lock_guard lock(speaking_);
   if (std::string why = why_lost(); !why.empty()) return tl::unexpected(std::move(why));
   if (message[0] == "start") machine_of_[message[2]] = message[1];
-  if (const auto sent = channel_.send(message, patience_); !sent) return lose(sent.error());
+  if (const auto sent = channel_.send(message, timeout_); !sent) return lose(sent.error());
   while (true) {
-    auto answer = channel_.receive(patience_ ? Channel::Patience(*patience_ + takes) : std::nullopt);
+    auto answer = channel_.receive(timeout_ ? Channel::Timeout(*timeout_ + takes) : std::nullopt);
     if (!answer) return lose(answer.error());
     if (took_end(*answer)) continue;
     if (answer->size() != 2) return lose(Channel::Failure::kGarbled);
@@ -37,7 +37,7 @@ Machine::Result<std::string> AgentLink::request(const Message& message, std::chr
 std::vector<ProcessEnd> AgentLink::take_ends(const std::string& machine) {
   if (const std::unique_lock idle(speaking_, std::try_to_lock); idle) {
     while (why_lost().empty() && channel_.readable()) {
-      const auto message = channel_.receive(patience_);
+      const auto message = channel_.receive(timeout_);
       if (!message || !took_end(*message)) lose(message ? Channel::Failure::kGarbled : message.error());
     }
   }

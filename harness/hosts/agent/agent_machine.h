@@ -22,9 +22,9 @@ class AgentLink {
   // Returns the error message for a lost connection to the agent.
   using Explain = std::function<std::string(Channel::Failure)>;
 
-  // `patience` is the timeout for an answer. It is added to the time that the requested operation itself may take.
-  AgentLink(Channel channel, Channel::Patience patience, Explain explain)
-      : channel_(channel), patience_(patience), explain_(std::move(explain)) {}
+  // `timeout` is the timeout for an answer. It is added to the time that the requested operation itself may take.
+  AgentLink(Channel channel, Channel::Timeout timeout, Explain explain)
+      : channel_(channel), timeout_(timeout), explain_(std::move(explain)) {}
 
   Machine::Result<std::string> request(const Message& message, std::chrono::milliseconds takes = {});
   // Returns the processes that have ended on `machine` since the last call. Does not block while another thread's
@@ -37,7 +37,7 @@ class AgentLink {
   tl::unexpected<std::string> lose(Channel::Failure failure);
 
   const Channel channel_;
-  const Channel::Patience patience_;
+  const Channel::Timeout timeout_;
   const Explain explain_;
   std::mutex speaking_;                                  // guards the channel and machine_of_
   std::map<std::string, std::string> machine_of_;        // the name of the machine that each process runs on

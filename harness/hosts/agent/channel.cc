@@ -24,11 +24,11 @@ size_t number_in(const std::string& bytes) {
   return number;
 }
 
-bool becomes_ready(int fd, int16_t events, Channel::Patience patience) {
+bool becomes_ready(int fd, int16_t events, Channel::Timeout timeout) {
   pollfd event{.fd = fd, .events = events, .revents = 0};
   int ready = 0;
   do {
-    ready = poll(&event, 1, patience ? static_cast<int>(patience->count()) : -1);
+    ready = poll(&event, 1, timeout ? static_cast<int>(timeout->count()) : -1);
   } while (ready < 0 && errno == EINTR);
   return ready != 0;
 }
@@ -41,9 +41,9 @@ ssize_t write_some(int fd, std::string_view bytes) {
 
 }  // namespace
 
-tl::expected<void, Channel::Failure> Channel::send_bytes(std::string_view bytes, Patience patience) const {
+tl::expected<void, Channel::Failure> Channel::send_bytes(std::string_view bytes, Timeout timeout) const {
   while (!bytes.empty()) {
-    if (!becomes_ready(output_, POLLOUT, patience)) return tl::unexpected(Failure::kSilent);
+    if (!becomes_ready(output_, POLLOUT, timeout)) return tl::unexpected(Failure::kSilent);
     const ssize_t sent = write_some(output_, bytes);
     if (sent < 0 && (errno == EINTR || errno == EAGAIN)) continue;
     if (sent < 0) return tl::unexpected(Failure::kClosed);
@@ -52,10 +52,10 @@ tl::expected<void, Channel::Failure> Channel::send_bytes(std::string_view bytes,
   return {};
 }
 
-tl::expected<std::string, Channel::Failure> Channel::receive_bytes(size_t count, Patience patience) const {
+tl::expected<std::string, Channel::Failure> Channel::receive_bytes(size_t count, Timeout timeout) const {
   std::string bytes(count, '\0');
   for (size_t have = 0; have < count;) {
-    if (!becomes_ready(input_, POLLIN, patience)) return tl::unexpected(Failure::kSilent);
+    if (!becomes_ready(input_, POLLIN, timeout)) return tl::unexpected(Failure::kSilent);
     const ssize_t received = read(input_, bytes.data() + have, count - have);
     if (received < 0 && (errno == EINTR || errno == EAGAIN)) continue;
     if (received <= 0) return tl::unexpected(Failure::kClosed);
@@ -64,28 +64,28 @@ tl::expected<std::string, Channel::Failure> Channel::receive_bytes(size_t count,
   return bytes;
 }
 
-tl::expected<void, Channel::Failure> Channel::send(const Message& message, Patience patience) const {
+tl::expected<void, Channel::Failure> Channel::send(const Message& message, Timeout timeout) const {
   std::string bytes;
   append_number(bytes, message.size());
   for (const std::string& part : message) {
     append_number(bytes, part.size());
     bytes += part;
   }
-  return send_bytes(bytes, patience);
+  return send_bytes(bytes, timeout);
 }
 
-tl::expected<Message, Channel::Failure> Channel::receive(Patience patience) const {
-  const auto count = receive_bytes(kNumberBytes, patience).map(number_in);
+tl::expected<Message, Channel::Failure> Channel::receive(Timeout timeout) const {
+  const auto count = receive_bytes(kNumberBytes, timeout).map(number_in);
   if (!count) return tl::unexpected(count.error());
   size_t total = *count * sizeof(std::string);
   if (*count == 0 || total > kLargestMessage) return tl::unexpected(Failure::kGarbled);
   Message message;
   while (message.size() < *count) {
-    const auto size = receive_bytes(kNumberBytes, patience).map(number_in);
+    const auto size = receive_bytes(kNumberBytes, timeout).map(number_in);
     if (!size) return tl::unexpected(size.error());
     total += *size;
     if (total > kLargestMessage) return tl::unexpected(Failure::kGarbled);
-    auto part = receive_bytes(*size, patience);
+    auto part = receive_bytes(*size, timeout);
     if (!part) return tl::unexpected(part.error());
     message.push_back(std::move(*part));
   }

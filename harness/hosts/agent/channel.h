@@ -19,21 +19,21 @@ class Channel {
  public:
   enum class Failure { kClosed, kSilent, kGarbled };
   // A timeout: how long to wait for the other end to send or accept bytes. Empty means no limit.
-  using Patience = std::optional<std::chrono::milliseconds>;
+  using Timeout = std::optional<std::chrono::milliseconds>;
 
   static constexpr size_t kLargestMessage = 64 << 20;  // bytes
 
   // The channel does not close the descriptors. If `output` is not a socket, the caller must ignore SIGPIPE.
   Channel(int input, int output) : input_(input), output_(output) {}
 
-  tl::expected<void, Failure> send(const Message& message, Patience patience = {}) const;
-  tl::expected<Message, Failure> receive(Patience patience = {}) const;
+  tl::expected<void, Failure> send(const Message& message, Timeout timeout = {}) const;
+  tl::expected<Message, Failure> receive(Timeout timeout = {}) const;
   bool readable() const;  // a message has begun to arrive, or the other end is gone
   int input() const { return input_; }
 
   // These send and receive raw bytes, for the handshake before the first message.
-  tl::expected<void, Failure> send_bytes(std::string_view bytes, Patience patience) const;
-  tl::expected<std::string, Failure> receive_bytes(size_t count, Patience patience) const;
+  tl::expected<void, Failure> send_bytes(std::string_view bytes, Timeout timeout) const;
+  tl::expected<std::string, Failure> receive_bytes(size_t count, Timeout timeout) const;
 
  private:
   int input_;

@@ -100,7 +100,7 @@ tl::expected<Played, std::string> play(const RunSettings& settings, const System
   Played played;
   played.clock_zero = session.recorder().clock_zero().time_since_epoch();
   played.history = std::move(*history);
-  checkers::Judging how;
+  checkers::CheckOptions how;
   if (!options.only.empty()) how.only = {options.only};
   // Run the checkers on one thread, because a search already runs one process per processor.
   played.judgement = session.judge(played.history, 1, how);

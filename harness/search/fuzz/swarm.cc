@@ -164,7 +164,7 @@ RunSettings draw_candidate(const SwarmFrame& frame, const System& system, uint64
   s.sim = true;
   s.cluster.seed = seed;
   dynamo_of(s.cluster).bug = frame.bug;
-  dynamo_of(s.cluster).mend = frame.mend;
+  dynamo_of(s.cluster).plugin_file = frame.plugin_file;
   s.require_availability = frame.require_availability;
   s.workload = frame.workload.empty() ? any_workload(system, random) : frame.workload;
   // Pick the register workload more often than the others, so that more runs test the linearizable mode (MODE lin).

@@ -20,7 +20,7 @@ struct SwarmFrame {
   std::string workload;              // empty: each seed picks a workload at random
   std::vector<std::string> nemeses;  // each seed uses some of these nemeses; empty: any that can be simulated
   std::string bug;
-  std::string mend;
+  std::string plugin_file;
   std::string mode;                            // the consistency mode; empty: each seed picks one at random
   std::vector<std::string> program;            // the user's program (--bin); it requires a `workload`
   std::optional<Millis> time_limit;            // the length of the main phase

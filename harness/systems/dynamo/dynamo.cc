@@ -24,7 +24,7 @@ Traits dynamo_traits() {
   using enum Capability;
   return {.name = "dynamo",
           .capabilities = {kDump, kSiblings, kContexts, kSloppy, kOperationIds, kRestart, kAcks, kRepair, kMembership,
-                           kSimulation, kMendedParts},
+                           kSimulation, kPlugins},
           .data = {"cart", "counter", "register", "set"},
           .every_node_is_a_replica = false,
           .serves_outside = true,
@@ -88,7 +88,7 @@ std::vector<std::string> node_command(const std::filesystem::path& program, cons
   argv.emplace_back("--debug-commands");  // the harness needs DEBUG DUMP to read the replicas
   if (!host.changes.empty()) flag("--change-log", host.changes.string());
   if (!own.bug.empty()) flag("--bug", std::string(bug_behind(own.bug)));
-  if (!own.mend.empty()) flag("--mend", own.mend);
+  if (!own.plugin_file.empty()) flag("--mend", own.plugin_file);
   if (own.rare_paths != 0) flag("--rare-paths", std::to_string(own.rare_paths));
   return argv;
 }

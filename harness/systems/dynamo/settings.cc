@@ -27,9 +27,10 @@ std::vector<FlagRow<DynamoSettings>> planted_flags() {
       rows::text({.name = "mend",
                   .argument = "FILE",
                   .group = kDynamoGroup,
-                  .help = "a library that replaces a part of every node, as in the course (node/mend/)",
+                  .help = "a library that replaces a part of every node, as in the course (node/plugin/)",
+                  .alias = "--plugin",
                   .only_for = "dynamo"},
-                 &Own::mend),
+                 &Own::plugin_file),
       rows::number({"rare-paths", "N", kDynamoGroup,
                     "for tests: nodes take their rare code paths often, others for each number (dynamo-node --help)"},
                    &Own::rare_paths)};
@@ -129,10 +130,10 @@ Checked check_experiment(const ClusterSettings& cluster) {
 Checked check_library(const std::string& path) {
   if (path.empty()) return {};
   std::ifstream library(path, std::ios::binary);
-  if (!library) return errno_error("--mend " + path);
+  if (!library) return errno_error("--plugin " + path);
   std::string magic(SELFMAG, '\0');
   if (library.read(magic.data(), SELFMAG) && magic == ELFMAG) return {};
-  return tl::unexpected(fmt::format("--mend {} is no shared library: `harness lab check` compiles one", path));
+  return tl::unexpected(fmt::format("--plugin {} is no shared library: `harness lab check` compiles one", path));
 }
 
 }  // namespace
@@ -162,7 +163,7 @@ Checked check_dynamo_settings(const ClusterSettings& cluster, const std::string&
   return first_error({check_word("mode", cluster.mode, {"strict", "sloppy", "lin"}), check_one_value(cluster, data),
                       check_word("storage", cluster.storage, {"memory", "lmdb", "redis", "redis-everysec"}),
                       own.bug.empty() ? Checked() : check_name("bug", bug_behind(own.bug), all_bugs()),
-                      check_experiment(cluster), check_library(own.mend)});
+                      check_experiment(cluster), check_library(own.plugin_file)});
 }
 
 Checked check_dynamo_faults(const ClusterSettings& cluster, std::vector<std::string> nemeses,

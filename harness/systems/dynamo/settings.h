@@ -18,7 +18,7 @@ struct DynamoSettings {
   bool repair_first = true;  // read repair finishes before the read is answered
   std::string experiment;    // "non-expanding", or empty
   std::string bug;           // one of all_bugs(), or empty
-  std::string mend;          // the path of a plug-in library that replaces parts of the node's code (node/mend/)
+  std::string plugin_file;   // the path of a plug-in library that replaces parts of the node's code (node/plugin/)
   // A seed for tests that makes nodes run some rarely used code more often (node/test_hooks.h). 0 turns this off.
   uint64_t rare_paths = 0;
 };

@@ -40,7 +40,7 @@ TEST(CheckFlags, QuorumsAreThreeNumbers) {
 
 std::string error_of(const CheckFlags& flags) {
   Workers workers(1);
-  const auto how = judging_of(flags, workers);
+  const auto how = check_options_of(flags, workers);
   return how ? "none" : how.error();
 }
 
@@ -79,7 +79,7 @@ TEST(CheckFlags, ReachTheJudge) {
   flags.time_budget = "2m";
   flags.memory_budget = "1GB";
   Workers workers(2);
-  const auto how = judging_of(flags, workers);
+  const auto how = check_options_of(flags, workers);
   ASSERT_TRUE(how) << how.error();
   EXPECT_EQ(how->initial, Value(0));
   EXPECT_EQ(how->time_budget, std::chrono::minutes(2));

@@ -33,7 +33,7 @@ class SessionTest : public testing::Test {
 
   // Checks a valid history with `session`, and returns the verdict. The history is one that needs a linearizability
   // search.
-  static Verdict searched_by(const Session& session, checkers::Judging how = {}) {
+  static Verdict searched_by(const Session& session, checkers::CheckOptions how = {}) {
     std::ifstream file(HISTORIES_DIR "/good/linear-compare-and-sets.jsonl");
     return session.judge(checkers::read_history(file).value(), 2, std::move(how)).verdict;
   }

@@ -121,11 +121,11 @@ TEST_F(SettingsTest, AFlagThatCouldHaveNoEffectIsRefused) {
   EXPECT_EQ(error(), "--kill one has no effect: kill is not among the nemeses (none)");
 }
 
-TEST_F(SettingsTest, AMendedPartIsALibrary) {
-  dynamo_of(settings_.cluster).mend = "/nowhere/part.so";
-  EXPECT_EQ(dynamo_error(), "--mend /nowhere/part.so: No such file or directory");
-  dynamo_of(settings_.cluster).mend = "/dev/null";
-  EXPECT_EQ(dynamo_error(), "--mend /dev/null is no shared library: `harness lab check` compiles one");
+TEST_F(SettingsTest, APluginPartIsALibrary) {
+  dynamo_of(settings_.cluster).plugin_file = "/nowhere/part.so";
+  EXPECT_EQ(dynamo_error(), "--plugin /nowhere/part.so: No such file or directory");
+  dynamo_of(settings_.cluster).plugin_file = "/dev/null";
+  EXPECT_EQ(dynamo_error(), "--plugin /dev/null is no shared library: `harness lab check` compiles one");
 }
 
 TEST_F(SettingsTest, AnUpgradeNeedsTheProgramBefore) {

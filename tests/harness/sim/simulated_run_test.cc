@@ -277,10 +277,10 @@ TEST(SimLoop, ADeadlineThatHasPassedDoesNotTurnTheTimeBack) {
 
 // Settings for two fake nodes that keep answering each other's messages. Below, a "greeting" is one such message.
 struct Chatter {
-  int answers = 1;               // answers to each greeting
-  size_t growth = 1;             // the length of an answer, as a multiple of the greeting's length
-  size_t leak = 0;               // bytes that a node leaks per greeting
-  int64_t patience = INT64_MAX;  // greetings after which a node stops answering
+  int answers = 1;              // answers to each greeting
+  size_t growth = 1;            // the length of an answer, as a multiple of the greeting's length
+  size_t leak = 0;              // bytes that a node leaks per greeting
+  int64_t timeout = INT64_MAX;  // greetings after which a node stops answering
   sim::Duration latency = 1ms;
 };
 
@@ -302,7 +302,7 @@ class Greeter : public sim::Program {
       if (number_ == 1) effects.emplace_back(greeting(1));
     }
     const auto* message = std::get_if<node::PeerMessage>(&input);
-    if (message == nullptr || chatter_.patience-- <= 0) return effects;
+    if (message == nullptr || chatter_.timeout-- <= 0) return effects;
     if (chatter_.leak > 0) kept_.emplace_back(chatter_.leak, 'x');
     const size_t size = chatter_.growth > 1 ? chatter_.growth * message->packet.size() : 1;
     for (int i = 0; i < chatter_.answers; ++i) effects.emplace_back(greeting(size));
@@ -358,7 +358,7 @@ TEST(Budget, EndsNodesThatFillTheMemory) {
   EXPECT_TRUE(passed.starts_with("memory: the process")) << passed;
 }
 
-TEST(Budget, LetsALongExchangeComeToItsEnd) { EXPECT_EQ(limit_passed_by({.patience = 2'000}), ""); }
+TEST(Budget, LetsALongExchangeComeToItsEnd) { EXPECT_EQ(limit_passed_by({.timeout = 2'000}), ""); }
 
 TEST(Budget, IsHardlyTouchedByTheBuiltInStore) {
   const auto dynamo = make_dynamo("dynamo-node", "");

@@ -17,13 +17,13 @@ namespace node {
 
 namespace {
 
-constexpr int kPatienceMs = 5000;
+constexpr int kTimeoutMs = 5000;
 
 Address loopback(int port) { return Address::parse("127.0.0.1:" + std::to_string(port)).value(); }
 
 void wait_for(int fd, short events, const char* what) {
   pollfd entry{fd, events, 0};
-  if (poll(&entry, 1, kPatienceMs) != 1) throw std::runtime_error(std::string("waited too long for ") + what);
+  if (poll(&entry, 1, kTimeoutMs) != 1) throw std::runtime_error(std::string("waited too long for ") + what);
 }
 
 }  // namespace

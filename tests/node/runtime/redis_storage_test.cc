@@ -36,9 +36,9 @@ TEST(RedisUrl, NamesAPlaceOrIsRefusedWithTheReason) {
   EXPECT_EQ(refusal("redis+unix:///" + std::string(200, 'x')), "the path has 201 bytes, at most 107 are possible");
 }
 
-std::unique_ptr<Storage> open(const RedisServer& server, milliseconds patience = milliseconds(10'000)) {
-  server.ask("PING");  // wait for the server, which may take longer than `patience` to start
-  auto storage = open_redis_storage({.address = server.address(), .name = "n1", .patience = patience});
+std::unique_ptr<Storage> open(const RedisServer& server, milliseconds timeout = milliseconds(10'000)) {
+  server.ask("PING");  // wait for the server, which may take longer than `timeout` to start
+  auto storage = open_redis_storage({.address = server.address(), .name = "n1", .timeout = timeout});
   if (!storage) throw std::runtime_error(storage.error());
   if (auto image = load_all(**storage); !image) throw std::runtime_error(image.error());
   return std::move(*storage);
@@ -117,11 +117,11 @@ TEST(RedisStorage, AnEmptyRedisThatComesBackBeforeTheImageIsReadIsNoReasonToWrit
   EXPECT_EQ(server.ask("HGETALL dynamo:records"), "[a 1]");
 }
 
-TEST(RedisStorage, ARedisThatIsAwayAtTheStartGetsTheSamePatience) {
+TEST(RedisStorage, ARedisThatIsAwayAtTheStartGetsTheSameTimeout) {
   RedisServer server;
   server.kill();
   const auto began = std::chrono::steady_clock::now();
-  EXPECT_FALSE(open_redis_storage({.address = server.address(), .name = "n1", .patience = milliseconds(3'500)}));
+  EXPECT_FALSE(open_redis_storage({.address = server.address(), .name = "n1", .timeout = milliseconds(3'500)}));
   EXPECT_GT(std::chrono::steady_clock::now() - began, milliseconds(3'200));
 }
 
@@ -183,7 +183,7 @@ TEST(RedisStorage, ARedisThatComesBackWithSuchASettingIsWrittenNothing) {
 
 // Expects the storage to keep retrying while Redis answers with `error`, and to succeed once the Redis command `end`
 // has removed the cause.
-void expect_patience(const RedisServer& server, StorageThread& thread, const std::string& error, const char* end) {
+void expect_timeout(const RedisServer& server, StorageThread& thread, const std::string& error, const char* end) {
   constexpr int kTries = 8;  // together, 8 tries take longer than the timeout for an unresponsive Redis
   const auto refused = [&, label = "errorstat_" + error + ":count="] {
     const std::string errors = server.ask("INFO errorstats");
@@ -205,7 +205,7 @@ TEST(RedisStorage, WaitsForReplicasThatRedisLacks) {
   const RedisServer server;
   StorageThread thread(open(server, milliseconds(100)), [] {});
   server.ask("CONFIG SET min-replicas-to-write 1");
-  expect_patience(server, thread, "NOREPLICAS", "CONFIG SET min-replicas-to-write 0");
+  expect_timeout(server, thread, "NOREPLICAS", "CONFIG SET min-replicas-to-write 0");
 }
 
 TEST(RedisStorage, WaitsForADiskThatRedisCannotSaveTo) {
@@ -220,7 +220,7 @@ TEST(RedisStorage, WaitsForADiskThatRedisCannotSaveTo) {
   while (server.ask("INFO persistence").find("rdb_last_bgsave_status:err") == std::string::npos) {
     std::this_thread::yield();
   }
-  expect_patience(server, thread, "MISCONF", "CONFIG SET stop-writes-on-bgsave-error no");
+  expect_timeout(server, thread, "MISCONF", "CONFIG SET stop-writes-on-bgsave-error no");
 }
 
 TEST(RedisStorage, ANodeThatEndsDoesNotWaitForThemToPass) {

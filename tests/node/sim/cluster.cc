@@ -128,7 +128,7 @@ Answer Cluster::ask_now(int node, Words words) {
 Answer Cluster::call_as(ClientId client, int node, Words words, const Words& options) {
   words.insert(words.end(), options.begin(), options.end());
   Ticket ticket = submit(node, std::move(words), client);
-  await([&] { return answered(ticket) != nullptr; }, kPatience);
+  await([&] { return answered(ticket) != nullptr; }, kTimeout);
   const Answer* answer = answered(ticket);
   return answer == nullptr ? Answer{} : *answer;
 }

@@ -90,7 +90,7 @@ class Cluster : public World {
   const Answer* answered(Ticket ticket) const;
   // Carries out a command that answers at once, such as DEBUG DUMP.
   Answer ask_now(int node, Words words);
-  // call() and the methods after it wait for the answer, for at most kPatience of virtual time. `options` are appended
+  // call() and the methods after it wait for the answer, for at most kTimeout of virtual time. `options` are appended
   // to the request, for example {"W", "3", "MODE", "strict"}.
   Answer call(int node, Words words, const Words& options = {});
   // The result of call_with_meta(), which uses SESSION META ON: the answer, and the coordinator's metadata.
@@ -175,7 +175,7 @@ class Cluster : public World {
   bool recovered(int node);  // true if the node has finished recovery
   bool recovered();          // true if all running nodes have finished recovery
 
-  static constexpr Duration kPatience = 30s;
+  static constexpr Duration kTimeout = 30s;
 
  private:
   std::vector<Held> dump(int node, bool hints);

@@ -13,7 +13,7 @@
 
 namespace {
 
-using namespace mend;
+using namespace plugin;
 
 class Repair : public Part {
  public:
@@ -66,4 +66,4 @@ class Repair : public Part {
 
 }  // namespace
 
-const Plug mend::kPlug = {Role::kRepair, make<Repair>};
+const Plug plugin::kPlug = {Role::kRepair, make<Repair>};

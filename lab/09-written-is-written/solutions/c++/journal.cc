@@ -15,7 +15,7 @@
 
 namespace {
 
-using namespace mend;
+using namespace plugin;
 
 class Journal : public Part {
  public:
@@ -61,4 +61,4 @@ class Journal : public Part {
 
 }  // namespace
 
-const Plug mend::kPlug = {Role::kJournal, make<Journal>};
+const Plug plugin::kPlug = {Role::kJournal, make<Journal>};

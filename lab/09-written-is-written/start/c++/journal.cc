@@ -15,7 +15,7 @@
 
 namespace {
 
-using namespace mend;
+using namespace plugin;
 
 class Journal : public Part {
  public:
@@ -49,4 +49,4 @@ class Journal : public Part {
 
 }  // namespace
 
-const Plug mend::kPlug = {Role::kJournal, make<Journal>};
+const Plug plugin::kPlug = {Role::kJournal, make<Journal>};

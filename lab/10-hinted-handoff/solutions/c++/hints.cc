@@ -14,7 +14,7 @@
 
 namespace {
 
-using namespace mend;
+using namespace plugin;
 
 constexpr int64_t kPatienceMs = 500;  // an answer that has not come by then is taken for lost
 
@@ -58,4 +58,4 @@ class Hints : public Part {
 
 }  // namespace
 
-const Plug mend::kPlug = {Role::kHints, make<Hints>};
+const Plug plugin::kPlug = {Role::kHints, make<Hints>};

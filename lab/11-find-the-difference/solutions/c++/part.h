@@ -1,1 +1,1 @@
-../../../../node/mend/part.h
+../../../../node/plugin/part.h

@@ -19,7 +19,7 @@
 
 namespace {
 
-using namespace mend;
+using namespace plugin;
 
 using Path = std::string;
 constexpr std::string_view kDigits = "0123456789abcdef";
@@ -98,4 +98,4 @@ class Trees : public Part {
 
 }  // namespace
 
-const Plug mend::kPlug = {Role::kTrees, make<Trees>};
+const Plug plugin::kPlug = {Role::kTrees, make<Trees>};

@@ -15,7 +15,7 @@
 
 namespace {
 
-using namespace mend;
+using namespace plugin;
 
 constexpr int64_t kRetriesMs = 5000;  // no client repeats a request for longer
 
@@ -59,4 +59,4 @@ class Tombstones : public Part {
 
 }  // namespace
 
-const Plug mend::kPlug = {Role::kTombstones, make<Tombstones>};
+const Plug plugin::kPlug = {Role::kTombstones, make<Tombstones>};

@@ -21,7 +21,7 @@
 
 namespace {
 
-using namespace mend;
+using namespace plugin;
 
 class Tables : public Part {
  public:
@@ -77,4 +77,4 @@ class Tables : public Part {
 
 }  // namespace
 
-const Plug mend::kPlug = {Role::kTables, make<Tables>};
+const Plug plugin::kPlug = {Role::kTables, make<Tables>};

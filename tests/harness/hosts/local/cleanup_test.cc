@@ -142,7 +142,7 @@ TEST_P(Cleanup, ADeadNamespaceHostTakesTheNodesAlongAndTheHarnessHearsOfIt) {
     ASSERT_FALSE(refused);
     EXPECT_EQ(refused.error(), "the process that owns the hosts is gone, and all nodes with it");
     EXPECT_TRUE(t.hosts().reap().empty());
-    t.hosts().stop_all(kPatience);
+    t.hosts().stop_all(kTimeout);
   });
 }
 

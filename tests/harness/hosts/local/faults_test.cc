@@ -225,7 +225,7 @@ TEST_P(Faults, AProgramThatCannotBeExecutedIsAnError) {
 TEST_P(Faults, StoppingEndsPausedNodesTooAndAllAsExpected) {
   scenario(3, [](Parrots& t) {
     ASSERT_TRUE(t.apply(Action::kPause, {"n2"}));
-    t.hosts().stop_all(kPatience);
+    t.hosts().stop_all(kTimeout);
     const auto ends = t.hosts().reap();
     ASSERT_EQ(ends.size(), 3U);
     for (const ProcessEnd& end : ends) {
@@ -276,7 +276,7 @@ TEST_P(Faults, AStorageServerLivesApartFromItsNodeAndComesBackBeforeIt) {
 TEST_P(Faults, NodesAreStoppedBeforeTheirStorage) {
   scenario(1, [](Parrots& t) {
     start_storage(t, "n1");
-    t.hosts().stop_all(kPatience);
+    t.hosts().stop_all(kTimeout);
     const auto ends = t.hosts().reap();
     ASSERT_EQ(ends.size(), 2U);
     EXPECT_EQ(ends[0].host, "n1");

@@ -59,7 +59,7 @@ void in_child_process(const std::function<void()>& body) {
 }
 
 bool eventually(const std::function<bool()>& condition) {
-  const Clock::time_point deadline = Clock::now() + kPatience;
+  const Clock::time_point deadline = Clock::now() + kTimeout;
   while (!condition()) {
     if (Clock::now() > deadline) return false;
     poll(nullptr, 0, 1);
@@ -122,7 +122,7 @@ std::vector<std::string> Parrots::command_of(const Host& host) const {
 }
 
 // Uses a new connection, so that a late answer to an earlier request cannot be mistaken for the answer to this request.
-std::string Parrots::ask(const std::string& name, const std::string& request, milliseconds patience) {
+std::string Parrots::ask(const std::string& name, const std::string& request, milliseconds timeout) {
   const Host& to = host(name);
   sockaddr_in address{};
   address.sin_family = AF_INET;
@@ -132,7 +132,7 @@ std::string Parrots::ask(const std::string& name, const std::string& request, mi
   if (connect(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) return "";
   (void)!send(socket.get(), request.data(), request.size(), 0);
   pollfd event{socket.get(), POLLIN, 0};
-  if (poll(&event, 1, static_cast<int>(patience.count())) != 1) return "";
+  if (poll(&event, 1, static_cast<int>(timeout.count())) != 1) return "";
   char text[512];
   const ssize_t n = recv(socket.get(), text, sizeof text, MSG_DONTWAIT);
   return n > 0 ? std::string(text, static_cast<size_t>(n)) : "";

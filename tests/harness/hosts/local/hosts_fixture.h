@@ -25,7 +25,7 @@ namespace harness::hosts_test {
 
 using Action = nemesis::FaultEvent::Action;
 
-constexpr std::chrono::seconds kPatience{10};
+constexpr std::chrono::seconds kTimeout{10};
 
 // Runs `body` in a forked child; its failed assertions fail the test.
 void in_child_process(const std::function<void()>& body);
@@ -62,8 +62,8 @@ class Parrots {
   std::vector<std::string> command_of(const Host& host) const;
 
   // Sends a request to the test program on host `name`. Returns the answer, or an empty string if no answer comes
-  // within `patience`.
-  std::string ask(const std::string& name, const std::string& request, std::chrono::milliseconds patience = kPatience);
+  // within `timeout`.
+  std::string ask(const std::string& name, const std::string& request, std::chrono::milliseconds timeout = kTimeout);
   bool answers(const std::string& name) { return ask(name, "hello") == "hello from " + name; }
 
   // Makes host `from` send the datagram `word` to host `to`, and waits until it has been sent.

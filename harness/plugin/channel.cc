@@ -1,4 +1,4 @@
-#include "harness/mend/channel.h"
+#include "harness/plugin/channel.h"
 
 #include <sys/socket.h>
 
@@ -49,15 +49,15 @@ uint64_t number_in(const std::string& field) {
   return number;
 }
 
-Fields fields_of(const mend::Message& message) {
+Fields fields_of(const plugin::Message& message) {
   Fields fields{message.kind, message.key, message.state};
   for (const uint64_t number : message.numbers) fields.push_back(std::to_string(number));
   return fields;
 }
 
-mend::Message message_in(const std::string& packed) {
+plugin::Message message_in(const std::string& packed) {
   const Fields fields = unpack(packed);
-  mend::Message message{fields.at(0), fields.at(1), fields.at(2)};
+  plugin::Message message{fields.at(0), fields.at(1), fields.at(2)};
   for (size_t i = 3; i < fields.size(); ++i) message.numbers.push_back(number_in(fields[i]));
   return message;
 }

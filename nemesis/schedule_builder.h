@@ -9,9 +9,9 @@
 
 namespace nemesis {
 
-class Draft {
+class ScheduleBuilder {
  public:
-  explicit Draft(const Settings& of) : settings(of) {}
+  explicit ScheduleBuilder(const Settings& of) : settings(of) {}
 
   const Settings& settings;
 

@@ -5,7 +5,7 @@
 #include <tl/expected.hpp>
 
 #include "harness/base/subprocess.h"
-#include "harness/mend/channel.h"
+#include "harness/plugin/channel.h"
 
 namespace harness::isolated {
 
@@ -17,7 +17,7 @@ class PartStarter {
   // Starts the fork server. Each plug-in process inherits a copy of `functions`, and calls join(), hash() and
   // is_tombstone() on that copy without contacting the node. If `functions` is null, a plug-in process only reports
   // which node component the library replaces (its role), and exits.
-  static tl::expected<PartStarter, std::string> make(const std::string& library, const mend::Node* functions);
+  static tl::expected<PartStarter, std::string> make(const std::string& library, const plugin::Node* functions);
 
   // Starts a plug-in process, and returns the channel to it. The process confines itself, loads the library, and sends
   // kDone or kFailed. It then passes events to the plug-in until the channel is closed. Sending gives up after

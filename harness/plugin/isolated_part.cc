@@ -1,4 +1,4 @@
-#include "harness/mend/isolated_part.h"
+#include "harness/plugin/isolated_part.h"
 
 #include <fmt/format.h>
 #include <unistd.h>
@@ -9,8 +9,8 @@
 #include <map>
 
 #include "harness/base/program_timer.h"
-#include "harness/mend/channel.h"
-#include "harness/mend/part_process.h"
+#include "harness/plugin/channel.h"
+#include "harness/plugin/part_process.h"
 
 namespace harness {
 
@@ -56,7 +56,7 @@ std::string& loaded_library() {
 //
 // The cache is leaked on purpose: in a forked child, its destructor would kill the parent's fork servers. A fork server
 // exits anyway when the process that created it does.
-tl::expected<isolated::Channel, std::string> start_part(const mend::Node& functions) {
+tl::expected<isolated::Channel, std::string> start_part(const plugin::Node& functions) {
   static auto& starters = *new std::map<std::pair<pid_t, std::string>, isolated::PartStarter>;
   const std::pair key(::getpid(), loaded_library());
   if (!starters.contains(key)) {
@@ -67,31 +67,32 @@ tl::expected<isolated::Channel, std::string> start_part(const mend::Node& functi
   return starters.at(key).start_part(kLongestCall);
 }
 
-class IsolatedPart : public mend::Part {
+class IsolatedPart : public plugin::Part {
  public:
-  explicit IsolatedPart(mend::Node& own) : Part(own), channel_(value_or_exit(start_part(own))) {
+  explicit IsolatedPart(plugin::Node& own) : Part(own), channel_(value_or_exit(start_part(own))) {
     value_or_exit(await_done(channel_));
     send_event(Op::kMake);
   }
 
   void on_tick() override { send_event(Op::kTick); }
-  void on_message(const mend::Name& from, const mend::Message& message) override {
+  void on_message(const plugin::Name& from, const plugin::Message& message) override {
     send_event(Op::kMessage, {from, pack(isolated::fields_of(message))});
   }
-  void on_read(const mend::Key& key, const std::vector<mend::Answer>& answers, const mend::Action& reply) override {
+  void on_read(const plugin::Key& key, const std::vector<plugin::Answer>& answers,
+               const plugin::Action& reply) override {
     Fields fields;
-    for (const mend::Answer& each : answers) fields.insert(fields.end(), {each.node, each.state, flag(each.home)});
+    for (const plugin::Answer& each : answers) fields.insert(fields.end(), {each.node, each.state, flag(each.home)});
     send_event(Op::kRead, {key, pack(fields), register_action(reply)});
   }
   void on_change(uint64_t number) override { send_event(Op::kChange, {std::to_string(number)}); }
-  void on_promise(uint64_t number, const mend::Action& action) override {
+  void on_promise(uint64_t number, const plugin::Action& action) override {
     send_event(Op::kPromise, {std::to_string(number), register_action(action)});
   }
   void on_synced(uint64_t through) override { send_event(Op::kSynced, {std::to_string(through)}); }
-  void on_other_table(const mend::Name& other, uint64_t theirs, uint64_t ours) override {
+  void on_other_table(const plugin::Name& other, uint64_t theirs, uint64_t ours) override {
     send_event(Op::kOtherTable, {other, std::to_string(theirs), std::to_string(ours)});
   }
-  bool hears(const mend::Letter& letter) override {
+  bool hears(const plugin::Letter& letter) override {
     return send_event(Op::kHears,
                       {std::to_string(letter.their_table), std::to_string(letter.our_table), flag(letter.request)});
   }
@@ -108,7 +109,7 @@ class IsolatedPart : public mend::Part {
   }
 
   // Stores a callback, and returns the id by which the plug-in can call it.
-  std::string register_action(const mend::Action& action) {
+  std::string register_action(const plugin::Action& action) {
     actions_.push_back(action);
     return std::to_string(actions_.size() - 1);
   }
@@ -173,17 +174,17 @@ class IsolatedPart : public mend::Part {
       case Op::kKeys:
         return node.keys();
       case Op::kNotes:
-        for (const mend::Note& note : node.notes()) all.insert(all.end(), {note.home, note.key, note.state});
+        for (const plugin::Note& note : node.notes()) all.insert(all.end(), {note.home, note.key, note.state});
         return all;
       default:
-        for (const mend::Key& key : isolated::unpack(question.fields.at(1))) {
+        for (const plugin::Key& key : isolated::unpack(question.fields.at(1))) {
           all.push_back(answer_about(key, question.op, question.fields[0]));
         }
         return all;
     }
   }
 
-  std::string answer_about(const mend::Key& key, Op op, const mend::Name& other) const {
+  std::string answer_about(const plugin::Key& key, Op op, const plugin::Name& other) const {
     switch (op) {
       case Op::kHomes:
         return pack(node.homes(key));
@@ -203,14 +204,14 @@ class IsolatedPart : public mend::Part {
   }
 
   isolated::Channel channel_;
-  std::vector<mend::Action> actions_;
+  std::vector<plugin::Action> actions_;
 };
 
 }  // namespace
 
-tl::expected<const mend::Plug*, std::string> load_isolated_part(const std::string& file) {
+tl::expected<const plugin::Plug*, std::string> load_isolated_part(const std::string& file) {
   // The library's role is read only once, so that the library cannot claim another role later.
-  static mend::Plug plug{mend::Role::kRepair, mend::make<IsolatedPart>};
+  static plugin::Plug plug{plugin::Role::kRepair, plugin::make<IsolatedPart>};
   std::error_code error;
   const std::string library = std::filesystem::canonical(file, error).string();
   if (error) return tl::unexpected(fmt::format("{}: {}", file, error.message()));
@@ -222,10 +223,10 @@ tl::expected<const mend::Plug*, std::string> load_isolated_part(const std::strin
     const size_t named = role.error().starts_with(library + ": ") ? library.size() + 2 : 0;
     return tl::unexpected(fmt::format("{}: {}", file, role.error().substr(named)));
   }
-  if (number_in(*role) > static_cast<uint64_t>(mend::Role::kTables)) {
-    return tl::unexpected(fmt::format("{}: its mend::kPlug names no role of part.h", file));
+  if (number_in(*role) > static_cast<uint64_t>(plugin::Role::kTables)) {
+    return tl::unexpected(fmt::format("{}: its plugin::kPlug names no role of part.h", file));
   }
-  plug.role = static_cast<mend::Role>(number_in(*role));
+  plug.role = static_cast<plugin::Role>(number_in(*role));
   loaded_library() = library;
   return &plug;
 }

@@ -14,7 +14,7 @@
 #include <string>
 #include <vector>
 
-namespace mend {
+namespace plugin {
 
 using Name = std::string;  // a node's name: "n1"
 using Key = std::string;
@@ -157,7 +157,9 @@ std::unique_ptr<Part> make(Node& node) {
 }
 
 // The symbol that the node loads from your library. Define it like this:
-//   const Plug mend::kPlug = {Role::kHints, make<Hints>};
+//   const Plug plugin::kPlug = {Role::kHints, make<Hints>};
 extern "C" const Plug kPlug;
 
-}  // namespace mend
+}  // namespace plugin
+
+namespace mend = plugin;  // its earlier name

@@ -8,15 +8,15 @@
 #include <vector>
 
 #include "harness/base/system_calls.h"
-#include "node/mend/part.h"
+#include "node/plugin/part.h"
 
 namespace harness::isolated {
 
 // clang-format off
 enum class Op : uint8_t {
-  // Events, as in mend::Part. The first field is the node's time.
+  // Events, as in plugin::Part. The first field is the node's time.
   kMake, kTick, kMessage, kRead, kChange, kPromise, kSynced, kOtherTable, kHears, kStored,
-  // The plug-in's calls that get no answer, as in mend::Node. kAct runs a callback that the node gave to the plug-in.
+  // The plug-in's calls that get no answer, as in plugin::Node. kAct runs a callback that the node gave to the plug-in.
   kSend, kMerge, kOverwrite, kErase, kWhenStored, kEraseNote, kSync, kShow, kSendTable, kAct,
   // Questions about the node.
   kName, kOthers, kIsUp, kKeys, kNotes,
@@ -40,8 +40,8 @@ std::string pack(const Fields& fields);
 Fields unpack(std::string_view bytes);
 
 uint64_t number_in(const std::string& field);  // 0 if the field is not a number
-Fields fields_of(const mend::Message& message);
-mend::Message message_in(const std::string& packed);
+Fields fields_of(const plugin::Message& message);
+plugin::Message message_in(const std::string& packed);
 
 class Channel {
  public:

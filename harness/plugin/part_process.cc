@@ -1,4 +1,4 @@
-#include "harness/mend/part_process.h"
+#include "harness/plugin/part_process.h"
 
 #include <fcntl.h>
 #include <sys/socket.h>
@@ -13,22 +13,22 @@
 
 #include "harness/base/confinement.h"
 #include "harness/base/program_timer.h"
-#include "node/runtime/mended_library.h"
+#include "node/runtime/plugin_library.h"
 
 namespace harness::isolated {
 
 namespace {
 
-using mend::Key;
-using mend::Name;
-using mend::State;
+using plugin::Key;
+using plugin::Name;
+using plugin::State;
 
 // A proxy for the node inside the plug-in's process. It forwards the plug-in's calls over the channel.
-class RemoteNode : public mend::Node {
+class RemoteNode : public plugin::Node {
  public:
-  RemoteNode(Channel& channel, const mend::Node& functions) : channel_(channel), functions_(functions) {}
+  RemoteNode(Channel& channel, const plugin::Node& functions) : channel_(channel), functions_(functions) {}
 
-  void serve(const mend::Plug& plug) {
+  void serve(const plugin::Plug& plug) {
     while (const auto event = channel_.receive()) {
       now_ms_ = std::stoll(event->fields.at(0));
       forget_keys();
@@ -55,14 +55,14 @@ class RemoteNode : public mend::Node {
     return keys_;
   }
 
-  std::vector<mend::Note> notes() const override {
+  std::vector<plugin::Note> notes() const override {
     const Fields fields = ask(Op::kNotes);
-    std::vector<mend::Note> all;
+    std::vector<plugin::Note> all;
     for (size_t i = 0; i + 2 < fields.size(); i += 3) all.push_back({fields[i], fields[i + 1], fields[i + 2]});
     return all;
   }
 
-  void send(const Name& to, const mend::Message& message) override {
+  void send(const Name& to, const plugin::Message& message) override {
     channel_.send(Op::kSend, {to, pack(fields_of(message))});
   }
   void send_table(const Name& to) override { channel_.send(Op::kSendTable, {to}); }
@@ -72,7 +72,7 @@ class RemoteNode : public mend::Node {
   void erase_note(const Name& home, const Key& key) override { change(Op::kEraseNote, {home, key}); }
   void sync(uint64_t through) override { change(Op::kSync, {std::to_string(through)}); }
   void show(uint64_t through) override { change(Op::kShow, {std::to_string(through)}); }
-  void when_stored(mend::Action then) override {
+  void when_stored(plugin::Action then) override {
     waiting_.emplace(++last_wait_, std::move(then));
     channel_.send(Op::kWhenStored, {std::to_string(last_wait_)});
   }
@@ -83,7 +83,7 @@ class RemoteNode : public mend::Node {
 
  private:
   // Calls the plug-in's handler for the event. Returns the result of hears() for kHears, and false otherwise.
-  bool dispatch(const mend::Plug& plug, const Frame& event) {
+  bool dispatch(const plugin::Plug& plug, const Frame& event) {
     const Fields& fields = event.fields;
     const auto number = [&fields](size_t place) { return number_in(fields.at(place)); };
     switch (event.op) {
@@ -123,13 +123,13 @@ class RemoteNode : public mend::Node {
     return false;
   }
 
-  static std::vector<mend::Answer> answers_in(const Fields& fields) {
-    std::vector<mend::Answer> all;
+  static std::vector<plugin::Answer> answers_in(const Fields& fields) {
+    std::vector<plugin::Answer> all;
     for (size_t i = 0; i + 2 < fields.size(); i += 3) all.push_back({fields[i], fields[i + 1], !fields[i + 2].empty()});
     return all;
   }
 
-  mend::Action action(const std::string& number) {
+  plugin::Action action(const std::string& number) {
     return [this, number] { change(Op::kAct, {number}); };
   }
 
@@ -164,23 +164,23 @@ class RemoteNode : public mend::Node {
   }
 
   Channel& channel_;
-  const mend::Node& functions_;
+  const plugin::Node& functions_;
   Name name_;
   int64_t now_ms_ = 0;
-  std::map<uint64_t, mend::Action> waiting_;  // the callbacks passed to when_stored(), by id
+  std::map<uint64_t, plugin::Action> waiting_;  // the callbacks passed to when_stored(), by id
   uint64_t last_wait_ = 0;
   // A cache of the node's answers about its keys. Every new event, and every change by the plug-in, clears it.
   mutable std::vector<Key> keys_;
   mutable std::unordered_map<std::string_view, size_t>
       places_;  // each key's index in keys_ and in the lists of answers_
   mutable std::map<std::pair<Op, Name>, Fields> answers_;
-  std::unique_ptr<mend::Part> part_;
+  std::unique_ptr<plugin::Part> part_;
 };
 
-[[noreturn]] void run_part(const std::string& library, Channel channel, const mend::Node* functions) {
+[[noreturn]] void run_part(const std::string& library, Channel channel, const plugin::Node* functions) {
   try {
     const auto plug = confine(confinement_of_programs().value_or(Confinement{.home = library})).and_then([&library] {
-      return node::load_mended(library);
+      return node::load_plugin(library);
     });
     channel.send(plug ? Op::kDone : Op::kFailed,
                  {plug ? std::to_string(static_cast<int>((*plug)->role)) : plug.error()});
@@ -223,7 +223,7 @@ struct Order {
 
 // The main loop of the PartStarter's process. A plug-in inherits only its channel and standard error. Its standard
 // output is redirected, so that it cannot interfere with the verdict that the harness prints.
-int start_parts(const std::string& library, int socket, const mend::Node* functions) {
+int start_parts(const std::string& library, int socket, const plugin::Node* functions) {
   constexpr int kOrders = STDERR_FILENO + 1;
   ::dup2(socket, kOrders);
   ::dup2(::open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
@@ -257,7 +257,7 @@ tl::expected<PipeEnds, std::string> open_socket_pair() {
 
 }  // namespace
 
-tl::expected<PartStarter, std::string> PartStarter::make(const std::string& library, const mend::Node* functions) {
+tl::expected<PartStarter, std::string> PartStarter::make(const std::string& library, const plugin::Node* functions) {
   auto orders = open_socket_pair();
   if (!orders) return tl::unexpected(orders.error());
   auto process = Subprocess::start_copy([&] { return start_parts(library, orders->reader.get(), functions); }, {});

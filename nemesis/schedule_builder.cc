@@ -1,4 +1,4 @@
-#include "nemesis/draft.h"
+#include "nemesis/schedule_builder.h"
 
 #include <algorithm>
 #include <utility>
@@ -14,7 +14,7 @@ constexpr Millis kVoteComesBack{2'000};
 
 }  // namespace
 
-void Draft::add(const std::vector<Strike>& strikes, Id start, Id end, int victims) {
+void ScheduleBuilder::add(const std::vector<Strike>& strikes, Id start, Id end, int victims) {
   for (const Strike& strike : strikes) {
     const auto nodes_for = [&strike](Id action) {
       return info(action).operands == Action::Operands::kNodes ? strike.nodes : Nodes{};
@@ -34,42 +34,42 @@ void Draft::add(const std::vector<Strike>& strikes, Id start, Id end, int victim
   std::sort(losses_.begin(), losses_.end(), [](const Strike& a, const Strike& b) { return a.span.from < b.span.from; });
 }
 
-Millis Draft::repair_time() const {
+Millis ScheduleBuilder::repair_time() const {
   return settings.spares.empty() ? settings.interval : std::max(settings.interval, kVoteComesBack);
 }
 
-size_t Draft::most_lost_disks() const {
+size_t ScheduleBuilder::most_lost_disks() const {
   const auto spare = static_cast<size_t>(std::max(0, settings.write_quorum - 1));
   return settings.spares.empty() ? spare : std::min(spare, (settings.least_members - 1) / 2);
 }
 
-Nodes Draft::may_lose_disks() const {
+Nodes ScheduleBuilder::may_lose_disks() const {
   if (settings.spares.empty() && !settings.same_disks) return settings.nodes;
   workloads::Random random = random_of("wiped-disks", settings.seed);
   const size_t most = std::max<size_t>(1, most_lost_disks());
   return choose(settings.nodes, std::min(most, settings.nodes.size()), random);
 }
 
-std::vector<Span> Draft::repairs() const {
+std::vector<Span> ScheduleBuilder::repairs() const {
   std::vector<Span> repairs;
   for (const Strike& loss : losses_) repairs.push_back({loss.span.to, loss.span.to + repair_time()});
   return and_reserved(std::move(repairs));
 }
 
-std::vector<Span> Draft::no_kills() const {
+std::vector<Span> ScheduleBuilder::no_kills() const {
   const Millis before = kills_lose_disks() ? repair_time() : Millis(0);
   std::vector<Span> spans;
   for (const Strike& loss : losses_) spans.push_back({loss.span.from - before, loss.span.to + repair_time()});
   return and_reserved(std::move(spans));
 }
 
-std::vector<Span> Draft::and_reserved(std::vector<Span> spans) const {
+std::vector<Span> ScheduleBuilder::and_reserved(std::vector<Span> spans) const {
   spans.insert(spans.end(), reserved_.begin(), reserved_.end());
   std::stable_sort(spans.begin(), spans.end(), [](const Span& a, const Span& b) { return a.from < b.from; });
   return spans;
 }
 
-std::vector<Span> Draft::and_nobody_left(std::vector<Span> spans, Millis before) const {
+std::vector<Span> ScheduleBuilder::and_nobody_left(std::vector<Span> spans, Millis before) const {
   for (const Strike& death : deaths_) {
     const bool no_other_victim =
         death.nodes.size() == settings.nodes.size() || death.nodes == Nodes{std::string(kLeader)};
