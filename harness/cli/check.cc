@@ -171,6 +171,7 @@ int check_command(const CheckFlags& flags, const std::string& junit) {
     }
   }
 
+  if (how->initial) how->initial = initial_for(*source, *how->initial);
   const auto read = SteadyClock::now();
   const std::string extent = extent_of(*source);
   const std::string name = std::filesystem::path(source->name).filename().string();

@@ -33,7 +33,7 @@ struct MergeFlags {
 };
 
 // Returns the arguments for rerunning the failing seeds, or an error if they cannot be run here. The values of --bin
-// and --mend come from the command line, never from the result file. That file is not trusted to name a program to
+// and --plugin come from the command line, never from the result file. That file is not trusted to name a program to
 // execute, and its paths may be those of another machine.
 tl::expected<std::vector<std::string>, std::string> arguments_to_shrink(const SearchTask& task,
                                                                         const MergeFlags& flags) {

@@ -169,6 +169,21 @@ tl::expected<checkers::Quorums, std::string> parse_quorums(const std::string& te
   return checkers::Quorums{numbers[0], numbers[1], numbers[2]};
 }
 
+checkers::Value initial_for(const Source& source, const checkers::Value& initial) {
+  const auto with_integers = [](const checkers::Value& value) {
+    const std::string json = to_json(value);
+    checkers::Value read;
+    return checkers::JsonReader(json).read_data(read) && read != checkers::parse_json(json) ? read : value;
+  };
+  checkers::Value rounded = with_integers(initial);
+  checkers::EventPair pair;
+  for (size_t i = 0; rounded != initial && i < source.packed.operations.size(); ++i) {
+    source.packed.operations.get(i, pair);
+    if (pair.completed() && with_integers(pair.completion.value) != pair.completion.value) return initial;
+  }
+  return rounded;
+}
+
 tl::expected<CheckOptions, std::string> check_options_of(const CheckFlags& flags, Workers& workers) {
   for (const std::string& name : flags.checkers) {
     if (auto known = check_name("checker", name, checkers::all_checkers()); !known)

@@ -54,6 +54,8 @@ struct Source {
   checkers::PackedHistory packed;
   checkers::Lacks lacks = checkers::Lacks::kNothing;  // the information that an EDN export lacks
 };
+// The readers of JSON and CSV take 1.0 for 1, and that of EDN does not. Returns --initial as the history would hold it.
+checkers::Value initial_for(const Source& source, const checkers::Value& initial);
 // How to check a run that was exported as EDN. kAsRun checks the guarantees recorded for that run. kAsJepsens checks it
 // like any Jepsen history.
 enum class Export { kAsRun, kAsJepsens };

@@ -139,6 +139,15 @@ def session_forms(sessions: list[list[list[tuple[str, int, int]]]]) -> list[str 
          for i, s in enumerate(sessions)}]
 
 
+class Numbers(Case):
+    def test_an_initial_value_with_a_point_matches_in_each_format(self) -> None:
+        rows = [row(0, "read", 1.0, 1, 2), row(0, "write", 2.5, 3, 4), row(0, "read", 2.5, 5, 6)]
+        edn = "".join("{{:process 0 :type :{type} :f :{f} :value {value}}}\n".format(**each) for each in events(rows))
+        for form in (lines(rows), lines(events(rows)), table(rows), edn.replace("None", "nil")):
+            self.expect(VALID, form, "", "--initial", "1.0")
+            self.expect(INVALID, form, "", "--initial", "3.0")
+
+
 class Sessions(Case):
     def test_sessions_have_an_order_but_no_real_time(self) -> None:
         for form in session_forms([[[("w", 1, 13)]], [[("r", 1, 0)], [("r", 1, 13)]]]):
