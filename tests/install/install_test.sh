@@ -175,7 +175,8 @@ TheManualAndTheCompletionHaveEveryFlag() {
   for command in run fuzz 'fuzz reconcile' matrix explore shrink check convert; do
     complete_line "harness $command --"
     while read -r flag; do
-      grep -qF -- "\\fB${flag//-/\\-}\\fR" "$installed/share/man/man1/harness.1" || fail "not in the manual: $flag"
+      grep -qF -e "\\fB${flag//-/\\-}\\fR" -e "\\fB${flag//-/\\-}, " "$installed/share/man/man1/harness.1" ||
+        fail "not in the manual: $flag"
       [[ " ${COMPREPLY[*]} " == *" $flag "* ]] || fail "not offered: harness $command $flag"
       count=$((count + 1))
     done < <(xargs "$installed/bin/harness" <<<"$command --help" | grep -oE '^  --[a-z-]+' | tr -d ' ')

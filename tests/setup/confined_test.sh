@@ -10,7 +10,7 @@ confined=$tree/tests/setup/confined.sh
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 mkdir "$folder"/{bin,lab}
-cp "$programs"/{harness,harness-faults,dynamo-node} "$folder/bin"
+cp "$programs"/{harness,harness-faults,harness-lab,dynamo-node} "$folder/bin"
 cp -r "$tree/lab/04-two-carts" "$folder/lab"
 chmod -R a+rX "$folder"
 PATH=$folder/bin:/usr/bin:/bin

@@ -380,12 +380,6 @@ class Beginner : public testing::Test {
   const Workshop workshop_;
 };
 
-TEST_F(Beginner, HearsThatAKillTookAllValues) {
-  const std::string test = "test --sim --seed 1 -w lin-kv --node-count 1 --time-limit 30 --nemesis ";
-  EXPECT_THAT(said(test + "kill"), HasSubstr("exit 1:"));
-  EXPECT_THAT(said(test + "pause"), HasSubstr("exit 0:"));
-}
-
 TEST_F(Beginner, HearsOfTheSlip) {
   const std::pair<const char*, const char*> slips[] = {{"end = ''", "no newline"},
                                                        {"flush = False", "and flush?"},

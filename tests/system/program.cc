@@ -98,6 +98,7 @@ Workshop::Workshop() {
   fs::copy_file(HARNESS_PROGRAM, harness());
   fs::copy_file(NODE_PROGRAM, node());
   fs::copy_file(fs::path(HARNESS_PROGRAM).replace_filename("harness-faults"), path_ / "bin" / "harness-faults");
+  fs::create_symlink(fs::path(HARNESS_PROGRAM).replace_filename("harness-bench"), path_ / "bin" / "harness-bench");
   for (const fs::path& folder : {path_, path_ / "bin", store()}) {
     fs::permissions(folder, fs::perms::all);
   }
