@@ -22,10 +22,10 @@ inline std::optional<size_t> asked_cases() {
   return std::strtoull(asked, nullptr, 10) / (std::getenv("TEST_SAMPLE") != nullptr ? 10 : 1);
 }
 
-// Returns the number of cases for the current test: `count`, unless others are asked for.
+// Returns the number of cases for the current test: `count`, unless more are asked for.
 // Sanitizer builds reduce the number with ORACLE_PERCENT. Also prints the number.
 inline size_t number_of_cases(size_t count) {
-  count = asked_cases().value_or(count);
+  count = std::max(count, asked_cases().value_or(0));
   if (const char* percent = std::getenv("ORACLE_PERCENT")) count = count * std::strtoull(percent, nullptr, 10) / 100;
   count = std::max<size_t>(1, count);
   const testing::TestInfo& test = *testing::UnitTest::GetInstance()->current_test_info();

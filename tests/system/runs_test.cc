@@ -58,9 +58,7 @@ void expect_valid_for_seeds(const Case& run, int seeds, const char* time) {
   }
 }
 
-TEST_P(LongRuns, OfTheCorrectNodeAreValidForFiveSeeds) {
-  expect_valid_for_seeds(GetParam(), 5, "20s");
-}
+TEST_P(LongRuns, OfTheCorrectNodeAreValidForFiveSeeds) { expect_valid_for_seeds(GetParam(), 5, "20s"); }
 
 std::string name_of(const testing::TestParamInfo<Case>& tested) { return tested.param.name; }
 
