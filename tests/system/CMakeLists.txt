@@ -64,10 +64,10 @@ set_tests_properties(Operating.TheCommandsOfThePageDoWhatItSays PROPERTIES LABEL
 if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
   find_package(Python3 COMPONENTS Interpreter REQUIRED)
   add_test(NAME Terminal.OutputFitsAndSlipsGetHelp
-    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/terminal_test.py $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/README.md)
+    COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/terminal_test.py $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/README.md)
   set_tests_properties(Terminal.OutputFitsAndSlipsGetHelp PROPERTIES LABELS system TIMEOUT 300)
   add_test(NAME Manners.OfAUnixProgram
-    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/manners_test.py $<TARGET_FILE:harness>)
+    COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/manners_test.py $<TARGET_FILE:harness>)
   set_tests_properties(Manners.OfAUnixProgram PROPERTIES LABELS system TIMEOUT 180)
   foreach(part KeyValue Programs Workloads Long)
     add_test(NAME Models.${part}

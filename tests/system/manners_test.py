@@ -9,6 +9,8 @@ import time
 import unittest
 from pathlib import Path
 
+from terminal import read_to_end
+
 os.environ["PATH"] = f"{Path(sys.argv.pop(1)).resolve().parent}:{os.environ['PATH']}"
 RUN = "harness run --sim --time-limit 1s --rate 100 --seed 1"
 FUZZ = "harness fuzz --workload cart --nemesis kill --time-limit 1s --jobs 1"
@@ -61,10 +63,9 @@ class ReceivedSchedules(InFolder):
                 keyboard, terminal = os.openpty()
                 os.write(keyboard, answer.encode())
                 subprocess.run(command.split(), cwd=self.folder, stdin=terminal, stdout=subprocess.DEVNULL, stderr=terminal)
-                self.assertRegex(os.read(keyboard, 4096), rb"/usr/bin/touch .*\s+Run it\?")
-                self.assertEqual(mark.exists(), answer == "y\n")
-                os.close(keyboard)
                 os.close(terminal)
+                self.assertRegex(read_to_end(keyboard), rb"/usr/bin/touch .*\s+Run it\?")
+                self.assertEqual(mark.exists(), answer == "y\n")
             mark.unlink()
 
 

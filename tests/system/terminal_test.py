@@ -19,6 +19,8 @@ from pathlib import Path
 from typing import NamedTuple
 from xml.etree import ElementTree
 
+from terminal import read_to_end
+
 HARNESS, README = os.path.abspath(sys.argv[1]), Path(sys.argv[2]).resolve()
 SHORT = "run --sim --time-limit 1s --rate 100 --nemesis-interval 400ms"
 BUG = "--time-limit 2s --rate 200 --workload counter --nemesis drop-acks --bug double-increment"
@@ -56,13 +58,7 @@ class Terminal(unittest.TestCase):
         environment = {**os.environ, "TERM": "xterm", "NO_COLOR": "", "PATH": f"{Path(HARNESS).parent}:{os.environ['PATH']}"}
         child = subprocess.Popen(command, shell=True, cwd=self.folder, env=environment, stdout=slave, stderr=slave)
         os.close(slave)
-        raw = b""
-        try:
-            while chunk := os.read(master, 65536):
-                raw += chunk
-        except OSError:  # Linux reports the end of a terminal's output as an error
-            pass
-        os.close(master)
+        raw = read_to_end(master)
         return Shown(child.wait(), raw.decode())
 
     def harness(self, words: str, code: int = 0) -> Shown:
