@@ -68,12 +68,12 @@ Result check_routing(const CheckerInput& input) {
                             "node that keeps its disk");
   const std::set<std::string> forgetful = without_disks(input);
   std::map<int64_t, TableReport> first;     // the first report of each epoch
-  std::map<int64_t, int64_t> by_epoch;      // the number of reports of each epoch
+  std::set<int64_t> shared;                 // the epochs that several nodes reported
   std::map<std::string, TableReport> last;  // the last report of each node
   Findings findings;
   for (const TableReport& table : reported_tables(input)) {
     const auto [known, is_new] = first.emplace(table.epoch, table);
-    ++by_epoch[table.epoch];
+    if (known->second.node != table.node) shared.insert(table.epoch);
     if (!is_new && known->second.digest != table.digest) {
       findings.add([&, &other = known->second] {
         return witness_of("two tables of one epoch", other, table,
@@ -90,8 +90,7 @@ Result check_routing(const CheckerInput& input) {
     }
     last.insert_or_assign(table.node, table);
   }
-  int64_t compared = 0;
-  for (const auto& [epoch, nodes] : by_epoch) compared += nodes > 1;
+  const int64_t compared = std::ssize(shared);
   result.evidence = {{"epochs", static_cast<int64_t>(first.size())}, {"epochs compared between nodes", compared}};
   result.conclude({"epochs that several nodes reported", compared});
   result.summary = findings.count() > 0 ? count(findings.count(), "contradiction")

@@ -96,6 +96,7 @@ TEST(Routing, ThatOnlyOneNodeToldOfProveNothing) {
   Scenario s("register");
   told(s, "n1", 1, "a");
   told(s, "n1", 2, "b");
+  told(s, "n1", 2, "b");
   EXPECT_EQ(check(s.history, "routing").verdict, Verdict::kUnknown);
 }
 
