@@ -100,7 +100,7 @@ int hand_over(const std::string& name, std::vector<std::string> arguments) {
   for (std::string& argument : arguments) words.push_back(argument.data());
   words.push_back(nullptr);
   ::execv(program.c_str(), words.data());
-  return complain(kHarnessFailed, errno_error("cannot start " + program).value());
+  return complain(kHarnessFailed, errno_text("cannot start " + program));
 }
 
 int harness_main(int argc, const char* const* argv, SteadyClock::time_point began, const OwnCommand& own) {

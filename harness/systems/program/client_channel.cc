@@ -8,15 +8,23 @@
 
 #include <utility>
 
+#include "harness/base/system_calls.h"
+
 namespace harness {
 
-ClientChannel::ClientChannel(Fd socket)
-    : reader_(std::move(socket)),
-      same_socket_(fcntl(reader_.fd(), F_DUPFD_CLOEXEC, 0)),
-      order_(epoll_create1(EPOLL_CLOEXEC)) {
-  epoll_event writes{EPOLLIN | EPOLLET, {}}, reads{EPOLLOUT | EPOLLET, {}};
-  epoll_ctl(order_.get(), EPOLL_CTL_ADD, reader_.fd(), &writes);
-  epoll_ctl(order_.get(), EPOLL_CTL_ADD, same_socket_.get(), &reads);
+tl::expected<ClientChannel, std::string> ClientChannel::open(Fd socket) {
+  ClientChannel channel;
+  channel.reader_ = LineReader(std::move(socket));
+  channel.same_socket_ = Fd(fcntl(channel.reader_.fd(), F_DUPFD_CLOEXEC, 0));
+  channel.order_ = Fd(epoll_create1(EPOLL_CLOEXEC));
+  const auto watch = [&](int fd, uint32_t what) {
+    epoll_event event{what | EPOLLET, {}};
+    return epoll_ctl(channel.order_.get(), EPOLL_CTL_ADD, fd, &event) == 0;
+  };
+  if (!channel.same_socket_ || !channel.order_ || !watch(channel.reader_.fd(), EPOLLIN) ||
+      !watch(channel.same_socket_.get(), EPOLLOUT))
+    return errno_error("client program");
+  return channel;
 }
 
 // True if the program has written something since the last call, and before it read the request.

@@ -5,6 +5,7 @@
 #include <sys/types.h>
 
 #include <string>
+#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/base/line_reader.h"
@@ -18,8 +19,7 @@ class ClientChannel {
     bool early = false;  // it cannot be the answer to the latest request
   };
 
-  ClientChannel() = default;
-  explicit ClientChannel(Fd socket);
+  static tl::expected<ClientChannel, std::string> open(Fd socket);
 
   // Returns the lines that have arrived, without waiting.
   std::vector<Line> read();

@@ -78,8 +78,10 @@ class ProgramConnector::Process {
   std::string start(const Host& host) {
     int ends[2];
     if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) return errno_text("client program");
-    channel_ = ClientChannel(Fd(ends[0]));
     const Fd theirs(ends[1]);
+    auto channel = ClientChannel::open(Fd(ends[0]));
+    if (!channel) return channel.error();
+    channel_ = std::move(*channel);
     log_ = host.log.parent_path() / "clients.log";
     const Fd errors = open_to_append(log_.c_str());
     auto program = Subprocess::start(

@@ -77,7 +77,7 @@ TEST(Answers, LinesOfALogAreNone) {
 std::string timely_lines(std::string_view steps) {
   int ends[2];
   EXPECT_EQ(socketpair(AF_UNIX, SOCK_STREAM, 0, ends), 0);
-  ClientChannel channel{Fd(ends[0])};
+  ClientChannel channel = ClientChannel::open(Fd(ends[0])).value();
   const Fd program(ends[1]);
   std::string timely;
   for (int request = 0; request < 2; ++request) {
