@@ -18,8 +18,9 @@ from xml.etree import ElementTree
 
 SHARES = 10
 REAL_TIME = re.compile(
-    r"Real/|Each/PlantedBug|Targets|TargetCheck|RealFaults|ShrinkReal|SshHosts|Findings\.Show|ShippedTargets\.(Are|Redis)"
-    r"|(Long)?(Changes|Divergence|Nemeses)\.|Long(Symmetry|Etcd|Postgresql|ZooKeeper|RedisSentinel)|Partition\."
+    r"Real/|Each/PlantedBug|TargetCheck|RealFaults|ShrinkReal|SshHosts|Findings\.Show|ShippedTargets\.(Are|Redis)"
+    r"|Targets(?!.*Simulated|\.A(Search|Replay|Schedule|Livelock))|(Long)?(Changes|Divergence|Nemeses)\.(?!Have|Draw)"
+    r"|Long(Symmetry|Etcd|Postgresql|ZooKeeper|RedisSentinel)|Partition\."
     r"|Operating|Clients\.(?![A-Z])|Readme|Web\.dashboard|Workloads\.O[fn](Target|Real)|Liars\.(?!.*maelstrom|Every)"
 )
 
