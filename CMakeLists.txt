@@ -21,6 +21,8 @@ add_subdirectory(lab/program)
 add_subdirectory(tests/bench)
 link_first(node_core node_runtime history_formats checkers workloads nemesis harness_base harness_world harness_systems
   harness_lib harness_search harness_reconcile harness_bench)
+inline_sparingly(workloads nemesis harness_base harness_vtime harness_systems harness_lib harness_search harness_reconcile
+  harness-faults)
 
 if(DYNAMOCS_SANITIZE)
   target_sources(dynamo-node PRIVATE ${CMAKE_SOURCE_DIR}/cmake/node_sanitizer_defaults.cc)

@@ -11,6 +11,15 @@ function(inline_eagerly target)
   endif()
 endfunction()
 
+# For code that mostly waits for the node, the checkers or the kernel. clang takes a fifth less time if it does not copy the
+# standard library's strings and containers into every caller. The checkers would run a tenth slower.
+function(inline_sparingly)
+  if(DYNAMOCS_BUILD_SOONER AND CMAKE_BUILD_TYPE STREQUAL Release AND CMAKE_CXX_COMPILER_ID STREQUAL Clang)
+    set_property(TARGET ${ARGN} APPEND PROPERTY COMPILE_OPTIONS
+      "SHELL:-mllvm -inline-threshold=50 -mllvm -inlinehint-threshold=75")
+  endif()
+endfunction()
+
 # For cold code, which runs once per command or per run: flags, settings, set-up. It compiles in half the time.
 # clang's -Og takes nearly as long as its -O2.
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)

@@ -2,7 +2,7 @@
 set(commit "$Format:%H$") # `git archive` fills this in
 if(EXISTS ${CMAKE_SOURCE_DIR}/.git)
   execute_process(COMMAND git rev-parse HEAD OUTPUT_VARIABLE commit ERROR_QUIET)
-  execute_process(COMMAND git diff-index --patch --full-index HEAD -- node checkers workloads nemesis harness
+  execute_process(COMMAND git diff-index --patch --full-index HEAD -- node checkers workloads nemesis harness lab/program
     OUTPUT_VARIABLE changes ERROR_QUIET)
 endif()
 string(SUBSTRING "${commit}" 0 8 commit)
