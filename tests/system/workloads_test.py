@@ -73,9 +73,9 @@ class Long(WithHarness):
             self.assertEqual(self.violations("redis-everysec", workload, "--nemesis kill"), 0)
             self.assertGreaterEqual(self.violations("redis-everysec", workload, "--nemesis power-loss"), 3)
 
-    def test_nats_survives_partitions_but_no_power_loss(self) -> None:
+    def test_nats_survives_a_kill_but_no_power_loss(self) -> None:
         self.needs("nats-server")
-        self.assertEqual(self.violations("nats-log", "log", "--nemesis partition"), 0)
+        self.assertEqual(self.violations("nats-log", "log", "--nemesis kill --aim all"), 0)
         self.assertGreaterEqual(self.violations("nats-log", "log", "--nemesis power-loss --aim all"), 3)
 
 
