@@ -27,11 +27,12 @@ Outcome outcome_of(const Operation& operation) {
   return Outcome::kInfo;
 }
 
-// If the final reads began anew, those of earlier rounds are ordinary reads: the store had not settled yet.
+// Early reads, and all rounds of final reads but the last, are ordinary reads: the store had not settled yet.
 void keep_last_final_reads(const History& history, std::vector<Operation>& operations) {
   const std::vector<Nanos> rounds = history.final_read_rounds();
-  if (rounds.size() < 2) return;
-  for (Operation& operation : operations) operation.may_be_final &= operation.start() >= rounds.back();
+  if (rounds.size() < 2 && !history.phase_time("early-reads")) return;
+  for (Operation& operation : operations)
+    operation.may_be_final &= !rounds.empty() && operation.start() >= rounds.back();
 }
 
 }  // namespace

@@ -147,9 +147,10 @@ std::string excuse_for_silence(const CheckerInput& input, Nanos limit) {
 void note_unread(const CheckerInput& input, const std::set<std::string>& answering, int64_t other_keys,
                  Result& result) {
   if (input.promises.foreign) {
+    const auto of_load = [](const Operation& each) { return !each.field("final").boolean(); };
     std::set<std::string> unused(input.history.test.nodes.begin(), input.history.test.nodes.end());
     for (auto each = input.operations.all().begin(); each != input.operations.all().end() && !unused.empty(); ++each) {
-      if (!each->final()) unused.erase(each->invocation->fields["node"].string());
+      if (of_load(*each)) unused.erase(each->invocation->fields["node"].string());
     }
     result.leave_out(
         fmt::format("nodes without a client ({}; see --concurrency)", join(std::vector(unused.begin(), unused.end()))),
@@ -157,8 +158,8 @@ void note_unread(const CheckerInput& input, const std::set<std::string>& answeri
     const std::vector<const Event*>& faults = input.operations.faults();
     const auto restart =
         std::find_if(faults.begin(), faults.end(), [](const Event* fault) { return effect_of(*fault) == Effect::kUp; });
-    const auto follows = [&restart](const Operation& each) {
-      return each.ok() && !each.final() && each.invoked > (*restart)->index;
+    const auto follows = [&](const Operation& each) {
+      return each.ok() && of_load(each) && each.invoked > (*restart)->index;
     };
     if (restart != faults.end() && std::none_of(input.operations.all().begin(), input.operations.all().end(), follows))
       result.leave_out("what nodes do with writes after a restart; nodes",

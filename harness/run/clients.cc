@@ -80,7 +80,8 @@ Clients::Clients(Loop& loop, Connector& connector, const System& system, const s
       mode_(options_.mode),
       greeting_(system.traits().greeting),
       takes_contexts_(system.can(Capability::kContexts)),
-      routing_(options_.client_driven ? system.traits().routing : nullptr) {
+      routing_(options_.client_driven ? system.traits().routing : nullptr),
+      last_served_(hosts.size()) {
   for (const Host& host : hosts) names_.emplace_back(host.name);
   if (routing_ != nullptr) {
     routes_ = std::make_unique<Routes>(loop, connector, *routing_, hosts, options_.request_timeout + kReplyGrace);
@@ -349,6 +350,7 @@ void Clients::finish(Worker& worker, const Completion& completion) {
   switch (completion.outcome) {
     case EventType::kOk:
       ++counts_.ok;
+      last_served_[open.node()] = std::max(last_served_[open.node()], open.began);
       break;
     case EventType::kFail:
       ++counts_.fail;
@@ -386,6 +388,13 @@ std::vector<std::string> Clients::unanswered() const {
   std::vector<std::string> keys = final_reads_->unanswered();
   std::erase_if(keys, [this](const std::string& key) { return workload_.may_be_refused(key); });
   return keys;
+}
+
+bool Clients::has_unproven_node() const {
+  for (size_t node = 0; node < hosts_.size(); ++node) {
+    if (options_.killed_since && options_.killed_since(hosts_[node].name, last_served_[node])) return true;
+  }
+  return false;
 }
 
 void Clients::next_final_read(Worker& worker) {

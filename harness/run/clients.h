@@ -73,6 +73,8 @@ class Clients {
   std::vector<std::string> unanswered() const;
   // How often a node has answered a final read of a key that it had always refused before.
   int64_t comebacks() const { return comebacks_; }
+  // True if some node has carried out no operation since it was killed.
+  bool has_unproven_node() const;
 
   const Counts& counts() const { return counts_; }
   // The time of the first invocation, or a zero time point if there was none.
@@ -131,7 +133,8 @@ class Clients {
   std::vector<size_t> final_nodes_;
   std::map<std::pair<std::string, size_t>, bool> ever_answered_;  // by the key and the node of a final read
   int64_t comebacks_ = 0;
-  std::optional<FinalReads> final_reads_;  // empty before the final reads, and when they are abandoned
+  std::vector<SteadyClock::time_point> last_served_;  // by node: when its latest successful operation began
+  std::optional<FinalReads> final_reads_;             // empty before the final reads, and when they are abandoned
   bool running_ = false;
   int64_t open_ = 0;
   int64_t waiting_ = 0;  // workers whose timer is armed to send an operation

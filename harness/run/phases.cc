@@ -349,7 +349,10 @@ void Phases::look_and_read() {
   // Wait until the nodes see each other as up again. Otherwise a sloppy-quorum read could skip healthy replicas and
   // return stale data. If a store without dumps has not even answered in heal(), do not wait a second time.
   if (system_.can(Capability::kDump) || silent_.empty()) silent_ = wait_for(Replicas::Need::kReady);
-  if (!system_.can(Capability::kDump) && !keys.empty()) let_settle();
+  if (!system_.can(Capability::kDump) && !keys.empty()) {
+    read_early(keys);
+    let_settle();
+  }
   if (ended()) return;
   await_recovery(keys);
   if (ended()) return clients_->abandon("the run was interrupted");

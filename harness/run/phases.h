@@ -85,6 +85,8 @@ class Phases {
   Status await_ready();
   Status repeat_until_success(const std::vector<std::string>& argv, const std::string& purpose);
   std::unique_ptr<workloads::Workload> new_workload() const;
+  bool may_lag() const;
+  void read_early(const std::vector<std::string>& keys);
   void let_settle();
   bool read_every_key(std::vector<std::string> keys);
   void await_recovery(const std::vector<std::string>& keys);

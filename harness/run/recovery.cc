@@ -19,6 +19,23 @@ constexpr std::chrono::milliseconds kFirstRecoveryPause{250};
 
 }  // namespace
 
+bool Phases::may_lag() const {
+  return settings_.cluster.mode != "lin" && settings_.convergence_limit > Millis(0) && settings_.workload != "lock";
+}
+
+// A restarted node may answer the ping while it still loads other keys. If nobody saw it refuse them, their loading
+// would use up the time to settle. Most keys stay unread, because a read may repair a stale replica.
+void Phases::read_early(const std::vector<std::string>& keys) {
+  constexpr size_t kOneKeyIn = 10;
+  if (ended() || !system_.can(Capability::kBlackBox) || !may_lag() || !clients_->has_unproven_node()) return;
+  std::vector<std::string> some;
+  for (size_t i = 0; i < keys.size(); i += kOneKeyIn) some.push_back(keys[i]);
+  recorder_.phase("early-reads");
+  clients_->final_reads(some);
+  environment_.loop.run_until([this] { return clients_->idle() || ended(); });
+  if (ended()) clients_->abandon("the run was interrupted");
+}
+
 // Without dumps nothing shows when the replicas agree. They get the whole time, from when they can use it: so it begins
 // again if a node has come back meanwhile.
 void Phases::let_settle() {
@@ -63,12 +80,11 @@ void Phases::await_recovery(const std::vector<std::string>& keys) {
   const auto stop = [this] { return ended(); };
   bool readable = read_every_key(keys);
   // A key that has only just come back gets its time to settle too, and the final reads begin anew.
-  bool may_lag =
-      settings_.cluster.mode != "lin" && settings_.convergence_limit > Millis(0) && settings_.workload != "lock";
+  bool has_time = may_lag();
   const auto last_round = healed_ + system_.traits().starts_within;
-  for (int64_t known = 0; readable && may_lag && known < clients_->comebacks();) {
+  for (int64_t known = 0; readable && has_time && known < clients_->comebacks();) {
     known = clients_->comebacks();
-    may_lag = loop.now() < last_round;
+    has_time = loop.now() < last_round;
     healed_ = loop.now() + settings_.convergence_limit;  // each round has the whole time for its answers
     show("converging");
     readable = !loop.run_until(stop, loop.now() + settings_.convergence_limit) && read_every_key(keys);

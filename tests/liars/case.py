@@ -50,7 +50,7 @@ def target_file(folder: Path, case: Case) -> str:
         client = f'protocol = "{case.layout}"\n[client.{workload}]\nread = "{start}read{gap}{{key}}"\n'
         client += f'{write} = "{start}{write}{gap}{{key}}{gap}{{value}}"'
     # After a pause, requests that have timed out are still under way.
-    slow = habit in ("starts-slowly", "loads-slowly", "loads-shards", "always-loads", "quits-slowly")
+    slow = "loads" in habit or habit in ("starts-slowly", "quits-slowly")
     settle = 3 if slow else 1 if case.nemesis and habit != "catches-up-slowly" else 0
     # The journal is on no node's disk. But lose-many-disks always takes more than is declared, which would excuse a liar.
     disks = "" if case.nemesis == "lose-many-disks" else "survives_lost_disks = 2\n"
@@ -77,7 +77,7 @@ def store_flags(folder: Path, case: Case) -> list[str]:
 def fault_flags(case: Case) -> list[str]:
     simulated = case.row.startswith("maelstrom")
     nemeses, flags = {case.nemesis} - {"", "none"}, []
-    slow = ("recovers-slowly", "starts-slowly", "loads-slowly", "loads-shards", "always-loads")
+    slow = ("recovers-slowly", "starts-slowly", "loads-slowly", "loads-shards", "loads-shards-unseen", "always-loads")
     if not simulated and case.habit in (*NEED_A_KILL, *slow, "honest", "halves"):
         nemeses |= set() if case.nemesis == "all" else {"kill"}
         flags += ["--kill", "all"]

@@ -29,8 +29,9 @@ read_until = 0
 forgotten = 0  # the number of "forget" entries in the journal; the forgets-* bugs add one per restart
 turn = threading.Lock()
 SLOW_START = 4  # seconds
-old_copy = Data([]) if lie in ("catches-up-slowly", "starts-slowly", "loads-slowly", "loads-shards", "always-loads") else None
-loading = lie == "always-loads" or (lie in ("loads-slowly", "loads-shards") and restarts > 0)
+LOADS = {"loads-slowly": SLOW_START, "loads-shards": SLOW_START, "always-loads": SLOW_START, "loads-shards-unseen": 2.5}
+old_copy = Data([]) if lie in ("catches-up-slowly", "starts-slowly", *LOADS) else None
+loading = lie == "always-loads" or (lie in LOADS and restarts > 0)
 
 
 def record(entry: Json) -> None:
@@ -67,7 +68,7 @@ def answer(operation: Json) -> Json:
         return refusal("no quorum")
     if restarts > 0 and lie == "turns-read-only" and writes(operation) and operation["f"] != "dequeue":
         return refusal("read only")
-    if loading and not (lie == "loads-shards" and "ping" in operation["key"]):
+    if loading and not ("shards" in lie and "ping" in operation["key"]):
         return refusal("loading")
     if lie == "talks":
         for stream in (sys.stdout, sys.stderr):
@@ -92,8 +93,10 @@ def in_turn(operation: Json) -> Json:
 
 def follow_slowly() -> None:
     global old_copy, loading
-    time.sleep((SLOW_START if restarts else 0.7) * loading)
+    if loading:
+        time.sleep(LOADS[lie] if restarts else 0.7)
     loading = False
+    time.sleep(1.5 * (lie == "loads-shards-unseen"))
     while True:
         time.sleep(1)
         in_turn({"f": "echo"})

@@ -166,6 +166,7 @@ AWKWARD = (
     ("starts-slowly", "all", LAGGING),  # the same, and a restart takes longer than the time to settle
     ("loads-slowly", "all", LAGGING),  # the same, and it refuses requests meanwhile
     ("loads-shards", "all", "^register,eventual"),  # the same, but it answers the ping at once
+    ("loads-shards-unseen", "all", "^(register|log),eventual"),  # the same, but it is done before the final reads
     ("always-loads", "all", "^register,eventual"),  # the same, also for a moment at its first start
     ("has-primary-key", "all", "^g-set"),  # it refuses a member that any set has
     ("quits-slowly", "leader", "^register,linearizable"),  # it ends 2 s after its disk has failed

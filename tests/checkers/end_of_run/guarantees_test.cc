@@ -343,6 +343,16 @@ TEST(FinalReads, CountOnlyInTheirLastRound) {
   }
 }
 
+TEST(FinalReads, ThatAreTriedEarlyProveNothing) {
+  for (const int last : {0, 1}) {
+    Scenario s = declaring("counter", {});
+    s.invoke(0, "add", "k", 1).ok(0).phase("early-reads").final_read(9, "k", "n1", 1 - last);
+    EXPECT_NE(check(s.history, "counter").verdict, Verdict::kInvalid);
+    s.phase("final-reads").final_read(9, "k", "n1", last);
+    EXPECT_EQ(check(s.history, "counter").verdict, last == 1 ? Verdict::kValid : Verdict::kInvalid);
+  }
+}
+
 TEST(FinalReads, OfALogThatDifferInAnUnansweredAppendProveNoAgreement) {
   Scenario s = declaring("log", {});
   const Value a = List{0, "a"}, b = List{1, "b"};
