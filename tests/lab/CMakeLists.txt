@@ -55,10 +55,12 @@ foreach(test PointsComeFromTheWorkAlone:cheats ACheckEndsInTime:time ExportGrade
   set_tests_properties(Lab.${name} PROPERTIES LABELS slow TIMEOUT 900 RUN_SERIAL TRUE)
 endforeach()
 
+# bullseye's Go is older than the 1.18 of Gradescope, which the skeletons need.
+set(only_on_bookworm 4/go)
 foreach(suite bullseye bookworm)
   set(name "Lab.AutogradersWorkOnANewDebian.${suite} (long)")
   add_test(NAME ${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/gradescope_test.sh ${suite} $<TARGET_FILE:harness>
-    ${CMAKE_SOURCE_DIR} 4/go 7/javascript 12/c++)
+    ${CMAKE_SOURCE_DIR} ${only_on_${suite}} 7/javascript 12/c++)
   set_tests_properties(${name} PROPERTIES LABELS long TIMEOUT 3600 SKIP_RETURN_CODE 77)
 endforeach()
 
