@@ -201,7 +201,11 @@ std::vector<plugin::Note> PluginPart::notes() const {
 }
 
 plugin::State PluginPart::latest_note(const Name& home, const Key& key) const {
-  return State(replica_.hints.latest_bytes(key_of_note(home, key)));
+  const std::string hint = key_of_note(home, key);
+  State latest(replica_.hints.latest_bytes(hint));
+  // The node goes on sending a delivered hint until it is gone from the disk, and a crash would bring it back.
+  const auto stored = replica_.hints.tree().find(hint);
+  return latest.empty() && stored && role_ == plugin::Role::kTombstones ? State(stored->bytes) : latest;
 }
 
 void PluginPart::erase_note(const Name& home, const Key& key) {
