@@ -16,6 +16,7 @@ add_library(checkers STATIC
   collections/unique_ids.cc
   replicas/convergence.cc
   replicas/convergence_times.cc
+  replicas/final_reads.cc
   counter/counter.cc
   counter/counter_blame.cc
   counter/counter_final.cc

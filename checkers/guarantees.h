@@ -9,6 +9,7 @@
 
 #include <array>
 #include <optional>
+#include <string>
 #include <string_view>
 
 namespace checkers {
@@ -29,12 +30,16 @@ struct Guarantees {
   // The nodes' clocks choose between two writes of a register, so a wrong clock may choose the earlier one.
   bool last_write_wins = false;
   bool converges = true;  // if false, a write need only be on some node in the end
+  // How concurrent carts and sets are merged. "union" may bring removed items back, and "last-write-wins" may also lose
+  // additions.
+  std::string merge = "observed-remove";
+  std::optional<int> copies = {};  // how many nodes hold each key; if the store does not say, all of them
 
   bool linearizable() const { return order == Order::kLinearizable; }
   // Up to how many lost disks a loss is a violation. Unless the store says more, that is a minority if its reads are
-  // never stale, and else none.
+  // never stale and every node holds every key, and else none.
   int spare_disks(int nodes) const {
-    return survives_lost_disks.value_or(order == Order::kEventual ? 0 : (nodes - 1) / 2);
+    return survives_lost_disks.value_or(order == Order::kEventual || copies ? 0 : (nodes - 1) / 2);
   }
   friend bool operator==(const Guarantees&, const Guarantees&) = default;
 };

@@ -39,9 +39,7 @@ class LostDisks {
   std::vector<const Operation*> while_kept(const KeyOperations& key) const;
 
   // True if the nodes of a target file may differ on what was written since `first`: it promises no repair of a loss.
-  bool excuse_difference(const Operation& first, const Operation& read) const {
-    return of_target_file_ && excuse(first, read.end());
-  }
+  bool excuse_difference(const Operation& first, Nanos until) const { return of_target_file_ && excuse(first, until); }
 
   // Words for Result::leave_out().
   static constexpr const char* kExcusedWrites = "acknowledged writes that nodes may have lost with their data";

@@ -16,14 +16,14 @@ struct Promises {
   // As the store declares them, or derived from Dynamo's settings. No checker reads those settings for another store.
   Guarantees guarantees;
   int replicas = 0;     // N, or the number of nodes if there are fewer; 1 for a store that declares its guarantees
-  std::string merge;    // of Dynamo's carts and sets; "observed-remove", which excuses nothing, for other stores
+  std::string merge;    // of carts and sets; "observed-remove" excuses nothing
   bool strict = false;  // operations use strict quorums unless they say otherwise
   bool dumps = false;   // whether the store can dump the contents of each replica
   // True if the harness does not know how the store replicates. The store is then checked only against the guarantees
   // declared in its target file (the file that describes the store to the harness).
   bool black_box = false;
   // True for any store other than the built-in Dynamo, including Maelstrom programs. Reports about such a store do not
-  // mention N, R, W, siblings or sloppy quorums. This flag changes only wording, never a verdict.
+  // mention N, R, W, siblings or sloppy quorums. Its sets show no tags.
   bool foreign = false;
   bool contexts = false;  // whether writes name the versions they supersede; if not, they supersede all versions
   // Whether conflicts are resolved by timestamps, so that a later write may lose to an earlier one.

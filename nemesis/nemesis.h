@@ -42,6 +42,7 @@ struct Settings {
   // The least time from the end of a fault to the next of its kind. draw_schedule() sets it, to make room for others.
   Millis least_rest{0};
   bool same_disks = false;  // the same nodes lose their disks each time, because nothing shows when a loss is repaired
+  bool removes_members = true;  // if false, members only join and leave
 };
 
 class ScheduleBuilder;

@@ -146,7 +146,7 @@ void Banks::judge_read(const Operation& read, const Accounts& accounts) {
     return found("account without balance", fmt::format("Account {} has no balance.", accounts.empty()));
   // The accounts may lie on different nodes.
   if (input_.history.test.nodes.size() > 1 &&
-      input_.lost_disks.excuse_difference(input_.operations.all().front(), read)) {
+      input_.lost_disks.excuse_difference(input_.operations.all().front(), read.end())) {
     ++late_reads_;
   } else if (!total_) {
     total_ = accounts.total();

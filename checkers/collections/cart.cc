@@ -309,7 +309,8 @@ Result CartChecker::check() {
     reads_ += static_cast<int64_t>(cart.reads().size());
     removals_ += cart.acknowledged_removals();
     check_finals(cart);
-    if (collection_ == Collection::kSet && !input_.promises.dumps) check_removed_members(key);
+    if (collection_ == Collection::kSet && (input_.promises.foreign || !input_.promises.dumps))
+      check_removed_members(key);
   }
   summarize();
   return std::move(result_);

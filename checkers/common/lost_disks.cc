@@ -49,7 +49,16 @@ LostDisks::LostDisks(const History& history, const std::vector<const Event*>& fa
   if (const auto& declared = history.test.guarantees)
     spare_ = declared->spare_disks(static_cast<int>(history.test.nodes.size()));
   std::map<std::string, std::vector<Nanos>> ends;  // per node, the times at which the node's process exited
+  std::map<std::string, Nanos> left;               // when each node that has handed its data over began to leave
+  for (const Event* fault : faults) {
+    if (!of_target_file_ || effect_of(*fault) != Effect::kLeaves) continue;
+    for (const Value& node : fault->value["nodes"].list()) {
+      left.emplace(node.string(), fault->time);
+      if (fault->fields["error"].is_string()) left.erase(node.string());
+    }
+  }
   for (const NodeExit& exit : history.exits) {
+    if (left.contains(exit.node) && left[exit.node] <= exit.time) continue;
     ends[exit.node].push_back(exit.time);
     if (kill_loses_disk) losses_.emplace_back(exit.time, exit.node);
   }

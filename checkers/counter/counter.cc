@@ -110,8 +110,10 @@ void CounterChecker::report_final(const CounterHistory& counter, const Operation
   lost_ += off < 0;
   doubled_ += off > 0;
   findings_.add([&] {
-    CounterFault fault{
-        .off = off, .began = read.invoked, .ended = read.returned, .may_repeat = !input_.promises.dumps && !imported_};
+    CounterFault fault{.off = off,
+                       .began = read.invoked,
+                       .ended = read.returned,
+                       .may_repeat = (input_.promises.foreign || !input_.promises.dumps) && !imported_};
     const std::optional<CounterSums> in_dump = held(read);
     const CounterSums &must = final.definite, &may = final.possible;
     if (in_dump) {  // The dump has separate sums of increments and decrements, which narrow down the cause.
@@ -193,7 +195,7 @@ void CounterChecker::check_finals(const CounterHistory& counter, std::string_vie
   // Final reads must agree with each other. Imported histories are exempt: a third-party store may have applied an
   // increment of unknown outcome on only some of its nodes.
   if (differing == nullptr || imported_ || !input_.promises.mended) return;
-  if (!counter.adds().empty() && input_.lost_disks.excuse_difference(*counter.adds().front(), *differing)) return;
+  if (!counter.adds().empty() && input_.lost_disks.excuse_difference(*counter.adds().front(), differing->end())) return;
   // A store without stale reads may apply such an increment between the two reads.
   const auto is_open = [](const Operation* add) { return !add->ok(); };
   if (input_.promises.foreign && input_.promises.strict &&

@@ -54,7 +54,7 @@ void judge_agreement(const std::string& key, const KeyEnd& end, DurabilityTally&
   const auto other = std::find_if(end.reads.begin(), end.reads.end(),
                                   [&](const auto& read) { return !(shown(read) == shown(first)); });
   if (other == end.reads.end() ||
-      input.lost_disks.excuse_difference(*end.writes.front().operation, *other->operation) ||
+      input.lost_disks.excuse_difference(*end.writes.front().operation, other->operation->end()) ||
       !tally.is_certain(1, end.reads.size()))
     return;
   tally.findings.add([&] {

@@ -101,12 +101,15 @@ Guarantees read_guarantees(Fields& test, const Value& declared) {
     fields.fail("order", fmt::format("the order must be one of {}, found \"{}\"", fmt::join(names, ", "), order));
   }
   fields.optional_bool("survives_kill", guarantees.survives_kill);
-  if (!declared["survives_lost_disks"].is_null()) {
-    const int64_t disks = fields.integer("survives_lost_disks");
-    if (disks < 0 || disks > INT32_MAX)
-      fields.fail("survives_lost_disks", fmt::format("{} is no number of disks", disks));
-    guarantees.survives_lost_disks = static_cast<int>(disks);
-  }
+  const auto optional_count = [&](const char* name, int least, std::string_view things) -> std::optional<int> {
+    if (declared[name].is_null()) return std::nullopt;
+    const int64_t number = fields.integer(name);
+    if (number < least || number > INT32_MAX) fields.fail(name, fmt::format("{} is no number of {}", number, things));
+    return static_cast<int>(number);
+  };
+  guarantees.survives_lost_disks = optional_count("survives_lost_disks", 0, "disks");
+  guarantees.copies = optional_count("copies", 1, "copies");
+  fields.optional_text("merge", guarantees.merge);
   fields.optional_bool("last_write_wins", guarantees.last_write_wins);
   fields.optional_bool("converges", guarantees.converges);
   if (fields.failed()) test.fail("guarantees", "in \"guarantees\": " + fields.reason);

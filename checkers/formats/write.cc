@@ -83,6 +83,8 @@ Value declaration_of(const Guarantees& guarantees) {
   if (guarantees.survives_lost_disks) out.set("survives_lost_disks", *guarantees.survives_lost_disks);
   out.set("last_write_wins", guarantees.last_write_wins);
   out.set("converges", guarantees.converges);
+  if (guarantees.merge != Guarantees().merge) out.set("merge", guarantees.merge);
+  if (guarantees.copies) out.set("copies", *guarantees.copies);
   return out;
 }
 

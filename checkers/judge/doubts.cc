@@ -11,8 +11,9 @@ namespace {
 
 // Until its faults are over, a store need not recover or converge. If its reads may be stale, so may the final ones.
 std::optional<Doubt> fault_in_force(const CheckerInput& input) {
-  const auto failed_to_end = [](const Event* fault) {
-    return (fault->f == "end" || fault->f == "stop-partition") && !fault->fields["error"].is_null();
+  const auto failed_to_end = [&input](const Event* fault) {
+    const bool by_command = input.history.test.guarantees && (fault->f == "join" || fault->f == "leave");
+    return (by_command || fault->f == "end" || fault->f == "stop-partition") && !fault->fields["error"].is_null();
   };
   if (std::ranges::none_of(input.operations.faults(), failed_to_end)) return std::nullopt;
   History history = input.history;

@@ -53,6 +53,13 @@ Promise convergence_row(const TestInfo& test, const Promises& promises) {
   if (!promises.dumps) {
     return {"convergence", Status::kPromised, "after the last fault, all nodes that answer a final read show the same"};
   }
+  if (test.guarantees) {
+    const std::optional<int> copies = test.guarantees->copies;
+    return {"convergence", Status::kPromised,
+            fmt::format("{:.3g} s after the last fault {} hold equal copies of every acknowledged key, read or not, "
+                        "and final reads agree",
+                        in_seconds(test.convergence_limit), copies ? count(*copies, "node") : "all nodes")};
+  }
   if (!test.experiment.empty()) {
     return {"convergence", Status::kExpected,
             "replicas differ until a write reaches all of them, because non-expanding quorums contact no other node; "
@@ -72,6 +79,7 @@ Promise convergence_row(const TestInfo& test, const Promises& promises) {
 Promise power_cycle_row(const TestInfo& test, const Promises& promises) {
   if (!promises.dumps)
     return {"convergence", Status::kNotJudged, "survival of a power cycle: the target cannot dump its replicas"};
+  if (test.guarantees) return {"convergence", Status::kNotJudged, "survival of a power cycle: that takes a nemesis"};
   if (test.storage == "memory") {
     return {"convergence", Status::kNotJudged, "survival of a power cycle: memory storage keeps nothing"};
   }
@@ -148,7 +156,7 @@ Promise sessions_row(const Promises& promises, const std::string& reduced) {
 Promise availability_row(const TestInfo& test) {
   // Only the built-in store guarantees availability after the faults. For any other store, the harness does not know
   // which nodes should accept a write.
-  if (!test.require_availability && test.has("sloppy") && test.has("dump")) {
+  if (!test.require_availability && !test.guarantees && test.has("sloppy") && test.has("dump")) {
     return {"availability", Status::kPromised,
             "once all faults are over every node carries out writes and reads; the share of operations answered before "
             "is reported, not judged (--require-availability judges it)"};
@@ -235,7 +243,7 @@ std::vector<Promise> promises_of_checkers(const std::string& workload) {
 Promises::Promises(const TestInfo& test)
     : guarantees(test.guarantees ? *test.guarantees : derived_guarantees(test)),
       replicas(replicas_of(test)),
-      merge(test.guarantees ? "observed-remove" : test.merge),
+      merge(test.guarantees ? test.guarantees->merge : test.merge),
       strict(Defaults(test).strict),
       dumps(test.has("dump")),
       black_box(test.has("black-box")),
@@ -291,7 +299,7 @@ Promises::Promises(const TestInfo& test)
                           "; they are counted"};
   } else if (!finals_complete) {
     returned_items = {bag, Status::kExpected, "final reads may show removed " + item + "s: " + behind};
-  } else if (!dumps) {
+  } else if (bag == "set" && (foreign || !dumps)) {
     returned_items = {bag, Status::kPromised,
                       "a member stays out of the final set if its removal was acknowledged after all its additions" +
                           std::string(strict ? "" : ", by the same node") + reduced};
@@ -345,8 +353,7 @@ std::vector<Promise> derive_promises(const TestInfo& test) {
       test.workload.empty() || std::find(std::begin(kStored), std::end(kStored), test.workload) != std::end(kStored);
   std::vector<Promise> table;
   if (stored) table = {promises.convergence, promises.power_cycle};
-  // A store other than the built-in Dynamo cannot dump its replicas. For such a store, drop the properties that are not
-  // judged from the table, because they would tell the user nothing.
+  // What is not judged would tell the user of another store nothing.
   if (promises.foreign) std::erase_if(table, [](const Promise& row) { return row.status == Status::kNotJudged; });
   if (test.workload == "cart" || test.workload == "set") {
     table.insert(table.end(), {promises.lost_additions, promises.returned_items, promises.honest_items});

@@ -4,17 +4,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <set>
 #include <unordered_map>
 #include <unordered_set>
 
 #include "checkers/common/entries.h"
 #include "checkers/common/members.h"
-#include "checkers/common/register_writes.h"
 #include "checkers/explain.h"
 #include "checkers/input.h"
 #include "checkers/replicas/checks.h"
 #include "checkers/replicas/convergence_times.h"
+#include "checkers/replicas/final_reads.h"
 #include "checkers/replicas/replicas.h"
 
 namespace checkers {
@@ -49,7 +48,9 @@ Stage stage_of(const History& history, std::string_view name) {
 // How clients used one key.
 struct KeyUse {
   const Operation* acknowledged = nullptr;  // the last acknowledged write
+  const Operation* first = nullptr;
   bool read_before_dump = false;
+  bool unlisted = false;  // a final read shows something, but no dump does
 };
 
 class Convergence {
@@ -62,7 +63,6 @@ class Convergence {
   Result check();
 
  private:
-  void check_black_box();
   void note_uses(const Stage& stage);
   void compare(const Stage& stage);
   void find_phantoms(const Stage& stage);
@@ -81,7 +81,7 @@ class Convergence {
   // Violations that waiting longer would not fix. Examples are versions that nobody wrote, and data that changed when
   // all nodes were killed and restarted.
   Findings broken_;
-  int64_t compared_ = 0;
+  int64_t compared_ = 0, unlisted_ = 0;
 };
 
 // Returns the time at which the last fault ended. If the history does not record that time, returns the end of the last
@@ -97,12 +97,15 @@ Nanos Convergence::healed(const Stage& stage) const {
 
 void Convergence::note_uses(const Stage& stage) {
   for (const Operation& operation : input_.operations.all()) {
-    if (!operation.ok()) continue;
     KeyUse& use = uses_[operation.key()];
+    if (use.first == nullptr) use.first = &operation;
+    if (!operation.ok()) continue;
     if (operation.f() != "read") {
       use.acknowledged = &operation;
     } else if (operation.start() < stage.time) {
       use.read_before_dump = true;
+    } else if (!operation.result().list().empty() || operation.result().integer() != 0) {
+      use.unlisted = history_.test.guarantees.has_value();
     }
   }
 }
@@ -181,12 +184,11 @@ Witness Convergence::differing_witness(const KeyCopies& key, const KeyAgreement&
 }
 
 void Convergence::compare(const Stage& stage) {
-  const int nodes = static_cast<int>(members_at_end(history_).size());
-  const int needed = std::min(history_.test.replicas, nodes);
+  const int needed = copies_needed(history_.test, members_at_end(history_).size());
   // A node that could not be dumped may hold a matching copy. So each such node lowers the required number of matching
   // copies by one.
   const int visible = std::max(1, needed - static_cast<int>(stage.missing.size()));
-  int64_t unacknowledged = 0;
+  int64_t unacknowledged = 0, excused = 0;
   const std::vector<KeyCopies> keys = by_key(stage.dumps);
   ProgressMeter progress(input_.options, "convergence", keys.size());
   for (const KeyCopies& key : keys) {
@@ -197,17 +199,25 @@ void Convergence::compare(const Stage& stage) {
       continue;
     }
     ++compared_;
+    if (std::ranges::any_of(key.copies, [](const Copy& copy) { return is_live(*copy.record); }))
+      use->second.unlisted = false;
     const KeyAgreement found = agreement(key, visible, gone_);
     if (found.state == KeyState::kEqual) continue;
+    if (input_.lost_disks.excuse_difference(*use->second.first, stage.last)) {
+      ++excused;
+      continue;
+    }
     differing_.add([&] { return differing_witness(key, found, visible, stage); });
   }
   int64_t cold = 0, acknowledged = 0;
   for (const auto& [key, use] : uses_) {
     acknowledged += use.acknowledged != nullptr;
+    unlisted_ += use.acknowledged != nullptr && use.unlisted;
     cold += use.acknowledged != nullptr && !use.read_before_dump;
   }
   result_.evidence = {
       {"acknowledged keys", acknowledged}, {"keys compared", compared_}, {"cold keys (never read before)", cold}};
+  result_.leave_out("keys whose replicas differ after nodes lost their data", excused);
   result_.details.set("unacknowledged keys, not judged", unacknowledged);
 }
 
@@ -284,7 +294,7 @@ void Convergence::compare_power_cycle() {
   }
   std::unordered_map<std::string_view, KeyCopies> after;
   for (KeyCopies& key : by_key(third.dumps)) after.emplace(key.key, std::move(key));
-  const int needed = std::min(history_.test.replicas, static_cast<int>(members_at_end(history_).size()));
+  const int needed = copies_needed(history_.test, members_at_end(history_).size());
   int64_t survived = 0;
   const std::vector<KeyCopies> keys = by_key(second.dumps);
   ProgressMeter progress(input_.options, "convergence: power cycle", keys.size());
@@ -353,102 +363,7 @@ void Convergence::describe_time(const Stage& stage) {
   }
 }
 
-// True if read `a` or read `b` may show a write whose outcome is unknown. A linearizable or quorum store
-// may apply that write between the two reads, so the reads may legally differ. This does not apply to an eventually
-// consistent store, which has had time to converge.
-bool may_come_between(const KeyOperations& key, const Operation& a, const Operation& b) {
-  return std::any_of(key.operations.begin(), key.operations.end(), [&](const Operation* write) {
-    if (write->f() == "add" || write->f() == "remove") return write->outcome == Outcome::kInfo;
-    const List value{new_value(*write)};
-    return writes_register(*write) && write->outcome == Outcome::kInfo &&
-           (a.values_read() == value || b.values_read() == value);
-  });
-}
-
-// The last write acknowledged before `read` began, or null.
-const Operation* last_acknowledged(const KeyOperations& key, const Operation& read) {
-  const Operation* last = nullptr;
-  for (const Operation* write : key.operations) {
-    const bool before = write->ok() && write->f() != "read" && write->returned < read.invoked;
-    if (before && (last == nullptr || write->returned > last->returned)) last = write;
-  }
-  return last;
-}
-
-// Checks convergence in runs without dumps, by comparing the final reads that were sent to different nodes. A lagging
-// replica goes unnoticed if it answers none of these reads.
-void Convergence::check_black_box() {
-  const bool reads_are_judged = input_.promises.linearizable.status == Promise::Status::kPromised ||
-                                input_.promises.quorum_reads.status == Promise::Status::kPromised;
-  int64_t compared = 0, asked_of_several = 0, written = 0;
-  ProgressMeter progress(input_.options, "convergence", input_.operations.all().size());
-  for (const KeyOperations& key : input_.operations.by_key()) {
-    if (!progress.advance(key.operations.size())) break;
-    const Operation* first = nullptr;
-    std::set<std::string> asked;
-    for (const Operation* read : key.operations) {
-      if (!read->final() || read->f() != "read") continue;
-      asked.insert(read->node());
-      if (!read->ok()) continue;
-      if (first == nullptr) {
-        first = read;
-        continue;
-      }
-      if (read->node() == first->node()) continue;
-      ++compared;
-      const auto as_set = [](const Value& value) {
-        List sorted = value.list();
-        std::sort(sorted.begin(), sorted.end(), [](const Value& a, const Value& b) { return to_json(a) < to_json(b); });
-        return sorted;
-      };
-      const Value &a = first->result(), &b = read->result();
-      if (a == b || (a.is_list() && b.is_list() && as_set(a) == as_set(b))) continue;
-      if (input_.lost_disks.excuse_difference(*key.operations.front(), *read)) continue;
-      if (reads_are_judged && may_come_between(key, *first, *read)) continue;
-      broken_.add([&] {
-        std::vector<const Operation*> cast = {first, read};
-        std::string text = fmt::format(
-            "Let A = {}, B = {}. Both happened after the last fault and after the last write, yet they returned "
-            "different values.",
-            describe_with_end(*first), describe_with_end(*read));
-        if (const Operation* write = last_acknowledged(key, *first)) {
-          cast.push_back(write);
-          text += fmt::format(" The last write to be acknowledged was {}.", describe(*write));
-        }
-        return make_witness("final reads differ", cast, text);
-      });
-    }
-    if (first == nullptr || asked.size() < 2) continue;
-    ++asked_of_several;
-    written += last_acknowledged(key, *first) != nullptr;
-  }
-  result_.evidence = {{"pairs of final reads compared", compared}, {"keys asked of several nodes", asked_of_several}};
-  // For a valid verdict it is enough that some key was requested from several nodes, even if only one node (such as a
-  // leader) answered. The other nodes had the chance to return a different value, and did not.
-  const bool promised =
-      input_.promises.convergence.status == Promise::Status::kPromised && !history_.test.workload.empty();
-  result_.conclude({"written keys that were asked of several nodes", written});
-  if (!promised || asked_of_several == 0) result_.verdict = Verdict::kReported;
-  if (const auto heal = history_.phase_time("heal"))
-    result_.details.set("time_to_converge_ns", to_value(convergence_times(input_, *heal, Nanos::max())));
-  result_.summary =
-      asked_of_several == 0
-          ? (history_.test.nodes.size() == 1 ? "nothing to compare: there is only one node"
-                                             : "nothing to compare: no key was read through several nodes")
-      : compared == 0 ? fmt::format("only one node answered for each of {}", count(asked_of_several, "key"))
-                      : fmt::format("{} of final reads through different nodes compared", count(compared, "pair"));
-  if (broken_.count() == 0) return;
-  result_.summary = fmt::format("{} of final reads through different nodes differ", count(broken_.count(), "pair"));
-  if (reads_are_judged || !input_.starved()) return broken_.move_into(result_);
-  result_.leave_out(kBehindWhileStarved, broken_.count());
-  result_.doubt();
-}
-
 Result Convergence::check() {
-  if (!input_.promises.dumps) {
-    check_black_box();
-    return std::move(result_);
-  }
   const Stage stage = stage_of(history_, kBeforeReads);
   if (stage.dumps.empty()) {
     result_.summary = "no replica was dumped before the final reads";
@@ -456,7 +371,7 @@ Result Convergence::check() {
   }
   note_uses(stage);
   compare(stage);
-  find_phantoms(stage);
+  if (!history_.test.guarantees) find_phantoms(stage);  // the reads of other stores show what their dumps show
   compare_power_cycle();
 
   judge(stage);
@@ -478,6 +393,9 @@ void Convergence::judge(const Stage& stage) {
     if (!stage.missing.empty()) {
       result_.verdict = Verdict::kUnknown;
       result_.summary += "; not every node could be dumped: " + join(stage.missing, "; ");
+    } else if (unlisted_ > 0) {
+      result_.verdict = Verdict::kUnknown;
+      result_.summary += fmt::format("; the final reads show {} that no dump has", count(unlisted_, "key"));
     }
   } else if (input_.promises.convergence.status == Promise::Status::kExpected) {
     result_.verdict = Verdict::kReported;
@@ -507,6 +425,13 @@ void Convergence::judge(const Stage& stage) {
 
 }  // namespace
 
-Result check_convergence(const CheckerInput& input) { return Convergence(input).check(); }
+Result check_convergence(const CheckerInput& input) {
+  if (!input.promises.dumps) return compare_final_reads(input);
+  Result replicas = Convergence(input).check();
+  if (!input.history.test.guarantees || replicas.verdict == Verdict::kInvalid) return replicas;
+  // Equal replicas do not help clients that are served from a stale cache.
+  Result reads = compare_final_reads(input);
+  return reads.verdict == Verdict::kInvalid ? reads : replicas;
+}
 
 }  // namespace checkers

@@ -63,6 +63,9 @@ const Value* missing_update(std::string_view key, const Record& record, const Re
 }  // namespace
 
 bool RightlyGone::operator()(std::string_view key, const Value& update) {
+  // Another store may leave old copies on former replicas, and its dumps do not tell old from new. The final reads show
+  // what its replicas lack.
+  if (history_.test.guarantees) return true;
   // Under last-write-wins, any update may legally be missing. The nodes' wall clocks decide which updates are dropped,
   // and the history does not record those clocks.
   const std::string& workload = history_.test.workload;
@@ -162,6 +165,11 @@ KeyAgreement agreement_on(const KeyCopies& key, const Record* agreed, int holder
 
 }  // namespace
 
+int copies_needed(const TestInfo& test, size_t members) {
+  const auto all = static_cast<int>(members);
+  return std::min(test.guarantees ? test.guarantees->copies.value_or(all) : test.replicas, all);
+}
+
 KeyAgreement agreement(const KeyCopies& key, int needed, RightlyGone& gone) {
   KeyAgreement result;
   const auto live = [](const Copy& copy) { return is_live(*copy.record); };
@@ -200,9 +208,9 @@ KeyAgreement agreement(const KeyCopies& key, int needed, RightlyGone& gone) {
 std::vector<std::string> differing_keys(const History& history, const std::vector<Dump>& dumps) {
   std::vector<const Dump*> pointers;
   for (const Dump& dump : dumps) pointers.push_back(&dump);
-  const auto nodes = static_cast<int>(history.test.nodes.empty() ? dumps.size() : history.test.nodes.size());
+  const TestInfo& test = history.test;
   // Require the full number of copies even if some nodes have no dump. The caller then keeps waiting for those nodes.
-  const int needed = std::min(history.test.replicas, nodes);
+  const int needed = copies_needed(test, test.nodes.empty() || test.guarantees ? dumps.size() : test.nodes.size());
   RightlyGone gone(history);
   std::vector<std::string> differing;
   for (const KeyCopies& key : by_key(pointers)) {
@@ -222,6 +230,7 @@ std::string describe_version(const Value& version) {
   }
   if (const Value& item = item_of(version); item.is_string()) {
     const Value& tag = version["tag"].is_null() ? version["id"] : version["tag"];
+    if (tag.is_null()) return item.string();
     if (!version["quantity"].is_int()) return fmt::format("{} ({})", item.string(), tag.string());
     return fmt::format("{} x {} ({})", version["quantity"].integer(), item.string(), tag.string());
   }
@@ -246,10 +255,11 @@ std::string describe_versions(const Record& record) {
 }
 
 std::string where_held(const History& history, std::string_view key, std::string_view name) {
+  if (history.test.guarantees && history.test.workload == "set") return "";  // its dumps have no tags
   std::string holders;
   bool dumped = false;
   for (const Dump& dump : history.dumps) {
-    if (dump.stage != "before-reads" || !dump.error.empty()) continue;
+    if (&dump != history.dump(dump.node, "before-reads") || !dump.error.empty()) continue;
     dumped = true;
     bool holds = false;
     for (const Record& record : dump.records) {

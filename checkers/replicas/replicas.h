@@ -70,6 +70,9 @@ class RightlyGone {
   std::vector<Gone> gone_;  // sorted
 };
 
+// How many of `members` nodes must hold equal copies of a key.
+int copies_needed(const TestInfo& test, size_t members);
+
 // Compares the copies of one key. `needed` is the number of equal copies that a live key must have.
 KeyAgreement agreement(const KeyCopies& key, int needed, RightlyGone& gone);
 

@@ -4,6 +4,7 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
+#include <set>
 
 #include "checkers/verdict.h"
 #include "harness/base/comma_list.h"
@@ -22,12 +23,15 @@ namespace harness {
 namespace {
 
 struct MatrixFlags {
+  std::string target = "dynamo";
   std::string workload = "all";
   std::string nemesis = "none,partition,kill,pause,lose-disk";  // each nemesis gets its own table
   int seeds = 3;
   uint64_t seed = 1;
   std::string time_limit = "20s";
   bool json = false;
+
+  bool simulated() const { return target == "dynamo"; }
 };
 
 struct Mode {
@@ -59,11 +63,40 @@ const std::vector<Mode>& modes() {
   return all;
 }
 
+// The modes of another store: its own settings, and others for each flag that its target file passes on.
+std::vector<Mode> modes_of(const System& system) {
+  const auto has = [](const std::vector<std::string>& all, std::string_view one) {
+    return std::ranges::count(all, one) > 0;
+  };
+  const std::vector<std::string>& passed = system.traits().passed_flags;
+  std::vector<Mode> all;
+  for (const std::string workload : {"cart", "counter", "register", "set", "g-set"}) {
+    if (!has(system.traits().data, workload)) continue;
+    const ClusterSettings& own = system.settings_for(workload);
+    for (const std::string merge : {"last-write-wins", "union", "observed-remove"}) {
+      if (workload == "cart" && has(passed, "merge") && merge != own.merge)
+        all.push_back({workload, merge, {"--merge", merge}});
+    }
+    for (const int quorum : std::set{1, majority(own.replicas)}) {
+      if (!has(passed, "read-quorum") || !has(passed, "write-quorum") || own.mode == "lin") break;
+      const std::string size = std::to_string(quorum);
+      if (quorum != own.read_quorum || quorum != own.write_quorum)
+        all.push_back({workload, "R=W=" + size, {"--read-quorum", size, "--write-quorum", size}});
+    }
+    all.push_back({workload, "as it is", {}});
+  }
+  return all;
+}
+
 std::vector<std::string> flags_of(const Mode& mode, const std::string& nemesis, const MatrixFlags& flags) {
   std::vector<std::string> all = {"--workload", mode.workload};
   all.insert(all.end(), mode.flags.begin(), mode.flags.end());
-  all.insert(all.end(), {"--nemesis", nemesis, "--nemesis-interval", "2s", "--rate", "400", "--time-limit",
-                         flags.time_limit, "--sim"});
+  all.insert(all.end(), {"--nemesis", nemesis});
+  if (flags.simulated()) {
+    all.insert(all.end(), {"--nemesis-interval", "2s", "--rate", "400", "--time-limit", flags.time_limit, "--sim"});
+  } else {
+    all.insert(all.end(), {"--target", flags.target, "--rate", "100", "--time-limit", flags.time_limit});
+  }
   return all;
 }
 
@@ -74,9 +107,7 @@ struct Cell {
   std::string refused;  // why the mode cannot be run under the nemesis; empty if it can
 };
 
-tl::expected<RunSettings, std::string> settings_with(std::vector<std::string> arguments, uint64_t seed,
-                                                     const System& system) {
-  arguments.insert(arguments.end(), {"--seed", std::to_string(seed)});
+tl::expected<RunSettings, std::string> settings_with(std::vector<std::string> arguments, const System& system) {
   auto run = parse_run_flags(std::move(arguments));
   if (!run) return tl::unexpected(run.error());
   auto settings = settings_of(*run, system);
@@ -92,12 +123,14 @@ tl::expected<Cell, std::string> cell_of(const std::vector<std::string>& argument
   Cell cell;
   for (int i = 0; i < flags.seeds; ++i) {
     const uint64_t seed = flags.seed + static_cast<uint64_t>(i);
-    auto settings = settings_with(arguments, seed, system);
+    std::vector<std::string> seeded = arguments;
+    seeded.insert(seeded.end(), {"--seed", std::to_string(seed)});
+    auto settings = settings_with(seeded, system);
     if (!settings) {
       cell.refused = settings.error();
       return cell;
     }
-    auto played = play(*settings, system);
+    auto played = flags.simulated() ? play(*settings, system) : play_on_real_nodes(seeded);
     if (!played) return tl::unexpected(played.error());
     cell.judged += played->judgement.verdict != checkers::Verdict::kUnknown;
     cell.counts += count_anomalies(*played, *settings);
@@ -131,6 +164,7 @@ std::string row(const Terminal& terminal, const Mode& mode, const Cell& cell) {
     const bool met = tally.count > 0 && info.anomaly != Anomaly::kUnanswered;
     line += terminal.paint(met ? Colour::kRed : Colour::kNone, pad_left(percent(tally), kAnomalyColumns));
   }
+  if (cell.judged == 0) line += "\n" + terminal.paint(Colour::kDim, "    its verdict is unknown");
   if (!cell.broken.empty()) line += "\n" + terminal.paint(Colour::kRed, "    breaks its promise: " + cell.broken);
   return line;
 }
@@ -140,7 +174,7 @@ checkers::Value to_value(const Mode& mode, const std::string& nemesis, const std
   checkers::Value value;
   value.set("mode", mode.title());
   value.set("nemesis", nemesis);
-  value.set("command", fmt::format("{} run {}", program_name(), fmt::join(arguments, " ")));
+  value.set("command", fmt::format("{} run {}", program_name(), command_of(arguments)));
   for (const AnomalyInfo& info : all_anomalies()) {
     const Tally& tally = cell.counts[info.anomaly];
     if (tally.of == 0) continue;
@@ -155,15 +189,20 @@ checkers::Value to_value(const Mode& mode, const std::string& nemesis, const std
 }
 
 int matrix_command(const MatrixFlags& flags) {
-  auto system = make_system("dynamo", node_program());
+  auto system = make_system(flags.target, node_program());
   if (!system) return complain(kBadArguments, system.error());
-  std::vector<Mode> rows;
-  for (const Mode& mode : modes()) {
-    if (flags.workload == "all" || mode.workload == flags.workload) rows.push_back(mode);
-  }
+  std::vector<Mode> rows = flags.simulated() ? modes() : modes_of(**system);
+  if (rows.empty() || (*system)->can(Capability::kStandardStreams))
+    return complain(
+        kBadArguments,
+        fmt::format("--target {}: matrix needs a target file with carts, counters, registers or sets", flags.target));
+  std::set<std::string> workloads;
+  for (const Mode& mode : rows) workloads.insert(mode.workload);
+  std::erase_if(rows,
+                [&flags](const Mode& mode) { return flags.workload != "all" && mode.workload != flags.workload; });
   if (rows.empty())
     return complain(kBadArguments,
-                    fmt::format("--workload \"{}\": there are cart, counter, register, all", flags.workload));
+                    fmt::format("--workload \"{}\": there are {}, all", flags.workload, fmt::join(workloads, ", ")));
   const std::vector<std::string> nemeses = comma_list(flags.nemesis);
   for (const std::string& nemesis : nemeses) {  // checks all names before the first run starts
     const auto& known = nemesis::all_nemeses();
@@ -177,8 +216,8 @@ int matrix_command(const MatrixFlags& flags) {
   Terminal terminal(flags.json ? stderr : stdout);
   checkers::List cells;
   int64_t broken = 0, judged = 0;
-  terminal.print_line(fmt::format("  {} runs of {} per line in the simulated world, from seed {} on", flags.seeds,
-                                  flags.time_limit, flags.seed));
+  terminal.print_line(fmt::format("  {} runs of {} per line {}, from seed {} on", flags.seeds, flags.time_limit,
+                                  flags.simulated() ? "in the simulated world" : "on real nodes", flags.seed));
   for (const std::string& nemesis : nemeses) {
     terminal.print_line("");
     terminal.print_line(terminal.paint(Colour::kDim, heading(nemesis)));
@@ -211,12 +250,17 @@ CarryOut add_matrix(CLI::App& app) {
   harness matrix
       every mode under no fault, partitions, kills, pauses, lost disks
   harness matrix --workload register --nemesis partition,clock --seeds 20
+  harness matrix --target couchdb --workload cart --nemesis partition --seeds 1
+      real runs, with the merges and quorums that the target file passes on
 
 What each way of running the store costs: the share of operations that met an
 anomaly, promised or not, beside the share that was not answered. A cell is
 empty if the workload cannot have that anomaly. The exit code is 1 if a mode
 broke a promise.
 )");
+  app.add_option("--target", f.target, "dynamo, a shipped target, or a file NAME.toml")
+      ->type_name("SYSTEM")
+      ->capture_default_str();
   app.add_option("--workload", f.workload, "cart, counter, register or all")->type_name("NAME")->capture_default_str();
   app.add_option("--nemesis", f.nemesis, "a comma list; see harness list nemeses")
       ->type_name("LIST")

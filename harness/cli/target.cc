@@ -14,6 +14,7 @@
 #include "harness/cli/results.h"
 #include "harness/report/terminal.h"
 #include "harness/report/wording.h"
+#include "harness/run/convergence.h"
 #include "harness/run/leader_aim.h"
 #include "harness/run/node_log.h"
 #include "harness/session/real_testbed.h"
@@ -115,7 +116,12 @@ class TargetCheck {
       if (auto carried_out = trials.back()->operate(); !carried_out) return carried_out;
     }
     loop_.run_until(Signals::interrupted, loop_.now() + system_.traits().settles_within);
+    const std::vector<checkers::Dump> dumps = dump_replicas();
+    for (const checkers::Dump& dump : dumps) {
+      if (!dump.error.empty()) return trouble(kBadArguments, fmt::format("the dump of {}: {}", dump.node, dump.error));
+    }
     for (const auto& trial : trials) {
+      for (const checkers::Dump& dump : dumps) trial->recorder.add(dump);
       if (auto kept = trial->read_and_judge(terminal); !kept) return kept;
     }
     for (const auto& [node, log] : session_.testbed().logs()) {
@@ -190,6 +196,7 @@ class TargetCheck {
           loop.now() + kLimit);
       clients.stop();
       wait();
+      recorder.phase("heal");
       if (!workload->failure().empty()) return trouble(kBadArguments, workload->failure());
       std::map<std::string, std::string> failures;  // the first error of each kind of operation
       std::set<std::string> done;
@@ -207,7 +214,6 @@ class TargetCheck {
     }
 
     Tried read_and_judge(Terminal& terminal) {
-      recorder.phase("heal");
       recorder.phase("final-reads");
       clients.final_reads(workload->written_keys());
       wait();
@@ -222,6 +228,8 @@ class TargetCheck {
                         settings.workload));
       }
       for (const checkers::Result& result : checkers::judge(*history, {.step_model = model}).results) {
+        if (result.checker == "convergence" && result.verdict == checkers::Verdict::kUnknown && !history->dumps.empty())
+          return trouble(kBadArguments, fmt::format("{}: {}", settings.workload, result.summary));
         if (result.verdict != checkers::Verdict::kInvalid) continue;
         return trouble(kBadArguments,
                        fmt::format("{}: without any fault {} is violated. {}", settings.workload,
@@ -247,6 +255,16 @@ class TargetCheck {
     InTurn operations;
     Clients clients;
   };
+
+  // Returns nothing unless the target file says that its client program answers `dump`.
+  std::vector<checkers::Dump> dump_replicas() {
+    if (!system_.can(Capability::kDump) || system_.dumps_everything()) return {};
+    ConvergenceOptions options;
+    options.stage = "before-reads";
+    options.deadline = loop_.now() + system_.traits().repairs_within;
+    options.stop = Signals::interrupted;
+    return wait_for_convergence(loop_, session_.phases().replicas(), session_.recorder(), options).dumps;
+  }
 
   bool accepts_connections(const Host& host) {
     EventLoop loop;

@@ -49,9 +49,10 @@ std::string allowed_losses(const checkers::Judgement& judgement, const checkers:
     if (count > 0) losses.push_back(fmt::format("{} {}", with_commas(count), count == 1 ? kind.one : kind.several));
   }
   if (losses.empty()) return "";
-  const bool by_merge = !test.guarantees && (test.merge == "last-write-wins" || test.merge == "union");
+  const std::string& merge = test.guarantees ? test.guarantees->merge : test.merge;
+  const bool by_merge = merge == "last-write-wins" || merge == "union";
   return fmt::format("{}, which {}", checkers::join(losses, " and "),
-                     by_merge ? "--merge " + test.merge + " allows" : "the settings of this run allow");
+                     by_merge ? "--merge " + merge + " allows" : "the settings of this run allow");
 }
 
 }  // namespace harness

@@ -8,6 +8,7 @@ target_sources(harness_lib PRIVATE
   custom_faults.cc
   leader_aim.cc
   member_changes.cc
+  member_commands.cc
   hosts_thread.cc
   members.cc
   node_log.cc

@@ -79,7 +79,7 @@ Clients::Clients(Loop& loop, Connector& connector, const System& system, const s
       options_(std::move(options)),
       mode_(options_.mode),
       greeting_(system.traits().greeting),
-      takes_contexts_(system.can(Capability::kContexts)),
+      takes_contexts_(system.can(Capability::kContexts) && !system.can(Capability::kBlackBox)),
       routing_(options_.client_driven ? system.traits().routing : nullptr),
       last_served_(hosts.size()) {
   for (const Host& host : hosts) names_.emplace_back(host.name);
@@ -191,8 +191,8 @@ Map Clients::operation_fields(const workloads::Operation& operation, size_t node
 }
 
 void Clients::begin(Worker& worker, workloads::Operation operation, size_t node, std::optional<uint64_t> epoch) {
-  // Without causal contexts, a removal cannot say which additions its client saw.
-  if (!takes_contexts_) operation.has_observed = false;
+  // Without causal contexts, a removal from a set cannot say which additions its client saw.
+  if (!takes_contexts_ && operation.kind != workloads::Operation::Kind::kCart) operation.has_observed = false;
   Event event;
   event.type = EventType::kInvoke;
   event.process = worker.process;

@@ -54,6 +54,7 @@ Convergence wait_for_convergence(Loop& loop, Replicas& replicas, Recorder& recor
   auto pause = kFirstPause;
   bool agreed_before = false;
   while (true) {
+    const auto began = loop.now();
     std::vector<Dump> dumps = replicas.dump(options.stage, options.stop);
     if (options.stop()) return convergence;
     std::vector<std::string> differing = checkers::differing_keys(recorder.settled(), dumps);
@@ -69,7 +70,8 @@ Convergence wait_for_convergence(Loop& loop, Replicas& replicas, Recorder& recor
     }
     if (options.look) options.look(count);
     auto now = loop.now();
-    if (convergence.agreed || now >= options.deadline) {
+    const auto seen_at = options.not_before ? began : now;  // client programs may take seconds for their dumps
+    if ((convergence.agreed && seen_at >= options.not_before) || seen_at >= options.deadline) {
       catching_up.tell(convergence.dumps);
       return convergence;
     }

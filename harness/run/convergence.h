@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -21,6 +22,8 @@ struct Convergence {
 struct ConvergenceOptions {
   std::string stage;  // a label for the dumps that names the stage of the run, such as "before-reads"
   SteadyClock::time_point deadline;
+  // For a store whose dumps hide the writes that are under way: until then, agreeing replicas do not end the wait.
+  std::optional<SteadyClock::time_point> not_before;
   bool record_polls = false;                    // record each round of dumps in the history
   std::function<bool()> stop;                   // polled; true ends the wait
   std::function<void(int64_t differing)> look;  // called after each round of dumps

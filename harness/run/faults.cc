@@ -132,6 +132,10 @@ bool Faults::changing(const std::string& node) const {
                      [&node](const auto& handler) { return handler->changing(node); });
 }
 
+bool Faults::may_exit(const std::string& node) const {
+  return std::ranges::any_of(handlers_, [&node](const auto& handler) { return handler->may_exit(node); });
+}
+
 void Faults::apply(const FaultEvent& fault, const Value& more) {
   announce(fault);
   record_begin(fault, more);

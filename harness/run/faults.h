@@ -35,6 +35,7 @@ class FaultHandler {
   virtual void stop() = 0;
   virtual bool idle() const { return true; }
   virtual bool changing(const std::string& /*node*/) const { return false; }  // true while the node joins or leaves
+  virtual bool may_exit(const std::string& /*node*/) const { return false; }  // true once it was told to leave
   virtual std::string current() const { return ""; }                          // describes the handler's active faults
 };
 
@@ -64,6 +65,7 @@ class Faults {
   // Returns the names of the actions that would undo the active faults on this node, such as "restart" or "resume".
   std::vector<std::string> undone_by(const std::string& node) const;
   bool changing(const std::string& node) const;  // true while the node joins, leaves or is being removed
+  bool may_exit(const std::string& node) const;  // true if it is no crash when the node ends by itself
   // True if a fault may have ended the node's process between `time` and now.
   bool killed_since(const std::string& node, SteadyClock::time_point time) const;
   // Returns the groups into which the current partition splits the nodes. Empty if there is no partition, or if it does

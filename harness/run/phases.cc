@@ -15,6 +15,7 @@
 #include "harness/run/custom_faults.h"
 #include "harness/run/leader_aim.h"
 #include "harness/run/member_changes.h"
+#include "harness/run/member_commands.h"
 #include "harness/run/write_probe.h"
 #include "harness/systems/model_program.h"
 
@@ -71,7 +72,7 @@ std::unique_ptr<workloads::Workload> Phases::new_workload() const {
                                    .layout = cart_layout(settings_.cluster),
                                    .shape = settings_.shape,
                                    .cas = system_.can(Capability::kCas),
-                                   .tags = system_.can(Capability::kContexts),
+                                   .tags = system_.can(Capability::kContexts) && !settings_.cluster.one_value(),
                                    .zeros = system_.can(Capability::kStandardStreams),
                                    .many_sets = system_.can(Capability::kBlackBox),
                                    .half_reads = settings_.programs.as_maelstrom,
@@ -120,29 +121,10 @@ Phases::Phases(const RunSettings& settings, const System& system, const Environm
                                        if (retires_keys) workload_->leave_recent_keys_alone();
                                        if (watcher_.fault) watcher_.fault(text);
                                      });
-  MemberChanges::Commands joiners;
-  const std::vector<Host>& hosts = environment_.hosts.hosts();
-  for (size_t i = static_cast<size_t>(settings_.nodes); i < hosts.size(); ++i) {
-    auto& commands = joiners[hosts[i].name];
-    const Launch launch = system_.launch(cluster, hosts, i);
-    if (!launch.storage.empty()) commands.emplace_back(storage_of(hosts[i].name), launch.storage);
-    commands.emplace_back(hosts[i].name, launch.node);
-  }
-  LeaderAim::Commands leader_commands;
-  CustomFaults::Commands custom_commands;
-  for (size_t i = 0; i < static_cast<size_t>(settings_.nodes) && system_.can(Capability::kBlackBox); ++i) {
-    Launch launch = system_.launch(cluster, hosts, i);
-    leader_commands[hosts[i].name] = std::move(launch.is_leader);
-    custom_commands[hosts[i].name] = std::move(launch.faults);
-  }
-  faults_->add(std::make_unique<LeaderAim>(*faults_, environment_.worker, std::move(leader_commands)));
-  faults_->add(std::make_unique<CustomFaults>(*faults_, environment_.worker, std::move(custom_commands),
-                                              system_.traits().starts_within));
-  faults_->add(std::make_unique<MemberChanges>(*faults_, environment_.worker, *members_, roster_, std::move(joiners)));
-  faults_->add(std::make_unique<AckerKills>(*faults_));
-  if (members_change) {
-    tables_ = std::make_unique<Tables>(environment.loop, environment.connector, system, hosts, recorder,
-                                       [this](const std::string& node) { return faults_->changing(node); });
+  add_fault_handlers();
+  if (members_change && system.traits().membership != nullptr) {
+    tables_ = std::make_unique<Tables>(environment.loop, environment.connector, system, environment.hosts.hosts(),
+                                       recorder, [this](const std::string& node) { return faults_->changing(node); });
   }
   clients_ = std::make_unique<Clients>(
       environment_.loop, environment_.connector, system_, environment_.hosts.hosts(), *workload_, *operations_,
@@ -160,6 +142,32 @@ Phases::Phases(const RunSettings& settings, const System& system, const Environm
                              faults_->acknowledged(nodes, event);
                            },
                        .killed_since = std::bind_front(&Faults::killed_since, faults_.get())});
+}
+
+void Phases::add_fault_handlers() {
+  const ClusterSettings& cluster = settings_.cluster;
+  MemberChanges::Commands joiners;
+  const std::vector<Host>& hosts = environment_.hosts.hosts();
+  for (size_t i = static_cast<size_t>(settings_.nodes); i < hosts.size(); ++i) {
+    auto& commands = joiners[hosts[i].name];
+    const Launch launch = system_.launch(cluster, hosts, i);
+    if (!launch.storage.empty()) commands.emplace_back(storage_of(hosts[i].name), launch.storage);
+    commands.emplace_back(hosts[i].name, launch.node);
+  }
+  LeaderAim::Commands leader_commands;
+  CustomFaults::Commands custom_commands;
+  for (size_t i = 0; i < hosts.size() && system_.can(Capability::kBlackBox); ++i) {
+    Launch launch = system_.launch(cluster, hosts, i);
+    leader_commands[hosts[i].name] = std::move(launch.is_leader);
+    custom_commands[hosts[i].name] = std::move(launch.faults);
+  }
+  faults_->add(std::make_unique<LeaderAim>(*faults_, environment_.worker, std::move(leader_commands)));
+  faults_->add(std::make_unique<CustomFaults>(*faults_, environment_.worker, std::move(custom_commands),
+                                              system_.traits().starts_within));
+  if (system_.can(Capability::kBlackBox))
+    faults_->add(std::make_unique<MemberCommands>(*faults_, environment_, system_, cluster, roster_));
+  faults_->add(std::make_unique<MemberChanges>(*faults_, environment_.worker, *members_, roster_, std::move(joiners)));
+  faults_->add(std::make_unique<AckerKills>(*faults_));
 }
 
 // A black-box store is pinged with an ordinary operation, so its ping gets at least the request timeout.
@@ -339,7 +347,7 @@ void Phases::report_stalled_changes() {
 void Phases::look_and_read() {
   if (ended() || stopped_early_ || !has_final_reads(settings_)) return;
   const std::vector<std::string> keys = workload_->written_keys();
-  if (system_.can(Capability::kDump)) {
+  if (system_.dumps_everything()) {
     show("converging");
     // If a node is dead, the replicas cannot converge: do not wait.
     const auto limit = silent_.empty() ? settings_.convergence_limit : Millis(0);
@@ -347,16 +355,16 @@ void Phases::look_and_read() {
   }
   if (ended()) return;
   // Wait until the nodes see each other as up again. Otherwise a sloppy-quorum read could skip healthy replicas and
-  // return stale data. If a store without dumps has not even answered in heal(), do not wait a second time.
-  if (system_.can(Capability::kDump) || silent_.empty()) silent_ = wait_for(Replicas::Need::kReady);
-  if (!system_.can(Capability::kDump) && !keys.empty()) {
+  // return stale data. If another store has not even answered in heal(), do not wait a second time.
+  if (system_.dumps_everything() || silent_.empty()) silent_ = wait_for(Replicas::Need::kReady);
+  if (!system_.dumps_everything() && !keys.empty()) {
     read_early(keys);
     let_settle();
   }
   if (ended()) return;
   await_recovery(keys);
   if (ended()) return clients_->abandon("the run was interrupted");
-  if (system_.can(Capability::kDump)) dump_stage("after-reads", environment_.loop.now() + kSettleLimit, false);
+  if (system_.dumps_everything()) dump_stage("after-reads", environment_.loop.now() + kSettleLimit, false);
   Probe(environment_.loop, environment_.connector, system_, environment_.hosts.hosts(), roster_, recorder_).run([this] {
     return ended();
   });
@@ -365,7 +373,7 @@ void Phases::look_and_read() {
 void Phases::power_cycle() {
   if (tables_) tables_->stop();
   const bool durable = settings_.cluster.storage != "memory";
-  if (ended() || stopped_early_ || !system_.can(Capability::kDump) || !system_.can(Capability::kRestart) || !durable)
+  if (ended() || stopped_early_ || !system_.dumps_everything() || !system_.can(Capability::kRestart) || !durable)
     return;
   show("power cycle");
   recorder_.phase("power-cycle");
@@ -386,7 +394,8 @@ void Phases::power_cycle() {
 void Phases::dump_stage(const std::string& stage, SteadyClock::time_point deadline, bool record_polls) {
   ConvergenceOptions options;
   options.stage = stage;
-  options.deadline = deadline;
+  options.deadline = deadline + system_.traits().repairs_within;
+  if (!system_.dumps_everything()) options.not_before = deadline;
   options.record_polls = record_polls;
   options.stop = [this] { return ended(); };
   options.look = [this](int64_t differing) {
@@ -405,7 +414,7 @@ void Phases::node_ended(const ProcessEnd& end, std::string report) {
   exit.signal = end.signal;
   // Once the harness has sent SIGTERM, any exit code is expected. A sanitizer report or a failed assertion still counts
   // as a crash.
-  exit.expected = end.expected || stopping_;
+  exit.expected = end.expected || stopping_ || (end.signal == 0 && faults_->may_exit(end.host));
   exit.report = std::move(report);
   if (!end.why.empty()) exit.report = end.why;
   if (stopping_ && exit.report.empty()) return;  // an ordinary shutdown

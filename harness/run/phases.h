@@ -72,6 +72,7 @@ class Phases {
   bool command_failed() const { return command_failed_; }
   const Clients& clients() const { return *clients_; }
   Clients& clients() { return *clients_; }
+  Replicas& replicas() { return *replicas_; }
   const Faults& faults() const { return *faults_; }
   Faults& faults() { return *faults_; }
   Millis ping_timeout() const;  // how long a node may take to answer a ping
@@ -81,6 +82,7 @@ class Phases {
   int64_t main_operations() const { return main_operations_; }  // How many operations completed within the main phase.
 
  private:
+  void add_fault_handlers();
   std::vector<std::string> first_command(size_t node);
   Status await_ready();
   Status repeat_until_success(const std::vector<std::string>& argv, const std::string& purpose);
@@ -88,6 +90,7 @@ class Phases {
   bool may_lag() const;
   void read_early(const std::vector<std::string>& keys);
   void let_settle();
+  void settle_for(Millis time);
   bool read_every_key(std::vector<std::string> keys);
   void await_recovery(const std::vector<std::string>& keys);
   bool retry_until_recovery_limit(const std::string& trouble, const std::function<bool()>& attempt);

@@ -36,8 +36,15 @@ void Phases::read_early(const std::vector<std::string>& keys) {
   if (ended()) clients_->abandon("the run was interrupted");
 }
 
-// Without dumps nothing shows when the replicas agree. They get the whole time, from when they can use it: so it begins
-// again if a node has come back meanwhile.
+// Waits for this long, and watches the replicas meanwhile if they can be dumped.
+void Phases::settle_for(Millis time) {
+  Loop& loop = environment_.loop;
+  if (compares_replicas(settings_, system_)) return dump_stage("before-reads", loop.now() + time, true);
+  loop.run_until([this] { return ended(); }, loop.now() + time);
+}
+
+// Nothing shows whether writes of another store are still under way. Its replicas get the whole time, from when they
+// can use it: so it begins again if a node has come back meanwhile.
 void Phases::let_settle() {
   Loop& loop = environment_.loop;
   show("converging");
@@ -48,8 +55,11 @@ void Phases::let_settle() {
     const size_t revived = revived_.size();
     const bool waits_for_one =
         can_serve && refusing == settings_.nodes && loop.now() < healed_ + system_.traits().starts_within;
-    const Millis time = waits_for_one ? Millis(kFirstRecoveryPause) : settings_.convergence_limit;
-    loop.run_until([this] { return ended(); }, loop.now() + time);
+    if (waits_for_one) {
+      loop.run_until([this] { return ended(); }, loop.now() + kFirstRecoveryPause);
+    } else {
+      settle_for(settings_.convergence_limit);
+    }
     if (revived == revived_.size() && (refusing == 0 || !silent_.empty())) return;
     silent_ = wait_for(Replicas::Need::kReady);
     again = waits_for_one || revived < revived_.size() || replicas_->refusing() < refusing;
@@ -73,8 +83,8 @@ bool Phases::read_every_key(std::vector<std::string> keys) {
   });
 }
 
-// Makes the final reads. Then checks that some node accepts a write, unless the store can dump its data: the class
-// Probe tests such a store's writes later.
+// Makes the final reads. Then checks that some node accepts a write, unless the store is the built-in one, whose
+// writes the class Probe tests later.
 void Phases::await_recovery(const std::vector<std::string>& keys) {
   Loop& loop = environment_.loop;
   const auto stop = [this] { return ended(); };
@@ -87,9 +97,10 @@ void Phases::await_recovery(const std::vector<std::string>& keys) {
     has_time = loop.now() < last_round;
     healed_ = loop.now() + settings_.convergence_limit;  // each round has the whole time for its answers
     show("converging");
-    readable = !loop.run_until(stop, loop.now() + settings_.convergence_limit) && read_every_key(keys);
+    settle_for(settings_.convergence_limit);
+    readable = !ended() && read_every_key(keys);
   }
-  if (!readable || ended() || system_.can(Capability::kDump) ||
+  if (!readable || ended() || system_.dumps_everything() ||
       !WriteProbe::is_needed(*workloads::kind_of(settings_.workload)))
     return;
   WriteProbe probe(environment_, system_, roster_, *workload_, new_workload(),

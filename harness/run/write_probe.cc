@@ -23,6 +23,7 @@ workloads::Operation WriteProbe::draw_write() {
     // a node gets a new one from the second try on, so that recorded runs keep their traces.
     const bool needs_new =
         system_.can(Capability::kBlackBox) || (system_.can(Capability::kStandardStreams) && !outcome_.is_null());
+    if (drawn.kind == workloads::Operation::Kind::kCart && drawn.f != "add") continue;
     if (drawn.kind == workloads::Operation::Kind::kSet && needs_new) {
       if (drawn.f != "add") continue;
       drawn.value.set("member", std::to_string(kProcess + random_.below(kProcess)));

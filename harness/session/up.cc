@@ -20,7 +20,7 @@ tl::expected<void, RunError> up(RunSettings settings, const System& system, cons
         kBadArguments,
         fmt::format("up: nodes of {} talk only through standard input and output; use harness run", system.name())});
   }
-  if (system.can(Capability::kMembership))
+  if (system.traits().membership != nullptr)
     settings.cluster.spares = std::clamp(kMaxNodes - settings.nodes, 0, kSpareHosts);
   settings.dashboard = listen;
 

@@ -141,13 +141,13 @@ Checked check_hosts(const RunSettings& s, const System& system) {
   return check_time("ssh-lease", ssh.lease, Millis(1'000), Millis(3'600'000));
 }
 
-// Reads the --hosts file, and sets the number of nodes to the number of hosts. Exception: a store that keeps all data
-// on every node (derived_quorums) gets no more than its default number of nodes.
+// Reads the --hosts file, and sets the number of nodes to the number of hosts. Another store than the built-in
+// one gets no more than its default number of nodes.
 Checked read_hosts(RunSettings& s, const std::string& file) {
   auto hosts = read_hosts_file(file);
   if (!hosts) return tl::unexpected(fmt::format("--hosts {}: {}", file, hosts.error()));
   const int count = static_cast<int>(hosts->size());
-  s.nodes = s.derived_quorums ? std::min(s.nodes, count) : count;
+  s.nodes = s.declares_guarantees ? std::min(s.nodes, count) : count;
   s.ssh.hosts = std::move(*hosts);
   s.ssh.hosts_file = file;
   return {};

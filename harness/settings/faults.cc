@@ -29,7 +29,7 @@ Checked check_needs(const nemesis::Nemesis& nemesis, const RunSettings& s, const
     return tl::unexpected(
         fmt::format("nemesis {} has nothing to hurt: storage memory keeps nothing on a disk", nemesis.name));
   }
-  if (nemesis.loses_disks && !nemesis.loses_too_many && s.derived_quorums) {
+  if (nemesis.loses_disks && !nemesis.loses_too_many && s.declares_guarantees) {
     if (s.nodes < 2) return tl::unexpected(fmt::format("nemesis {} needs 2 nodes, and there is 1", nemesis.name));
     if (storage == "memory" && s.cluster.write_quorum < 2)
       return tl::unexpected(
@@ -204,6 +204,12 @@ Checked check_schedule(const RunSettings& s, const System& system) {
     if (fault.action == nemesis::FaultEvent::Action::kUpgrade && s.upgrade_from.empty()) {
       return tl::unexpected(fmt::format("schedule: \"{}\" needs --upgrade-from PROGRAM", nemesis::to_line(fault)));
     }
+    if (s.declares_guarantees && nemesis::changes_members(fault.action) &&
+        (!system.can(Capability::kMembership) || fault.at_ack ||
+         fault.action == nemesis::FaultEvent::Action::kRemove)) {
+      return tl::unexpected(
+          fmt::format("schedule: \"{}\": {} has no command for that", nemesis::to_line(fault), s.target));
+    }
     if (nemesis::aims_at_leader(fault)) {
       if (auto found = check_leader(system, fmt::format("schedule: \"{}\"", nemesis::to_line(fault))); !found)
         return found;
@@ -284,6 +290,7 @@ nemesis::Settings nemesis_settings(const RunSettings& settings) {
   out.nodes = node_names(settings.nodes, settings.programs.first_node);
   for (int i = 1; i <= settings.cluster.spares; ++i) out.spares.push_back(fmt::format("n{}", settings.nodes + i));
   out.least_members = static_cast<size_t>(settings.cluster.replicas);
+  out.removes_members = !settings.declares_guarantees;
   out.seed = settings.cluster.seed;
   out.time_limit = settings.time_limit;
   out.interval = settings.nemesis_interval;
@@ -307,7 +314,7 @@ nemesis::Settings nemesis_settings(const RunSettings& settings) {
   out.write_quorum = cluster.write_quorum;
   if (loses_disks && settings.kill_targets.empty()) out.max_lost_disks = cluster.write_quorum - 1;
   // Membership changes need a majority with intact disks, even in a cluster of only N nodes.
-  if (loses_disks && changes_members(settings)) {
+  if (loses_disks && changes_members(settings) && !settings.declares_guarantees) {
     out.max_lost_disks = std::max(1, std::min(cluster.write_quorum - 1, (cluster.replicas - 1) / 2));
   }
   // Another store loses the disks that it can spare, or one if it can spare none.

@@ -9,7 +9,10 @@ namespace {
 
 std::optional<int> lost_disks_of(const RunSettings& s) {
   const ClusterSettings& c = s.cluster;
-  const bool chosen_quorum = c.write_quorum != (by_majorities(s) ? majority(c.replicas) : 1);
+  if (c.quorums == ClusterSettings::Quorums::kNamed && c.survives_lost_disks)
+    return std::min(*c.survives_lost_disks, c.write_quorum - 1);
+  const bool chosen_quorum =
+      c.quorums != ClusterSettings::Quorums::kNamed && c.write_quorum != (by_majorities(s) ? majority(c.replicas) : 1);
   if (chosen_quorum || !c.program.empty()) return c.write_quorum - 1;  // Maelstrom's workloads say what nodes must keep
   if (c.survives_lost_disks) return std::min(*c.survives_lost_disks, s.nodes - 1);
   return c.storage == "memory" ? std::optional(0) : std::nullopt;
@@ -18,7 +21,7 @@ std::optional<int> lost_disks_of(const RunSettings& s) {
 }  // namespace
 
 std::optional<checkers::Guarantees> declared_guarantees(const RunSettings& s) {
-  if (!s.derived_quorums) return std::nullopt;
+  if (!s.declares_guarantees) return std::nullopt;
   using Order = checkers::Guarantees::Order;
   const Order order = order_of(s.cluster);
   return checkers::Guarantees{
@@ -27,7 +30,9 @@ std::optional<checkers::Guarantees> declared_guarantees(const RunSettings& s) {
       .survives_lost_disks = lost_disks_of(s),
       .last_write_wins = order == Order::kEventual && !s.cluster.conflicts.empty(),
       // Maelstrom's transaction workloads promise an isolation level, but not that the nodes ever converge.
-      .converges = s.cluster.program.empty() || !has_transactions(s)};
+      .converges = s.cluster.program.empty() || !has_transactions(s),
+      .copies =
+          s.cluster.quorums == ClusterSettings::Quorums::kNamed ? std::optional(s.cluster.replicas) : std::nullopt};
 }
 
 }  // namespace harness

@@ -15,7 +15,12 @@ using Order = checkers::Guarantees::Order;
 std::string_view why_idle(std::string_view flag, const RunSettings& s, const System& system) {
   const auto is = [flag](auto... names) { return ((flag == names) || ...); };
   const Order order = order_of(s.cluster);
-  if (is("no-hints", "no-anti-entropy", "background-repair", "rare-paths", "merge", "cart-layout", "unidentified"))
+  if (is("merge") && data_of(s) != "cart" && data_of(s) != "set") return "has no carts or sets in this workload";
+  if (std::ranges::count(system.traits().passed_flags, flag) > 0) return "";
+  if (is("merge") ||
+      (is("replicas", "read-quorum", "write-quorum") && s.cluster.quorums == ClusterSettings::Quorums::kNamed))
+    return "takes it through no placeholder";
+  if (is("no-hints", "no-anti-entropy", "background-repair", "rare-paths", "cart-layout", "unidentified"))
     return "is not the built-in store";
   if (is("sim-latency", "sim-sync", "sim-drawn") && !system.can(Capability::kSimulation)) return "cannot be simulated";
   if (is("storage") && !system.can(Capability::kOneCopy)) return "chooses its own storage";
@@ -49,7 +54,7 @@ Checked check_flags_of_other_stores(const RunSettings& settings, const System& s
 Checked check_typed_flags(const TypedFlags& typed, const RunSettings& s, const System& system) {
   for (const auto& [flag, value] : typed) {
     if (is_in_header(flag, value, s)) continue;
-    if (flag == "key-life" && s.shape.key_life == 1 && s.derived_quorums && order_of(s.cluster) != Order::kEventual)
+    if (flag == "key-life" && s.shape.key_life == 1 && s.declares_guarantees && order_of(s.cluster) != Order::kEventual)
       return tl::unexpected(std::string("--key-life 1 lets no read meet a write: take 2 or more"));
     if (flag == "fault-length" && s.nemeses == std::vector<std::string>{"none"})
       return tl::unexpected(std::string("--fault-length has no effect without a --nemesis"));
@@ -60,7 +65,7 @@ Checked check_typed_flags(const TypedFlags& typed, const RunSettings& s, const S
       return tl::unexpected(
           std::string("--conflicts has no effect: it is for the registers of another store whose reads may be stale"));
     }
-    if (const std::string_view why = s.derived_quorums ? why_idle(flag, s, system) : ""; !why.empty())
+    if (const std::string_view why = s.declares_guarantees ? why_idle(flag, s, system) : ""; !why.empty())
       return tl::unexpected(fmt::format("--{} has no effect: the target is {}, which {}", flag, s.target, why));
   }
   return {};

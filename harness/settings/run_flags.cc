@@ -173,7 +173,8 @@ std::vector<Flag> all_flags(const RunSettings& settings) {
 std::string command_line(const RunSettings& settings, const System& system) {
   RunSettings defaults = default_settings(system, settings.workload);
   defaults.concurrency = kClientsPerNode * settings.nodes;
-  if (settings.derived_quorums) derive_quorums(settings, defaults.cluster);  // omit derived quorums from the command
+  if (settings.declares_guarantees)
+    derive_quorums(settings, defaults.cluster);  // omit derived quorums from the command
   const std::vector<Flag> usual = all_flags(defaults);
   std::string line = program_name() + " run";
   for (const Flag& flag : all_flags(settings)) {

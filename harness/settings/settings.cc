@@ -29,12 +29,12 @@ RunSettings default_settings(const System& system, const std::string& workload) 
   settings.target = traits.name;
   settings.workload = workload.empty() ? first_workload_of(system) : workload;
   settings.cluster = system.settings_for(settings.workload);
-  settings.derived_quorums = traits.every_node_is_a_replica;
+  settings.declares_guarantees = traits.declares_guarantees;
   settings.nodes = traits.nodes;
   settings.memory_mb = traits.memory_mb;
   settings.custom_faults = traits.custom_faults;
   settings.elects_within = traits.elects_within;
-  if (!system.can(Capability::kDump)) settings.convergence_limit = traits.settles_within;
+  if (!system.dumps_everything()) settings.convergence_limit = traits.settles_within;
   settings.concurrency = kClientsPerNode * settings.nodes;
   return settings;
 }
@@ -63,17 +63,25 @@ bool has_transactions(const RunSettings& settings) {
 
 bool by_majorities(const RunSettings& settings) {
   const workloads::WorkloadInfo* workload = workloads::find_workload(settings.workload);
-  return settings.cluster.mode == "lin" || (workload != nullptr && !workload->mode.empty());
+  return settings.cluster.mode == "lin" || settings.cluster.quorums == ClusterSettings::Quorums::kMajorities ||
+         (workload != nullptr && !workload->mode.empty());
 }
 
 void derive_quorums(const RunSettings& run, ClusterSettings& cluster, ChosenQuorums chosen) {
-  if (run.derived_quorums && !chosen.replicas) cluster.replicas = run.nodes;
+  if (run.declares_guarantees && cluster.quorums != ClusterSettings::Quorums::kNamed && !chosen.replicas)
+    cluster.replicas = run.nodes;
   const auto derived = [&](int usual) {
     if (by_majorities(run)) return majority(cluster.replicas);
-    return run.derived_quorums ? std::min(usual, cluster.replicas) : usual;
+    return run.declares_guarantees ? std::min(usual, cluster.replicas) : usual;
   };
   if (!chosen.read) cluster.read_quorum = derived(cluster.read_quorum);
   if (!chosen.write) cluster.write_quorum = derived(cluster.write_quorum);
+}
+
+bool compares_replicas(const RunSettings& settings, const System& system) {
+  const auto is = [data = data_of(settings)](auto... names) { return ((data == names) || ...); };
+  return system.dumps_everything() ||
+         (system.can(Capability::kDump) && settings.cluster.replicas > 1 && is("cart", "counter", "register", "set"));
 }
 
 workloads::Registers registers(const ClusterSettings& cluster) {

@@ -54,9 +54,9 @@ struct RunSettings {
   std::string target = "dynamo";                // the store under test (System::name())
   int nodes = 5;                                // 1 to kMaxNodes
   ClusterSettings cluster;                      // the settings of the store itself, and the seed
-  bool derived_quorums = false;  // N, R and W are derived from the number of nodes (Traits::every_node_is_a_replica)
-  Millis time_limit{20'000};     // length of the main phase
-  double rate = 200;             // operations per second over all clients; 0: unlimited
+  bool declares_guarantees = false;             // copied from the store's Traits
+  Millis time_limit{20'000};                    // length of the main phase
+  double rate = 200;                            // operations per second over all clients; 0: unlimited
   std::string coordination =
       "server";          // "server": client i talks to node i mod nodes; "client": to a replica of the key (routes.h)
   int concurrency = 10;  // the number of clients, each with one open operation
@@ -132,7 +132,7 @@ struct ChosenQuorums {
 void derive_quorums(const RunSettings& run, ClusterSettings& cluster, ChosenQuorums chosen = {});
 // Adjusts derived quorums to the number of nodes. Call this function after changing that number.
 inline void count_replicas(RunSettings& settings) {
-  if (settings.derived_quorums) derive_quorums(settings, settings.cluster);
+  if (settings.declares_guarantees) derive_quorums(settings, settings.cluster);
 }
 
 // How many extra nodes the nemesis `membership` or the schedule needs. The extra nodes get the last numbers, and join
@@ -143,6 +143,9 @@ std::vector<std::string> node_names(int nodes, int first = 1);  // n1, n2, …
 // Returns true if the run ends with final reads. It does, unless `as_maelstrom` is set and Maelstrom makes none for
 // this workload.
 bool has_final_reads(const RunSettings& settings);
+
+// True if the run dumps the replicas before its final reads.
+bool compares_replicas(const RunSettings& settings, const System& system);
 
 // Return the variant of the register workload and of the cart workload to use with these cluster settings.
 workloads::Registers registers(const ClusterSettings& cluster);

@@ -30,8 +30,8 @@ std::vector<std::string> effects_of(const RunSettings& s) {
   using nemesis::Nemesis;
   const auto drawn = [&s](bool Nemesis::*kind) { return nemesis::any_of(s.nemeses, kind); };
   bool kills = drawn(&Nemesis::kills);
-  bool wipes =
-      drawn(&Nemesis::loses_disks) || drawn(&Nemesis::changes_members) || drawn(&Nemesis::needs_storage_server);
+  bool wipes = drawn(&Nemesis::loses_disks) || (drawn(&Nemesis::changes_members) && !s.declares_guarantees) ||
+               drawn(&Nemesis::needs_storage_server);
   bool spoils_clocks = drawn(&Nemesis::spoils_clocks);
   if (s.schedule) {
     for (const nemesis::FaultEvent& fault : s.schedule->faults) {
@@ -62,6 +62,10 @@ checkers::TestInfo test_info(const RunSettings& settings, const System& system) 
   test.nemeses_left_out = settings.nemeses_left_out;
   test.system = system.name();
   test.guarantees = declared_guarantees(settings);
+  // Quorums and time stamps give read-after-write only as long as the clocks are right.
+  if (test.guarantees && !test.guarantees->linearizable() && !settings.cluster.conflicts.empty() &&
+      checkers::expects(test, checkers::Effect::kClockOff))
+    test.guarantees->last_write_wins = true;
   test.seed = settings.cluster.seed;
   test.nodes = node_names(settings.nodes, settings.programs.first_node);
   test.replicas = settings.cluster.replicas;
@@ -78,6 +82,7 @@ checkers::TestInfo test_info(const RunSettings& settings, const System& system) 
   }
   system.record(settings.cluster, test);
   for (const Capability capability : system.traits().capabilities) {
+    if (capability == Capability::kDump && !compares_replicas(settings, system)) continue;
     const bool of_siblings = capability == Capability::kSiblings || capability == Capability::kContexts;
     if (!of_siblings || !settings.cluster.one_value()) test.capabilities.emplace_back(to_string(capability));
   }
@@ -86,6 +91,7 @@ checkers::TestInfo test_info(const RunSettings& settings, const System& system) 
   if (!has_final_reads(settings)) test.capabilities.emplace_back(checkers::kNoFinalReads);
   test.require_availability = settings.require_availability;
   test.convergence_limit = settings.convergence_limit;
+  if (compares_replicas(settings, system)) test.convergence_limit += system.traits().repairs_within;
   test.promises = checkers::derive_promises(test);
   if (const std::string limits = limits_of_messages(settings.programs); !limits.empty()) {
     test.promises.push_back({"messages", checkers::Promise::Status::kPromised, limits});

@@ -13,6 +13,7 @@ add_library(harness_systems STATIC
   program/maelstrom.cc
   program/client_channel.cc
   program/json_script.cc
+  program/json_values.cc
   program/program_client.cc
   program/redirects.cc
   program/requests.cc
@@ -30,6 +31,7 @@ cold_sources(harness_systems
   dynamo/bugs.cc
   dynamo/dynamo_inspector.cc
   dynamo/settings.cc
+  program/json_dumps.cc
   program/program_target.cc
   program/target_file.cc
   program/toml_fields.cc)

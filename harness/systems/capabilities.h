@@ -17,7 +17,7 @@ enum class Capability {
   kRestart,          // acknowledged writes are on disk
   kAcks,             // a reply names the nodes that acknowledged the write
   kRepair,           // replicas that missed a write are brought up to date
-  kMembership,       // nodes join and leave (Membership)
+  kMembership,       // nodes join and leave (Membership, or Launch::join and leave)
   kSimulation,       // the nodes can run in the simulated world
   kPlugins,          // a plug-in library can replace some of the node's algorithms (--plugin)
   kBlackBox,         // only the store's guarantees are known, not how it replicates

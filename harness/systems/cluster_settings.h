@@ -27,6 +27,8 @@ struct ClusterSettings {
   std::string isolation;         // the isolation level that transactions must meet; empty: strict-serializable
   std::string conflicts;         // "last-write-wins" if another store declares that its clocks choose between writes
   std::optional<int> survives_lost_disks;  // as a target file declares it
+  // Where N, R and W of another store come from. Unless its target file names them, N is the number of nodes.
+  enum class Quorums { kByMode, kMajorities, kNamed } quorums = Quorums::kByMode;
 
   std::vector<std::string> program;  // the command line of the user's own node program, if the store runs one
   int spares = 0;                    // how many hosts, at the end of the list, join the cluster only later

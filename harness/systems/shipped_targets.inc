@@ -1,6 +1,8 @@
 // The folders of docs/examples that --target takes by name. all.cc and cmake/Install.cmake read this list.
+"couchdb",
 "etcd",
 "galera",
+"garage",
 "mongodb",
 "nats",
 "nats-log",

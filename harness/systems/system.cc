@@ -38,7 +38,7 @@ Checked System::check(const ClusterSettings& settings, const std::string& worklo
 }
 
 std::unique_ptr<Connector> System::connector(event_base* base, const std::vector<Host>& /*hosts*/,
-                                             std::chrono::milliseconds /*timeout*/) const {
+                                             const ClusterSettings& /*settings*/) const {
   return std::make_unique<SocketConnector>(base);
 }
 

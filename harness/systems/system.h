@@ -61,14 +61,17 @@ struct Traits {
   int nodes = 5;
   int memory_mb = 0;  // the memory limit of each node; 0: the harness's default
 
-  bool every_node_is_a_replica = true;              // false if the user chooses the number of replicas
+  bool declares_guarantees = true;                  // false if they follow from Dynamo's settings
   bool starts_one_by_one = false;                   // each node starts when the one before it is ready
   bool serves_outside = false;                      // redis-cli reaches a node at Host::outside_port
   std::chrono::milliseconds starts_within{30'000};  // the time that a node has to get ready, also after a restart
   std::chrono::milliseconds stops_within{2'000};    // from SIGTERM to SIGKILL; 0: SIGKILL at once
   std::chrono::milliseconds settles_within{0};      // the time from the last fault until all nodes show the same data
+  std::chrono::milliseconds repairs_within{0};      // replicas whose dumps still differ then get this much longer
   std::vector<Request> greeting = {};               // setup commands, sent first on every connection
 
+  // Those of the flags replicas, read-quorum, write-quorum and merge that a target file passes on to its programs.
+  std::vector<std::string> passed_flags = {};
   // The faults that a target file defines.
   std::vector<nemesis::CustomFault> custom_faults = {};
   bool has_leader = false;                     // the store has a leader, which Launch::is_leader finds
@@ -104,7 +107,9 @@ struct Launch {
   // The command that joins the nodes into a cluster. It runs for the first host only, and is repeated until it
   // succeeds.
   Words initialise = {};
-  Words is_leader = {};                               // succeeds if the node is the leader
+  Words is_leader = {};  // succeeds if the node is the leader
+  // Each is repeated until it succeeds, which means that the node has joined the cluster, or left it.
+  Words join = {}, leave = {};
   std::map<std::string, CustomCommands> faults = {};  // the commands of each custom fault, keyed by its name
 };
 
@@ -122,6 +127,8 @@ class System {
   const Traits& traits() const { return traits_; }
   std::string_view name() const { return traits_.name; }
   bool can(Capability capability) const;
+  // True if dumps also show hints and writes that are under way, so that equal dumps prove that the store is at rest.
+  bool dumps_everything() const { return can(Capability::kDump) && !can(Capability::kBlackBox); }
   // Returns the default settings for this workload, including the store's consistency guarantees.
   const ClusterSettings& settings_for(const std::string& workload) const;
   // Checks that the store can run this workload with these settings. The error says what the store cannot accept, and
@@ -131,9 +138,9 @@ class System {
   virtual Launch launch(const ClusterSettings& settings, const std::vector<Host>& hosts, size_t index) const = 0;
   virtual std::unique_ptr<Script> script(const workloads::Operation& operation) const = 0;
 
-  // How clients reach the nodes: by default RESP over TCP. `timeout` is the time that a client has for a request.
+  // How clients reach the nodes: by default RESP over TCP.
   virtual std::unique_ptr<Connector> connector(event_base* base, const std::vector<Host>& hosts,
-                                               std::chrono::milliseconds timeout) const;
+                                               const ClusterSettings& settings) const;
   // Returns the probe for whether a node answers at all. The default is PING.
   virtual Question ping() const;
   // Returns the probe for whether a node is ready to serve. `calm` is the time since the last fault ended. The default

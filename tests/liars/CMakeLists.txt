@@ -21,9 +21,11 @@ set_tests_properties(Liars.txn-register,snapshot-isolation Liars.append,read-com
   Liars.set,linearizable Liars.counter,linearizable Liars.maelstrom,txn-rw-register PROPERTIES LABELS slow)
 # The default suite tries one lie for each of these workloads, and `bin/test --long` all of them.
 set_tests_properties(Liars.log,eventual Liars.log,linearizable Liars.lin-kv,linearizable Liars.g-set,eventual
-  Liars.g-set,linearizable PROPERTIES LABELS long)
+  Liars.g-set,linearizable Liars.cart,eventual Liars.cart,quorums Liars.counter,quorums Liars.register,read-after-write
+  Liars.register,siblings Liars.set,dumps Liars.cart,members PROPERTIES LABELS long)
 foreach(case log,linearizable:forgets-last lin-kv,linearizable:compares-nothing g-set,eventual:drops-writes
-    g-set,linearizable:shows-dirty)
+    g-set,linearizable:shows-dirty cart,eventual:drops-removals cart,quorums:miscounts-quorum:never-catches-up
+    register,siblings:drops-siblings set,dumps:stale-cache:dumps-nothing cart,members:takes-data-along)
   string(REPLACE ":" ";" words ${case})
   add_test(NAME Liars.${case} COMMAND ${liars} $<TARGET_FILE:harness> ${words})
   set_tests_properties(Liars.${case} PROPERTIES LABELS system TIMEOUT 300)
@@ -33,6 +35,9 @@ add_test(NAME Liars.crossed.sample COMMAND ${liars} $<TARGET_FILE:harness> --cro
 add_test(NAME Liars.awkward.sample COMMAND ${liars} $<TARGET_FILE:harness> --awkward . 4 1)
 add_test(NAME Liars.awkward.habits COMMAND ${liars} $<TARGET_FILE:harness> --awkward
   "^(register,linearizable|g-set,eventual:.*slowly|lin-kv.*says-no|g-set,ev.*primary|.*always|.*shards).*:none|quits.*:full-disk")
-set_tests_properties(Liars.crossed.sample Liars.awkward.sample Liars.awkward.habits PROPERTIES LABELS slow TIMEOUT 300)
+add_test(NAME Liars.awkward.dynamos COMMAND ${liars} $<TARGET_FILE:harness> --awkward
+  "^(cart,quorums|register,siblings|.*exits-on).*:none")
+set_tests_properties(Liars.crossed.sample Liars.awkward.sample Liars.awkward.habits Liars.awkward.dynamos
+  PROPERTIES LABELS slow TIMEOUT 300)
 add_test(NAME Liars.EveryWorkloadHasARow COMMAND ${liars} $<TARGET_FILE:harness> --every-workload)
 set_tests_properties(Liars.EveryWorkloadHasARow PROPERTIES LABELS system)

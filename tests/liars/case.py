@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from table import NEED_A_KILL
+from table import FEATURES, NEED_A_KILL
 
 HERE = Path(__file__).resolve().parent
 VALID, INVALID, UNKNOWN = 0, 1, 2
@@ -37,6 +37,22 @@ class Run:
     promised: set[str]  # the names of the checkers for the guarantees that the store claims
 
 
+def as_a_dynamo(case: Case) -> tuple[str, str]:
+    """For the rows that are named after a feature of Dynamo: the first lines of the target file, and its last."""
+    feature = case.row.split(",")[1]
+    first = f'promises = "{"read-after-write" if feature == "quorums" else "eventual"}"\n'
+    first += f"repair_seconds = {30 if case.habit == 'repairs-slowly' else 1}\n"
+    first += "replicas = 2\n" * (case.habit == "keeps-leftovers") + 'merge = "union"\n' * (case.habit == "merges-by-union")
+    if feature == "siblings":
+        return first + 'conflicts = "siblings"\n', 'dumps = true\n[environment]\nSIBLINGS = "1"\n'
+    if feature == "quorums":
+        last = 'dumps = true\n[environment]\nQUORUMS = "{replicas} {read_quorum} {write_quorum}"\n'
+        return first + "replicas = 3\nread_quorum = 1\nwrite_quorum = 3\n", last
+    commands = {how: [sys.executable, "-BS", str(HERE / "client.py"), how, "{ip}:{port}"] for how in ("join", "leave")}
+    members = "[members]\n" + "".join(f"{how} = {json.dumps(words)}\n" for how, words in commands.items())
+    return first, "dumps = true\n" + members * (feature == "members")
+
+
 def target_file(folder: Path, case: Case) -> str:
     workload, promises = case.row.split(",")
     habit, python = case.habit, [sys.executable, "-BS"]
@@ -53,11 +69,12 @@ def target_file(folder: Path, case: Case) -> str:
     slow = "loads" in habit or habit in ("starts-slowly", "quits-slowly")
     settle = 3 if slow else 1 if case.nemesis and habit != "catches-up-slowly" else 0
     # The journal is on no node's disk. But lose-many-disks always takes more than is declared, which would excuse a liar.
-    disks = "" if case.nemesis == "lose-many-disks" else "survives_lost_disks = 2\n"
+    disks = "" if case.nemesis == "lose-many-disks" or habit == "keeps-leftovers" else "survives_lost_disks = 2\n"
+    first, last = as_a_dynamo(case) if promises in FEATURES else (f'promises = "{promises}"\n', "")
     return (
-        f'workloads = ["{workload}"]\npromises = "{promises}"\nsettle_seconds = {settle}\nstop_seconds = 0\n'
+        f'workloads = ["{workload}"]\n{first}settle_seconds = {settle}\nstop_seconds = 0\n'
         f'start_seconds = {5 if waits_in_vain else 30}\nlog_findings = ["panic:"]\n{disks}'
-        f'[node]\ncommand = {json.dumps(node)}\n[fault.idle]\nbegin = ["true"]\n[client]\n{client}\n'
+        f'[node]\ncommand = {json.dumps(node)}\n[fault.idle]\nbegin = ["true"]\n[client]\n{client}\n{last}'
     )
 
 
@@ -66,6 +83,7 @@ def store_flags(folder: Path, case: Case) -> list[str]:
     if kind != "maelstrom":
         (folder / "store.toml").write_text(target_file(folder, case))
         flags = ["--target", "store.toml", "--workload", kind, "--concurrency", "3"] + (["--rate", "100"] if case.nemesis else [])
+        flags += ["--write-quorum", "2"] * (case.habit == "small-quorums")
         return flags + (["--convergence-limit", "3s"] if case.habit == "catches-up-slowly" else [])
     program = f"'{HERE / 'maelstrom_node.py'}' {case.habit} {workload}"
     # Transactions are checked only for read committed, except with the bug "stale-replica". That bug violates only
@@ -81,6 +99,8 @@ def fault_flags(case: Case) -> list[str]:
     if not simulated and case.habit in (*NEED_A_KILL, *slow, "honest", "halves"):
         nemeses |= set() if case.nemesis == "all" else {"kill"}
         flags += ["--kill", "all"]
+    if case.habit in ("takes-data-along", "exits-on-leaving") and case.nemesis != "all":
+        nemeses.add("membership")
     if nemeses:
         flags += ["--nemesis", ",".join(sorted(nemeses)), "--nemesis-interval", "1500ms"]
     elif case.habit == "says-no":
@@ -91,6 +111,7 @@ def fault_flags(case: Case) -> list[str]:
 def run(harness: str, case: Case, folder: Path) -> Run:
     command = [harness, "run", *store_flags(folder, case), *fault_flags(case), "--nodes", "3", "--seed", "1", "--json"]
     shortest = 8000 if case.nemesis == "all" else 3000 if case.nemesis else 2000 if "--sim" in command else 1500
+    shortest = max(shortest, 6000) if "membership" in " ".join(command) else shortest  # nodes join before one leaves
     for limit in (shortest, 2 * shortest, 4 * shortest):  # some nemeses keep away from each other
         done = subprocess.run([*command, "--time-limit", f"{limit}ms"], cwd=folder, capture_output=True, text=True)
         if done.returncode <= UNKNOWN or "leaves no time" not in done.stderr:

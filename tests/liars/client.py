@@ -1,4 +1,5 @@
-"""The client program for node.py: client.py HABIT. It sends each request line to the node whose address the request names."""
+"""The client program for node.py: client.py HABIT. It sends each request line to the node whose address the request names.
+As client.py join|leave IP:PORT it tells one node to do that."""
 
 import json
 import select
@@ -47,6 +48,9 @@ def say(line: bytes) -> None:
 
 CHATTER = (b"WARN trying again\n", b"\n", b'{"level":"warn"}\n', b'{"type":"info","message":"connected"}\n', b"\xff\n")
 habit = sys.argv[1]
+if habit in ("join", "leave"):
+    outcome = json.loads(ask(json.dumps({"f": habit, "address": sys.argv[2]}).encode() + b"\n"))
+    sys.exit(outcome["type"] != "ok" and outcome["error"] != "closed")
 if habit == "talks":
     say(b"".join(CHATTER))
 for number, request in enumerate(sys.stdin.buffer):

@@ -8,6 +8,7 @@ redis all answer, in that protocol.
 
 import errno
 import fcntl
+import itertools
 import json
 import os
 import socket
@@ -17,7 +18,7 @@ import threading
 import time
 
 import wires
-from store import ALARMING, Data, Json, Store, key_numbers, refusal, writes
+from store import ALARMING, OK, Data, Json, Store, key_numbers, refusal, writes
 
 lie, layout, journal_path, name, address, *surroundings = sys.argv[1:]
 with open(f"{journal_path}.{name}", "ab") as starts:  # gets one byte at each start
@@ -28,6 +29,7 @@ journal = open(journal_path, "ab+", buffering=0)
 read_until = 0
 forgotten = 0  # the number of "forget" entries in the journal; the forgets-* bugs add one per restart
 turn = threading.Lock()
+dumps = itertools.count()
 SLOW_START = 4  # seconds
 LOADS = {"loads-slowly": SLOW_START, "loads-shards": SLOW_START, "always-loads": SLOW_START, "loads-shards-unseen": 2.5}
 old_copy = Data([]) if lie in ("catches-up-slowly", "starts-slowly", *LOADS) else None
@@ -57,10 +59,23 @@ def catch_up() -> None:
         store.hear(entry)
 
 
+def change_members(how: str) -> Json:
+    if how == "leave" and lie == "exits-on-leaving":
+        os._exit(1)
+    if how == "leave" and lie == "takes-data-along":
+        with open(journal_path, "a") as shared:
+            shared.write('{"forget": "all"}\n')
+    return OK
+
+
 def answer(operation: Json) -> Json:
+    if operation["f"] in ("join", "leave"):
+        return change_members(operation["f"])
+    if operation["f"] == "dump" and lie == "repairs-slowly" and name == "n3" and next(dumps) < 6:
+        return Data([]).apply(operation)
     numbers = key_numbers(operation)
     owner = numbers[0] % 3 + 1 if layout == "shards" and numbers else 2
-    if layout in ("leader", "shards") and name != f"n{owner}":
+    if layout in ("leader", "shards") and name != f"n{owner}" and operation["f"] != "dump":
         return refusal(f"ask n{owner}") | ({"redirect": f"n{owner}"} if layout == "shards" else {})
     if restarts > 0 and lie == "hangs":
         threading.Event().wait()
@@ -68,7 +83,7 @@ def answer(operation: Json) -> Json:
         return refusal("no quorum")
     if restarts > 0 and lie == "turns-read-only" and writes(operation) and operation["f"] != "dequeue":
         return refusal("read only")
-    if loading and not ("shards" in lie and "ping" in operation["key"]):
+    if loading and not ("shards" in lie and "ping" in operation.get("key", "")):
         return refusal("loading")
     if lie == "talks":
         for stream in (sys.stdout, sys.stderr):

@@ -57,6 +57,8 @@ def faults_of(case: Case, ran: Run) -> list[str]:
         return faults_of_liar(ran, {"|".join(row[case.habit]): "."} if case.nemesis else row[case.habit])
     elif case.habit == "breaks-protocol":
         return faults_of_liar(ran, row["answers-garbage"])
+    elif case.habit == "dumps-nothing":
+        accepted = [UNKNOWN]
     elif case.habit == "refuses-writes":  # a store that refuses writes loses nothing, so "unknown" is accepted too
         accepted = [INVALID, UNKNOWN]
     elif case.nemesis:  # a fault may have no effect, or leave too few answers
@@ -99,6 +101,8 @@ def try_row(harness: str, name: str, only: list[str]) -> bool:
     if name in TARGET_FILES:  # also try the layouts in which only one node answers for a key
         cases += [("recovers-slowly", "leader"), ("honest", "shards")]
         cases += [(lie, "shards") for lie in ROWS[name] if lie == "keeps-nothing"]
+    if name == "set,dumps":
+        cases.append(("dumps-nothing", "all"))
     if name == "counter,eventual":
         cases += [(lie, wire) for lie in ("answers-garbage", "breaks-protocol") for wire in ("http", "redis")]
     return try_cases(harness, [Case(name, *case) for case in cases if not only or case[0] in only])

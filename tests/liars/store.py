@@ -3,6 +3,8 @@ answers follow the protocol for client programs (docs/targets.md)."""
 
 from __future__ import annotations
 
+import os
+
 TYPE_CHECKING = False  # the tests start this program thousands of times, and importing `typing` is slow
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -10,6 +12,8 @@ if TYPE_CHECKING:
 
 Json = dict[str, "Any"]
 OK: Json = {"type": "ok"}
+SIBLINGS = "SIBLINGS" in os.environ
+N, R, W = map(int, os.environ.get("QUORUMS", "1 1 1").split())
 ALARMING = "INFO rejected a script: runtime error: Assertion failed, AssertionError; terminate called by its user"
 
 
@@ -20,7 +24,7 @@ def refusal(why: str) -> Json:
 def writes(operation: Json) -> bool:
     if operation["f"] == "txn":
         return any(step[0] != "r" for step in operation["value"])
-    return operation["f"] not in ("read", "echo", "poll") and not operation.get("key", "").endswith(":ping")
+    return operation["f"] not in ("read", "echo", "poll", "dump") and not operation.get("key", "").endswith(":ping")
 
 
 def key_numbers(operation: Json) -> list[int]:
@@ -54,6 +58,19 @@ class Data:
         match key.partition(":")[0], operation["f"]:
             case _, "txn":
                 return OK | {"value": [self.step(*step) for step in value]}
+            case _, "dump":
+                held = {name: self.apply({"f": "read", "key": name})["value"] for name in values}
+                return OK | {"value": held}
+            case "cart", "read":
+                return OK | {"value": [addition for addition in values.get(key, {}).values() if addition]}
+            case "cart", "add":
+                values.setdefault(key, {}).setdefault(value["tag"], value)
+            case "cart", "remove":
+                values.setdefault(key, {}).update(dict.fromkeys(value["tags"]))
+            case "register", "read" if SIBLINGS:
+                return OK | {"value": values.get(key), "context": values.get(key)}
+            case "register", "write" if SIBLINGS:
+                values[key] = [each for each in values.get(key, []) if each not in operation.get("context", [])] + [value]
             case _, "transfer":
                 if self.accounts[str(value["from"])] < value["amount"]:
                     return refusal("the account cannot pay")
@@ -118,6 +135,7 @@ class Store:
         self.kept: list[Json] = []
         self.data = Data([])
         self.requests = self.written = self.values = 0
+        self.dumped = False  # if so, the time to settle has begun
         self.dirty: dict[str, list[str]] = {}  # members that the next read of a set shows, and no later one
 
     def hear(self, entry: Json) -> None:
@@ -129,7 +147,12 @@ class Store:
             self.data.apply(entry)
 
     def serves_old_copy(self, operation: Json) -> bool:
-        return self.lie == "stale-replica" and self.name == "n3" and not writes(operation)
+        replies = R - (self.lie == "miscounts-quorum")  # it counts its own reply twice
+        if operation["f"] == "read" and replies + W <= N and not self.dumped:
+            return True
+        hidden = self.lie in ("never-catches-up", "keeps-leftovers") and operation["f"] == "dump"  # quorum reads are right
+        cached = self.lie == "stale-cache" and operation["f"] == "read"
+        return (self.lie == "stale-replica" or hidden or cached) and self.name == "n3" and not writes(operation)
 
     def distorted(self, log: list[list[Any]]) -> list[list[Any]]:
         """Returns the log as this node shows it to clients, which the selected bug may alter. A log is a list of
@@ -147,6 +170,11 @@ class Store:
 
     def answer(self, operation: Json) -> Json:
         answer = self.carry_out(operation)
+        if operation["f"] == "dump":
+            self.dumped = True
+            if self.lie == "dumps-oddly" and self.name == "n3":
+                return OK | {"value": {"schema": 1} | {key: held[::-1] for key, held in answer["value"].items() if held}}
+            return OK | {"value": dict.fromkeys(answer["value"])} if self.lie == "dumps-nothing" else answer
         self.values += "value" in answer
         if self.lie == "answers-garbage" and "value" in answer and self.values % 5 == 0:
             return OK | {"value": None if operation["f"] == "generate" else {"1": "#?"}}
@@ -166,6 +194,10 @@ class Store:
             return Data(self.kept[:5]).apply(operation)
         if self.lie == "compares-nothing" and operation["f"] == "cas":
             operation = operation | {"f": "write", "value": operation["value"][1]}
+        if self.lie in ("drops-siblings", "ignores-contexts") and operation["f"] == "write":
+            operation = operation | {"context": self.data.values.get(operation["key"], []) * (self.lie == "drops-siblings")}
+        if self.lie == "changes-quantities" and operation["f"] == "add":
+            operation = operation | {"value": operation["value"] | {"quantity": 1}}
         if self.lie == "shows-dirty" and operation["f"] == "add" and self.requests % 3 == 0:
             self.dirty.setdefault(operation["key"], []).append(operation["value"])
             return {"type": "info", "error": "no quorum in time"}
@@ -184,6 +216,7 @@ class Store:
         times = {
             "drops-writes": int(self.written % 10 != 0 or lowers),
             "drops-removals": int(operation["f"] != "remove"),
+            "merges-by-union": int(operation["f"] != "remove"),
             "keeps-nothing": 0,
             "applies-twice": 1 if operation["f"] == "dequeue" else 2,
         }.get(self.lie, 1)
@@ -192,6 +225,8 @@ class Store:
             self.record(operation)
         if times != 1:
             self.data = Data(self.kept)
+        if self.lie == "misses-quorums" and self.written % 3 == 0:
+            return {"type": "info", "error": "202: fewer than W replicas have it"}
         # At the end a register shows only its last write. So one register has all its writes refused.
         refused = self.written % 3 == 0 or (operation["f"] in ("write", "cas") and key_numbers(operation) == [2])
         return refusal("not now") if self.lie == "applies-refused" and refused else answer

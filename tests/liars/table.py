@@ -99,6 +99,17 @@ OLD_READS = {"quorum-reads": "stale|below|above|miss"}
 QUORUM_REGISTER = also(REGISTER, "stale-replica", OLD_READS) | {"drops-writes": OLD_READS}
 LINEARIZABLE = also(QUORUM_REGISTER, "stale-replica", {"linearizable": ".", "sessions": "."})
 
+CART = KEYS | READ_ONLY | losses("cart", "^(lost addition|returned item)") | {
+    "applies-refused": {"cart": "^failed addition"},
+    "drops-removals": {"cart": "^returned item"},
+    "changes-quantities": {"cart": "^wrong quantity"},
+    "stale-replica": DIFFER | {"cart": "^lost addition"},
+}
+# A row may be named after one of these in place of its promise. The client of such a store answers `dump`.
+FEATURES = ("dumps", "siblings", "quorums", "members")
+DUMPS: Row = ANY | {"never-catches-up": {"convergence": "^replicas differ"}}
+QUORUMS = DUMPS | {"miscounts-quorum": OLD_READS}
+
 # The test cases for stores that are described by a target file. Each is keyed by its workload and by the guarantees
 # that the target file declares.
 TARGET_FILES: dict[str, Row] = {
@@ -122,6 +133,16 @@ TARGET_FILES: dict[str, Row] = {
     "lock,linearizable": LOCK,
     "unique-ids,eventual": IDS,
     "echo,eventual": ECHO,
+    "cart,eventual": CART,
+    "cart,quorums": QUORUMS | {"drops-writes": CART["drops-writes"]},
+    "counter,quorums": QUORUMS | {"applies-twice": COUNTER["applies-twice"]},
+    "register,read-after-write": QUORUM_REGISTER,
+    "register,siblings": DUMPS | GARBAGE | READ_ONLY | {
+        "drops-siblings": {"siblings": "^lost write"},
+        "ignores-contexts": {"siblings": "^superseded"},
+    },
+    "set,dumps": DUMPS | {"stale-cache": DIFFER, "drops-removals": SET["drops-removals"]},
+    "cart,members": ANY | {"stale-cache": DIFFER, "takes-data-along": {"cart": "^lost addition"}},
 }
 
 
@@ -145,9 +166,8 @@ MAELSTROM: dict[str, Row] = {
     "kafka": without_disk(KAFKA),
 }
 
-# The data types that need no test cases in this table. Only the built-in store has carts, and tests/system/bugs_test.cc
-# tests the cart checkers with planted bugs. The liars of custom workloads are in tests/system/models_test.py.
-ELSEWHERE = ("cart", "custom")
+# The data types that need no test cases in this table.  The liars of custom workloads are in tests/system/models_test.py.
+ELSEWHERE = ("custom",)
 
 # Each nemesis, with a regular expression for the rows whose stores can take it.
 EVERY_ROW, FILES, NO_ROW = "", "^(?!maelstrom)", "^$"
@@ -156,7 +176,8 @@ NEMESES = {
     **dict.fromkeys(("cut-clients", "strobe-clock", "lose-many-disks"), EVERY_ROW),
     **dict.fromkeys(("narrow-links", "reset-connections"), FILES),
     **dict.fromkeys(("disk", "full-disk", "power-loss", "damaged-files", "lose-disk", "old-disk", "custom"), FILES),
-    **dict.fromkeys(("membership", "change-at-ack", "kill-ackers", "kill-storage", "bad-storage", "upgrade"), NO_ROW),
+    "membership": ",members",
+    **dict.fromkeys(("change-at-ack", "kill-ackers", "kill-storage", "bad-storage", "upgrade"), NO_ROW),
 }
 
 # Correct stores and clients with an awkward habit: the habit, the layout, and a regular expression for the rows.
@@ -176,4 +197,12 @@ AWKWARD = (
     ("halves", "http", PLAIN),
     ("halves", "redis", PLAIN),
     ("says-no", "all", "lin-kv|^lock|^bank"),  # it refuses what the data forbids; without faults it must be available
+    ("catches-up-slowly", "all", ",(dumps|siblings)"),  # its replicas agree at times while writes are still under way
+    ("repairs-slowly", "all", ",(dumps|quorums)"),  # a replica is behind for longer than the time to settle
+    ("keeps-leftovers", "all", ",(dumps|siblings)"),  # a node that is no replica has old copies
+    ("dumps-oddly", "all", ",(dumps|siblings|members)"),  # in another order, without empty keys, with keys of its own
+    ("small-quorums", "all", ",quorums"),  # R+W = N, and reads are stale
+    ("misses-quorums", "all", ",(quorums|siblings)"),  # it keeps writes that it could not acknowledge
+    ("merges-by-union", "all", "^cart,quorums"),  # removed items come back, as it has declared
+    ("exits-on-leaving", "all", ",members"),
 )

@@ -51,7 +51,7 @@ Dashboard::Dashboard(Cluster cluster, http::Listener listener)
                            {"about", cluster_.about},
                            {"whole", cluster_.why_whole},
                            {"playground", cluster_.playground},
-                           {"members", cluster_.system.can(Capability::kMembership)},
+                           {"members", cluster_.system.traits().membership != nullptr},
                            {"inspected", cluster_.system.traits().inspector != nullptr},
                            {"values", cluster_.playground && cluster_.system.traits().inspector != nullptr}};
     return http::html(web::page(cluster_.title, "dashboard", checkers::to_json(data)));
@@ -213,7 +213,7 @@ tl::expected<FaultEvent, std::string> Dashboard::fault_of(const http::Request& r
     return tl::unexpected(fmt::format("{} cannot be done by hand", name));
   if (takes_nodes == fault.nodes.empty())
     return tl::unexpected(fmt::format("{} {}", name, takes_nodes ? "needs nodes" : "takes no nodes"));
-  if (changes && !cluster_.system.can(Capability::kMembership))
+  if (changes && cluster_.system.traits().membership == nullptr)
     return tl::unexpected(fmt::format("nodes of {} cannot join or leave", cluster_.system.name()));
   if (cuts && !cluster_.why_whole.empty()) return tl::unexpected(cluster_.why_whole);
   return cuts ? cut(fault.nodes, !reconnects) : fault;

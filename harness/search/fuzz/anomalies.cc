@@ -21,7 +21,7 @@ void count_in(const Result& result, AnomalyCounts& counts) {
     counts[Anomaly::kLost] = {detail(result, "lost additions"),
                               seen(result, "additions that must be there at the end")};
     counts[Anomaly::kReturned] = {detail(result, "returned items"), seen(result, "acknowledged removals")};
-  } else if (result.checker == "siblings") {
+  } else if (result.checker == "siblings" || result.checker == "durability") {
     counts[Anomaly::kLost] = {detail(result, "lost writes"), seen(result, "writes that must be there at the end")};
   } else if (result.checker == "counter") {
     const int64_t reads = seen(result, "final reads") + seen(result, "reads bounded");

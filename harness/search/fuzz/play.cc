@@ -3,7 +3,12 @@
 #include <malloc.h>
 
 #include <algorithm>
+#include <fstream>
 
+#include "checkers/formats/json.h"
+#include "checkers/history_file.h"
+#include "harness/base/command.h"
+#include "harness/base/program.h"
 #include "harness/base/signals.h"
 #include "harness/session/possible_faults.h"
 #include "harness/session/program_output.h"
@@ -113,6 +118,24 @@ tl::expected<Played, std::string> play(const RunSettings& settings, const System
   if (const auto& budget = world.budget()) played.budget_used = budget->most_used();
   played.virtual_time = world.now();
   if (programs != nullptr) played.said = programs->said();
+  return played;
+}
+
+tl::expected<Played, std::string> play_on_real_nodes(std::vector<std::string> arguments) {
+  arguments.insert(arguments.begin(), {this_program().string(), "run", "--json"});
+  const auto finished = run_program(arguments, "/dev/null");
+  if (!finished) return tl::unexpected(finished.error());
+  if (finished->exit_code > checkers::exit_code(checkers::Verdict::kUnknown))
+    return tl::unexpected("a run failed:" + finished->errors);
+  const checkers::Value results = checkers::parse_json(finished->output).value_or(checkers::Value());
+  const std::string path = results["run"]["directory"].string() + "/history.jsonl";
+  std::ifstream file(path);
+  auto history = checkers::read_history(file);
+  if (!history) return tl::unexpected(to_string(history.error(), path));
+  Played played;
+  played.history = std::move(*history);
+  played.judgement = checkers::judge(played.history, {});
+  played.failures = classes_of(played.judgement, true);
   return played;
 }
 

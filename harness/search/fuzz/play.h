@@ -66,4 +66,8 @@ struct PlayOptions {
 tl::expected<Played, std::string> play(const RunSettings& settings, const System& system,
                                        const PlayOptions& options = {});
 
+// Executes `harness run` with these arguments on real nodes, in a process of its own, and judges the history that it
+// stores. Fills in `failures`, `judgement` and `history`.
+tl::expected<Played, std::string> play_on_real_nodes(std::vector<std::string> arguments);
+
 }  // namespace harness

@@ -26,7 +26,7 @@ Traits dynamo_traits() {
           .capabilities = {kDump, kSiblings, kContexts, kSloppy, kOperationIds, kRestart, kAcks, kRepair, kMembership,
                            kSimulation, kPlugins},
           .data = {"cart", "counter", "register", "set"},
-          .every_node_is_a_replica = false,
+          .declares_guarantees = false,
           .serves_outside = true,
           .greeting = {{"SESSION", "META", "ON"}},
           .dumps = &dynamo_dumps(),

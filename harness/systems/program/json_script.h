@@ -10,6 +10,9 @@ namespace harness {
 
 std::unique_ptr<Script> json_script(const workloads::Operation& operation);
 
+// For carts, and for registers with siblings. A write that does not know what it replaces first reads its key.
+std::unique_ptr<Script> context_script(const workloads::Operation& operation);
+
 // json_ping() returns a harmless operation on an unused key, to test whether a node is running. is_alive() judges the
 // reply: a success, a redirect, or a refusal (as from a follower) shows that the node is running.
 Request json_ping(std::string_view data);

@@ -5,10 +5,14 @@
 #include <pwd.h>
 #include <unistd.h>
 
+#include <algorithm>
+
 #include "harness/base/command.h"
 #include "harness/systems/client.h"
+#include "harness/systems/program/json_dumps.h"
 #include "harness/systems/program/json_script.h"
 #include "harness/systems/program/program_client.h"
+#include "harness/systems/program/replaced.h"
 #include "harness/systems/program/target_file.h"
 
 namespace harness {
@@ -40,31 +44,80 @@ tl::expected<Words, std::string> become_user(const std::string& user) {
                fmt::format("--map-group={}", entry->pw_gid), "--"};
 }
 
-std::vector<Placeholders::Peer> peers_of(const std::vector<Host>& hosts) {
-  std::vector<Placeholders::Peer> peers;
-  for (const Host& host : hosts) peers.push_back({host.name, host.ip, std::to_string(host.port)});
-  return peers;
+// Adds what nodes and clients have in common to their own placeholders. Nodes that have yet to join are no peers.
+Placeholders with_shared(Placeholders known, const TargetFile& target, const ClusterSettings& settings,
+                         const std::vector<Host>& hosts) {
+  if (target.replicas > 0) {
+    known.values.insert(known.values.end(), {{"replicas", std::to_string(settings.replicas)},
+                                             {"read_quorum", std::to_string(settings.read_quorum)},
+                                             {"write_quorum", std::to_string(settings.write_quorum)}});
+  }
+  if (!target.merge.empty()) known.values.emplace_back("merge", settings.merge);
+  for (size_t i = 0; i + static_cast<size_t>(settings.spares) < hosts.size(); ++i)
+    known.peers.push_back({hosts[i].name, hosts[i].ip, std::to_string(hosts[i].port)});
+  return known;
 }
 
-// Returns the placeholders that the command line of a client program may use.
-Placeholders client_placeholders(const TargetFile& target, const std::vector<Host>& hosts,
-                                 std::chrono::milliseconds timeout) {
-  return {{{"folder", target.file.parent_path().string()},
-           {"timeout", fmt::format("{:g}", std::chrono::duration<double>(timeout).count())}},
-          peers_of(hosts)};
+Placeholders client_placeholders(const TargetFile& target, const ClusterSettings& settings,
+                                 const std::vector<Host>& hosts) {
+  return with_shared(
+      {{{"folder", target.file.parent_path().string()},
+        {"timeout", fmt::format("{:g}", std::chrono::duration<double>(settings.request_timeout).count())}}},
+      target, settings, hosts);
 }
 
-// The default settings of a run, for the workloads with this promise.
-ClusterSettings settings_that_keep(const TargetPromise& promise, const TargetFile& target) {
+Placeholders node_placeholders(const TargetFile& target, const ClusterSettings& settings,
+                               const std::vector<Host>& hosts, const Host& own) {
+  return with_shared({{{"name", own.name},
+                       {"number", replaced(own.name, "n", "")},
+                       {"ip", own.ip},
+                       {"port", std::to_string(own.port)},
+                       {"data", own.directory.string()},
+                       {"folder", target.file.parent_path().string()}}},
+                     target, settings, hosts);
+}
+
+// The flags of a run whose placeholders reach a program of the store.
+Words passed_flags(const TargetFile& target) {
+  std::string text;
+  for (const Words* words : {&target.node, &target.sidecar, &target.initialise, &target.client, &target.environment})
+    text += fmt::format("{} ", fmt::join(*words, " "));
+  Words flags = {"replicas", "read-quorum", "write-quorum", "merge"};
+  std::erase_if(flags, [&text](const std::string& flag) {
+    return text.find("{" + replaced(flag, "-", "_") + "}") == std::string::npos;
+  });
+  return flags;
+}
+
+// True if writes to this kind of data name what they replace.
+bool has_contexts(const TargetFile& target, std::string_view data) {
+  return data == "cart" || (data == "register" && target.conflicts == "siblings");
+}
+
+// The default settings of a run.
+ClusterSettings settings_for_workload(const std::string& workload, const TargetFile& target) {
+  using Quorums = ClusterSettings::Quorums;
+  const TargetPromise& promise = target.promises.at(workload);
+  const bool eventual = promise.order == TargetPromise::Order::kEventual;
   ClusterSettings settings;
-  settings.replicas = target.nodes;
-  settings.read_quorum = settings.write_quorum = promise.linearizable ? majority(target.nodes) : 1;
-  settings.mode = promise.linearizable ? "lin" : "sloppy";
-  settings.plain = !promise.linearizable;
+  // No checker judges a cart as one linearizable object.
+  settings.mode = eventual ? "sloppy" : promise.linearizable() && workload != "cart" ? "lin" : "strict";
+  if (target.replicas > 0) {
+    settings.quorums = Quorums::kNamed;
+    settings.replicas = target.replicas;
+    settings.read_quorum = target.read_quorum;
+    settings.write_quorum = target.write_quorum;
+  } else {
+    if (settings.mode == "strict") settings.quorums = Quorums::kMajorities;
+    settings.replicas = target.nodes;
+    settings.read_quorum = settings.write_quorum = eventual ? 1 : majority(target.nodes);
+  }
+  settings.plain = !has_contexts(target, workloads::data_of(workload));
   settings.isolation = promise.isolation;
   settings.storage = target.survives_kill ? "disk" : "memory";
   settings.survives_lost_disks = target.survives_lost_disks;
-  if (!promise.linearizable) settings.conflicts = target.conflicts;
+  if (!target.merge.empty()) settings.merge = target.merge;
+  if (!promise.linearizable() && target.conflicts != "siblings") settings.conflicts = target.conflicts;
   settings.request_timeout = target.timeout;
   return settings;
 }
@@ -90,10 +143,20 @@ Traits traits_of(const TargetFile& target) {
   traits.model_program = target.model;
   if (target.survives_kill) traits.capabilities.push_back(Capability::kRestart);
   if (target.promises.contains("lin-kv")) traits.capabilities.push_back(Capability::kCas);
+  if (target.conflicts == "siblings") traits.capabilities.push_back(Capability::kSiblings);
+  if (target.conflicts == "siblings" || target.promises.contains("cart"))
+    traits.capabilities.push_back(Capability::kContexts);
+  if (!target.join.empty()) traits.capabilities.push_back(Capability::kMembership);
+  if (target.dumps) {
+    traits.capabilities.push_back(Capability::kDump);
+    traits.dumps = &json_dumps();
+    traits.repairs_within = seconds(target.repair_seconds);
+  }
+  traits.passed_flags = passed_flags(target);
   bool sloppy = false;
   for (const auto& [workload, promise] : target.promises) {
-    traits.settings_by_workload[workload] = settings_that_keep(promise, target);
-    sloppy = sloppy || !promise.linearizable;
+    traits.settings_by_workload[workload] = settings_for_workload(workload, target);
+    sloppy = sloppy || !promise.linearizable();
   }
   if (sloppy) traits.capabilities.push_back(Capability::kSloppy);
   traits.settings = traits.settings_by_workload.at(target.workloads.front());
@@ -105,14 +168,17 @@ class ProgramTarget : public System {
   ProgramTarget(TargetFile target, Words become)
       : System(traits_of(target)), target_(std::move(target)), become_(std::move(become)) {}
 
-  Launch launch(const ClusterSettings& /*settings*/, const std::vector<Host>& hosts, size_t index) const override {
-    const Placeholders known = placeholders(target_, hosts, index);
+  Launch launch(const ClusterSettings& settings, const std::vector<Host>& hosts, size_t index) const override {
+    const Placeholders known = node_placeholders(target_, settings, hosts, hosts[index]);
+    const bool is_newcomer = index >= known.peers.size() && !target_.newcomer.empty();
     const auto filled = [&known](const Words& words) { return *fill_in(words, known); };
-    Launch launch{.node = on_host(filled(target_.node), filled(target_.environment)),
+    Launch launch{.node = on_host(filled(is_newcomer ? target_.newcomer : target_.node), filled(target_.environment)),
                   .sidecar = on_host(filled(target_.sidecar), filled(target_.environment)),
                   .ready = filled(target_.ready),
                   .initialise = filled(target_.initialise),
-                  .is_leader = filled(target_.leader)};
+                  .is_leader = filled(target_.leader),
+                  .join = filled(target_.join),
+                  .leave = filled(target_.leave)};
     for (const auto& [name, fault] : target_.faults) {
       Words restart = filled(fault.restart_with);
       if (!restart.empty()) restart.insert(restart.begin(), launch.node.begin(), launch.node.end());
@@ -121,26 +187,16 @@ class ProgramTarget : public System {
     return launch;
   }
 
-  static Placeholders placeholders(const TargetFile& target, const std::vector<Host>& hosts, size_t index) {
-    const Host& own = hosts[index];
-    return {{{"name", own.name},
-             {"number", std::to_string(index + 1)},
-             {"ip", own.ip},
-             {"port", std::to_string(own.port)},
-             {"data", own.directory.string()},
-             {"folder", target.file.parent_path().string()}},
-            peers_of(hosts)};
-  }
-
   std::unique_ptr<Connector> connector(event_base* base, const std::vector<Host>& hosts,
-                                       std::chrono::milliseconds timeout) const override {
+                                       const ClusterSettings& settings) const override {
     const Protocol protocol = target_.requests.protocol;
     if (protocol != Protocol::kNone)
       return std::make_unique<SocketConnector>(base, protocol == Protocol::kHttp ? http_wire() : resp_wire());
     return std::make_unique<ProgramConnector>(base,
-                                              *fill_in(target_.client, client_placeholders(target_, hosts, timeout)));
+                                              *fill_in(target_.client, client_placeholders(target_, settings, hosts)));
   }
   std::unique_ptr<Script> script(const workloads::Operation& operation) const override {
+    if (has_contexts(target_, workloads::name_of(operation.kind))) return context_script(operation);
     if (target_.requests.protocol == Protocol::kNone) return json_script(operation);
     return template_script(target_.requests, workloads::name_of(operation.kind), json_script(operation));
   }
@@ -157,7 +213,27 @@ class ProgramTarget : public System {
             [this](const Reply& reply) { return is_served_read(target_.requests, first_data(), reply); }};
   }
 
+  Description describe(const ClusterSettings& settings, const std::string& data) const override {
+    Description description = System::describe(settings, data);
+    std::string& text = description.front().second;
+    if (target_.replicas > 0)
+      text.insert(0, fmt::format("N={} R={} W={}, ", settings.replicas, settings.read_quorum, settings.write_quorum));
+    if (merges(data)) text += ", merge: " + settings.merge;
+    return description;
+  }
+  void record(const ClusterSettings& settings, checkers::TestInfo& test) const override {
+    if (test.guarantees && merges(test.workload) && settings.mode != "lin") test.guarantees->merge = settings.merge;
+  }
+
  private:
+  Status check_settings(const ClusterSettings& settings, const std::string& data, int /*nodes*/) const override {
+    if (!has_contexts(target_, data) || (!settings.one_value() && (data == "cart" || settings.conflicts.empty())))
+      return {};
+    return tl::unexpected(fmt::format(
+        "{} keeps concurrent writes of a {} side by side: it cannot be judged as linearizable, or as one value", name(),
+        data));
+  }
+  bool merges(const std::string& data) const { return !target_.merge.empty() && (data == "cart" || data == "set"); }
   std::string first_data() const { return workloads::data_of(target_.workloads.front()); }
 
   // Extends the command so that it runs with `environment`, and as the user that the target file names.
@@ -183,14 +259,17 @@ tl::expected<std::unique_ptr<System>, std::string> make_program_target(const std
     return tl::unexpected(fmt::format("{}: line {}: {}: {}", file.string(), target->lines.at(field), field, why));
   };
   // Fill in the placeholders for a dummy host, so that mistakes are found before anything starts.
-  const Placeholders host = ProgramTarget::placeholders(*target, {Host{}}, 0);
-  const Placeholders folder = {{host.values.back()}};
-  const Placeholders client = client_placeholders(*target, {Host{}}, target->timeout);
+  const Placeholders host = node_placeholders(*target, {}, {Host{}}, {});
+  const Placeholders folder = {{{"folder", target->file.parent_path().string()}}};
+  const Placeholders client = client_placeholders(*target, {}, {Host{}});
   std::vector<std::pair<std::string, Words*>> commands = {{"node.command", &target->node},
                                                           {"sidecar.command", &target->sidecar},
                                                           {"initialise.command", &target->initialise},
                                                           {"ready.command", &target->ready},
                                                           {"leader.command", &target->leader},
+                                                          {"members.start", &target->newcomer},
+                                                          {"members.join", &target->join},
+                                                          {"members.leave", &target->leave},
                                                           {"client.command", &target->client},
                                                           {"workload.command", &target->workload},
                                                           {"model.command", &target->model}};

@@ -24,8 +24,8 @@ constexpr int kMostNodes = 50;
 constexpr int kMostMemoryMb = 1 << 20;
 constexpr std::string_view kWorkloads[] = {"counter", "register",     "lin-kv", "set",        "g-set",
                                            "log",     "queue",        "lock",   "unique-ids", "echo",
-                                           "append",  "txn-register", "bank",   "custom"};
-constexpr std::string_view kLinearizable = "linearizable", kEventual = "eventual";
+                                           "append",  "txn-register", "bank",   "custom",     "cart"};
+constexpr std::string_view kLinearizable = "linearizable", kEventual = "eventual", kReadAfterWrite = "read-after-write";
 
 // The value of the placeholder `name`, or nothing if there is no such placeholder.
 std::optional<std::string> value_of(const std::string& name, const Placeholders& known) {
@@ -71,6 +71,20 @@ std::string read_leader(Fields& top, TargetFile& target) {
   if (target.leader.empty()) return "[leader] command is missing: it succeeds for the node that is the leader";
   target.lines["leader.command"] = fields.line_of("command");
   return "";
+}
+
+std::string read_members(Fields& top, TargetFile& target) {
+  const toml::table* section = top.section("members");
+  if (section == nullptr) return top.error_so_far();
+  Fields fields(*section, "members.");
+  for (const auto& [field, words] :
+       {std::pair("start", &target.newcomer), std::pair("join", &target.join), std::pair("leave", &target.leave)}) {
+    fields.words(field, *words);
+    if (fields.has(field)) target.lines[fmt::format("members.{}", field)] = fields.line_of(field);
+  }
+  if (std::string error = fields.error(); !error.empty()) return error;
+  if (!target.join.empty() && !target.leave.empty()) return "";
+  return "[members] needs join and leave: commands that succeed once the node has done that";
 }
 
 std::string read_fault(const std::string& name, const toml::table& section, TargetFile& target) {
@@ -196,6 +210,9 @@ std::string read_client(Fields& top, TargetFile& target) {
   }
   client.seconds("timeout_seconds", std::chrono::milliseconds(10), std::chrono::seconds(60), target.timeout);
   read_definite_errors(client, target.requests);
+  client.boolean("dumps", target.dumps);
+  if (!protocol.empty() && (target.dumps || target.conflicts == "siblings"))
+    client.refuse("protocol", "dumps and siblings need a client program: a command instead");
   if (!protocol.empty() && client.error().empty()) {
     for (const std::string& workload : target.workloads) {
       if (known_requests(workload).empty()) {
@@ -232,11 +249,14 @@ std::string what_is_missing(const TargetFile& target) {
   for (const std::string& data : target.workloads) {
     if ((data == "append" || data == "txn-register") && target.promises.at(data).isolation.empty())
       return fmt::format("promises: {} needs the isolation of transactions, as in \"serializable\"", data);
+    if (data == "log" && target.promises.at(data).order == TargetPromise::Order::kReadAfterWrite)
+      return R"(promises: a log is "eventual" or "linearizable")";
   }
   const bool custom = target.promises.contains("custom");
   if (target.workload.empty() == custom || target.model.empty() == custom)
     return "\"custom\" in workloads, [workload] command and [model] command go together: one of them is missing";
-  if (custom && !target.promises.at("custom").linearizable) return "promises: custom needs \"linearizable\"";
+  if (custom && !target.promises.at("custom").linearizable()) return "promises: custom needs \"linearizable\"";
+  if (target.repair_seconds > 0 && !target.dumps) return "repair_seconds needs dumps = true in [client]";
   if (target.node.empty()) return "[node] command is missing: how a node is started";
   if (target.client.empty() && target.requests.protocol == Requests::Protocol::kNone) {
     return "[client] command is missing: the program that speaks to the nodes (or a protocol: http, redis)";
@@ -244,7 +264,7 @@ std::string what_is_missing(const TargetFile& target) {
   return "";
 }
 
-// Reads the consistency model in the field `name`: "eventual", "linearizable", or an isolation level.
+// Reads the consistency model in the field `name`: an order of operations, or an isolation level.
 TargetPromise read_promise(Fields& fields, std::string_view name) {
   namespace transactions = checkers::transactions;
   std::string word(kEventual);
@@ -252,14 +272,16 @@ TargetPromise read_promise(Fields& fields, std::string_view name) {
   if (const auto model = transactions::model_named(word)) {
     word = name_of(*model);
   } else {
-    Words known{std::string(kEventual), std::string(kLinearizable)};
+    Words known{std::string(kEventual), std::string(kLinearizable), std::string(kReadAfterWrite)};
     known.insert(known.end(), transactions::model_names().begin(), transactions::model_names().end());
     fields.one_of(name, known, word);
   }
   // For transactions on a single register, strict serializability is the same as linearizability.
   const std::string strictest(name_of(transactions::Model{}));
-  if (word == kLinearizable || word == strictest) return {true, strictest};
-  return {false, word == kEventual ? "" : word};
+  using Order = TargetPromise::Order;
+  if (word == kLinearizable || word == strictest) return {Order::kLinearizable, strictest};
+  if (word == kReadAfterWrite) return {Order::kReadAfterWrite, ""};
+  return {Order::kEventual, word == kEventual ? "" : word};
 }
 
 // Reads the field `promises`. It holds either one consistency model for all workloads, or a table with one for each.
@@ -276,6 +298,35 @@ std::string read_promises(const toml::table& table, Fields& top, TargetFile& tar
   return fields.error();
 }
 
+// Reads N, R and W, and refuses those that contradict what the file promises.
+void read_quorums(Fields& top, TargetFile& target) {
+  top.number("replicas", 1, target.nodes, target.replicas);
+  const auto promises = [&target](TargetPromise::Order order) {
+    return std::ranges::any_of(target.promises, [order](const auto& each) { return each.second.order == order; });
+  };
+  for (const auto& [name, quorum] :
+       {std::pair("read_quorum", &target.read_quorum), std::pair("write_quorum", &target.write_quorum)}) {
+    top.may_have(name);
+    if (target.replicas == 0) {
+      if (top.has(name)) top.refuse(name, "it needs replicas, the number of copies of each key");
+      continue;
+    }
+    *quorum = majority(target.replicas);
+    top.number(name, 1, target.replicas, *quorum);
+    if (*quorum != majority(target.replicas) && promises(TargetPromise::Order::kLinearizable))
+      top.refuse(name,
+                 fmt::format("linearizable takes majorities, {} of {}", majority(target.replicas), target.replicas));
+  }
+  if (target.replicas == 0) return;
+  if (promises(TargetPromise::Order::kReadAfterWrite) && target.read_quorum + target.write_quorum <= target.replicas) {
+    top.refuse("promises", fmt::format("read-after-write needs R+W = {}+{} to exceed replicas = {}", target.read_quorum,
+                                       target.write_quorum, target.replicas));
+  }
+  if (target.survives_lost_disks.value_or(0) >= target.write_quorum)
+    top.refuse("survives_lost_disks",
+               fmt::format("it must be less than write_quorum, which is {}", target.write_quorum));
+}
+
 std::string read(const toml::table& table, TargetFile& target) {
   Fields top(table, "");
   std::string survives = "kill", start = "together";
@@ -289,11 +340,14 @@ std::string read(const toml::table& table, TargetFile& target) {
   if (!top.error_so_far().empty()) return top.error_so_far();
   if (std::string error = read_promises(table, top, target); !error.empty()) return error;
   top.number("settle_seconds", 0, 3600, target.settle_seconds);
+  top.number("repair_seconds", 0, 3600, target.repair_seconds);
   top.one_of("survives", {"kill", "nothing"}, survives);
   int lost_disks = 0;
   top.number("survives_lost_disks", 0, target.nodes - 1, lost_disks);
   if (top.has("survives_lost_disks")) target.survives_lost_disks = lost_disks;
-  top.one_of("conflicts", {"last-write-wins"}, target.conflicts);
+  top.one_of("conflicts", {"last-write-wins", "siblings"}, target.conflicts);
+  top.one_of("merge", {"observed-remove", "union", "last-write-wins"}, target.merge);
+  read_quorums(top, target);
   top.one_of("start", {"together", "one-by-one"}, start);
   top.number("start_seconds", 1, 3600, target.start_seconds);
   top.number("stop_seconds", 0, 3600, target.stop_seconds);
@@ -304,7 +358,7 @@ std::string read(const toml::table& table, TargetFile& target) {
   top.text("user", target.user);
   if (top.has("user")) target.lines["user"] = top.line_of("user");
   for (const std::string_view section : {"needs", "node", "sidecar", "initialise", "ready", "client", "leader", "fault",
-                                         "environment", "workload", "model"})
+                                         "environment", "workload", "model", "members"})
     top.may_have(section);
   if (std::string error = top.error(); !error.empty()) return error;  // further errors would only be consequences
   if (std::string error = read_needs(top, target.file.parent_path()); !error.empty()) return error;
@@ -313,7 +367,7 @@ std::string read(const toml::table& table, TargetFile& target) {
                                       std::pair("workload", &target.workload), std::pair("model", &target.model)}) {
     if (std::string error = read_command(top, name, *command, target); !error.empty()) return error;
   }
-  for (const auto read_section : {read_client, read_leader, read_faults, read_environment}) {
+  for (const auto read_section : {read_client, read_leader, read_members, read_faults, read_environment}) {
     if (std::string error = read_section(top, target); !error.empty()) return error;
   }
   if (std::string error = top.error(); !error.empty()) return error;

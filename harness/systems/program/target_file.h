@@ -24,8 +24,11 @@ struct TargetFault {
 
 // The consistency guarantee that a store declares for one workload.
 struct TargetPromise {
-  bool linearizable = false;  // if false, the store is only eventually consistent
-  std::string isolation;      // the isolation level promised to transactions; empty if none is promised
+  using Order = checkers::Guarantees::Order;
+  Order order = Order::kEventual;
+  std::string isolation;  // the isolation level promised to transactions; empty if none is promised
+
+  bool linearizable() const { return order == Order::kLinearizable; }
 };
 
 struct TargetFile {
@@ -35,21 +38,27 @@ struct TargetFile {
   std::vector<std::string> workloads;  // the workloads that the store takes: counter, register, set, queue …
   std::map<std::string, TargetPromise> promises;  // has an entry for each of `workloads`
   int settle_seconds = 5;                         // the time from the last fault until all nodes show the same data
+  int repair_seconds = 0;                         // replicas whose dumps still differ then get this much longer
   bool survives_kill = true;                      // an acknowledged write outlives kill -9 of all nodes
   std::optional<int> survives_lost_disks;         // and the loss of this many disks
-  std::string conflicts;                          // "last-write-wins", or empty
-  int start_seconds = 30;                         // the time that nodes have to get ready
-  int stop_seconds = 2;                           // from SIGTERM to SIGKILL
-  int memory_mb = 0;                              // the memory limit of each node; 0: the harness' default
-  bool one_by_one = false;                        // each node starts when the one before it is ready
-  std::string user;                               // the user that nodes appear to run as; empty: our own
+  std::string conflicts;                          // of registers: "last-write-wins", "siblings", or empty
+  std::string merge;                              // of carts and sets, or empty
+  int replicas = 0, read_quorum = 0, write_quorum = 0;  // N, R and W; 0 if the file has no replicas
+  bool dumps = false;                                   // the client program answers `dump`
+  int start_seconds = 30;                               // the time that nodes have to get ready
+  int stop_seconds = 2;                                 // from SIGTERM to SIGKILL
+  int memory_mb = 0;                                    // the memory limit of each node; 0: the harness' default
+  bool one_by_one = false;                              // each node starts when the one before it is ready
+  std::string user;                                     // the user that nodes appear to run as; empty: our own
   // Command lines, with placeholders. `node` is always required. `client` is required unless the file has request
   // templates. The other commands are optional.
   std::vector<std::string> node;
-  std::vector<std::string> sidecar;     // a second program on every host
-  std::vector<std::string> initialise;  // joins the running nodes into a cluster
-  std::vector<std::string> ready;       // succeeds once a node is ready
-  std::vector<std::string> leader;      // succeeds if a node is the leader
+  std::vector<std::string> sidecar;      // a second program on every host
+  std::vector<std::string> initialise;   // joins the running nodes into a cluster
+  std::vector<std::string> ready;        // succeeds once a node is ready
+  std::vector<std::string> leader;       // succeeds if a node is the leader
+  std::vector<std::string> newcomer;     // replaces `node` for a node that joins
+  std::vector<std::string> join, leave;  // each succeeds once the node has done that
   std::vector<std::string> client;
   std::vector<std::string> workload, model;   // they draw and judge the operations of the workload `custom`
   std::chrono::milliseconds election{0};      // from the loss of a leader until there is a new one; 0: unknown

@@ -51,6 +51,13 @@ void Fields::number(std::string_view name, int least, int most, int& out) {
   out = static_cast<int>(value->get());
 }
 
+void Fields::boolean(std::string_view name, bool& out) {
+  const toml::node* node = find(name);
+  if (node == nullptr) return;
+  if (!node->is_boolean()) return wrong(*node, name, "true or false");
+  out = node->as_boolean()->get();
+}
+
 void Fields::seconds(std::string_view name, std::chrono::milliseconds least, std::chrono::milliseconds most,
                      std::chrono::milliseconds& out) {
   using Seconds = std::chrono::duration<double>;

@@ -23,6 +23,7 @@ class Fields {
   void text(std::string_view name, std::string& out);
   void one_of(std::string_view name, const std::vector<std::string>& words, std::string& out);
   void number(std::string_view name, int least, int most, int& out);
+  void boolean(std::string_view name, bool& out);
   // A time in seconds, which may have a fraction.
   void seconds(std::string_view name, std::chrono::milliseconds least, std::chrono::milliseconds most,
                std::chrono::milliseconds& out);

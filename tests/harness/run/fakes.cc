@@ -138,7 +138,7 @@ FakeSystem::FakeSystem()
     : System({.name = "fake",
               .capabilities = {Capability::kDump, Capability::kOperationIds, Capability::kRestart},
               .data = {"cart", "counter", "register", "set"},
-              .every_node_is_a_replica = false,
+              .declares_guarantees = false,
               .dumps = &kFakeDumps}) {}
 
 workloads::Operation FakeWorkload::final_read(const std::string& key) const {

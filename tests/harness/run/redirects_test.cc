@@ -39,7 +39,9 @@ class Redirects : public testing::Test {
     const auto workload = workloads::make_workload("register", {.registers = workloads::Registers::kPlain});
     const auto recorder = fake::make_recorder(scratch_, loop_);
     DrawnOperations operations(*workload, {.clients = 1, .nodes = 2, .rate = 1, .seed = 1});
-    const auto connector = (*system)->connector(loop_.base(), hosts, std::chrono::seconds(10));
+    ClusterSettings cluster;
+    cluster.request_timeout = std::chrono::seconds(10);
+    const auto connector = (*system)->connector(loop_.base(), hosts, cluster);
     Clients clients(loop_, *connector, **system, hosts, *workload, operations, *recorder,
                     {.concurrency = 1, .request_timeout = std::chrono::seconds(10)});
     if (final) {

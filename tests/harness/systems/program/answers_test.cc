@@ -27,21 +27,39 @@ Completion after_value(Data kind, const std::string& value) {
 
 TEST(Answers, ASuccessThatFitsNoValueIsMalformedAndNotTriedAgain) {
   const std::string seven = R"({"1":1,"2":1,"3":1,"4":1,"5":1,"6":1,"7":1)";
-  const std::pair<Data, std::string> answers[] = {{Data::kCounter, "1.5"},
-                                                  {Data::kCounter, '"' + std::string(300, 'x') + '"'},
-                                                  {Data::kRegister, "{}"},
-                                                  {Data::kSet, "[null]"},
-                                                  {Data::kLog, "[[1]]"},
-                                                  {Data::kAppend, R"([["r",2,null]])"},
-                                                  {Data::kBank, "{}"},
-                                                  {Data::kBank, seven + "}"},
-                                                  {Data::kBank, seven + R"(,"8":null})"},
-                                                  {Data::kBank, seven + R"(,"8":1,"9":0})"}};
+  const std::pair<Data, std::string> answers[] = {
+      {Data::kCounter, "1.5"},
+      {Data::kCounter, '"' + std::string(300, 'x') + '"'},
+      {Data::kRegister, "{}"},
+      {Data::kSet, "[null]"},
+      {Data::kCart, R"(["milk"])"},
+      {Data::kCart, R"([{"item":"a","quantity":1,"tag":"t"},{"item":"a","quantity":1,"tag":"t"}])"},
+      {Data::kLog, "[[1]]"},
+      {Data::kAppend, R"([["r",2,null]])"},
+      {Data::kBank, "{}"},
+      {Data::kBank, seven + "}"},
+      {Data::kBank, seven + R"(,"8":null})"},
+      {Data::kBank, seven + R"(,"8":1,"9":0})"}};
   for (const auto& [kind, value] : answers) {
     const Completion done = after_value(kind, value);
     EXPECT_EQ(done.outcome, checkers::EventType::kInfo) << value;
     EXPECT_EQ(done.fields["malformed"].string(), value.substr(0, 200));
   }
+}
+
+TEST(Answers, AWriteCarriesTheContextOfItsReadAndHasNoEffectBeforeThat) {
+  workloads::Operation write;
+  write.f = "write";
+  write.key = "k";
+  write.value = "c";
+  const auto early = context_script(write), late = context_script(write);
+  EXPECT_EQ(early->request(), Request{R"({"f":"read","key":"k"})"});
+  EXPECT_EQ(early->give_up("late").outcome, checkers::EventType::kFail);
+  EXPECT_FALSE(late->on_reply(text(R"({"type":"ok","value":["a","b"],"context":{"n1":2}})")));
+  EXPECT_EQ(late->request(), Request{R"({"f":"write","key":"k","value":"c","context":{"n1":2}})"});
+  const Completion done = late->give_up("late");
+  EXPECT_EQ(done.outcome, checkers::EventType::kInfo);
+  EXPECT_EQ(to_json(done.fields["parents"]), R"(["a","b"])");
 }
 
 TEST(Answers, AValueThatIsNoJsonIsMalformedAndNoStrayLine) {

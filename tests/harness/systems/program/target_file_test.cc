@@ -43,7 +43,7 @@ TEST_F(TargetFileTest, SaysWhatAStoreIsAndHowItIsStarted) {
   ASSERT_TRUE(target) << target.error();
   EXPECT_EQ(target->name, file_.stem());
   EXPECT_EQ(target->nodes, 5);
-  EXPECT_TRUE(target->promises.at("set").linearizable);
+  EXPECT_TRUE(target->promises.at("set").linearizable());
   EXPECT_FALSE(target->survives_kill);
   EXPECT_EQ(target->node, (std::vector<std::string>{"run", "{name}"}));
 }
@@ -60,6 +60,19 @@ TEST_F(TargetFileTest, ASecondProgramAndWhatMakesAClusterAreOptional) {
   EXPECT_EQ(target->user, "nobody");
   EXPECT_TRUE(target->one_by_one);
   EXPECT_EQ(target->start_seconds, 90);
+}
+
+TEST_F(TargetFileTest, RefusesQuorumsThatContradictThePromises) {
+  const auto error = [this](const std::string& first) { return error_of(first + kWhole); };
+  EXPECT_EQ(error("replicas = 3\npromises = 'read-after-write'"), "no error");
+  EXPECT_EQ(error("read_quorum = 1"), "line 1: read_quorum: it needs replicas, the number of copies of each key");
+  EXPECT_EQ(error("replicas = 3\nread_quorum = 1\npromises = 'read-after-write'"),
+            "line 3: promises: read-after-write needs R+W = 1+2 to exceed replicas = 3");
+  EXPECT_EQ(error("replicas = 3\nread_quorum = 1\npromises = 'linearizable'"),
+            "line 2: read_quorum: linearizable takes majorities, 2 of 3");
+  EXPECT_EQ(error("replicas = 3\nsurvives_lost_disks = 2"),
+            "line 2: survives_lost_disks: it must be less than write_quorum, which is 2");
+  EXPECT_EQ(error("repair_seconds = 1"), "repair_seconds needs dumps = true in [client]");
 }
 
 constexpr const char* kWithoutClient = "workloads = [\"register\"]\nnode = {command = [\"run\"]}\n[client]\n";
@@ -136,12 +149,12 @@ TEST_F(TargetFileTest, TransactionsArePromisedAnIsolation) {
   const auto snapshots = read("promises = 'snapshot-isolation'\n" + transactions);
   ASSERT_TRUE(snapshots) << snapshots.error();
   EXPECT_EQ(snapshots->promises.at("append").isolation, "snapshot-isolation");
-  EXPECT_FALSE(snapshots->promises.at("append").linearizable);
+  EXPECT_FALSE(snapshots->promises.at("append").linearizable());
   for (const std::string promise : {"linearizable", "strict-serializable"}) {
     const auto strict = read("promises = '" + promise + "'\n" + transactions);
     ASSERT_TRUE(strict) << strict.error();
     EXPECT_EQ(strict->promises.at("append").isolation, "strict-serializable");
-    EXPECT_TRUE(strict->promises.at("append").linearizable);
+    EXPECT_TRUE(strict->promises.at("append").linearizable());
   }
 }
 

@@ -1,0 +1,113 @@
+#include "checkers/replicas/final_reads.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "checkers/common/register_writes.h"
+#include "checkers/explain.h"
+#include "checkers/replicas/convergence_times.h"
+
+namespace checkers {
+namespace {
+
+// True if read `a` or read `b` may show a write whose outcome is unknown. A linearizable or quorum store
+// may apply that write between the two reads, so the reads may legally differ. This does not apply to an eventually
+// consistent store, which has had time to converge.
+bool may_come_between(const KeyOperations& key, const Operation& a, const Operation& b) {
+  return std::any_of(key.operations.begin(), key.operations.end(), [&](const Operation* write) {
+    if (write->f() == "add" || write->f() == "remove") return write->outcome == Outcome::kInfo;
+    const auto shows = [write](const Operation& read) {
+      return std::ranges::count(read.values_read(), new_value(*write)) > 0;
+    };
+    return writes_register(*write) && write->outcome == Outcome::kInfo && (shows(a) || shows(b));
+  });
+}
+
+// The last write acknowledged before `read` began, or null.
+const Operation* last_acknowledged(const KeyOperations& key, const Operation& read) {
+  const Operation* last = nullptr;
+  for (const Operation* write : key.operations) {
+    const bool before = write->ok() && write->f() != "read" && write->returned < read.invoked;
+    if (before && (last == nullptr || write->returned > last->returned)) last = write;
+  }
+  return last;
+}
+
+}  // namespace
+
+Result compare_final_reads(const CheckerInput& input) {
+  Result result = result_of("convergence", input.promises.convergence.text);
+  Findings differing;
+  const bool reads_are_judged = input.promises.linearizable.status == Promise::Status::kPromised ||
+                                input.promises.quorum_reads.status == Promise::Status::kPromised;
+  int64_t compared = 0, asked_of_several = 0, written = 0;
+  ProgressMeter progress(input.options, "convergence", input.operations.all().size());
+  for (const KeyOperations& key : input.operations.by_key()) {
+    if (!progress.advance(key.operations.size())) break;
+    const Operation* first = nullptr;
+    std::set<std::string> asked;
+    for (const Operation* read : key.operations) {
+      if (!read->final() || read->f() != "read") continue;
+      asked.insert(read->node());
+      if (!read->ok()) continue;
+      if (first == nullptr) {
+        first = read;
+        continue;
+      }
+      if (read->node() == first->node()) continue;
+      ++compared;
+      const auto as_set = [](const Value& value) {
+        List sorted = value.list();
+        std::sort(sorted.begin(), sorted.end(), [](const Value& a, const Value& b) { return to_json(a) < to_json(b); });
+        return sorted;
+      };
+      const Value &a = first->result(), &b = read->result();
+      if (a == b || (a.is_list() && b.is_list() && as_set(a) == as_set(b))) continue;
+      if (input.lost_disks.excuse_difference(*key.operations.front(), read->end())) continue;
+      if (reads_are_judged && may_come_between(key, *first, *read)) continue;
+      differing.add([&] {
+        std::vector<const Operation*> cast = {first, read};
+        std::string text = fmt::format(
+            "Let A = {}, B = {}. Both happened after the last fault and after the last write, yet they returned "
+            "different values.",
+            describe_with_end(*first), describe_with_end(*read));
+        if (const Operation* write = last_acknowledged(key, *first)) {
+          cast.push_back(write);
+          text += fmt::format(" The last write to be acknowledged was {}.", describe(*write));
+        }
+        return make_witness("final reads differ", cast, text);
+      });
+    }
+    if (first == nullptr || asked.size() < 2) continue;
+    ++asked_of_several;
+    written += last_acknowledged(key, *first) != nullptr;
+  }
+  result.evidence = {{"pairs of final reads compared", compared}, {"keys asked of several nodes", asked_of_several}};
+  // For a valid verdict it is enough that some key was requested from several nodes, even if only one node (such as a
+  // leader) answered. The other nodes had the chance to return a different value, and did not.
+  const bool promised =
+      input.promises.convergence.status == Promise::Status::kPromised && !input.history.test.workload.empty();
+  result.conclude({"written keys that were asked of several nodes", written});
+  if (!promised || asked_of_several == 0) result.verdict = Verdict::kReported;
+  if (const auto heal = input.history.phase_time("heal"))
+    result.details.set("time_to_converge_ns", to_value(convergence_times(input, *heal, Nanos::max())));
+  result.summary =
+      asked_of_several == 0
+          ? (input.history.test.nodes.size() == 1 ? "nothing to compare: there is only one node"
+                                                  : "nothing to compare: no key was read through several nodes")
+      : compared == 0 ? fmt::format("only one node answered for each of {}", count(asked_of_several, "key"))
+                      : fmt::format("saw only reads: {} through different nodes compared", count(compared, "pair"));
+  if (differing.count() == 0) return result;
+  result.summary = fmt::format("{} of final reads through different nodes differ", count(differing.count(), "pair"));
+  if (reads_are_judged || !input.starved()) {
+    differing.move_into(result);
+  } else {
+    result.leave_out(kBehindWhileStarved, differing.count());
+    result.doubt();
+  }
+  return result;
+}
+
+}  // namespace checkers

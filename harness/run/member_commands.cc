@@ -1,0 +1,96 @@
+#include "harness/run/member_commands.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <memory>
+
+#include "checkers/cluster/fault_effects.h"
+#include "harness/base/duration.h"
+#include "harness/base/signals.h"
+
+namespace harness {
+
+bool MemberCommands::take(const nemesis::FaultEvent& fault) {
+  if (!nemesis::changes_members(fault.action)) return false;
+  for (const std::string& each : fault.nodes) {
+    changes_.push_back(nemesis::event_of(fault.at, fault.action, {each}));
+    if (changes_.size() == 1) begin();
+  }
+  return true;
+}
+
+void MemberCommands::stop() { deadline_ = environment_.loop.now() + system_.traits().starts_within; }
+
+// The commands of the node that joins or leaves, with the other members of this moment as its peers.
+Launch MemberCommands::commands_among_members() const {
+  const std::vector<Host>& all = environment_.hosts.hosts();
+  std::vector<Host> hosts = all;
+  std::erase_if(hosts, [this](const Host& host) { return host.name == node() || !roster_.has(host.name); });
+  ClusterSettings cluster = cluster_;
+  cluster.spares = hosts.empty() ? 0 : 1;
+  hosts.push_back(*std::ranges::find(all, node(), &Host::name));
+  return system_.launch(cluster, hosts, hosts.size() - 1);
+}
+
+void MemberCommands::begin() {
+  faults_.announce(changes_.front());
+  faults_.record_begin(changes_.front(), {});
+  if (roster_.has(node()) == joins()) return end(false, "");
+  last_error_ = "it did not end";
+  if (deadline_) stop();
+  if (!joins()) {
+    leavers_.insert(node());
+    return poll();
+  }
+  const bool was_member = leavers_.erase(node()) > 0;  // then its sidecar still runs
+  const auto started = std::make_shared<Hosts::Status>();
+  environment_.worker.run(
+      [launch = commands_among_members(), name = node(), was_member, started](Hosts& hosts) {
+        if (!launch.sidecar.empty() && !was_member) *started = hosts.start(storage_of(name), launch.sidecar);
+        if (*started) *started = hosts.start(name, launch.node);
+      },
+      [this, started] { *started ? poll() : end(false, started->error()); });
+}
+
+// Starts an attempt, or looks after the one that runs.
+void MemberCommands::poll() {
+  constexpr std::chrono::milliseconds kStep{100};
+  if (Signals::interrupted()) return end(false, "the run was interrupted");
+  if (!attempt_) {
+    const Launch launch = commands_among_members();
+    auto started = Command::start({.argv = joins() ? launch.join : launch.leave});
+    if (!started) return end(false, started.error());
+    attempt_.emplace(std::move(*started));
+  } else if (attempt_->has_ended()) {
+    const auto done = attempt_->finish();
+    attempt_.reset();
+    if (done) return succeed();
+    last_error_ = done.error();
+  }
+  if (!deadline_ || environment_.loop.now() < *deadline_) return timer_.arm(kStep);
+  end(false, fmt::format("its command did not succeed within {} without faults: {}",
+                         to_flag(system_.traits().starts_within), last_error_));
+}
+
+void MemberCommands::succeed() {
+  if (joins()) {
+    roster_.enter(node());
+    return end(true, "");
+  }
+  roster_.leave(node());
+  environment_.worker.run(
+      [name = node()](Hosts& hosts) { (void)hosts.apply_to(nemesis::FaultEvent::Action::kKill, {name}); },
+      [this] { end(true, ""); });
+}
+
+void MemberCommands::end(bool changed, const std::string& error) {
+  attempt_.reset();
+  faults_.record_end(changes_.front(),
+                     checkers::Map{{std::string(checkers::kChangedMembers), int64_t{changed ? 1 : 0}}}, error);
+  changes_.pop_front();
+  if (!error.empty()) changes_.clear();  // they were drawn for other members
+  if (!changes_.empty()) begin();
+}
+
+}  // namespace harness

@@ -1,0 +1,11 @@
+// The operation `dump` of a client program: all keys that one node holds, each with the value that a read of this
+// replica alone would answer (docs/replicas.md).
+#pragma once
+
+#include "harness/systems/dumps.h"
+
+namespace harness {
+
+const Dumps& json_dumps();
+
+}  // namespace harness
