@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "harness/systems/all.h"
 #include "harness/systems/program/replaced.h"
 #include "lab/program/bundle.h"
 
@@ -114,6 +115,7 @@ tl::expected<void, std::string> export_lab(const fs::path& lab, const fs::path& 
   for (const char* manual : kManuals) {  // a teacher's own lab may come without these manuals
     (void)add_file(bundle, fs::path("docs") / manual, lab / "../docs" / manual);
   }
+  (void)add_for_students(bundle, "share/dynamocs/targets/couchdb", target_file_of("couchdb").parent_path());
   for (auto& [name, text] : bundle) {
     if (!name.ends_with(".md")) continue;
     text = without_dead_links(text, fs::path(name).parent_path(), bundle);

@@ -104,6 +104,8 @@ if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
   add_test(NAME ShippedTargets.ClientsClassifyErrors COMMAND ${targets_test} Short)
   add_test(NAME "ShippedTargets.RedisKeepsItsRoles (long)" COMMAND ${targets_test} Long)
   set_tests_properties("ShippedTargets.RedisKeepsItsRoles (long)" PROPERTIES LABELS long TIMEOUT 600)
+  add_test(NAME "ShippedTargets.TheBuiltInStoreAsAStranger (long)" COMMAND ${targets_test} AsAStranger)
+  set_tests_properties("ShippedTargets.TheBuiltInStoreAsAStranger (long)" PROPERTIES LABELS long TIMEOUT 1800)
   foreach(fault kill pause partition power-loss)
     add_test(NAME "ShippedTargets.AreValidWithSafeSettings/${fault} (long)"
       COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/safe_targets.py --harness $<TARGET_FILE:harness>

@@ -26,7 +26,7 @@ Json = dict[str, Any]
 TREE = Path(__file__).resolve().parents[2]
 PAGE = TREE / "docs/findings.md"
 MOST_SEEDS = 5
-FINDING = re.compile(r'# (?P<checker>[\w-]+) reports "(?P<anomaly>[^"]+)" with \d of \d seeds')
+FINDING = re.compile(r'# (?P<checker>[\w-]+) (?:reports|counts) "(?P<anomaly>[^"]+)" with \d of \d seeds')
 CONTROL = re.compile(r"# control, .+: valid with \d of \d seeds")
 CONDA_FOLDER = re.compile(r"build/conda/[\w.-]+")
 # What the harness says when a package is missing, or when the machine does not allow a nemesis.
@@ -88,9 +88,12 @@ def install_from_conda(page: str, folder: str) -> None:
 
 def anomalies_in(results: list[Json]) -> set[tuple[str, str]]:
     """Returns the anomalies that the checkers found. The results describe only the first few violations in detail,
-    so this also reads anomaly names from the summaries of the transaction checkers."""
+    so this also reads anomaly names from the summaries of the transaction checkers. Anomalies that the store
+    allows are only counted."""
     found = set()
     for result in results:
+        counts = (result["evidence"] or {}) | (result.get("details") or {})
+        found |= {(result["checker"], name) for name in ("lost additions", "returned items", "stale reads") if counts.get(name)}
         if result["verdict"] == "invalid":
             names = [witness["anomaly"] for witness in result["witnesses"]] + re.findall(r"[\w-]+", result["summary"])
             found |= {(result["checker"], name) for name in names}

@@ -40,9 +40,12 @@ NO_DISK = dict.fromkeys(("kill", "power-loss"), "it has no disk")
 
 TABLE = [
     Row("coordinator/coordinator", "queue"),
+    Row("couchdb/couchdb", "cart", conda="build/conda/dynamos"),
+    Row("dynamo/dynamo", "cart"),
     Row("etcd/etcd", "lin-kv"),
     Row("etcd/fenced-lock", "custom"),
     Row("galera/safe", "append"),
+    Row("garage/fsync", "cart", conda="build/conda/dynamos"),
     Row("mongodb/majority", "append", conda="build/conda/mongodb-4.2.6"),
     Row("nats/nats", "register", OLD_NATS),
     Row("nats/sync-always", "register"),
@@ -64,6 +67,8 @@ UNSAFE = {
     "etcd/serializable": "any node answers reads from what it has",
     "first-store/store": "it is wrong on purpose",
     "galera/galera": "it syncs once a second, and allows lost updates",
+    "garage/garage": "it never syncs",
+    "garage/s3": "it never syncs",
     "mongodb/mongodb": "the primary alone commits",
     "nats/direct-reads": "any replica answers reads from what it has",
     "nats/leader-reads": "a leader that was replaced answers reads",
@@ -117,6 +122,7 @@ def main() -> int:
     parser.add_argument("--only", default="", metavar="REGEX", help='only the cells that match, as in "etcd/etcd pause"')
     parser.add_argument("--store", type=Path, default=TREE / "store/safe-targets", help="folder for the runs")
     flags, codes = parser.parse_args(), []
+    os.environ["PATH"] += f":{flags.harness.resolve().parent}"  # for dynamo-node
     rows = TABLE[int(os.environ["TEST_SAMPLE"]) % 5 :: 5] if "TEST_SAMPLE" in os.environ else TABLE
     for seed, row, fault in itertools.product(flags.seed, rows, FAULTS):
         if re.search(flags.only, f"{row.target} {fault}"):

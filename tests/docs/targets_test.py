@@ -1,6 +1,7 @@
 """Tests the targets of docs/examples: targets_test.py HARNESS [CLASS]. safe_targets.py runs them under faults."""
 
 import json
+import os
 import re
 import socket
 import subprocess
@@ -22,6 +23,12 @@ NO_SERVER = None
 
 # A client, an operation, what the server sends before it hangs up, and a part of the right outcome.
 OUTCOMES: list[tuple[str, Any, bytes | None, dict[str, Any]]] = [
+    ("couchdb/client.py", WRITE, NO_SERVER, {"type": "fail"}),
+    ("couchdb/client.py", WRITE, b'HTTP/1.0 201 \r\n\r\n{"ok": true}', {"type": "ok"}),
+    ("couchdb/client.py", WRITE, b'HTTP/1.0 202 \r\n\r\n{"ok": true}', {"type": "info"}),
+    ("couchdb/client.py", WRITE, b'HTTP/1.0 409 \r\n\r\n{"error": "conflict"}', {"type": "info"}),
+    ("garage/client.py", WRITE, b"HTTP/1.0 503 \r\n\r\nCould not reach quorum", {"type": "info"}),
+    ("garage/client.py", READ, b"HTTP/1.0 404 \r\n\r\nNoSuchBucket", {"type": "fail"}),
     ("etcd/client.py", WRITE, NO_SERVER, {"type": "fail"}),
     ("etcd/client.py", WRITE, b'HTTP/1.1 503 \r\n\r\n{"error": "etcdserver: request timed out"}', {"type": "info"}),
     ("galera/client.py", TRANSACTION, NO_SERVER, {"type": "fail"}),
@@ -64,7 +71,7 @@ class Short(unittest.TestCase):
                 program, *flags = command.split()
                 if reply is not None:
                     server.listen()
-                client = subprocess.Popen(["/usr/bin/python3", program, "--timeout", "60", *flags], cwd=EXAMPLES, text=True,
+                client = subprocess.Popen(["/usr/bin/python3", "-B", program, "--timeout", "60", *flags], cwd=EXAMPLES, text=True,
                                           stdin=line, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
                 if reply is not None:
                     self.answer(server, reply)
@@ -92,6 +99,44 @@ class Long(unittest.TestCase):
 
     def test_a_primary_of_redis_that_was_replaced_takes_no_writes(self) -> None:
         self.assert_sentinel_keeps_all("@2.000s kill n1", "@11.000s restart n1", "@13.000s p0 set.add set:1 2 via n1")
+
+
+class AsAStranger(unittest.TestCase):
+    """The built-in store gets the same verdict through a target file as it does built in."""
+
+    def harness(self, arguments: str, node_flags: str = "") -> tuple[int, Any]:
+        with tempfile.TemporaryDirectory() as folder:
+            text = (EXAMPLES / "dynamo/dynamo.toml").read_text().replace("{folder}", str(EXAMPLES / "dynamo"))
+            text = text.replace('"--debug-commands"', json.dumps(["--debug-commands", *node_flags.split()])[1:-1])
+            Path(folder, "store.toml").write_text(text.replace("repair_seconds = 25", "repair_seconds = 10"))
+            done = subprocess.run([HARNESS, *arguments.split(), "--seed", "1", "--json"], cwd=folder, stdout=subprocess.PIPE,
+                                  env=os.environ | {"PATH": f"{Path(HARNESS).parent}:{os.environ['PATH']}"})
+        return done.returncode, json.loads(done.stdout)
+
+    def assert_both_find(self, checker: str, bug: str, load: str) -> None:
+        run = f"run {load} --time-limit 10s --nemesis-interval 2s"
+        for planted in (f"--bug {bug}", ""):
+            for how in (f"--strict --no-hints --convergence-limit 15s {planted}", "--target store.toml"):
+                with self.subTest(how, planted=planted):
+                    code, found = self.harness(f"{run} {how}", f"--hints off {planted}")
+                    verdicts = {result["checker"]: result["verdict"] for result in found["results"]}
+                    self.assertEqual((code, verdicts[checker]), (1, "invalid") if planted else (0, "valid"))
+
+    def test_a_quorum_that_is_counted_wrongly(self) -> None:
+        self.assert_both_find("quorum-reads", "acknowledge-early", "--workload cart --nemesis partition --partition isolate-one")
+
+    def test_a_replica_that_never_catches_up(self) -> None:
+        self.assert_both_find("convergence", "no-anti-entropy", "--workload counter --key-life 10 --nemesis kill --kill one")
+
+    def test_writes_that_are_acknowledged_before_they_are_stored(self) -> None:
+        self.assert_both_find("siblings", "persist-late", "--workload register --nemesis kill --kill all")
+
+    def test_the_matrix_shows_what_merges_and_quorums_cost(self) -> None:
+        code, cells = self.harness("matrix --target store.toml --workload cart --nemesis partition --seeds 1 --time-limit 8s")
+        modes = {cell["mode"]: cell for cell in cells}
+        self.assertEqual(list(modes), ["cart, last-write-wins", "cart, union", "cart, R=W=1", "cart, as it is"])
+        self.assertGreater(modes["cart, R=W=1"]["stale"]["count"], 0)
+        self.assertEqual((code, modes["cart, as it is"]["stale"]["count"]), (0, 0))
 
 
 unittest.main()

@@ -1,0 +1,1 @@
+../couchdb/siblings.py
