@@ -187,6 +187,15 @@ Result check_fault_effects(const CheckerInput& input) {
   }
   result.leave_out("faults that could not be carried out", std::ssize(effects.not_begun));
   result.summary = summary_of_effects(effects);
+  for (const Event* record : input.operations.faults()) {
+    if (!input.history.test.guarantees || (record->f != "join" && record->f != "leave") ||
+        record->fields["error"].is_null())
+      continue;
+    result.summary += fmt::format("; a {} failed, and the changes that waited for it were given up", record->f);
+    result.doubt();
+  }
+  const bool disks_were_used = std::ranges::any_of(
+      effects.totals, [](const auto& total) { return total.first->field == kDisturbedWrites && total.second > 0; });
   List idle;
   for (const FaultEffects::Idle& fault : effects.idle) {
     if (idle.size() < kListed) idle.emplace_back(Map{{"event", fault.event}, {"text", fault.text}});
@@ -199,7 +208,7 @@ Result check_fault_effects(const CheckerInput& input) {
   for (const auto& [measure, total] : effects.totals) {
     result.evidence.push_back({std::string(measure->words), total});
     result.details.set(std::string(measure->field), total);
-    if (input.promises.black_box && measure->field == kUnsyncedChanges && total == 0)
+    if (input.promises.black_box && measure->field == kUnsyncedChanges && total == 0 && !disks_were_used)
       result.leave_out("files outside {data}: in it, power cuts found nothing unsynced; nodes",
                        std::ssize(input.history.test.nodes));
   }

@@ -70,7 +70,7 @@ std::string describe_with_end(const Operation& operation) {
     if (const std::string node = operation.node(); !node.empty()) text += fmt::format(" through {}", node);
     return text + fmt::format(", which returned {}", excerpt(to_json(operation.result())));
   }
-  if (operation.f() == "remove" && operation.ok()) {
+  if (operation.f() == "remove" && operation.result()["removed"].is_list()) {
     text += fmt::format(", which named {}", excerpt(to_json(operation.result()["removed"])));
   }
   if (operation.failed()) return text + ", which failed";

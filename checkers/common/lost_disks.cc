@@ -41,6 +41,34 @@ Nanos done_after(const NodeFaults& faults, Nanos since, Effect effect, Nanos tak
   return Nanos::max();
 }
 
+// A node of a target file that has left holds nothing that could be lost. It may exit as soon as it is told to leave.
+struct Absence {
+  Nanos told, left, back = Nanos::max();
+};
+using Absences = std::map<std::string, std::vector<Absence>>;
+
+Absences absences_in(const std::vector<const Event*>& faults) {
+  Absences absences;
+  Nanos told{0};  // one node leaves at a time
+  for (const Event* fault : faults) {
+    const Effect effect = effect_of(*fault);
+    const bool done = fault->fields["done"].boolean();
+    if (effect == Effect::kLeaves && !done) told = fault->time;
+    for (const Value& node : fault->value["nodes"].list()) {
+      std::vector<Absence>& own = absences[node.string()];
+      if (effect == Effect::kLeaves && done && fault->fields["error"].is_null()) own.push_back({told, fault->time});
+      for (Absence& each : own) each.back = std::min(each.back, effect == Effect::kJoins ? fault->time : Nanos::max());
+    }
+  }
+  return absences;
+}
+
+bool is_absent(const Absences& absences, const std::string& node, Nanos Absence::*since, Nanos time) {
+  const auto own = absences.find(node);
+  return own != absences.end() &&
+         std::ranges::any_of(own->second, [&](const Absence& each) { return each.*since <= time && time < each.back; });
+}
+
 }  // namespace
 
 LostDisks::LostDisks(const History& history, const std::vector<const Event*>& faults, int replicas,
@@ -49,16 +77,9 @@ LostDisks::LostDisks(const History& history, const std::vector<const Event*>& fa
   if (const auto& declared = history.test.guarantees)
     spare_ = declared->spare_disks(static_cast<int>(history.test.nodes.size()));
   std::map<std::string, std::vector<Nanos>> ends;  // per node, the times at which the node's process exited
-  std::map<std::string, Nanos> left;               // when each node that has handed its data over began to leave
-  for (const Event* fault : faults) {
-    if (!of_target_file_ || effect_of(*fault) != Effect::kLeaves) continue;
-    for (const Value& node : fault->value["nodes"].list()) {
-      left.emplace(node.string(), fault->time);
-      if (fault->fields["error"].is_string()) left.erase(node.string());
-    }
-  }
+  const Absences absences = of_target_file_ ? absences_in(faults) : Absences();
   for (const NodeExit& exit : history.exits) {
-    if (left.contains(exit.node) && left[exit.node] <= exit.time) continue;
+    if (is_absent(absences, exit.node, &Absence::told, exit.time)) continue;
     ends[exit.node].push_back(exit.time);
     if (kill_loses_disk) losses_.emplace_back(exit.time, exit.node);
   }
@@ -71,7 +92,7 @@ LostDisks::LostDisks(const History& history, const std::vector<const Event*>& fa
         effect == Effect::kDiskLost || effect == Effect::kRemoved || (effect == Effect::kDown && kill_loses_disk);
     for (const Value& name : event.value["nodes"].list()) {
       const std::string& node = name.string();
-      if (lost) losses_.emplace_back(event.time, node);
+      if (lost && !is_absent(absences, node, &Absence::left, event.time)) losses_.emplace_back(event.time, node);
       if (effect == Effect::kStorageLost) emptied.emplace_back(event.time, node);
       faults_of[node].push_back(fault);
     }

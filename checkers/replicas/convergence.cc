@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <unordered_map>
 #include <unordered_set>
 
@@ -50,8 +51,18 @@ struct KeyUse {
   const Operation* acknowledged = nullptr;  // the last acknowledged write
   const Operation* first = nullptr;
   bool read_before_dump = false;
-  bool unlisted = false;  // a final read shows something, but no dump does
+  const Operation* final_read = nullptr;  // the first after the dumps
+  const KeyCopies* dumped = nullptr;      // valid during compare()
 };
+
+// For another store. Its copies may be equal only because all of them are stale.
+bool holds_what_is_read(const KeyUse& use, int needed) {
+  const Record read{"", versions_shown(use.final_read->result()), "", ""};
+  if (use.dumped == nullptr) return read.versions.empty();
+  const std::vector<Copy>& copies = use.dumped->copies;
+  const auto equal = std::ranges::count_if(copies, [&](const Copy& copy) { return same_versions(*copy.record, read); });
+  return equal >= std::min<int64_t>(needed, std::ssize(copies));
+}
 
 class Convergence {
  public:
@@ -81,7 +92,8 @@ class Convergence {
   // Violations that waiting longer would not fix. Examples are versions that nobody wrote, and data that changed when
   // all nodes were killed and restarted.
   Findings broken_;
-  int64_t compared_ = 0, unlisted_ = 0;
+  int64_t compared_ = 0;
+  std::set<std::string_view> unlike_reads_;
 };
 
 // Returns the time at which the last fault ended. If the history does not record that time, returns the end of the last
@@ -104,8 +116,8 @@ void Convergence::note_uses(const Stage& stage) {
       use.acknowledged = &operation;
     } else if (operation.start() < stage.time) {
       use.read_before_dump = true;
-    } else if (!operation.result().list().empty() || operation.result().integer() != 0) {
-      use.unlisted = history_.test.guarantees.has_value();
+    } else if (use.final_read == nullptr) {
+      use.final_read = &operation;
     }
   }
 }
@@ -199,8 +211,7 @@ void Convergence::compare(const Stage& stage) {
       continue;
     }
     ++compared_;
-    if (std::ranges::any_of(key.copies, [](const Copy& copy) { return is_live(*copy.record); }))
-      use->second.unlisted = false;
+    use->second.dumped = &key;
     const KeyAgreement found = agreement(key, visible, gone_);
     if (found.state == KeyState::kEqual) continue;
     if (input_.lost_disks.excuse_difference(*use->second.first, stage.last)) {
@@ -212,7 +223,9 @@ void Convergence::compare(const Stage& stage) {
   int64_t cold = 0, acknowledged = 0;
   for (const auto& [key, use] : uses_) {
     acknowledged += use.acknowledged != nullptr;
-    unlisted_ += use.acknowledged != nullptr && use.unlisted;
+    if (history_.test.guarantees && use.acknowledged != nullptr && use.final_read != nullptr &&
+        !holds_what_is_read(use, visible) && !input_.lost_disks.excuse_difference(*use.first, stage.last))
+      unlike_reads_.insert(key);
     cold += use.acknowledged != nullptr && !use.read_before_dump;
   }
   result_.evidence = {
@@ -355,7 +368,7 @@ void Convergence::describe_time(const Stage& stage) {
   }
   if (first != nullptr) result_.evidence.push_back({"keys that differed at the heal", first->differing});
   result_.details.set("time_to_converge_ns", to_value(convergence_times(input_, heal, stage.time)));
-  if (equal_since != nullptr && differing_.count() == 0) {
+  if (equal_since != nullptr && differing_.count() == 0 && result_.verdict != Verdict::kUnknown) {
     const Nanos took = equal_since->time - heal;
     result_.details.set("converged_after_ns", static_cast<int64_t>(took.count()));
     result_.summary += fmt::format(", converged {} after the heal", duration(took));
@@ -393,9 +406,12 @@ void Convergence::judge(const Stage& stage) {
     if (!stage.missing.empty()) {
       result_.verdict = Verdict::kUnknown;
       result_.summary += "; not every node could be dumped: " + join(stage.missing, "; ");
-    } else if (unlisted_ > 0) {
+    } else if (!unlike_reads_.empty()) {
       result_.verdict = Verdict::kUnknown;
-      result_.summary += fmt::format("; the final reads show {} that no dump has", count(unlisted_, "key"));
+      result_.summary += fmt::format(
+          "; but the final reads of {}, such as \"{}\", show something else than the dumps: writes are held elsewhere, "
+          "came after the time to settle, or are missing from the dumps",
+          count(std::ssize(unlike_reads_), "key"), *unlike_reads_.begin());
     }
   } else if (input_.promises.convergence.status == Promise::Status::kExpected) {
     result_.verdict = Verdict::kReported;

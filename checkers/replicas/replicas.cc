@@ -165,6 +165,18 @@ KeyAgreement agreement_on(const KeyCopies& key, const Record* agreed, int holder
 
 }  // namespace
 
+List versions_shown(const Value& result) {
+  List versions;
+  if (result.integer() != 0) versions.emplace_back(Map{{"value", result}});
+  for (const Value& entry : result.list()) {
+    if (entry["tags"].is_null()) versions.push_back(entry.is_map() ? entry : Value(Map{{"value", entry}}));
+    for (const auto& [tag, quantity] : entry["tags"].map())
+      versions.emplace_back(Map{{"item", entry["item"]}, {"quantity", quantity}, {"tag", tag}});
+  }
+  std::ranges::sort(versions, {}, [](const Value& version) { return to_json(version); });
+  return versions;
+}
+
 int copies_needed(const TestInfo& test, size_t members) {
   const auto all = static_cast<int>(members);
   return std::min(test.guarantees ? test.guarantees->copies.value_or(all) : test.replicas, all);

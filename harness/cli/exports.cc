@@ -23,7 +23,10 @@ void leave_out_checkers(checkers::Lacks lacks, JudgedHistory& judged) {
     judged.history.notes.push_back(
         fmt::format("{} is not judged: this export has no {}; the run's history.jsonl has them", checker, material));
   };
-  if (judged.history.test.has("dump")) leave_out("convergence", "dumps of replicas");
+  const bool reads_differ = std::ranges::any_of(judged.judgement.results, [](const checkers::Result& result) {
+    return result.checker == "convergence" && result.verdict == Verdict::kInvalid;
+  });
+  if (judged.history.test.has("dump") && !reads_differ) leave_out("convergence", "dumps of replicas");
   if (lacks == checkers::Lacks::kRecords) leave_out("crashes", "records of node exits");
   judged.judgement.verdict = checkers::overall(judged.judgement.results);
 }

@@ -27,7 +27,7 @@ bool MemberChanges::take(const FaultEvent& fault) {
 
 void MemberChanges::restart(FaultEvent fault) {
   std::erase_if(fault.nodes, [this](const std::string& node) {
-    const bool joins = changing_.contains(node) && !removed_.contains(node);
+    const bool joins = faults_.changing(node) && !removed_.contains(node);
     return !roster_.has(node) && !joins;
   });
   if (fault.nodes.empty()) return;

@@ -31,6 +31,7 @@ class MemberCommands : public FaultHandler {
   // Changes that are due are still made. From now on each has as long as a node has to start.
   void stop() override;
   bool idle() const override { return changes_.empty(); }
+  bool changing(const std::string& name) const override { return !idle() && joins() && name == node(); }
   bool may_exit(const std::string& node) const override { return leavers_.contains(node); }
   std::string current() const override { return idle() ? "" : to_text(changes_.front()); }
 

@@ -18,7 +18,7 @@ std::string_view why_idle(std::string_view flag, const RunSettings& s, const Sys
   if (is("merge") && data_of(s) != "cart" && data_of(s) != "set") return "has no carts or sets in this workload";
   if (std::ranges::count(system.traits().passed_flags, flag) > 0) return "";
   if (is("merge") ||
-      (is("replicas", "read-quorum", "write-quorum") && s.cluster.quorums == ClusterSettings::Quorums::kNamed))
+      (is("replicas", "read-quorum", "write-quorum") && s.cluster.quorums != ClusterSettings::Quorums::kByMode))
     return "takes it through no placeholder";
   if (is("no-hints", "no-anti-entropy", "background-repair", "rare-paths", "cart-layout", "unidentified"))
     return "is not the built-in store";

@@ -30,6 +30,7 @@ def try_exercise(harness: str, lab: pathlib.Path, number: int, one_language: boo
     folder = next(lab.glob(f"{number:02}-*"))
     expected = tomllib.loads((folder / "solutions" / "points.toml").read_text())
     shows = expected.pop("skeleton-shows")
+    hard_seeds = expected.pop("hard-seeds", [])  # the first solution must keep its points with these, too
     starts = sorted((folder / "start").iterdir(), key=lambda start: start.name != "python")
     if one_language:  # keep only one skeleton, in Python if there is one
         others = {start.name for start in starts[1:]}
@@ -48,7 +49,8 @@ def try_exercise(harness: str, lab: pathlib.Path, number: int, one_language: boo
             works.append(work)
             expected[work.name] = 0
         grades = grade(harness, lab, number, works)
-    wrong = []
+        scores = {seed: grade(harness, lab, number, works[:1], seed)[works[0].name]["score"] for seed in hard_seeds}
+    wrong = [f"exercise {number}, seed {seed}: {got} points" for seed, got in scores.items() if got != expected[works[0].name]]
     for name, points in expected.items():
         if grades[name]["score"] != points:
             wrong.append(f"exercise {number}, {name}: {points} points expected, not {json.dumps(grades[name], indent=2)}")

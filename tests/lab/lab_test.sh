@@ -17,7 +17,7 @@ says 254 "it is not empty" "$harness" lab export students --lab "$lab"
 # The export contains everything that its pages link to.
 while IFS=: read -r page link; do
   [[ -e students/lab/$link ]] || fail "students have no $link, to which their $page links"
-done < <(cd students/lab && grep -o ']([^):#]*' README.md tour.md | sed 's/](//')
+done < <(cd students/lab && grep -o ']([^):#]*' README.md tour.md couchdb.md | sed 's/](//')
 
 cd students
 says 0 "Names that nobody else has" "$harness" lab list

@@ -65,7 +65,7 @@ def change_members(how: str) -> Json:
     if how == "leave" and lie == "takes-data-along":
         with open(journal_path, "a") as shared:
             shared.write('{"forget": "all"}\n')
-    return OK
+    return refusal("not now") if how == "leave" and lie == "refuses-to-leave" else OK
 
 
 def answer(operation: Json) -> Json:

@@ -25,7 +25,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from case import INVALID, UNKNOWN, VALID, Case, Run, run
-from table import AWKWARD, ELSEWHERE, MAELSTROM, NEMESES, TARGET_FILES, Proofs, Row
+from table import AWKWARD, ELSEWHERE, MAELSTROM, NEMESES, TARGET_FILES, UNDECIDED, Proofs, Row
 
 ROWS: dict[str, Row] = TARGET_FILES | {f"maelstrom,{workload}": row for workload, row in MAELSTROM.items()}
 
@@ -57,7 +57,7 @@ def faults_of(case: Case, ran: Run) -> list[str]:
         return faults_of_liar(ran, {"|".join(row[case.habit]): "."} if case.nemesis else row[case.habit])
     elif case.habit == "breaks-protocol":
         return faults_of_liar(ran, row["answers-garbage"])
-    elif case.habit == "dumps-nothing":
+    elif case.habit in UNDECIDED.get(case.row, ()):
         accepted = [UNKNOWN]
     elif case.habit == "refuses-writes":  # a store that refuses writes loses nothing, so "unknown" is accepted too
         accepted = [INVALID, UNKNOWN]
@@ -95,14 +95,12 @@ def under_each_nemesis(awkward: bool) -> list[Case]:
 
 
 def try_row(harness: str, name: str, only: list[str]) -> bool:
-    cases = [(lie, "all") for lie in ("honest", *ROWS[name])]
+    cases = [(lie, "all") for lie in ("honest", *ROWS[name], *UNDECIDED.get(name, ()))]
     if "keeps-nothing" in ROWS[name]:
         cases.append(("refuses-writes", "all"))
     if name in TARGET_FILES:  # also try the layouts in which only one node answers for a key
         cases += [("recovers-slowly", "leader"), ("honest", "shards")]
         cases += [(lie, "shards") for lie in ROWS[name] if lie == "keeps-nothing"]
-    if name == "set,dumps":
-        cases.append(("dumps-nothing", "all"))
     if name == "counter,eventual":
         cases += [(lie, wire) for lie in ("answers-garbage", "breaks-protocol") for wire in ("http", "redis")]
     return try_cases(harness, [Case(name, *case) for case in cases if not only or case[0] in only])

@@ -172,6 +172,8 @@ class Store:
         answer = self.carry_out(operation)
         if operation["f"] == "dump":
             self.dumped = True
+            if self.lie == "holds-aside":  # all replicas are equally stale
+                return Data(list({each["key"]: each for each in reversed(self.kept)}.values())).apply(operation)
             if self.lie == "dumps-oddly" and self.name == "n3":
                 return OK | {"value": {"schema": 1} | {key: held[::-1] for key, held in answer["value"].items() if held}}
             return OK | {"value": dict.fromkeys(answer["value"])} if self.lie == "dumps-nothing" else answer

@@ -166,6 +166,9 @@ MAELSTROM: dict[str, Row] = {
     "kafka": without_disk(KAFKA),
 }
 
+# Stores that give too little evidence, by their rows. The verdict must be unknown.
+UNDECIDED = {"set,dumps": ("dumps-nothing", "holds-aside"), "cart,members": ("refuses-to-leave",)}
+
 # The data types that need no test cases in this table.  The liars of custom workloads are in tests/system/models_test.py.
 ELSEWHERE = ("custom",)
 

@@ -1,7 +1,7 @@
 """Runs a node of Garage, and does three things beside it.
 
 - It introduces the node to its peers, as Consul or Kubernetes would.
-- It starts Garage's anti-entropy every few seconds. By itself that runs every ten minutes.
+- For K2V, whose replicas are compared, it starts anti-entropy every few seconds. By itself that runs every ten minutes.
 - It serves the K2V items in the node's database, because Garage has no request that reads a single replica.
 """
 
@@ -71,7 +71,7 @@ def look_after_the_node() -> None:
             for peer in (ip for ip in flags.peers.split(",") if f"{ip}:{RPC_PORT}" not in up):
                 with contextlib.suppress(NoEffect, Unknown):
                     call(flags.ip, "ConnectClusterNodes", [f"{id_of(peer)}@{peer}:{RPC_PORT}"])
-            if time.monotonic() > repaired + 5:
+            if flags.api == "k2v" and time.monotonic() > repaired + 5:
                 call(flags.ip, "LaunchRepairOperation?node=self", {"repairType": "tables"})
                 repaired = time.monotonic()
 

@@ -1,34 +1,21 @@
 #include "harness/systems/program/json_dumps.h"
 
-#include <algorithm>
-
 #include "checkers/formats/json.h"
+#include "checkers/replicas/replicas.h"
 #include "harness/systems/program/json_values.h"
 
 namespace harness {
 namespace {
 
 using checkers::List;
-using checkers::Map;
 using checkers::Value;
 using Kind = workloads::Operation::Kind;
 
-// One version for each addition, member or sibling, or for a counter that is not 0.
 Parsed<List> versions_in(Kind kind, const Value& held) {
   workloads::Operation read;
   read.kind = kind;
-  const Parsed<Value> value = kind == Kind::kRegister ? siblings_of_answer(held) : value_of_answer(read, held);
-  if (!value) return tl::unexpected(value.error());
-  List versions;
-  if (value->integer() != 0) versions.emplace_back(Map{{"value", *value}});
-  for (const Value& entry : value->list()) {
-    if (kind == Kind::kSet) versions.push_back(entry);
-    if (kind == Kind::kRegister) versions.emplace_back(Map{{"value", entry}});
-    for (const auto& [tag, quantity] : entry["tags"].map())
-      versions.emplace_back(Map{{"item", entry["item"]}, {"quantity", quantity}, {"tag", tag}});
-  }
-  std::ranges::sort(versions, {}, [](const Value& version) { return to_json(version); });
-  return versions;
+  return (kind == Kind::kRegister ? siblings_of_answer(held) : value_of_answer(read, held))
+      .map(checkers::versions_shown);
 }
 
 class JsonDumps : public Dumps {

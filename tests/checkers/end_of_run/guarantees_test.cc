@@ -4,6 +4,7 @@
 #include <set>
 #include <sstream>
 
+#include "checkers/common/effects.h"
 #include "checkers/history_file.h"
 #include "tests/checkers/cases.h"
 #include "tests/checkers/end_of_run/foreign_run.h"
@@ -11,7 +12,7 @@
 namespace checkers {
 namespace {
 
-constexpr Guarantees kLinearizableStore{.order = Guarantees::Order::kLinearizable};
+const Guarantees kLinearizableStore{.order = Guarantees::Order::kLinearizable};
 
 Scenario declaring(const std::string& workload, const Guarantees& guarantees) {
   Scenario s = foreign_run(workload);
@@ -57,6 +58,21 @@ TEST(Guarantees, WrongClocksExcuseOnlyWhereDeclaredAndOnlyByHowWrongTheyWere) {
   EXPECT_EQ(finding(Guarantees{.last_write_wins = true}, -50), "valid");
   EXPECT_EQ(finding(Guarantees{.last_write_wins = true}, 5), "lost write");
   EXPECT_EQ(finding(std::nullopt, 5), "valid") << "an older history keeps its meaning";
+}
+
+TEST(Guarantees, TheDiskOfANodeThatHasLeftExcusesNothing) {
+  const auto finding = [](bool has_left, bool is_back) {
+    Scenario s = declaring("set", {.survives_lost_disks = 0});
+    s.invoke(0, "add", "k", set_entry("a")).ok(0);
+    strike(s, std::string(to_string(Effect::kLeaves)), {"n3"});
+    s.history.events.back().fields.set("done", has_left);
+    if (is_back) strike(s, std::string(to_string(Effect::kJoins)), {"n3"});
+    strike(s, "disk-lost", {"n3"});
+    return finding_of(s.final_read(9, "k", "n1", set_showing({})), "set");
+  };
+  EXPECT_EQ(finding(true, false), "lost addition");
+  EXPECT_EQ(finding(false, false), "unknown");
+  EXPECT_EQ(finding(true, true), "unknown");
 }
 
 TEST(Guarantees, LostDisksExcuseOnlyBeyondTheDeclaredNumber) {

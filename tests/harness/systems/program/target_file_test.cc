@@ -192,15 +192,15 @@ TEST_F(TargetFileTest, ErrorsNameTheLineAndWhatWasExpected) {
   EXPECT_EQ(error_of("workloads = [\"set\"]"), "[node] command is missing: how a node is started");
   EXPECT_EQ(error_of("nodes = 70"), "line 1: nodes: expected a whole number from 1 to 50");
   EXPECT_EQ(error_of("\npromises = \"all\""),
-            "line 2: promises: expected one of eventual, linearizable, strict-serializable, "
+            "line 2: promises: expected one of eventual, linearizable, read-after-write, strict-serializable, "
             "strong-session-serializable, serializable, strong-snapshot-isolation, strong-session-snapshot-isolation, "
             "snapshot-isolation, repeatable-read, consistent-view, strong-read-committed, "
             "strong-session-read-committed, read-committed, strong-read-uncommitted, strong-session-read-uncommitted, "
             "read-uncommitted, not \"all\"");
-  EXPECT_EQ(error_of("workloads = [\"cart\"]" + std::string(kWhole).substr(20)),
-            "line 1: workloads: \"cart\" is none of counter, register, lin-kv, set, g-set, log, queue, lock, "
+  EXPECT_EQ(error_of("workloads = [\"tree\"]" + std::string(kWhole).substr(20)),
+            "line 1: workloads: \"tree\" is none of counter, register, lin-kv, set, g-set, log, queue, lock, "
             "unique-ids, echo, append, "
-            "txn-register, bank, custom");
+            "txn-register, bank, custom, cart");
   EXPECT_EQ(error_of("[node]\ncomand = [\"a\"]"), "line 2: unknown field node.comand: there are command");
   EXPECT_EQ(error_of("node = \"a\""), "line 1: node: expected a section [node]");
   EXPECT_EQ(error_of("name = ").substr(0, 7), "line 1:");
