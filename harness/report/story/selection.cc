@@ -127,6 +127,9 @@ Selection select_operations(const Background& background, const Subject& subject
     if (!s.writes.empty()) s.life = life_of(background.history, lives, *s.writes.front());
     if (s.life == nullptr && !subject.events.empty()) add_origins(s, of_key);
   }
+  // A loss that is allowed has no proof that cites a read.
+  if (s.life == nullptr && s.final_read != nullptr && subject.found.starts_with("lost,"))
+    s.chosen.push_back(s.final_read);
   s.end = end_of_story(s, subject, background.history);
   if (is_divergence(subject.found)) choose_rivals(s, subject);
   if (s.life == nullptr || subject.found.empty()) return s;
