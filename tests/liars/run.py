@@ -53,6 +53,8 @@ def faults_of(case: Case, ran: Run) -> list[str]:
         accepted = [INVALID, UNKNOWN]  # the fault may explain what the liar did
         if case.wipes_memory() and re.search("not tested +acknowledged writes", ran.output):
             accepted.append(VALID)  # such nodes promise to survive nothing, and the excuse stands beside the verdict
+    elif case.habit == "never-recovers" and case.row.endswith("members") and case.nemesis in ("membership", "all"):
+        accepted = [INVALID, UNKNOWN]  # nodes that have joined were never killed, and answer for every key
     elif case.habit in row:  # another fault may change how the lie shows, but not which checkers can see it
         return faults_of_liar(ran, {"|".join(row[case.habit]): "."} if case.nemesis else row[case.habit])
     elif case.habit == "breaks-protocol":
