@@ -19,15 +19,16 @@ namespace {
 // fault begins.
 constexpr int kGivesBackPercent = 25;
 constexpr KeyPool::Range kLockOperations{100, 300};
-constexpr int64_t kRecentOperations = 100;     // a lock that was unused for this many operations counts as abandoned
-constexpr const char* kUnusedLock = "lock:0";  // only the final check uses this lock, so it is sure to be free
+constexpr int64_t kRecentOperations = 100;  // a lock that was unused for this many operations counts as abandoned
+// Only the final check uses these locks, so they are sure to be free. One would not show a store that refuses some.
+constexpr int kUnusedLocks = 8, kBetweenUnusedLocks = 1'000'003;
 
 class Lock : public Workload {
  public:
   explicit Lock(const Load& load)
       : pool_(KeyPool::shaped({.prefix = "lock", .operations = kLockOperations, .cold_operations = kLockOperations},
                               load)) {
-    keys_.note(kUnusedLock);
+    for (int i = 0; i < kUnusedLocks; ++i) keys_.note("lock:" + std::to_string(i * kBetweenUnusedLocks));
   }
 
   Operation next(int64_t process, Random& random) override {

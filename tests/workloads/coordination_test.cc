@@ -22,7 +22,12 @@ TEST(Lock, AtTheEndOnlyOneThatMayBeHeldMayBeRefused) {
   EXPECT_TRUE(ask("a", EventType::kOk));
   EXPECT_FALSE(ask("a", EventType::kOk)) << "given back";
   EXPECT_TRUE(ask("b", EventType::kInfo));
-  EXPECT_EQ(locks->written_keys(), (std::vector<std::string>{"lock:0", "a", "b"}));
+  std::vector<std::string> asked = locks->written_keys();
+  EXPECT_EQ(std::erase_if(
+                asked, [&](const std::string& key) { return key.starts_with("lock:") && !locks->may_be_refused(key); }),
+            8u)
+      << "some are sure to be free, whatever became of the others";
+  EXPECT_EQ(asked, (std::vector<std::string>{"a", "b"}));
   EXPECT_NE(locks->final_read("a").value, locks->final_read("a").value) << "each request has a holder of its own";
 }
 
