@@ -119,7 +119,8 @@ void Account::add(const Cycle& cycle) {
 void Account::add(const Model& model, Decision decision) {
   if (decision.refutations.empty() && decision.cut_short.empty() && standing_.is_open(model))
     standing_.establish(model);
-  if (!decision.cut_short.empty() && (model == asked_ || !can_be_decided(asked_))) cut_short_ = decision.cut_short;
+  const bool stands_in = !can_be_decided(asked_) && model.order <= asked_.order;
+  if (!decision.cut_short.empty() && (model == asked_ || stands_in)) cut_short_ = decision.cut_short;
   for (Refutation& refutation : decision.refutations) add(std::move(refutation), true);
 }
 

@@ -66,9 +66,11 @@ std::string extent_of(const Source& source) {
   checkers::EventPair first;
   if (keys > 0) source.packed.operations.get(0, first);
   const size_t supplied = checkers::is_supplied(first.invocation) ? source.packed.operations.size() : 0;
-  return fmt::format("{}, {} lines of operations, {} key{}", source.name,
-                     with_commas(static_cast<int64_t>(source.packed.events - supplied)), with_commas(keys),
-                     keys == 1 ? "" : "s");
+  // Transactions and logs have their keys within their values, and their checkers count those.
+  const bool has_keys = keys != 1 || !first.invocation.key.empty();
+  return fmt::format("{}, {} lines of operations{}", source.name,
+                     with_commas(static_cast<int64_t>(source.packed.events - supplied)),
+                     has_keys ? fmt::format(", {} key{}", with_commas(keys), keys == 1 ? "" : "s") : "");
 }
 
 JudgedHistory judge_for(const CheckFlags& flags, Source source, const checkers::CheckOptions& how) {
