@@ -87,7 +87,7 @@ class Shrinker {
   // that limit to pass, and a few seconds are usually enough to show the failure.
   bool shorten_convergence_limit() {
     constexpr Millis kSoon{5'000};
-    if (settings_.convergence_limit <= kSoon) return false;
+    if (options_.keeps_convergence_limit || settings_.convergence_limit <= kSoon) return false;
     RunSettings settings = settings_;
     settings.convergence_limit = kSoon;
     return attempt(std::move(settings));

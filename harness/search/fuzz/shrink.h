@@ -34,6 +34,8 @@ struct ShrinkOptions {
   std::string suspect = {};                         // the key that the checker named, or empty
   std::vector<nemesis::OperationEvent> proof = {};  // the operations that the checker cited as evidence
   RunSettings usual = {};                           // the default settings; the shrinker tries to restore them
+  // The store has declared its time to settle. With less it may seem to fail, whatever the schedule.
+  bool keeps_convergence_limit = false;
 };
 
 // `failing` has a schedule, and fails. `progress` is called whenever a smaller run is found.

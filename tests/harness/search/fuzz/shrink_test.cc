@@ -52,6 +52,15 @@ bool kills(const Schedule& schedule, const std::string& node) {
   return false;
 }
 
+TEST(Shrink, WastesNoRunOnLessTimeThanAStoreNeedsToSettle) {
+  RunSettings failing = long_run();
+  failing.convergence_limit = 20s;
+  const auto fails = [](const RunSettings& run) {
+    return run.convergence_limit < 20s || has_item(*run.schedule, "item3");
+  };
+  EXPECT_LE(shrink(failing, fails, {.most_runs = 20, .keeps_convergence_limit = true}, nullptr).lines_after, 10u);
+}
+
 TEST(Shrink, KeepsTheLinesThatTheFailureNeedsAndNoOthers) {
   const Shrunk shrunk = shrink(
       long_run(),
