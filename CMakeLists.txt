@@ -20,8 +20,8 @@ add_subdirectory(harness)
 add_subdirectory(lab/program)
 add_subdirectory(tests/bench)
 link_first(node_core node_runtime history_formats checkers workloads nemesis harness_base harness_world harness_systems
-  harness_vtime harness_lib harness_search harness_reconcile harness_bench)
-inline_sparingly(workloads nemesis harness_base harness_vtime harness_systems harness_lib harness_search harness_reconcile
+  harness_vtime harness_servers harness_lib harness_search harness_reconcile harness_bench)
+inline_sparingly(workloads nemesis harness_base harness_vtime harness_servers harness_systems harness_lib harness_search harness_reconcile
   harness-faults)
 
 if(DYNAMOCS_SANITIZE)

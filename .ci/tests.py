@@ -21,7 +21,8 @@ REAL_TIME = re.compile(
     r"Real/|Each/PlantedBug|TargetCheck|RealFaults|ShrinkReal|SshHosts|Findings\.Show|ShippedTargets\.(?!Clients)"
     r"|Targets(?!.*Simulated|\.A(Search|Replay|Schedule|Livelock))|(Long)?(Changes|Divergence|Nemeses)\.(?!Have|Draw)"
     r"|Long(Symmetry|Etcd|Postgresql|ZooKeeper|RedisSentinel)|Partition\."
-    r"|Operating|Clients\.(?![A-Z])|Readme|Web\.dashboard|Workloads\.O[fn](Target|Real)|Liars\.(?!.*maelstrom|Every)"
+    r"|Operating|Clients\.(?![A-Z])|Readme|Web\.dashboard|Workloads\.O[fn](Target|Real)|Liars\.(?!.*maelstrom|Every|simulated)"
+    r"|SimulatedStores\.Real"
 )
 
 

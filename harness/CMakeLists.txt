@@ -26,7 +26,7 @@ target_link_libraries(harness_cli PUBLIC harness_search harness_reconcile CLI11:
 optimise_lightly(harness_cli)
 
 # The folders, in the order of their layers. Each lists its own sources.
-foreach(folder base vtime faults web plugin hosts systems settings report run sim maelstrom browser session search cli)
+foreach(folder base vtime faults web plugin hosts systems settings report run sim servers maelstrom browser session search cli)
   add_subdirectory(${folder})
 endforeach()
 

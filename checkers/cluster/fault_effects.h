@@ -21,6 +21,7 @@ inline constexpr std::string_view kStoppedProcesses = "stopped_processes";
 inline constexpr std::string_view kKilledProcesses = "killed_processes";
 inline constexpr std::string_view kLostBytes = "lost_bytes";
 inline constexpr std::string_view kExposedFiles = "exposed_files";  // on the disks that lost their power
+inline constexpr std::string_view kMappedFiles = "mapped_files";
 inline constexpr std::string_view kUnsyncedChanges = "unsynced_changes";
 inline constexpr std::string_view kDamagedFiles = "damaged_files";
 inline constexpr std::string_view kResetConnections = "reset_connections";

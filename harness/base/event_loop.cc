@@ -1,12 +1,16 @@
 #include "harness/base/event_loop.h"
 
 #include <event2/event.h>
+#include <netinet/tcp.h>
 #include <sys/eventfd.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cstdint>
 #include <system_error>
+
+#include "harness/base/event_ptr.h"
 
 namespace harness {
 
@@ -116,7 +120,53 @@ class EventAlarm : public Loop::Alarm {
   event* event_ = nullptr;
 };
 
+struct EventWatch : Io::Watch {
+  Loop::Call call;
+  EventPtr event;
+};
+
+struct RealProgram : Io::Program {
+  explicit RealProgram(Subprocess started) : process(std::move(started)) {}
+  bool has_ended() override { return process.has_ended(); }
+  Subprocess::End kill() override { return process.kill(); }
+  std::string why_not_executed() override { return process.started() ? "" : process.started().error().text; }
+  Subprocess process;
+};
+
 }  // namespace
+
+std::unique_ptr<Io::Watch> EventLoop::watch(int descriptor, Ready ready, Call call) {
+  auto made = std::make_unique<EventWatch>();
+  made->call = std::move(call);
+  made->event.reset(event_new(
+      base_, descriptor, ready == Ready::kToRead ? EV_READ | EV_PERSIST : EV_WRITE | EV_PERSIST,
+      [](evutil_socket_t, short, void* own) { static_cast<EventWatch*>(own)->call(); }, made.get()));
+  event_add(made->event.get(), nullptr);
+  return made;
+}
+
+tl::expected<Fd, int> EventLoop::connect(const sockaddr_in& address) {
+  Fd socket(::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+  if (!socket) return tl::unexpected(errno);
+  const int on = 1;
+  ::setsockopt(socket.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);  // requests are small and must not be delayed
+  if (::connect(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 && errno != EINPROGRESS)
+    return tl::unexpected(errno);
+  return socket;
+}
+
+int EventLoop::connect_error(const Fd& socket) {
+  int error = 0;
+  socklen_t size = sizeof error;
+  ::getsockopt(socket.get(), SOL_SOCKET, SO_ERROR, &error, &size);
+  return error;
+}
+
+Io::Started EventLoop::start(const std::vector<std::string>& argv, const Subprocess::Options& options) {
+  auto process = Subprocess::start(argv, options);
+  if (!process) return tl::unexpected(process.error());
+  return std::make_unique<RealProgram>(std::move(*process));
+}
 
 // Ignores `rank`, which orders timers that are due at the same instant. That order matters only in a simulated run.
 std::unique_ptr<Loop::Alarm> EventLoop::make_alarm(Call call, uint16_t /*rank*/) {

@@ -4,14 +4,14 @@
 #include <mutex>
 #include <vector>
 
-#include "harness/base/loop.h"
+#include "harness/base/io.h"
 
 struct event;
 struct event_base;
 
 namespace harness {
 
-class EventLoop : public Loop {
+class EventLoop : public Loop, public Io {
  public:
   EventLoop();
   ~EventLoop() override;
@@ -27,6 +27,12 @@ class EventLoop : public Loop {
   void on_tick(Call call) override { tick_call_ = std::move(call); }
   std::chrono::nanoseconds lateness() const override { return lateness_; }
   std::unique_ptr<Alarm> make_alarm(Call call, uint16_t rank) override;
+
+  Loop& loop() override { return *this; }
+  std::unique_ptr<Watch> watch(int descriptor, Ready ready, Call call) override;
+  tl::expected<Fd, int> connect(const sockaddr_in& address) override;
+  int connect_error(const Fd& socket) override;
+  Started start(const std::vector<std::string>& argv, const Subprocess::Options& options) override;
 
  private:
   void arm_tick();

@@ -33,4 +33,19 @@ std::string on_one_line(std::string_view text) {
   return out;
 }
 
+std::string escaped(std::string_view bytes) {
+  constexpr char kDigits[] = "0123456789abcdef";
+  std::string text;
+  for (const char byte : bytes) {
+    if (byte >= ' ' && byte <= '~') {
+      text += byte;
+    } else {
+      text += byte == '\n'   ? "\\n"
+              : byte == '\r' ? "\\r"
+                             : std::string{'\\', 'x', kDigits[byte >> 4 & 15], kDigits[byte & 15]};
+    }
+  }
+  return text;
+}
+
 }  // namespace harness

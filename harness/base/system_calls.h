@@ -42,6 +42,9 @@ Fd open_to_append(const char* path);  // creates the file if it is missing
 // Searches PATH, then /usr/sbin and /sbin, which an ordinary user's PATH lacks. Returns the full path, or "".
 std::string find_program(const std::string& name);
 
+// Raises this process's limit of open descriptors to `count`, or as far as it may.
+void allow_descriptors(unsigned count);
+
 // For a child process: unblocks all signals and restores their default handling. exec alone would leave signals blocked
 // or ignored.
 void reset_signals();

@@ -49,7 +49,7 @@ struct FuzzFlags {
   int jobs = 0;  // how many seeds run at once; 0: one for each processor
   uint64_t seed = 1;
   bool first_only = false;
-  std::string shrink_time = "30s";
+  std::string shrink_time;  // empty: usual_shrink_time()
   std::string store = "store";
   bool json = false;
   TypedFlags of_runs;  // the flags of `harness run` that apply to every seed
@@ -138,9 +138,8 @@ tl::expected<CampaignSettings, std::string> campaign_of(const FuzzFlags& flags, 
   if (!flags.time.empty()) {
     if (auto taken = take("time", flags.time, settings.time); !taken) return tl::unexpected(taken.error());
   }
-  if (auto taken = take("shrink-time", flags.shrink_time, settings.shrink_time); !taken) {
-    return tl::unexpected(taken.error());
-  }
+  const std::string shrink_time = flags.shrink_time.empty() ? usual_shrink_time(system) : flags.shrink_time;
+  if (auto taken = take("shrink-time", shrink_time, settings.shrink_time); !taken) return tl::unexpected(taken.error());
   settings.jobs = flags.jobs > 0 ? flags.jobs : static_cast<int>(std::max(1u, std::thread::hardware_concurrency()));
   settings.first_seed = flags.seed;
   settings.first_only = settings.first_class_only = flags.first_only;
@@ -150,6 +149,7 @@ tl::expected<CampaignSettings, std::string> campaign_of(const FuzzFlags& flags, 
   TypedFlags typed{{"sim", ""}, {"seed", "0"}};
   if (!flags.require_availability.empty()) typed["require-availability"] = flags.require_availability;
   if (!flags.program.empty()) typed["bin"] = flags.program;
+  if (system.can(Capability::kBlackBox) && !frame.workload.empty()) typed["workload"] = frame.workload;
   auto usual = settings_of(typed, system);
   if (!usual) return tl::unexpected(usual.error());
   RunSettings tried = std::move(*usual);
@@ -159,10 +159,11 @@ tl::expected<CampaignSettings, std::string> campaign_of(const FuzzFlags& flags, 
     return tl::unexpected(
         std::string("--bin needs --workload NAME: the workload that the program serves, for example broadcast"));
   }
-  if (!frame.program.empty() && !frame.mode.empty()) {
+  if (!system.dumps_everything() && !frame.mode.empty()) {
     return tl::unexpected(fmt::format("--mode {} has no effect on a program of your own", frame.mode));
   }
   frame.flags = flags.of_runs;
+  if (system.can(Capability::kBlackBox)) frame.flags["target"] = flags.target;
   if (auto added = add_challenge(flags, frame); !added) return tl::unexpected(added.error());
   if (!frame.workload.empty()) tried.workload = frame.workload;
   if (!frame.nemeses.empty()) tried.nemeses = frame.nemeses;
@@ -191,7 +192,7 @@ tl::expected<CampaignSettings, std::string> campaign_of(const FuzzFlags& flags, 
 // Adds the flags that configure each seed's run. Flags that select the seeds or the output are added elsewhere.
 void add_seed_flags(CLI::App& app, FuzzFlags& f) {
   app.add_option("--target", f.target,
-                 "dynamo, or maelstrom: a program that speaks its protocol (default: maelstrom with --bin)")
+                 "a target file, a shipped target, dynamo or maelstrom (default: dynamo; with --bin maelstrom)")
       ->type_name("SYSTEM");
   app.add_option("--bin", f.program, "the program of a node for Maelstrom, and its arguments")->type_name("PROGRAM");
   app.add_option("-w,--workload", f.workload, "cart, counter, register, set or all")
@@ -268,9 +269,8 @@ void print_pace(Terminal& terminal, const Pace& pace) {
 void print_speed(Terminal& terminal, const CampaignState& state, const CampaignSettings& settings) {
   const double seconds = std::chrono::duration<double>(state.search_time).count();
   const double simulated = std::chrono::duration<double>(state.virtual_time).count();
-  terminal.print_line(fmt::format("  {} seeds from {} on, {:.1f} h simulated in {} by {} {}: {} × real time",
-                                  with_commas(state.seeds), settings.first_seed, simulated / 3600,
-                                  to_text(state.search_time), settings.jobs,
+  terminal.print_line(fmt::format("  {} seeds from {} on, {} in {} by {} {}: {} × real time", with_commas(state.seeds),
+                                  settings.first_seed, simulated_time(state), to_text(state.search_time), settings.jobs,
                                   settings.jobs == 1 ? "process" : "processes",
                                   with_commas(static_cast<int64_t>(seconds > 0 ? simulated / seconds : 0))));
 }
@@ -382,6 +382,8 @@ CarryOut add_fuzz(CLI::App& app) {
       how soon is a planted bug found, and how small does it get?
   harness fuzz -w broadcast --bin ./node.py --node-count 5 --nemesis partition
       a program of your own that speaks Maelstrom's protocol
+  harness fuzz --target ./mystore.toml --time 10m
+      a real database, on virtual time
 
 Each seed is a cluster, a load and a selection of faults of its own, run in the
 simulated world. Failures are grouped by checker and anomaly; one of each is
@@ -400,9 +402,9 @@ results with harness fuzz merge.
       ->check(CLI::Range(1, 256));
   app.add_option("--seed", f.seed, "the first seed")->type_name("NUMBER")->capture_default_str();
   app.add_flag("--first-only", f.first_only, "stop at the first seed that fails, and report its main failure only");
-  app.add_option("--shrink-time", f.shrink_time, "how long to shrink each class of failures; 0s: do not shrink")
-      ->type_name("TIME")
-      ->capture_default_str();
+  app.add_option("--shrink-time", f.shrink_time,
+                 "for each class of failures; 0s: do not shrink (default: 30s; with a target file 3m)")
+      ->type_name("TIME");
   app.add_option("--store", f.store, "folder for the results")->type_name("DIR")->capture_default_str();
   app.add_flag("--json", f.json, "results on standard output, everything else on standard error");
   CLI::App* reconcile = app.add_subcommand("reconcile", "search for histories that a reconciler merges wrongly");

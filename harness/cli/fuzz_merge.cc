@@ -26,16 +26,17 @@ struct MergeFlags {
   std::vector<std::string> folders;
   uint64_t seed = 1;
   std::optional<int64_t> runs;
+  std::string target;
   std::string program;
   std::string plugin_file;
-  std::string shrink_time = "30s";
+  std::string shrink_time;  // empty: usual_shrink_time()
   std::string store = "store";
   bool json = false;
 };
 
-// Returns the arguments for rerunning the failing seeds, or an error if they cannot be run here. The values of --bin
-// and --plugin come from the command line, never from the result file. That file is not trusted to name a program to
-// execute, and its paths may be those of another machine.
+// Returns the arguments for rerunning the failing seeds, or an error if they cannot be run here. The values of --bin,
+// --target and --plugin come from the command line, never from the result file. That file is not trusted to name a
+// program to execute, and its paths may be those of another machine.
 tl::expected<std::vector<std::string>, std::string> arguments_to_shrink(const SearchTask& task,
                                                                         const MergeFlags& flags) {
   if (task.harness_version != program_version()) {
@@ -45,8 +46,10 @@ tl::expected<std::vector<std::string>, std::string> arguments_to_shrink(const Se
   std::vector<std::string> arguments = task.arguments;
   for (size_t i = 0; i < arguments.size(); ++i) {
     const std::string flag = arguments[i].substr(0, arguments[i].find('='));
-    if (flag != "--bin" && flag != "--plugin" && flag != "--mend") continue;
-    const std::string& typed = flag == "--bin" ? flags.program : flags.plugin_file;
+    const bool is_built_in = flag == arguments[i] && i + 1 < arguments.size() &&
+                             (arguments[i + 1] == "maelstrom" || arguments[i + 1] == "dynamo");
+    if (flag != "--bin" && flag != "--plugin" && flag != "--mend" && (flag != "--target" || is_built_in)) continue;
+    const std::string& typed = flag == "--bin" ? flags.program : flag == "--target" ? flags.target : flags.plugin_file;
     if (typed.empty()) return tl::unexpected(fmt::format("the search ran with {0}; give merge {0} too", flag));
     if (flag != arguments[i]) {
       arguments[i] = fmt::format("{}={}", flag, typed);
@@ -62,8 +65,8 @@ tl::expected<std::vector<std::string>, std::string> arguments_to_shrink(const Se
 tl::expected<void, std::string> shrink_merged(CampaignState& state, const SearchFile& search, const MergeFlags& flags,
                                               Terminal& terminal) {
   const auto time = parse_duration(flags.shrink_time);
-  if (!time) return tl::unexpected("--shrink-time: " + time.error());
-  if (state.found.empty() || time->count() == 0) return {};
+  if (!time && !flags.shrink_time.empty()) return tl::unexpected("--shrink-time: " + time.error());
+  if (state.found.empty() || time == Millis(0)) return {};
   const auto arguments = arguments_to_shrink(search.task, flags);
   if (!arguments) {
     for (FoundClass& found : state.found) {
@@ -76,7 +79,7 @@ tl::expected<void, std::string> shrink_merged(CampaignState& state, const Search
   const auto directory = create_other_directory(flags.store, "fuzz");
   if (!directory) return tl::unexpected("--store: " + directory.error());
   setup->settings.directory = *directory;
-  setup->settings.shrink_time = *time;
+  if (time) setup->settings.shrink_time = *time;
   setup->settings.frame.pace = measure_pace(setup->settings.frame, *setup->system);
   FuzzProgress progress(terminal);
   shrink_found(state, setup->settings, *setup->system,
@@ -88,9 +91,9 @@ tl::expected<void, std::string> shrink_merged(CampaignState& state, const Search
 void print_merge_summary(Terminal& terminal, const MergedSearches& merged, size_t searches) {
   constexpr int kWidthOfSeeds = 60;
   const CampaignState& state = merged.state;
-  terminal.print_line(fmt::format("  {} seeds in {} {}, {:.1f} h simulated", with_commas(state.seeds),
+  terminal.print_line(fmt::format("  {} seeds in {} {}, {}", with_commas(state.seeds),
                                   with_commas(static_cast<int64_t>(searches)), searches == 1 ? "search" : "searches",
-                                  std::chrono::duration<double>(state.virtual_time).count() / 3600));
+                                  simulated_time(state)));
   if (!merged.searched.empty()) terminal.print_line("  searched  " + clip(to_text(merged.searched), kWidthOfSeeds));
 }
 
@@ -196,14 +199,16 @@ Exit codes
           ->type_name("COUNT")
           ->check(CLI::PositiveNumber);
   app.add_option("--seed", f.seed, "the first of these seeds")->type_name("NUMBER")->capture_default_str()->needs(runs);
+  app.add_option("--target", f.target, "if the searches had a target file: that file on this machine, for shrinking")
+      ->type_name("FILE");
   app.add_option("--bin", f.program, "if the searches had --bin: that program on this machine, for shrinking")
       ->type_name("PROGRAM");
   app.add_option("--plugin,--mend", f.plugin_file,
                  "if the searches had --plugin: that library on this machine, for shrinking")
       ->type_name("FILE");
-  app.add_option("--shrink-time", f.shrink_time, "how long to shrink each class of failures; 0s: do not shrink")
-      ->type_name("TIME")
-      ->capture_default_str();
+  app.add_option("--shrink-time", f.shrink_time,
+                 "for each class of failures; 0s: do not shrink (default: 30s; with a target file 3m)")
+      ->type_name("TIME");
   app.add_option("--store", f.store, "folder for the shrunk failures")->type_name("DIR")->capture_default_str();
   app.add_flag("--json", f.json, "results on standard output, everything else on standard error");
   return [flags, &app] {

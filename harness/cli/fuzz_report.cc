@@ -18,8 +18,7 @@ namespace harness {
 namespace {
 
 std::string progress_of_search(const CampaignState& state, const FoundClass* shrinking) {
-  std::string line = fmt::format("  {} seeds  {:.1f} h simulated", with_commas(state.seeds),
-                                 std::chrono::duration<double>(state.virtual_time).count() / 3600);
+  std::string line = fmt::format("  {} seeds  {}", with_commas(state.seeds), simulated_time(state));
   for (const FoundClass& found : state.found) {
     line +=
         fmt::format("  │ {} ×{}, seed {}", to_text(found.failure), with_commas(found.seeds.size()), found.first_seed);
@@ -90,8 +89,13 @@ checkers::Value class_to_value(const FoundClass& found) {
 
 }  // namespace
 
+std::string simulated_time(const CampaignState& state) {
+  const double minutes = std::chrono::duration<double>(state.virtual_time).count() / 60;
+  return minutes < 60 ? fmt::format("{:.1f} min simulated", minutes) : fmt::format("{:.1f} h simulated", minutes / 60);
+}
+
 void print_files_of_finding(Terminal& terminal, const std::filesystem::path& folder, const std::string& indent) {
-  for (const std::filesystem::path file : {"story.txt", "report.html", "messages.svg"}) {
+  for (const std::filesystem::path file : {"story.txt", "report.html", "messages.svg", "nodes/timeline.txt"}) {
     if (std::error_code ignored; !folder.empty() && std::filesystem::exists(folder / file, ignored))
       terminal.print_line(fmt::format("{}{}  {}", indent, file.stem().string(), shown(folder / file)));
   }

@@ -45,4 +45,6 @@ checkers::Verdict verdict_of_search(const CampaignState& state, bool complete);
 // Returns the result of a search as JSON, for --json.
 checkers::Value to_value(const CampaignState& state, uint64_t first_seed, checkers::Verdict verdict);
 
+std::string simulated_time(const CampaignState& state);  // "2.5 h simulated"
+
 }  // namespace harness

@@ -39,8 +39,9 @@ namespace {
 struct ShrinkFlags {
   std::string what;     // a schedule, or the directory of a run
   std::string failure;  // the failure to shrink: CHECKER or CHECKER:ANOMALY; empty: the run's first failure
-  std::string time;     // the time for shrinking; empty: 30s, or 10m for real runs
+  std::string time;     // the time for shrinking; empty: usual_shrink_time(), or 10m for real runs
   bool real = false;    // run against real processes, not in the simulated world
+  bool sim = false;     // try the simulated world also for a target file that did not run there
   int repeats = 3;      // real runs of each candidate
   std::string out;      // the folder for the result; empty: next to the input
   std::string bug;
@@ -201,7 +202,9 @@ class RealRuns {
 
 // Real runs are slow, so the operations that the proof of the original run cites are tried first.
 ShrinkOptions options_for_real(const Task& task, const FailureClass& failure) {
-  ShrinkOptions options{.most_time = task.time, .usual = default_settings(task.system)};
+  ShrinkOptions options{.most_time = task.time,
+                        .usual = default_settings(task.system),
+                        .keeps_convergence_limit = task.system.can(Capability::kBlackBox)};
   const checkers::Value result = real_violation(task, failure.checker);
   for (const checkers::Value& witness : result["witnesses"].list()) {
     if (witness["anomaly"].string() != failure.anomaly) continue;
@@ -295,10 +298,13 @@ int shrink_real(const Task& task, Terminal& terminal) {
   return checkers::exit_code(checkers::Verdict::kInvalid);
 }
 
+bool was_simulated(const checkers::Value& results) {
+  return (results["run"]["command"].string() + " ").find(" --sim ") != std::string::npos;
+}
+
 checkers::Value results_of_real_failure(const fs::path& run) {
   const checkers::Value results = recorded_results(run);
-  const std::string& command = results["run"]["command"].string();
-  const bool real = !command.empty() && (command + " ").find(" --sim ") == std::string::npos;
+  const bool real = !results["run"]["command"].string().empty() && !was_simulated(results);
   return real && results["verdict"].string() == "invalid" ? results : checkers::Value();
 }
 
@@ -323,7 +329,7 @@ int shrink_command(const ShrinkFlags& flags) {
   const auto target = run_flags->find("target");
   auto system = make_system(target == run_flags->end() ? "dynamo" : target->second, node_program());
   if (!system) return complain(kBadArguments, system.error());
-  const auto time = parse_duration(flags.time.empty() ? "30s" : flags.time);
+  const auto time = parse_duration(flags.time.empty() ? usual_shrink_time(**system) : flags.time);
   if (!time) return complain(kBadArguments, "--time: " + time.error());
   const fs::path run = file.parent_path(), out = flags.out.empty() ? run / "shrunk" : fs::path(flags.out);
   if (flags.out.empty() && has_links(out))
@@ -334,7 +340,10 @@ int shrink_command(const ShrinkFlags& flags) {
   Signals signals;
   Terminal terminal(flags.json ? stderr : stdout);
   (*run_flags)["sim"] = "";
-  if (const auto simulated = settings_of(*run_flags, **system); simulated && !flags.real) {
+  const auto simulated = settings_of(*run_flags, **system);
+  if (!simulated && flags.sim) return complain(kBadArguments, simulated.error());
+  if (simulated && !flags.real &&
+      (flags.sim || !(*system)->can(Capability::kBlackBox) || was_simulated(recorded_results(run)))) {
     if (const auto code = shrink_simulated({flags, **system, *simulated, *time, out, run, results}, terminal))
       return *code;
     terminal.print_line("  the simulated world does not repeat this failure");
@@ -368,8 +377,10 @@ times, and k/n says how many failed.
   app.add_option("--failure", f.failure, "CHECKER or CHECKER:ANOMALY to keep (default: the first that is found)")
       ->type_name("CLASS");
   app.add_option("--bug", f.bug, "plant a bug in every node")->type_name("NAME");
-  app.add_option("--time", f.time, "how long to shrink (default: 30s; against real processes 10m)")->type_name("TIME");
+  app.add_option("--time", f.time, "how long to shrink (default: 30s; a target file 3m; against real processes 10m)")
+      ->type_name("TIME");
   app.add_flag("--real", f.real, "use real processes even if the run also fails in the simulated world");
+  app.add_flag("--sim", f.sim, "try the simulated world also for a real run of a target file")->excludes("--real");
   app.add_option("--repeats", f.repeats, "real runs of each candidate, of which one must fail")
       ->type_name("COUNT")
       ->capture_default_str()

@@ -6,7 +6,6 @@
 #include <map>
 #include <set>
 
-#include "harness/base/event_loop.h"
 #include "harness/base/scratch.h"
 #include "harness/base/shell.h"
 #include "harness/base/signals.h"
@@ -17,6 +16,8 @@
 #include "harness/run/convergence.h"
 #include "harness/run/leader_aim.h"
 #include "harness/run/node_log.h"
+#include "harness/search/fuzz/play.h"
+#include "harness/search/fuzz/repeatable.h"
 #include "harness/session/real_testbed.h"
 #include "harness/session/session.h"
 #include "harness/session/store.h"
@@ -142,15 +143,16 @@ class TargetCheck {
       if (launch.is_leader.empty()) return {};
       commands[hosts_.hosts()[i].name] = std::move(launch.is_leader);
     }
-    std::string leader;
-    session_.environment().worker.run_and_wait([&](Hosts&) { leader = find_leader(commands); });
-    if (leader.empty()) {
-      return trouble(kBadArguments,
-                     fmt::format("the command [leader] succeeded for no node within {} s. For {} it is: {}",
-                                 LeaderAim::kSearchLimit.count(), commands.begin()->first,
-                                 fmt::join(commands.begin()->second, " ")));
+    std::optional<std::string> leader;
+    LeaderSearch search(*session_.environment().io, commands, [&](const std::string& found) { leader = found; });
+    loop_.run_until([&] { return leader.has_value(); });
+    if (leader->empty()) {
+      return trouble(
+          kBadArguments,
+          fmt::format("the command [leader] succeeded for no node within {} s. For {} it is: {}",
+                      LeaderSearch::kLimit.count(), commands.begin()->first, fmt::join(commands.begin()->second, " ")));
     }
-    terminal.print_line(fmt::format("  {}  {}", pad("[leader]", 12), leader));
+    terminal.print_line(fmt::format("  {}  {}", pad("[leader]", 12), *leader));
     return {};
   }
 
@@ -267,12 +269,11 @@ class TargetCheck {
   }
 
   bool accepts_connections(const Host& host) {
-    EventLoop loop;
     // A RESP client reports "not sent" only if it could not connect.
-    Client probe(loop.base(), host.ip, host.port, {});
+    Client probe(*session_.environment().io, host.ip, host.port, {});
     std::optional<Connection::Outcome> outcome;
     probe.send({"PING"}, std::chrono::seconds(1), [&outcome](Connection::Outcome got) { outcome = std::move(got); });
-    loop.run_until([&outcome] { return outcome.has_value(); });
+    loop_.run_until([&outcome] { return outcome.has_value(); });
     return outcome->answered || outcome->loss != Script::Loss::kNotSent;
   }
 
@@ -311,7 +312,7 @@ std::string keep_logs(const std::filesystem::path& scratch, const std::filesyste
   std::error_code error;
   std::filesystem::create_directory(kept, error);
   for (const auto& entry : std::filesystem::directory_iterator(scratch)) {
-    if (error || entry.path().extension() != ".log") continue;
+    if (error || (entry.path().extension() != ".log" && entry.path().filename() != "timeline.txt")) continue;
     std::filesystem::copy_file(entry.path(), kept / entry.path().filename(), error);
   }
   if (error) return fmt::format("the logs are not kept: {}: {}", shown(kept), error.message());
@@ -350,6 +351,24 @@ Tried try_hosts(const System& system, const RunSettings& settings, Terminal& ter
   return trouble(kBadArguments, fmt::format("no node can run on {}", fmt::join(unusable, ", ")));
 }
 
+// Makes the same simulated run twice. Its nodes are killed, since a restart reads what the first life has left.
+Tried try_to_repeat(const System& system, RunSettings settings, Terminal& terminal) {
+  settings.time_limit = std::chrono::seconds(5);
+  settings.rate = 20;
+  settings.concurrency = 3;
+  settings.nemeses = {system.can(Capability::kRestart) ? "kill" : "pause"};
+  if (terminal.interactive()) terminal.show_status("  making the same run twice");
+  const auto first = play(settings, system, {.only = "stats"});
+  if (!first) terminal.clear_status();
+  if (!first) return trouble(kBadArguments, first.error());
+  const std::string difference = first_difference(settings, system, first->said, [](size_t) { return false; });
+  terminal.clear_status();
+  if (!difference.empty()) return trouble(kBadArguments, "a run differs when it is repeated: " + difference);
+  terminal.print_line(fmt::format("  {}  two runs sent the same {} segments at the same times", pad("repeats", 12),
+                                  first->said.size()));
+  return {};
+}
+
 void print_problem(const System& system, const Tried& tried) {
   print_json(checkers::Map{{"target", system.name()}, {"problem", tried ? checkers::Value() : tried.error().sentence}});
 }
@@ -360,6 +379,8 @@ int check_target(const std::string& file, TypedFlags typed, const std::filesyste
   if ((*system)->can(Capability::kStandardStreams)) {
     return complain(kBadArguments, fmt::format("{} is no target file: it needs harness run --bin", file));
   }
+  if (typed.contains("sim") && !(*system)->can(Capability::kBlackBox))
+    return complain(kBadArguments, fmt::format("--sim: {} is no target file", file));
   typed["target"] = file;
   auto workloads = all_settings(**system, std::move(typed));
   if (!workloads) return complain(kBadArguments, workloads.error());
@@ -375,7 +396,8 @@ int check_target(const std::string& file, TypedFlags typed, const std::filesyste
   options.watcher.note = [](const std::string& text) { complain(0, text); };
   const auto session = Session::create(workloads->front(), **system, std::move(options));
   if (!session) return complain(session.error().exit_code, session.error().message);
-  const int nodes = workloads->front().nodes;
+  const RunSettings first = workloads->front();
+  const int nodes = first.nodes;
   TargetCheck check(**system, std::move(*workloads), **session);
   Tried tried = check.start();
   if (tried && !Signals::interrupted()) {
@@ -383,6 +405,8 @@ int check_target(const std::string& file, TypedFlags typed, const std::filesyste
     tried = check.try_workloads(terminal);
   }
   if (tried && !Signals::interrupted()) tried = check.try_leader(terminal);
+  if (const auto why = (*session)->testbed().refusal(); !why.empty()) tried = trouble(kBadArguments, std::string(why));
+  if (tried && first.sim && !Signals::interrupted()) tried = try_to_repeat(**system, first, terminal);
   if (Signals::interrupted()) return complain(kHarnessFailed, "interrupted");
   if (!(*session)->lost().empty()) tried = trouble(kHarnessFailed, (*session)->lost().front());
   if (json) print_problem(**system, tried);
@@ -395,7 +419,7 @@ int check_target(const std::string& file, TypedFlags typed, const std::filesyste
     terminal.print_line("  [members]     not tried: run with --nemesis membership");
   const std::string_view fault = nodes > 1 ? "partition" : "kill";  // one node cannot be cut off
   terminal.print_line(fmt::format("  {} works. Now with faults: {} run --target {} --nemesis {}{}", (*system)->name(),
-                                  program_name(), shell_quoted(file), fault, hosts));
+                                  program_name(), shell_quoted(file), fault, first.sim ? " --sim" : hosts));
   return 0;
 }
 
@@ -408,6 +432,8 @@ CarryOut add_target(CLI::App& app) {
   CLI::App* check = app.add_subcommand("check", "start the nodes, try every kind of operation, and say what is wrong");
   check->footer(R"(Examples
   harness target check ./mystore.toml
+  harness target check ./mystore.toml --sim
+      the same on virtual time, and whether a run repeats there
   harness target check dynamo --hosts hosts.txt
       what each host lacks, then the same check there
 
@@ -419,6 +445,7 @@ Exit codes
       ->type_name("DIR")
       ->capture_default_str();
   auto typed = std::make_shared<TypedFlags>();
+  add_run_flags(*check, *typed, [](const RunFlag& flag) { return flag.name == "sim"; });
   add_run_flags(*check, *typed, [](const RunFlag& flag) {
     return flag.name == "hosts" || flag.name == "nodes" || flag.name.starts_with("ssh-");
   });

@@ -40,8 +40,8 @@ bool is_empty_folder(const Name& name) {
 
 }  // namespace
 
-Unsynced::Unsynced(std::string folder, DiskRules rules)
-    : rules_(rules), trash_path_(std::move(folder) + "/" + std::string(kTrash)) {
+Unsynced::Unsynced(std::string folder, DiskRules rules, std::function<Clock::time_point()> now)
+    : rules_(rules), now_(std::move(now)), trash_path_(std::move(folder) + "/" + std::string(kTrash)) {
   remove_tree(trash_path_);  // a killed process may have left behind its folder of removed files
 }
 
@@ -51,7 +51,7 @@ void Unsynced::before_change(const SharedFile& file, off_t offset, off_t length,
   const auto overwritten = static_cast<size_t>(std::clamp<off_t>(status.st_size - offset, 0, length));
   if (overwritten > kMaxBytes) return write_back_file(file->inode);
 
-  Write write{Clock::now(), offset, length, status.st_size, std::string(overwritten, '\0'), truncates};
+  Write write{now_(), offset, length, status.st_size, std::string(overwritten, '\0'), truncates};
   if (overwritten > 0) (void)!pread(file->fd.get(), write.old_bytes.data(), overwritten, offset);
   bytes_ += sizeof(Write) + overwritten;
   FileLog& log = files_[file->inode];
@@ -66,7 +66,7 @@ void Unsynced::before_change(const SharedFile& file, off_t offset, off_t length,
 }
 
 void Unsynced::created(const Name& name) {
-  if (const auto status = status_of(name)) names_.push_back({Clock::now(), {Move{{}, name, status->st_ino}}});
+  if (const auto status = status_of(name)) names_.push_back({now_(), {Move{{}, name, status->st_ino}}});
 }
 
 int Unsynced::remove(const Name& name, bool is_folder) {
@@ -94,7 +94,7 @@ int Unsynced::move(const Name& from, const Name& to) {
   const auto status = status_of(from);
   if (!status) return errno;
   if (renameat(from.folder->fd.get(), from.name.c_str(), to.folder->fd.get(), to.name.c_str()) != 0) return errno;
-  names_.push_back({Clock::now(), {Move{from, to, status->st_ino}}});
+  names_.push_back({now_(), {Move{from, to, status->st_ino}}});
   return 0;
 }
 
@@ -117,7 +117,7 @@ void Unsynced::sync(ino_t inode) {
 
 void Unsynced::write_back() { write_back_until(Clock::time_point::max()); }
 
-void Unsynced::write_back_old() { write_back_until(Clock::now() - kWriteBackAge); }
+void Unsynced::write_back_old() { write_back_until(now_() - kWriteBackAge); }
 
 void Unsynced::write_back_until(Clock::time_point time) {
   for (auto& [inode, log] : files_) {

@@ -7,6 +7,7 @@
 #include <chrono>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -54,7 +55,7 @@ class Unsynced {
   // Removed files wait in this folder, at the top of the node's folder, until their removal is durable.
   static constexpr std::string_view kTrash = ".dynamocs-unsynced";
 
-  Unsynced(std::string folder, DiskRules rules);
+  Unsynced(std::string folder, DiskRules rules, std::function<Clock::time_point()> now = Clock::now);
   ~Unsynced() { write_back(); }
 
   // Call before changing this range of a file.
@@ -113,6 +114,7 @@ class Unsynced {
   static void undo(const Move& move);
 
   const DiskRules rules_;
+  const std::function<Clock::time_point()> now_;
   const std::string trash_path_;
   SharedFile trash_;  // the open trash folder; null while the trash is empty
   uint64_t trash_names_ = 0;

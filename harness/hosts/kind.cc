@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "harness/hosts/real_fault.h"
 
 namespace harness {
@@ -30,9 +32,21 @@ std::string why_not_real(nemesis::FaultEvent::Action action) {
   return fmt::format("only simulated hosts can do {}: add --sim", nemesis::to_string(action));
 }
 
+std::string why_not_for_servers(nemesis::FaultEvent::Action action) {
+  using Id = nemesis::FaultEvent::Action;
+  constexpr Id kOnlyReal[] = {Id::kDropAcks,    Id::kPassAcks,     Id::kNarrowLinks,   Id::kWideLinks,
+                              Id::kFlipBit,     Id::kTruncateFile, Id::kCopyDisk,      Id::kOldDisk,
+                              Id::kKillStorage, Id::kLoseStorage,  Id::kRestartStorage};
+  if (!why_not_real(action).empty())
+    return fmt::format("the store of a target file cannot have {}", nemesis::to_string(action));
+  if (std::ranges::count(kOnlyReal, action) == 0) return "";
+  return fmt::format("only real hosts can do {} to this store: leave out --sim", nemesis::to_string(action));
+}
+
 }  // namespace
 
 const HostsKind kSimulatedHosts = {"simulated", why_not_simulated};
+const HostsKind kServerHosts = {"simulated", why_not_for_servers};
 const HostsKind kRealHosts = {"real", why_not_real};
 
 }  // namespace harness

@@ -16,6 +16,7 @@ struct HostsKind {
 };
 
 extern const HostsKind kSimulatedHosts;  // harness/sim/sim_hosts.h
+extern const HostsKind kServerHosts;     // harness/servers/server_hosts.h
 extern const HostsKind kRealHosts;       // real_hosts.h
 
 }  // namespace harness

@@ -6,8 +6,6 @@
 
 namespace harness {
 
-namespace {
-
 sim::WorldSetup world_setup(const RunSettings& settings) {
   sim::WorldSetup setup;
   setup.seed = settings.cluster.seed;
@@ -24,8 +22,6 @@ sim::WorldSetup world_setup(const RunSettings& settings) {
   setup.first_number = settings.programs.first_node;
   return setup;
 }
-
-}  // namespace
 
 Simulated make_simulated(const RunSettings& settings, const System& system, const std::filesystem::path& logs) {
   sim::WorldSetup setup = world_setup(settings);

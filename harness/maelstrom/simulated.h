@@ -10,6 +10,8 @@
 
 namespace harness {
 
+sim::WorldSetup world_setup(const RunSettings& settings);
+
 struct Simulated {
   // `simulation` is declared last so that it is destroyed first, because its programs refer to `cluster`.
   std::unique_ptr<maelstrom::Cluster> cluster;  // null if the run uses the built-in Dynamo nodes

@@ -6,6 +6,7 @@ target_sources(harness_lib PRIVATE
   faults.cc
   acker_kills.cc
   custom_faults.cc
+  repeated_command.cc
   leader_aim.cc
   member_changes.cc
   member_commands.cc

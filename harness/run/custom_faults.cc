@@ -3,36 +3,13 @@
 #include <fmt/format.h>
 
 #include <memory>
-#include <thread>
 #include <vector>
 
 #include "checkers/cluster/fault_effects.h"
-#include "harness/base/command.h"
 #include "harness/base/duration.h"
-#include "harness/base/signals.h"
 
 namespace harness {
 namespace {
-
-Hosts::Status run_until_success(const std::vector<std::string>& argv, std::chrono::milliseconds limit) {
-  constexpr std::chrono::milliseconds kStep{200};
-  if (argv.empty()) return {};
-  const auto deadline = std::chrono::steady_clock::now() + limit;
-  const auto has_time = [deadline] { return std::chrono::steady_clock::now() < deadline && !Signals::interrupted(); };
-  std::string why = "it did not end";
-  for (; has_time(); std::this_thread::sleep_for(kStep)) {
-    auto command = Command::start({.argv = argv});
-    if (!command) return tl::unexpected(command.error());
-    while (!command->ends_within(kStep) && has_time()) {
-    }
-    if (!command->has_ended()) break;
-    const auto done = command->finish();
-    if (done) return {};
-    why = done.error();
-  }
-  if (Signals::interrupted()) return tl::unexpected(std::string("the run was interrupted"));
-  return tl::unexpected(fmt::format("its command did not succeed within {}: {}", to_flag(limit), why));
-}
 
 // Applies the optional side effects that the target file sets for a custom fault:
 //   - when the fault begins, it may wipe the node's data;
@@ -66,18 +43,29 @@ void CustomFaults::carry_out(nemesis::FaultEvent::Action action, const std::stri
   faults_.record_begin(event, {});
   faults_.remember(event);
   ++running_;
-  auto status = std::make_shared<Hosts::Status>();
-  worker_.run(
-      [commands = commands_.at(node).at(name), limit = limit_, begins, node, status](Hosts& hosts) {
-        *status = run_until_success(begins ? commands.begin : commands.end, limit).and_then([&] {
-          return change_node(hosts, begins, commands, node);
-        });
+  faults_.take_turn([this, event, begins] {
+    const CustomCommands& commands = commands_.at(event.nodes.front()).at(event.custom);
+    command_.emplace(*environment_.io, begins ? commands.begin : commands.end, environment_.loop.now() + limit_,
+                     std::bind_front(&CustomFaults::finish, this, event));
+  });
+}
+
+void CustomFaults::finish(const nemesis::FaultEvent& event, const Hosts::Status& command) {
+  const bool begins = event.action == nemesis::FaultEvent::Action::kBeginCustom;
+  const std::string& node = event.nodes.front();
+  const auto status = std::make_shared<Hosts::Status>(command.map_error([this](const std::string& why) {
+    return fmt::format("its command did not succeed within {}: {}", to_flag(limit_), why);
+  }));
+  environment_.worker.run(
+      [commands = commands_.at(node).at(event.custom), begins, node, status](Hosts& hosts) {
+        if (*status) *status = change_node(hosts, begins, commands, node);
       },
       [this, event, begins, status] {
         --running_;
         checkers::Value measured;
         if (begins) add_measurements(measured, {{std::string(checkers::kCustomCommands), *status ? 1 : 0}});
         faults_.record_end(event, measured, *status ? "" : status->error());
+        faults_.end_turn();
       });
 }
 

@@ -4,11 +4,14 @@
 
 #include <chrono>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
 
+#include "harness/run/environment.h"
 #include "harness/run/faults.h"
+#include "harness/run/repeated_command.h"
 #include "harness/systems/system.h"
 
 namespace harness {
@@ -18,8 +21,8 @@ class CustomFaults : public FaultHandler {
   using Commands = std::map<std::string, std::map<std::string, CustomCommands>>;  // by node, then by fault
 
   // A command is repeated until it succeeds, for at most `limit`.
-  CustomFaults(Faults& faults, HostsWorker& worker, Commands commands, std::chrono::milliseconds limit)
-      : faults_(faults), worker_(worker), commands_(std::move(commands)), limit_(limit) {}
+  CustomFaults(Faults& faults, const Environment& environment, Commands commands, std::chrono::milliseconds limit)
+      : faults_(faults), environment_(environment), commands_(std::move(commands)), limit_(limit) {}
 
   bool take(const nemesis::FaultEvent& fault) override;
   void stop() override {}
@@ -27,13 +30,15 @@ class CustomFaults : public FaultHandler {
 
  private:
   void carry_out(nemesis::FaultEvent::Action action, const std::string& name, const std::string& node);
+  void finish(const nemesis::FaultEvent& event, const Hosts::Status& command);
 
   Faults& faults_;
-  HostsWorker& worker_;
+  const Environment& environment_;
   const Commands commands_;
   const std::chrono::milliseconds limit_;
   std::set<std::pair<std::string, std::string>> begun_;  // the faults in force, as pairs of fault name and node
   int running_ = 0;
+  std::optional<RepeatedCommand> command_;
 };
 
 }  // namespace harness

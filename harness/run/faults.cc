@@ -142,14 +142,30 @@ void Faults::apply(const FaultEvent& fault, const Value& more) {
   record_begin(fault, more);
   ++open_;
   remember(fault);
-  auto applied = std::make_shared<nemesis::Applied>();
-  hosts_.run([fault, applied](Hosts& hosts) { *applied = hosts.apply(fault); },
-             [this, fault, applied, more] {
-               --open_;
-               Value all = more;
-               if (*applied) add_measurements(all, **applied);
-               record_end(fault, all, *applied ? "" : applied->error());
-             });
+  in_turn([this, fault, more] {
+    auto applied = std::make_shared<nemesis::Applied>();
+    hosts_.run([fault, applied](Hosts& hosts) { *applied = hosts.apply(fault); },
+               [this, fault, applied, more] {
+                 --open_;
+                 Value all = more;
+                 if (*applied) add_measurements(all, **applied);
+                 record_end(fault, all, *applied ? "" : applied->error());
+               });
+  });
+}
+
+void Faults::in_turn(Loop::Call action) { turn_taken_ ? waiting_.push_back(std::move(action)) : action(); }
+
+void Faults::take_turn(Loop::Call action) {
+  in_turn([this, action = std::move(action)] {
+    turn_taken_ = true;
+    hosts_.run([](Hosts&) {}, action);
+  });
+}
+
+void Faults::end_turn() {
+  turn_taken_ = false;
+  for (Loop::Call& action : std::exchange(waiting_, {})) in_turn(std::move(action));
 }
 
 void Faults::announce(const FaultEvent& fault) const { note_(to_text(fault)); }

@@ -6,6 +6,7 @@
 // number of killed processes (checkers/cluster/fault_effects.h).
 #pragma once
 
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -78,6 +79,11 @@ class Faults {
   std::vector<nemesis::FaultEvent> executed() const {
     return {schedule_.faults.begin(), schedule_.faults.begin() + static_cast<std::ptrdiff_t>(next_)};
   }
+  // For an action that takes its time on the loop. Calls `action` when the hosts have done all earlier ones. Later ones
+  // wait until end_turn().
+  void take_turn(Loop::Call action);
+  void end_turn();
+
   // Faults that could not be carried out, and why.
   const std::vector<std::string>& failures() const { return failures_; }
 
@@ -93,6 +99,7 @@ class Faults {
 
  private:
   void next();
+  void in_turn(Loop::Call action);
   void count_kills(const nemesis::FaultEvent& fault, int change);
   void record_late_measurements();
 
@@ -105,7 +112,9 @@ class Faults {
   Timer timer_;
   size_t next_ = 0;
   SteadyClock::time_point start_;
-  int open_ = 0;  // calls to the hosts that have not returned
+  bool turn_taken_ = false;
+  std::deque<Loop::Call> waiting_;  // for their turn
+  int open_ = 0;                    // calls to the hosts that have not returned
   struct InForce {
     std::string_view words;
     std::string shape;  // how a partition splits the nodes, such as "halves"; unused for other faults

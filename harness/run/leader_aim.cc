@@ -2,11 +2,7 @@
 
 #include <algorithm>
 #include <memory>
-#include <thread>
 #include <utility>
-
-#include "harness/base/command.h"
-#include "harness/base/signals.h"
 
 namespace harness {
 namespace {
@@ -22,24 +18,13 @@ bool only_ends_a_fault(FaultEvent::Action action) {
 
 }  // namespace
 
-// Asks all nodes in parallel, since a paused node never answers. A node that says it is not the leader is asked again.
-std::string find_leader(const LeaderAim::Commands& commands) {
-  constexpr std::chrono::milliseconds kPause{20};
-  const auto deadline = std::chrono::steady_clock::now() + LeaderAim::kSearchLimit;
-  std::map<std::string, Command> running;
-  while (std::chrono::steady_clock::now() < deadline && !Signals::interrupted()) {
-    for (const auto& [node, argv] : commands) {
-      const auto asked = running.find(node);
-      if (asked == running.end()) {
-        if (auto command = Command::start({.argv = argv})) running.emplace(node, std::move(*command));
-      } else if (asked->second.has_ended()) {
-        if (asked->second.finish()) return node;
-        running.erase(asked);
-      }
-    }
-    std::this_thread::sleep_for(kPause);
+LeaderSearch::LeaderSearch(Io& io, const Commands& commands, const std::function<void(const std::string&)>& found) {
+  for (const auto& [node, argv] : commands) {
+    asked_.emplace_back(io, argv, io.loop().now() + kLimit, [this, name = node, found](const Hosts::Status& leads) {
+      asked_.clear();
+      found(leads ? name : "");
+    });
   }
-  return "";
 }
 
 bool LeaderAim::take(const FaultEvent& fault) {
@@ -64,18 +49,27 @@ bool LeaderAim::take(const FaultEvent& fault) {
 
 void LeaderAim::search() {
   searching_ = true;
-  auto found = std::make_shared<std::string>();
-  worker_.run([commands = commands_, found, by_command = by_command()](
-                  Hosts& hosts) { *found = by_command ? find_leader(commands) : hosts.busiest(); },
-              [this, found] {
-                searching_ = false;
-                leader_ = *found;
-                std::deque<FaultEvent> held = std::exchange(held_, {});
-                if (held.empty()) return;
-                pass_on(held.front());
-                held.pop_front();
-                for (const FaultEvent& fault : held) faults_.begin(fault);
-              });
+  if (!by_command()) {
+    const auto busiest = std::make_shared<std::string>();
+    return environment_.worker.run([busiest](Hosts& hosts) { *busiest = hosts.busiest(); },
+                                   [this, busiest] { found(*busiest); });
+  }
+  faults_.take_turn([this] {
+    search_.emplace(*environment_.io, commands_, [this](const std::string& leader) {
+      faults_.end_turn();
+      found(leader);
+    });
+  });
+}
+
+void LeaderAim::found(const std::string& leader) {
+  searching_ = false;
+  leader_ = leader;
+  std::deque<FaultEvent> held = std::exchange(held_, {});
+  if (held.empty()) return;
+  pass_on(held.front());
+  held.pop_front();
+  for (const FaultEvent& fault : held) faults_.begin(fault);
 }
 
 void LeaderAim::pass_on(FaultEvent fault) {

@@ -7,7 +7,6 @@
 
 #include "checkers/cluster/fault_effects.h"
 #include "harness/base/duration.h"
-#include "harness/base/signals.h"
 
 namespace harness {
 
@@ -20,7 +19,10 @@ bool MemberCommands::take(const nemesis::FaultEvent& fault) {
   return true;
 }
 
-void MemberCommands::stop() { deadline_ = environment_.loop.now() + system_.traits().starts_within; }
+void MemberCommands::stop() {
+  deadline_ = environment_.loop.now() + system_.traits().starts_within;
+  if (command_) command_->set_deadline(*deadline_);
+}
 
 // The commands of the node that joins or leaves, with the other members of this moment as its peers.
 Launch MemberCommands::commands_among_members() const {
@@ -37,11 +39,10 @@ void MemberCommands::begin() {
   faults_.announce(changes_.front());
   faults_.record_begin(changes_.front(), {});
   if (roster_.has(node()) == joins()) return end(false, "");
-  last_error_ = "it did not end";
   if (deadline_) stop();
   if (!joins()) {
     leavers_.insert(node());
-    return poll();
+    return ask();
   }
   const bool was_member = leavers_.erase(node()) > 0;  // then its sidecar still runs
   const auto started = std::make_shared<Hosts::Status>();
@@ -50,27 +51,18 @@ void MemberCommands::begin() {
         if (!launch.sidecar.empty() && !was_member) *started = hosts.start(storage_of(name), launch.sidecar);
         if (*started) *started = hosts.start(name, launch.node);
       },
-      [this, started] { *started ? poll() : end(false, started->error()); });
+      [this, started] { *started ? ask() : end(false, started->error()); });
 }
 
-// Starts an attempt, or looks after the one that runs.
-void MemberCommands::poll() {
-  constexpr std::chrono::milliseconds kStep{100};
-  if (Signals::interrupted()) return end(false, "the run was interrupted");
-  if (!attempt_) {
-    const Launch launch = commands_among_members();
-    auto started = Command::start({.argv = joins() ? launch.join : launch.leave});
-    if (!started) return end(false, started.error());
-    attempt_.emplace(std::move(*started));
-  } else if (attempt_->has_ended()) {
-    const auto done = attempt_->finish();
-    attempt_.reset();
-    if (done) return succeed();
-    last_error_ = done.error();
-  }
-  if (!deadline_ || environment_.loop.now() < *deadline_) return timer_.arm(kStep);
-  end(false, fmt::format("its command did not succeed within {} without faults: {}",
-                         to_flag(system_.traits().starts_within), last_error_));
+void MemberCommands::ask() {
+  const Launch launch = commands_among_members();
+  const auto done = [this](const Hosts::Status& status) {
+    if (status) return succeed();
+    end(false, fmt::format("its command did not succeed within {} without faults: {}",
+                           to_flag(system_.traits().starts_within), status.error()));
+  };
+  command_.emplace(*environment_.io, joins() ? launch.join : launch.leave,
+                   deadline_.value_or(SteadyClock::time_point::max()), done);
 }
 
 void MemberCommands::succeed() {
@@ -85,7 +77,6 @@ void MemberCommands::succeed() {
 }
 
 void MemberCommands::end(bool changed, const std::string& error) {
-  attempt_.reset();
   faults_.record_end(changes_.front(),
                      checkers::Map{{std::string(checkers::kChangedMembers), int64_t{changed ? 1 : 0}}}, error);
   changes_.pop_front();

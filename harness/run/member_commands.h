@@ -8,9 +8,9 @@
 #include <set>
 #include <string>
 
-#include "harness/base/command.h"
 #include "harness/run/environment.h"
 #include "harness/run/faults.h"
+#include "harness/run/repeated_command.h"
 #include "harness/run/roster.h"
 #include "harness/systems/system.h"
 
@@ -20,12 +20,7 @@ class MemberCommands : public FaultHandler {
  public:
   MemberCommands(Faults& faults, const Environment& environment, const System& system, const ClusterSettings& cluster,
                  Roster& roster)
-      : faults_(faults),
-        environment_(environment),
-        system_(system),
-        cluster_(cluster),
-        roster_(roster),
-        timer_(environment.loop, [this] { poll(); }) {}
+      : faults_(faults), environment_(environment), system_(system), cluster_(cluster), roster_(roster) {}
 
   bool take(const nemesis::FaultEvent& fault) override;
   // Changes that are due are still made. From now on each has as long as a node has to start.
@@ -40,7 +35,7 @@ class MemberCommands : public FaultHandler {
   bool joins() const { return changes_.front().action == nemesis::FaultEvent::Action::kJoin; }
   Launch commands_among_members() const;
   void begin();
-  void poll();
+  void ask();
   void succeed();
   void end(bool changed, const std::string& error);
 
@@ -49,10 +44,8 @@ class MemberCommands : public FaultHandler {
   const System& system_;
   const ClusterSettings& cluster_;
   Roster& roster_;
-  Timer timer_;
   std::deque<nemesis::FaultEvent> changes_;  // each of one node; the first is under way
-  std::optional<Command> attempt_;
-  std::string last_error_;
+  std::optional<RepeatedCommand> command_;
   std::optional<SteadyClock::time_point> deadline_;
   std::set<std::string> leavers_;
 };

@@ -9,7 +9,6 @@
 #include <set>
 #include <utility>
 
-#include "harness/base/command.h"
 #include "harness/base/duration.h"
 #include "harness/run/acker_kills.h"
 #include "harness/run/convergence.h"
@@ -17,6 +16,7 @@
 #include "harness/run/leader_aim.h"
 #include "harness/run/member_changes.h"
 #include "harness/run/member_commands.h"
+#include "harness/run/repeated_command.h"
 #include "harness/run/triggers.h"
 #include "harness/run/write_probe.h"
 #include "harness/systems/model_program.h"
@@ -29,8 +29,6 @@ namespace {
 
 // If the nodes take longer than this to start, the user is told what the harness waits for.
 constexpr std::chrono::seconds kUsualStart{5};
-// The pause between two attempts of a command that initialises the cluster or tests a node.
-constexpr std::chrono::milliseconds kInitialInterval{250};
 // After a start-up command has failed for the last time, the nodes are pinged for this long. The error message can then
 // name the nodes that do not answer.
 constexpr std::chrono::seconds kLastLook{2};
@@ -65,7 +63,7 @@ bool majority_remembers(const ClusterSettings& cluster, const std::vector<nemesi
 // How many operations the workload plans for. The simulated built-in store needs no plan: searches give it keys that
 // are seldom used or never read on purpose, and its replicas are compared.
 int64_t run_length(const RunSettings& settings, const System& system) {
-  if (settings.sim && !system.can(Capability::kStandardStreams)) return 0;
+  if (settings.sim && system.dumps_everything()) return 0;
   return static_cast<int64_t>(settings.rate * std::chrono::duration<double>(settings.time_limit).count());
 }
 
@@ -169,8 +167,8 @@ void Phases::add_fault_handlers() {
     leader_commands[hosts[i].name] = std::move(launch.is_leader);
     custom_commands[hosts[i].name] = std::move(launch.faults);
   }
-  faults_->add(std::make_unique<LeaderAim>(*faults_, environment_.worker, std::move(leader_commands)));
-  faults_->add(std::make_unique<CustomFaults>(*faults_, environment_.worker, std::move(custom_commands),
+  faults_->add(std::make_unique<LeaderAim>(*faults_, environment_, std::move(leader_commands)));
+  faults_->add(std::make_unique<CustomFaults>(*faults_, environment_, std::move(custom_commands),
                                               system_.traits().starts_within));
   if (system_.can(Capability::kBlackBox))
     faults_->add(std::make_unique<MemberCommands>(*faults_, environment_, system_, cluster, roster_));
@@ -271,21 +269,15 @@ Phases::Status Phases::await_ready() {
 Phases::Status Phases::repeat_until_success(const std::vector<std::string>& argv, const std::string& purpose) {
   if (argv.empty()) return {};
   Loop& loop = environment_.loop;
-  const auto deadline = loop.now() + system_.traits().starts_within;
-  std::string why;
-  while (loop.now() < deadline) {
-    auto command = Command::start({.argv = argv});
-    if (!command) return tl::unexpected(command.error());
-    if (!loop.run_until([&] { return command->has_ended() || ended(); }, deadline) || ended()) command->kill();
-    const auto done = command->finish();
-    if (!start_failure_.empty()) return tl::unexpected(start_failure_);
-    if (done || ended()) return {};
-    why = done.error();
-    loop.run_until([this] { return ended(); }, loop.now() + kInitialInterval);
-  }
+  std::optional<Status> done;
+  RepeatedCommand command(*environment_.io, argv, loop.now() + system_.traits().starts_within,
+                          [&done](const Status& status) { done = status; });
+  loop.run_until([&] { return done || ended(); });
+  if (!start_failure_.empty()) return tl::unexpected(start_failure_);
+  if (ended() || *done) return {};
   command_failed_ = true;
   return tl::unexpected(fmt::format("the command that {} did not succeed within {}: {}", purpose,
-                                    to_flag(system_.traits().starts_within), why));
+                                    to_flag(system_.traits().starts_within), done->error()));
 }
 
 Phases::Status Phases::main_phase() {

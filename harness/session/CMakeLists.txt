@@ -1,5 +1,6 @@
 target_sources(harness_lib PRIVATE
   artifacts.cc
+  server_testbed.cc
   session.cc
   simulated_testbed.cc
   workers.cc)

@@ -79,7 +79,7 @@ tl::expected<std::unique_ptr<RealTestbed>, RunError> RealTestbed::create(
 RealTestbed::RealTestbed(std::unique_ptr<Hosts> hosts, const RunSettings& settings, const System& system,
                          OnExit on_exit)
     : hosts_(std::move(hosts)),
-      connector_(system.connector(loop_.base(), hosts_->hosts(), settings.cluster)),
+      connector_(system.connector(loop_, hosts_->hosts(), settings.cluster)),
       worker_(*hosts_, loop_, std::move(on_exit)) {
   for (const Host& host : hosts_->hosts()) {
     logs_[host.name] = host.log;

@@ -71,7 +71,8 @@ class Run {
   Phases& phases() const { return session_->phases(); }
   maelstrom::Cluster* programs() const { return session_->simulated() ? session_->simulated()->programs() : nullptr; }
   std::string trace_hash() const {
-    return session_->simulated() ? fmt::format("{:016x}", session_->simulated()->world().hash()) : "";
+    const std::optional<uint64_t> hash = session_->testbed().trace_hash();
+    return hash ? fmt::format("{:016x}", *hash) : "";
   }
 
   const System& system_;
@@ -115,7 +116,7 @@ Session::Status Run::prepare(const RunSettings& asked) {
                                   .watcher = watcher()});
   if (!session) return tl::unexpected(session.error());
   session_ = std::move(*session);
-  if (session_->simulated()) began_ = session_->environment().loop.now();
+  if (session_->testbed().trace_hash()) began_ = session_->environment().loop.now();
   if (programs())
     program_output_.emplace(*session_, *programs(), directory_,
                             [this](const std::string& line) { progress_.note(line); });

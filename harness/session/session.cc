@@ -11,6 +11,7 @@
 #include "harness/session/plan.h"
 #include "harness/session/possible_faults.h"
 #include "harness/session/real_testbed.h"
+#include "harness/session/server_testbed.h"
 #include "harness/session/simulated_testbed.h"
 #include "harness/session/workers.h"
 #include "harness/systems/model_program.h"
@@ -42,7 +43,11 @@ Session::Status Session::set_up(Options options) {
   }
 
   EventLoop* real_loop = nullptr;
-  if (settings_.sim || system_.can(Capability::kStandardStreams)) {
+  if (settings_.sim && system_.can(Capability::kBlackBox)) {
+    auto made = make_server_testbed(settings_, system_, options.nodes, on_exit);
+    if (!made) return tl::unexpected(made.error());
+    testbed_ = std::move(*made);
+  } else if (settings_.sim || system_.can(Capability::kStandardStreams)) {
     auto made = SimulatedTestbed::create(settings_, system_, options.nodes, on_exit);
     if (!made) return tl::unexpected(made.error());
     simulated_ = made->get();
@@ -53,6 +58,9 @@ Session::Status Session::set_up(Options options) {
     real_loop = &(*made)->loop();
     testbed_ = std::move(*made);
   }
+  if (!settings_.trace.empty()) testbed_->trace().open(settings_.trace);
+  if (!testbed_->trace())
+    return tl::unexpected(RunError{kBadArguments, errno_text("--trace: cannot write " + settings_.trace.string())});
   const Environment& environment = environment_.emplace(testbed_->environment());
 
   const auto refusals = leave_out_impossible(settings_, options.schedule, environment.hosts);
@@ -117,7 +125,11 @@ RunError Session::failure(std::string message) const {
 Session::Status Session::start_nodes() {
   const auto started = phases_->start_nodes();
   if (!lost_.empty()) return tl::unexpected(failure(lost_.front()));
-  if (!started) return tl::unexpected(failure(started.error()));
+  const bool withholds = settings_.sim && system_.can(Capability::kBlackBox) && !Signals::interrupted();
+  constexpr char kHint[] =
+      "\nIf it starts without --sim, look for WORLD in nodes/timeline.txt (docs/simulated-stores.md)";
+  if (!started) return tl::unexpected(failure(started.error() + (withholds ? kHint : "")));
+  if (!testbed_->refusal().empty()) return tl::unexpected(failure(""));
   return {};
 }
 
@@ -151,7 +163,9 @@ tl::expected<checkers::History, RunError> Session::finish() {
   recorder_->phase("end");
   recorder_->lateness(environment_->loop.lateness());
   finished_ = true;
-  if (auto closed = simulated_ ? simulated_->close_trace() : Status(); !closed) return tl::unexpected(closed.error());
+  if (testbed_->trace().is_open()) testbed_->trace().close();
+  if (!testbed_->trace())
+    return tl::unexpected(RunError{kHarnessFailed, errno_text("--trace: cannot write " + settings_.trace.string())});
   return recorder_->finish().map_error([this](const std::string& why) { return failure(why); });
 }
 

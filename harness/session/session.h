@@ -58,7 +58,7 @@ class Session {
   const RunSettings& settings() const { return settings_; }
   const Environment& environment() const { return *environment_; }
   Testbed& testbed() const { return *testbed_; }
-  SimulatedTestbed* simulated() const { return simulated_; }  // null if the nodes run on real hosts
+  SimulatedTestbed* simulated() const { return simulated_; }  // null if the nodes have sockets
   Phases& phases() const { return *phases_; }
   Recorder& recorder() const { return *recorder_; }
   Dashboard* dashboard() const { return dashboard_.get(); }            // null if there is none

@@ -14,13 +14,13 @@ tl::expected<std::unique_ptr<SimulatedTestbed>, RunError> SimulatedTestbed::crea
   auto testbed = std::make_unique<SimulatedTestbed>(settings, system, directory);
   testbed->world_.simulation->on_exit(std::move(on_exit));
   if (auto opened = testbed->log_changes(directory); !opened) return tl::unexpected(opened.error());
-  if (auto opened = testbed->trace(); !opened) return tl::unexpected(opened.error());
   return testbed;
 }
 
 SimulatedTestbed::SimulatedTestbed(const RunSettings& settings, const System& system,
                                    const std::filesystem::path& directory)
     : settings_(settings), world_(make_simulated(settings, system, directory)) {
+  if (!settings.trace.empty()) world().trace([this](const std::string& line) { trace_ << line << '\n'; });
   if (!world_.cluster || directory.empty()) return;
   for (const Host& host : world_.simulation->environment().hosts.hosts())
     logs_[host.name] = directory / (host.name + ".log");
@@ -36,21 +36,6 @@ tl::expected<void, RunError> SimulatedTestbed::log_changes(const std::filesystem
   }
   world().log_changes([this](int node, std::string_view bytes) { changes_[static_cast<size_t>(node)] << bytes; });
   return {};
-}
-
-tl::expected<void, RunError> SimulatedTestbed::trace() {
-  if (settings_.trace.empty()) return {};
-  trace_.open(settings_.trace);
-  if (!trace_)
-    return tl::unexpected(RunError{kBadArguments, errno_text("--trace: cannot write " + settings_.trace.string())});
-  world().trace([this](const std::string& line) { trace_ << line << '\n'; });
-  return {};
-}
-
-tl::expected<void, RunError> SimulatedTestbed::close_trace() {
-  if (trace_.is_open()) trace_.close();
-  if (trace_) return {};
-  return tl::unexpected(RunError{kHarnessFailed, errno_text("--trace: cannot write " + settings_.trace.string())});
 }
 
 std::string SimulatedTestbed::runaway() const {

@@ -28,6 +28,8 @@ class SimulatedTestbed : public Testbed {
   std::optional<std::string> last_words(const std::string& node) override;
   bool over_budget() const override { return world_.simulation->over_budget(); }
   std::string_view refusal() const override { return world_.cluster ? world_.cluster->refusal() : std::string_view(); }
+  std::optional<uint64_t> trace_hash() const override { return world().hash(); }
+  const std::vector<maelstrom::Said>* said() const override { return programs() ? &programs()->said() : nullptr; }
   void after_phases() override { world_.simulation->finish_long_exchanges(); }
   void stop_nodes(std::chrono::milliseconds grace, const std::function<void()>& stopping) override;
   std::vector<checkers::NodeExit> broken_rules() const override { return world_.simulation->broken_contracts(); }
@@ -38,14 +40,11 @@ class SimulatedTestbed : public Testbed {
   // Describes which message limit the external programs have exceeded: the limit for the whole run, or the limit for
   // one step. Returns "" if they exceeded none, or if the nodes are the built-in store.
   std::string runaway() const;
-  tl::expected<void, RunError> close_trace();  // fails if a part of the file of --trace was not written
 
  private:
   tl::expected<void, RunError> log_changes(const std::filesystem::path& directory);
-  tl::expected<void, RunError> trace();
 
   const RunSettings& settings_;
-  std::ofstream trace_;
   std::vector<std::ofstream> changes_;  // the change log of each node
   Simulated world_;                     // declared after changes_, because it writes to those streams
 };

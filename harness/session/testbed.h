@@ -1,8 +1,10 @@
-// Owns the environment of a session: real processes (real_testbed.h) or a simulated world (simulated_testbed.h).
+// Owns the environment of a session: real processes (real_testbed.h) or a simulated world (simulated_testbed.h,
+// server_testbed.h).
 #pragma once
 
 #include <chrono>
 #include <filesystem>
+#include <fstream>
 #include <functional>
 #include <map>
 #include <optional>
@@ -10,7 +12,9 @@
 #include <vector>
 
 #include "checkers/history.h"
+#include "harness/maelstrom/said.h"
 #include "harness/run/environment.h"
+#include "harness/session/run_error.h"
 
 namespace harness {
 
@@ -32,6 +36,11 @@ class Testbed {
   // Why the nodes cannot run on this testbed at all, or empty. If there is a reason, the run ends without a verdict.
   virtual std::string_view refusal() const { return {}; }
 
+  // Of a simulated world: the hash of all events, what programs have sent (or null), and the file of --trace.
+  virtual std::optional<uint64_t> trace_hash() const { return std::nullopt; }
+  virtual const std::vector<maelstrom::Said>* said() const { return nullptr; }
+  std::ofstream& trace() { return trace_; }
+
   // Called after the last phase, while the nodes still run.
   virtual void after_phases() {}
   // Stops all node processes. First reports those that have already exited, then calls `stopping`, then ends the rest.
@@ -43,6 +52,7 @@ class Testbed {
 
  protected:
   std::map<std::string, std::filesystem::path> logs_;
+  std::ofstream trace_;
 };
 
 }  // namespace harness

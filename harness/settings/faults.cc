@@ -20,14 +20,15 @@ bool has_nemesis(const RunSettings& settings, std::string_view name) {
 // Returns whether the run uses real or simulated hosts. Nodes that talk over stdin and stdout use simulated hosts even
 // in real time, because the harness delivers their messages.
 const HostsKind& hosts_kind(const RunSettings& s, const System& system) {
+  if (s.sim && system.can(Capability::kBlackBox)) return kServerHosts;
   return s.sim || system.can(Capability::kStandardStreams) ? kSimulatedHosts : kRealHosts;
 }
 
 Checked check_needs(const nemesis::Nemesis& nemesis, const RunSettings& s, const System& system) {
   const std::string& storage = s.cluster.storage;
   if (nemesis.needs_disk && storage == "memory") {
-    return tl::unexpected(
-        fmt::format("nemesis {} has nothing to hurt: storage memory keeps nothing on a disk", nemesis.name));
+    return tl::unexpected(fmt::format("nemesis {} has nothing to hurt: {} keeps nothing on a disk", nemesis.name,
+                                      system.can(Capability::kBlackBox) ? "this store" : "storage memory"));
   }
   if (nemesis.loses_disks && !nemesis.loses_too_many && s.declares_guarantees) {
     if (s.nodes < 2) return tl::unexpected(fmt::format("nemesis {} needs 2 nodes, and there is 1", nemesis.name));
@@ -131,7 +132,7 @@ bool destroys_too_much(const nemesis::Nemesis& nemesis, const RunSettings& s) {
 Checked check_disk_rules(const RunSettings& s, const System& system) {
   if (s.disk_rules.empty()) return {};
   const bool may_cut = s.all_nemeses || s.schedule || has_nemesis(s, "power-loss") || has_nemesis(s, "disk");
-  if (!may_cut || &hosts_kind(s, system) != &kRealHosts) {
+  if (!may_cut || &hosts_kind(s, system) == &kSimulatedHosts) {
     return tl::unexpected(
         fmt::format("--disk-rules {} has no effect without power-loss or disk on real nodes", s.disk_rules));
   }
@@ -210,6 +211,9 @@ Checked check_schedule(const RunSettings& s, const System& system) {
       return tl::unexpected(
           fmt::format("schedule: \"{}\": {} has no command for that", nemesis::to_line(fault), s.target));
     }
+    if (fault.trigger && system.can(Capability::kBlackBox))
+      return tl::unexpected(
+          fmt::format("schedule: \"{}\": the messages of {} have no types", nemesis::to_line(fault), s.target));
     if (fault.trigger && &hosts_kind(s, system) == &kRealHosts) {
       return tl::unexpected(fmt::format("schedule: \"{}\": only simulated hosts show their messages: add --sim",
                                         nemesis::to_line(fault)));
@@ -249,7 +253,7 @@ std::vector<std::string> possible_nemeses(const RunSettings& settings, const Sys
   std::map<std::string_view, std::vector<std::string_view>> by_reason;
   for (const nemesis::Nemesis& info : nemesis::all_nemeses()) {
     using InAll = nemesis::Nemesis::InAll;
-    const bool real = &hosts_kind(settings, system) == &kRealHosts;
+    const bool real = &hosts_kind(settings, system) != &kSimulatedHosts;
     if (info.name == "none" || info.in_all == InAll::kNever || (info.in_all == InAll::kOnRealHosts && !real)) continue;
     RunSettings tried = settings;
     tried.nemeses = possible;

@@ -22,7 +22,9 @@ std::string_view why_idle(std::string_view flag, const RunSettings& s, const Sys
     return "takes it through no placeholder";
   if (is("no-hints", "no-anti-entropy", "background-repair", "rare-paths", "cart-layout", "unidentified"))
     return "is not the built-in store";
-  if (is("sim-latency", "sim-sync", "sim-drawn") && !system.can(Capability::kSimulation)) return "cannot be simulated";
+  if (is("sim-latency", "sim-sync", "sim-drawn") && !s.sim && system.can(Capability::kBlackBox))
+    return "is not simulated without --sim";
+  if (is("send-ahead") && system.can(Capability::kBlackBox)) return "gets one request at a time";
   if (is("storage") && !system.can(Capability::kOneCopy)) return "chooses its own storage";
   if (is("keys", "keys-a-slot", "key-life", "items") && s.workload == "custom") return "draws its own operations";
   if (is("plain") && data_of(s) != "register") return "has no registers in this workload";

@@ -1,6 +1,6 @@
 # The simulator: node cores, network, disks and clocks on virtual time. The sources that connect it to the runner belong
 # to harness_lib.
-add_library(harness_world STATIC audit.cc disk.cc network.cc quorums.cc world.cc budget.cc)
+add_library(harness_world STATIC audit.cc disk.cc network.cc quorums.cc world.cc budget.cc sim_loop.cc)
 target_link_libraries(harness_world PUBLIC node_core)
 inline_eagerly(harness_world)
 target_sources(harness_lib PRIVATE
@@ -8,5 +8,4 @@ target_sources(harness_lib PRIVATE
   redis_host.cc
   sim_connection.cc
   sim_hosts.cc
-  sim_loop.cc
   simulation.cc)

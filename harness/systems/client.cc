@@ -3,9 +3,7 @@
 #include <arpa/inet.h>
 #include <fmt/format.h>
 #include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <sys/socket.h>
-#include <unistd.h>
 
 #include <array>
 #include <cerrno>
@@ -13,20 +11,7 @@
 #include <string_view>
 #include <utility>
 
-#include "harness/base/event_ptr.h"
-
 namespace harness {
-namespace {
-
-timeval to_timeval(std::chrono::milliseconds duration) {
-  const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(duration);
-  timeval tv{};
-  tv.tv_sec = static_cast<decltype(tv.tv_sec)>(seconds.count());
-  tv.tv_usec = static_cast<decltype(tv.tv_usec)>((duration - seconds).count() * 1000);
-  return tv;
-}
-
-}  // namespace
 
 // A connection goes through its stages in order, and any failure resets it to kClosed. It first sends its setup
 // commands (the "greeting"), and writes a request only after they are answered. So if the setup fails, the request was
@@ -34,22 +19,13 @@ timeval to_timeval(std::chrono::milliseconds duration) {
 struct Client::Impl {
   enum class Stage { kClosed, kConnecting, kGreeting, kReady };
 
-  Impl(event_base* event_base_of_loop, std::string ip, uint16_t port, const std::vector<Request>& greeting_requests,
-       const Wire& format)
-      : base(event_base_of_loop),
-        wire(format),
-        where(fmt::format("{}:{}", ip, port)),
-        greetings(greeting_requests.size()) {
+  Impl(Io& own_io, std::string ip, uint16_t port, const std::vector<Request>& greeting_requests, const Wire& format)
+      : io(own_io), wire(format), where(fmt::format("{}:{}", ip, port)), greetings(greeting_requests.size()) {
     address.sin_family = AF_INET;
     address.sin_port = htons(port);
     address_is_valid = ::inet_pton(AF_INET, ip.c_str(), &address.sin_addr) == 1;
     for (const Request& request : greeting_requests) wire.append(greeting, request);
-    deadline.reset(evtimer_new(
-        base, [](evutil_socket_t, short, void* self) { static_cast<Impl*>(self)->on_deadline(); }, this));
-    deferred.reset(evtimer_new(
-        base, [](evutil_socket_t, short, void* self) { static_cast<Impl*>(self)->deliver(); }, this));
   }
-  ~Impl() { disconnect(); }
 
   // --- the request ---
 
@@ -60,8 +36,7 @@ struct Client::Impl {
     timeout_of_request = timeout;
     request_bytes.clear();
     wire.append(request_bytes, request);
-    const timeval tv = to_timeval(timeout);
-    event_add(deadline.get(), &tv);
+    deadline.arm(timeout);
 
     inside_send = true;
     if (stage == Stage::kClosed) {
@@ -73,8 +48,8 @@ struct Client::Impl {
   }
 
   void cancel() {
-    event_del(deadline.get());
-    event_del(deferred.get());
+    deadline.disarm();
+    deferred.disarm();
     disconnect();
     open = false;
     done = nullptr;
@@ -100,11 +75,11 @@ struct Client::Impl {
   void lose(int error_number) { lose(std::strerror(error_number)); }
 
   void finish(Outcome outcome) {
-    event_del(deadline.get());
+    deadline.disarm();
     result = std::move(outcome);
     if (inside_send) {
       // Reports from the event loop, so that the callback never runs inside send().
-      event_active(deferred.get(), EV_TIMEOUT, 1);
+      deferred.arm({});
     } else {
       deliver();
     }
@@ -121,24 +96,20 @@ struct Client::Impl {
 
   void connect() {
     if (!address_is_valid) return lose("not an IPv4 address");
-    fd = ::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    if (fd < 0) return lose(errno);
-    const int on = 1;
-    ::setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);  // requests are small and must not be delayed
+    auto socket = io.connect(address);
+    if (!socket) return lose(socket.error());
+    fd = std::move(*socket);
     stage = Stage::kConnecting;
-    readable.reset(event_new(
-        base, fd, EV_READ | EV_PERSIST,
-        [](evutil_socket_t, short, void* self) { static_cast<Impl*>(self)->on_readable(); }, this));
-    writable.reset(event_new(
-        base, fd, EV_WRITE, [](evutil_socket_t, short, void* self) { static_cast<Impl*>(self)->on_writable(); }, this));
     reader = wire.reader();
-    if (::connect(fd, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0) return connected();
-    if (errno != EINPROGRESS) return lose(errno);
-    event_add(writable.get(), nullptr);
+    await_room();
+  }
+
+  void await_room() {
+    writable = io.watch(fd.get(), Io::Ready::kToWrite, [this] { on_writable(); });
   }
 
   void connected() {
-    event_add(readable.get(), nullptr);
+    readable = io.watch(fd.get(), Io::Ready::kToRead, [this] { on_readable(); });
     if (greetings == 0) {
       stage = Stage::kReady;
       return write_request();
@@ -155,8 +126,7 @@ struct Client::Impl {
     readable.reset();
     writable.reset();
     reader.reset();
-    if (fd >= 0) ::close(fd);
-    fd = -1;
+    fd.close();
   }
 
   void write_request() {
@@ -167,13 +137,12 @@ struct Client::Impl {
 
   void flush() {
     while (out_sent < out.size()) {
-      const ssize_t n = ::send(fd, out.data() + out_sent, out.size() - out_sent, MSG_NOSIGNAL);
+      const ssize_t n = ::send(fd.get(), out.data() + out_sent, out.size() - out_sent, MSG_NOSIGNAL);
       if (n > 0) {
         out_sent += static_cast<size_t>(n);
         if (stage == Stage::kReady) written = true;
       } else if (errno == EAGAIN) {
-        event_add(writable.get(), nullptr);
-        return;
+        return await_room();
       } else if (errno != EINTR) {
         return lose(errno);
       }
@@ -181,17 +150,15 @@ struct Client::Impl {
   }
 
   void on_writable() {
+    writable.reset();
     if (stage != Stage::kConnecting) return flush();
-    int error = 0;
-    socklen_t size = sizeof error;
-    ::getsockopt(fd, SOL_SOCKET, SO_ERROR, &error, &size);
-    if (error != 0) return lose(error);
+    if (const int error = io.connect_error(fd)) return lose(error);
     connected();
   }
 
   void on_readable() {
     static thread_local std::array<char, 64 * 1024> buffer;
-    const ssize_t n = ::recv(fd, buffer.data(), buffer.size(), 0);
+    const ssize_t n = ::recv(fd.get(), buffer.data(), buffer.size(), 0);
     if (n < 0 && (errno == EAGAIN || errno == EINTR)) return;
     if (n < 0) return lose(errno);
     if (n == 0) {
@@ -231,7 +198,7 @@ struct Client::Impl {
     finish(std::move(outcome));
   }
 
-  event_base* base;
+  Io& io;
   const Wire& wire;
   std::string where;
   sockaddr_in address{};
@@ -240,9 +207,8 @@ struct Client::Impl {
   size_t greetings = 0;
 
   Stage stage = Stage::kClosed;
-  int fd = -1;
-  EventPtr readable;
-  EventPtr writable;
+  Fd fd;
+  std::unique_ptr<Io::Watch> readable, writable;
   std::unique_ptr<WireReader> reader;
   size_t greetings_left = 0;
   std::string out;  // the bytes being written: the connection's setup commands, or the request
@@ -255,12 +221,12 @@ struct Client::Impl {
   std::chrono::milliseconds timeout_of_request{0};
   Done done;
   Outcome result;
-  EventPtr deadline;
-  EventPtr deferred;
+  Timer deadline{io.loop(), [this] { on_deadline(); }};
+  Timer deferred{io.loop(), [this] { deliver(); }};
 };
 
-Client::Client(event_base* base, std::string ip, uint16_t port, const std::vector<Request>& greeting, const Wire& wire)
-    : impl_(std::make_unique<Impl>(base, std::move(ip), port, greeting, wire)) {}
+Client::Client(Io& io, std::string ip, uint16_t port, const std::vector<Request>& greeting, const Wire& wire)
+    : impl_(std::make_unique<Impl>(io, std::move(ip), port, greeting, wire)) {}
 Client::~Client() = default;
 
 void Client::send(const Request& request, std::chrono::milliseconds timeout, Done done) {

@@ -1,5 +1,4 @@
-// One connection of one client to one node: RESP over TCP on the harness's event loop (hiredis parses, libevent waits),
-// or another protocol (wire.h).
+// One connection of one client to one node: RESP over TCP on the harness's event loop, or another protocol (wire.h).
 // One request at a time, each with a deadline. After a timeout the connection is closed, because RESP has no request
 // ids and a late reply would answer the next request.
 #pragma once
@@ -7,17 +6,15 @@
 #include <memory>
 #include <string>
 
+#include "harness/base/io.h"
 #include "harness/systems/connection.h"
 #include "harness/systems/wire.h"
-
-struct event_base;
 
 namespace harness {
 
 class Client : public Connection {
  public:
-  Client(event_base* base, std::string ip, uint16_t port, const std::vector<Request>& greeting,
-         const Wire& wire = resp_wire());
+  Client(Io& io, std::string ip, uint16_t port, const std::vector<Request>& greeting, const Wire& wire = resp_wire());
   ~Client() override;
   Client(const Client&) = delete;
   Client& operator=(const Client&) = delete;
@@ -34,14 +31,14 @@ class Client : public Connection {
 // Makes TCP connections that share one event loop.
 class SocketConnector : public Connector {
  public:
-  explicit SocketConnector(event_base* base, const Wire& wire = resp_wire()) : base_(base), wire_(wire) {}
+  explicit SocketConnector(Io& io, const Wire& wire = resp_wire()) : io_(io), wire_(wire) {}
   std::unique_ptr<Connection> connect(const Host& host, const std::vector<Request>& greeting,
                                       uint64_t /*client*/) override {
-    return std::make_unique<Client>(base_, host.ip, host.port, greeting, wire_);
+    return std::make_unique<Client>(io_, host.ip, host.port, greeting, wire_);
   }
 
  private:
-  event_base* base_;
+  Io& io_;
   const Wire& wire_;
 };
 

@@ -37,9 +37,9 @@ Checked System::check(const ClusterSettings& settings, const std::string& worklo
   return check_settings(settings, data, nodes);
 }
 
-std::unique_ptr<Connector> System::connector(event_base* base, const std::vector<Host>& /*hosts*/,
+std::unique_ptr<Connector> System::connector(Io& io, const std::vector<Host>& /*hosts*/,
                                              const ClusterSettings& /*settings*/) const {
-  return std::make_unique<SocketConnector>(base);
+  return std::make_unique<SocketConnector>(io);
 }
 
 // Redis answers with the error LOADING while it reads its files.

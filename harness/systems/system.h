@@ -31,13 +31,12 @@
 #include "nemesis/nemesis.h"
 #include "workloads/workload.h"
 
-struct event_base;
-
 namespace harness {
 
 class Connector;
 class Dumps;
 class Inspector;
+class Io;
 class Membership;
 class RingLayout;
 class Routing;
@@ -139,7 +138,7 @@ class System {
   virtual std::unique_ptr<Script> script(const workloads::Operation& operation) const = 0;
 
   // How clients reach the nodes: by default RESP over TCP.
-  virtual std::unique_ptr<Connector> connector(event_base* base, const std::vector<Host>& hosts,
+  virtual std::unique_ptr<Connector> connector(Io& io, const std::vector<Host>& hosts,
                                                const ClusterSettings& settings) const;
   // Returns the probe for whether a node answers at all. The default is PING.
   virtual Question ping() const;

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <array>
 
+#include "harness/vtime/injection.h"
+
 namespace harness::vtime {
 
 Outcome Call::answer(long result) const {
@@ -21,6 +23,21 @@ Outcome Call::answer_in_vain(long result) const {
   tracee.answer(result);
   return park({.until = scheduler.now});
 }
+
+Outcome Call::repeat_after(Wait wait) const {
+  tracee.repeat_call();
+  tracee.answer(tracee.call());
+  return park(std::move(wait));
+}
+
+long Call::run_instead(long number, std::initializer_list<uint64_t> arguments) const {
+  Tracee changed = tracee;
+  changed.registers.orig_rax = static_cast<uint64_t>(number);
+  for (int index = 0; const uint64_t argument : arguments) changed.set_argument(index++, argument);
+  return tracee.run_instead(changed);
+}
+
+Fd Call::descriptor(int argument) const { return borrow_descriptor(process.pidfd, tracee.int_argument(argument)); }
 
 Nanos Call::after(Nanos time) const {
   if (time == kNever) return kNever;

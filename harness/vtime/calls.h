@@ -32,6 +32,9 @@ struct Call {
   // Answers the system call with `result`, and yields to other threads. Use this for calls that made no progress, such
   // as a poll that found nothing.
   Outcome answer_in_vain(long result) const;
+  Outcome repeat_after(Wait wait) const;  // the thread waits, and then makes its call again
+  long run_instead(long number, std::initializer_list<uint64_t> arguments) const;  // as Tracee::run_instead()
+  Fd descriptor(int argument) const;  // a copy of the one that this argument names
 
   // These functions turn a duration into a deadline on the monotonic clock.
   Nanos after(Nanos time) const;
@@ -51,6 +54,7 @@ struct Call {
 struct Handler {
   long number;
   Outcome (*handle)(const Call&);
+  std::span<const int> commands = {};  // if there are any, it stops only calls whose second argument is among them
 };
 
 // A handler that refuses the call if one of its arguments has one of these values.

@@ -106,8 +106,7 @@ Outcome on_readlink(const Call& call) {
 }
 
 Outcome on_fcntl(const Call& call) {
-  if (call.tracee.int_argument(1) != F_GETLK)
-    return unsupported_with<1, F_SETOWN, F_SETOWN_EX, F_SETLEASE, F_NOTIFY>(call);
+  if (call.tracee.int_argument(1) != F_GETLK) return Outcome::kUnsupported;
   if (call.tracee.run_instead(call.tracee) == 0)
     show_id_at(call, call.tracee.argument(2) + offsetof(struct flock, l_pid));
   return Outcome::kAnswered;
@@ -174,6 +173,9 @@ Outcome on_wait(const Call& call) {
   return call.park({.what = Wait::For::kChild});
 }
 
+constexpr int kFcntlsWithIds[] = {F_GETLK, F_SETOWN, F_SETOWN_EX, F_SETLEASE, F_NOTIFY};
+constexpr int kIoctlsWithIds[] = {FIOSETOWN, SIOCSPGRP, TIOCSPGRP};
+
 constexpr Handler kIdHandlers[] = {
     {SYS_getpid, on_getpid},
     {SYS_gettid, on_gettid},
@@ -218,8 +220,8 @@ constexpr Handler kIdHandlers[] = {
     {SYS_faccessat2, on_path<1>},
     {SYS_readlink, on_readlink<0>},
     {SYS_readlinkat, on_readlink<1>},
-    {SYS_fcntl, on_fcntl},
-    {SYS_ioctl, unsupported_with<1, FIOSETOWN, SIOCSPGRP, TIOCSPGRP>},
+    {SYS_fcntl, on_fcntl, kFcntlsWithIds},
+    {SYS_ioctl, [](const Call&) { return Outcome::kUnsupported; }, kIoctlsWithIds},
     {SYS_getsockopt, on_getsockopt},
     {SYS_kill, on_kill<1>},
     {SYS_tkill, on_kill<1>},

@@ -14,6 +14,7 @@
 #include <cerrno>
 #include <csignal>
 #include <cstdlib>
+#include <map>
 #include <memory>
 
 #include "harness/base/call_filter.h"
@@ -23,12 +24,18 @@
 namespace harness::vtime {
 namespace {
 
-std::vector<CallRule> supervising_rules() {
-  std::vector<CallRule> rules;
-  for (const Handler& handler : all_handlers()) rules.push_back({handler.number, SCMP_ACT_TRACE(0)});
+std::vector<CallRule> supervising_rules(const std::vector<CallRule>* more) {
+  std::vector<CallRule> rules = more == nullptr ? std::vector<CallRule>() : *more;
+  const auto add_unless_ruled = [&rules](long call, uint32_t action) {
+    if (std::ranges::find(rules, call, &CallRule::call) == rules.end()) rules.push_back({call, action});
+  };
+  for (const Handler& handler : all_handlers()) {
+    for (const int command : handler.commands) rules.push_back(stop_at_command(handler.number, command));
+    add_unless_ruled(handler.number, SCMP_ACT_TRACE(0));
+  }
   // Libraries try these calls at their start, and do without them, as they must on many kernels. They could block, or
   // expose the real machine, without the supervisor noticing.
-  for (const long call : {SYS_io_uring_setup, SYS_rseq}) rules.push_back({call, SCMP_ACT_ERRNO(ENOSYS)});
+  for (const long call : {SYS_io_uring_setup, SYS_rseq}) add_unless_ruled(call, SCMP_ACT_ERRNO(ENOSYS));
   return rules;
 }
 
@@ -58,15 +65,21 @@ bool submit_to_tracing(int socket, pid_t harness, const FilterCode& filter) {
 
 }  // namespace
 
-tl::expected<Launched, std::string> launch(const std::vector<std::string>& argv, Subprocess::Options options) {
-  static const auto kFilter = compile_filter(supervising_rules(), SCMP_ACT_ALLOW);
-  if (!kFilter) return tl::unexpected(kFilter.error());
+tl::expected<Launched, std::string> launch(const std::vector<std::string>& argv, Subprocess::Options options,
+                                           const std::vector<CallRule>* more_rules) {
+  static thread_local std::map<const void*, tl::expected<FilterCode, std::string>> filters;
+  if (!filters.contains(more_rules))
+    filters[more_rules] = compile_filter(supervising_rules(more_rules), SCMP_ACT_ALLOW);
+  const auto& filter = filters[more_rules];
+  if (!filter) return tl::unexpected(filter.error());
   int ends[2];
   if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0) return errno_error("socketpair");
   const Fd ours(ends[0]);
   Fd theirs(ends[1]);
   options.environment = fixed_environment(argv, std::move(options.environment));
-  options.before_exec = [&, harness = ::getpid()] { return submit_to_tracing(ends[1], harness, *kFilter); };
+  options.before_exec = [&, harness = ::getpid(), first = options.before_exec] {
+    return (!first || first()) && submit_to_tracing(ends[1], harness, *filter);
+  };
   auto program = Subprocess::start(argv, options);
   if (!program) return tl::unexpected(program.error());
   theirs.close();
@@ -87,6 +100,10 @@ tl::expected<Launched, std::string> launch(const std::vector<std::string>& argv,
   Tracee(id).await_status();
   ::send(ours.get(), "", 1, MSG_NOSIGNAL);
   return Launched{std::move(*program), id};
+}
+
+CallRule stop_at_command(long call, int command) {
+  return {call, SCMP_ACT_TRACE(0), {{1, SCMP_CMP_MASKED_EQ, UINT32_MAX, static_cast<uint32_t>(command)}}};
 }
 
 std::string name_of_call(long number) {

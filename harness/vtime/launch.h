@@ -8,6 +8,7 @@
 #include <tl/expected.hpp>
 #include <vector>
 
+#include "harness/base/call_filter.h"
 #include "harness/base/subprocess.h"
 
 namespace harness::vtime {
@@ -16,9 +17,12 @@ struct Launched {
   Subprocess program;
   pid_t id;  // the new process, which is stopped before it executes the program
 };
-tl::expected<Launched, std::string> launch(const std::vector<std::string>& argv, Subprocess::Options options);
+// `more_rules` is null, or static.
+tl::expected<Launched, std::string> launch(const std::vector<std::string>& argv, Subprocess::Options options,
+                                           const std::vector<CallRule>* more_rules);
 
 // The name of a system call, such as "futex" for SYS_futex.
 std::string name_of_call(long number);
+CallRule stop_at_command(long call, int command);  // its second argument, as of fcntl(2)
 
 }  // namespace harness::vtime

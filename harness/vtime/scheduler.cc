@@ -287,11 +287,12 @@ bool Scheduler::interrupt(Thread& thread) {
 
 // Linux gives a signal for a process to its main thread if it can, and Python relies on that. Here the first thread to
 // run takes it.
-void Scheduler::offer_signals_to_main_threads() {
-  if (!std::exchange(signal_is_new_, false)) return;
+bool Scheduler::offer_signals_to_main_threads() {
+  if (!std::exchange(signal_is_new_, false)) return false;
   const int woken =
       wake_if([this](Thread& thread) { return thread.tracee.id() == thread.process->id && interrupt(thread); });
   std::rotate(ready_.begin(), ready_.end() - woken, ready_.end());
+  return woken > 0;
 }
 
 // Wakes one waiting thread that has a pending signal. Call this only when no thread is runnable; a runnable thread
@@ -306,13 +307,14 @@ bool Scheduler::wake_for_signal() {
 Thread* Scheduler::next(Nanos horizon) {
   while (true) {
     if (ready_.empty() || ++turns_ % kTurnsPerLook == 0) wake_due();
-    offer_signals_to_main_threads();
+    const bool signalled = offer_signals_to_main_threads();
     if (ready_.empty() && !wake_for_signal()) {
       const Nanos deadline = next_deadline();
       if (deadline > horizon) return nullptr;
       now = deadline;
       continue;
     }
+    if (shuffle_ && ready_.size() > 1 && !signalled) std::swap(ready_.front(), ready_[shuffle_->below(ready_.size())]);
     Thread* thread = ready_.front();
     ready_.pop_front();
     if (thread->wait.what == Wait::For::kDescriptors) {

@@ -135,6 +135,8 @@ class Scheduler {
   // then.
   Thread* next(Nanos horizon);
   Nanos next_deadline() const;
+  // From now on any thread that is ready may be the next, and not only the one that has waited longest.
+  void shuffle_threads(uint64_t seed) { shuffle_.emplace(seed); }
 
  private:
   template <typename Condition>
@@ -142,11 +144,12 @@ class Scheduler {
   void wake_due();
   void poll_descriptors();
   bool interrupt(Thread& thread);
-  void offer_signals_to_main_threads();
+  bool offer_signals_to_main_threads();  // returns whether one takes a signal, and so runs next
   bool wake_for_signal();
   void report_time_left(const Thread& thread) const;
 
   sim::Random random_;
+  std::optional<sim::Random> shuffle_;
   pid_t next_shown_id_;
   std::map<pid_t, pid_t> shown_ids_, real_ids_;  // they outlive a process, as its zombie and its group do
   std::list<Process> processes_;

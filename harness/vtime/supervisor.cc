@@ -37,6 +37,8 @@ constexpr uint64_t kRunsPerCheck = 64;
 // The supervisor gives up on a program that makes this many intercepted system calls without ever going idle. That many
 // calls take a few seconds.
 constexpr uint64_t kMostStopsWithoutRest = 250'000;
+// Servers make databases, or load thousands of classes, before they first wait.
+constexpr std::chrono::seconds kServersTimeout{20};
 // How often the supervisor checks on a thread that runs without reaching a ptrace stop. kTickForFullPipes replaces
 // kTick once a write has blocked on a full pipe.
 constexpr Nanos kTick = 10ms, kTickForFullPipes = 250us;
@@ -79,8 +81,13 @@ class PtraceSupervisor final : public Supervisor {
  public:
   // clock_error_ is a small clock offset derived from the seed. Without it all nodes would start at the same
   // nanosecond, and programs that seed a random generator with the time would all draw the same numbers.
-  PtraceSupervisor(pid_t first, pid_t subreaper, uint64_t seed)
-      : scheduler_(seed, subreaper), first_(first), clock_error_(static_cast<int64_t>(sim::draw(seed, {1}) % 100'000)) {
+  PtraceSupervisor(pid_t first, pid_t subreaper, uint64_t seed, Extension* extension)
+      : scheduler_(seed, subreaper),
+        first_(first),
+        extension_(extension),
+        clock_error_(static_cast<int64_t>(sim::draw(seed, {1}) % 100'000)),
+        watchdog_(extension == nullptr ? Watchdog::kTimeout : kServersTimeout) {
+    if (extension != nullptr && sim::draw(seed, {2}) % 2 == 0) scheduler_.shuffle_threads(sim::draw(seed, {3}));
     ::sched_getaffinity(0, sizeof processors_, &processors_);
     scheduler_.add_thread(first, scheduler_.add_process(first, nullptr));
   }
@@ -110,8 +117,8 @@ class PtraceSupervisor final : public Supervisor {
     const Nanos until = run_threads(now);
     if (++runs_ % kRunsPerCheck == 0 && refusal_.empty())
       refusal_ = watchdog_.check_processor_time(scheduler_.processes());
-    if (until == kNever || !refusal_.empty()) return {std::nullopt, refusal_};
-    return {until - uptime, ""};
+    return {until == kNever || !refusal_.empty() ? std::nullopt : std::optional(until - uptime), refusal_,
+            scheduler_.now - uptime};
   }
 
  private:
@@ -172,8 +179,8 @@ class PtraceSupervisor final : public Supervisor {
       page->readings = 0;
     }
     thread.tracee.resume(std::exchange(signal_to_deliver_, 0));
-    std::optional<int> status;
-    while (refusal_.empty() && !(status = thread.tracee.next_status(thread.process->id))) look_at(thread);
+    std::optional<int> status = thread.tracee.own_status();
+    while (!status && refusal_.empty() && !(status = thread.tracee.next_status(thread.process->id))) look_at(thread);
     watchdog_.note_stop();
     if (page != nullptr) {
       const uint64_t readings = std::min(uint64_t{page->readings}, ClockPage::kReadingsPerYield);
@@ -213,7 +220,7 @@ class PtraceSupervisor final : public Supervisor {
     thread.tracee.load_registers();
     switch (const int event = status >> 16) {
       case PTRACE_EVENT_SECCOMP:  // before the first exec, system calls are the harness's own, so let them through
-        return thread.process->clock == nullptr ? Outcome::kPassed : handle_call({scheduler_, thread});
+        return thread.process->clock == nullptr ? Outcome::kPassed : on_call({scheduler_, thread});
       case PTRACE_EVENT_EXEC:
         return on_exec(thread);
       case PTRACE_EVENT_CLONE:
@@ -233,6 +240,11 @@ class PtraceSupervisor final : public Supervisor {
     }
   }
 
+  Outcome on_call(const Call& call) {
+    const std::optional<Outcome> outcome = extension_ == nullptr ? std::nullopt : extension_->handle(call);
+    return outcome ? *outcome : handle_call(call);
+  }
+
   Outcome on_interrupt(Thread& thread) {
     Wait wait{.what = Wait::For::kDescriptors};
     const bool writes = is_writing_call(thread.tracee.call());
@@ -241,8 +253,18 @@ class PtraceSupervisor final : public Supervisor {
     const long call = thread.tracee.call();
     wait.writes_rest = static_cast<long>(thread.tracee.registers.rax) > 0 && call != SYS_sendfile;
     if (wait.writes_rest && call != SYS_write && call != SYS_sendto) return Outcome::kUnsupported;
+    if (extension_ != nullptr) time_full_stream(wait);
     scheduler_.park(thread, std::move(wait));
     return Outcome::kLeft;
+  }
+
+  void time_full_stream(Wait& wait) {
+    scheduler_.now += 1ms;  // or endless output would stop the clock
+    const Nanos limit = extension_->send_timeout(wait.borrowed.front());
+    if (limit > 0ms) wait.until = scheduler_.now + limit;
+    wait.on_timeout = [](Tracee& late) {
+      if (static_cast<long>(late.registers.rax) <= 0) late.answer(-EAGAIN);
+    };
   }
 
   Outcome on_exec(Thread& thread) {
@@ -319,6 +341,7 @@ class PtraceSupervisor final : public Supervisor {
 
   Scheduler scheduler_;
   const pid_t first_;
+  Extension* const extension_;
   const Nanos clock_error_;
   cpu_set_t processors_ = {};  // the processors on which the calling thread may run
   Watchdog watchdog_;
@@ -358,10 +381,11 @@ const std::string& why_unavailable() {
 }
 
 tl::expected<Supervisor::Started, std::string> Supervisor::start(const std::vector<std::string>& argv,
-                                                                 const Subprocess::Options& options, uint64_t seed) {
-  auto launched = launch(argv, options);
+                                                                 const Subprocess::Options& options, uint64_t seed,
+                                                                 Extension* extension) {
+  auto launched = launch(argv, options, extension == nullptr ? nullptr : &extension->rules());
   if (!launched) return tl::unexpected(launched.error());
-  auto supervisor = std::make_unique<PtraceSupervisor>(launched->id, launched->program.subreaper(), seed);
+  auto supervisor = std::make_unique<PtraceSupervisor>(launched->id, launched->program.subreaper(), seed, extension);
   if (!supervisor->has_ticker()) return errno_error("timer_create");
   return Started{std::move(launched->program), std::move(supervisor)};
 }

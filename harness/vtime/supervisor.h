@@ -19,6 +19,7 @@
 #include <tl/expected.hpp>
 #include <vector>
 
+#include "harness/base/call_filter.h"
 #include "harness/base/subprocess.h"
 
 namespace harness::vtime {
@@ -32,6 +33,20 @@ struct Clocks {
   std::chrono::nanoseconds wall{0};       // the wall clock: time since 1970
 };
 
+struct Call;  // calls.h
+enum class Outcome;
+
+// More system calls, for a server (harness/servers/kernel.h). A program that has them may compute for longer without a
+// rest, and under half of the seeds its threads take their turns in a random order.
+class Extension {
+ public:
+  virtual ~Extension() = default;
+  // The calls to stop at. A rule with a condition narrows that of calls.h. The vector must be static.
+  virtual const std::vector<CallRule>& rules() const = 0;
+  virtual std::optional<Outcome> handle(const Call& call) = 0;               // nothing leaves the call to calls.h
+  virtual std::chrono::milliseconds send_timeout(const Fd& descriptor) = 0;  // 0 if it has none
+};
+
 // Only the thread that started the program may call or destroy its Supervisor.
 class Supervisor {
  public:
@@ -43,13 +58,15 @@ class Supervisor {
   };
   // The program does nothing until run() is called.
   static tl::expected<Started, std::string> start(const std::vector<std::string>& argv,
-                                                  const Subprocess::Options& options, uint64_t seed);
+                                                  const Subprocess::Options& options, uint64_t seed,
+                                                  Extension* extension = nullptr);
   virtual ~Supervisor() = default;  // kills all processes of the program
 
   struct Rest {
     // When the program wants to run again, on the monotonic clock. If it is not set, only input wakes the program.
     std::optional<std::chrono::nanoseconds> until;
     std::string refusal;  // why the program cannot continue on virtual time, such as "is no 64-bit program"
+    std::chrono::nanoseconds reached{0};  // its monotonic clock, which may be some milliseconds ahead
   };
   // Runs the program until each of its threads waits for input, or for a time more than 1 ms ahead.
   // `exchange` must write to and read from the program's pipes without blocking, and return whether any bytes moved.

@@ -142,10 +142,7 @@ Outcome on_timer_delete(const Call& call) {
 
 Outcome on_timerfd_create(const Call& call) {
   static_assert(int{TFD_CLOEXEC} == int{EFD_CLOEXEC} && int{TFD_NONBLOCK} == int{EFD_NONBLOCK});
-  Tracee eventfd = call.tracee;
-  eventfd.registers.orig_rax = SYS_eventfd2;
-  eventfd.set_argument(0, 0);
-  if (const auto descriptor = static_cast<int>(call.tracee.run_instead(eventfd)); descriptor >= 0) {
+  if (const auto descriptor = static_cast<int>(call.run_instead(SYS_eventfd2, {0})); descriptor >= 0) {
     const int id = event_id_in(descriptor_info(call.process.id, descriptor));
     if (id < 0) return Outcome::kUnsupported;
     call.scheduler.drop_closed_timers();

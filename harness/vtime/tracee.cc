@@ -6,7 +6,9 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <climits>
 #include <csignal>
+#include <cstring>
 #include <map>
 
 namespace harness::vtime {
@@ -18,7 +20,7 @@ constexpr unsigned long long user_regs_struct::*kArguments[] = {&user_regs_struc
 
 // Returns the wait statuses that waitpid() has reported but no caller has asked for yet, keyed by thread id.
 //
-// Such statuses arise because the supervisor always waits for any tracee. Waiting for a specific process could hang:
+// Such statuses arise because the supervisor waits for any tracee. Waiting for a specific process could hang:
 // the kernel reports its death only after all its threads have been reaped.
 std::map<pid_t, int>& unclaimed_statuses() {
   static thread_local std::map<pid_t, int> statuses;
@@ -40,6 +42,12 @@ std::optional<int> Tracee::next_status(pid_t process) {
     if (thread == id_) return status;
     unclaimed_statuses()[thread] = status;
   }
+}
+
+std::optional<int> Tracee::own_status() const {
+  int status = 0;
+  if (unclaimed_statuses().contains(id_) || ::waitpid(id_, &status, __WALL) != id_) return std::nullopt;
+  return status;
 }
 
 int Tracee::await_status() {
@@ -86,6 +94,18 @@ bool Tracee::read(Address from, void* to, size_t size) const {
 bool Tracee::write(Address to, const void* from, size_t size) const {
   const iovec ours{const_cast<void*>(from), size}, theirs{reinterpret_cast<void*>(to), size};
   return ::process_vm_writev(id_, &ours, 1, &theirs, 1, 0) == static_cast<ssize_t>(size);
+}
+
+std::string Tracee::text_at(Address from) const {
+  std::string text;
+  char page[PAGE_SIZE];  // the next one may not be mapped
+  for (size_t size = PAGE_SIZE - from % PAGE_SIZE; text.size() < PATH_MAX && read(from + text.size(), page, size);
+       size = PAGE_SIZE) {
+    const size_t length = ::strnlen(page, size);
+    text.append(page, length);
+    if (length < size) break;
+  }
+  return text;
 }
 
 uint64_t Tracee::argument(int index) const { return registers.*kArguments[index]; }

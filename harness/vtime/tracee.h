@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <utility>
 
 namespace harness::vtime {
@@ -24,6 +25,9 @@ class Tracee {
   // Waits for the thread's next stop or its end, and returns the status of waitpid(2). Returns nothing if a signal
   // interrupted the wait. `process` is needed because a thread that calls exec takes the id of its process.
   std::optional<int> next_status(pid_t process);
+  // The same, but quicker among many tracees. If the whole process ends or calls exec, it may wait until a signal
+  // comes.
+  std::optional<int> own_status() const;
   int await_status();  // waits for the thread's next stop or its end, even if signals interrupt the wait
   void await_end();
   // Waits for the next stop or end of any tracee. Returns its id and its status; the id is -1 if there is no tracee.
@@ -38,6 +42,7 @@ class Tracee {
 
   bool read(Address from, void* to, size_t size) const;
   bool write(Address to, const void* from, size_t size) const;
+  std::string text_at(Address from) const;  // up to its zero byte, for a path
   // Reads a value from the thread's memory. Returns zeros if the address is bad.
   template <typename T>
   T get(Address from) const {

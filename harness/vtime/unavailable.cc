@@ -10,7 +10,7 @@ const std::string& why_unavailable() {
 
 tl::expected<Supervisor::Started, std::string> Supervisor::start(const std::vector<std::string>& /*argv*/,
                                                                  const Subprocess::Options& /*options*/,
-                                                                 uint64_t /*seed*/) {
+                                                                 uint64_t /*seed*/, Extension* /*extension*/) {
   return tl::unexpected(why_unavailable());
 }
 

@@ -54,15 +54,15 @@ std::string Watchdog::check_processor_time(std::list<Process>& processes) {
     unpaid_ += used - std::exchange(process.processor_time, used);
   }
   unpaid_ = std::max(Nanos(0), unpaid_ - std::exchange(paid_, Nanos(0)));
-  if (unpaid_ <= kTimeout) return "";
-  return "is still busy after " + std::to_string(kTimeout.count()) + " s of processor time, and hardly ever waits";
+  if (unpaid_ <= timeout_) return "";
+  return "is still busy after " + std::to_string(timeout_.count()) + " s of processor time, and hardly ever waits";
 }
 
 std::string Watchdog::check_sleep(long call) {
   const auto now = std::chrono::steady_clock::now();
   if (!asleep_since_) asleep_since_ = now;
-  if (now - *asleep_since_ <= kTimeout) return "";
-  return "has waited for " + std::to_string(kTimeout.count()) + " s in " + name_of_call(call) +
+  if (now - *asleep_since_ <= timeout_) return "";
+  return "has waited for " + std::to_string(timeout_.count()) + " s in " + name_of_call(call) +
          ", which virtual time does not provide";
 }
 

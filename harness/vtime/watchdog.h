@@ -38,6 +38,7 @@ class Watchdog {
   // blocked in the kernel for this long in real time. The allowance grows when virtual time passes, and when the
   // program writes output.
   static constexpr std::chrono::seconds kTimeout{4};
+  explicit Watchdog(std::chrono::seconds timeout) : timeout_(timeout) {}
 
   void pay_for_time(std::chrono::nanoseconds virtual_time) { paid_ += 2 * virtual_time; }
   void pay_for_output() { paid_ += std::chrono::milliseconds(500); }
@@ -49,6 +50,7 @@ class Watchdog {
   std::string check_sleep(long call);
 
  private:
+  const std::chrono::seconds timeout_;
   // CPU time granted since the last check; any unused part expires at the next check.
   std::chrono::nanoseconds paid_{0};
   std::chrono::nanoseconds unpaid_{0};

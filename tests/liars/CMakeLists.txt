@@ -39,5 +39,13 @@ add_test(NAME Liars.awkward.dynamos COMMAND ${liars} $<TARGET_FILE:harness> --aw
   "^(cart,quorums|register,siblings|.*exits-on).*:none")
 set_tests_properties(Liars.crossed.sample Liars.awkward.sample Liars.awkward.habits Liars.awkward.dynamos
   PROPERTIES LABELS slow TIMEOUT 300)
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
+  add_test(NAME Liars.simulated.sample COMMAND ${liars} $<TARGET_FILE:harness> --simulated . 6 1)
+  set_tests_properties(Liars.simulated.sample PROPERTIES LABELS slow TIMEOUT 300)
+  foreach(seed RANGE 2 6)
+    add_test(NAME Liars.simulated.${seed} COMMAND ${liars} $<TARGET_FILE:harness> --simulated . 40 ${seed})
+    set_tests_properties(Liars.simulated.${seed} PROPERTIES LABELS long TIMEOUT 1800)
+  endforeach()
+endif()
 add_test(NAME Liars.EveryWorkloadHasARow COMMAND ${liars} $<TARGET_FILE:harness> --every-workload)
 set_tests_properties(Liars.EveryWorkloadHasARow PROPERTIES LABELS system)

@@ -19,9 +19,10 @@ class Case:
     habit: str  # a lie, an awkward habit, or "honest"
     layout: str = "all"  # see node.py
     nemesis: str = ""  # beside the kill that the habit may need
+    simulated_seed: int = 0  # 0: a target file runs on real processes
 
     def __str__(self) -> str:
-        return f"{self.row}:{self.habit}:{self.layout}:{self.nemesis}"
+        return f"{self.row}:{self.habit}:{self.layout}:{self.nemesis}" + f":{self.simulated_seed}" * bool(self.simulated_seed)
 
     def wipes_memory(self) -> bool:
         """A Maelstrom node has no disk, so the test store really loses its data when it is killed."""
@@ -109,9 +110,10 @@ def fault_flags(case: Case) -> list[str]:
 
 
 def run(harness: str, case: Case, folder: Path) -> Run:
-    command = [harness, "run", *store_flags(folder, case), *fault_flags(case), "--nodes", "3", "--seed", "1", "--json"]
+    command = [harness, "run", *store_flags(folder, case), *fault_flags(case), "--nodes", "3", "--json"]
     shortest = 8000 if case.nemesis == "all" else 3000 if case.nemesis else 2000 if "--sim" in command else 1500
     shortest = max(shortest, 6000) if "membership" in " ".join(command) else shortest  # nodes join before one leaves
+    command += ["--sim", "--seed", str(case.simulated_seed)] if case.simulated_seed else ["--seed", "1"]
     for limit in (shortest, 2 * shortest, 4 * shortest):  # some nemeses keep away from each other
         done = subprocess.run([*command, "--time-limit", f"{limit}ms"], cwd=folder, capture_output=True, text=True)
         if done.returncode <= UNKNOWN or "leaves no time" not in done.stderr:

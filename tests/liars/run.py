@@ -8,6 +8,8 @@ the lie, and stay so under every nemesis. A correct store with an awkward habit 
     run.py HARNESS --awkward PATTERN [COUNT SEED]
                                            runs the liars, or the awkward stores, under each nemesis: the cases whose name
                                            ROW:HABIT:LAYOUT:NEMESIS matches the regular expression, or a sample of them
+    run.py HARNESS --simulated PATTERN COUNT SEED
+                                           runs COUNT cases of each of the two in the simulated world, each with another seed
     run.py HARNESS --every-workload        fails if the harness has a workload or a nemesis that table.py lacks
 
 The folder of a run with a wrong verdict is kept.
@@ -22,10 +24,11 @@ import subprocess
 import sys
 import tempfile
 from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
 from pathlib import Path
 
 from case import INVALID, UNKNOWN, VALID, Case, Run, run
-from table import AWKWARD, ELSEWHERE, MAELSTROM, NEMESES, TARGET_FILES, UNDECIDED, Proofs, Row
+from table import AWKWARD, ELSEWHERE, MAELSTROM, NEMESES, ONLY_REAL, TARGET_FILES, UNDECIDED, Proofs, Row
 
 ROWS: dict[str, Row] = TARGET_FILES | {f"maelstrom,{workload}": row for workload, row in MAELSTROM.items()}
 
@@ -96,6 +99,12 @@ def under_each_nemesis(awkward: bool) -> list[Case]:
     return [case for case in cases if not (case.wipes_memory() if awkward else case.nemesis == "none")]
 
 
+def simulated(awkward: bool, pattern: str, count: int, draw: random.Random) -> list[Case]:
+    cases = [case for case in under_each_nemesis(awkward) if case.row in TARGET_FILES and case.nemesis not in ONLY_REAL]
+    cases = [case for case in cases if re.search(pattern, str(case))]
+    return [replace(case, simulated_seed=draw.randrange(1, 10**6)) for case in (draw.choices(cases, k=count) if cases else [])]
+
+
 def try_row(harness: str, name: str, only: list[str]) -> bool:
     cases = [(lie, "all") for lie in ("honest", *ROWS[name], *UNDECIDED.get(name, ()))]
     if "keeps-nothing" in ROWS[name]:
@@ -126,6 +135,9 @@ match sys.argv[1:]:
         if wanted[1:-1] in ROWS and "TEST_SAMPLE" in os.environ:  # a whole row takes too long for CI
             sample = ["4", os.environ["TEST_SAMPLE"]]
         sys.exit(not try_cases(program, random.Random(sample[1]).sample(chosen, int(sample[0])) if sample else chosen))
+    case [program, "--simulated", wanted, number, seed]:
+        sides = [simulated(is_awkward, wanted, int(number), random.Random(seed)) for is_awkward in (False, True)]
+        sys.exit(not try_cases(program, sides[0] + sides[1]))
     case [program, row_name, *lies]:
         sys.exit(not try_row(program, row_name, lies))
     case _:

@@ -184,6 +184,7 @@ NEMESES = {
     "messages": "^maelstrom",
     **dict.fromkeys(("change-at-ack", "kill-ackers", "kill-storage", "bad-storage", "upgrade"), NO_ROW),
 }
+ONLY_REAL = ("drop-acks", "narrow-links", "damaged-files", "old-disk")  # for target files
 
 # Correct stores and clients with an awkward habit: the habit, the layout, and a regular expression for the rows.
 LAGGING, PLAIN = "^(register|counter|set|g-set|log),eventual", "^(register|counter),linearizable"

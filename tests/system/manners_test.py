@@ -48,8 +48,9 @@ class ReceivedSchedules(InFolder):
         (self.folder / "t.toml").write_text('workloads = ["set"]\n[node]\ncommand = ["true", "x"]\n[client]\ncommand = ["true"]\n')
         for setting, shown in (("mend=./a.so", "a.so"), ("upgrade-from=./old", "old"), ("target=t.toml", "true x")):
             self.receive(setting)
-            self.assertRegex(self.shell(REPLAYS[0], 254), rf"your rights:\n(  .*\n)*  .*{shown}")
-            self.assertNotIn("your rights", self.shell(f"{REPLAYS[0]} --{setting}", 254))
+            code = 255 if "target" in setting else 254  # its node ends at once; the other files are missing
+            self.assertRegex(self.shell(REPLAYS[0], code), rf"your rights:\n(  .*\n)*  .*{shown}")
+            self.assertNotIn("your rights", self.shell(f"{REPLAYS[0]} --{setting}", code))
 
     def test_shrink_writes_through_no_link(self) -> None:
         self.receive("nodes=3")

@@ -110,13 +110,13 @@ void search_seeds(const CampaignSettings& settings, const System& system, uint64
     if (const std::string lack = lacking_evidence(played->judgement, drawn); !lack.empty())
       report("unknown", in_one_field(lack));
     for (const std::string& what : left_out_of(played->judgement)) report("untested", in_one_field(what));
-    if (drawn.cluster.program.empty()) {
+    if (system.dumps_everything()) {
       for (const std::string& each : combinations_in(played->history, played->background)) report("reached", each);
     }
     std::string results = fmt::format("{}{}{}", played->virtual_time.count(), kField, played->events);
     for (const FailureClass& failure : played->failures) {
       results += fmt::format("{}{}={}", kField, failure.checker, failure.anomaly);
-      if (failure.checker == "crashes" && !drawn.cluster.program.empty())
+      if (failure.checker == "crashes" && !system.dumps_everything())
         report("crashed", in_one_field(first_witness(failure, played->judgement).explanation));
     }
     report("done", results);
@@ -390,6 +390,7 @@ tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, c
   const nemesis::Schedule original = executed_schedule(failing, first->history, first->faults);
   options.proof = lines_of_events(witness.events, first->history, original);
   options.usual = default_settings(system);
+  options.keeps_convergence_limit = system.can(Capability::kBlackBox);
   RunSettings settings = failing;
   settings.schedule = original;
   // Reset the settings for generating operations, because the schedule now lists every operation. Keep the number of

@@ -108,4 +108,7 @@ tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, c
                                                    const std::filesystem::path& directory,
                                                    const std::function<void(const Shrunk&)>& progress);
 
+// Each run of a database takes seconds.
+inline std::string usual_shrink_time(const System& system) { return system.can(Capability::kBlackBox) ? "3m" : "30s"; }
+
 }  // namespace harness

@@ -53,6 +53,15 @@ std::vector<FailureClass> classes_of(const checkers::Judgement& judgement, bool 
   return all;
 }
 
+void watch_background(Session& session, BackgroundWork& background) {
+  session.simulated()->world().watch_disks([&](const node::Persist& write) {
+    if (write.cause.kind == node::Cause::Kind::kHandoff) background.handoffs.push_back(session.recorder().now());
+    if (write.cause.kind == node::Cause::Kind::kReap ||
+        (write.table == node::Table::kRecords && write.value && node::is_tombstone(*write.value)))
+      background.tombstones.push_back(session.recorder().now());
+  });
+}
+
 }  // namespace
 
 void add_classes(std::set<FailureClass>& classes, const std::string& checker,
@@ -77,8 +86,8 @@ tl::expected<Played, std::string> play(const RunSettings& settings, const System
   auto schedule = schedule_of(settings);
   if (!schedule) return tl::unexpected(schedule.error());
   Played played;
-  maelstrom::Cluster* programs = nullptr;  // stays null if the nodes are the built-in store
-  const auto enough = [&] { return programs != nullptr && options.enough && options.enough(programs->said()); };
+  const std::vector<maelstrom::Said>* said = nullptr;  // stays null if the nodes are the built-in store
+  const auto enough = [&] { return said != nullptr && options.enough && options.enough(*said); };
   Session::Options setup{.schedule = std::move(*schedule)};
   setup.watcher.interrupted = enough;
   if (!options.directory.empty()) {
@@ -88,19 +97,14 @@ tl::expected<Played, std::string> play(const RunSettings& settings, const System
   const auto made = Session::create(settings, system, std::move(setup));
   if (!made) return tl::unexpected(made.error().message);
   Session& session = **made;
-  programs = session.simulated()->programs();
+  said = session.testbed().said();
+  maelstrom::Cluster* programs = session.simulated() ? session.simulated()->programs() : nullptr;
   std::optional<ProgramOutput> output;
   if (programs != nullptr && !options.directory.empty())
     output.emplace(session, *programs, options.directory, [](const std::string&) {});
 
   if (auto done = session.start_nodes(); !done) return tl::unexpected(done.error().message);
-  sim::World& world = session.simulated()->world();
-  world.watch_disks([&](const node::Persist& write) {
-    if (write.cause.kind == node::Cause::Kind::kHandoff) played.background.handoffs.push_back(session.recorder().now());
-    if (write.cause.kind == node::Cause::Kind::kReap ||
-        (write.table == node::Table::kRecords && write.value && node::is_tombstone(*write.value)))
-      played.background.tombstones.push_back(session.recorder().now());
-  });
+  if (said == nullptr && options.only.empty()) watch_background(session, played.background);
   if (auto done = session.run_phases(); !done) return tl::unexpected(done.error().message);
   if (programs != nullptr && options.at_the_end) options.at_the_end(*programs);
   const Testbed& testbed = session.testbed();
@@ -118,13 +122,15 @@ tl::expected<Played, std::string> play(const RunSettings& settings, const System
   // Run the checkers on one thread, because a search already runs one process per processor.
   played.judgement = session.judge(played.history, 1, how);
   if (Signals::interrupted()) return tl::unexpected(std::string("interrupted"));
-  played.failures = classes_of(played.judgement, programs != nullptr);
+  played.failures = classes_of(played.judgement, said != nullptr);
   played.faults = session.phases().faults().executed();
-  played.trace_hash = world.hash();
-  played.events = world.events();
-  if (const auto& budget = world.budget()) played.budget_used = budget->most_used();
-  played.virtual_time = world.now();
-  if (programs != nullptr) played.said = programs->said();
+  played.trace_hash = *testbed.trace_hash();
+  played.virtual_time = session.environment().loop.now().time_since_epoch();
+  if (said != nullptr) played.said = *said;
+  if (const SimulatedTestbed* simulated = session.simulated()) {
+    played.events = simulated->world().events();
+    if (const auto& budget = simulated->world().budget()) played.budget_used = budget->most_used();
+  }
   return played;
 }
 

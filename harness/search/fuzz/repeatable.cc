@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "harness/base/printable.h"
 #include "harness/base/signals.h"
 #include "harness/maelstrom/own_timers.h"
 #include "harness/report/terminal.h"
@@ -24,7 +25,8 @@ std::string excerpt(const std::string& line, const std::string& other) {
   const auto differs = static_cast<size_t>(here - line.begin());
   size_t begin = line.size() <= kWidth || differs <= kBefore ? 0 : differs - kBefore;
   while (begin > 0 && (line[begin] & 0xC0) == 0x80) --begin;  // do not cut a UTF-8 character
-  return (begin > 0 ? "…" : "") + clip(std::string_view(line).substr(begin), kWidth);
+  return (begin > 0 ? "…" : "") +
+         clip(on_one_line(line) == line ? line.substr(begin) : escaped(line.substr(begin)), kWidth);
 }
 
 double seconds(const Said& said) { return std::chrono::duration<double>(said.at).count(); }

@@ -212,6 +212,32 @@ void draw_for_elections(RunSettings& s, const SwarmFrame& frame, Random& random)
   (aimed ? draw_faults_at_takeovers : draw_faults_at_any_time)(s, frame, random);
 }
 
+// For the store of a target file. Its settings stay as the file has them, and faults outlast its elections.
+RunSettings draw_for_servers(const SwarmFrame& frame, const System& system, uint64_t seed, Random& random) {
+  constexpr Likely kUsual[] = {{"partition", 60},  {"kill", 25},       {"pause", 25},
+                               {"power-loss", 30}, {"slow-links", 10}, {"reset-connections", 10}};
+  const std::string workload = frame.workload.empty() ? one_of(system.traits().data, random) : frame.workload;
+  RunSettings s =
+      settings_of({{"sim", ""}, {"workload", workload}}, system).value_or(default_settings(system, workload));
+  s.sim = true;
+  s.cluster.seed = seed;
+  s.require_availability = frame.require_availability;
+  s.nemeses = named_or(kUsual, frame, random);
+  const Millis unit = std::max(Millis(500), nemesis::outlasting(s.elects_within));
+  s.fault_length = unit * between(1, 4, random) / 2;
+  s.nemesis_interval = *s.fault_length + unit;
+  s.time_limit = frame.time_limit.value_or(s.nemesis_interval * between(2, 3, random));
+  if (system.traits().has_leader && random.chance(50)) s.aim = nemesis::kLeader;
+  spread_over_the_run(between(30, 120, random), s);
+  s.concurrency = between(3, 6, random);
+  if (workload != "custom") s.keys = std::max(workloads::find_workload(workload)->least_keys, between(1, 3, random));
+  if (random.chance(30)) s.world.longest_latency = std::chrono::milliseconds(20);
+  if (random.chance(30)) s.world.longest_sync = std::chrono::milliseconds(20);
+  (void)read_flags(frame.flags, s);
+  s.cluster.spares = spares_needed(s);
+  return s;
+}
+
 bool is_possible(const RunSettings& s, const System& system) {
   return validate(s, system) && nemesis::fits_at_full_pace(nemesis_settings(s));
 }
@@ -280,6 +306,7 @@ void draw_combination(RunSettings& s, const SwarmFrame& frame, const System& sys
 }
 
 RunSettings draw_candidate(const SwarmFrame& frame, const System& system, uint64_t seed, Random& random) {
+  if (system.can(Capability::kBlackBox)) return draw_for_servers(frame, system, seed, random);
   RunSettings s = default_settings(system);
   s.sim = true;
   s.cluster.seed = seed;
@@ -347,7 +374,7 @@ RunSettings draw_swarm(const SwarmFrame& frame, const System& system, uint64_t s
     RunSettings s = draw_candidate(frame, system, seed, random);
     // Picks new random settings if these contradict each other or leave no time for a fault.
     if (!is_possible(s, system)) continue;
-    if (!frame.program.empty()) return s;
+    if (!system.dumps_everything()) return s;
     // New random choices belong here at the end, so that they do not change the earlier choices of a seed.
     if (random.chance(25)) {
       s.coordination = "client";

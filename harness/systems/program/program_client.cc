@@ -1,7 +1,6 @@
 #include "harness/systems/program/program_client.h"
 
 #include <fmt/format.h>
-#include <sys/resource.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -12,8 +11,6 @@
 #include <optional>
 #include <utility>
 
-#include "harness/base/event_ptr.h"
-#include "harness/base/subprocess.h"
 #include "harness/systems/program/client_channel.h"
 #include "harness/systems/program/json_script.h"
 
@@ -29,13 +26,7 @@ class ProgramConnector::Process {
  public:
   // Set `waits` if the client program pings nodes that may still be starting. The program is then not killed at once
   // for answering late.
-  Process(event_base* base, const std::vector<std::string>& command, bool waits)
-      : command_(command), waits_(waits), base_(base) {
-    deadline_.reset(evtimer_new(
-        base, [](evutil_socket_t, short, void* self) { static_cast<Process*>(self)->late(); }, this));
-    deferred_.reset(evtimer_new(
-        base, [](evutil_socket_t, short, void* self) { static_cast<Process*>(self)->deliver(); }, this));
-  }
+  Process(Io& io, const std::vector<std::string>& command, bool waits) : command_(command), waits_(waits), io_(io) {}
   ~Process() { end(); }
 
   void send(const Host& host, const Request& request, std::chrono::milliseconds timeout, Connection::Done done) {
@@ -57,8 +48,8 @@ class ProgramConnector::Process {
       return lose("client program: " + why, sent <= 0 ? Script::Loss::kNotSent : Script::Loss::kNoAnswer);
     }
     awaits_answer_ = true;
-    const timeval tv{timeout.count() / 1000, timeout.count() % 1000 * 1000};
-    event_add(deadline_.get(), &tv);
+    program_->wake();
+    deadline_.arm(timeout);
   }
 
   // Starts the program ahead of its first operation. If the start fails, that operation reports the error.
@@ -67,8 +58,8 @@ class ProgramConnector::Process {
   }
 
   void cancel() {
-    event_del(deadline_.get());
-    event_del(deferred_.get());
+    deadline_.disarm();
+    deferred_.disarm();
     awaits_answer_ = false;
     if (std::exchange(done_, nullptr)) end();
   }
@@ -84,17 +75,14 @@ class ProgramConnector::Process {
     channel_ = std::move(*channel);
     log_ = host.log.parent_path() / "clients.log";
     const Fd errors = open_to_append(log_.c_str());
-    auto program = Subprocess::start(
+    auto program = io_.start(
         command_, {.input = theirs.get(), .output = theirs.get(), .errors = errors.get(), .search_path = true});
     if (!program) return "client program: " + program.error();
-    program_.emplace(std::move(*program));
-    started_ = std::chrono::steady_clock::now();
+    program_ = std::move(*program);
+    started_ = io_.loop().now();
     has_answered_ = false;
     to_drop_ = 0;
-    readable_.reset(event_new(
-        base_, channel_.reader().fd(), EV_READ | EV_PERSIST,
-        [](evutil_socket_t, short, void* self) { static_cast<Process*>(self)->on_readable(); }, this));
-    event_add(readable_.get(), nullptr);
+    readable_ = io_.watch(channel_.reader().fd(), Io::Ready::kToRead, [this] { on_readable(); });
     return "";
   }
 
@@ -133,12 +121,13 @@ class ProgramConnector::Process {
   }
 
   void on_readable() {
+    program_->wake();
     if (std::optional<std::string> answer = read_answer()) {
       awaits_answer_ = false;
       result_.answered = true;
       result_.reply.kind = Reply::Kind::kString;
       result_.reply.text = std::move(*answer);
-      event_del(deadline_.get());
+      deadline_.disarm();
       return deliver();
     }
     if (!channel_.reader().closed() && channel_.reader().unfinished() <= kLongestLine) return;
@@ -151,7 +140,7 @@ class ProgramConnector::Process {
   // Handles a time-out by killing the client program. A program that started less than kLongestStart ago is spared if
   // it has never answered, or if waits_ is set. Its late answer is then dropped.
   void late() {
-    if ((!has_answered_ || waits_) && std::chrono::steady_clock::now() - started_ < kLongestStart) {
+    if ((!has_answered_ || waits_) && io_.loop().now() - started_ < kLongestStart) {
       ++to_drop_;
     } else {
       end();
@@ -162,12 +151,12 @@ class ProgramConnector::Process {
 
   // Reports the lost request from the event loop, so that the callback never runs inside send().
   void lose(std::string why, Script::Loss loss = Script::Loss::kNoAnswer) {
-    event_del(deadline_.get());
+    deadline_.disarm();
     awaits_answer_ = false;
     result_.answered = false;
     result_.loss = loss;
     result_.why = std::move(why);
-    event_active(deferred_.get(), EV_TIMEOUT, 1);
+    deferred_.arm({});
   }
 
   // The callback `done` may send the next request or destroy this object, so no member is used after calling it.
@@ -179,15 +168,15 @@ class ProgramConnector::Process {
 
   const std::vector<std::string>& command_;
   const bool waits_;
-  event_base* base_;
-  std::optional<Subprocess> program_;
+  Io& io_;
+  std::unique_ptr<Io::Program> program_;
   ClientChannel channel_;
   std::filesystem::path log_;
   std::string stray_;  // for the next outcome
   bool awaits_answer_ = false;
-  EventPtr readable_;
-  EventPtr deadline_;
-  EventPtr deferred_;
+  std::unique_ptr<Io::Watch> readable_;
+  Timer deadline_{io_.loop(), [this] { late(); }};
+  Timer deferred_{io_.loop(), [this] { deliver(); }};
   std::chrono::steady_clock::time_point started_;
   bool has_answered_ = false;  // the program has answered at least once since it was started
   int to_drop_ = 0;            // late answers that are still to come
@@ -215,21 +204,16 @@ class ProgramConnection : public Connection {
 
 }  // namespace
 
-ProgramConnector::ProgramConnector(event_base* base, std::vector<std::string> command)
-    : base_(base), command_(std::move(command)) {
+ProgramConnector::ProgramConnector(Io& io, std::vector<std::string> command) : io_(io), command_(std::move(command)) {
   // Each program takes several descriptors, so the usual limit of 1,024 is too low for hundreds of clients.
-  constexpr rlim_t kDescriptors = 8'192;
-  rlimit files{};
-  getrlimit(RLIMIT_NOFILE, &files);
-  files.rlim_cur = std::clamp(kDescriptors, files.rlim_cur, files.rlim_max);
-  setrlimit(RLIMIT_NOFILE, &files);
+  allow_descriptors(8'192);
 }
 
 ProgramConnector::~ProgramConnector() = default;
 
 std::unique_ptr<Connection> ProgramConnector::connect(const Host& host, const std::vector<Request>& /*greeting*/,
                                                       uint64_t client) {
-  if (client == 0) return std::make_unique<ProgramConnection>(std::make_shared<Process>(base_, command_, true), host);
+  if (client == 0) return std::make_unique<ProgramConnection>(std::make_shared<Process>(io_, command_, true), host);
   return std::make_unique<ProgramConnection>(process_of(client), host);
 }
 
@@ -237,7 +221,7 @@ void ProgramConnector::expect(uint64_t client, const Host& host) { process_of(cl
 
 std::shared_ptr<ProgramConnector::Process>& ProgramConnector::process_of(uint64_t client) {
   std::shared_ptr<Process>& process = processes_[client];
-  if (!process) process = std::make_shared<Process>(base_, command_, false);
+  if (!process) process = std::make_shared<Process>(io_, command_, false);
   return process;
 }
 

@@ -9,15 +9,14 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/io.h"
 #include "harness/systems/connection.h"
-
-struct event_base;
 
 namespace harness {
 
 class ProgramConnector : public Connector {
  public:
-  ProgramConnector(event_base* base, std::vector<std::string> command);
+  ProgramConnector(Io& io, std::vector<std::string> command);
   ~ProgramConnector() override;
   std::unique_ptr<Connection> connect(const Host& host, const std::vector<Request>& greeting, uint64_t client) override;
 
@@ -28,7 +27,7 @@ class ProgramConnector : public Connector {
  private:
   std::shared_ptr<Process>& process_of(uint64_t client);
 
-  event_base* base_;
+  Io& io_;
   const std::vector<std::string> command_;
   // The process of each client, which serves all of that client's connections. The harness itself (client 0) is the
   // exception: it queries nodes in parallel, so it gets one process per connection.

@@ -125,7 +125,7 @@ ClusterSettings settings_for_workload(const std::string& workload, const TargetF
 Traits traits_of(const TargetFile& target) {
   using std::chrono::seconds;
   Traits traits{.name = target.name,
-                .capabilities = {Capability::kBlackBox},
+                .capabilities = {Capability::kBlackBox, Capability::kSimulation},
                 .data = target.workloads,
                 .nodes = target.nodes,
                 .memory_mb = target.memory_mb,
@@ -187,12 +187,12 @@ class ProgramTarget : public System {
     return launch;
   }
 
-  std::unique_ptr<Connector> connector(event_base* base, const std::vector<Host>& hosts,
+  std::unique_ptr<Connector> connector(Io& io, const std::vector<Host>& hosts,
                                        const ClusterSettings& settings) const override {
     const Protocol protocol = target_.requests.protocol;
     if (protocol != Protocol::kNone)
-      return std::make_unique<SocketConnector>(base, protocol == Protocol::kHttp ? http_wire() : resp_wire());
-    return std::make_unique<ProgramConnector>(base,
+      return std::make_unique<SocketConnector>(io, protocol == Protocol::kHttp ? http_wire() : resp_wire());
+    return std::make_unique<ProgramConnector>(io,
                                               *fill_in(target_.client, client_placeholders(target_, settings, hosts)));
   }
   std::unique_ptr<Script> script(const workloads::Operation& operation) const override {

@@ -10,10 +10,11 @@ namespace harness {
 namespace {
 
 Traits redis_traits() {
-  Traits traits{.name = "redis",
-                .capabilities = {Capability::kRestart, Capability::kBlackBox, Capability::kOneCopy},
-                .data = {"register", "counter", "set"},
-                .nodes = 1};
+  Traits traits{
+      .name = "redis",
+      .capabilities = {Capability::kRestart, Capability::kBlackBox, Capability::kOneCopy, Capability::kSimulation},
+      .data = {"register", "counter", "set"},
+      .nodes = 1};
   traits.settings.replicas = traits.settings.read_quorum = traits.settings.write_quorum = 1;
   traits.settings.mode = "lin";
   traits.settings.storage = "aof";

@@ -25,6 +25,13 @@ foreach(subject PowerLoss DamagedFiles Network Clocks TargetFiles Syncing AllSyn
 endforeach()
 set_tests_properties(RealFaults.AllSyncing RealFaults.Long PROPERTIES LABELS long TIMEOUT 1200)
 
+foreach(subject Tcp Disk Limits Runs Real Long)
+  add_test(NAME SimulatedStores.${subject} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/simulated_test.py -v ${subject})
+  set_tests_properties(SimulatedStores.${subject} PROPERTIES LABELS system TIMEOUT 600
+    SKIP_REGULAR_EXPRESSION "OK \\(skipped=" ENVIRONMENT HARNESS_FAULTS=$<TARGET_FILE:harness-faults>)
+endforeach()
+set_tests_properties(SimulatedStores.Long PROPERTIES LABELS long TIMEOUT 1800)
+
 # Ten runs of two minutes for each configuration of the built-in node, four at a time.
 foreach(storage lmdb redis)
   foreach(mode sloppy strict)

@@ -53,7 +53,7 @@ class ClientsTest : public testing::Test {
   std::unique_ptr<Recorder> recorder_ = fake::make_recorder(scratch_, loop_);
   std::vector<std::unique_ptr<fake::Node>> nodes_;
   std::vector<Host> hosts_;
-  SocketConnector connector_{loop_.base()};
+  SocketConnector connector_{loop_};
   std::unique_ptr<DrawnOperations> operations_;
   std::unique_ptr<Clients> clients_;
 };

@@ -18,7 +18,7 @@ class QuietTest : public testing::Test {
     fake::Node n2(loop_, std::move(second));
     std::vector<Host> hosts = fake::hosts_of({&n1, &n2});
     fake::FakeSystem system;
-    SocketConnector connector(loop_.base());
+    SocketConnector connector(loop_);
     const Roster all;
     Replicas replicas(loop_, connector, system, hosts, all, std::chrono::seconds(1));
     ConvergenceOptions options;

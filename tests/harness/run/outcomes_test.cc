@@ -105,7 +105,7 @@ TEST_P(EndOfAWrite, IsRecordedAsFailOnlyIfNoReplicaCanHaveIt) {
   workload.sample = path.operation();
   auto recorder = fake::make_recorder(scratch, loop);
   DrawnOperations operations(workload, {.clients = 1, .nodes = hosts.size(), .rate = 0, .seed = 1});
-  SocketConnector connector(loop.base());
+  SocketConnector connector(loop);
   Clients clients(loop, connector, system, hosts, workload, operations, *recorder,
                   {.concurrency = 1, .request_timeout = 40ms, .mode = "sloppy"});
   clients.start();

@@ -41,7 +41,7 @@ class Redirects : public testing::Test {
     DrawnOperations operations(*workload, {.clients = 1, .nodes = 2, .rate = 1, .seed = 1});
     ClusterSettings cluster;
     cluster.request_timeout = std::chrono::seconds(10);
-    const auto connector = (*system)->connector(loop_.base(), hosts, cluster);
+    const auto connector = (*system)->connector(loop_, hosts, cluster);
     Clients clients(loop_, *connector, **system, hosts, *workload, operations, *recorder,
                     {.concurrency = 1, .request_timeout = std::chrono::seconds(10)});
     if (final) {

@@ -10,6 +10,7 @@
 #include <optional>
 #include <stdexcept>
 
+#include "harness/base/event_loop.h"
 #include "tests/harness/systems/servers.h"
 
 namespace harness {
@@ -37,13 +38,13 @@ class ClientTest : public testing::Test {
 
   template <typename Condition>
   void run_until(Condition condition) {
-    while (!condition()) event_base_loop(loop_.get(), EVLOOP_ONCE);
+    while (!condition()) event_base_loop(loop_.base(), EVLOOP_ONCE);
   }
 
   // Sends a request over HTTP to a server that returns `answer` and closes.
   Client::Outcome ask_over_http(const std::string& answer) {
-    ScriptedServer server(loop_.get(), {answer}, false);
-    Client c(loop_.get(), "127.0.0.1", server.port(), {}, http_wire());
+    ScriptedServer server(loop_.base(), {answer}, false);
+    Client c(loop_, "127.0.0.1", server.port(), {}, http_wire());
     const Client::Outcome outcome = ask(c, {"PUT", "/k", "7"});
     EXPECT_NE(server.received().find("PUT /k HTTP/1.0\r\n"), std::string::npos) << server.received();
     EXPECT_NE(server.received().find("Content-Length: 1\r\n\r\n7"), std::string::npos) << server.received();
@@ -51,7 +52,7 @@ class ClientTest : public testing::Test {
   }
 
   Client client(uint16_t port, std::vector<Request> greeting = {}) {
-    return Client(loop_.get(), "127.0.0.1", port, std::move(greeting));
+    return Client(loop_, "127.0.0.1", port, std::move(greeting));
   }
 
   // Waits until a server that was just started answers.
@@ -64,7 +65,7 @@ class ClientTest : public testing::Test {
     }
   }
 
-  Loop loop_{event_base_new()};
+  EventLoop loop_;
 };
 
 TEST_F(ClientTest, AsksARealServerOneThingAfterAnotherOverOneConnection) {
@@ -103,10 +104,10 @@ TEST_F(ClientTest, SendsTheGreetingFirst) {
 }
 
 TEST_F(ClientTest, GreetsEveryConnectionAnew) {
-  ScriptedServer server(loop_.get(), {"+greeted\r\n", "+one\r\n"}, false);
+  ScriptedServer server(loop_.base(), {"+greeted\r\n", "+one\r\n"}, false);
   Client c = client(server.port(), {{"HELLO"}});
   EXPECT_EQ(ask(c, {"PING"}).reply.text, "one");
-  event_base_loop(loop_.get(), EVLOOP_NONBLOCK);  // lets the client see that the server closed
+  event_base_loop(loop_.base(), EVLOOP_NONBLOCK);  // lets the client see that the server closed
   EXPECT_EQ(ask(c, {"PING"}).reply.text, "one");
   const std::string once = "*1\r\n$5\r\nHELLO\r\n*1\r\n$4\r\nPING\r\n";
   EXPECT_EQ(server.received(), once + once);
@@ -123,12 +124,12 @@ TEST_F(ClientTest, ARefusedConnectionMeansNotSent) {
 }
 
 TEST_F(ClientTest, AnAddressThatIsNoneMeansNotSent) {
-  Client c(loop_.get(), "no-address", 1, {});
+  Client c(loop_, "no-address", 1, {});
   EXPECT_EQ(ask(c, {"PING"}).loss, Loss::kNotSent);
 }
 
 TEST_F(ClientTest, ASilentServerMeansNoAnswerAfterTheDeadline) {
-  ScriptedServer silent(loop_.get(), {}, true);
+  ScriptedServer silent(loop_.base(), {}, true);
   Client c = client(silent.port());
   const auto began = std::chrono::steady_clock::now();
   const Client::Outcome outcome = ask(c, {"INCR", "n"}, kSoon);
@@ -141,7 +142,7 @@ TEST_F(ClientTest, ASilentServerMeansNoAnswerAfterTheDeadline) {
 // A paused node's kernel still accepts connections. The client notices the pause because its initial handshake gets no
 // answer, and then does not send the request.
 TEST_F(ClientTest, ASilentServerThatIsToBeGreetedMeansNotSent) {
-  ScriptedServer silent(loop_.get(), {}, true);
+  ScriptedServer silent(loop_.base(), {}, true);
   Client c = client(silent.port(), {{"SESSION", "META", "ON"}});
   const Client::Outcome outcome = ask(c, {"INCR", "n"}, kSoon);
   EXPECT_EQ(outcome.loss, Loss::kNotSent);
@@ -150,7 +151,7 @@ TEST_F(ClientTest, ASilentServerThatIsToBeGreetedMeansNotSent) {
 }
 
 TEST_F(ClientTest, AServerThatClosesUnderARequestMeansNoAnswer) {
-  Listener closing(loop_.get(), [](int fd) { ::close(fd); });
+  Listener closing(loop_.base(), [](int fd) { ::close(fd); });
   Client c = client(closing.port());
   const Client::Outcome outcome = ask(c, {"INCR", "n"});
   EXPECT_FALSE(outcome.answered);
@@ -158,13 +159,13 @@ TEST_F(ClientTest, AServerThatClosesUnderARequestMeansNoAnswer) {
 }
 
 TEST_F(ClientTest, AServerThatClosesDuringTheGreetingMeansNotSent) {
-  Listener closing(loop_.get(), [](int fd) { ::close(fd); });
+  Listener closing(loop_.base(), [](int fd) { ::close(fd); });
   Client c = client(closing.port(), {{"SESSION", "META", "ON"}});
   EXPECT_EQ(ask(c, {"INCR", "n"}).loss, Loss::kNotSent);
 }
 
 TEST_F(ClientTest, ARefusedGreetingMeansNotSent) {
-  ScriptedServer server(loop_.get(), {"-ERR unknown command 'SESSION'\r\n"}, true);
+  ScriptedServer server(loop_.base(), {"-ERR unknown command 'SESSION'\r\n"}, true);
   Client c = client(server.port(), {{"SESSION", "META", "ON"}});
   const Client::Outcome outcome = ask(c, {"INCR", "n"});
   EXPECT_EQ(outcome.loss, Loss::kNotSent);
@@ -188,10 +189,10 @@ TEST_F(ClientTest, AfterATimeoutALateReplyDoesNotAnswerTheNextRequest) {
 }
 
 TEST_F(ClientTest, AConnectionThatBrokeWhileIdleIsMadeAnew) {
-  ScriptedServer server(loop_.get(), {"+one\r\n"}, false);
+  ScriptedServer server(loop_.base(), {"+one\r\n"}, false);
   Client c = client(server.port());
   EXPECT_EQ(ask(c, {"PING"}).reply.text, "one");
-  event_base_loop(loop_.get(), EVLOOP_NONBLOCK);  // lets the client see that the connection was closed
+  event_base_loop(loop_.base(), EVLOOP_NONBLOCK);  // lets the client see that the connection was closed
   EXPECT_EQ(ask(c, {"PING"}).reply.text, "one");
   EXPECT_EQ(server.connections(), 2);
 }
@@ -212,7 +213,7 @@ TEST_F(ClientTest, ReconnectsToAServerThatCameBack) {
 }
 
 TEST_F(ClientTest, BytesThatAreNoReplyEndTheConnection) {
-  ScriptedServer server(loop_.get(), {"HTTP/1.1 400 Bad Request\r\n"}, true);
+  ScriptedServer server(loop_.base(), {"HTTP/1.1 400 Bad Request\r\n"}, true);
   Client c = client(server.port());
   const Client::Outcome outcome = ask(c, {"PING"});
   EXPECT_EQ(outcome.loss, Loss::kNoAnswer);
@@ -220,7 +221,7 @@ TEST_F(ClientTest, BytesThatAreNoReplyEndTheConnection) {
 }
 
 TEST_F(ClientTest, ASecondReplyIsNotKeptForTheNextRequest) {
-  ScriptedServer server(loop_.get(), {"+first\r\n+surplus\r\n", "+second\r\n"}, true);
+  ScriptedServer server(loop_.base(), {"+first\r\n+surplus\r\n", "+second\r\n"}, true);
   Client c = client(server.port());
   EXPECT_EQ(ask(c, {"PING"}).reply.text, "first");
   EXPECT_EQ(ask(c, {"PING"}).reply.text, "first") << "a new connection, which begins from the start";
@@ -228,7 +229,7 @@ TEST_F(ClientTest, ASecondReplyIsNotKeptForTheNextRequest) {
 }
 
 TEST_F(ClientTest, ACancelledRequestIsNeverAnswered) {
-  ScriptedServer server(loop_.get(), {"+late\r\n"}, true);
+  ScriptedServer server(loop_.base(), {"+late\r\n"}, true);
   bool called = false;
   {
     Client c = client(server.port());
@@ -239,7 +240,7 @@ TEST_F(ClientTest, ACancelledRequestIsNeverAnswered) {
     c.send({"PING"}, kLong, [&called](const Client::Outcome&) { called = true; });
     c.cancel();
   }
-  event_base_loop(loop_.get(), EVLOOP_NONBLOCK);
+  event_base_loop(loop_.base(), EVLOOP_NONBLOCK);
   EXPECT_FALSE(called);
 }
 
@@ -249,14 +250,14 @@ TEST_F(ClientTest, ACancelledRequestThatWasRefusedAtOnceIsNotReported) {
   Client c = client(nobody.port());
   c.send({"PING"}, kLong, [&called](const Client::Outcome&) { called = true; });
   c.cancel();
-  event_base_loop(loop_.get(), EVLOOP_NONBLOCK);
+  event_base_loop(loop_.base(), EVLOOP_NONBLOCK);
   EXPECT_FALSE(called);
 }
 
 TEST_F(ClientTest, TheCallbackMaySendTheNextRequestOrDestroyTheClient) {
   RedisServer server;
   await(server);
-  auto c = std::make_unique<Client>(loop_.get(), "127.0.0.1", server.port(), std::vector<Request>{});
+  auto c = std::make_unique<Client>(loop_, "127.0.0.1", server.port(), std::vector<Request>{});
   int answers = 0;
   std::function<void(Client::Outcome)> next = [&](const Client::Outcome& outcome) {
     EXPECT_TRUE(outcome.answered) << outcome.why;

@@ -14,11 +14,6 @@
 
 namespace harness {
 
-struct FreeBase {
-  void operator()(event_base* base) const { event_base_free(base); }
-};
-using Loop = std::unique_ptr<event_base, FreeBase>;
-
 // A port on which nobody listens, so connections to it are refused. The port stays reserved as long as this object
 // lives.
 class RefusingPort {

@@ -1,0 +1,40 @@
+// Repeats a command of a target file until it succeeds, without blocking the loop.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "harness/base/io.h"
+
+namespace harness {
+
+class RepeatedCommand {
+ public:
+  // The error says how the last attempt went. The function is called once, from the loop, and may destroy this object.
+  using Done = std::function<void(const tl::expected<void, std::string>&)>;
+
+  // An empty command succeeds. Ctrl-C counts as the deadline.
+  RepeatedCommand(Io& io, std::vector<std::string> argv, SteadyClock::time_point deadline, Done done);
+  void set_deadline(SteadyClock::time_point deadline) { deadline_ = deadline; }
+
+ private:
+  void look();
+  tl::expected<void, std::string> start();
+  void read_output();
+  tl::expected<void, std::string> end_attempt();
+
+  Io& io_;
+  const std::vector<std::string> argv_;
+  SteadyClock::time_point deadline_;
+  Done done_;
+  Timer timer_;
+  std::chrono::milliseconds pause_{10};  // between attempts; it grows
+  std::string output_, error_;
+  PipeEnds pipe_;  // with its writing end, so that it reports no hang-up
+  std::unique_ptr<Io::Watch> readable_;
+  std::unique_ptr<Io::Program> attempt_;
+};
+
+}  // namespace harness

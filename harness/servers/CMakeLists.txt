@@ -1,0 +1,9 @@
+# Unmodified servers in the simulated world (server_hosts.h).
+add_library(harness_servers STATIC disk.cc program.cc sandbox.cc server_hosts.cc tcp.cc world.cc ../faults/unsynced.cc)
+if(COMMAND add_vdso_image)
+  target_sources(harness_servers PRIVATE file_calls.cc kernel.cc socket_calls.cc)
+else()
+  target_sources(harness_servers PRIVATE unavailable.cc)
+endif()
+target_link_libraries(harness_servers PUBLIC harness_hosts harness_vtime harness_world PRIVATE checkers fmt::fmt)
+target_link_libraries(harness_lib PUBLIC harness_servers)

@@ -1,0 +1,127 @@
+#include "harness/servers/disk.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/stat.h>
+
+#include <utility>
+
+#include "checkers/cluster/fault_effects.h"
+#include "harness/sim/clock.h"
+
+namespace harness::servers {
+namespace {
+
+namespace fs = std::filesystem;
+
+struct Contents {
+  uint64_t files = 0, bytes = 0;  // empty files do not count
+};
+
+Contents contents_of(const fs::path& folder) {
+  Contents contents;
+  std::error_code ignored;
+  for (const fs::directory_entry& entry :
+       fs::recursive_directory_iterator(folder, fs::directory_options::skip_permission_denied, ignored)) {
+    const uint64_t size = fs::is_regular_file(entry.symlink_status(ignored)) ? entry.file_size() : 0;
+    contents.files += size > 0;
+    contents.bytes += size;
+  }
+  return contents;
+}
+
+}  // namespace
+
+Disk::Disk(World& world, const fs::path& root, faults::DiskRules rules)
+    : world_(world),
+      data_(root / kData),
+      identity_(hash_of(root.filename().native())),
+      unsynced_(root, rules, [&world] { return world.now(); }) {
+  ::mkdir(data_.c_str(), 0755);
+  if (struct stat status{}; ::stat(data_.c_str(), &status) == 0) device_ = status.st_dev;
+}
+
+faults::Unsynced& Disk::unsynced() {
+  if (world_.time() >= next_write_back_) {
+    next_write_back_ = world_.time() + std::chrono::seconds(1);
+    unsynced_.write_back_old();
+    std::erase_if(open_, [](const auto& file) { return file.second.expired(); });
+  }
+  return unsynced_;
+}
+
+faults::SharedFile Disk::file_of(const Fd& descriptor) {
+  struct stat status {};
+  if (::fstat(descriptor.get(), &status) != 0 || status.st_dev != device_) return nullptr;
+  if (!S_ISREG(status.st_mode) && !S_ISDIR(status.st_mode)) return nullptr;
+  if (faults::SharedFile known = open_[status.st_ino].lock()) return known;
+  // Opened anew, because the program's descriptor may append, or hold a lock. Its owner may always make it writable.
+  const std::string path = fmt::format("/proc/self/fd/{}", descriptor.get());
+  const bool is_protected = (~status.st_mode & (S_IRUSR | S_IWUSR)) != 0;
+  if (is_protected) ::chmod(path.c_str(), status.st_mode | S_IRUSR | S_IWUSR);
+  Fd own(::open(path.c_str(), (S_ISDIR(status.st_mode) ? O_PATH : O_RDWR) | O_CLOEXEC));
+  if (!own) world_.refuse(errno_text("the harness cannot open a file of a node"));
+  if (is_protected) ::chmod(path.c_str(), status.st_mode);
+  auto file = std::make_shared<faults::OpenFile>(faults::OpenFile{status.st_ino, std::move(own)});
+  open_[status.st_ino] = file;
+  return file;
+}
+
+std::optional<ino_t> Disk::inode_of(const Fd& descriptor) const {
+  struct stat status {};
+  return ::fstat(descriptor.get(), &status) == 0 && status.st_dev == device_ ? std::optional(status.st_ino)
+                                                                             : std::nullopt;
+}
+
+std::optional<timespec> Disk::time_of(const Fd& descriptor) {
+  constexpr time_t kDay = 86'400;  // the real clock may be set back
+  constexpr timespec kAtFirst{sim::Clock::kEpoch / std::chrono::seconds(1), 0};
+  struct stat status {};
+  if (::fstat(descriptor.get(), &status) != 0 || status.st_dev != device_) return std::nullopt;
+  const bool set_by_program = status.st_mtime < made_ - kDay;
+  return set_by_program ? status.st_mtim : changed_.try_emplace(status.st_ino, kAtFirst).first->second;
+}
+
+uint64_t Disk::set(Condition condition) {
+  condition_ = condition;
+  return std::exchange(disturbed_, 0);
+}
+
+bool Disk::disturbs_by(Condition fault) {
+  disturbed_ += condition_ == fault;
+  return condition_ == fault;
+}
+
+// The times of faults are those of real hosts.
+Duration Disk::next_sync_time() {
+  if (disturbs_by(Condition::kSlowDisk)) return std::chrono::milliseconds(100);
+  if (disturbs_by(Condition::kTearDisk)) return std::chrono::milliseconds(40);
+  return world_.sync_time(world_.draw({identity_, syncs_++}));
+}
+
+void Disk::cut_power(nemesis::Measurements& measured) {
+  measured[std::string(checkers::kExposedFiles)] += contents_of(data_).files;
+  for (const auto& [inode, writable] : std::exchange(mapped_, {})) {
+    if (!writable) continue;
+    unsynced_.sync(inode);
+    ++measured[std::string(checkers::kMappedFiles)];
+  }
+  sim::Random torn(world_.draw({identity_}) + syncs_);
+  const bool tears = condition_ == Condition::kTearDisk;
+  const uint64_t undone = unsynced().cut_power(tears ? &torn : nullptr);
+  if (tears) disturbed_ += undone;
+  measured[std::string(checkers::kUnsyncedChanges)] += undone;
+}
+
+uint64_t Disk::wipe() {
+  const uint64_t bytes = contents_of(data_).bytes;
+  unsynced_.write_back();
+  mapped_.clear();
+  std::error_code error;
+  fs::remove_all(data_, error);
+  if (error) world_.refuse("the harness cannot wipe a disk: " + error.message());
+  ::mkdir(data_.c_str(), 0755);
+  return bytes;
+}
+
+}  // namespace harness::servers

@@ -1,0 +1,142 @@
+#include "harness/servers/kernel.h"
+
+#include <fcntl.h>
+#include <sys/file.h>
+#include <sys/mman.h>
+#include <sys/signalfd.h>
+#include <sys/socket.h>
+#include <sys/syscall.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <string_view>
+
+#include "harness/vtime/calls.h"
+#include "harness/vtime/launch.h"
+#include "harness/vtime/thread_state.h"
+
+namespace harness::servers {
+namespace {
+
+using vtime::Call;
+using vtime::Outcome;
+
+// Servers send figures from these files to each other, and do without the files.
+template <int kPath>
+Handled hide_the_machine(Kernel& kernel, const Call& call) {
+  const std::string path = call.tracee.text_at(call.tracee.argument(kPath));
+  if (path != "/proc" && !path.starts_with("/proc/") && !path.starts_with("/sys/")) return {};
+  for (const std::string_view needed : {"/fd", "/exe", "/maps", "_map", "/setgroups", "/cmdline", "/auxv"}) {
+    if (path.find(needed) != std::string::npos) return {};
+  }
+  if (Sandbox::makes_up(path)) return {};
+  kernel.withhold(path);
+  return call.answer(-ENOENT);
+}
+
+// A node that asks for it at its start has shown that it can do without. Any other might fail for our reasons.
+Handled on_io_uring(Kernel& kernel, const Call& call) {
+  return kernel.withhold("io_uring") && kernel.disk->logs() ? kernel.refuse("uses io_uring") : call.answer(-ENOSYS);
+}
+
+// Only its owner can poll a signalfd. So it becomes a socket, and kill() writes to that.
+Handled on_signalfd(Kernel& kernel, const Call& call) {
+  const auto signals = call.tracee.get<uint64_t>(call.tracee.argument(1));
+  constexpr uint64_t kNotByKill = vtime::signal_bit(SIGCHLD) | vtime::signal_bit(SIGALRM);
+  if (call.tracee.int_argument(0) >= 0 || (signals & kNotByKill) != 0) return Outcome::kUnsupported;
+  kernel.signal_descriptors[call.process.id] = {
+      signals, kernel.sandbox.far_end_of(return_unix_socket(call, call.tracee.int_argument(3)))};
+  return Outcome::kAnswered;
+}
+
+template <int kSignal>
+Handled on_signal(Kernel& kernel, const Call& call) {
+  const auto found = kernel.signal_descriptors.find(call.scheduler.real_id(call.tracee.int_argument(0)));
+  const int signal = call.tracee.int_argument(kSignal);
+  if (found == kernel.signal_descriptors.end() || signal < 1 || signal > 64 ||
+      (found->second.signals & vtime::signal_bit(signal)) == 0)
+    return {};
+  signalfd_siginfo info{};
+  info.ssi_signo = static_cast<uint32_t>(signal);
+  info.ssi_pid = static_cast<uint32_t>(call.scheduler.shown_id(call.process.id));
+  if (::send(found->second.far.get(), &info, sizeof info, MSG_NOSIGNAL) < 0 && errno != EAGAIN) return {};
+  return call.answer(0);
+}
+
+// Go's monitor thread naps for 20 µs whenever anything happens, which would be most of the calls of a Go program.
+Handled on_nap(Kernel& /*kernel*/, const Call& call) {
+  using namespace std::chrono_literals;
+  if (vtime::to_nanos(call.timespec_at(call.tracee.argument(0))) != 20us) return {};
+  call.tracee.answer(0);
+  return call.park({.until = call.after(10ms)});
+}
+
+// Waits for the lock of a file by asking for it every millisecond, since another program may hold it.
+Handled on_lock(Kernel& /*kernel*/, const Call& call) {
+  const int given = call.tracee.int_argument(1);
+  const int at_once = call.tracee.call() == SYS_flock ? given | LOCK_NB
+                      : given == F_SETLKW             ? F_SETLK
+                      : given == F_OFD_SETLKW         ? F_OFD_SETLK
+                                                      : given;
+  if (at_once == given) return {};
+  if (call.run_instead(call.tracee.call(), {call.tracee.argument(0), static_cast<uint64_t>(at_once)}) != -EAGAIN)
+    return Outcome::kAnswered;
+  return call.repeat_after({.until = call.after(std::chrono::milliseconds(1))});
+}
+
+constexpr KernelHandler kMachineHandlers[] = {
+    {SYS_io_uring_setup, on_io_uring},
+    {SYS_flock, on_lock},
+    {SYS_fcntl, on_lock},
+    {SYS_open, hide_the_machine<0>},
+    {SYS_openat, hide_the_machine<1>},
+    {SYS_signalfd4, on_signalfd},
+    {SYS_kill, on_signal<1>},
+    {SYS_tgkill, on_signal<2>},
+    {SYS_nanosleep, on_nap},
+    {SYS_shmget, [](Kernel&, const Call&) -> Handled { return Outcome::kPassed; }},  // the sandbox has its own
+};
+
+std::vector<CallRule> rules_for(std::initializer_list<std::span<const KernelHandler>> tables) {
+  // A stop costs more than most calls. So these frequent ones stop only with the arguments that matter.
+  std::vector<CallRule> rules = {{SYS_epoll_wait, SCMP_ACT_TRACE(0), {{3, SCMP_CMP_NE, 0, 0}}},
+                                 {SYS_epoll_pwait, SCMP_ACT_TRACE(0), {{3, SCMP_CMP_NE, 0, 0}}},
+                                 {SYS_mmap, SCMP_ACT_TRACE(0), {{3, SCMP_CMP_MASKED_EQ, MAP_SHARED, MAP_SHARED}}},
+                                 {SYS_mprotect, SCMP_ACT_TRACE(0), {{2, SCMP_CMP_MASKED_EQ, PROT_WRITE, PROT_WRITE}}},
+                                 {SYS_sendto, SCMP_ACT_TRACE(0), {{4, SCMP_CMP_NE, 0, 0}}},
+                                 vtime::stop_at_command(SYS_fcntl, F_SETLKW),
+                                 vtime::stop_at_command(SYS_fcntl, F_OFD_SETLKW)};
+  for (const auto table : tables) {
+    for (const KernelHandler& handler : table) {
+      if (std::ranges::find(rules, handler.number, &CallRule::call) == rules.end())
+        rules.push_back({handler.number, SCMP_ACT_TRACE(0)});
+    }
+  }
+  return rules;
+}
+
+}  // namespace
+
+const std::vector<CallRule>& Kernel::rules() const {
+  static const auto kOfClients = rules_for({kMachineHandlers, socket_handlers()});
+  static const auto kOfNodes = rules_for({kMachineHandlers, socket_handlers(), file_handlers()});
+  return disk == nullptr ? kOfClients : kOfNodes;
+}
+
+Handled Kernel::handle(const Call& call) {
+  using Table = std::span<const KernelHandler>;
+  ++calls;
+  for (const Table table : {Table(kMachineHandlers), socket_handlers(), disk == nullptr ? Table() : file_handlers()}) {
+    const auto handler = std::ranges::find(table, call.tracee.call(), &KernelHandler::number);
+    if (handler == table.end()) continue;
+    if (const Handled handled = handler->handle(*this, call)) return handled;
+  }
+  return {};
+}
+
+Outcome Kernel::refuse(const std::string& what) const {
+  world.refuse(user->name + " " + what + ", which the simulated world does not provide");
+  return Outcome::kUnsupported;
+}
+
+}  // namespace harness::servers

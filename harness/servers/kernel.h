@@ -1,0 +1,61 @@
+// What a server needs of Linux beyond harness/vtime: sockets, a disk, and a machine that looks the same in every run.
+// There is one for each program.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <span>
+
+#include "harness/servers/disk.h"
+#include "harness/servers/tcp.h"
+#include "harness/vtime/supervisor.h"
+
+namespace harness::servers {
+
+// Nothing leaves the call to the next handler, and at last to harness/vtime.
+using Handled = std::optional<vtime::Outcome>;
+
+struct Kernel : vtime::Extension {
+  Kernel(World& its_world, const Sandbox& its_sandbox, Tcp& its_tcp, Disk* its_disk)
+      : world(its_world), sandbox(its_sandbox), tcp(its_tcp), disk(its_disk) {}
+
+  const std::vector<CallRule>& rules() const override;
+  Handled handle(const vtime::Call& call) override;
+  std::chrono::milliseconds send_timeout(const Fd& descriptor) override {
+    const Socket* socket = tcp.find(descriptor);
+    return std::chrono::milliseconds(socket == nullptr ? 0 : socket->option(SOL_SOCKET, SO_SNDTIMEO));
+  }
+
+  vtime::Outcome refuse(const std::string& what) const;  // "uses UDP"
+  // Notes on the time line what a node was denied. Returns true the first time.
+  std::function<bool(const std::string&)> withhold = [](const std::string&) { return false; };
+
+  World& world;
+  const Sandbox& sandbox;
+  Tcp& tcp;
+  Disk* const disk;  // null for clients and commands
+  const std::shared_ptr<SocketUser> user = std::make_shared<SocketUser>();
+
+  uint64_t calls = 0;
+  bool listens_on_unix = false, connects_to_unix = false;
+  std::map<pid_t, Duration> waiting_until;  // by thread that will repeat its call; on the program's clock
+  struct SignalDescriptor {
+    uint64_t signals;
+    Fd far;
+  };
+  std::map<pid_t, SignalDescriptor> signal_descriptors;  // by process
+};
+
+struct KernelHandler {
+  long number;
+  Handled (*handle)(Kernel&, const vtime::Call&);
+};
+std::span<const KernelHandler> socket_handlers();  // socket_calls.cc
+std::span<const KernelHandler> file_handlers();    // file_calls.cc; only for a program with a disk
+
+// Makes the call return a new Unix socket, and returns a copy of that. `flags` are those of accept4(2).
+Fd return_unix_socket(const vtime::Call& call, int flags);
+
+}  // namespace harness::servers

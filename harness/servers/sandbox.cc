@@ -1,0 +1,148 @@
+#include "harness/servers/sandbox.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sched.h>
+#include <sys/mount.h>
+#include <sys/resource.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/un.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <climits>
+#include <fstream>
+#include <map>
+
+#include "harness/base/privileges.h"
+#include "harness/base/subprocess.h"
+
+namespace harness::servers {
+namespace {
+
+using Status = tl::expected<void, std::string>;
+
+Status mount_disks(const std::vector<std::string>& hosts) {
+  const auto in_memory = [](const std::string& folder) {
+    ::mkdir(folder.c_str(), 0755);
+    return ::mount("disk", folder.c_str(), "tmpfs", MS_NOSUID | MS_NODEV, "size=4g") == 0;
+  };
+  if (::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) == 0 && in_memory(Sandbox::kFolder) &&
+      std::ranges::all_of(hosts, [&](const std::string& host) { return in_memory(Sandbox::kFolder + ("/" + host)); }))
+    return {};
+  return tl::unexpected(errno_text("mounting the disks") + container_remedy("--security-opt apparmor=unconfined"));
+}
+
+// Programs that size themselves by these files often fail without them. They agree with harness/vtime.
+const std::map<std::string, std::string> kMadeUpFiles = {
+    {"/proc/cpuinfo",
+     "processor\t: 0\nmodel name\t: simulated\ncpu MHz\t\t: 1000.000\nphysical id\t: 0\ncore id\t\t: 0\n\n"},
+    {"/proc/meminfo", "MemTotal: 8388608 kB\nMemFree: 4194304 kB\nMemAvailable: 4194304 kB\n"},
+    {"/sys/devices/system/cpu/online", "0\n"},
+    {"/sys/devices/system/cpu/possible", "0\n"}};
+
+// A file that this machine lacks stays missing.
+void make_files_up(const std::vector<std::string>& hosts) {
+  char machine[HOST_NAME_MAX + 1] = {};
+  ::gethostname(machine, HOST_NAME_MAX);
+  auto files = kMadeUpFiles;
+  for (size_t i = 0; i < hosts.size(); ++i) files["/etc/hosts"] += fmt::format("{} {}\n", Sandbox::ip_of(i), hosts[i]);
+  files["/etc/hosts"] += fmt::format("127.0.0.1 localhost {}\n", machine);
+  for (const auto& [path, text] : files) {
+    const std::string own = fmt::format("{}/.{}", Sandbox::kFolder, path.substr(path.rfind('/') + 1));
+    std::ofstream(own) << text;
+    ::mount(own.c_str(), path.c_str(), nullptr, MS_BIND, nullptr);
+  }
+}
+
+void tell(const Fd& socket, const Status& status) {
+  const std::string text = "." + (status ? "" : status.error());
+  ::send(socket.get(), text.data(), text.size(), MSG_NOSIGNAL);
+}
+
+Status hear(const Fd& socket) {
+  char text[1024] = {};
+  if (TEMP_FAILURE_RETRY(::recv(socket.get(), text, sizeof text - 1, 0)) <= 0)
+    return tl::unexpected(std::string("the process that makes the namespaces has ended"));
+  return text[1] == '\0' ? Status() : tl::unexpected(std::string(text + 1));
+}
+
+// Runs in a copy of the harness, which is killed when the harness has opened its namespaces.
+int make_namespaces(const Fd& harness, bool rootless, const std::vector<std::string>& hosts) {
+  const uid_t user = ::geteuid();
+  const gid_t group = ::getegid();
+  const bool made = ::unshare((rootless ? CLONE_NEWUSER : 0) | CLONE_NEWNS | CLONE_NEWNET | CLONE_NEWIPC) == 0;
+  tell(harness, made ? Status() : tl::unexpected(why_no_namespaces(errno)));
+  if (!made || !hear(harness)) return 1;
+  tell(harness,
+       (rootless ? become_root_inside(user, group) : Status()).and_then([&] { return mount_disks(hosts); }).map([&] {
+         make_files_up(hosts);
+       }));
+  return hear(harness) ? 0 : 1;
+}
+
+sockaddr_un address_of(const std::filesystem::path& file) {
+  sockaddr_un address{AF_UNIX, {}};
+  file.native().copy(address.sun_path, sizeof address.sun_path - 1);
+  return address;
+}
+
+}  // namespace
+
+tl::expected<Sandbox, std::string> Sandbox::create(const std::vector<std::string>& hosts) {
+  int ends[2];
+  if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0) return errno_error("socketpair");
+  Fd ours(ends[0]), theirs(ends[1]);
+  const bool rootless = !may_make_networks();
+  auto maker = Subprocess::start_copy([&] { return make_namespaces(theirs, rootless, hosts); }, {});
+  if (!maker) return tl::unexpected(maker.error());
+  theirs.close();
+  const pid_t id = maker->started().value_or(0);
+  const Status made = hear(ours).and_then([&] {
+    if (rootless) share_all_ids(id);
+    tell(ours, {});
+    return hear(ours);
+  });
+  if (!made) return tl::unexpected(made.error());
+
+  Sandbox sandbox;
+  for (const std::string_view kind : {"user", "mnt", "net", "ipc"}) {
+    if (kind == "user" && !rootless) continue;
+    const std::string file = fmt::format("/proc/{}/ns/{}", id, kind);
+    if (!sandbox.namespaces_.emplace_back(open_to_read(file.c_str()))) return errno_error(file);
+  }
+  sandbox.working_directory_ = std::filesystem::current_path();
+  sandbox.folder_ = open_to_read(fmt::format("/proc/{}/root{}", id, kFolder).c_str());
+  sandbox.door_ = Fd(::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+  const sockaddr_un door = address_of(sandbox.seen_from_outside(".door"));
+  if (::bind(sandbox.door_.get(), reinterpret_cast<const sockaddr*>(&door), sizeof door) != 0 ||
+      ::listen(sandbox.door_.get(), 1) != 0)
+    return errno_error("making a socket in the namespaces");
+  return sandbox;
+}
+
+bool Sandbox::makes_up(const std::string& file) { return kMadeUpFiles.contains(file); }
+
+bool Sandbox::enter() const {
+  if (!std::ranges::all_of(namespaces_, [](const Fd& each) { return ::setns(each.get(), 0) == 0; })) return false;
+  (void)!::chdir(working_directory_.c_str());  // else it is /
+  // Servers size their tables by this limit.
+  rlimit files{};
+  ::getrlimit(RLIMIT_NOFILE, &files);
+  files.rlim_cur = files.rlim_max = std::min<rlim_t>(files.rlim_max, 16'384);
+  return ::setrlimit(RLIMIT_NOFILE, &files) == 0;
+}
+
+std::filesystem::path Sandbox::seen_from_outside(const std::string& name) const {
+  return fmt::format("/proc/self/fd/{}/{}", folder_.get(), name);
+}
+
+Fd Sandbox::far_end_of(const Fd& socket) const {
+  const sockaddr_un door = address_of(seen_from_outside(".door"));
+  if (::connect(socket.get(), reinterpret_cast<const sockaddr*>(&door), sizeof door) != 0) return {};
+  return Fd(::accept4(door_.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC));
+}
+
+}  // namespace harness::servers

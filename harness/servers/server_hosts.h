@@ -1,0 +1,106 @@
+// The hosts of a run in which unmodified servers, their clients and the commands of their target file all live on
+// virtual time (docs/simulated-stores.md).
+//
+//   world.h     the loop, and the trace
+//   sandbox.h   the namespaces
+//   program.h   one program under harness/vtime, to whose system calls kernel.h adds
+//   tcp.h       the network
+//   disk.h      the disk of a host
+#pragma once
+
+#include <deque>
+#include <filesystem>
+#include <fstream>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/hosts/hosts.h"
+#include "harness/hosts/kind.h"
+#include "harness/servers/program.h"
+
+namespace harness::servers {
+
+class ServerHosts : public Hosts, public Io {
+ public:
+  struct Setup {
+    std::vector<std::string> names;
+    std::filesystem::path logs;
+    faults::DiskRules disk_rules = faults::DiskRules::kLinux;
+    int memory_mb = 0;
+    std::function<void(const ProcessEnd&)> on_exit;
+  };
+  ServerHosts(World& world, Sandbox sandbox, Setup setup);
+
+  std::string describe() const override { return "simulated: the real programs, on virtual time"; }
+  const std::vector<Host>& hosts() const override { return hosts_; }
+  std::string why_not(nemesis::FaultEvent::Action action) const override { return kServerHosts.why_not(action); }
+  nemesis::Applied apply(const nemesis::FaultEvent& event) override;
+  Status start(const std::string& name, const std::vector<std::string>& argv) override;
+  void prepare_upgrade(const std::string& host, const std::vector<std::string>& argv) override {
+    processes_.at(host).argv = argv;
+  }
+  void before_faults() override;
+  Status cut_power() override;
+  void stop_all(std::chrono::milliseconds /*grace*/) override { (void)cut_power(); }
+
+  // These act on the host of the clients.
+  Loop& loop() override { return world_; }
+  std::unique_ptr<Watch> watch(int descriptor, Ready ready, Loop::Call call) override;
+  using Hosts::watch;
+  tl::expected<Fd, int> connect(const sockaddr_in& address) override;
+  int connect_error(const Fd& socket) override { return tcp_.find(socket)->error; }
+  Started start(const std::vector<std::string>& argv, const Subprocess::Options& options) override;
+
+ private:
+  using Action = nemesis::FaultEvent::Action;
+  struct Machine {
+    uint32_t ip;
+    std::unique_ptr<Disk> disk = nullptr;
+    sim::Clock clock = {};
+  };
+  // A node or a sidecar.
+  struct Process {
+    Machine* machine = nullptr;
+    std::vector<std::string> argv;
+    Fd log;
+    PipeEnds output;
+    std::unique_ptr<Watch> readable;
+    std::string unfinished_line;
+    std::set<std::string> withheld;
+    std::pair<Instant, std::string> newly_withheld;  // the last that it had not asked for at its first start
+    std::unique_ptr<servers::Program> program;
+
+    bool runs() const { return program && !program->has_ended(); }
+  };
+
+  std::unique_ptr<servers::Program> make_program(const std::string& name, Machine& machine);
+  uint64_t seed_for(const std::string& name);
+  Status open_log(const std::string& name);
+  void copy_to_logs(const std::string& name);
+  bool note_withheld(const std::string& name, const std::string& what);
+  void add_to_timeline(const std::string& who, const std::string& line);
+  Status restart(const std::string& name);
+  void report_end(const std::string& name);
+  uint64_t kill(const std::string& name);
+  Status apply_to_node(const nemesis::FaultEvent& event, const std::string& node, nemesis::Measurements& measured);
+  std::set<Tcp::Link> links_of(const nemesis::FaultEvent& event) const;
+
+  World& world_;
+  const Sandbox sandbox_;
+  const Setup setup_;
+  Tcp tcp_;
+  std::vector<Host> hosts_;
+  std::deque<Machine> machines_;
+  Machine clients_{Tcp::kClients};
+  const std::shared_ptr<SocketUser> harness_;
+  std::ofstream timeline_;                  // the logs of all nodes, and the faults
+  std::map<std::string, uint64_t> starts_;  // by the name of the program
+  std::optional<Instant> main_began_;
+  std::vector<servers::Program*> programs_;
+  std::map<std::string, Process> processes_;
+};
+
+}  // namespace harness::servers

@@ -1,0 +1,193 @@
+// The calls by which a program could tell that its TCP sockets are Unix sockets (tcp.h).
+#include <fcntl.h>
+#include <sys/socket.h>
+#include <sys/syscall.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <utility>
+
+#include "harness/servers/kernel.h"
+#include "harness/vtime/calls.h"
+#include "harness/vtime/injection.h"
+
+namespace harness::servers {
+namespace {
+
+using vtime::Call;
+using vtime::Outcome;
+
+// A call whose first argument is a TCP socket.
+struct SocketCall {
+  Kernel& kernel;
+  const Call& call;
+  const Fd& near;
+  Socket& socket;
+  const vtime::Tracee& tracee = call.tracee;
+
+  bool blocks() const { return (::fcntl(near.get(), F_GETFL) & O_NONBLOCK) == 0; }
+  // Waits as long as the option `timeout` allows, and then fails with `error`.
+  Outcome repeat_when(short events, int timeout, int error) const {
+    const std::chrono::milliseconds limit(socket.option(SOL_SOCKET, timeout));
+    vtime::Wait wait{.what = vtime::Wait::For::kDescriptors};
+    if (limit.count() > 0) wait.until = kernel.waiting_until.try_emplace(tracee.id(), call.after(limit)).first->second;
+    if (wait.until <= call.scheduler.now) return call.answer(-error);
+    wait.add_descriptor(call.process, tracee.int_argument(0), events);
+    return call.repeat_after(std::move(wait));
+  }
+  // Fills the buffer that an argument names. The next argument names its size.
+  template <typename T>
+  void report(int argument, const T& value) const {
+    if (tracee.argument(argument) == 0) return;
+    const auto size = std::min<socklen_t>(sizeof value, tracee.get<socklen_t>(tracee.argument(argument + 1)));
+    tracee.write(tracee.argument(argument), &value, size);
+    tracee.put(tracee.argument(argument + 1), size);
+  }
+  void report(Endpoint end) const { report(1, sockaddr_in{AF_INET, htons(end.port), {htonl(end.ip)}, {}}); }
+};
+
+sockaddr_in address_in(const Call& call) { return call.tracee.get<sockaddr_in>(call.tracee.argument(1)); }
+
+// What a program sends to a node by UDP may matter. To others it fails.
+template <int kAddress>
+Handled on_datagram(Kernel& kernel, const Call& call) {
+  const auto to = call.tracee.get<sockaddr_in>(call.tracee.argument(kAddress));
+  if (to.sin_family != AF_INET) return Outcome::kPassed;
+  if (kernel.tcp.is_node(Endpoint::of(to).ip)) return kernel.refuse("uses UDP");
+  kernel.withhold("UDP");
+  return Outcome::kPassed;
+}
+
+// Other sockets are real. The sandbox has no network for them, so a query to a name server fails at once.
+Handled on_other_socket(Kernel& kernel, const Call& call) {
+  switch (call.tracee.call()) {
+    case SYS_bind: {
+      const sockaddr_in address = address_in(call);
+      if (address.sin_family != AF_INET || (address.sin_port == 0 && address.sin_addr.s_addr == INADDR_ANY)) return {};
+      return kernel.refuse("uses UDP");
+    }
+    case SYS_listen:
+      kernel.listens_on_unix = true;
+      return {};
+    case SYS_connect:
+      kernel.connects_to_unix |= address_in(call).sin_family != AF_INET;
+      return on_datagram<1>(kernel, call);
+    default:
+      return {};
+  }
+}
+
+template <Outcome (*kHandle)(const SocketCall&)>
+Handled on_tcp(Kernel& kernel, const Call& call) {
+  const Fd near = call.descriptor(0);
+  Socket* socket = kernel.tcp.find(near);
+  if (socket == nullptr) return on_other_socket(kernel, call);
+  const Outcome outcome = kHandle({kernel, call, near, *socket});
+  if (outcome != Outcome::kLeft) kernel.waiting_until.erase(call.tracee.id());
+  return outcome;
+}
+
+Handled on_socket(Kernel& kernel, const Call& call) {
+  constexpr int kFlags = SOCK_NONBLOCK | SOCK_CLOEXEC;
+  const int family = call.tracee.int_argument(0), type = call.tracee.int_argument(1),
+            protocol = call.tracee.int_argument(2);
+  if (family == AF_INET6) {
+    kernel.withhold("IPv6");
+    return call.answer(-EAFNOSUPPORT);
+  }
+  if (family != AF_INET || (type & ~kFlags) != SOCK_STREAM) return {};
+  if (protocol != 0 && protocol != IPPROTO_TCP) return call.answer(-EPROTONOSUPPORT);
+  if (const Fd near = return_unix_socket(call, type & kFlags)) kernel.tcp.open(near, kernel.user);
+  return Outcome::kAnswered;
+}
+
+Outcome on_bind(const SocketCall& it) {
+  return it.call.answer(-it.kernel.tcp.bind(it.socket, Endpoint::of(address_in(it.call))));
+}
+
+Outcome on_listen(const SocketCall& it) { return it.call.answer(-it.kernel.tcp.listen(it.socket)); }
+
+Outcome on_connect(const SocketCall& it) {
+  Socket& socket = it.socket;
+  const bool is_new = socket.state == Socket::State::kNew;
+  if (is_new || socket.state == Socket::State::kConnecting) {
+    const int error = is_new ? it.kernel.tcp.connect(socket, it.near, Endpoint::of(address_in(it.call))) : EALREADY;
+    return socket.state == Socket::State::kConnecting && it.blocks() ? it.repeat_when(POLLOUT, SO_SNDTIMEO, EINPROGRESS)
+                                                                     : it.call.answer(-error);
+  }
+  const bool is_first = std::exchange(socket.owes_result, false);
+  if (socket.state != Socket::State::kClosed) return it.call.answer(is_first ? 0 : -EISCONN);
+  if (!is_first) return it.kernel.refuse("connects a socket again whose connection has failed");
+  return it.call.answer(socket.error != 0 ? -std::exchange(socket.error, 0) : -ECONNABORTED);
+}
+
+Outcome on_accept(const SocketCall& it) {
+  pollfd shut_down{it.near.get(), POLLRDHUP, 0};
+  if (it.socket.state != Socket::State::kListening || ::poll(&shut_down, 1, 0) > 0) return it.call.answer(-EINVAL);
+  if (it.socket.backlog.empty())
+    return it.blocks() ? it.repeat_when(POLLIN, SO_RCVTIMEO, EAGAIN) : it.call.answer_in_vain(-EAGAIN);
+  const int flags = it.tracee.call() == SYS_accept4 ? it.tracee.int_argument(3) : 0;
+  if (const Fd near = return_unix_socket(it.call, flags))
+    it.report(it.kernel.tcp.accept(it.socket, it.near, near).remote);
+  return Outcome::kAnswered;
+}
+
+Outcome on_getsockname(const SocketCall& it) {
+  it.report(it.socket.local);
+  return it.call.answer(0);
+}
+
+Outcome on_getpeername(const SocketCall& it) {
+  if (it.socket.state != Socket::State::kOpen) return it.call.answer(-ENOTCONN);
+  it.report(it.socket.remote);
+  return it.call.answer(0);
+}
+
+Outcome on_setsockopt(const SocketCall& it) {
+  const int level = it.tracee.int_argument(1), name = it.tracee.int_argument(2);
+  const auto is = [&](int option) { return level == SOL_SOCKET && name == option; };
+  int value = it.tracee.get<int>(it.tracee.argument(3));
+  if (is(SO_LINGER)) value = value == 0 ? -1 : it.tracee.get<linger>(it.tracee.argument(3)).l_linger;
+  if (is(SO_RCVTIMEO) || is(SO_SNDTIMEO)) {  // kept in milliseconds
+    const auto time = it.tracee.get<timeval>(it.tracee.argument(3));
+    value = static_cast<int>(std::clamp(time.tv_sec, 0L, 1'000'000L) * 1000 + (time.tv_usec % 1'000'000 + 999) / 1000);
+  }
+  it.kernel.tcp.set_option(it.socket, level, name, value);
+  return is(SO_LINGER) || is(SO_RCVTIMEO) ? Outcome::kPassed : it.call.answer(0);
+}
+
+Outcome on_getsockopt(const SocketCall& it) {
+  const int level = it.tracee.int_argument(1), name = it.tracee.int_argument(2);
+  const auto is = [&](auto... options) { return level == SOL_SOCKET && ((name == options) || ...); };
+  if (is(SO_TYPE, SO_SNDBUF, SO_RCVBUF, SO_LINGER, SO_RCVTIMEO, SO_SNDTIMEO)) return Outcome::kPassed;
+  it.report(3, is(SO_ERROR)        ? std::exchange(it.socket.error, 0)
+               : is(SO_DOMAIN)     ? AF_INET
+               : is(SO_ACCEPTCONN) ? int{it.socket.state == Socket::State::kListening}
+                                   : it.socket.option(level, name));
+  return it.call.answer(0);
+}
+
+constexpr KernelHandler kSocketHandlers[] = {
+    {SYS_socket, on_socket},
+    {SYS_sendto, on_datagram<4>},
+    {SYS_bind, on_tcp<on_bind>},
+    {SYS_listen, on_tcp<on_listen>},
+    {SYS_connect, on_tcp<on_connect>},
+    {SYS_accept, on_tcp<on_accept>},
+    {SYS_accept4, on_tcp<on_accept>},
+    {SYS_getsockname, on_tcp<on_getsockname>},
+    {SYS_getpeername, on_tcp<on_getpeername>},
+    {SYS_setsockopt, on_tcp<on_setsockopt>},
+    {SYS_getsockopt, on_tcp<on_getsockopt>},
+};
+
+}  // namespace
+
+std::span<const KernelHandler> socket_handlers() { return kSocketHandlers; }
+
+Fd return_unix_socket(const Call& call, int flags) {
+  const long made = call.run_instead(SYS_socket, {AF_UNIX, static_cast<uint64_t>(SOCK_STREAM | flags), 0});
+  return made < 0 ? Fd() : vtime::borrow_descriptor(call.process.pidfd, static_cast<int>(made));
+}
+
+}  // namespace harness::servers

@@ -1,0 +1,351 @@
+#include "harness/servers/tcp.h"
+
+#include <fmt/format.h>
+#include <netinet/tcp.h>
+#include <poll.h>
+#include <sys/epoll.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <utility>
+
+namespace harness::servers {
+namespace {
+
+using namespace std::chrono_literals;
+using Kind = Socket::Segment::Kind;
+
+// The kernel doubles this size. A Unix socket is writable until a quarter of that is used, so the filling keeps a
+// connecting socket from being writable.
+constexpr int kSendBuffer = 100'000;
+constexpr size_t kFilling = 51'000;
+constexpr size_t kWindow = 2 << 20;
+constexpr uint64_t kNeverLost = 0;  // in place of a random number
+char scratch[8 * kSendBuffer];
+
+bool is_loopback(uint32_t ip) { return ip >> 24 == IN_LOOPBACKNET; }
+
+Tcp::Link link_of(const Socket& socket) {
+  return {socket.user->host, is_loopback(socket.remote.ip) ? socket.user->host : socket.remote.ip};
+}
+
+ino_t inode_of_socket(const Fd& near) {
+  struct stat status {};
+  return ::fstat(near.get(), &status) == 0 && S_ISSOCK(status.st_mode) ? status.st_ino : 0;
+}
+
+void skip(const Fd& socket, size_t bytes) { ::recv(socket.get(), scratch, bytes, MSG_DONTWAIT); }
+
+void close_far_end(Socket& socket) {
+  socket.watch.reset();
+  socket.room.reset();
+  socket.far.close();
+  std::string().swap(socket.received);
+}
+
+}  // namespace
+
+int Socket::option(int level, int name, int otherwise) const {
+  const auto found = options.find({level, name});
+  return found == options.end() ? otherwise : found->second;
+}
+
+// ---- The calls of programs
+
+Socket& Tcp::open(const Fd& near, std::shared_ptr<SocketUser> user) {
+  Socket& socket = sockets_.emplace_back();
+  socket.user = std::move(user);
+  attach(socket, near);
+  return socket;
+}
+
+// The far end always keeps one byte unread. Closing it then is a reset for the near end, and no end of file.
+void Tcp::attach(Socket& socket, const Fd& near) {
+  by_inode_[inode_of_socket(near)] = &socket;
+  socket.far = sandbox_.far_end_of(near);
+  if (!socket.far) return world_.refuse(errno_text("the harness cannot make one more socket"));
+  for (const int end : {near.get(), socket.far.get()})
+    ::setsockopt(end, SOL_SOCKET, SO_SNDBUF, &kSendBuffer, sizeof kSendBuffer);
+  ::send(near.get(), scratch, 1, MSG_DONTWAIT);
+  socket.watch = world_.watch(socket.far.get(), EPOLLIN | EPOLLRDHUP | EPOLLET, [this, &socket](uint32_t events) {
+    socket.events |= events;
+    collect(socket);
+  });
+}
+
+Socket* Tcp::find(const Fd& near) {
+  const auto found = by_inode_.find(inode_of_socket(near));
+  return found == by_inode_.end() ? nullptr : found->second;
+}
+
+Socket* Tcp::listener_at(uint32_t host, Endpoint address) {
+  for (Socket* each : listeners_) {
+    if (each->user->host != host || each->local.port != address.port) continue;
+    if (each->local.ip != address.ip && each->local.ip != INADDR_ANY && address.ip != INADDR_ANY) continue;
+    // The running program may have closed it just now.
+    if (pollfd closed{each->far.get(), 0, 0}; ::poll(&closed, 1, 0) <= 0) return each;
+  }
+  return nullptr;
+}
+
+int Tcp::bind(Socket& socket, Endpoint local) {
+  constexpr uint32_t kFirstPort = 32'768, kPorts = 28'232;
+  const uint32_t host = socket.user->host;
+  if (socket.local.port != 0) return EINVAL;
+  if (local.ip != INADDR_ANY && local.ip != host && !is_loopback(local.ip)) return EADDRNOTAVAIL;
+  if (listener_at(host, local) != nullptr && socket.option(SOL_SOCKET, SO_REUSEPORT) == 0) return EADDRINUSE;
+  if (local.port == 0) local.port = static_cast<uint16_t>(kFirstPort + ports_used_[host]++ % kPorts);
+  socket.local = local;
+  return 0;
+}
+
+int Tcp::listen(Socket& socket) {
+  if (socket.state != State::kNew) return socket.state == State::kListening ? 0 : EINVAL;
+  bind(socket, {});
+  socket.state = State::kListening;
+  listeners_.push_back(&socket);
+  return 0;
+}
+
+int Tcp::connect(Socket& socket, const Fd& near, Endpoint remote) {
+  if (remote.ip == INADDR_ANY) remote.ip = INADDR_LOOPBACK;
+  if (!is_loopback(remote.ip) && remote.ip != kClients && !is_node(remote.ip)) return ENETUNREACH;
+  bind(socket, {});
+  if (socket.local.ip == INADDR_ANY) socket.local.ip = is_loopback(remote.ip) ? INADDR_LOOPBACK : socket.user->host;
+  socket.remote = remote;
+  socket.state = State::kConnecting;
+  socket.owes_result = true;
+  const uint64_t call = world_.draw({hash_of(socket.user->name), remote.ip, remote.port});
+  socket.identity = sim::mix(call + connections_[call]++);
+  ::send(near.get(), scratch, kFilling, MSG_DONTWAIT | MSG_NOSIGNAL);
+  send(socket, {Kind::kSyn});
+  return EINPROGRESS;
+}
+
+Socket& Tcp::accept(Socket& listener, const Fd& near_of_listener, const Fd& near) {
+  Socket& socket = *listener.backlog.front();
+  listener.backlog.pop_front();
+  if (listener.backlog.empty()) skip(near_of_listener, sizeof scratch);
+  attach(socket, near);
+  socket.state == State::kClosed ? close_far_end(socket) : hand_over(socket);
+  keep_alive(socket);
+  return socket;
+}
+
+void Tcp::set_option(Socket& socket, int level, int name, int value) {
+  socket.options[{level, name}] = value;
+  keep_alive(socket);
+}
+
+// ---- From one near end to the other
+
+// Takes what the near end has written, and notices that it was closed.
+void Tcp::collect(Socket& socket) {
+  if (!socket.far) return;
+  const bool closed = (socket.events & EPOLLHUP) != 0;
+  if (socket.state != State::kOpen) return closed ? fail(socket, ECONNABORTED) : void();
+  socket.is_stalled = !closed && socket.in_flight + socket.peer->received.size() >= kWindow;
+  if (socket.is_stalled) return;
+  if (const ssize_t seen = ::recv(socket.far.get(), scratch, sizeof scratch, MSG_PEEK); seen > 1) {
+    send(socket, {Kind::kData, std::string(scratch + 1, scratch + seen)});
+    skip(socket.far, static_cast<size_t>(seen - 1));
+    wake(socket, seen > 4096 ? 0ms : 100ms);  // it may wait for room, if hardly after so little
+  }
+  if ((socket.events & EPOLLRDHUP) == 0) return;
+  const bool aborts = closed && ((socket.events & EPOLLERR) != 0 || !socket.received.empty() ||
+                                 socket.option(SOL_SOCKET, SO_LINGER, -1) == 0);
+  if (aborts && socket.retries > 0) return fail(socket, ECONNABORTED);
+  if (aborts || !std::exchange(socket.sent_fin, true)) send(socket, {aborts ? Kind::kReset : Kind::kFin});
+  if (!closed) return;
+  skip(socket.far, 1);
+  close_far_end(socket);
+  if (socket.peer->is_stalled) collect(*socket.peer);
+}
+
+void Tcp::send(Socket& socket, Segment segment) {
+  constexpr std::string_view kNames[] = {" SYN", "", " FIN", " RST"};
+  const Link link = link_of(socket);
+  const std::string host = link.second == kClients ? "clients" : fmt::format("n{}", link.second - kFirstNode + 1);
+  world_.note(socket.user->name,
+              fmt::format("{}:{}{}", host, socket.remote.port, kNames[static_cast<int>(segment.kind)]), segment.bytes);
+  const uint64_t drawn = sim::mix(socket.identity + socket.segments++);
+  segment.due = std::max(world_.time(), socket.user->busy_until) + latency(link, drawn);
+  if (segment.kind == Kind::kSyn) segment.due += latency({link.second, link.first}, sim::mix(drawn));
+  if (socket.unacknowledged.empty()) world_.at(segment.due, [this, &socket] { transmit(socket); });
+  socket.user->has_sent = true;
+  socket.in_flight += segment.bytes.size();
+  socket.unacknowledged.push_back(std::move(segment));
+}
+
+// An acknowledgement takes no time, but it needs the way back. Without it no later segment arrives.
+void Tcp::transmit(Socket& socket) {
+  const Link there = link_of(socket);
+  while (!socket.unacknowledged.empty()) {
+    Segment& segment = socket.unacknowledged.front();
+    if (segment.due > world_.time()) {
+      world_.at(segment.due, [this, &socket] { transmit(socket); });
+      break;
+    }
+    const uint64_t drawn =
+        sim::draw(socket.identity, {static_cast<uint64_t>(segment.due.count()), static_cast<uint64_t>(socket.retries)});
+    if (!passes(there, drawn)) return retry(socket);
+    const bool answered = passes({there.second, there.first}, kNeverLost), connects = segment.kind == Kind::kSyn;
+    if (answered || !connects) segment.arrived = segment.arrived || arrive(socket, segment);
+    if (!answered) return retry(socket);
+    if (!segment.arrived) return fail(socket, connects ? ECONNREFUSED : ECONNRESET);
+    socket.retries = 0;
+    socket.last_heard = world_.time();
+    socket.in_flight -= segment.bytes.size();
+    socket.unacknowledged.pop_front();
+    if (connects) return establish(socket);
+  }
+  if (socket.is_stalled) collect(socket);
+}
+
+// Linux lets the pause grow to two minutes, unless tcp_rto_max_ms is set. A connection would then stay cut long after
+// the last fault, and the store be blamed for that.
+void Tcp::retry(Socket& socket) {
+  const Kind kind = socket.unacknowledged.front().kind;
+  if (socket.retries == 0) socket.failing_since = world_.time();
+  std::chrono::milliseconds limit(socket.option(IPPROTO_TCP, TCP_USER_TIMEOUT));
+  if (limit <= 0ms) limit = kind == Kind::kSyn ? 127s : socket.far ? 924s : 102s;
+  const Duration usual = (kind == Kind::kSyn ? 1s : 200ms) * (1 << std::min(socket.retries++, 3));
+  const Duration pause = std::min<Duration>({usual, 1s, socket.failing_since + limit - world_.time()});
+  if (kind == Kind::kReset || pause <= 0ms) return fail(socket, ETIMEDOUT);
+  world_.at(world_.time() + pause, [this, &socket] { transmit(socket); });
+}
+
+// Returns false if the other host answers with a reset.
+bool Tcp::arrive(Socket& from, Segment& segment) {
+  if (segment.kind == Kind::kSyn) {
+    Socket* listener = listener_at(link_of(from).second, from.remote);
+    if (listener == nullptr) return false;
+    Socket& made = *listener->backlog.emplace_back(from.peer = &sockets_.emplace_back());
+    made.user = listener->user;
+    made.options = listener->options;
+    made.state = State::kOpen;
+    made.local = from.remote;
+    made.remote = from.local;
+    made.identity = ~from.identity;
+    made.peer = &from;
+    made.last_heard = world_.time();
+    ::send(listener->far.get(), scratch, 1, MSG_NOSIGNAL);
+    wake(made);
+    return true;
+  }
+  Socket& to = *from.peer;
+  if (segment.kind == Kind::kReset) fail(to, ECONNRESET);
+  if (to.state == State::kClosed) return false;
+  if ((to.events & EPOLLHUP) != 0) {  // nobody will read it; what that side still has to say comes first
+    if (segment.kind == Kind::kData) send(to, {Kind::kReset});
+    return true;
+  }
+  to.last_heard = world_.time();
+  to.received += segment.bytes;
+  to.got_fin = segment.kind == Kind::kFin;
+  hand_over(to);
+  return true;
+}
+
+void Tcp::establish(Socket& socket) {
+  socket.state = State::kOpen;
+  skip(socket.far, kFilling);
+  wake(socket);
+  keep_alive(socket);
+  collect(socket);
+}
+
+// Passes what has arrived to the near end, as far as that has room.
+void Tcp::hand_over(Socket& socket) {
+  if (!socket.far) return;
+  const ssize_t taken = ::send(socket.far.get(), socket.received.data(), socket.received.size(), MSG_NOSIGNAL);
+  if (taken >= 0 || errno != EAGAIN) socket.received.erase(0, static_cast<size_t>(taken));  // all, after SHUT_RD
+  wake(socket);
+  if (socket.received.empty()) {
+    socket.room.reset();
+    if (socket.got_fin) ::shutdown(socket.far.get(), SHUT_WR);
+  } else if (!socket.room) {
+    socket.room = world_.watch(socket.far.get(), EPOLLOUT | EPOLLET, [this, &socket](uint32_t) { hand_over(socket); });
+  }
+  if (Socket& peer = *socket.peer; peer.is_stalled) world_.at(world_.time(), [this, &peer] { collect(peer); });
+}
+
+// Looks at an idle connection once a second.
+void Tcp::keep_alive(Socket& socket) {
+  if (socket.state != State::kOpen || !socket.far || socket.option(SOL_SOCKET, SO_KEEPALIVE) == 0) return;
+  if (std::exchange(socket.is_kept_alive, true)) return;
+  world_.at(world_.time() + 1s, [this, &socket] {
+    socket.is_kept_alive = false;
+    keep_alive(socket);
+    const int64_t overdue = (world_.time() - socket.last_heard) / 1s - socket.option(IPPROTO_TCP, TCP_KEEPIDLE, 7200);
+    const int interval = std::max(1, socket.option(IPPROTO_TCP, TCP_KEEPINTVL, 75));
+    if (!socket.is_kept_alive || !socket.unacknowledged.empty() || overdue < 0 || overdue % interval != 0) return;
+    if (overdue / interval >= socket.option(IPPROTO_TCP, TCP_KEEPCNT, 9)) return fail(socket, ETIMEDOUT);
+    const Link link = link_of(socket);
+    if (!passes(link, kNeverLost) || !passes({link.second, link.first}, kNeverLost)) return;
+    if (socket.peer->state == State::kClosed) return fail(socket, ECONNRESET);
+    socket.last_heard = world_.time();
+  });
+}
+
+// Ends the socket without a word to its peer, who learns of it when it next sends.
+void Tcp::fail(Socket& socket, int error) {
+  if (socket.state == State::kListening) std::erase(listeners_, &socket);
+  for (Socket* waiting : std::exchange(socket.backlog, {})) {
+    if (waiting->state == State::kOpen) send(*waiting, {Kind::kReset});
+  }
+  socket.state = State::kClosed;
+  socket.error = error;
+  socket.unacknowledged.clear();
+  if (socket.far) wake(socket);
+  close_far_end(socket);
+  if (Socket* peer = socket.peer; peer != nullptr && peer->is_stalled)
+    world_.at(world_.time(), [this, peer] { collect(*peer); });
+}
+
+void Tcp::wake(const Socket& socket, Duration within) const {
+  if (socket.user->wake_by) socket.user->wake_by(world_.time() + within);
+}
+
+// ---- Faults
+
+bool Tcp::passes(Link link, uint64_t drawn) {
+  const auto [from, to] = link;
+  if (without_power.contains(to)) return false;
+  const bool between_nodes = from != to && from != kClients && to != kClients;
+  uint64_t* fault = cut.contains(link)                                                                 ? &dropped
+                    : to == kClients && without_clients.contains(from)                                 ? &blocked
+                    : between_nodes && drawn != kNeverLost && std::cmp_less(drawn % 100, lost_percent) ? &lost
+                                                                                                       : nullptr;
+  if (fault != nullptr) ++*fault;
+  return fault == nullptr;
+}
+
+Duration Tcp::latency(Link link, uint64_t drawn) {
+  if (link.first == link.second) return 20us;
+  delayed += slow.count(link);
+  return world_.latency(drawn) + (slow.contains(link) ? slowness : 0ms);
+}
+
+void Tcp::cut_power(uint32_t host) {
+  without_power.insert(host);
+  for (Socket& socket : sockets_) {
+    if (socket.user->host == host) fail(socket, ECONNABORTED);
+  }
+}
+
+uint64_t Tcp::reset_connections(uint32_t host) {
+  uint64_t count = 0;
+  for (Socket& socket : sockets_) {
+    const auto [from, to] = link_of(socket);
+    if (from != host || to == host || to == kClients || socket.state != State::kOpen || !socket.far) continue;
+    fail(socket, ECONNRESET);
+    if (passes({from, to}, kNeverLost)) fail(*socket.peer, ECONNRESET);
+    ++count;
+  }
+  return count;
+}
+
+}  // namespace harness::servers

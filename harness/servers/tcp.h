@@ -1,0 +1,127 @@
+// TCP between the hosts of a simulated run. A program's socket is really a Unix socket, the "near end", whose far end
+// the harness holds. So reads, writes, epoll, dup, fork and close need no emulation.
+//
+// Modelled: latency, refused connections, resets, half-closed connections, flow control, retransmission, and Linux's
+// time-outs and keep-alive. Not modelled: bandwidth, congestion, and limits of the backlog.
+#pragma once
+
+#include <netinet/in.h>
+
+#include <deque>
+#include <list>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/servers/sandbox.h"
+#include "harness/servers/world.h"
+
+namespace harness::servers {
+
+struct Endpoint {
+  uint32_t ip = 0;  // in the order of the host, as the port is
+  uint16_t port = 0;
+  static Endpoint of(const sockaddr_in& address) { return {ntohl(address.sin_addr.s_addr), ntohs(address.sin_port)}; }
+};
+
+// Whoever holds near ends: a program, or the harness.
+struct SocketUser {
+  std::string name;
+  uint32_t host = 0;                               // its address
+  Instant busy_until{0};                           // what it has written leaves then
+  std::function<void(Instant)> wake_by = nullptr;  // null if nobody needs waking
+  bool has_sent = false;                           // since the program last ran
+};
+
+struct Socket {
+  enum class State { kNew, kListening, kConnecting, kOpen, kClosed };
+  struct Segment {
+    enum class Kind { kSyn, kData, kFin, kReset } kind;
+    std::string bytes = {};
+    Instant due{0};
+    bool arrived = false;  // but its acknowledgement has not
+  };
+
+  std::shared_ptr<SocketUser> user;
+  State state = State::kNew;
+  Endpoint local, remote;
+  int error = 0;                               // for SO_ERROR
+  bool owes_result = false;                    // connect() has not yet said how it went
+  std::map<std::pair<int, int>, int> options;  // by level and name
+  std::list<Socket*> backlog;                  // the near end is readable unless it is empty
+
+  uint64_t identity = 0, segments = 0;
+  Socket* peer = nullptr;
+  Fd far;  // none until it is accepted, and after either side has closed it
+  std::unique_ptr<Io::Watch> watch, room;
+  uint32_t events = 0;  // all that epoll has reported
+  std::list<Segment> unacknowledged;
+  size_t in_flight = 0;  // their bytes
+  int retries = 0;
+  Instant failing_since{0}, last_heard{0};
+  std::string received;  // what the near end had no room for
+  bool sent_fin = false, got_fin = false, is_stalled = false, is_kept_alive = false;
+
+  int option(int level, int name, int otherwise = 0) const;
+};
+
+class Tcp {
+ public:
+  static constexpr uint32_t kFirstNode = 0x0a000001, kClients = 0x0a0000fe;  // 10.0.0.1, 10.0.0.254
+  using Link = std::pair<uint32_t, uint32_t>;                                // from, to
+
+  Tcp(World& world, const Sandbox& sandbox, size_t nodes) : world_(world), sandbox_(sandbox), nodes_(nodes) {}
+
+  // ---- The calls of programs. An int is 0 or an errno.
+  Socket& open(const Fd& near, std::shared_ptr<SocketUser> user);
+  Socket* find(const Fd& near);  // null if it is no socket of this network
+  bool is_node(uint32_t ip) const { return ip - kFirstNode < nodes_; }
+  int bind(Socket& socket, Endpoint local);
+  int listen(Socket& socket);
+  // The socket gets writable when it is connected, or has an error.
+  int connect(Socket& socket, const Fd& near, Endpoint remote);
+  Socket& accept(Socket& listener, const Fd& near_of_listener, const Fd& near);
+  void set_option(Socket& socket, int level, int name, int value);
+
+  // ---- Faults, and the segments that they have met
+  std::set<Link> cut, slow;
+  std::set<uint32_t> without_clients, without_power;
+  Duration slowness{0};
+  int lost_percent = 0;
+  uint64_t dropped = 0, blocked = 0, delayed = 0, lost = 0;
+  // Call it before the host's programs are killed: their peers then hear nothing of that.
+  void cut_power(uint32_t host);
+  uint64_t reset_connections(uint32_t host);
+
+ private:
+  using Segment = Socket::Segment;
+  using State = Socket::State;
+
+  void attach(Socket& socket, const Fd& near);
+  Socket* listener_at(uint32_t host, Endpoint address);
+  void collect(Socket& socket);
+  void send(Socket& socket, Segment segment);
+  void transmit(Socket& socket);
+  void retry(Socket& socket);
+  bool arrive(Socket& from, Segment& segment);
+  void establish(Socket& socket);
+  void hand_over(Socket& socket);
+  void keep_alive(Socket& socket);
+  void fail(Socket& socket, int error);
+  bool passes(Link link, uint64_t drawn);
+  Duration latency(Link link, uint64_t drawn);
+  void wake(const Socket& socket, Duration within = {}) const;
+
+  World& world_;
+  const Sandbox& sandbox_;
+  const size_t nodes_;
+  std::deque<Socket> sockets_;         // closed ones too, since nothing tells when a near end is gone
+  std::map<ino_t, Socket*> by_inode_;  // of the near end; their order differs between runs
+  std::vector<Socket*> listeners_;
+  std::map<uint32_t, uint32_t> ports_used_;   // by host
+  std::map<uint64_t, uint64_t> connections_;  // by a hash of the user and the address that it called
+};
+
+}  // namespace harness::servers

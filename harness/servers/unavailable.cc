@@ -1,0 +1,13 @@
+// Replaces the system calls on processors other than x86-64, where harness/vtime starts no program.
+#include "harness/servers/kernel.h"
+
+namespace harness::servers {
+
+const std::vector<CallRule>& Kernel::rules() const {
+  static const std::vector<CallRule> kNone;
+  return kNone;
+}
+
+Handled Kernel::handle(const vtime::Call& /*call*/) { return {}; }
+
+}  // namespace harness::servers

@@ -1,0 +1,84 @@
+#include "harness/session/server_testbed.h"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "harness/base/printable.h"
+#include "harness/base/scratch.h"
+#include "harness/maelstrom/simulated.h"
+#include "harness/servers/server_hosts.h"
+
+namespace harness {
+namespace {
+
+class ServerTestbed : public Testbed {
+ public:
+  ServerTestbed(const RunSettings& settings, const System& system, servers::Sandbox sandbox,
+                servers::ServerHosts::Setup setup, std::unique_ptr<Scratch> scratch)
+      : scratch_(std::move(scratch)),
+        time_(world_setup(settings), {}),
+        world_(time_, world_setup(settings)),
+        hosts_(world_, std::move(sandbox), std::move(setup)),
+        connector_(system.connector(hosts_, hosts_.hosts(), settings.cluster)),
+        worker_(hosts_, world_) {
+    for (const Host& host : hosts_.hosts()) {
+      logs_[host.name] = host.log;
+      logs_[storage_of(host.name)] = host.storage_log;
+    }
+    world_.tracer = std::bind_front(&ServerTestbed::note, this);
+  }
+
+  Environment environment() override { return {world_, *connector_, hosts_, worker_, false, &hosts_}; }
+  std::string_view refusal() const override { return world_.refusal(); }
+  std::optional<uint64_t> trace_hash() const override { return world_.hash(); }
+  const std::vector<maelstrom::Said>* said() const override { return &said_; }
+  void stop_nodes(std::chrono::milliseconds grace, const std::function<void()>& stopping) override {
+    stopping();
+    hosts_.stop_all(grace);
+  }
+
+ private:
+  void note(const std::string& who, const std::string& whom, std::string_view bytes) {
+    constexpr size_t kMostKept = 64 << 20;  // of a longer trace only the start is compared with another
+    if (kept_ > kMostKept && !trace_.is_open()) return;
+    std::string line = "to " + whom + " " + std::string(bytes);
+    kept_ += sizeof(maelstrom::Said) + line.size();
+    if (trace_.is_open()) trace_ << fmt::format("{} {} {}\n", world_.time().count(), who, escaped(line));
+    if (kept_ <= kMostKept) said_.push_back({world_.time(), who, std::move(line)});
+  }
+
+  const std::unique_ptr<Scratch> scratch_;
+  std::vector<maelstrom::Said> said_;
+  size_t kept_ = 0;
+  sim::World time_;
+  servers::World world_;
+  servers::ServerHosts hosts_;
+  const std::unique_ptr<Connector> connector_;
+  sim::PromptWorker worker_;
+};
+
+}  // namespace
+
+tl::expected<std::unique_ptr<Testbed>, RunError> make_server_testbed(const RunSettings& settings, const System& system,
+                                                                     const std::filesystem::path& directory,
+                                                                     Testbed::OnExit on_exit) {
+  using Rules = faults::DiskRules;
+  if (const std::string& why = vtime::why_unavailable(); !why.empty())
+    return tl::unexpected(RunError{kBadArguments, "--sim: " + why});
+  auto scratch = directory.empty() ? std::make_unique<Scratch>("logs") : nullptr;
+  servers::ServerHosts::Setup setup{.names = node_names(settings.nodes + settings.cluster.spares),
+                                    .logs = scratch ? scratch->path() : directory,
+                                    .disk_rules = settings.disk_rules == "strict" ? Rules::kStrict
+                                                  : settings.disk_rules == "mild" ? Rules::kMild
+                                                                                  : Rules::kLinux,
+                                    .memory_mb = settings.memory_mb,
+                                    .on_exit = std::move(on_exit)};
+  std::error_code ignored;  // a folder that is missing is noticed when its files are opened
+  std::filesystem::create_directory(setup.logs, ignored);
+  auto sandbox = servers::Sandbox::create(setup.names);
+  if (!sandbox) return tl::unexpected(RunError{kBadArguments, "--sim: " + sandbox.error()});
+  return std::make_unique<ServerTestbed>(settings, system, std::move(*sandbox), std::move(setup), std::move(scratch));
+}
+
+}  // namespace harness

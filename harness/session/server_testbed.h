@@ -1,0 +1,17 @@
+// A testbed in which the unmodified servers of a target file run on virtual time (harness/servers/).
+#pragma once
+
+#include <memory>
+#include <tl/expected.hpp>
+
+#include "harness/session/testbed.h"
+#include "harness/settings/settings.h"
+
+namespace harness {
+
+// The logs of the nodes go to `directory`. If that is empty, they are not kept.
+tl::expected<std::unique_ptr<Testbed>, RunError> make_server_testbed(const RunSettings& settings, const System& system,
+                                                                     const std::filesystem::path& directory,
+                                                                     Testbed::OnExit on_exit);
+
+}  // namespace harness

@@ -1,0 +1,255 @@
+"""The stores of target files in the simulated world (harness/servers/), held to what real hosts do."""
+
+import json
+import os
+import re
+import shutil
+import subprocess
+import unittest
+from pathlib import Path
+
+from disk_test import NODE
+from durability_test import BEFORE, CASES
+from runs_test import BAD_INPUT, HARNESS, INVALID, LEADER_AND_FAULTS, VALID, Run, Syncing
+from syncing_store import HONEST, LIARS
+
+HERE = Path(__file__).resolve().parent
+EXAMPLES = HERE.parents[2] / "docs/examples"
+WRITE = "p0 register.write register:1 blind via n1"
+
+
+class Simulated(Run):
+    def setUp(self) -> None:
+        super().setUp()
+        if os.uname().machine != "x86_64":
+            self.skipTest("needs x86-64")
+        self.needs("cuts", "clock")  # for namespaces and ptrace
+
+    def harness(self, code: int, *arguments: object) -> str:
+        run = subprocess.run([HARNESS, *map(str, arguments)], cwd=self.folder, capture_output=True, text=True)
+        self.assertEqual(run.returncode, code, run.stdout + run.stderr)
+        return run.stdout if "--json" in arguments else " ".join((run.stdout + run.stderr).split())
+
+    def change(self, old: str, new: str) -> None:
+        file = self.folder / "store.toml"
+        file.write_text(file.read_text().replace(old, new))
+
+    def store_that(self, does: str, at_first: str = "") -> str:
+        """An honest store, which runs this code in its folder before each answer to a write, and before it starts."""
+        flags = self.target()
+        (self.folder / "node.py").write_text(f"""
+import os, runpy, socket, sys, time
+os.chdir(sys.argv[3])
+sys.argv[3] = "keys"
+os.makedirs("keys", exist_ok=True)
+{at_first}
+def fsync(file, real=os.fsync):
+    real(file)
+    os.fsync = real
+    {does}
+    os.fsync = fsync
+os.fsync = fsync
+runpy.run_path({str(HERE / "store.py")!r})""")
+        self.change(str(HERE / "store.py"), "{folder}/node.py")
+        return f"--sim {flags} --time-limit 1s --rate 20"
+
+
+class Probing(Simulated):
+    SCHEDULE = (f"@0s {WRITE}; @2s partition one-way n1>n2 n2>n1; @2s cut-power n3; @2s kill n4; @2s pause n5; @3s {WRITE}; "
+                f"@7s heal; @7s restart n3 n4; @7s resume n5; @8s {WRITE}")
+    LINUX = {
+        "echo": "b'x'",
+        "addresses": "True",
+        "closed port": "ECONNREFUSED",
+        "port in use": "EADDRINUSE",
+        "foreign address": "EADDRNOTAVAIL",
+        "closed by the peer": "b''",
+        "closed with unread data": "ECONNRESET",
+        "closed without lingering": "ECONNRESET",
+        "writing to a closed peer": "EPIPE",
+        "much, and half closed": "True",
+        "connecting through a cut": "silence",
+        "sending through a cut": "silence",
+        "TCP_USER_TIMEOUT": "ETIMEDOUT",
+        "keep-alive": "ETIMEDOUT",
+        "killed peer": "b''",
+        "connecting to a paused peer": "True",
+        "much to a paused peer": "silence",
+        "SO_SNDTIMEO": "EAGAIN",
+        "connecting with SO_SNDTIMEO": "EINPROGRESS",
+        "accepting with SO_RCVTIMEO": "EAGAIN",
+        "what was sent through the cut": "b'x'",
+    }
+    # The kernel of a real node outlives its power cut, and closes its connections.
+    ONLY_SIMULATED = {"peer without power": "silence", "peer whose power is back": "ECONNRESET", "name": "b'x'",
+                      "it came within a second": "True"}
+
+    def probe(self, flags: str, expected: dict[str, str]) -> None:
+        target = self.observers(5)
+        self.change("observer.py", "tcp_probe.py")
+        self.carry_out(f"{flags} {target} --time-limit 12s", self.SCHEDULE)
+        found = dict(re.findall(r"probe (.*): (.*)", self.log("n1")))
+        self.assertEqual({name: found.get(name) for name, result in expected.items() if found.get(name) != result}, {})
+
+
+class Tcp(Probing):
+    def test_it_is_that_of_linux(self) -> None:
+        self.probe("--sim", self.LINUX | self.ONLY_SIMULATED)
+
+
+class Real(Probing):
+    def test_tcp(self) -> None:
+        self.needs("disk")
+        self.probe("", self.LINUX)
+
+    def test_a_shrunk_finding_shows_on_real_processes(self) -> None:
+        self.needs("disk")
+        search = self.harness(INVALID, "fuzz", "--target", EXAMPLES / "sqlite/sqlite-off.toml", "--first-only", "--json")
+        self.harness(INVALID, "run", "--schedule", json.loads(search)["found"][0]["folder"])
+
+
+class Disk(Simulated):
+    def test_each_way_of_syncing_gets_its_verdict_or_says_why_not(self) -> None:
+        for way in HONEST | LIARS:
+            with self.subTest(way):
+                flags = f"--sim {self.target()} {Syncing.FLAGS}"
+                self.change("-IS", "-BES")
+                self.change("store.py", f'syncing_store.py", "{way}')
+                if "aio" in way:
+                    self.assertIn("calls io_setup", self.expect(BAD_INPUT, flags, Syncing.SCHEDULE))
+                elif "io_uring" in way:
+                    self.assertIn("io_uring", self.expect(BAD_INPUT, flags, Syncing.SCHEDULE))
+                elif way in ("mmap", "sync-too-early"):
+                    self.assertRegex(self.expect(VALID, flags, Syncing.SCHEDULE), "not tested +writes through mmap")
+                else:
+                    self.expect(VALID if way in HONEST else INVALID, flags, Syncing.SCHEDULE)
+
+    def test_names_survive_as_on_real_hosts(self) -> None:
+        helpers = NODE[: NODE.index("for line")]
+        for steps, file, new, survives in (
+            *CASES,
+            ("os.symlink(os.path.abspath('d'), 'link'); os.rename('link/a', 'link/b')", "d/b", b"a", ""),
+            ("put('other', b'x'); m = mmap.mmap(os.open('other', 0), 0, prot=1); mmap.mmap(-1, 1).flush()", "other", b"ox", ""),
+        ):
+            look = f"print('found', os.path.exists({file!r}) and open({file!r}, 'rb').read(), flush=True)"
+            later = f"import threading; threading.Timer(0.5, exec, [{steps!r}, globals()]).start()"
+            flags = self.store_that("pass", f"{helpers}\nif os.path.exists('e'): {look}\nelse: {BEFORE}; {later}")
+            self.carry_out(flags, "@0s p0 register.read register:1; @0.8s cut-power n1; @0.9s restart n1")
+            found = re.findall("found (.*)", self.log("n1"))[0]
+            self.assertEqual(found == repr(False if new is None else new), "linux" in survives, steps)
+
+    def test_files_have_virtual_times(self) -> None:
+        make = "os.mkdir('a'); open('b', 'w').close(); time.sleep(2); open('b', 'a').write('x'); time.sleep(3)"
+        ages = "print('ages', [round(time.time() - os.stat(name).st_mtime) for name in 'ba'], flush=True)"
+        self.expect(VALID, self.store_that("pass", f"if not os.path.exists('a'): {make}; {ages}"))
+        self.assertIn("ages [3, 5]", self.log("n1"))
+
+    def test_a_lock_is_awaited(self) -> None:
+        holder = "import fcntl; os.system('flock lock sleep 3 &'); time.sleep(1); began = time.time()"
+        waiter = "fcntl.flock(open('lock'), fcntl.LOCK_EX); print('waited', round(time.time() - began), flush=True)"
+        self.expect(VALID, self.store_that("pass", f"{holder}; {waiter}"))
+        self.assertIn("waited 2", self.log("n1"))
+
+
+class Limits(Simulated):
+    def test_what_cannot_be_simulated_gets_no_verdict(self) -> None:
+        for does, said in (
+            ("socket.socket(type=socket.SOCK_DGRAM).bind(('', 9))", "n1 uses UDP"),
+            ("socket.socket(type=socket.SOCK_DGRAM).sendto(b'x', ('n1', 9))", "n1 uses UDP"),
+            ("os.system('cat /proc/loadavg') and os._exit(1)", "asked for /proc/loadavg"),
+            ("import ctypes; ctypes.CDLL(None).msgget(0, 0)", "n1 calls msgget"),
+        ):
+            self.assertIn(said, self.expect(BAD_INPUT, self.store_that(does)))
+
+    def test_endless_output_does_not_stop_the_clock(self) -> None:
+        target = self.target("nodes = 1\nstart_seconds = 1", more='[initialise]\ncommand = ["yes"]')
+        self.assertIn("did not end", self.expect(255, f"--sim {target}"))
+
+    def test_a_fault_of_real_hosts_is_refused(self) -> None:
+        self.assertIn("damaged-files", self.expect(BAD_INPUT, f"--sim {self.target()} --nemesis damaged-files"))
+
+    def test_target_check_shows_the_first_difference(self) -> None:
+        self.target()
+        self.assertIn("two runs sent the same", self.harness(VALID, "target", "check", "--sim", "store.toml"))
+        self.store_that("pass", f"os.system('echo >>{self.folder}/starts'); time.sleep(os.stat('{self.folder}/starts').st_size)")
+        self.assertRegex(self.harness(BAD_INPUT, "target", "check", "--sim", "store.toml"), "differs .* s after the start")
+
+
+class Runs(Simulated):
+    def test_all_faults_bite_and_a_seed_repeats(self) -> None:
+        flags, traces = f"--sim --target {EXAMPLES}/one-leader/one-leader.toml --nemesis all --rate 10 --concurrency 3", set()
+        for _ in range(2):
+            self.carry_out(f"{flags} --trace trace")
+            traces.add((self.folder / "trace").read_text())
+        self.assertEqual([len(each) > 10_000 for each in traces], [True])
+        for name in ("dropped_packets", "delayed_messages", "disturbed_messages", "blocked_packets", "killed_processes",
+                     "stopped_processes", "changed_clocks", "disturbed_writes", "exposed_files"):
+            self.assertGreater(self.measured(name), 0, name)
+
+    def test_nothing_is_left_after_sigkill_of_the_harness(self) -> None:
+        self.store_that(f"os.chdir('{self.folder}'); print('busy', flush=True); time.sleep(0.1); exec('while True: pass')")
+        self.kill_harness("--sim --target store.toml", "", "store/*/*/nodes/n1.log", "busy", 3)
+
+    def test_a_wrong_clock_shows(self) -> None:
+        flags = self.store_that("print('hour', time.gmtime().tm_hour, flush=True)")
+        self.carry_out(flags, f"@0s {WRITE}; @0.2s skew-clock -3600000 n1; @0.5s {WRITE}")
+        self.assertEqual(set(re.findall("hour (.*)", self.log("n1"))), {"22", "21"})
+
+    def test_seeds_vary_the_order_of_threads(self) -> None:
+        self.store_that("pass", "os.system('for each in a b c d; do printf $each & done; wait; echo')")
+        orders = set()
+        for seed in range(6):
+            self.harness(VALID, "run", "--sim", "--target", "store.toml", "--time-limit", "1s", "--rate", 20, "--seed", seed)
+            orders.add(re.findall("^[abcd]{4}$", self.log("n1"), re.MULTILINE)[0])
+        self.assertGreater(len(orders), 1)
+
+    def test_commands_run_inside(self) -> None:
+        (self.folder / "leader").write_text("n2\n")
+        flags = f"--sim {self.target('nodes = 3', more=LEADER_AND_FAULTS)} --time-limit 1s"
+        self.change("echo n3", "date +%Y > {folder}/year; echo n3")
+        self.carry_out(flags, "@0s pause leader; @0s begin hand-over n1; @0s resume leader; @0s kill leader")
+        self.assertEqual([each["value"]["nodes"] for each in self.faults() if each["f"] in ("pause", "kill")], [["n2"], ["n3"]])
+        self.assertEqual((self.folder / "year").read_text(), "2023\n")
+
+    def test_searches_are_merged_and_their_finding_replays(self) -> None:
+        target = ("--target", EXAMPLES / "sqlite/sqlite-off.toml")
+        for seed in 1, 3:
+            self.harness(INVALID, "fuzz", *target, "-w", "set", "--nemesis", "power-loss", "--seed", seed, "--runs", 2,
+                         "--jobs", 1, "--shrink-time", "0s", "--store", seed)
+        merged = json.loads(self.harness(INVALID, "fuzz", "merge", 1, 3, *target, "--shrink-time", "3s", "--json"))
+        found = self.folder / merged["found"][0]["folder"]
+        self.assertEqual(merged["seeds"], 4)
+        self.assertRegex((found / "nodes/timeline.txt").read_text(), "FAULT +cut-power n1")
+        self.harness(INVALID, "run", "--sim", "--schedule", found)
+
+
+class Long(Simulated):
+    def has(self, program: str) -> None:
+        if not shutil.which(program) and not Path(program).exists():
+            self.skipTest(f"needs {program}")
+
+    def test_a_thread_that_spins_gets_no_verdict(self) -> None:
+        self.assertIn("still busy", self.expect(BAD_INPUT, self.store_that("while True: pass")))
+
+    def test_databases_repeat(self) -> None:
+        for target, program in (
+            ("redis-sentinel/redis-sentinel", "redis-server"),
+            ("etcd/etcd", "etcd"),
+            ("postgresql/replica", "/usr/lib/postgresql"),
+            ("nats/nats", "nats-server"),
+            ("zookeeper/zookeeper", "/usr/share/java/zookeeper.jar"),
+        ):
+            with self.subTest(target):
+                self.has(program)
+                self.harness(VALID, "target", "check", "--sim", EXAMPLES / f"{target}.toml")
+
+    def test_a_stale_read_of_etcd_is_found_and_shrunk(self) -> None:
+        self.has("etcd")
+        flags = ("--nemesis", "partition", "--first-only", "--jobs", 1, "--json", "--runs")
+        found = json.loads(self.harness(INVALID, "fuzz", "--target", EXAMPLES / "etcd/serializable.toml", *flags, 50))["found"][0]
+        self.assertLessEqual(found["smallest"]["lines_after"], 10)
+        self.harness(VALID, "fuzz", "--target", EXAMPLES / "etcd/etcd.toml", "-w", "register", *flags, 5)
+
+
+if __name__ == "__main__":
+    unittest.main()
