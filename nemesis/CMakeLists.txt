@@ -25,6 +25,7 @@ cold_sources(nemesis
   faults/upgrade.cc
   nemesis.cc
   partitions.cc
+  rounds.cc
   takeovers.cc
   track.cc)
 target_link_libraries(nemesis PUBLIC workloads PRIVATE fmt::fmt)

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "nemesis/partitions.h"
+#include "nemesis/rounds.h"
 #include "nemesis/schedule_builder.h"
 #include "nemesis/takeovers.h"
 
@@ -48,6 +49,7 @@ bool keeps_others_away(const Nemesis& nemesis) {
 // Draws a schedule in which the nemeses that keep others away wait at least `rest` after each of their faults.
 tl::expected<Schedule, std::string> draw_with_rest(Settings settings, Millis rest) {
   if (!settings.takeover.empty()) return draw_for_takeovers(settings);
+  if (settings.in_rounds) return draw_in_rounds(settings);
   ScheduleBuilder builder(settings);
   for (const Nemesis* nemesis : in_order_of_drawing(settings.nemeses)) {
     if (nemesis->draw == nullptr) continue;

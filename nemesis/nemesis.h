@@ -42,6 +42,7 @@ struct Settings {
   bool restless = false;
   std::vector<std::string> message_types = {};  // what nodes send each other, if that is known
   std::vector<TakeoverStep> takeover = {};      // if not empty, all faults wait for these steps (takeovers.h)
+  bool in_rounds = false;                       // all faults change together (rounds.h)
   std::vector<CustomFault> custom_faults = {};
   // The most nodes that may be killed at once if nodes store in memory, where a kill loses their data. A fault-free
   // time for recovery then follows each kill. 0 with any other storage.

@@ -311,6 +311,7 @@ nemesis::Settings nemesis_settings(const RunSettings& settings) {
   out.elects_within = settings.elects_within;
   out.restless = out.same_disks = settings.restless;
   out.message_types = settings.message_types;
+  out.in_rounds = settings.in_rounds;
   out.takeover = settings.takeover;
   if (!out.fault_length && out.aim == nemesis::kLeader && settings.elects_within > Millis(0)) {
     out.fault_length = std::max(nemesis::outlasting(settings.elects_within), out.interval / 2);

@@ -74,6 +74,7 @@ struct RunSettings {
   std::vector<nemesis::CustomFault> custom_faults;  // the store's own faults, copied from its Traits
   Millis elects_within{0};                          // the time to elect a leader, copied from the store's Traits
   bool restless = false;                            // as in nemesis::Settings, and set only by a search
+  bool in_rounds = false;                           // the same
   std::vector<std::string> message_types;           // the same
   std::vector<nemesis::TakeoverStep> takeover;      // the same
   std::string upgrade_from;                         // the old version that nodes run until upgraded, or empty

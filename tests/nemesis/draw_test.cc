@@ -439,5 +439,20 @@ TEST(Draw, ErrorsNameWhatDoesNotFit) {
   EXPECT_EQ(error_of(settings), "an interval of 10 ms between faults is less than 100 ms");
 }
 
+TEST(Rounds, EachMajoritySharesOneNodeWithTheLastAndNothingHeals) {
+  for (uint64_t seed = 0; seed < kSeeds; ++seed) {
+    Settings settings = settings_for({"partition", "messages", "kill"}, seed, seed % 2 == 0 ? 3 : 5);
+    settings.in_rounds = true;
+    EXPECT_TRUE(std::ranges::is_sorted(drawn(settings), {}, &FaultEvent::at));
+    const auto rounds = only(drawn(settings), {Action::kPartition, Action::kHeal});
+    ASSERT_GE(rounds.size(), 3U);
+    for (size_t i = 1; i < rounds.size(); ++i) {
+      std::vector<std::string> shared;
+      std::ranges::set_intersection(rounds[i - 1].sides.at(1), rounds[i].sides.at(1), std::back_inserter(shared));
+      EXPECT_EQ(shared.size(), 1U) << text_of(rounds);
+    }
+  }
+}
+
 }  // namespace
 }  // namespace nemesis

@@ -142,13 +142,17 @@ struct Likely {
 constexpr Likely kAtAnyTime[] = {{"partition", 70},   {"messages", 70},  {"kill", 25}, {"pause", 25},
                                  {"bad-network", 15}, {"slow-links", 5}, {"clock", 5}};
 constexpr Likely kAtTakeovers[] = {{"partition", 60}, {"messages", 20}, {"kill", 25}, {"pause", 30}};
+constexpr Likely kInRounds[] = {{"partition", 100}, {"messages", 40}, {"kill", 40}, {"bad-network", 25}};
+
+bool allows(const SwarmFrame& frame, std::string_view name) {
+  return frame.nemeses.empty() || std::ranges::count(frame.nemeses, name) > 0;
+}
 
 // Only those that the frame allows. There may be none.
 std::vector<std::string> some_of(std::span<const Likely> all, const SwarmFrame& frame, Random& random) {
   std::vector<std::string> some;
   for (const auto& [name, percent] : all) {
-    if (random.chance(percent) && (frame.nemeses.empty() || std::ranges::count(frame.nemeses, name) > 0))
-      some.emplace_back(name);
+    if (random.chance(percent) && allows(frame, name)) some.emplace_back(name);
   }
   return some;
 }
@@ -161,19 +165,32 @@ Millis some_elections(const RunSettings& s, Random& random) {
   return std::min<Millis>(s.nemesis_interval * between(3, 6, random), std::chrono::minutes(1));
 }
 
-void draw_faults_at_takeovers(RunSettings& s, const SwarmFrame& frame, Random& random) {
-  s.nodes = random.chance(95) ? 3 : between(4, 5, random);
-  use_program(s, frame);
-  s.takeover = frame.pace.takeover;
-  s.time_limit = frame.time_limit.value_or(frame.pace.start + s.nemesis_interval * between(4, 7, random));
-  spread_over_the_run(between(15, 30, random), s);
+void draw_light_load(int operations, RunSettings& s, Random& random) {
+  spread_over_the_run(operations, s);
   // Many clients go on while some wait. But a client of kafka begins by choosing its logs, and would get no further.
   s.concurrency = s.nodes * (s.workload == "kafka" ? 1 : 7);
   s.keys = between(1, 2, random);
   // No later write hides the loss of one that has a key to itself.
   if (data_of(s) == "register" && random.chance(60)) s.shape.key_life = 4;
+}
+
+void draw_faults_at_takeovers(RunSettings& s, const SwarmFrame& frame, Random& random) {
+  s.nodes = random.chance(95) ? 3 : between(4, 5, random);
+  use_program(s, frame);
+  s.takeover = frame.pace.takeover;
+  s.time_limit = frame.time_limit.value_or(frame.pace.start + s.nemesis_interval * between(4, 7, random));
+  draw_light_load(between(15, 30, random), s, random);
   s.cluster.request_timeout = some_elections(s, random);
   s.nemeses = some_of(kAtTakeovers, frame, random);
+}
+
+void draw_faults_in_rounds(RunSettings& s, const SwarmFrame& frame, Random& random) {
+  s.nodes = random.chance(60) ? 3 : 5;
+  use_program(s, frame);
+  s.in_rounds = true;
+  s.time_limit = frame.time_limit.value_or(frame.pace.start + s.nemesis_interval * between(6, 12, random));
+  draw_light_load(between(40, 80, random), s, random);
+  s.nemeses = some_of(kInRounds, frame, random);
 }
 
 // Some of the nemeses that the user has named, or else of `usual`. There may be none.
@@ -208,8 +225,10 @@ void draw_for_elections(RunSettings& s, const SwarmFrame& frame, Random& random)
   s.message_types = pace.message_types;
   // No program is available while each of its leaders is struck at once.
   const bool must_answer = frame.require_availability || frame.flags.contains("require-availability");
-  const bool aimed = s.restless && !must_answer && !pace.takeover.empty() && random.chance(70);
-  (aimed ? draw_faults_at_takeovers : draw_faults_at_any_time)(s, frame, random);
+  const bool is_free = s.restless && !must_answer;
+  if (is_free && !pace.takeover.empty() && random.chance(70)) return draw_faults_at_takeovers(s, frame, random);
+  if (is_free && allows(frame, "partition") && random.chance(50)) return draw_faults_in_rounds(s, frame, random);
+  draw_faults_at_any_time(s, frame, random);
 }
 
 // For the store of a target file. Its settings stay as the file has them, and faults outlast its elections.

@@ -117,7 +117,11 @@ class Searches(InFolder):
             self.assertNotRegex(schedule.read_text().splitlines()[0], "merge=|storage=|quorum=|rate=")
             self.harness((INVALID,), "run", "--sim", "--schedule", schedule, "--bin", f"{node} {bug}")
             self.harness((VALID, UNKNOWN), "run", "--sim", "--schedule", schedule, "--bin", node)
-            self.harness((VALID,), "fuzz", "-w", workload, "--bin", node, "--runs", 20, "--jobs", 1)
+
+    def test_the_right_nodes_pass_and_idle_faults_are_named(self) -> None:
+        for workload in "lin-kv", "kafka", "txn-list-append":
+            said = self.harness((VALID,), "fuzz", "-w", workload, "--bin", f"{NODE} {workload}", "--runs", 20, "--jobs", 1)
+            self.assertIn("faults that could not be carried out", said)
 
     def test_the_calm_run_sees_how_a_node_takes_over(self) -> None:
         for node, steps in (("lin-kv", "sends request_vote, gets vote, sends append, gets appended"),
