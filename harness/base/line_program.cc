@@ -1,24 +1,18 @@
 #include "harness/base/line_program.h"
 
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <poll.h>
-#include <signal.h>
-#include <string.h>
-#include <unistd.h>
 
 #include <array>
-
-#include <sys/ioctl.h>
-#include <cerrno>
+#include <cstring>
 #include <utility>
+
 #include "harness/base/program_timer.h"
 
 namespace harness {
 
 namespace {
 
-constexpr size_t kLongestAnswerMb = 16;
 constexpr int kPollMs = 20;  // how soon a cancellation or a time-out is noticed
 
 }  // namespace
@@ -32,7 +26,6 @@ std::string abbreviated(const std::string& text, size_t bytes) {
 tl::expected<std::unique_ptr<LineProgram>, std::string> LineProgram::start(const std::vector<std::string>& argv,
                                                                            std::chrono::milliseconds timeout,
                                                                            Options options) {
-  signal(SIGPIPE, SIG_IGN);  // writing to a program that has exited must not kill this process
   const auto failed = [&argv](const std::string& why) {
     return tl::unexpected(fmt::format("cannot start {}: {}", argv[0], why));
   };
@@ -56,37 +49,8 @@ tl::expected<std::unique_ptr<LineProgram>, std::string> LineProgram::start(const
   if (!to || !from) return tl::unexpected(to ? from.error() : to.error());
   auto process = starter(to->reader.get(), from->writer.get());
   if (!process) return tl::unexpected(process.error());
-  fcntl(to->writer.get(), F_SETFL, O_NONBLOCK);  // a program that does not read must not block us
   return std::unique_ptr<LineProgram>(
       new LineProgram(std::move(*process), std::move(to->writer), std::move(from->reader)));
-}
-
-void LineProgram::write(std::string_view line) {
-  queued_ += line;
-  queued_ += '\n';
-  constexpr size_t kMany = 16 * 1024;
-  if (unsent() > kMany) flush();
-}
-
-bool LineProgram::flush() {
-  const size_t before = unsent();
-  while (unsent() > 0) {
-    const ssize_t sent = ::write(in_.get(), queued_.data() + sent_, unsent());
-    if (sent < 0 && errno == EINTR) continue;
-    // The program has exited; reading its output will detect that.
-    if (sent < 0 && errno != EAGAIN) sent_ = queued_.size();
-    if (sent <= 0) break;
-    sent_ += static_cast<size_t>(sent);
-  }
-  // Sent bytes are erased only once they are at least half of the queue, because erasing moves the remaining bytes.
-  if (sent_ >= unsent()) queued_.erase(0, std::exchange(sent_, 0));
-  return unsent() < before;
-}
-
-bool LineProgram::has_read_all() const {
-  int in_pipe = 0;
-  ::ioctl(in_.get(), FIONREAD, &in_pipe);
-  return unsent() == 0 && in_pipe == 0;
 }
 
 // Makes all later requests fail at once. Otherwise a search would wait for the timeout in every case that it tries.
@@ -104,8 +68,8 @@ tl::expected<std::string, std::string> LineProgram::exchange(const std::string& 
     flush();
     if (unsent() == 0 && last) close_input();
     if (unsent() == 0 && !lines_.empty()) break;
-    if (out_.closed()) return give_up("ended instead of answering " + abbreviated(request));
-    if (out_.unfinished() > kLongestAnswerMb << 20) {
+    if (closed()) return give_up("ended instead of answering " + abbreviated(request));
+    if (overlong()) {
       return give_up(fmt::format("answered with more than {} MiB to {}", kLongestAnswerMb, abbreviated(request)));
     }
     if (options_.cancelled && options_.cancelled()) return give_up("was stopped");
@@ -115,9 +79,9 @@ tl::expected<std::string, std::string> LineProgram::exchange(const std::string& 
                                  static_cast<double>(timeout_.count()) / 1000, abbreviated(request)));
     }
     std::array<pollfd, 2> waited{
-        {{lines_.empty() ? out_.fd() : -1, POLLIN, 0}, {unsent() == 0 ? -1 : in_.get(), POLLOUT, 0}}};
+        {{lines_.empty() ? output() : -1, POLLIN, 0}, {unsent() == 0 ? -1 : input(), POLLOUT, 0}}};
     poll(waited.data(), waited.size(), kPollMs);
-    if (waited[0].revents != 0) out_.read(lines_);
+    if (waited[0].revents != 0) read(lines_);
   }
   std::string answer = std::move(lines_.front());
   lines_.erase(lines_.begin());

@@ -12,13 +12,12 @@
 #include <tl/expected.hpp>
 #include <vector>
 
-#include <string_view>
-#include "harness/base/line_reader.h"
+#include "harness/base/line_channel.h"
 #include "harness/base/subprocess.h"
 
 namespace harness {
 
-class LineProgram {
+class LineProgram : public LineChannel {
  public:
   struct Options {
     std::string name = {};                 // the program's name in error messages; empty: argv[0]
@@ -34,23 +33,11 @@ class LineProgram {
                                                                        std::chrono::milliseconds timeout) {
     return start(argv, timeout, {});
   }
-  // For any other way to start a process: `starter` gets the program's ends of the two pipes. Whoever writes to such a
-  // program must ignore SIGPIPE.
+  // For any other way to start a process: `starter` gets the program's ends of the two pipes.
   using Starter = std::function<tl::expected<Subprocess, std::string>(int input, int output)>;
   static tl::expected<std::unique_ptr<LineProgram>, std::string> start(const Starter& starter);
 
   Subprocess& process() { return process_; }
-
-  // ---- Without waiting
-
-  // Queues a line. Queued lines are sent by flush(), or once there are many, which wakes the program less often. Bytes
-  // that the program cannot accept yet stay queued.
-  void write(std::string_view line);
-  bool flush();  // returns whether any bytes were sent
-  size_t unsent() const { return queued_.size() - sent_; }
-  bool has_read_all() const;
-  void close_input() { in_.close(); }
-  LineReader& output() { return out_; }
 
   // ---- A request and its answer, for a program that was started with a timeout
 
@@ -61,14 +48,10 @@ class LineProgram {
 
  private:
   LineProgram(Subprocess process, Fd in, Fd out)
-      : process_(std::move(process)), in_(std::move(in)), out_(std::move(out)) {}
+      : LineChannel(std::move(out), std::move(in)), process_(std::move(process)) {}
   tl::unexpected<std::string> give_up(const std::string& why);
 
   Subprocess process_;
-  Fd in_;
-  LineReader out_;
-  std::string queued_;
-  size_t sent_ = 0;  // the bytes at the front of queued_ that the program already has
   std::chrono::milliseconds timeout_{0};
   Options options_;
   std::vector<std::string> lines_;  // lines that the program wrote and that are not yet taken as answers

@@ -88,9 +88,9 @@ void NodeProcess::stop(bool stopped) {
 bool NodeProcess::read(std::vector<std::string>& lines) {
   if (lines.empty()) bytes_in_lines_ = 0;
   bool any = false;
-  for (size_t counted = lines.size(); !flooded_ && program_->output().read(lines); any = true) {
+  for (size_t counted = lines.size(); !flooded_ && program_->read(lines); any = true) {
     for (; counted < lines.size(); ++counted) bytes_in_lines_ += sizeof(std::string) + lines[counted].size();
-    flooded_ = bytes_in_lines_ + program_->output().unfinished() > kMostOutputMb << 20;
+    flooded_ = bytes_in_lines_ + program_->unfinished() > kMostOutputMb << 20;
     if (flooded_) program_->process().signal(SIGKILL);
   }
   if (flooded_) lines.clear();
@@ -107,9 +107,8 @@ vtime::Supervisor::Rest NodeProcess::run_until_rest(const vtime::Clocks& clocks,
 }
 
 std::string NodeProcess::why_silent() const {
-  if (program_->output().unfinished() > 0) {
-    return fmt::format("it wrote {} bytes and no newline; each message must end with one",
-                       program_->output().unfinished());
+  if (program_->unfinished() > 0) {
+    return fmt::format("it wrote {} bytes and no newline; each message must end with one", program_->unfinished());
   }
   if (!program_->has_read_all()) return "it has not read its standard input";
   return "it has read the request, and written nothing to its standard output; does it answer each line at once, and "
@@ -135,7 +134,7 @@ bool NodeProcess::settle(std::vector<std::string>& lines, std::chrono::milliseco
     if (timer.expired()) return false;
     // Waits before the next check, with exponential backoff to leave the processor to the program. Output ends the wait
     // at once.
-    pollfd output{program_->output().fd(), POLLIN, 0};
+    pollfd output{program_->output(), POLLIN, 0};
     timeout = lines.size() > known ? kSoon : std::min<std::chrono::nanoseconds>(2 * timeout, kLater);
     const timespec time{0, timeout.count()};
     ::ppoll(&output, 1, &time, nullptr);

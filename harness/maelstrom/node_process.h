@@ -52,9 +52,9 @@ class NodeProcess {
   // Says why no line may have come from the program, as far as its pipes tell.
   std::string why_silent() const;
 
-  int output() const { return program_->output().fd(); }
+  int output() const { return program_->output(); }
   // Whether the program's standard output has ended. If so, call ending(), which kills what is left of the program.
-  bool closed() const { return flooded_ || program_->output().closed(); }
+  bool closed() const { return flooded_ || program_->closed(); }
   bool flooded() const { return flooded_; }  // whether the program was killed for exceeding kMostOutputMb
   struct Ending {
     int code = 0;     // the program's exit code, or 128 plus the number of the signal that ended it

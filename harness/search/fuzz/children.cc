@@ -42,7 +42,7 @@ std::vector<Children::Event> Children::poll(std::chrono::milliseconds timeout) {
   std::vector<size_t> workers;
   for (size_t i = 0; i < children_.size(); ++i) {
     if (!children_[i]) continue;
-    pipes.push_back({children_[i]->output().fd(), POLLIN, 0});
+    pipes.push_back({children_[i]->output(), POLLIN, 0});
     workers.push_back(i);
   }
   std::vector<Event> events;
@@ -56,9 +56,9 @@ std::vector<Children::Event> Children::poll(std::chrono::milliseconds timeout) {
 void Children::read_from(size_t worker, std::vector<Event>& events) {
   std::unique_ptr<LineProgram>& child = children_[worker];
   std::vector<std::string> lines;
-  child->output().read(lines);
+  child->read(lines);
   for (std::string& line : lines) events.push_back({worker, std::move(line), false, 0});
-  if (!child->output().closed()) return;
+  if (!child->closed()) return;
   events.push_back({worker, "", true, child->process().wait().signal});
   child.reset();
 }

@@ -4,7 +4,6 @@
 #include <linux/sockios.h>
 #include <sys/epoll.h>
 #include <sys/ioctl.h>
-#include <sys/socket.h>
 
 #include <utility>
 
@@ -13,16 +12,14 @@
 namespace harness {
 
 tl::expected<ClientChannel, std::string> ClientChannel::open(Fd socket) {
-  ClientChannel channel;
-  channel.reader_ = LineReader(std::move(socket));
-  channel.same_socket_ = Fd(fcntl(channel.reader_.fd(), F_DUPFD_CLOEXEC, 0));
+  Fd same(fcntl(socket.get(), F_DUPFD_CLOEXEC, 0));  // epoll takes a descriptor only once
+  ClientChannel channel(std::move(socket), std::move(same));
   channel.order_ = Fd(epoll_create1(EPOLL_CLOEXEC));
   const auto watch = [&](int fd, uint32_t what) {
     epoll_event event{what | EPOLLET, {}};
     return epoll_ctl(channel.order_.get(), EPOLL_CTL_ADD, fd, &event) == 0;
   };
-  if (!channel.same_socket_ || !channel.order_ || !watch(channel.reader_.fd(), EPOLLIN) ||
-      !watch(channel.same_socket_.get(), EPOLLOUT))
+  if (!channel.order_ || !watch(channel.output(), EPOLLIN) || !watch(channel.input(), EPOLLOUT))
     return errno_error("client program");
   return channel;
 }
@@ -37,26 +34,26 @@ bool ClientChannel::wrote_before_reading() {
   return early;
 }
 
-std::vector<ClientChannel::Line> ClientChannel::read() {
+std::vector<ClientChannel::Line> ClientChannel::receive() {
   constexpr int kMostReads = 16;  // more than the socket holds; a program that never stops writing must not hold us up
   std::vector<Line> lines;
   bool early = wrote_before_reading();
   for (int i = 0; i < kMostReads; ++i) {
     std::vector<std::string> texts;
-    reader_.read(texts);
-    int waiting = 0;
-    unread_ = unread_ && ioctl(reader_.fd(), SIOCOUTQ, &waiting) == 0 && waiting > 0;
+    read(texts);
+    unread_ = unread_ && !has_read_all();
     // If the program has read the request by now, only the first line is known to be early.
     for (std::string& text : texts) lines.push_back({std::move(text), std::exchange(early, false) || unread_});
     early = wrote_before_reading();
-    if (ioctl(reader_.fd(), SIOCINQ, &waiting) != 0 || waiting == 0) break;
+    if (int waiting = 0; ioctl(output(), SIOCINQ, &waiting) != 0 || waiting == 0) break;
   }
   return lines;
 }
 
-ssize_t ClientChannel::send(const std::string& request) {
+void ClientChannel::send(std::string_view request) {
   unread_ = true;
-  return ::send(reader_.fd(), request.data(), request.size(), MSG_NOSIGNAL);
+  write(request);
+  flush();
 }
 
 }  // namespace harness

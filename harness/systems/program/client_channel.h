@@ -2,36 +2,32 @@
 // belong to. The channel therefore tells which lines the program wrote before it had read the latest request.
 #pragma once
 
-#include <sys/types.h>
-
 #include <string>
 #include <tl/expected.hpp>
 #include <vector>
 
-#include "harness/base/line_reader.h"
+#include "harness/base/line_channel.h"
 
 namespace harness {
 
-class ClientChannel {
+class ClientChannel : public LineChannel {
  public:
   struct Line {
     std::string text;
     bool early = false;  // it cannot be the answer to the latest request
   };
 
+  using LineChannel::LineChannel;
   static tl::expected<ClientChannel, std::string> open(Fd socket);
 
   // Returns the lines that have arrived, without waiting.
-  std::vector<Line> read();
-  // Returns what send(2) does. Call read() just before.
-  ssize_t send(const std::string& request);
-  const LineReader& reader() const { return reader_; }
+  std::vector<Line> receive();
+  // Call receive() just before, and flush() afterwards while something is unsent.
+  void send(std::string_view request);
 
  private:
   bool wrote_before_reading();
 
-  LineReader reader_;
-  Fd same_socket_;       // epoll takes a descriptor only once
   Fd order_;             // an epoll instance, which lists the program's reads and writes in the order of time
   bool unread_ = false;  // the program was not yet seen to have read the latest request
 };

@@ -5,8 +5,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <cerrno>
-#include <cstring>
 #include <filesystem>
 #include <optional>
 #include <utility>
@@ -17,7 +15,6 @@
 namespace harness {
 namespace {
 
-constexpr size_t kLongestLine = 16u << 20;
 constexpr std::chrono::seconds kLongestStart{10};
 
 }  // namespace
@@ -38,15 +35,10 @@ class ProgramConnector::Process {
       if (std::string error = start(host); !error.empty()) return lose(error, Script::Loss::kNotSent);
     }
     // The request is one line: the operation, and the node to send it to.
-    const std::string line = fmt::format("{{\"node\":\"{}\",\"address\":\"{}:{}\",{}\n", host.name, host.ip, host.port,
-                                         request.front().substr(1));
-    const ssize_t sent = channel_.send(line);
-    if (sent != static_cast<ssize_t>(line.size())) {
-      std::string why = sent < 0 ? std::strerror(errno) : "it does not read its standard input";
-      const bool has_gone = sent < 0 && errno == EPIPE;
-      if (std::string how = end(); has_gone) why = std::move(how);
-      return lose("client program: " + why, sent <= 0 ? Script::Loss::kNotSent : Script::Loss::kNoAnswer);
-    }
+    channel_.send(
+        fmt::format(R"({{"node":"{}","address":"{}:{}",{})", host.name, host.ip, host.port, request.front().substr(1)));
+    if (channel_.has_dropped()) return lose("client program: " + end(), Script::Loss::kNotSent);
+    if (channel_.unsent() > 0) writable_ = io_.watch(channel_.input(), Io::Ready::kToWrite, [this] { on_writable(); });
     awaits_answer_ = true;
     program_->wake();
     deadline_.arm(timeout);
@@ -82,13 +74,14 @@ class ProgramConnector::Process {
     started_ = io_.loop().now();
     has_answered_ = false;
     to_drop_ = 0;
-    readable_ = io_.watch(channel_.reader().fd(), Io::Ready::kToRead, [this] { on_readable(); });
+    readable_ = io_.watch(channel_.output(), Io::Ready::kToRead, [this] { on_readable(); });
     return "";
   }
 
   // Ends the client program. If it had already exited by itself, returns how it exited.
   std::string end() {
     readable_.reset();
+    writable_.reset();
     channel_ = {};
     if (!program_) return "";
     const Subprocess::End end = program_->kill();
@@ -101,7 +94,7 @@ class ProgramConnector::Process {
   std::optional<std::string> read_answer() {
     std::optional<std::string> answer;
     std::string strays;
-    for (ClientChannel::Line& line : channel_.read()) {
+    for (ClientChannel::Line& line : channel_.receive()) {
       const bool answers = is_answer_line(line.text);
       const bool fits = answers && awaits_answer_ && !line.early;
       if (answers && to_drop_ > 0) {
@@ -120,6 +113,12 @@ class ProgramConnector::Process {
     return answer;
   }
 
+  void on_writable() {
+    channel_.flush();
+    program_->wake();
+    if (channel_.unsent() == 0) writable_.reset();
+  }
+
   void on_readable() {
     program_->wake();
     if (std::optional<std::string> answer = read_answer()) {
@@ -130,8 +129,8 @@ class ProgramConnector::Process {
       deadline_.disarm();
       return deliver();
     }
-    if (!channel_.reader().closed() && channel_.reader().unfinished() <= kLongestLine) return;
-    const std::string how = channel_.reader().closed() ? end() : "its line is longer than 16 MiB";
+    if (!channel_.closed() && !channel_.overlong()) return;
+    const std::string how = channel_.closed() ? end() : "its line is longer than 16 MiB";
     end();
     if (awaits_answer_ && stray_.empty()) stray_ = "(" + how + "; see clients.log)";
     if (awaits_answer_) lose(fmt::format("client program {}: {}; see clients.log", command_.front(), how));
@@ -174,7 +173,7 @@ class ProgramConnector::Process {
   std::filesystem::path log_;
   std::string stray_;  // for the next outcome
   bool awaits_answer_ = false;
-  std::unique_ptr<Io::Watch> readable_;
+  std::unique_ptr<Io::Watch> readable_, writable_;
   Timer deadline_{io_.loop(), [this] { late(); }};
   Timer deferred_{io_.loop(), [this] { deliver(); }};
   std::chrono::steady_clock::time_point started_;

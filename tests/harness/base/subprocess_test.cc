@@ -8,7 +8,7 @@
 
 #include <thread>
 
-#include "harness/base/line_reader.h"
+#include "harness/base/line_channel.h"
 #include "harness/base/process_tree.h"
 
 namespace harness {
@@ -39,7 +39,7 @@ class SubprocessTest : public testing::Test {
   }
 
   bool read_more(int milliseconds = 60'000) {
-    pollfd readable{output_.fd(), POLLIN, 0};
+    pollfd readable{output_.output(), POLLIN, 0};
     return poll(&readable, 1, milliseconds) == 1 && output_.read(lines_);
   }
   bool await_lines(size_t count) {
@@ -58,7 +58,7 @@ class SubprocessTest : public testing::Test {
   }
 
   PipeEnds pipe_ = open_pipe().value();
-  LineReader output_{std::move(pipe_.reader)};
+  LineChannel output_{std::move(pipe_.reader)};
   std::vector<std::string> lines_;
 };
 

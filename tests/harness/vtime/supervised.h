@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/base/line_reader.h"
+#include "harness/base/line_channel.h"
 #include "harness/vtime/supervisor.h"
 
 namespace harness::vtime {
@@ -56,7 +56,7 @@ class Supervised {
  private:
   PipeEnds input_, output_;
   Supervisor::Started started_;
-  LineReader reader_;
+  LineChannel reader_;
 };
 
 class OnVirtualTime : public testing::Test {

@@ -4,8 +4,11 @@
 #include <unistd.h>
 
 #include "checkers/formats/json.h"
+#include "harness/base/event_loop.h"
+#include "harness/base/scratch.h"
 #include "harness/systems/program/client_channel.h"
 #include "harness/systems/program/json_script.h"
+#include "harness/systems/program/program_client.h"
 #include "tests/harness/systems/replies.h"
 
 namespace harness {
@@ -99,12 +102,12 @@ std::string timely_lines(std::string_view steps) {
   const Fd program(ends[1]);
   std::string timely;
   for (int request = 0; request < 2; ++request) {
-    channel.read();
-    channel.send("?\n");
+    channel.receive();
+    channel.send("?");
     for (const char step : steps) {
       char bytes[] = {step, '\n'};
       if (step == '.') {
-        for (const auto& line : channel.read()) timely += line.early ? "" : line.text;
+        for (const auto& line : channel.receive()) timely += line.early ? "" : line.text;
       } else {
         EXPECT_EQ(step == '<' ? ::read(program.get(), bytes, 2) : ::write(program.get(), bytes, 2), 2);
       }
@@ -116,6 +119,21 @@ std::string timely_lines(std::string_view steps) {
 TEST(Answers, WhatAProgramWroteBeforeItReadTheRequestIsNone) {
   for (const char* steps : {"<a.", "<.a.", "xy.<a.", "x<.a.", "x<a.", "x.y<a."})
     EXPECT_EQ(timely_lines(steps), "aa") << steps;
+}
+
+TEST(Answers, ComeAlsoForARequestThatIsLargerThanTheSocket) {
+  const Scratch scratch("client");
+  EventLoop loop;
+  ProgramConnector connector(loop, {"sh", "-c", R"(head -n 1 | sed 's/.*,"end":/{"type":/'; cat)"});
+  Host host;
+  host.log = scratch.path() / "n1.log";
+  const auto connection = connector.connect(host, {}, 1);
+  std::string got;
+  connection->send(
+      {R"({"value":")" + std::string(1 << 20, 'x') + R"(","end":"ok"})"}, std::chrono::minutes(1),
+      [&](const Connection::Outcome& outcome) { got = outcome.answered ? outcome.reply.text : outcome.why; });
+  loop.run_until([&] { return !got.empty(); });
+  EXPECT_EQ(got, R"({"type":"ok"})");
 }
 
 }  // namespace

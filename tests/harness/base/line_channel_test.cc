@@ -1,4 +1,4 @@
-#include "harness/base/line_reader.h"
+#include "harness/base/line_channel.h"
 
 #include <gtest/gtest.h>
 #include <unistd.h>
@@ -6,10 +6,10 @@
 namespace harness {
 namespace {
 
-TEST(LineReader, JoinsPiecesAndNeverWaits) {
+TEST(LineChannel, JoinsPiecesAndNeverWaits) {
   auto pipe = open_pipe();
   ASSERT_TRUE(pipe);
-  LineReader reader(std::move(pipe->reader));
+  LineChannel reader(std::move(pipe->reader));
   std::vector<std::string> lines;
   EXPECT_FALSE(reader.read(lines));
   for (const std::string_view piece : {"one\ntw", "o\n\nthr"}) {
