@@ -268,11 +268,11 @@ void print_pace(Terminal& terminal, const Pace& pace) {
 
 void print_speed(Terminal& terminal, const CampaignState& state, const CampaignSettings& settings) {
   const double seconds = std::chrono::duration<double>(state.search_time).count();
-  const double simulated = std::chrono::duration<double>(state.virtual_time).count();
+  const double speed = seconds > 0 ? std::chrono::duration<double>(state.virtual_time).count() / seconds : 0;
   terminal.print_line(fmt::format("  {} seeds from {} on, {} in {} by {} {}: {} × real time", with_commas(state.seeds),
                                   settings.first_seed, simulated_time(state), to_text(state.search_time), settings.jobs,
                                   settings.jobs == 1 ? "process" : "processes",
-                                  with_commas(static_cast<int64_t>(seconds > 0 ? simulated / seconds : 0))));
+                                  speed < 1 ? fmt::format("{:.2f}", speed) : with_commas(static_cast<int64_t>(speed))));
 }
 
 bool ends_a_node(const nemesis::FaultEvent& fault) {
@@ -337,7 +337,7 @@ int fuzz_command(const FuzzFlags& flags) {
   print_speed(terminal, state, settings);
   print_findings(terminal, state, task.arguments);
   print_needed_kills(terminal, state, *setup);
-  if (!state.error.empty()) return complain(kHarnessFailed, state.error);
+  if (!state.error.empty()) return complain(state.refused ? kBadArguments : kHarnessFailed, state.error);
   const checkers::Verdict verdict = verdict_of_search(state, !state.interrupted);
   if (flags.json) print_results(to_value(state, settings.first_seed, verdict));
   if (no_seed_has_evidence(state)) {

@@ -359,10 +359,10 @@ Tried try_to_repeat(const System& system, RunSettings settings, Terminal& termin
   settings.nemeses = {system.can(Capability::kRestart) ? "kill" : "pause"};
   if (terminal.interactive()) terminal.show_status("  making the same run twice");
   const auto first = play(settings, system, {.only = "stats"});
-  if (!first) terminal.clear_status();
-  if (!first) return trouble(kBadArguments, first.error());
-  const std::string difference = first_difference(settings, system, first->said, [](size_t) { return false; });
+  const std::string difference =
+      first ? first_difference(settings, system, first->said, [](size_t) { return false; }) : "";
   terminal.clear_status();
+  if (!first) return trouble(kBadArguments, first.error());
   if (!difference.empty()) return trouble(kBadArguments, "a run differs when it is repeated: " + difference);
   terminal.print_line(fmt::format("  {}  two runs sent the same {} segments at the same times", pad("repeats", 12),
                                   first->said.size()));

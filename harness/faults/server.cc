@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 #include <poll.h>
 #include <signal.h>
-#include <sys/resource.h>
 #include <sys/signalfd.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -195,14 +194,6 @@ Fd watch_for_end() {
   return Fd(signalfd(-1, &signals, SFD_CLOEXEC));
 }
 
-// Raises the limit of open files, because this process holds a descriptor for every file that the node has looked up.
-void allow_many_files() {
-  rlimit files = {};
-  getrlimit(RLIMIT_NOFILE, &files);
-  files.rlim_cur = files.rlim_max;
-  setrlimit(RLIMIT_NOFILE, &files);
-}
-
 void wait_for_work(const Engines& engines, std::vector<pollfd>& descriptors) {
   engines.disk.add_descriptors(descriptors);
   Clock::time_point deadline = engines.disk.next_deadline();
@@ -229,8 +220,8 @@ tl::expected<void, std::string> serve(const std::string& folder, uint64_t seed, 
   const Fd end = watch_for_end();
   const auto listener = listen_for_orders(folder);
   if (!listener) return tl::make_unexpected(listener.error());
-  umask(0);  // the kernel has already applied the node's umask
-  allow_many_files();
+  umask(0);                // the kernel has already applied the node's umask
+  allow_descriptors(~0U);  // one for every file that the node has looked up
   auto clock = WrongClock::create();
   if (!clock) return tl::make_unexpected(clock.error());
   Engines engines{seed, Disk(folder, seed, rules), Damage(folder, seed), std::move(*clock), nullptr};

@@ -105,6 +105,13 @@ bool ServerHosts::note_withheld(const std::string& name, const std::string& what
   return true;
 }
 
+std::string ServerHosts::withheld_under_load() const {
+  for (const auto& [name, process] : processes_) {
+    if (const std::string& what = process.newly_withheld.second; !what.empty()) return name + " asked for " + what;
+  }
+  return "";
+}
+
 void ServerHosts::add_to_timeline(const std::string& who, const std::string& line) {
   const std::string time =
       main_began_ ? fmt::format("{:.3f}", std::chrono::duration<double>(world_.time() - *main_began_).count())
@@ -116,9 +123,8 @@ void ServerHosts::report_end(const std::string& name) {
   servers::Program& program = *processes_.at(name).program;
   const Subprocess::End end = program.kill();
   copy_to_logs(name);
-  // An end by a signal counts as a crash all the same, because reports of crashes look into /proc.
   const auto& [when, what] = processes_.at(name).newly_withheld;
-  if (!end.killed && end.signal == 0 && !what.empty() && world_.time() < when + std::chrono::seconds(1))
+  if (!end.killed && !what.empty() && world_.time() < when + std::chrono::seconds(1))
     world_.refuse(
         fmt::format("{} ended after it had asked for {}, which the simulated world does not provide", name, what));
   const std::string why =

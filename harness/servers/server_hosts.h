@@ -53,6 +53,7 @@ class ServerHosts : public Hosts, public Io {
   tl::expected<Fd, int> connect(const sockaddr_in& address) override;
   int connect_error(const Fd& socket) override { return tcp_.find(socket)->error; }
   Started start(const std::vector<std::string>& argv, const Subprocess::Options& options) override;
+  std::string withheld_under_load() const;
 
  private:
   using Action = nemesis::FaultEvent::Action;

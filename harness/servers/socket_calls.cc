@@ -49,13 +49,19 @@ struct SocketCall {
 sockaddr_in address_in(const Call& call) { return call.tracee.get<sockaddr_in>(call.tracee.argument(1)); }
 
 // What a program sends to a node by UDP may matter. To others it fails.
-template <int kAddress>
-Handled on_datagram(Kernel& kernel, const Call& call) {
-  const auto to = call.tracee.get<sockaddr_in>(call.tracee.argument(kAddress));
+Handled on_datagram(Kernel& kernel, const Call& call, uint64_t address) {
+  const auto to = call.tracee.get<sockaddr_in>(address);
   if (to.sin_family != AF_INET) return Outcome::kPassed;
   if (kernel.tcp.is_node(Endpoint::of(to).ip)) return kernel.refuse("uses UDP");
   kernel.withhold("UDP");
   return Outcome::kPassed;
+}
+
+Handled on_sendto(Kernel& kernel, const Call& call) { return on_datagram(kernel, call, call.tracee.argument(4)); }
+
+Handled on_sendmsg(Kernel& kernel, const Call& call) {
+  const auto name = call.tracee.get<uint64_t>(call.tracee.argument(1) + offsetof(msghdr, msg_name));
+  return name == 0 ? Outcome::kPassed : on_datagram(kernel, call, name);
 }
 
 // Other sockets are real. The sandbox has no network for them, so a query to a name server fails at once.
@@ -71,7 +77,7 @@ Handled on_other_socket(Kernel& kernel, const Call& call) {
       return {};
     case SYS_connect:
       kernel.connects_to_unix |= address_in(call).sin_family != AF_INET;
-      return on_datagram<1>(kernel, call);
+      return on_datagram(kernel, call, call.tracee.argument(1));
     default:
       return {};
   }
@@ -169,7 +175,9 @@ Outcome on_getsockopt(const SocketCall& it) {
 
 constexpr KernelHandler kSocketHandlers[] = {
     {SYS_socket, on_socket},
-    {SYS_sendto, on_datagram<4>},
+    {SYS_sendto, on_sendto},
+    {SYS_sendmsg, on_sendmsg},
+    {SYS_sendmmsg, on_sendmsg},
     {SYS_bind, on_tcp<on_bind>},
     {SYS_listen, on_tcp<on_listen>},
     {SYS_connect, on_tcp<on_connect>},

@@ -31,6 +31,7 @@ class ServerTestbed : public Testbed {
 
   Environment environment() override { return {world_, *connector_, hosts_, worker_, false, &hosts_}; }
   std::string_view refusal() const override { return world_.refusal(); }
+  std::string withheld() const override { return hosts_.withheld_under_load(); }
   std::optional<uint64_t> trace_hash() const override { return world_.hash(); }
   const std::vector<maelstrom::Said>* said() const override { return &said_; }
   void stop_nodes(std::chrono::milliseconds grace, const std::function<void()>& stopping) override {

@@ -43,6 +43,7 @@ std::vector<std::string> split(const std::string& text, char separator) {
 //   reached SEED TEXT     a combination (combinations.h)
 //   done SEED VIRTUAL_NANOSECONDS EVENTS [CHECKER=ANOMALY …]
 //   error SEED TEXT       the harness failed
+//   refused SEED TEXT     the nodes cannot be simulated
 //   interrupted SEED      a signal asked the worker to stop, and the seed is not finished
 //
 // Within a TEXT, kNewline stands for a line break.
@@ -102,10 +103,11 @@ void search_seeds(const CampaignSettings& settings, const System& system, uint64
     };
     report("begin", "");
     const RunSettings drawn = draw_swarm(settings.frame, system, seed);
-    const auto played = play(drawn, system);
+    bool refused = false;
+    const auto played = play(drawn, system, {.refused = &refused});
     const std::string difference = played ? difference_in(*played, drawn, system, seed == settings.first_seed) : "";
     if (Signals::interrupted()) return report("interrupted", "");
-    if (!played) return report("error", in_one_field(played.error()));
+    if (!played) return report(refused ? "refused" : "error", in_one_field(played.error()));
     if (!difference.empty()) report("differs", in_one_field(difference));
     if (const std::string lack = lacking_evidence(played->judgement, drawn); !lack.empty())
       report("unknown", in_one_field(lack));
@@ -179,7 +181,7 @@ class SeedSearch {
     const std::string& kind = fields[0];
     const std::string text = fields.size() > 2 ? text_in(fields[2]) : "";
     job.seed = std::stoull(fields[1]);
-    job.playing = kind != "done" && kind != "error" && kind != "interrupted";
+    job.playing = kind != "done" && kind != "error" && kind != "refused" && kind != "interrupted";
     if (kind == "differs") {
       if (state_.difference.empty()) state_.difference = fmt::format("seed {}: {}", job.seed, text);
     } else if (kind == "unknown") {
@@ -194,7 +196,8 @@ class SeedSearch {
       ++state_.reached[text];
     } else if (kind == "interrupted") {
       state_.interrupted = true;
-    } else if (kind == "error") {
+    } else if (kind == "error" || kind == "refused") {
+      state_.refused = kind == "refused";
       state_.error = fmt::format("seed {}: {}", job.seed, text);
     } else if (kind == "done") {
       seed_done(job.seed, fields);

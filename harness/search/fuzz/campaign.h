@@ -60,8 +60,9 @@ struct CampaignState {
   // Describes how two runs of the same seed differed; empty if none did. Failures of a nondeterministic program cannot
   // be shrunk.
   std::string difference;
-  std::string crash;  // how a node of a user's program ended in the lowest such seed, with the end of its log
-  std::string error;  // a failure of the harness itself, or empty
+  std::string crash;     // how a node of a user's program ended in the lowest such seed, with the end of its log
+  std::string error;     // a failure of the harness itself, or empty
+  bool refused = false;  // the error is that the nodes cannot be simulated
   bool interrupted = false;
 };
 

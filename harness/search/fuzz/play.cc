@@ -103,12 +103,16 @@ tl::expected<Played, std::string> play(const RunSettings& settings, const System
   if (programs != nullptr && !options.directory.empty())
     output.emplace(session, *programs, options.directory, [](const std::string&) {});
 
-  if (auto done = session.start_nodes(); !done) return tl::unexpected(done.error().message);
+  const auto failed = [&](std::string why) {
+    if (options.refused != nullptr) *options.refused = !session.testbed().refusal().empty();
+    return tl::unexpected(std::move(why));
+  };
+  if (auto done = session.start_nodes(); !done) return failed(done.error().message);
   if (said == nullptr && options.only.empty()) watch_background(session, played.background);
-  if (auto done = session.run_phases(); !done) return tl::unexpected(done.error().message);
+  if (auto done = session.run_phases(); !done) return failed(done.error().message);
   if (programs != nullptr && options.at_the_end) options.at_the_end(*programs);
   const Testbed& testbed = session.testbed();
-  if (!testbed.refusal().empty()) return tl::unexpected(std::string(testbed.refusal()));
+  if (!testbed.refusal().empty()) return failed(std::string(testbed.refusal()));
   if (Signals::interrupted() || enough() || (!session.is_complete() && !testbed.over_budget()))
     return tl::unexpected(std::string("interrupted"));
   auto history = session.finish();

@@ -60,6 +60,7 @@ struct PlayOptions {
   std::function<bool(const std::vector<maelstrom::Said>&)> enough = nullptr;
   // Called at the end of the run, if the nodes are external programs. The programs are still running then.
   std::function<void(maelstrom::Cluster&)> at_the_end = nullptr;
+  bool* refused = nullptr;  // after an error, tells whether it is that the nodes cannot be simulated
 };
 
 // Executes and checks one simulated run. `settings` must be valid settings for a simulation. A run that exceeds its

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from disk_test import NODE
 from durability_test import BEFORE, CASES
-from runs_test import BAD_INPUT, HARNESS, INVALID, LEADER_AND_FAULTS, VALID, Run, Syncing
+from runs_test import BAD_INPUT, HARNESS, INVALID, LEADER_AND_FAULTS, UNKNOWN, VALID, Run, Syncing
 from syncing_store import HONEST, LIARS
 
 HERE = Path(__file__).resolve().parent
@@ -157,9 +157,17 @@ class Limits(Simulated):
             ("socket.socket(type=socket.SOCK_DGRAM).bind(('', 9))", "n1 uses UDP"),
             ("socket.socket(type=socket.SOCK_DGRAM).sendto(b'x', ('n1', 9))", "n1 uses UDP"),
             ("os.system('cat /proc/loadavg') and os._exit(1)", "asked for /proc/loadavg"),
+            ("os.system('cat /proc/loadavg') and os.abort()", "asked for /proc/loadavg"),
+            ("socket.socket(type=socket.SOCK_DGRAM).sendmsg([b'x'], [], 0, ('n1', 9))", "n1 uses UDP"),
             ("import ctypes; ctypes.CDLL(None).msgget(0, 0)", "n1 calls msgget"),
         ):
             self.assertIn(said, self.expect(BAD_INPUT, self.store_that(does)))
+        self.assertIn(said, self.harness(BAD_INPUT, "fuzz", "--target", "store.toml", "--runs", 1))
+
+    def test_an_outage_after_a_denial_is_unknown(self) -> None:
+        for file, code in ("/proc/loadavg", UNKNOWN), ("/no/such/file", INVALID):
+            flags = self.store_that(f"os.system('cat {file}') and time.sleep(1000)")
+            self.assertEqual("but n1 asked for" in self.expect(code, f"{flags} --require-availability 0.9"), code == UNKNOWN)
 
     def test_endless_output_does_not_stop_the_clock(self) -> None:
         target = self.target("nodes = 1\nstart_seconds = 1", more='[initialise]\ncommand = ["yes"]')
@@ -189,6 +197,14 @@ class Runs(Simulated):
     def test_nothing_is_left_after_sigkill_of_the_harness(self) -> None:
         self.store_that(f"os.chdir('{self.folder}'); print('busy', flush=True); time.sleep(0.1); exec('while True: pass')")
         self.kill_harness("--sim --target store.toml", "", "store/*/*/nodes/n1.log", "busy", 3)
+
+    def test_a_reset_reaches_an_open_connection(self) -> None:
+        wait = "time.sleep(1); socket.create_connection(('n1', 9)).recv(1)"
+        listen = "import threading; listener = socket.create_server(('', 9))"
+        flags = self.store_that("pass", f"{listen}; threading.Timer(0, exec, [{wait!r}, globals()]).start(); time.sleep(2)")
+        self.change("nodes = 1", "nodes = 2")
+        self.carry_out(flags, f"@0.2s reset-connections n2; @0.5s {WRITE}")
+        self.assertRegex((self.folder / "store/latest/nodes/timeline.txt").read_text(), r"0\.2\d\d +n2 +ConnectionResetError")
 
     def test_a_wrong_clock_shows(self) -> None:
         flags = self.store_that("print('hour', time.gmtime().tm_hour, flush=True)")
