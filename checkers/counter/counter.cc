@@ -182,6 +182,11 @@ void CounterChecker::check_finals(const CounterHistory& counter, std::string_vie
   const Operation* differing = nullptr;
   std::set<int64_t> reported;  // the wrong values reported so far; each counts once, however many nodes return it
   std::optional<CounterFinal> final;
+  // Another node has all increments, and missing ones explain the value.
+  const auto only_lags = [&](int64_t value) {
+    return std::ranges::any_of(reads, [&](const Operation* other) { return final->allows(other->result().integer()); }) &&
+           final_of(counter, reads, [](const Operation&) { return false; }).allows(value);
+  };
   for (const Operation* read : reads) {
     if (!final || input_.lost_disks.any()) {
       final = final_of(counter, reads, [&](const Operation& add) {
@@ -189,6 +194,10 @@ void CounterChecker::check_finals(const CounterHistory& counter, std::string_vie
       });
     }
     const int64_t value = read->result().integer();
+    if (!final->allows(value) && input_.starved() && !input_.promises.strict && only_lags(value)) {
+      ++in_doubt_;
+      continue;
+    }
     if (!final->allows(value) && reported.insert(value).second) report_final(counter, *read, *final);
     if (reads.front()->result().integer() != value && differing == nullptr) differing = read;
   }

@@ -161,6 +161,11 @@ Versions meaning_of_versions(const KeyValueCalls& calls) {
     const std::set<int64_t>& expected = by_key[get.key.string()];
     leaps |= *get.version > 0 && expected.contains(*get.version) && !expected.contains(*get.version - 1);
   }
+  // If no answer speaks of versions, a gap between them may be that of documents with such a field.
+  const bool answered = std::ranges::any_of(calls, [](const KeyValueCall& call) {
+    return call.version && (call.verb == KeyValueVerb::kGet || call.refused || call.maybe || call.answer.is_int());
+  });
+  for (const auto& [key, named] : by_key) leaps |= !answered && *named.rbegin() >= std::ssize(named);
   // A store that forgets to count also shows the versions that were put: its clients never get beyond 0.
   if (same > counted) return only_zero ? Versions::kUnclear : Versions::kPartOfValue;
   return from_zero && !leaps && counted >= other ? Versions::kCountWrites : Versions::kUnclear;
@@ -187,7 +192,7 @@ int64_t all_answering(const KeyValueCalls& calls, KeyValueVerb verb, int64_t num
   int64_t answered = 0;
   for (const KeyValueCall& call : calls) {
     if (call.verb != verb || call.unknown) continue;
-    if (call.answer != Value(number)) return 0;
+    if (call.answer != Value(number) && call.answer.string() != std::to_string(number)) return 0;
     ++answered;
   }
   return answered;
@@ -226,7 +231,7 @@ tl::expected<KeyValueCalls, std::string> calls_in(const List& operations, bool w
   find_refusals(calls, kPutIfAbsent);
   find_refusals(calls, kCas);
   find_row_counts(calls);
-  if (all_answering(calls, kAppend, 0) > 0 || all_answering(calls, kAppend, 1) > 1 ||
+  if (all_answering(calls, kAppend, 0) > 0 || all_answering(calls, kAppend, 1) > 1 || all_answering(calls, kAppend, 200) > 1 ||
       all_answering(calls, kDelete, 0) > 0)
     return tl::unexpected(
         std::string("the answer (output value) of each append or each delete is the same number, a status or a count"));
@@ -261,6 +266,7 @@ Result check_key_value(const CheckerInput& input, linear::StepHistory history) {
     Result result = check_by_steps(input, history, model, List{input.options.initial.value_or(Value()), 0});
     result.summary += kAppendWords[static_cast<size_t>(meaning)];
     if (conventions.versions) result.summary += "; a put needs the version that it names, and adds 1";
+    if (std::ranges::any_of(*calls, has_version, &KeyValueCall::value)) result.summary += "; a version is just a part of the value";
     if (result.verdict != Verdict::kInvalid) return result;
     refuted.push_back(std::move(result));
   }

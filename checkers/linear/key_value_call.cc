@@ -30,6 +30,8 @@ bool read_answer(const Value& input, const Value& output, KeyValueCall& call) {
   using enum KeyValueVerb;
   const bool acknowledges = linear::only_acknowledges(input, output);
   const std::string word = folded(output.string());
+  if (call.verb == kDelete && (output == Value("0") || output == Value("1")))  // a column of texts in CSV
+    return read_answer(input, Value(word == "1" ? 1 : 0), call);
   if (call.verb == kAppend) {
     if (!output.is_bool()) call.answer = output;
     return acknowledges || output.is_string() || output.is_int();

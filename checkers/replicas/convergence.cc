@@ -51,13 +51,13 @@ struct KeyUse {
   const Operation* acknowledged = nullptr;  // the last acknowledged write
   const Operation* first = nullptr;
   bool read_before_dump = false;
-  const Operation* final_read = nullptr;  // the first after the dumps
+  std::vector<const Operation*> final_reads;  // through each node, the first after the dumps
   const KeyCopies* dumped = nullptr;      // valid during compare()
 };
 
 // For another store. Its copies may be equal only because all of them are stale.
-bool holds_what_is_read(const KeyUse& use, int needed) {
-  const Record read{"", versions_shown(use.final_read->result()), "", ""};
+bool holds_what_is_read(const KeyUse& use, const Operation& final_read, int needed) {
+  const Record read{"", versions_shown(final_read.result()), "", ""};
   if (use.dumped == nullptr) return read.versions.empty();
   const std::vector<Copy>& copies = use.dumped->copies;
   const auto equal = std::ranges::count_if(copies, [&](const Copy& copy) { return same_versions(*copy.record, read); });
@@ -116,8 +116,8 @@ void Convergence::note_uses(const Stage& stage) {
       use.acknowledged = &operation;
     } else if (operation.start() < stage.time) {
       use.read_before_dump = true;
-    } else if (use.final_read == nullptr) {
-      use.final_read = &operation;
+    } else if (std::ranges::count(use.final_reads, operation.node(), &Operation::node) == 0) {
+      use.final_reads.push_back(&operation);
     }
   }
 }
@@ -223,8 +223,8 @@ void Convergence::compare(const Stage& stage) {
   int64_t cold = 0, acknowledged = 0;
   for (const auto& [key, use] : uses_) {
     acknowledged += use.acknowledged != nullptr;
-    if (history_.test.guarantees && use.acknowledged != nullptr && use.final_read != nullptr &&
-        !holds_what_is_read(use, visible) && !input_.lost_disks.excuse_difference(*use.first, stage.last))
+    const auto is_held = [&, &used = use](const Operation* read) { return holds_what_is_read(used, *read, visible); };
+    if (history_.test.guarantees && use.acknowledged != nullptr && !std::ranges::all_of(use.final_reads, is_held) && !input_.lost_disks.excuse_difference(*use.first, stage.last))
       unlike_reads_.insert(key);
     cold += use.acknowledged != nullptr && !use.read_before_dump;
   }

@@ -43,7 +43,7 @@ Result compare_final_reads(const CheckerInput& input) {
   Findings differing;
   const bool reads_are_judged = input.promises.linearizable.status == Promise::Status::kPromised ||
                                 input.promises.quorum_reads.status == Promise::Status::kPromised;
-  int64_t compared = 0, asked_of_several = 0, written = 0, excused = 0;
+  int64_t compared = 0, asked_of_several = 0, written = 0, excused = 0, undecided = 0;
   ProgressMeter progress(input.options, "convergence", input.operations.all().size());
   for (const KeyOperations& key : input.operations.by_key()) {
     if (!progress.advance(key.operations.size())) break;
@@ -65,7 +65,10 @@ Result compare_final_reads(const CheckerInput& input) {
       const Value &a = first->result(), &b = read->result();
       if (a == b || (a.is_list() && b.is_list() && in_order(a.list()) == in_order(b.list()))) continue;
       if (is_excused(*read)) continue;
-      if (reads_are_judged && may_come_between(key, *first, *read)) continue;
+      if (reads_are_judged && may_come_between(key, *first, *read)) {
+++undecided;
+continue;
+}
       differing.add([&] {
         std::vector<const Operation*> cast = {first, read};
         std::string text = fmt::format(
@@ -85,6 +88,7 @@ Result compare_final_reads(const CheckerInput& input) {
   }
   result.evidence = {{"pairs of final reads compared", compared}, {"keys asked of several nodes", asked_of_several}};
   result.leave_out(LostDisks::kExcusedKeys, excused);
+  result.leave_out("differences between final reads that a write of unknown outcome may explain", undecided);
   // For a valid verdict it is enough that some key was requested from several nodes, even if only one node (such as a
   // leader) answered. The other nodes had the chance to return a different value, and did not.
   const bool promised =

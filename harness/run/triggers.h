@@ -34,7 +34,7 @@ class Triggers : public FaultHandler {
   // Who sent the message that last set off a fault, and when.
   std::pair<std::string, SteadyClock::time_point> last_hit_;
   std::list<Timer> delays_;
-  // By the line that ends a fault. So a partition that replaces another has its whole length.
+  // By the line that ends a fault. So a triggered partition that replaces another has its whole length.
   std::map<std::string, Timer> ends_;
 };
 

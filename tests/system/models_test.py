@@ -71,6 +71,7 @@ class KeyValue(InFolder):
             ([PUT, ("append", "b", "ab")], "append", "c", "abc", "ac"),
             ([("append", "x", ""), ("append", "x", "x")], "append", "x", "xx", "xxx"),
             ([PUT, ("del", None, 1)], "del", None, 0, 1),
+            ([PUT, ("del", None, "1")], "del", None, "0", "1"),
             ([("setnx", "a", "OK")], "setnx", "b", None, "OK"),
             ([("putIfAbsent", "a", None)], "putIfAbsent", "a", "a", None),
             ([("setnx", "a", True)], "setnx", "b", None, True),
@@ -116,7 +117,10 @@ class KeyValue(InFolder):
             self.assertIn(field, self.check(UNKNOWN, [PUT, ("put", "b", None, {field: value}), GET]))
         self.assertIn("answer", self.check(UNKNOWN, [("put", "a", "before"), GET]))
         self.assertIn("answer", self.check(UNKNOWN, [("append", "a", 0), GET]))
-        self.assertIn("answer", self.check(UNKNOWN, [("append", "a", 1), ("append", "b", 1)]))
+        for status in (1, "1", 200):
+            self.assertIn("answer", self.check(UNKNOWN, [("append", "a", status), ("append", "b", status)]))
+        self.assertIn("version", self.check(UNKNOWN, [("put", at("a", 0), None), ("put", at("b", 5), None)]))
+        self.assertIn("just a part of the value", self.check(VALID, [("put", at("a", 1), None), ("get", None, at("a", 1))]))
         for key in ("id", "address"):
             self.assertIn(key, self.check(UNKNOWN, [(*call, {"key": None, key: 7}) for call in (PUT, GET)]))
         self.check(VALID, [(*call, {"key": None, "id": i, "address": "10.0.0.1", "ok": True}) for i, call in enumerate((PUT, GET))])

@@ -130,6 +130,30 @@ TEST(Guarantees, EqualDumpsDoNotHideFinalReadsThatDifferOnABusyMachine) {
   EXPECT_EQ(finding_of(s.final_read(9, "k", "n3", List{}), "convergence"), "unknown");
 }
 
+TEST(Guarantees, TheFinalReadOfEachNodeIsComparedWithTheDumps) {
+  Scenario s("register", "strict");
+  s.history.test.guarantees = {.order = Guarantees::Order::kReadAfterWrite};
+  s.history.test.capabilities.emplace_back("dump");
+  s.invoke(0, "write", "k", "a").ok(0).invoke(0, "write", "k", "b").info(0);
+  for (const char* node : {"n1", "n2", "n3"}) s.dump(node, "before-reads", {{"k", {Map{{"value", "b"}}}, "", ""}});
+  s.final_read(9, "k", "n1", texts({"b"}));
+  EXPECT_EQ(finding_of(s.final_read(9, "k", "n2", texts({"b"})), "convergence"), "valid");
+  EXPECT_EQ(finding_of(s.final_read(9, "k", "n3", texts({"a"})), "convergence"), "unknown");
+}
+
+TEST(Guarantees, ABusyMachineExplainsOnlyACounterThatLagsOnSomeNodes) {
+  const auto verdict = [](int late, int at_n1, int at_n2) {
+    Scenario s = declaring("counter", {});
+    s.history.lateness = std::chrono::seconds(late);
+    s.invoke(0, "add", "k", 1).ok(0).invoke(0, "add", "k", 2).ok(0);
+    return check(s.final_read(9, "k", "n1", at_n1).final_read(9, "k", "n2", at_n2).history, "counter").verdict;
+  };
+  EXPECT_EQ(verdict(2, 3, 1), Verdict::kUnknown);
+  EXPECT_EQ(verdict(0, 3, 1), Verdict::kInvalid);
+  EXPECT_EQ(verdict(2, 1, 1), Verdict::kInvalid);
+  EXPECT_EQ(verdict(2, 3, 4), Verdict::kInvalid);
+}
+
 TEST(Guarantees, TheDiskOfANodeThatHasLeftExcusesNothing) {
   const auto finding = [](bool has_left, bool is_back) {
     Scenario s = declaring("set", {.survives_lost_disks = 0});
