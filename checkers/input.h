@@ -17,6 +17,7 @@ namespace checkers {
 // The harness counts as "starved" (short of CPU time) if one of its own timers fired later than this. A starved harness
 // cannot tell a slow store from a slow machine.
 inline constexpr Nanos kStarved = std::chrono::seconds(1);
+inline constexpr const char* kNotSimulated = ", which the simulated world does not provide";  // after History::withheld
 inline constexpr const char* kBehindWhileStarved = "differences between nodes while the harness lacked processor time";
 
 // The disks lost during the run. An acknowledged write must survive as many of them as the store guarantees: for

@@ -19,6 +19,8 @@ Partition in_order(Partition partition) {
   return partition;
 }
 
+}  // namespace
+
 Partition split_at(const Nodes& nodes, size_t first_side) {
   const auto middle = nodes.begin() + static_cast<ptrdiff_t>(first_side);
   Partition partition;
@@ -27,8 +29,6 @@ Partition split_at(const Nodes& nodes, size_t first_side) {
   cut_from_to(partition.sides[1], partition.sides[0], partition.cuts);
   return in_order(std::move(partition));
 }
-
-}  // namespace
 
 Partition isolate_one(const Nodes& nodes) { return split_at(nodes, 1); }
 

@@ -16,6 +16,9 @@ struct Partition {
   std::vector<std::vector<std::string>> sides;
 };
 
+// Cuts the first `first_side` nodes off from the rest.
+Partition split_at(const std::vector<std::string>& nodes, size_t first_side);
+
 // Cuts the first node off from all others. Needs at least 2 nodes.
 Partition isolate_one(const std::vector<std::string>& nodes);
 

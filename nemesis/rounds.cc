@@ -28,13 +28,14 @@ class Rounds {
   Millis length() { return settings_.interval * between(8, 20, random_) / 10; }
   FaultEvent& add(Millis at, Id action) { return schedule_.faults.emplace_back(event_of(at, action)); }
 
+  Nodes majority() const { return {order_.begin() + static_cast<ptrdiff_t>(minority_), order_.end()}; }
+
   // The minority comes from the majority of the round before.
   void choose_majority(Millis at) {
-    const auto minority = static_cast<ptrdiff_t>(largest_minority(order_.size()));
-    Nodes next = shuffled({order_.begin() + minority, order_.end()}, random_);
-    next.insert(next.end(), order_.begin(), order_.begin() + minority);
-    order_ = std::move(next);
-    Partition partition = halves(order_);
+    const Nodes before = shuffled(majority(), random_);
+    order_.resize(minority_);
+    order_.insert(order_.begin(), before.begin(), before.end());
+    Partition partition = split_at(order_, minority_);
     FaultEvent& cut = add(at, Id::kPartition);
     cut.shape = "halves";
     cut.cuts = std::move(partition.cuts);
@@ -44,9 +45,8 @@ class Rounds {
   // One message on each link of the majority.
   void delay_some(const Span& round) {
     const Millis at = round.from + (round.to - round.from) * between(3, 8, random_) / 10;
-    const Nodes majority(order_.begin() + static_cast<ptrdiff_t>(order_.size() / 2), order_.end());
-    for (const std::string& from : majority) {
-      for (const std::string& to : majority) {
+    for (const std::string& from : majority()) {
+      for (const std::string& to : majority()) {
         if (from == to) continue;
         FaultEvent& rule = add(at, Id::kHoldMessages);
         rule.message_type = kAnyType;
@@ -66,6 +66,7 @@ class Rounds {
   const Settings& settings_;
   workloads::Random random_ = random_of("rounds", settings_.seed);
   Nodes order_ = shuffled(settings_.nodes, random_);  // the minority first
+  const size_t minority_ = largest_minority(order_.size());
   const Nodes restarted_ = choose(order_, 1, random_);
   Schedule schedule_;
 };

@@ -294,6 +294,12 @@ Result check_availability(const CheckerInput& input) {
     result.summary += fmt::format("; {} did not answer after the last fault", count(silent.count(), "node"));
     silent.move_into(result);
   }
+  if (result.verdict == Verdict::kInvalid && !history.withheld.empty()) {
+    result.summary += "; but " + history.withheld + kNotSimulated;
+    result.verdict = Verdict::kUnknown;
+    result.violations = 0;
+    result.witnesses.clear();
+  }
   return result;
 }
 

@@ -136,6 +136,7 @@ bool is_cut_short(const History& history) {
 
 // The reason why unanswered keys are not a violation in this run, or an empty string if there is none.
 std::string excuse_for_silence(const CheckerInput& input, Nanos limit) {
+  if (!input.history.withheld.empty()) return input.history.withheld + kNotSimulated;
   if (input.starved())
     return fmt::format("the harness was starved: its timers were {} late", duration(input.history.lateness));
   const std::optional<Guarantees>& declared = input.history.test.guarantees;

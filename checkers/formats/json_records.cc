@@ -226,6 +226,7 @@ std::optional<BadRecord> add_record(History& history, const Value& record, bool 
     history.exits.push_back(read_exit(fields));
   } else if (type == "harness") {
     history.lateness = std::max(history.lateness, Nanos(fields.integer("lateness_ns")));
+    fields.optional_text("withheld", history.withheld);
   } else {
     fields.fail("type", fmt::format("unknown type \"{}\"", type));
   }

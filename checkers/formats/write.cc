@@ -220,9 +220,10 @@ std::string to_line(const NodeExit& exit) {
   return out;
 }
 
-std::string lateness_line(Nanos time, Nanos lateness) {
+std::string lateness_line(Nanos time, Nanos lateness, const std::string& withheld) {
   std::string out = begin_line("harness", time);
   append_field(out, "lateness_ns", lateness.count());
+  if (!withheld.empty()) append_field(out, "withheld", withheld);
   out += "}\n";
   return out;
 }

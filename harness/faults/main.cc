@@ -56,10 +56,8 @@ int serve_command(const std::string& folder, const std::string& seed_text, const
   const char* const end = seed_text.data() + seed_text.size();
   const auto parsed = std::from_chars(seed_text.data(), end, seed);
   if (parsed.ec != std::errc() || parsed.ptr != end) return fail(kBadUsage, "the seed is not a number: " + seed_text);
-  const std::map<std::string, DiskRules> known = {
-      {"linux", DiskRules::kLinux}, {"strict", DiskRules::kStrict}, {"mild", DiskRules::kMild}};
-  if (!known.contains(rules)) return fail(kBadUsage, "the rules are linux, strict or mild, not " + rules);
-  return exit_code_of(serve(folder, seed, known.at(rules)));
+  if (!kDiskRulesByName.contains(rules)) return fail(kBadUsage, "the rules are linux, strict or mild, not " + rules);
+  return exit_code_of(serve(folder, seed, kDiskRulesByName.at(rules)));
 }
 
 int execute(char** program) {

@@ -45,6 +45,8 @@ enum class DiskRules : uint8_t {
   // the disk in order.
   kMild,
 };
+inline const std::map<std::string, DiskRules> kDiskRulesByName = {
+    {"linux", DiskRules::kLinux}, {"strict", DiskRules::kStrict}, {"mild", DiskRules::kMild}};
 
 // Methods that return an int return 0 on success, and otherwise an errno.
 class Unsynced {

@@ -75,7 +75,7 @@ void Recorder::add(checkers::NodeExit exit) {
   push(std::move(exit));
 }
 
-void Recorder::lateness(Nanos lateness) { push(Lateness{now(), lateness}); }
+void Recorder::lateness(Nanos lateness, std::string withheld) { push(Lateness{now(), lateness, std::move(withheld)}); }
 
 void Recorder::push(Item item) {
   if (discards_) return;
@@ -169,8 +169,9 @@ void Recorder::take(Item item, std::string* lines) {
     if (judge_ != nullptr) judge_->add(*exit);
     keep(std::move(*exit), history_.exits);
   } else if (auto* late = std::get_if<Lateness>(&item)) {
-    if (lines != nullptr) *lines += checkers::lateness_line(late->time, late->lateness);
+    if (lines != nullptr) *lines += checkers::lateness_line(late->time, late->lateness, late->withheld);
     history_.lateness = late->lateness;
+    history_.withheld = late->withheld;
   }
 }
 

@@ -57,7 +57,7 @@ class Recorder {
   void add(checkers::Poll poll);
   void add(checkers::Dump dump);
   void add(checkers::NodeExit exit);
-  void lateness(checkers::Nanos lateness);
+  void lateness(checkers::Nanos lateness, std::string withheld = "");  // as in History
 
   // Waits until all records are written, and returns the history so far. The reference is valid until the next record
   // is added.
@@ -76,6 +76,7 @@ class Recorder {
   struct Lateness {
     checkers::Nanos time;
     checkers::Nanos lateness;
+    std::string withheld;
   };
   using Item =
       std::variant<checkers::Event, checkers::Phase, checkers::Poll, checkers::Dump, checkers::NodeExit, Lateness>;

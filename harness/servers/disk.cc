@@ -50,18 +50,27 @@ faults::Unsynced& Disk::unsynced() {
   return unsynced_;
 }
 
+// The owner of a file may always make it readable and writable.
+Fd Disk::reopen(const Fd& descriptor, int mode) {
+  struct stat status {};
+  ::fstat(descriptor.get(), &status);
+  const std::string path = fmt::format("/proc/self/fd/{}", descriptor.get());
+  const bool is_protected = (~status.st_mode & (S_IRUSR | S_IWUSR)) != 0;
+  if (is_protected) ::chmod(path.c_str(), status.st_mode | S_IRUSR | S_IWUSR);
+  Fd own(::open(path.c_str(), (S_ISDIR(status.st_mode) ? O_PATH : mode) | O_CLOEXEC));
+  if (!own) world_.refuse(errno_text("the harness cannot open a file of a node"));
+  if (is_protected) ::chmod(path.c_str(), status.st_mode);
+  return own;
+}
+
 faults::SharedFile Disk::file_of(const Fd& descriptor) {
   struct stat status {};
   if (::fstat(descriptor.get(), &status) != 0 || status.st_dev != device_) return nullptr;
   if (!S_ISREG(status.st_mode) && !S_ISDIR(status.st_mode)) return nullptr;
   if (faults::SharedFile known = open_[status.st_ino].lock()) return known;
-  // Opened anew, because the program's descriptor may append, or hold a lock. Its owner may always make it writable.
-  const std::string path = fmt::format("/proc/self/fd/{}", descriptor.get());
-  const bool is_protected = (~status.st_mode & (S_IRUSR | S_IWUSR)) != 0;
-  if (is_protected) ::chmod(path.c_str(), status.st_mode | S_IRUSR | S_IWUSR);
-  Fd own(::open(path.c_str(), (S_ISDIR(status.st_mode) ? O_PATH : O_RDWR) | O_CLOEXEC));
-  if (!own) world_.refuse(errno_text("the harness cannot open a file of a node"));
-  if (is_protected) ::chmod(path.c_str(), status.st_mode);
+  // Opened anew, because the program's descriptor may append, or hold a lock. Not for writing, or nobody could execute
+  // it.
+  Fd own = reopen(descriptor, O_RDONLY);
   auto file = std::make_shared<faults::OpenFile>(faults::OpenFile{status.st_ino, std::move(own)});
   open_[status.st_ino] = file;
   return file;
@@ -105,6 +114,9 @@ void Disk::cut_power(nemesis::Measurements& measured) {
     if (!writable) continue;
     unsynced_.sync(inode);
     ++measured[std::string(checkers::kMappedFiles)];
+  }
+  for (const auto& [inode, logged] : open_) {
+    if (const faults::SharedFile file = logged.lock()) file->fd = reopen(file->fd, O_RDWR);
   }
   sim::Random torn(world_.draw({identity_}) + syncs_);
   const bool tears = condition_ == Condition::kTearDisk;

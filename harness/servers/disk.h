@@ -46,6 +46,8 @@ class Disk {
   uint64_t wipe();  // returns the bytes that are lost
 
  private:
+  Fd reopen(const Fd& descriptor, int mode);
+
   World& world_;
   const std::filesystem::path data_;
   const uint64_t identity_;

@@ -169,13 +169,13 @@ Handled on_fallocate(Kernel& kernel, const Call& call) {
   }
   if (tracee.int_argument(1) != 0 || end <= size_of(file)) return call.answer(0);
   if (const Handled full = log_new_size(*kernel.disk, call, file, end)) return full;
-  return call.answer(::ftruncate(file->fd.get(), end) == 0 ? 0 : -errno);
+  return call.answer(::ftruncate(call.descriptor(0).get(), end) == 0 ? 0 : -errno);
 }
 
 // ---- Names
 
 // Opens a path as the program would. A link such as `current -> /dev/shm/n1/data/v2` leads elsewhere for the harness.
-Fd open_as(const Call& call, int folder_argument, std::filesystem::path path) {
+Fd open_as(const Call& call, int folder_argument, std::filesystem::path path, bool follows = true) {
   const auto from = static_cast<int>(argument_or(call, folder_argument, static_cast<uint64_t>(AT_FDCWD)));
   if (path.empty() && from != AT_FDCWD) return call.descriptor(folder_argument);
   const std::filesystem::path own = fmt::format("/proc/{}", call.tracee.id());
@@ -183,7 +183,7 @@ Fd open_as(const Call& call, int folder_argument, std::filesystem::path path) {
   if (path.is_relative())
     path = read_symlink(own / (from == AT_FDCWD ? "cwd" : fmt::format("fd/{}", from)), ignored) / path;
   const Fd root(::open((own / "root").c_str(), O_PATH | O_CLOEXEC));
-  const open_how how{O_PATH | O_CLOEXEC, 0, RESOLVE_IN_ROOT};
+  const open_how how{O_PATH | O_CLOEXEC | (follows ? 0U : O_NOFOLLOW), 0, RESOLVE_IN_ROOT};
   long opened = 0;
   do {  // a rename anywhere on the machine can disturb it
     opened = ::syscall(SYS_openat2, root.get(), path.c_str(), &how, sizeof how);
@@ -277,9 +277,10 @@ Handled on_utimensat(Kernel& kernel, const Call& call) {
   return {};
 }
 
-template <int kFolder, int kPath, int kResult>
+template <int kFolder, int kPath, int kResult, int kFlags = kNone>
 Handled on_stat(Kernel& kernel, const Call& call) {
-  const auto time = kernel.disk->time_of(open_as(call, kFolder, path_in(call, kPath)));
+  const bool follows = call.tracee.call() != SYS_lstat && (argument_or(call, kFlags, 0) & AT_SYMLINK_NOFOLLOW) == 0;
+  const auto time = kernel.disk->time_of(open_as(call, kFolder, path_in(call, kPath), follows));
   if (!time) return {};
   if (call.tracee.run_instead(call.tracee) != 0) return Outcome::kAnswered;
   const bool extended = call.tracee.call() == SYS_statx;
@@ -295,8 +296,8 @@ constexpr KernelHandler kFileHandlers[] = {
     {SYS_stat, on_stat<kNone, 0, 1>},
     {SYS_lstat, on_stat<kNone, 0, 1>},
     {SYS_fstat, on_stat<0, kNone, 1>},
-    {SYS_newfstatat, on_stat<0, 1, 2>},
-    {SYS_statx, on_stat<0, 1, 4>},
+    {SYS_newfstatat, on_stat<0, 1, 2, 3>},
+    {SYS_statx, on_stat<0, 1, 4, 2>},
     {SYS_write, on_write<2, kNone>},
     {SYS_pwrite64, on_write<2, 3>},
     {SYS_sendfile, on_write<3, kNone>},

@@ -1,7 +1,9 @@
 #include "harness/servers/kernel.h"
 
 #include <fcntl.h>
+#include <linux/sockios.h>
 #include <sys/file.h>
+#include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/signalfd.h>
 #include <sys/socket.h>
@@ -24,13 +26,18 @@ using vtime::Outcome;
 // Servers send figures from these files to each other, and do without the files.
 template <int kPath>
 Handled hide_the_machine(Kernel& kernel, const Call& call) {
+  constexpr char kDigits[] = "0123456789";
   const std::string path = call.tracee.text_at(call.tracee.argument(kPath));
   if (path != "/proc" && !path.starts_with("/proc/") && !path.starts_with("/sys/")) return {};
   for (const std::string_view needed : {"/fd", "/exe", "/maps", "_map", "/setgroups", "/cmdline", "/auxv"}) {
     if (path.find(needed) != std::string::npos) return {};
   }
   if (Sandbox::makes_up(path)) return {};
-  kernel.withhold(path);
+  std::string general = path;  // the same for every process and thread
+  for (size_t at = 0; (at = general.find_first_of(kDigits, at)) != std::string::npos; ++at) {
+    if (general[at - 1] == '/') general.replace(at, general.find_first_not_of(kDigits, at) - at, "N");
+  }
+  kernel.withhold(general);
   return call.answer(-ENOENT);
 }
 
@@ -44,6 +51,11 @@ Handled on_signalfd(Kernel& kernel, const Call& call) {
   const auto signals = call.tracee.get<uint64_t>(call.tracee.argument(1));
   constexpr uint64_t kNotByKill = vtime::signal_bit(SIGCHLD) | vtime::signal_bit(SIGALRM);
   if (call.tracee.int_argument(0) >= 0 || (signals & kNotByKill) != 0) return Outcome::kUnsupported;
+  std::erase_if(kernel.signal_descriptors, [](const auto& each) {
+    pollfd closed{each.second.far.get(), 0, 0};
+    return ::poll(&closed, 1, 0) > 0;
+  });
+  if (kernel.signal_descriptors.contains(call.process.id)) return kernel.refuse("opens a second signalfd");
   kernel.signal_descriptors[call.process.id] = {
       signals, kernel.sandbox.far_end_of(return_unix_socket(call, call.tracee.int_argument(3)))};
   return Outcome::kAnswered;
@@ -81,7 +93,7 @@ Handled on_lock(Kernel& /*kernel*/, const Call& call) {
   if (at_once == given) return {};
   if (call.run_instead(call.tracee.call(), {call.tracee.argument(0), static_cast<uint64_t>(at_once)}) != -EAGAIN)
     return Outcome::kAnswered;
-  return call.repeat_after({.until = call.after(std::chrono::milliseconds(1))});
+  return call.repeat_after({.until = call.after(std::chrono::milliseconds(1)), .signals_end_call = true});
 }
 
 constexpr KernelHandler kMachineHandlers[] = {
@@ -104,6 +116,7 @@ std::vector<CallRule> rules_for(std::initializer_list<std::span<const KernelHand
                                  {SYS_mmap, SCMP_ACT_TRACE(0), {{3, SCMP_CMP_MASKED_EQ, MAP_SHARED, MAP_SHARED}}},
                                  {SYS_mprotect, SCMP_ACT_TRACE(0), {{2, SCMP_CMP_MASKED_EQ, PROT_WRITE, PROT_WRITE}}},
                                  {SYS_sendto, SCMP_ACT_TRACE(0), {{4, SCMP_CMP_NE, 0, 0}}},
+                                 vtime::stop_at_command(SYS_ioctl, SIOCOUTQ),
                                  vtime::stop_at_command(SYS_fcntl, F_SETLKW),
                                  vtime::stop_at_command(SYS_fcntl, F_OFD_SETLKW)};
   for (const auto table : tables) {

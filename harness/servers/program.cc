@@ -38,6 +38,7 @@ Subprocess::End Program::kill() {
   started_->supervisor.reset();
   Subprocess::End end = started_->program.kill();
   end.killed = killed_;
+  wake_neighbours();
   return end;
 }
 

@@ -99,7 +99,7 @@ void ServerHosts::copy_to_logs(const std::string& name) {
 }
 
 bool ServerHosts::note_withheld(const std::string& name, const std::string& what) {
-  if (!processes_.at(name).withheld.insert(what).second) return false;
+  if (!withheld_.insert(what).second) return false;
   if (main_began_) processes_.at(name).newly_withheld = {world_.time(), what};
   add_to_timeline("WORLD", fmt::format("{} asks for {}, which is not provided", name, what));
   return true;

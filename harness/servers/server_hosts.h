@@ -70,8 +70,7 @@ class ServerHosts : public Hosts, public Io {
     PipeEnds output;
     std::unique_ptr<Watch> readable;
     std::string unfinished_line;
-    std::set<std::string> withheld;
-    std::pair<Instant, std::string> newly_withheld;  // the last that it had not asked for at its first start
+    std::pair<Instant, std::string> newly_withheld;  // the last that it asked for under load, and no node before
     std::unique_ptr<servers::Program> program;
 
     bool runs() const { return program && !program->has_ended(); }
@@ -99,6 +98,7 @@ class ServerHosts : public Hosts, public Io {
   const std::shared_ptr<SocketUser> harness_;
   std::ofstream timeline_;                  // the logs of all nodes, and the faults
   std::map<std::string, uint64_t> starts_;  // by the name of the program
+  std::set<std::string> withheld_;
   std::optional<Instant> main_began_;
   std::vector<servers::Program*> programs_;
   std::map<std::string, Process> processes_;

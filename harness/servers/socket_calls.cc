@@ -1,5 +1,7 @@
 // The calls by which a program could tell that its TCP sockets are Unix sockets (tcp.h).
 #include <fcntl.h>
+#include <linux/sockios.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
 
@@ -33,6 +35,8 @@ struct SocketCall {
     if (limit.count() > 0) wait.until = kernel.waiting_until.try_emplace(tracee.id(), call.after(limit)).first->second;
     if (wait.until <= call.scheduler.now) return call.answer(-error);
     wait.add_descriptor(call.process, tracee.int_argument(0), events);
+    wait.signals_end_call = limit.count() == 0;
+    call.run_instead(SYS_getpid, {});  // takes the thread to the exit of its call
     return call.repeat_after(std::move(wait));
   }
   // Fills the buffer that an argument names. The next argument names its size.
@@ -173,11 +177,23 @@ Outcome on_getsockopt(const SocketCall& it) {
   return it.call.answer(0);
 }
 
+// SIOCOUTQ counts the bytes that the peer has not acknowledged.
+Handled on_ioctl(Kernel& kernel, const Call& call) {
+  if (call.tracee.int_argument(1) != SIOCOUTQ) return {};
+  const Socket* socket = kernel.tcp.find(call.descriptor(0));
+  if (socket == nullptr) return Outcome::kPassed;
+  int unread = 1;  // the far end always keeps one byte
+  ::ioctl(socket->far.get(), FIONREAD, &unread);
+  call.tracee.put(call.tracee.argument(2), std::max(0, unread - 1) + static_cast<int>(socket->in_flight));
+  return call.answer(0);
+}
+
 constexpr KernelHandler kSocketHandlers[] = {
     {SYS_socket, on_socket},
     {SYS_sendto, on_sendto},
     {SYS_sendmsg, on_sendmsg},
     {SYS_sendmmsg, on_sendmsg},
+    {SYS_ioctl, on_ioctl},
     {SYS_bind, on_tcp<on_bind>},
     {SYS_listen, on_tcp<on_listen>},
     {SYS_connect, on_tcp<on_connect>},

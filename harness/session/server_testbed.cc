@@ -64,17 +64,15 @@ class ServerTestbed : public Testbed {
 tl::expected<std::unique_ptr<Testbed>, RunError> make_server_testbed(const RunSettings& settings, const System& system,
                                                                      const std::filesystem::path& directory,
                                                                      Testbed::OnExit on_exit) {
-  using Rules = faults::DiskRules;
   if (const std::string& why = vtime::why_unavailable(); !why.empty())
     return tl::unexpected(RunError{kBadArguments, "--sim: " + why});
   auto scratch = directory.empty() ? std::make_unique<Scratch>("logs") : nullptr;
-  servers::ServerHosts::Setup setup{.names = node_names(settings.nodes + settings.cluster.spares),
-                                    .logs = scratch ? scratch->path() : directory,
-                                    .disk_rules = settings.disk_rules == "strict" ? Rules::kStrict
-                                                  : settings.disk_rules == "mild" ? Rules::kMild
-                                                                                  : Rules::kLinux,
-                                    .memory_mb = settings.memory_mb,
-                                    .on_exit = std::move(on_exit)};
+  servers::ServerHosts::Setup setup{
+      .names = node_names(settings.nodes + settings.cluster.spares),
+      .logs = scratch ? scratch->path() : directory,
+      .disk_rules = faults::kDiskRulesByName.at(settings.disk_rules.empty() ? "linux" : settings.disk_rules),
+      .memory_mb = settings.memory_mb,
+      .on_exit = std::move(on_exit)};
   std::error_code ignored;  // a folder that is missing is noticed when its files are opened
   std::filesystem::create_directory(setup.logs, ignored);
   auto sandbox = servers::Sandbox::create(setup.names);

@@ -161,25 +161,12 @@ tl::expected<checkers::History, RunError> Session::finish() {
   for (checkers::Event& event : testbed_->closing_events()) recorder_->add(std::move(event));
   if (phases_->ended() && !complete_) recorder_->phase(std::string(checkers::kCutShort));
   recorder_->phase("end");
-  recorder_->lateness(environment_->loop.lateness());
+  recorder_->lateness(environment_->loop.lateness(), testbed_->withheld());
   finished_ = true;
   if (testbed_->trace().is_open()) testbed_->trace().close();
   if (!testbed_->trace())
     return tl::unexpected(RunError{kHarnessFailed, errno_text("--trace: cannot write " + settings_.trace.string())});
   return recorder_->finish().map_error([this](const std::string& why) { return failure(why); });
-}
-
-// A node may refuse its clients only because the simulated world has denied it something.
-static void doubt_outages(checkers::Judgement& judgement, const std::string& withheld) {
-  using enum checkers::Verdict;
-  if (judgement.verdict != kInvalid) return;
-  for (checkers::Result& result : judgement.results) {
-    if (result.verdict != kInvalid || (result.checker != "availability" && result.checker != "recovery")) continue;
-    result.verdict = kUnknown;
-    result.witnesses.clear();
-    result.summary += fmt::format("; but {}, which the simulated world does not provide", withheld);
-  }
-  if (std::ranges::count(judgement.results, kInvalid, &checkers::Result::verdict) == 0) judgement.verdict = kUnknown;
 }
 
 checkers::Judgement Session::judge(const checkers::History& history, size_t threads, checkers::CheckOptions how) const {
@@ -190,7 +177,6 @@ checkers::Judgement Session::judge(const checkers::History& history, size_t thre
   // If ctrl-C has ended the run, the checkers must still run on its history.
   if (Signals::interrupted()) how.stop = nullptr;
   checkers::Judgement judgement = checkers::judge(history, how);
-  if (const std::string what = testbed_->withheld(); !what.empty()) doubt_outages(judgement, what);
   const bool cut_short = !complete_ || how.stopped();
   if (cut_short && judgement.verdict == checkers::Verdict::kValid) judgement.verdict = checkers::Verdict::kUnknown;
   // If the harness lost contact with a host, the verdict is unknown even if a violation was found. The violation may be

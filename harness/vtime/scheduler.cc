@@ -274,7 +274,8 @@ bool Scheduler::interrupt(Thread& thread) {
   report_time_left(thread);
   if (wait.what == Wait::For::kTime || (wait.what == Wait::For::kFutex && wait.until != kNever)) {
     tracee.answer(-EINTR);
-  } else if (wait.what == Wait::For::kChild) {
+  } else if (wait.what == Wait::For::kChild || wait.signals_end_call) {
+    if (wait.signals_end_call) tracee.registers.rip += 2;  // undoes repeat_call()
     tracee.registers.rax = static_cast<uint64_t>(kRestartIfHandlerSaysSo);
     tracee.store_registers();
   } else if ((state.pending & wait.awaited_signals & state.blocked) != 0) {

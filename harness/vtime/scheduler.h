@@ -61,7 +61,8 @@ struct Wait {
 
   std::optional<uint64_t> blocked_signals = {};  // the signal mask during the system call, if the call sets one
   uint64_t awaited_signals = 0;
-  pid_t child = 0;  // for kExec: the child process that the thread waits for
+  bool signals_end_call = false;  // for Call::repeat_after() at the exit of a call: a signal ends it, as on Linux
+  pid_t child = 0;                // for kExec: the child process that the thread waits for
 
   // Adds a descriptor to wait for. Returns false if the process has no such descriptor.
   bool add_descriptor(const Process& process, int descriptor, short events);

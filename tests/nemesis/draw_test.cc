@@ -441,7 +441,7 @@ TEST(Draw, ErrorsNameWhatDoesNotFit) {
 
 TEST(Rounds, EachMajoritySharesOneNodeWithTheLastAndNothingHeals) {
   for (uint64_t seed = 0; seed < kSeeds; ++seed) {
-    Settings settings = settings_for({"partition", "messages", "kill"}, seed, seed % 2 == 0 ? 3 : 5);
+    Settings settings = settings_for({"partition", "messages", "kill"}, seed, 3 + seed % 3);
     settings.in_rounds = true;
     EXPECT_TRUE(std::ranges::is_sorted(drawn(settings), {}, &FaultEvent::at));
     const auto rounds = only(drawn(settings), {Action::kPartition, Action::kHeal});
@@ -449,7 +449,7 @@ TEST(Rounds, EachMajoritySharesOneNodeWithTheLastAndNothingHeals) {
     for (size_t i = 1; i < rounds.size(); ++i) {
       std::vector<std::string> shared;
       std::ranges::set_intersection(rounds[i - 1].sides.at(1), rounds[i].sides.at(1), std::back_inserter(shared));
-      EXPECT_EQ(shared.size(), 1U) << text_of(rounds);
+      EXPECT_EQ(shared.size(), settings.nodes.size() == 4 ? 2U : 1U) << text_of(rounds);
     }
   }
 }

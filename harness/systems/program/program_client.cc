@@ -130,7 +130,8 @@ class ProgramConnector::Process {
       return deliver();
     }
     if (!channel_.closed() && !channel_.overlong()) return;
-    const std::string how = channel_.closed() ? end() : "its line is longer than 16 MiB";
+    const std::string how =
+        channel_.closed() ? end() : fmt::format("its line is longer than {} MiB", LineChannel::kLongestAnswerMb);
     end();
     if (awaits_answer_ && stray_.empty()) stray_ = "(" + how + "; see clients.log)";
     if (awaits_answer_) lose(fmt::format("client program {}: {}; see clients.log", command_.front(), how));

@@ -60,6 +60,7 @@ class Probing(Simulated):
     LINUX = {
         "echo": "b'x'",
         "addresses": "True",
+        "unacknowledged bytes": "(0,)",
         "closed port": "ECONNREFUSED",
         "port in use": "EADDRINUSE",
         "foreign address": "EADDRNOTAVAIL",
@@ -139,10 +140,20 @@ class Disk(Simulated):
             self.assertEqual(found == repr(False if new is None else new), "linux" in survives, steps)
 
     def test_files_have_virtual_times(self) -> None:
-        make = "os.mkdir('a'); open('b', 'w').close(); time.sleep(2); open('b', 'a').write('x'); time.sleep(3)"
-        ages = "print('ages', [round(time.time() - os.stat(name).st_mtime) for name in 'ba'], flush=True)"
+        make = "os.symlink('x', 'c'); os.mkdir('a'); open('b', 'w').close(); time.sleep(2); "
+        make += "open('b', 'a').write('x'); time.sleep(3)"
+        ages = "print('ages', [round(time.time() - os.lstat(name).st_mtime) for name in 'bac'], flush=True)"
         self.expect(VALID, self.store_that("pass", f"if not os.path.exists('a'): {make}; {ages}"))
-        self.assertIn("ages [3, 5]", self.log("n1"))
+        self.assertIn("ages [3, 5, 5]", self.log("n1"))
+
+    def test_an_unsynced_program_can_be_executed(self) -> None:
+        self.expect(VALID, self.store_that("os.system('cp /bin/true $$ && ./$$') and os.abort()"))
+
+    def test_a_signal_ends_a_wait(self) -> None:
+        lock = "os.system('flock lock sleep 3 & sleep 1; flock -w 1 lock true || echo gave up')"
+        alarm = "import signal; signal.signal(14, lambda *_: os.system(\"bash -c ': </dev/tcp/n1/9'\")); signal.alarm(1)"
+        self.expect(VALID, self.store_that("pass", f"{lock}; {alarm}; socket.create_server(('', 9)).accept()"))
+        self.assertIn("gave up", self.log("n1"))
 
     def test_a_lock_is_awaited(self) -> None:
         holder = "import fcntl; os.system('flock lock sleep 3 &'); time.sleep(1); began = time.time()"
@@ -159,6 +170,7 @@ class Limits(Simulated):
             ("os.system('cat /proc/loadavg') and os._exit(1)", "asked for /proc/loadavg"),
             ("os.system('cat /proc/loadavg') and os.abort()", "asked for /proc/loadavg"),
             ("socket.socket(type=socket.SOCK_DGRAM).sendmsg([b'x'], [], 0, ('n1', 9))", "n1 uses UDP"),
+            ("import ctypes; [ctypes.CDLL(None).signalfd(-1, bytes(128), 0) for _ in 'ab']", "second signalfd"),
             ("import ctypes; ctypes.CDLL(None).msgget(0, 0)", "n1 calls msgget"),
         ):
             self.assertIn(said, self.expect(BAD_INPUT, self.store_that(does)))
@@ -168,6 +180,11 @@ class Limits(Simulated):
         for file, code in ("/proc/loadavg", UNKNOWN), ("/no/such/file", INVALID):
             flags = self.store_that(f"os.system('cat {file}') and time.sleep(1000)")
             self.assertEqual("but n1 asked for" in self.expect(code, f"{flags} --require-availability 0.9"), code == UNKNOWN)
+            self.harness(code, "check", "store/latest")
+
+    def test_what_a_node_did_without_at_its_start_hides_no_crash(self) -> None:
+        flags = self.store_that("pass", "os.system('cat /proc/$$/stat'); os.listdir('keys') and os.abort()")
+        self.expect(INVALID, flags, f"@0s {WRITE}; @0.3s kill n1; @0.5s restart n1")
 
     def test_endless_output_does_not_stop_the_clock(self) -> None:
         target = self.target("nodes = 1\nstart_seconds = 1", more='[initialise]\ncommand = ["yes"]')

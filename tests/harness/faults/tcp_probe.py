@@ -2,12 +2,14 @@
 a client starts the next round of probes. simulated_test.py has the faults between the rounds."""
 
 import errno
+import fcntl
 import http.server
 import select
 import socket
 import socketserver
 import struct
 import sys
+import termios
 import threading
 import time
 from collections.abc import Callable
@@ -80,6 +82,7 @@ def calm() -> dict[str, Callable[[], object]]:
     return {
         "echo": lambda: echo(call(CUT)),
         "addresses": lambda: (call(CUT).getsockname()[0], call(CUT).getpeername()) == (ip, (CUT, OPEN)),
+        "unacknowledged bytes": lambda: echo(it := call(CUT)) and struct.unpack("i", fcntl.ioctl(it, termios.TIOCOUTQ, bytes(4))),
         "closed port": lambda: call(CUT, at=CLOSED),
         "port in use": lambda: socket.create_server((ip, OPEN)),
         "foreign address": lambda: socket.create_server((CUT, CLOSED)),
