@@ -61,7 +61,7 @@ if flags.bug == "none":
               f"unknown; {took:.0f} processor seconds", *all_seeds["found"], flush=True)
 elif unknown := set((flags.bug or "").split(",")) - {"", *(row[1] for row in bugs)}:
     parser.error(f"no such bug: {', '.join(unknown)}")
-for half, title in ("0", "used to tune the search"), ("1", "held out"):
+for half, title in ("0", "used to tune the search"), ("1", "written afterwards"):
     if chosen := [row for row in bugs if row[2] == half and (not flags.bug or row[1] in flags.bug.split(","))]:
         print(f"{title:34}seconds  seeds  lines  found as")
     for row in chosen:
