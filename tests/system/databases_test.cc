@@ -48,7 +48,8 @@ TEST_F(LongEtcd, SerializableReadsAreStale) {
 // holds it.
 TEST_F(LongEtcd, LocksAreSafeOnlyWhileTheirLeaseLasts) {
   const std::vector<std::string> locks{"--workload", "lock", "--rate", "10"};
-  EXPECT_EQ(violations("etcd/etcd", "partition,kill,pause", "", "", locks), 0);
+  // All three faults at once leave too few answers for a verdict.
+  for (const char* nemesis : {"partition", "kill,pause"}) EXPECT_EQ(violations("etcd/etcd", nemesis, "", "", locks), 0);
   EXPECT_GE(violations("etcd/etcd", "partition", kEndOfClient, "\"{timeout}\", \"--lease\", \"2\"]", locks), 3)
       << "of 5 runs";
 }
