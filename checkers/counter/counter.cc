@@ -184,7 +184,8 @@ void CounterChecker::check_finals(const CounterHistory& counter, std::string_vie
   std::optional<CounterFinal> final;
   // Another node has all increments, and missing ones explain the value.
   const auto only_lags = [&](int64_t value) {
-    return std::ranges::any_of(reads, [&](const Operation* other) { return final->allows(other->result().integer()); }) &&
+    return std::ranges::any_of(reads,
+                               [&](const Operation* other) { return final->allows(other->result().integer()); }) &&
            final_of(counter, reads, [](const Operation&) { return false; }).allows(value);
   };
   for (const Operation* read : reads) {

@@ -231,8 +231,8 @@ tl::expected<KeyValueCalls, std::string> calls_in(const List& operations, bool w
   find_refusals(calls, kPutIfAbsent);
   find_refusals(calls, kCas);
   find_row_counts(calls);
-  if (all_answering(calls, kAppend, 0) > 0 || all_answering(calls, kAppend, 1) > 1 || all_answering(calls, kAppend, 200) > 1 ||
-      all_answering(calls, kDelete, 0) > 0)
+  if (all_answering(calls, kAppend, 0) > 0 || all_answering(calls, kAppend, 1) > 1 ||
+      all_answering(calls, kAppend, 200) > 1 || all_answering(calls, kDelete, 0) > 0)
     return tl::unexpected(
         std::string("the answer (output value) of each append or each delete is the same number, a status or a count"));
   if (std::string why = why_values_are_unlike(calls); !why.empty()) return tl::unexpected(std::move(why));
@@ -266,7 +266,8 @@ Result check_key_value(const CheckerInput& input, linear::StepHistory history) {
     Result result = check_by_steps(input, history, model, List{input.options.initial.value_or(Value()), 0});
     result.summary += kAppendWords[static_cast<size_t>(meaning)];
     if (conventions.versions) result.summary += "; a put needs the version that it names, and adds 1";
-    if (std::ranges::any_of(*calls, has_version, &KeyValueCall::value)) result.summary += "; a version is just a part of the value";
+    if (std::ranges::any_of(*calls, has_version, &KeyValueCall::value))
+      result.summary += "; a version is just a part of the value";
     if (result.verdict != Verdict::kInvalid) return result;
     refuted.push_back(std::move(result));
   }

@@ -52,7 +52,7 @@ struct KeyUse {
   const Operation* first = nullptr;
   bool read_before_dump = false;
   std::vector<const Operation*> final_reads;  // through each node, the first after the dumps
-  const KeyCopies* dumped = nullptr;      // valid during compare()
+  const KeyCopies* dumped = nullptr;          // valid during compare()
 };
 
 // For another store. Its copies may be equal only because all of them are stale.
@@ -224,7 +224,8 @@ void Convergence::compare(const Stage& stage) {
   for (const auto& [key, use] : uses_) {
     acknowledged += use.acknowledged != nullptr;
     const auto is_held = [&, &used = use](const Operation* read) { return holds_what_is_read(used, *read, visible); };
-    if (history_.test.guarantees && use.acknowledged != nullptr && !std::ranges::all_of(use.final_reads, is_held) && !input_.lost_disks.excuse_difference(*use.first, stage.last))
+    if (history_.test.guarantees && use.acknowledged != nullptr && !std::ranges::all_of(use.final_reads, is_held) &&
+        !input_.lost_disks.excuse_difference(*use.first, stage.last))
       unlike_reads_.insert(key);
     cold += use.acknowledged != nullptr && !use.read_before_dump;
   }

@@ -66,9 +66,9 @@ Result compare_final_reads(const CheckerInput& input) {
       if (a == b || (a.is_list() && b.is_list() && in_order(a.list()) == in_order(b.list()))) continue;
       if (is_excused(*read)) continue;
       if (reads_are_judged && may_come_between(key, *first, *read)) {
-++undecided;
-continue;
-}
+        ++undecided;
+        continue;
+      }
       differing.add([&] {
         std::vector<const Operation*> cast = {first, read};
         std::string text = fmt::format(
