@@ -108,7 +108,7 @@ class Searches(InFolder):
     def test_bugs_that_need_an_election_are_found_and_the_right_node_passes_their_schedules(self) -> None:
         for workload, bug in (("lin-kv", "old-votes-count"), ("kafka", "truncates-to-high-watermark"),
                               ("lin-kv", "suffix-not-cut"), ("kafka", "unclean-election"),
-                              ("txn-list-append", "old-transactor-reads")):
+                              ("lin-kv", "votes-count-twice"), ("txn-list-append", "old-transactor-reads")):
             node = f"{NODE} {workload}"
             said = self.harness((INVALID,), "fuzz", "-w", workload, "--bin", f"{node} {bug}", "--runs", 200, "--jobs", 1,
                                 "--first-only", "--shrink-time", "3s", "--store", bug)
