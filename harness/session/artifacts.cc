@@ -92,32 +92,6 @@ nemesis::Schedule executed_schedule(const RunSettings& settings, const checkers:
   return schedule;
 }
 
-Value to_value(const RunFacts& facts) {
-  using Milliseconds = std::chrono::duration<double, std::milli>;
-  const double seconds = std::chrono::duration<double>(facts.main_length).count();
-  const std::chrono::nanoseconds first = facts.first_operation.time_since_epoch();
-  const std::chrono::nanoseconds zero = facts.clock_zero.time_since_epoch();
-  Value value;
-  value.set("command", facts.command);
-  value.set("seed", std::to_string(facts.seed));  // as text: JSON readers round numbers above 2^53
-  value.set("directory", facts.directory.string());
-  value.set("hosts", facts.hosts);
-  if (!facts.lost.empty()) value.set("lost", checkers::List(facts.lost.begin(), facts.lost.end()));
-  value.set("complete", facts.complete);
-  value.set("interrupted_by", facts.interrupted_by.empty() ? Value() : Value(facts.interrupted_by));
-  value.set("set_up_ms", Milliseconds(facts.set_up).count());
-  value.set("first_operation_ns", static_cast<int64_t>(first.count()));
-  value.set("clock_zero_ns", static_cast<int64_t>(zero.count()));
-  value.set("main_seconds", seconds);
-  value.set("operations", facts.operations);
-  value.set("operations_per_second", seconds > 0 ? static_cast<double>(facts.operations) / seconds : 0);
-  value.set("events", facts.events);
-  if (!facts.trace_hash.empty()) value.set("trace_hash", facts.trace_hash);
-  if (facts.messages > 0) value.set("messages", facts.messages);
-  value.set("lateness_ms", Milliseconds(facts.lateness).count());
-  return value;
-}
-
 tl::expected<void, std::string> write_exports(const std::filesystem::path& directory, const RunSettings& settings,
                                               const checkers::History& history,
                                               const std::vector<nemesis::FaultEvent>& executed) {

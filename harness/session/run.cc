@@ -63,7 +63,7 @@ class Run {
   tl::expected<RunResult, RunError> conclude(const Fallback& fallback);
   std::string write_report(const checkers::History& history, const checkers::Judgement& judgement,
                            const std::vector<WitnessStory>& stories) const;
-  RunFacts facts(const checkers::History& history) const;
+  Value facts(const checkers::History& history) const;
   std::vector<std::string> notes() const;
   void keep_running();
 
@@ -187,7 +187,7 @@ tl::expected<RunResult, RunError> Run::conclude(const Fallback& fallback) {
   result.verdict = judgement.verdict;
   Value json = checkers::to_value(judgement);
   json.set("harness", program_version());
-  json.set("run", to_value(facts(*history)));
+  json.set("run", facts(*history));
   result.json = pretty_json(json);
   auto written = exported.get();
   if (written) written = write_file(directory_ / "results.json", result.json);
@@ -226,25 +226,32 @@ std::string Run::write_report(const checkers::History& history, const checkers::
   return written ? shown(file) : written.error();
 }
 
-RunFacts Run::facts(const checkers::History& history) const {
-  RunFacts facts;
-  facts.command = command_line(settings(), system_);
-  facts.seed = settings().cluster.seed;
-  facts.directory = directory_;
-  facts.hosts = session_->environment().hosts.describe();
-  facts.lost = session_->lost();
-  facts.complete = session_->is_complete();
-  facts.interrupted_by = Signals::name();
-  facts.set_up = phases().clients().first_sent() - began_;
-  facts.first_operation = phases().clients().first_sent();
-  facts.clock_zero = session_->recorder().clock_zero();
-  facts.main_length = phases().main_length();
-  facts.operations = phases().main_operations();
-  facts.events = static_cast<int64_t>(history.events.size());
-  facts.lateness = history.lateness;
-  facts.trace_hash = trace_hash();
-  if (programs()) facts.messages = static_cast<int64_t>(programs()->messages());
-  return facts;
+// The fields of results.json that describe the run and not the checkers' results. Times in "_ns" are on the
+// nodes' clock.
+Value Run::facts(const checkers::History& history) const {
+  using Milliseconds = std::chrono::duration<double, std::milli>;
+  const double seconds = std::chrono::duration<double>(phases().main_length()).count();
+  const int64_t operations = phases().main_operations();
+  const SteadyClock::time_point first_sent = phases().clients().first_sent();
+  Value value;
+  value.set("command", command_line(settings(), system_));
+  value.set("seed", std::to_string(settings().cluster.seed));  // as text: JSON readers round numbers above 2^53
+  value.set("directory", directory_.string());
+  value.set("hosts", session_->environment().hosts.describe());
+  if (const auto& lost = session_->lost(); !lost.empty()) value.set("lost", checkers::List(lost.begin(), lost.end()));
+  value.set("complete", session_->is_complete());
+  value.set("interrupted_by", Signals::name().empty() ? Value() : Value(Signals::name()));
+  value.set("set_up_ms", Milliseconds(first_sent - began_).count());  // from the start of the process
+  value.set("first_operation_ns", checkers::Nanos(first_sent.time_since_epoch()).count());
+  value.set("clock_zero_ns", checkers::Nanos(session_->recorder().clock_zero().time_since_epoch()).count());
+  value.set("main_seconds", seconds);
+  value.set("operations", operations);
+  value.set("operations_per_second", seconds > 0 ? static_cast<double>(operations) / seconds : 0);
+  value.set("events", static_cast<int64_t>(history.events.size()));
+  if (!trace_hash().empty()) value.set("trace_hash", trace_hash());
+  if (programs() && programs()->messages() > 0) value.set("messages", static_cast<int64_t>(programs()->messages()));
+  value.set("lateness_ms", Milliseconds(history.lateness).count());
+  return value;
 }
 
 std::vector<std::string> Run::notes() const {
