@@ -121,17 +121,16 @@ std::optional<int> shrink_simulated(const Task& task, Terminal& terminal) {
           fmt::format("the run differs when it is repeated, so it cannot be shrunk: {}. {}", difference, kHowToRepeat));
     }
   }
-  const auto result =
-      shrink_run(task.settings, task.system, failure, {.most_time = task.time}, task.out, [&](const Shrunk& so_far) {
-        if (!terminal.interactive()) return;
-        terminal.show_status(
-            fmt::format("  {} lines of {}, {} runs", so_far.lines_after, so_far.lines_before, so_far.runs));
-      });
+  const auto result = shrink_run(task.settings, task.system, *failure, task.time, task.out, [&](const Shrunk& so_far) {
+    if (!terminal.interactive()) return;
+    terminal.show_status(
+        fmt::format("  {} lines of {}, {} runs", so_far.lines_after, so_far.lines_before, so_far.runs));
+  });
   terminal.clear_status();
   if (!result) return complain(kHarnessFailed, result.error());
   const Smallest& smallest = result->smallest;
-  if (task.flags.json) print_results(to_value(result->failure, smallest, task.out));
-  terminal.print_line(fmt::format("  {}: {} lines shrunk to {} in {} runs, {}", to_text(result->failure),
+  if (task.flags.json) print_results(to_value(*failure, smallest, task.out));
+  terminal.print_line(fmt::format("  {}: {} lines shrunk to {} in {} runs, {}", to_text(*failure),
                                   smallest.lines_before, smallest.lines_after, smallest.runs, to_text(smallest.time)));
   if (smallest.unfinished) terminal.print_line("  the time was up: with a longer --time it may get smaller");
   print_schedule(terminal, smallest.schedule);
@@ -270,17 +269,15 @@ int shrink_real(const Task& task, Terminal& terminal) {
   fs::remove_all(runs.folder(), ignored);
 
   const nemesis::Schedule schedule = with_header(small.settings);
-  nemesis::Schedule original = *task.settings.schedule;
-  original.header = schedule_header(task.settings);
   const std::string rate = fmt::format("# {}, shown by {} plays\n", to_text(*failure), to_text(after));
-  const std::pair<const char*, std::string> files[] = {{"original.txt", nemesis::to_text(original)},
+  const std::pair<const char*, std::string> files[] = {{"original.txt", nemesis::to_text(with_header(task.settings))},
                                                        {"schedule.txt", nemesis::to_text(schedule) + rate}};
   for (const auto& [name, text] : files) {
     if (auto written = write_file(task.out / name, text); !written) return complain(kHarnessFailed, written.error());
   }
   if (task.flags.json) {
     checkers::Value value =
-        to_value(*failure, {schedule, small.lines_before, small.lines_after, small.runs, small.time}, task.out);
+        to_value(*failure, {{small.lines_before, small.lines_after, small.runs, small.time}, schedule}, task.out);
     for (const auto& [name, rate_of] : {std::pair("rate_before", before), std::pair("rate_after", after)}) {
       value.set(name, checkers::Map{{"shown", rate_of.shown}, {"plays", rate_of.plays}});
     }

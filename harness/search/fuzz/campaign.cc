@@ -254,20 +254,17 @@ class SeedSearch {
   CampaignState state_;
 };
 
-// Runs in a child process, and shrinks one class of failure. Reports "problem TEXT", or else "shrunk NUMBERS…" followed
-// by "line TEXT" for each line of the schedule.
+// Runs in a child process, and shrinks one class of failure. Reports "problem TEXT", or else "shrunk NUMBERS… TEXT"
+// with the text of the schedule.
 void shrink_and_report(const FoundClass& found, const CampaignSettings& settings, const System& system,
                        const ParentPipe& parent) {
-  const ShrinkOptions options{.most_time = settings.shrink_time};
-  const auto result = shrink_run(draw_swarm(settings.frame, system, found.first_seed), system, found.failure, options,
-                                 found.folder, nullptr);
+  const auto result = shrink_run(draw_swarm(settings.frame, system, found.first_seed), system, found.failure,
+                                 settings.shrink_time, found.folder, nullptr);
   if (!result) return parent.write_line(fmt::format("problem{}{}", kField, in_one_field(result.error())));
   const Smallest& smallest = result->smallest;
-  parent.write_line(fmt::format("shrunk{0}{1}{0}{2}{0}{3}{0}{4}{0}{5:d}", kField, smallest.lines_before,
-                                smallest.lines_after, smallest.runs, smallest.time.count(), smallest.unfinished));
-  for (const std::string& line : split(nemesis::to_text(smallest.schedule), '\n')) {
-    parent.write_line(fmt::format("line{}{}", kField, line));
-  }
+  parent.write_line(fmt::format("shrunk{0}{1}{0}{2}{0}{3}{0}{4}{0}{5:d}{0}{6}", kField, smallest.lines_before,
+                                smallest.lines_after, smallest.runs, smallest.time.count(), smallest.unfinished,
+                                in_one_field(nemesis::to_text(smallest.schedule))));
 }
 
 // A program that does not repeat itself cannot be shrunk. Keeps a whole run instead, if one of a few fails again.
@@ -291,21 +288,15 @@ void shrink_class(FoundClass& found, const CampaignSettings& settings, const Sys
     if (!repeatable) return keep_unshrunk(found, settings, system);
     shrink_and_report(found, settings, system, parent);
   });
-  std::string text;
   while (children.any_running() && !Signals::interrupted()) {
     for (const Children::Event& event : children.poll(kPollInterval)) {
       const std::vector<std::string> fields = split(event.line, kField);
       if (event.ended) {
         if (event.signal != 0) found.problem = "the process that shrank it was ended by " + signal_name(event.signal);
       } else if (fields[0] == "shrunk") {
-        found.smallest = Smallest{{},
-                                  std::stoull(fields.at(1)),
-                                  std::stoull(fields.at(2)),
-                                  std::stoi(fields.at(3)),
-                                  std::chrono::nanoseconds(std::stoll(fields.at(4))),
-                                  fields.at(5) == "1"};
-      } else if (fields[0] == "line" && fields.size() > 1) {
-        text += fields[1] + "\n";
+        const ShrinkCounts counts{std::stoull(fields.at(1)), std::stoull(fields.at(2)), std::stoi(fields.at(3)),
+                                  std::chrono::nanoseconds(std::stoll(fields.at(4))), fields.at(5) == "1"};
+        found.smallest = Smallest{counts, nemesis::parse_schedule(text_in(fields.at(6))).value_or(nemesis::Schedule{})};
       } else if (fields[0] == "problem" && fields.size() > 1) {
         found.problem = text_in(fields[1]);
       }
@@ -313,8 +304,6 @@ void shrink_class(FoundClass& found, const CampaignSettings& settings, const Sys
     show_progress();
   }
   if (std::error_code ignored; !repeatable && !std::filesystem::exists(found.folder, ignored)) found.folder.clear();
-  if (!found.smallest) return;
-  if (auto schedule = nemesis::parse_schedule(text)) found.smallest->schedule = std::move(*schedule);
 }
 
 }  // namespace
@@ -376,24 +365,24 @@ void shrink_found(CampaignState& state, const CampaignSettings& settings, const 
 }
 
 tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, const System& system,
-                                                   std::optional<FailureClass> failure, ShrinkOptions options,
+                                                   const FailureClass& failure, Millis most_time,
                                                    const std::filesystem::path& directory,
                                                    const std::function<void(const Shrunk&)>& progress) {
   auto first = play(failing, system);
   if (!first) return tl::unexpected(first.error());
   if (first->failures.empty()) return tl::unexpected(std::string("the run does not fail: there is nothing to shrink"));
-  if (!failure) failure = first->failures.front();
   const auto fails = [&](const Played& played) {
-    return std::find(played.failures.begin(), played.failures.end(), *failure) != played.failures.end();
+    return std::find(played.failures.begin(), played.failures.end(), failure) != played.failures.end();
   };
-  if (!fails(*first)) return tl::unexpected(fmt::format("the run does not fail as {}", to_text(*failure)));
+  if (!fails(*first)) return tl::unexpected(fmt::format("the run does not fail as {}", to_text(failure)));
 
-  const checkers::Witness witness = first_witness(*failure, first->judgement);
-  options.suspect = witness.key;
+  const checkers::Witness witness = first_witness(failure, first->judgement);
   const nemesis::Schedule original = executed_schedule(failing, first->history, first->faults);
-  options.proof = lines_of_events(witness.events, first->history, original);
-  options.usual = default_settings(system);
-  options.keeps_convergence_limit = system.can(Capability::kBlackBox);
+  const ShrinkOptions options{.most_time = most_time,
+                              .suspect = witness.key,
+                              .proof = lines_of_events(witness.events, first->history, original),
+                              .usual = default_settings(system),
+                              .keeps_convergence_limit = system.can(Capability::kBlackBox)};
   RunSettings settings = failing;
   settings.schedule = original;
   // Reset the settings for generating operations, because the schedule now lists every operation. Keep the number of
@@ -406,26 +395,18 @@ tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, c
   settings.cluster.spares = spares_needed(settings);
   const StillFails still_fails = [&](const RunSettings& candidate) {
     if (!validate(candidate, system)) return false;
-    const auto played = play(candidate, system, {.only = failure->checker});
+    const auto played = play(candidate, system, {.only = failure.checker});
     return played && fails(*played);
   };
   if (!still_fails(settings)) {
     return tl::unexpected(std::string("the schedule of the failing run does not fail when it is replayed"));
   }
   const Shrunk shrunk = shrink(settings, still_fails, options, progress);
-  auto small = play_and_keep(shrunk.settings, system, *failure, directory);
+  auto small = play_and_keep(shrunk.settings, system, failure, directory);
   if (!small) return tl::unexpected(small.error());
 
-  ShrinkResult result;
-  result.failure = *failure;
-  result.smallest.schedule = *shrunk.settings.schedule;
+  ShrinkResult result{{shrunk, *shrunk.settings.schedule}, first_witness(failure, small->judgement).explanation};
   result.smallest.schedule.header = header_of(telling_flags(shrunk.settings, system));
-  result.smallest.lines_before = shrunk.lines_before;
-  result.smallest.lines_after = shrunk.lines_after;
-  result.smallest.runs = shrunk.runs;
-  result.smallest.time = shrunk.time;
-  result.smallest.unfinished = shrunk.unfinished;
-  result.explanation = first_witness(*failure, small->judgement).explanation;
   if (directory.empty()) return result;
   const std::pair<const char*, std::string> files[] = {{"original.txt", nemesis::to_text(original)},
                                                        {"schedule.txt", nemesis::to_text(result.smallest.schedule)}};

@@ -20,13 +20,8 @@
 namespace harness {
 
 // The result of shrinking a schedule.
-struct Smallest {
+struct Smallest : ShrinkCounts {
   nemesis::Schedule schedule;  // with a header that `harness run --schedule` reads
-  size_t lines_before = 0;
-  size_t lines_after = 0;
-  int runs = 0;
-  std::chrono::nanoseconds time{0};
-  bool unfinished = false;  // shrinking hit its limit of time or runs while the schedule was still long
 };
 
 struct FoundClass {
@@ -98,14 +93,13 @@ std::vector<nemesis::OperationEvent> lines_of_events(const std::vector<int64_t>&
                                                      const nemesis::Schedule& schedule);
 
 struct ShrinkResult {
-  FailureClass failure;
   Smallest smallest;
   std::string explanation;  // the checker's explanation of why the shrunk run fails
 };
-// Shrinks a failing run while preserving the failure class `failure` (default: the run's first class). Writes the files
-// of the shrunk run to `directory`, unless that is empty. The error says why the run cannot be shrunk.
+// Shrinks a failing run while preserving the failure class `failure`. Writes the files of the shrunk run to
+// `directory`, unless that is empty. The error says why the run cannot be shrunk.
 tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, const System& system,
-                                                   std::optional<FailureClass> failure, ShrinkOptions options,
+                                                   const FailureClass& failure, Millis most_time,
                                                    const std::filesystem::path& directory,
                                                    const std::function<void(const Shrunk&)>& progress);
 

@@ -147,8 +147,7 @@ class Shrinker {
   }
 
   Shrunk result() const {
-    Shrunk shrunk = so_far_;
-    shrunk.settings = settings_;
+    Shrunk shrunk{so_far_, settings_};
     shrunk.lines_after = lines_.size();
     shrunk.time = Clock::now() - began_;
     shrunk.unfinished = spent() && lines_.size() > kFew;
@@ -496,7 +495,7 @@ class Shrinker {
   OtherSeeds other_seeds_ = OtherSeeds::kNotTried;
   int trials_ = 2;
   uint64_t last_other_seed_ = 0;
-  Shrunk so_far_;
+  ShrinkCounts so_far_;
 };
 
 }  // namespace

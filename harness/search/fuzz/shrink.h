@@ -19,13 +19,16 @@ namespace harness {
 // Runs the given settings, which include a schedule. Returns true if the run still shows the original class of failure.
 using StillFails = std::function<bool(const RunSettings&)>;
 
-struct Shrunk {
-  RunSettings settings;  // the run's settings, with the shrunk schedule
+struct ShrinkCounts {
   size_t lines_before = 0;
   size_t lines_after = 0;
   int runs = 0;  // how many candidates were run
   std::chrono::nanoseconds time{0};
   bool unfinished = false;  // shrinking reached its limit of time or runs while the schedule was still long
+};
+
+struct Shrunk : ShrinkCounts {
+  RunSettings settings;  // the run's settings, with the shrunk schedule
 };
 
 struct ShrinkOptions {
