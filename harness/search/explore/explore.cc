@@ -119,26 +119,16 @@ std::string to_text(const std::vector<TinyStep>& script) {
 }
 
 const std::vector<ExploreSettings>& tiny_cases() {
-  static const std::vector<ExploreSettings> cases = [] {
-    struct Case {
-      int nodes;
-      const char* workload;
-      const char* script;
-      TinyFault fault;
-    };
-    const Case kCases[] = {
-        {2, "counter", "w1", TinyFault::kNone},    {2, "register", "w1 r2 r1", TinyFault::kNone},
-        {2, "cart", "w1 =2", TinyFault::kNone},    {2, "counter", "w1 =2", TinyFault::kNone},
-        {2, "counter", "w1", TinyFault::kCrash},   {2, "register", "w1 w2", TinyFault::kClock},
-        {3, "set", "w1 r3", TinyFault::kNone},     {2, "set", "w1 w1", TinyFault::kCrash},
-        {2, "set", "w1 w1", TinyFault::kLoseDisk}, {2, "cart", "w1 =2 r1", TinyFault::kCrash},
-    };
-    std::vector<ExploreSettings> out;
-    for (const Case& each : kCases) {
-      out.push_back({each.workload, each.nodes, *parse_script(each.script, each.nodes), each.fault});
-    }
-    return out;
-  }();
+  using enum TinyFault;
+  const auto tiny = [](int nodes, const char* workload, const char* script, TinyFault fault) {
+    return ExploreSettings{workload, nodes, *parse_script(script, nodes), fault};
+  };
+  static const std::vector<ExploreSettings> cases = {
+      tiny(2, "counter", "w1", kNone),     tiny(2, "register", "w1 r2 r1", kNone), tiny(2, "cart", "w1 =2", kNone),
+      tiny(2, "counter", "w1 =2", kNone),  tiny(2, "counter", "w1", kCrash),       tiny(2, "register", "w1 w2", kClock),
+      tiny(3, "set", "w1 r3", kNone),      tiny(2, "set", "w1 w1", kCrash),        tiny(2, "set", "w1 w1", kLoseDisk),
+      tiny(2, "cart", "w1 =2 r1", kCrash),
+  };
   return cases;
 }
 

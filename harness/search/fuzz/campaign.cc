@@ -41,7 +41,7 @@ std::vector<std::string> split(const std::string& text, char separator) {
 //   crashed SEED TEXT     a node of a user's program ended by itself; the text has the end of its log
 //   untested SEED TEXT    something that the checkers left out
 //   reached SEED TEXT     a combination (combinations.h)
-//   done SEED VIRTUAL_NANOSECONDS EVENTS [CHECKER=ANOMALY …]
+//   done SEED VIRTUAL_NANOSECONDS [CHECKER=ANOMALY …]
 //   error SEED TEXT       the harness failed
 //   refused SEED TEXT     the nodes cannot be simulated
 //   interrupted SEED      a signal asked the worker to stop, and the seed is not finished
@@ -115,7 +115,7 @@ void search_seeds(const CampaignSettings& settings, const System& system, uint64
     if (system.dumps_everything()) {
       for (const std::string& each : combinations_in(played->history, played->background)) report("reached", each);
     }
-    std::string results = fmt::format("{}{}{}", played->virtual_time.count(), kField, played->events);
+    std::string results = std::to_string(played->virtual_time.count());
     for (const FailureClass& failure : played->failures) {
       results += fmt::format("{}{}={}", kField, failure.checker, failure.anomaly);
       if (failure.checker == "crashes" && !system.dumps_everything())
@@ -205,10 +205,9 @@ class SeedSearch {
   }
 
   void seed_done(uint64_t seed, const std::vector<std::string>& fields) {
-    constexpr size_t kFirstClass = 4;
+    constexpr size_t kFirstClass = 3;
     count_seed(seed, fields.size() > kFirstClass);
     state_.virtual_time += std::chrono::nanoseconds(std::stoll(fields.at(2)));
-    state_.events += std::stoull(fields.at(3));
     for (size_t i = kFirstClass; i < fields.size(); ++i) {
       const size_t equals = fields[i].find('=');
       count_failure({fields[i].substr(0, equals), fields[i].substr(equals + 1)}, seed, i - kFirstClass, "");

@@ -49,7 +49,6 @@ struct CampaignState {
   std::map<std::string, int64_t> not_tested;  // in how many seeds each thing was left out
   std::map<std::string, int64_t> reached;     // how many seeds of the built-in store had each combination
   std::chrono::nanoseconds virtual_time{0};
-  uint64_t events = 0;
   std::chrono::nanoseconds search_time{0};
   std::vector<FoundClass> found;  // sorted by first seed, then by rank
   // Describes how two runs of the same seed differed; empty if none did. Failures of a nondeterministic program cannot

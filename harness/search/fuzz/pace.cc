@@ -21,7 +21,6 @@ using checkers::Nanos;
 RunSettings calm_run(const SwarmFrame& frame, const System& system, Millis unit) {
   constexpr double kOperations = 200;
   RunSettings s = default_settings(system, frame.workload);
-  s.workload = frame.workload;
   s.sim = true;
   s.nodes = 3;
   use_program(s, frame);

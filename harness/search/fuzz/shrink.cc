@@ -20,7 +20,7 @@ using nemesis::FaultEvent;
 using nemesis::OperationEvent;
 using nemesis::Schedule;
 using Line = std::variant<OperationEvent, FaultEvent>;
-using Lines = std::vector<Line>;
+using Lines = std::vector<Line>;  // in the order of their times
 using Action = FaultEvent::Action;
 
 Millis at(const Line& line) {
@@ -43,9 +43,6 @@ Schedule schedule_of(const Lines& lines) {
       schedule.faults.push_back(std::get<FaultEvent>(line));
     }
   }
-  const auto earlier = [](const auto& a, const auto& b) { return a.at < b.at; };
-  std::stable_sort(schedule.faults.begin(), schedule.faults.end(), earlier);
-  std::stable_sort(schedule.operations.begin(), schedule.operations.end(), earlier);
   return schedule;
 }
 
@@ -197,12 +194,9 @@ class Shrinker {
   }
 
   template <typename Unwanted>
-  bool leave_out(Unwanted unwanted) {
-    Lines lines;
-    for (const Line& line : lines_) {
-      if (!unwanted(line)) lines.push_back(line);
-    }
-    return lines.size() < lines_.size() && attempt(std::move(lines));
+  void leave_out(Unwanted unwanted) {
+    Lines lines = lines_;
+    if (std::erase_if(lines, unwanted) > 0) attempt(std::move(lines));
   }
 
   // For each kind of fault, tries to remove all its lines at once: all kills, all restarts, and so on.

@@ -161,8 +161,8 @@ void spread_over_the_run(int operations, RunSettings& s) {
   s.rate = operations / std::chrono::duration<double>(s.time_limit).count();
 }
 
-Millis some_elections(const RunSettings& s, Random& random) {
-  return std::min<Millis>(s.nemesis_interval * between(3, 6, random), std::chrono::minutes(1));
+Millis some_elections(Millis election, Random& random) {
+  return std::min<Millis>(election * between(3, 6, random), std::chrono::minutes(1));
 }
 
 void draw_light_load(int operations, RunSettings& s, Random& random) {
@@ -180,7 +180,7 @@ void draw_faults_at_takeovers(RunSettings& s, const SwarmFrame& frame, Random& r
   s.takeover = frame.pace.takeover;
   s.time_limit = frame.time_limit.value_or(frame.pace.start + s.nemesis_interval * between(4, 7, random));
   draw_light_load(between(15, 30, random), s, random);
-  s.cluster.request_timeout = some_elections(s, random);
+  s.cluster.request_timeout = some_elections(s.nemesis_interval, random);
   s.nemeses = some_of(kAtTakeovers, frame, random);
 }
 
@@ -202,16 +202,15 @@ std::vector<std::string> named_or(std::span<const Likely> usual, const SwarmFram
 }
 
 void draw_faults_at_any_time(RunSettings& s, const SwarmFrame& frame, Random& random) {
-  const Millis election = s.nemesis_interval;
+  const Millis election = s.nemesis_interval;  // use_program() replaces it if a flag sets the interval
   s.nodes = random.chance(70) ? 3 : between(4, 5, random);
   use_program(s, frame);
-  s.nemesis_interval = election;  // a flag that sets it is read again at the end
   draw_latencies(s, random);
   s.time_limit = frame.time_limit.value_or(frame.pace.start + election * between(4, 16, random));
   spread_over_the_run(random.chance(5) ? 400 : between(15, 60, random), s);
   s.concurrency = s.nodes * between(2, 5, random);
   s.keys = between(1, 2, random);
-  if (random.chance(50)) s.cluster.request_timeout = some_elections(s, random);
+  if (random.chance(50)) s.cluster.request_timeout = some_elections(election, random);
   s.nemeses = named_or(kAtAnyTime, frame, random);
 }
 
