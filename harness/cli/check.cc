@@ -161,8 +161,7 @@ int check_command(const CheckFlags& flags, const std::string& junit) {
                             export_asked_for(*how), how->step_model == nullptr);
   if (!source) {
     progress.clear();
-    const auto& [why, reason] = source.error();
-    return complain(why == Unreadable::kInterrupted ? kUnknown : kBadArguments, reason);
+    return complain(source.error().exit_code, source.error().message);
   }
 
   if (flags.report) {

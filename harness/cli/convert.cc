@@ -84,10 +84,7 @@ int convert_command(const ConvertFlags& flags) {
       read_source(flags.history, flags.format.value_or(""), flags.per_key, workers,
                   [&progress](std::string_view what, size_t done, size_t of) { progress.update(what, done, of); });
   progress.clear();
-  if (!source) {
-    const auto& [why, reason] = source.error();
-    return complain(why == Unreadable::kInterrupted ? 2 : kBadArguments, reason);
-  }
+  if (!source) return complain(source.error().exit_code, source.error().message);
   std::ofstream file;
   if (flags.output) {
     file.open(*flags.output, std::ios::binary | std::ios::trunc);

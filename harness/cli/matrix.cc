@@ -131,7 +131,7 @@ tl::expected<Cell, std::string> cell_of(const std::vector<std::string>& argument
       return cell;
     }
     auto played = flags.simulated() ? play(*settings, system) : play_on_real_nodes(seeded);
-    if (!played) return tl::unexpected(played.error());
+    if (!played) return tl::unexpected(played.error().message);
     cell.judged += played->judgement.verdict != checkers::Verdict::kUnknown;
     cell.counts += count_anomalies(*played, *settings);
     if (cell.broken.empty() && dynamo_of(settings->cluster).bug.empty() && !played->failures.empty())

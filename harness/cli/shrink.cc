@@ -102,7 +102,7 @@ std::optional<int> shrink_simulated(const Task& task, Terminal& terminal) {
   auto first = play(task.settings, task.system);
   const bool was_real = !task.results.is_null() && !Signals::interrupted();
   if (!first && was_real) return {};
-  if (!first) return complain(kHarnessFailed, first.error());
+  if (!first) return complain(kHarnessFailed, first.error().message);
   if (was_real && task.flags.failure.empty())
     std::erase_if(first->failures,
                   [&](const FailureClass& each) { return real_violation(task, each.checker).is_null(); });

@@ -89,7 +89,7 @@ int story_command(const StoryFlags& flags) {
   const Signals signals;
   Workers workers(0);
   auto source = read_source(flags.run, "", false, workers, {});
-  if (!source) return complain(kBadArguments, source.error().second);
+  if (!source) return complain(kBadArguments, source.error().message);
   const checkers::History history = unpack(std::move(source->packed));
   checkers::Value results = recorded_results(flags.run);
   if (results.is_null()) results = checkers::to_value(checkers::judge(history));

@@ -30,16 +30,11 @@ namespace harness {
 
 namespace {
 
-// A problem that `harness target check` has found. The exit code says whether the target's configuration file is wrong
-// or its nodes failed.
-struct Trouble {
-  int exit_code = 0;
-  std::string sentence;
-};
-using Tried = tl::expected<void, Trouble>;
+// The exit code of an error says whether the target's configuration file is wrong or its nodes failed.
+using Tried = tl::expected<void, RunError>;
 
-tl::unexpected<Trouble> trouble(int exit_code, std::string sentence) {
-  return tl::unexpected(Trouble{exit_code, std::move(sentence)});
+tl::unexpected<RunError> trouble(int exit_code, std::string sentence) {
+  return tl::unexpected(RunError{exit_code, std::move(sentence)});
 }
 
 // Sends one operation at a time, to the nodes in round-robin order, so that a failure does not depend on timing.
@@ -362,7 +357,7 @@ Tried try_to_repeat(const System& system, RunSettings settings, Terminal& termin
   const std::string difference =
       first ? first_difference(settings, system, first->said, [](size_t) { return false; }) : "";
   terminal.clear_status();
-  if (!first) return trouble(kBadArguments, first.error());
+  if (!first) return trouble(kBadArguments, first.error().message);
   if (!difference.empty()) return trouble(kBadArguments, "a run differs when it is repeated: " + difference);
   terminal.print_line(fmt::format("  {}  two runs sent the same {} segments at the same times", pad("repeats", 12),
                                   first->said.size()));
@@ -370,7 +365,7 @@ Tried try_to_repeat(const System& system, RunSettings settings, Terminal& termin
 }
 
 void print_problem(const System& system, const Tried& tried) {
-  print_json(checkers::Map{{"target", system.name()}, {"problem", tried ? checkers::Value() : tried.error().sentence}});
+  print_json(checkers::Map{{"target", system.name()}, {"problem", tried ? checkers::Value() : tried.error().message}});
 }
 
 int check_target(const std::string& file, TypedFlags typed, const std::filesystem::path& store, bool json) {
@@ -389,7 +384,7 @@ int check_target(const std::string& file, TypedFlags typed, const std::filesyste
   const std::string hosts = hosts_arguments(workloads->front().ssh);
   if (const Tried usable = hosts.empty() ? Tried() : try_hosts(**system, workloads->front(), terminal); !usable) {
     if (json) print_problem(**system, usable);
-    return complain(usable.error().exit_code, usable.error().sentence);
+    return complain(usable.error().exit_code, usable.error().message);
   }
   const Scratch scratch("target");
   Session::Options options{.nodes = scratch.path()};
@@ -412,7 +407,7 @@ int check_target(const std::string& file, TypedFlags typed, const std::filesyste
   if (json) print_problem(**system, tried);
   if (!tried) {
     return complain(tried.error().exit_code,
-                    fmt::format("{}{}\n{}", tried.error().sentence, log_ends(scratch.path(), check.suspects()),
+                    fmt::format("{}{}\n{}", tried.error().message, log_ends(scratch.path(), check.suspects()),
                                 keep_logs(scratch.path(), store)));
   }
   if ((*system)->can(Capability::kMembership) && (*system)->can(Capability::kBlackBox))

@@ -232,13 +232,10 @@ tl::expected<CheckOptions, std::string> check_options_of(const CheckFlags& flags
   return how;
 }
 
-tl::expected<Source, std::pair<Unreadable, std::string>> read_source(const std::string& from, const std::string& format,
-                                                                     bool keyed, Workers& workers,
-                                                                     checkers::ProgressMeter::Progress progress,
-                                                                     Export as, bool detects_keys) {
-  const auto bad = [](std::string reason) {
-    return tl::unexpected(std::pair(Unreadable::kBadInput, std::move(reason)));
-  };
+tl::expected<Source, RunError> read_source(const std::string& from, const std::string& format, bool keyed,
+                                           Workers& workers, checkers::ProgressMeter::Progress progress, Export as,
+                                           bool detects_keys) {
+  const auto bad = [](std::string reason) { return tl::unexpected(RunError{kBadArguments, std::move(reason)}); };
   if (auto known = check_name("format", format, checkers::history_formats()); !known && !format.empty())
     return bad(known.error());
   const bool standard_input = from == "-";
@@ -255,9 +252,9 @@ tl::expected<Source, std::pair<Unreadable, std::string>> read_source(const std::
   source.name = standard_input ? "standard input" : file.string();
   if (!history) {
     if (Signals::interrupted())
-      return tl::unexpected(std::pair(
-          Unreadable::kInterrupted,
-          fmt::format("interrupted by {} while {} was read: nothing was judged", Signals::name(), source.name)));
+      return tl::unexpected(RunError{
+          checkers::exit_code(checkers::Verdict::kUnknown),
+          fmt::format("interrupted by {} while {} was read: nothing was judged", Signals::name(), source.name)});
     return bad(history.error());
   }
   source.packed = std::move(*history);

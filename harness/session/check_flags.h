@@ -12,6 +12,7 @@
 #include "checkers/formats/exported_run.h"
 #include "checkers/history_file.h"
 #include "checkers/packed_history.h"
+#include "harness/session/run_error.h"
 #include "harness/session/workers.h"
 
 namespace harness {
@@ -59,11 +60,9 @@ checkers::Value initial_for(const Source& source, const checkers::Value& initial
 // How to check a run that was exported as EDN. kAsRun checks the guarantees recorded for that run. kAsJepsens checks it
 // like any Jepsen history.
 enum class Export { kAsRun, kAsJepsens };
-enum class Unreadable { kBadInput, kInterrupted };
-tl::expected<Source, std::pair<Unreadable, std::string>> read_source(const std::string& from, const std::string& format,
-                                                                     bool keyed, Workers& workers,
-                                                                     checkers::ProgressMeter::Progress progress,
-                                                                     Export as = Export::kAsRun,
-                                                                     bool detects_keys = true);
+// After ctrl-C the error has the exit code of an unknown verdict.
+tl::expected<Source, RunError> read_source(const std::string& from, const std::string& format, bool keyed,
+                                           Workers& workers, checkers::ProgressMeter::Progress progress,
+                                           Export as = Export::kAsRun, bool detects_keys = true);
 
 }  // namespace harness

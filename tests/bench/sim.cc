@@ -49,9 +49,9 @@ tl::expected<void, std::string> bench_speed(const System& system, int rounds, Te
   for (int round = 1; round <= rounds; ++round) {
     const RunSettings settings = speed_settings(system, static_cast<uint64_t>(round));
     if (auto valid = validate(settings, system); !valid) return tl::unexpected(valid.error());
-    tl::expected<Played, std::string> played;
+    tl::expected<Played, RunError> played;
     const Spent spent = spent_on([&] { played = play(settings, system); });
-    if (!played) return tl::unexpected(played.error());
+    if (!played) return tl::unexpected(played.error().message);
     const double took = spent.cpu_seconds;
     events.push_back(static_cast<double>(played->events) / took);
     ratios.push_back(seconds(played->virtual_time) / took);

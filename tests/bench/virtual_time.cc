@@ -42,9 +42,9 @@ tl::expected<PlayCost, std::string> cost_of_play(const std::string& program, con
                                     *system);
   if (!settings) return tl::unexpected(settings.error());
   const double before = processor_seconds_of_children();
-  tl::expected<Played, std::string> played;
+  tl::expected<Played, RunError> played;
   const Spent own = spent_on([&] { played = play(*settings, *system); });
-  if (!played) return tl::unexpected(played.error());
+  if (!played) return tl::unexpected(played.error().message);
   if (played->judgement.verdict != checkers::Verdict::kValid) return tl::unexpected(program + " is not valid");
   return PlayCost{std::chrono::duration<double>(played->virtual_time).count(),
                   own.cpu_seconds + processor_seconds_of_children() - before};

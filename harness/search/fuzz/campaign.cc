@@ -103,11 +103,11 @@ void search_seeds(const CampaignSettings& settings, const System& system, uint64
     };
     report("begin", "");
     const RunSettings drawn = draw_swarm(settings.frame, system, seed);
-    bool refused = false;
-    const auto played = play(drawn, system, {.refused = &refused});
+    const auto played = play(drawn, system);
     const std::string difference = played ? difference_in(*played, drawn, system, seed == settings.first_seed) : "";
     if (Signals::interrupted()) return report("interrupted", "");
-    if (!played) return report(refused ? "refused" : "error", in_one_field(played.error()));
+    if (!played)
+      return report(played.error().needs_real_time ? "refused" : "error", in_one_field(played.error().message));
     if (!difference.empty()) report("differs", in_one_field(difference));
     if (const std::string lack = lacking_evidence(played->judgement, drawn); !lack.empty())
       report("unknown", in_one_field(lack));
@@ -368,7 +368,7 @@ tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, c
                                                    const std::filesystem::path& directory,
                                                    const std::function<void(const Shrunk&)>& progress) {
   auto first = play(failing, system);
-  if (!first) return tl::unexpected(first.error());
+  if (!first) return tl::unexpected(first.error().message);
   if (first->failures.empty()) return tl::unexpected(std::string("the run does not fail: there is nothing to shrink"));
   const auto fails = [&](const Played& played) {
     return std::find(played.failures.begin(), played.failures.end(), failure) != played.failures.end();

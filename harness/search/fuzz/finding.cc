@@ -51,12 +51,12 @@ checkers::Witness first_witness(const FailureClass& failure, const checkers::Jud
 
 tl::expected<Played, std::string> play_and_keep(const RunSettings& settings, const System& system,
                                                 const FailureClass& failure, const std::filesystem::path& directory) {
-  if (directory.empty()) return play(settings, system);
   std::error_code error;
-  std::filesystem::create_directories(directory, error);
+  if (!directory.empty()) std::filesystem::create_directories(directory, error);
   if (error) return tl::unexpected(fmt::format("cannot make {}: {}", directory.string(), error.message()));
   auto played = play(settings, system, {.directory = directory});
-  if (!played) return played;
+  if (!played) return tl::unexpected(played.error().message);
+  if (directory.empty()) return std::move(*played);
   checkers::Judgement& judgement = played->judgement;
   ReportFacts facts = report_facts(settings, system, played->faults, judgement);
   const std::string again =
@@ -73,7 +73,7 @@ tl::expected<Played, std::string> play_and_keep(const RunSettings& settings, con
   if (kept) kept = write_file(directory / "explanation.txt", first_witness(failure, judgement).explanation + "\n");
   if (kept) kept = write_story(directory / "story.txt", failure, judgement, facts.stories);
   if (!kept) return tl::unexpected(kept.error());
-  return played;
+  return std::move(*played);
 }
 
 }  // namespace harness

@@ -81,10 +81,10 @@ std::string to_folder(const FailureClass& failure) {
   return name;
 }
 
-tl::expected<Played, std::string> play(const RunSettings& settings, const System& system, const PlayOptions& options) {
+tl::expected<Played, RunError> play(const RunSettings& settings, const System& system, const PlayOptions& options) {
   [[maybe_unused]] static const bool kKept = keep_memory();
   auto schedule = schedule_of(settings);
-  if (!schedule) return tl::unexpected(schedule.error());
+  if (!schedule) return tl::unexpected(RunError{kBadArguments, schedule.error()});
   Played played;
   const std::vector<maelstrom::Said>* said = nullptr;  // stays null if the nodes are the built-in store
   const auto enough = [&] { return said != nullptr && options.enough && options.enough(*said); };
@@ -95,7 +95,7 @@ tl::expected<Played, std::string> play(const RunSettings& settings, const System
     setup.nodes = options.directory / "nodes";
   }
   const auto made = Session::create(settings, system, std::move(setup));
-  if (!made) return tl::unexpected(made.error().message);
+  if (!made) return tl::unexpected(made.error());
   Session& session = **made;
   said = session.testbed().said();
   maelstrom::Cluster* programs = session.simulated() ? session.simulated()->programs() : nullptr;
@@ -104,8 +104,7 @@ tl::expected<Played, std::string> play(const RunSettings& settings, const System
     output.emplace(session, *programs, options.directory, [](const std::string&) {});
 
   const auto failed = [&](std::string why) {
-    if (options.refused != nullptr) *options.refused = !session.testbed().refusal().empty();
-    return tl::unexpected(std::move(why));
+    return tl::unexpected(RunError{kHarnessFailed, std::move(why), !session.testbed().refusal().empty()});
   };
   if (auto done = session.start_nodes(); !done) return failed(done.error().message);
   if (said == nullptr && options.only.empty()) watch_background(session, played.background);
@@ -114,9 +113,9 @@ tl::expected<Played, std::string> play(const RunSettings& settings, const System
   const Testbed& testbed = session.testbed();
   if (!testbed.refusal().empty()) return failed(std::string(testbed.refusal()));
   if (Signals::interrupted() || enough() || (!session.is_complete() && !testbed.over_budget()))
-    return tl::unexpected(std::string("interrupted"));
+    return failed("interrupted");
   auto history = session.finish();
-  if (!history) return tl::unexpected(history.error().message);
+  if (!history) return tl::unexpected(history.error());
   if (output) output->finish();
 
   played.clock_zero = session.recorder().clock_zero().time_since_epoch();
@@ -125,7 +124,7 @@ tl::expected<Played, std::string> play(const RunSettings& settings, const System
   if (!options.only.empty()) how.only = {options.only};
   // Run the checkers on one thread, because a search already runs one process per processor.
   played.judgement = session.judge(played.history, 1, how);
-  if (Signals::interrupted()) return tl::unexpected(std::string("interrupted"));
+  if (Signals::interrupted()) return failed("interrupted");
   played.failures = classes_of(played.judgement, said != nullptr);
   played.faults = session.phases().faults().executed();
   played.trace_hash = *testbed.trace_hash();
@@ -138,17 +137,17 @@ tl::expected<Played, std::string> play(const RunSettings& settings, const System
   return played;
 }
 
-tl::expected<Played, std::string> play_on_real_nodes(std::vector<std::string> arguments) {
+tl::expected<Played, RunError> play_on_real_nodes(std::vector<std::string> arguments) {
   arguments.insert(arguments.begin(), {this_program().string(), "run", "--json"});
   const auto finished = run_program(arguments, "/dev/null");
-  if (!finished) return tl::unexpected(finished.error());
+  if (!finished) return tl::unexpected(RunError{kHarnessFailed, finished.error()});
   if (finished->exit_code > checkers::exit_code(checkers::Verdict::kUnknown))
-    return tl::unexpected("a run failed:" + finished->errors);
+    return tl::unexpected(RunError{kHarnessFailed, "a run failed:" + finished->errors});
   const checkers::Value results = checkers::parse_json(finished->output).value_or(checkers::Value());
   const std::string path = results["run"]["directory"].string() + "/history.jsonl";
   std::ifstream file(path);
   auto history = checkers::read_history(file);
-  if (!history) return tl::unexpected(to_string(history.error(), path));
+  if (!history) return tl::unexpected(RunError{kHarnessFailed, to_string(history.error(), path)});
   Played played;
   played.history = std::move(*history);
   played.judgement = checkers::judge(played.history, {});

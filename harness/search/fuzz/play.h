@@ -15,6 +15,7 @@
 #include "checkers/verdict.h"
 #include "harness/maelstrom/said.h"
 #include "harness/search/fuzz/combinations.h"
+#include "harness/session/run_error.h"
 #include "harness/settings/settings.h"
 #include "harness/systems/system.h"
 #include "nemesis/schedule.h"
@@ -60,17 +61,15 @@ struct PlayOptions {
   std::function<bool(const std::vector<maelstrom::Said>&)> enough = nullptr;
   // Called at the end of the run, if the nodes are external programs. The programs are still running then.
   std::function<void(maelstrom::Cluster&)> at_the_end = nullptr;
-  bool* refused = nullptr;  // after an error, tells whether it is that the nodes cannot be simulated
 };
 
 // Executes and checks one simulated run. `settings` must be valid settings for a simulation. A run that exceeds its
 // work budget counts as failed, and its history up to that point is checked. Returns an error if the harness failed,
-// the run was ended early, or a program cannot run on virtual time.
-tl::expected<Played, std::string> play(const RunSettings& settings, const System& system,
-                                       const PlayOptions& options = {});
+// the run was ended early, or a program cannot run on virtual time (RunError::needs_real_time).
+tl::expected<Played, RunError> play(const RunSettings& settings, const System& system, const PlayOptions& options = {});
 
 // Executes `harness run` with these arguments on real nodes, in a process of its own, and judges the history that it
 // stores. Fills in `failures`, `judgement` and `history`.
-tl::expected<Played, std::string> play_on_real_nodes(std::vector<std::string> arguments);
+tl::expected<Played, RunError> play_on_real_nodes(std::vector<std::string> arguments);
 
 }  // namespace harness

@@ -84,7 +84,7 @@ std::string first_difference(const RunSettings& settings, const System& system, 
   };
   const auto played = play(settings, system, options);
   if (enough || !difference.empty() || Signals::interrupted()) return difference;
-  if (!played) return "the second time " + played.error();
+  if (!played) return "the second time " + played.error().message;
   return same < said.size() ? difference_between(&said[same], nullptr) : "";
 }
 

@@ -32,7 +32,7 @@ Played played(RunSettings settings) {
   const auto valid = validate(settings, *dynamo);
   EXPECT_TRUE(valid) << valid.error();
   auto result = play(settings, *dynamo, {});
-  EXPECT_TRUE(result) << result.error();
+  EXPECT_TRUE(result) << result.error().message;
   return result ? std::move(*result) : Played{};
 }
 

@@ -17,7 +17,7 @@ checkers::Value measured_in(RunSettings settings) {
   PlayOptions options;
   options.only = "faults";
   const auto played = play(settings, *make_dynamo("dynamo-node", ""), options);
-  EXPECT_TRUE(played) << played.error();
+  EXPECT_TRUE(played) << played.error().message;
   return played ? played->judgement.results.at(0).details : checkers::Value();
 }
 

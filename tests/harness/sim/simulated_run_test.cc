@@ -364,7 +364,7 @@ TEST(Budget, IsHardlyTouchedByTheBuiltInStore) {
   const auto dynamo = make_dynamo("dynamo-node", "");
   for (uint64_t seed = 1; seed <= 10; ++seed) {
     const auto played = harness::play(draw_swarm({}, *dynamo, seed), *dynamo, {.only = "crashes"});
-    ASSERT_TRUE(played) << played.error();
+    ASSERT_TRUE(played) << played.error().message;
     EXPECT_GT(played->budget_used, 0) << "seed " << seed;
     EXPECT_LT(played->budget_used, 0.05) << "seed " << seed;
   }

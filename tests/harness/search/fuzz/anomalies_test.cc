@@ -21,7 +21,7 @@ Played played_under_partitions(RunSettings& settings, uint64_t seed) {
   settings.time_limit = 10s;
   settings.cluster.seed = seed;
   auto played = play(settings, **system);
-  EXPECT_TRUE(played) << played.error();
+  EXPECT_TRUE(played) << played.error().message;
   return played ? std::move(*played) : Played{};
 }
 

@@ -28,7 +28,9 @@ tl::expected<Played, std::string> replay_of(const RunSettings& drawn, const Play
     const size_t equals = word.find('=');
     typed[word.substr(0, equals)] = equals == std::string::npos ? "" : word.substr(equals + 1);
   }
-  return settings_of(typed, system).and_then([&](const RunSettings& settings) { return play(settings, system); });
+  return settings_of(typed, system).and_then([&](const RunSettings& settings) {
+    return play(settings, system).map_error([](const RunError& error) { return error.message; });
+  });
 }
 
 // The types that docs/maelstrom.md promises.
@@ -53,7 +55,7 @@ void expect_seed_to_repeat(const SwarmFrame& frame, const System& system, uint64
   const RunSettings drawn = draw_swarm(frame, system, seed);
   SCOPED_TRACE(schedule_header(drawn));
   const auto played = play(drawn, system, {.only = "crashes", .directory = scratch.path()});
-  ASSERT_TRUE(played) << played.error();
+  ASSERT_TRUE(played) << played.error().message;
   if (!frame.program.empty()) expect_legal_requests(scratch.path() / "messages.jsonl", frame.workload);
   const auto again = replay_of(drawn, *played, system);
   ASSERT_TRUE(again) << again.error();

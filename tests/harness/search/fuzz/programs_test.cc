@@ -116,7 +116,7 @@ TEST_F(Programs, WhatTheyWriteAfterARepetitionWasCutShortIsNoDifference) {
                                     *maelstrom_);
   ASSERT_TRUE(settings) << settings.error();
   const auto whole = play(*settings, *maelstrom_);
-  ASSERT_TRUE(whole) << whole.error();
+  ASSERT_TRUE(whole) << whole.error().message;
   int cuts = 0;
   for (size_t cut = 0; cut < whole->said.size(); ++cut) {
     if (whole->said[cut].line.find("init_ok") == std::string::npos) continue;  // cuts just before a node is back
