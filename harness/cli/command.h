@@ -63,8 +63,13 @@ tl::expected<std::vector<std::string>, std::string> with_schedule_header(std::ve
 // run produced that file.
 int run_command(const TypedFlags& flags, SteadyClock::time_point began, std::string* json = nullptr);
 
+// Creates the store that --target names.
+tl::expected<std::unique_ptr<System>, std::string> system_of(const TypedFlags& flags);
+
+// Parses arguments that do not come from this process's command line. The error is CLI11's.
+tl::expected<void, std::string> parse_arguments(CLI::App& app, const std::vector<std::string>& arguments);
 // Parses the arguments that follow `harness run` on a command line.
-tl::expected<TypedFlags, std::string> parse_run_flags(std::vector<std::string> arguments);
+tl::expected<TypedFlags, std::string> parse_run_flags(const std::vector<std::string>& arguments);
 
 // A command that has a program of its own, harness-NAME, which `harness NAME` starts. That program is a harness with
 // one command more: `return harness_main(argc, argv, began, {"lab", add_lab});`.

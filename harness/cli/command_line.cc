@@ -94,6 +94,16 @@ std::string leftover_argument(const CLI::App& app) {
 
 }  // namespace
 
+tl::expected<void, std::string> parse_arguments(CLI::App& app, const std::vector<std::string>& arguments) {
+  std::vector<std::string> backwards(arguments.rbegin(), arguments.rend());  // CLI11 reads from the back
+  try {
+    app.parse(backwards);
+  } catch (const CLI::Error& error) {
+    return tl::unexpected(std::string(error.what()));
+  }
+  return {};
+}
+
 int hand_over(const std::string& name, std::vector<std::string> arguments) {
   const std::string program = this_program().replace_filename("harness-" + name);
   std::vector<char*> words{program_invocation_name};  // the commands that it prints keep the name that was typed

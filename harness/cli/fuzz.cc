@@ -328,11 +328,8 @@ int fuzz_command(const FuzzFlags& flags) {
   }
   settings.frame.pace = measure_pace(settings.frame, *setup->system);
   print_pace(terminal, settings.frame.pace);
-  FuzzProgress progress(terminal);
-  const CampaignState state =
-      run_campaign(settings, *setup->system,
-                   [&](const CampaignState& now, const FoundClass* shrinking) { progress.show(now, shrinking); });
-  progress.clear();
+  const CampaignState state = run_campaign(settings, *setup->system, progress_on(terminal));
+  terminal.clear_status();
 
   print_speed(terminal, state, settings);
   print_findings(terminal, state, task.arguments);
@@ -355,17 +352,12 @@ int fuzz_command(const FuzzFlags& flags) {
 
 }  // namespace
 
-tl::expected<FuzzSetup, std::string> fuzz_setup_of(std::vector<std::string> arguments) {
+tl::expected<FuzzSetup, std::string> fuzz_setup_of(const std::vector<std::string>& arguments) {
   FuzzFlags flags;
   CLI::App app;
   app.set_help_flag();
   add_seed_flags(app, flags);
-  try {
-    std::reverse(arguments.begin(), arguments.end());  // CLI11 reads the arguments from the back
-    app.parse(arguments);
-  } catch (const CLI::ParseError& error) {
-    return tl::unexpected(std::string(error.what()));
-  }
+  if (auto parsed = parse_arguments(app, arguments); !parsed) return tl::unexpected(parsed.error());
   return setup_of(flags);
 }
 

@@ -18,7 +18,7 @@ struct FuzzSetup {
 };
 
 // Parses `arguments` as flags of `harness fuzz`. Accepts only the flags that configure each seed's run.
-tl::expected<FuzzSetup, std::string> fuzz_setup_of(std::vector<std::string> arguments);
+tl::expected<FuzzSetup, std::string> fuzz_setup_of(const std::vector<std::string>& arguments);
 
 CarryOut add_fuzz_merge(CLI::App& app);
 

@@ -81,10 +81,8 @@ tl::expected<void, std::string> shrink_merged(CampaignState& state, const Search
   setup->settings.directory = *directory;
   if (time) setup->settings.shrink_time = *time;
   setup->settings.frame.pace = measure_pace(setup->settings.frame, *setup->system);
-  FuzzProgress progress(terminal);
-  shrink_found(state, setup->settings, *setup->system,
-               [&](const CampaignState& now, const FoundClass* shrinking) { progress.show(now, shrinking); });
-  progress.clear();
+  shrink_found(state, setup->settings, *setup->system, progress_on(terminal));
+  terminal.clear_status();
   return {};
 }
 

@@ -6,6 +6,7 @@
 #include <sstream>
 
 #include "harness/base/duration.h"
+#include "harness/base/loop.h"
 #include "harness/base/shell.h"
 #include "harness/cli/print_schedule.h"
 #include "harness/cli/results.h"
@@ -101,11 +102,13 @@ void print_files_of_finding(Terminal& terminal, const std::filesystem::path& fol
   }
 }
 
-void FuzzProgress::show(const CampaignState& state, const FoundClass* shrinking) {
-  const auto now = std::chrono::steady_clock::now();
-  if (now < next_) return;
-  next_ = now + (terminal_.interactive() ? std::chrono::milliseconds(100) : std::chrono::milliseconds(5'000));
-  terminal_.show_status(progress_of_search(state, shrinking));
+CampaignProgress progress_on(Terminal& terminal) {
+  return
+      [&terminal, next = SteadyClock::time_point()](const CampaignState& state, const FoundClass* shrinking) mutable {
+        if (SteadyClock::now() < next) return;
+        next = SteadyClock::now() + Millis(terminal.interactive() ? 100 : 5'000);
+        terminal.show_status(progress_of_search(state, shrinking));
+      };
 }
 
 std::string fuzz_command_line(const std::vector<std::string>& arguments, uint64_t seed, int64_t runs) {

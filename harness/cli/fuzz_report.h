@@ -15,16 +15,7 @@ namespace harness {
 
 // Shows the progress of a search. A terminal gets one line that is overwritten; a pipe gets a new line every few
 // seconds.
-class FuzzProgress {
- public:
-  explicit FuzzProgress(Terminal& terminal) : terminal_(terminal) {}
-  void show(const CampaignState& state, const FoundClass* shrinking);
-  void clear() { terminal_.clear_status(); }
-
- private:
-  Terminal& terminal_;
-  std::chrono::steady_clock::time_point next_{};
-};
+CampaignProgress progress_on(Terminal& terminal);
 
 // Returns the command line that fuzzes `runs` seeds, starting at `seed`. `arguments` is SearchTask::arguments.
 std::string fuzz_command_line(const std::vector<std::string>& arguments, uint64_t seed, int64_t runs);

@@ -107,8 +107,8 @@ struct Cell {
   std::string refused;  // why the mode cannot be run under the nemesis; empty if it can
 };
 
-tl::expected<RunSettings, std::string> settings_with(std::vector<std::string> arguments, const System& system) {
-  auto run = parse_run_flags(std::move(arguments));
+tl::expected<RunSettings, std::string> settings_with(const std::vector<std::string>& arguments, const System& system) {
+  auto run = parse_run_flags(arguments);
   if (!run) return tl::unexpected(run.error());
   auto settings = settings_of(*run, system);
   if (!settings) return settings;

@@ -131,9 +131,12 @@ tl::expected<RunResult, RunError> run_with_fallback(const RunSettings& settings,
 
 }  // namespace
 
+tl::expected<std::unique_ptr<System>, std::string> system_of(const TypedFlags& flags) {
+  return make_system(flags.contains("target") ? flags.at("target") : "dynamo", node_program());
+}
+
 int run_command(const TypedFlags& flags, SteadyClock::time_point began, std::string* json) {
-  const auto target = flags.find("target");
-  auto system = make_system(target == flags.end() ? "dynamo" : target->second, node_program());
+  auto system = system_of(flags);
   if (!system) return complain(kBadArguments, system.error());
   auto settings = settings_of(flags, **system);
   if (!settings) return complain(kBadArguments, settings.error());
@@ -151,17 +154,12 @@ int run_command(const TypedFlags& flags, SteadyClock::time_point began, std::str
   }
 }
 
-tl::expected<TypedFlags, std::string> parse_run_flags(std::vector<std::string> arguments) {
+tl::expected<TypedFlags, std::string> parse_run_flags(const std::vector<std::string>& arguments) {
   CLI::App app("", "run");
   TypedFlags flags;
   app.allow_extras();  // unknown arguments are refused later, with a better message
   add_run_flags(app, flags);
-  try {
-    std::reverse(arguments.begin(), arguments.end());
-    app.parse(arguments);
-  } catch (const CLI::Error& error) {
-    return tl::unexpected(std::string(error.what()));
-  }
+  if (auto parsed = parse_arguments(app, arguments); !parsed) return tl::unexpected(parsed.error());
   if (app.remaining_size() > 0) return tl::unexpected("unknown argument " + app.remaining().front());
   return flags;
 }

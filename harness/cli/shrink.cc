@@ -30,7 +30,6 @@
 #include "harness/session/store.h"
 #include "harness/settings/run_flags.h"
 #include "harness/settings/schedule_file.h"
-#include "harness/systems/all.h"
 
 namespace harness {
 
@@ -323,8 +322,7 @@ int shrink_command(const ShrinkFlags& flags) {
   expanded->erase(expanded->begin());
   auto run_flags = parse_run_flags(*expanded);
   if (!run_flags) return complain(kBadArguments, fmt::format("{}: header: {}", file.string(), run_flags.error()));
-  const auto target = run_flags->find("target");
-  auto system = make_system(target == run_flags->end() ? "dynamo" : target->second, node_program());
+  auto system = system_of(*run_flags);
   if (!system) return complain(kBadArguments, system.error());
   const auto time = parse_duration(flags.time.empty() ? usual_shrink_time(**system) : flags.time);
   if (!time) return complain(kBadArguments, "--time: " + time.error());

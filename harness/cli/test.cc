@@ -230,13 +230,9 @@ tl::expected<TypedFlags, std::string> run_flags_of_test(const TypedFlags& typed)
   TestFlags flags;
   CLI::App app;
   add_test_flags(app, flags);
-  std::vector<std::string> backwards;
-  for (const auto& [name, value] : typed) backwards.insert(backwards.end(), {value, "--" + name});
-  try {
-    app.parse(backwards);
-  } catch (const CLI::ParseError& error) {
-    return tl::unexpected(std::string(error.what()));
-  }
+  std::vector<std::string> arguments;
+  for (const auto& [name, value] : typed) arguments.insert(arguments.begin(), {"--" + name, value});
+  if (auto parsed = parse_arguments(app, arguments); !parsed) return tl::unexpected(parsed.error());
   return as_run_flags(flags);
 }
 

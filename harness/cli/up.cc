@@ -8,7 +8,6 @@
 
 #include "harness/base/signals.h"
 #include "harness/cli/command.h"
-#include "harness/systems/all.h"
 
 namespace harness {
 
@@ -33,8 +32,7 @@ constexpr std::string_view kUpFlags[] = {
     "request-timeout", "memory-mb"};
 
 int up_command(const TypedFlags& flags, const std::string& listen) {
-  const auto target = flags.find("target");
-  auto system = make_system(target == flags.end() ? "dynamo" : target->second, node_program());
+  auto system = system_of(flags);
   if (!system) return complain(kBadArguments, system.error());
   auto settings = settings_of(flags, **system);
   if (!settings) return complain(kBadArguments, settings.error());
