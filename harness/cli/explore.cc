@@ -104,13 +104,10 @@ int explore_command(const ExploreFlags& flags) {
   if (!fault) return complain(kBadArguments, fault.error());
   settings.fault = *fault;
   if (auto valid = validate(settings); !valid) return complain(kBadArguments, valid.error());
-  bool known = flags.bug.empty();
-  for (const node::BugName& bug : node::all_bugs()) {
-    if (bug.name != flags.bug) continue;
-    settings.bug = bug.bug;
-    known = true;
-  }
-  if (!known) {
+  const auto& bugs = node::all_bugs();
+  if (const auto bug = std::ranges::find(bugs, flags.bug, &node::BugName::name); bug != bugs.end()) {
+    settings.bug = bug->bug;
+  } else if (!flags.bug.empty()) {
     return complain(
         kBadArguments,
         fmt::format("unknown bug \"{}\"; harness list bugs shows them, and --bug all tries each", flags.bug));

@@ -10,6 +10,7 @@
 #include <thread>
 
 #include "checkers/verdict.h"
+#include "harness/base/checks.h"
 #include "harness/base/comma_list.h"
 #include "harness/base/duration.h"
 #include "harness/base/signals.h"
@@ -121,25 +122,20 @@ tl::expected<CampaignSettings, std::string> campaign_of(const FuzzFlags& flags, 
   frame.bug = flags.bug;
   frame.plugin_file = flags.plugin_file;
   frame.mode = flags.mode;
-  const auto take = [](const char* flag, const std::string& text, Millis& into) -> tl::expected<void, std::string> {
+  settings.runs = flags.runs.value_or(0);
+  if (!flags.runs) settings.time = kDefaultSearchTime;
+  const auto take = [](const char* flag, const std::string& text, auto& into) -> Checked {
+    if (text.empty()) return {};
     auto duration = parse_duration(text);
     if (!duration) return tl::unexpected(fmt::format("--{}: {}", flag, duration.error()));
     into = *duration;
     return {};
   };
-  if (!flags.time_limit.empty()) {
-    frame.time_limit = Millis(0);
-    if (auto taken = take("time-limit", flags.time_limit, *frame.time_limit); !taken) {
-      return tl::unexpected(taken.error());
-    }
-  }
-  settings.runs = flags.runs.value_or(0);
-  if (!flags.runs) settings.time = kDefaultSearchTime;
-  if (!flags.time.empty()) {
-    if (auto taken = take("time", flags.time, settings.time); !taken) return tl::unexpected(taken.error());
-  }
   const std::string shrink_time = flags.shrink_time.empty() ? usual_shrink_time(system) : flags.shrink_time;
-  if (auto taken = take("shrink-time", shrink_time, settings.shrink_time); !taken) return tl::unexpected(taken.error());
+  const Checked taken =
+      first_error({take("time-limit", flags.time_limit, frame.time_limit), take("time", flags.time, settings.time),
+                   take("shrink-time", shrink_time, settings.shrink_time)});
+  if (!taken) return tl::unexpected(taken.error());
   settings.jobs = flags.jobs > 0 ? flags.jobs : static_cast<int>(std::max(1u, std::thread::hardware_concurrency()));
   settings.first_seed = flags.seed;
   settings.first_only = settings.first_class_only = flags.first_only;

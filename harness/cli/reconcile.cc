@@ -24,20 +24,16 @@ namespace harness {
 namespace {
 
 struct ReconcileFlags {
-  std::vector<std::string> kinds;
-  std::string reconciler;  // the program that merges versions, with its arguments; empty: the node's built-in merge
+  reconcile::Wishes wishes;  // without `local` and `deltas`, which come from the fields below
+  std::string reconciler;    // the program that merges versions, with its arguments; empty: the node's built-in merge
   int histories = 1000;
-  int replicas = 3;
   uint64_t seed = 1;
   bool local = false;
   bool contexts = false;
   std::string deltas;
-  std::vector<int64_t> amounts;
   bool no_removals = false;
   bool no_crashes = false;
-  bool rising_times = false;
   bool no_describe = false;
-  int state_limit = 0;
   bool pure = false;
   std::string timeout = "10s";
   std::string time_limit;
@@ -128,11 +124,7 @@ class ReconcileCommand {
   }
 
   tl::expected<reconcile::Wishes, std::string> wishes() const {
-    reconcile::Wishes wishes{.kinds = flags_.kinds,
-                             .replicas = flags_.replicas,
-                             .amounts = flags_.amounts,
-                             .state_limit = static_cast<size_t>(flags_.state_limit),
-                             .rising_times = flags_.rising_times};
+    reconcile::Wishes wishes = flags_.wishes;
     if (wishes.kinds == std::vector<std::string>{"all"}) wishes.kinds.clear();
     if (flags_.local || flags_.contexts) wishes.local = flags_.local;
     if (flags_.deltas.empty()) return wishes;
@@ -147,7 +139,7 @@ class ReconcileCommand {
         wishes().and_then([this](const auto& wishes) { return reconcile::make_plan(*reconciler_, wishes); });
     if (!plan) return tl::unexpected(plan.error());
     const auto timed = [](const reconcile::Rules& rules) { return reconcile::has_times(rules.kind); };
-    if (flags_.rising_times && !reconciler_->description_is_late() && !stopped() &&
+    if (flags_.wishes.rising_times && !reconciler_->description_is_late() && !stopped() &&
         std::none_of(plan->searches.begin(), plan->searches.end(), timed))
       return tl::unexpected<std::string>("--rising-times has no effect: only the writes of an lww-register have times");
     std::vector<KindReport> reports;
@@ -297,7 +289,7 @@ CarryOut add_reconcile(CLI::App& app) {
       local,
       app.add_flag("--contexts", f.contexts, "an update carries what its client read (default for values, cart)")
           ->excludes(local),
-      app.add_option("--kind", f.kinds, "what to merge, see below (default: all that the program has)")
+      app.add_option("--kind", f.wishes.kinds, "what to merge, see below (default: all that the program has)")
           ->delimiter(',')
           ->type_name("KIND,…"),
       app.add_option("--deltas", f.deltas, "deliver deltas: causal, any or none (default: as the program says)")
@@ -306,19 +298,20 @@ CarryOut add_reconcile(CLI::App& app) {
           ->type_name("COUNT")
           ->capture_default_str()
           ->check(CLI::Range(1, 10'000'000)),
-      app.add_option("--replicas", f.replicas, "replicas of the key; with 1, nothing is merged")
+      app.add_option("--replicas", f.wishes.replicas, "replicas of the key; with 1, nothing is merged")
           ->type_name("COUNT")
           ->capture_default_str()
           ->check(CLI::Range(1, reconcile::kMostReplicas)),
       app.add_option("--seed", f.seed, "the seed of all random choices")->type_name("NUMBER")->capture_default_str(),
-      app.add_option("--amounts", f.amounts, "the only amounts of increments, for example 1,-1")
+      app.add_option("--amounts", f.wishes.amounts, "the only amounts of increments, for example 1,-1")
           ->delimiter(',')
           ->type_name("NUMBER,…"),
       app.add_flag("--no-removals", f.no_removals, "nothing is removed, deleted or disabled"),
       app.add_flag("--no-crashes", f.no_crashes, "each replica keeps its state and its name"),
-      app.add_flag("--rising-times", f.rising_times, "lww-register: no clock stands still or steps back"),
+      app.add_flag("--rising-times", f.wishes.rising_times, "lww-register: no clock stands still or steps back"),
       app.add_flag("--no-describe", f.no_describe, "do not ask the program to describe itself"),
-      app.add_option("--state-limit", f.state_limit, "the largest state allowed once everything is removed or replaced")
+      app.add_option("--state-limit", f.wishes.state_limit,
+                     "the largest state allowed once everything is removed or replaced")
           ->type_name("BYTES")
           ->check(CLI::Range(1, 1 << 20))};
   CLI::Option* replay =
