@@ -69,6 +69,12 @@ Checked check_custom_fault(const RunSettings& s, const std::string& name) {
   return tl::unexpected(fmt::format("{} defines no faults: a target file may have sections [fault.NAME]", s.target));
 }
 
+Checked check_flag_of_nemesis(const RunSettings& s, std::string_view name, const std::string& value) {
+  if (value.empty() || has_nemesis(s, name)) return {};
+  return tl::unexpected(fmt::format("--{0} {1} has no effect: {0} is not among the nemeses ({2})", name, value,
+                                    fmt::join(s.nemeses, ",")));
+}
+
 Checked check_aims(const RunSettings& s, const System& system) {
   if (!s.aim.empty()) {
     if (auto known = check_word("aim", s.aim, nemesis::all_aims()); !known) return known;
@@ -77,11 +83,8 @@ Checked check_aims(const RunSettings& s, const System& system) {
     }
     if (auto found = check_leader(system, "--aim leader"); s.aim == nemesis::kLeader && !found) return found;
   }
-  if (!s.custom.empty() && !has_nemesis(s, "custom")) {
-    return tl::unexpected(fmt::format("--custom {} has no effect: custom is not among the nemeses ({})", s.custom,
-                                      fmt::join(s.nemeses, ",")));
-  }
-  for (const std::string& name : s.custom.empty() ? std::vector<std::string>() : comma_list(s.custom)) {
+  if (auto used = check_flag_of_nemesis(s, "custom", s.custom); !used) return used;
+  for (const std::string& name : comma_list(s.custom)) {
     if (auto known = check_custom_fault(s, name); !known) return known;
   }
   for (const std::string& shape : nemesis::shapes_in(s.partition_shape)) {
@@ -104,14 +107,8 @@ Checked check_nemeses(const RunSettings& s, const System& system) {
   if (s.nemeses.size() > 1 && has_nemesis(s, "none")) {
     return tl::unexpected(fmt::format("nemesis none excludes the others in {}", fmt::join(s.nemeses, ",")));
   }
-  if (!s.partition_shape.empty() && !has_nemesis(s, "partition")) {
-    return tl::unexpected(fmt::format("--partition {} has no effect: partition is not among the nemeses ({})",
-                                      s.partition_shape, fmt::join(s.nemeses, ",")));
-  }
-  if (!s.kill_targets.empty() && !has_nemesis(s, "kill")) {
-    return tl::unexpected(fmt::format("--kill {} has no effect: kill is not among the nemeses ({})", s.kill_targets,
-                                      fmt::join(s.nemeses, ",")));
-  }
+  if (auto used = check_flag_of_nemesis(s, "partition", s.partition_shape); !used) return used;
+  if (auto used = check_flag_of_nemesis(s, "kill", s.kill_targets); !used) return used;
   if (auto promised = system.check_faults(s.cluster, s.nemeses, s.kill_targets); !promised) return promised;
   for (const std::string& name : s.nemeses) {
     if (auto possible = check_needs(*nemesis::find_nemesis(name), s, system); !possible) return possible;
@@ -189,38 +186,30 @@ Checked check_faults(const RunSettings& s, const System& system) {
 Checked check_schedule(const RunSettings& s, const System& system) {
   if (!s.schedule) return {};
   const std::vector<std::string> nodes = node_names(s.nodes + s.cluster.spares, s.programs.first_node);
-  const auto check = [&](Millis at, const std::string& line, const std::string& node) -> Checked {
-    if (at > s.time_limit + kLate) {
-      return tl::unexpected(
-          fmt::format("schedule: \"{}\" comes after the main phase, which lasts {}", line, to_flag(s.time_limit)));
-    }
+  const auto quoted = [](const auto& event) { return fmt::format("schedule: \"{}\"", nemesis::to_line(event)); };
+  const auto refuse = [&](const auto& event, const std::string& why) { return tl::unexpected(quoted(event) + why); };
+  const auto check = [&](const auto& event, const std::string& node) -> Checked {
+    if (event.at > s.time_limit + kLate)
+      return refuse(event, " comes after the main phase, which lasts " + to_flag(s.time_limit));
     if (node.empty() || std::find(nodes.begin(), nodes.end(), node) != nodes.end()) return {};
-    return tl::unexpected(
-        fmt::format("schedule: \"{}\" names {}, and the nodes are {} to {}", line, node, nodes.front(), nodes.back()));
+    return refuse(event, fmt::format(" names {}, and the nodes are {} to {}", node, nodes.front(), nodes.back()));
   };
+  const HostsKind& hosts = hosts_kind(s, system);
   for (const nemesis::FaultEvent& fault : s.schedule->faults) {
-    if (const std::string why = hosts_kind(s, system).why_not(fault.action); !why.empty()) {
-      return tl::unexpected(fmt::format("schedule: \"{}\": {}", nemesis::to_line(fault), why));
-    }
-    if (fault.action == nemesis::FaultEvent::Action::kUpgrade && s.upgrade_from.empty()) {
-      return tl::unexpected(fmt::format("schedule: \"{}\" needs --upgrade-from PROGRAM", nemesis::to_line(fault)));
-    }
+    if (const std::string why = hosts.why_not(fault.action); !why.empty()) return refuse(fault, ": " + why);
+    if (fault.action == nemesis::FaultEvent::Action::kUpgrade && s.upgrade_from.empty())
+      return refuse(fault, " needs --upgrade-from PROGRAM");
     if (s.declares_guarantees && nemesis::changes_members(fault.action) &&
         (!system.can(Capability::kMembership) || fault.at_ack ||
          fault.action == nemesis::FaultEvent::Action::kRemove)) {
-      return tl::unexpected(
-          fmt::format("schedule: \"{}\": {} has no command for that", nemesis::to_line(fault), s.target));
+      return refuse(fault, fmt::format(": {} has no command for that", s.target));
     }
     if (fault.trigger && system.can(Capability::kBlackBox))
-      return tl::unexpected(
-          fmt::format("schedule: \"{}\": the messages of {} have no types", nemesis::to_line(fault), s.target));
-    if (fault.trigger && &hosts_kind(s, system) == &kRealHosts) {
-      return tl::unexpected(fmt::format("schedule: \"{}\": only simulated hosts show their messages: add --sim",
-                                        nemesis::to_line(fault)));
-    }
+      return refuse(fault, fmt::format(": the messages of {} have no types", s.target));
+    if (fault.trigger && &hosts == &kRealHosts)
+      return refuse(fault, ": only simulated hosts show their messages: add --sim");
     if (nemesis::aims_at_leader(fault)) {
-      if (auto found = check_leader(system, fmt::format("schedule: \"{}\"", nemesis::to_line(fault))); !found)
-        return found;
+      if (auto found = check_leader(system, quoted(fault)); !found) return found;
     }
     if (!fault.custom.empty()) {
       if (auto known = check_custom_fault(s, fault.custom); !known) return tl::unexpected("schedule: " + known.error());
@@ -230,19 +219,15 @@ Checked check_schedule(const RunSettings& s, const System& system) {
     std::erase_if(named, [&](const std::string& name) { return nemesis::is_placeholder(name, fault); });
     named.emplace_back();
     for (const std::string& node : named) {
-      if (auto fits = check(fault.at, nemesis::to_line(fault), node); !fits) return fits;
+      if (auto fits = check(fault, node); !fits) return fits;
     }
   }
   for (const nemesis::OperationEvent& operation : s.schedule->operations) {
-    if (auto fits = check(operation.at, nemesis::to_line(operation), operation.node); !fits) return fits;
-    if (operation.operation.kind != workloads::kind_of(s.workload)) {
-      return tl::unexpected(
-          fmt::format("schedule: \"{}\" is no operation of the workload {}", nemesis::to_line(operation), s.workload));
-    }
-    if (operation.operation.f == "cas" && (s.workload != "lin-kv" || !system.can(Capability::kCas))) {
-      return tl::unexpected(fmt::format("schedule: \"{}\" needs --workload lin-kv, and a store with compare-and-set",
-                                        nemesis::to_line(operation)));
-    }
+    if (auto fits = check(operation, operation.node); !fits) return fits;
+    if (operation.operation.kind != workloads::kind_of(s.workload))
+      return refuse(operation, " is no operation of the workload " + s.workload);
+    if (operation.operation.f == "cas" && (s.workload != "lin-kv" || !system.can(Capability::kCas)))
+      return refuse(operation, " needs --workload lin-kv, and a store with compare-and-set");
   }
   return {};
 }

@@ -35,35 +35,23 @@ std::vector<FlagRow<workloads::Shape>> shape_flags() {
 }
 
 Checked check_shape(const RunSettings& s) {
-  const bool numbered = has_transactions(s) || data_of(s) == "bank";
-  if (s.shape.keys_a_slot != 0 && numbered) {
-    return tl::unexpected(fmt::format("--keys-a-slot {} has no effect: the workload is {}, whose keys are numbers",
-                                      s.shape.keys_a_slot, s.workload));
-  }
-  if (data_of(s) == "bank" && (s.keys != 0 || s.shape.key_life != 0)) {
+  const auto only_if = [&s](bool fits, std::string_view flag, int value, std::string_view why) -> Checked {
+    if (fits || value == 0) return {};
+    return tl::unexpected(fmt::format("--{} {} has no effect: the workload is {}, {}", flag, value, s.workload, why));
+  };
+  const std::string data = data_of(s);
+  const bool numbered = has_transactions(s) || data == "bank";
+  if (auto fits = only_if(!numbered, "keys-a-slot", s.shape.keys_a_slot, "whose keys are numbers"); !fits) return fits;
+  if (data == "bank" && (s.keys != 0 || s.shape.key_life != 0)) {
     return tl::unexpected(std::string("--keys and --key-life have no effect: a bank always has the same accounts"));
   }
-  const bool bags = data_of(s) == "cart" || data_of(s) == "set";
-  if (s.shape.items != 0 && !bags) {
-    return tl::unexpected(fmt::format("--items {} has no effect: the workload is {}, and carts and sets have items",
-                                      s.shape.items, s.workload));
-  }
-  if (s.shape.unidentified_percent != 0 && data_of(s) != "counter") {
-    return tl::unexpected(fmt::format("--unidentified {} has no effect: the workload is {}, and it is for counters",
-                                      s.shape.unidentified_percent, s.workload));
-  }
-  if (s.shape.txn_length != 0 && !has_transactions(s)) {
-    return tl::unexpected(
-        fmt::format("--max-txn-length {} has no effect: the workload is {}, and it is for transactions",
-                    s.shape.txn_length, s.workload));
-  }
-  if (s.shape.writes_per_key != 0 && !has_transactions(s) && data_of(s) != "kafka") {
-    return tl::unexpected(
-        fmt::format("--max-writes-per-key {} has no effect: the workload is {}, and it is for transactions and kafka",
-                    s.shape.writes_per_key, s.workload));
-  }
   return first_error(
-      {check_range("max-txn-length", s.shape.txn_length, 0, 100),
+      {only_if(data == "cart" || data == "set", "items", s.shape.items, "and carts and sets have items"),
+       only_if(data == "counter", "unidentified", s.shape.unidentified_percent, "and it is for counters"),
+       only_if(has_transactions(s), "max-txn-length", s.shape.txn_length, "and it is for transactions"),
+       only_if(has_transactions(s) || data == "kafka", "max-writes-per-key", s.shape.writes_per_key,
+               "and it is for transactions and kafka"),
+       check_range("max-txn-length", s.shape.txn_length, 0, 100),
        check_range("max-writes-per-key", s.shape.writes_per_key, 0, 1'000'000),
        check_range("keys", s.keys, 0, kMaxKeys), check_range("keys-a-slot", s.shape.keys_a_slot, 0, kMaxKeys),
        check_range("key-life", s.shape.key_life, 0, 1'000'000), check_range("items", s.shape.items, 0, 100),
