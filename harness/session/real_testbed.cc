@@ -81,10 +81,7 @@ RealTestbed::RealTestbed(std::unique_ptr<Hosts> hosts, const RunSettings& settin
     : hosts_(std::move(hosts)),
       connector_(system.connector(loop_, hosts_->hosts(), settings.cluster)),
       worker_(*hosts_, loop_, std::move(on_exit)) {
-  for (const Host& host : hosts_->hosts()) {
-    logs_[host.name] = host.log;
-    logs_[storage_of(host.name)] = host.storage_log;
-  }
+  add_logs_of(*hosts_);
 }
 
 void RealTestbed::stop_nodes(std::chrono::milliseconds grace, const std::function<void()>& stopping) {

@@ -22,10 +22,7 @@ class ServerTestbed : public Testbed {
         hosts_(world_, std::move(sandbox), std::move(setup)),
         connector_(system.connector(hosts_, hosts_.hosts(), settings.cluster)),
         worker_(hosts_, world_) {
-    for (const Host& host : hosts_.hosts()) {
-      logs_[host.name] = host.log;
-      logs_[storage_of(host.name)] = host.storage_log;
-    }
+    add_logs_of(hosts_);
     world_.tracer = std::bind_front(&ServerTestbed::note, this);
   }
 

@@ -53,6 +53,13 @@ class Testbed {
   virtual std::vector<checkers::Event> closing_events() { return {}; }
 
  protected:
+  void add_logs_of(const Hosts& hosts) {
+    for (const Host& host : hosts.hosts()) {
+      logs_[host.name] = host.log;
+      logs_[storage_of(host.name)] = host.storage_log;
+    }
+  }
+
   std::map<std::string, std::filesystem::path> logs_;
   std::ofstream trace_;
 };
