@@ -1,4 +1,4 @@
-#include "harness/session/up.h"
+// `harness up`: starts a cluster of real processes, like the cluster of a run, for somebody to play with.
 
 #include <fmt/format.h>
 
@@ -6,8 +6,13 @@
 #include <algorithm>
 #include <string_view>
 
+#include "harness/base/scratch.h"
 #include "harness/base/signals.h"
+#include "harness/browser/dashboard/dashboard.h"
 #include "harness/cli/command.h"
+#include "harness/report/text.h"
+#include "harness/session/plan.h"
+#include "harness/session/session.h"
 
 namespace harness {
 
@@ -31,6 +36,36 @@ constexpr std::string_view kUpFlags[] = {
     "write-quorum",    "sloppy",   "strict",      "merge",  "ring", "storage", "no-hints", "no-anti-entropy",
     "request-timeout", "memory-mb"};
 
+// Runs a cluster until ctrl-C. Without `with_load`, a button on the dashboard starts the clients.
+Session::Status keep_up(RunSettings settings, const System& system, bool with_load) {
+  constexpr int kSpareHosts = 3;  // for adding nodes
+  if (system.traits().membership != nullptr)
+    settings.cluster.spares = std::clamp(kMaxNodes - settings.nodes, 0, kSpareHosts);
+
+  const Scratch scratch("up");
+  const auto made = Session::create(settings, system,
+                                    {.nodes = scratch.path(), .title = "A cluster to play with", .playground = true});
+  if (!made) return tl::unexpected(made.error());
+  Session& session = **made;
+  session.recorder().discard_records();
+  if (auto started = session.start_nodes(); !started) return started;
+  if (with_load) session.phases().clients().start();
+
+  const Hosts& hosts = session.environment().hosts;
+  Terminal terminal(stdout);
+  terminal.print_line("");
+  print_facts(terminal, {{"cluster", cluster_text(settings, system)},
+                         {"hosts", hosts.describe()},
+                         {"load", with_load ? fmt::format("{}, {}", settings.workload, rate_text(settings)) : ""},
+                         {"look inside", system.traits().serves_outside ? ports_text(hosts) : ""},
+                         {"dashboard", session.dashboard()->url()}});
+  terminal.print_line("\n  It stays up until ctrl-C, and leaves nothing behind.");
+  session.environment().loop.run_until(Signals::interrupted);
+  session.phases().clients().abandon("the cluster is stopped");
+  session.stop_nodes();
+  return {};
+}
+
 int up_command(const TypedFlags& flags, const std::string& listen) {
   auto system = system_of(flags);
   if (!system) return complain(kBadArguments, system.error());
@@ -40,11 +75,16 @@ int up_command(const TypedFlags& flags, const std::string& listen) {
     return complain(kBadArguments,
                     "up runs its nodes on this machine; for other hosts use run --dashboard --keep-running");
   }
+  if ((*system)->can(Capability::kStandardStreams)) {
+    return complain(
+        kBadArguments,
+        fmt::format("up: nodes of {} talk only through standard input and output; use harness run", (*system)->name()));
+  }
+  settings->dashboard = listen;
   const bool with_load = flags.contains("rate") || flags.contains("workload") || flags.contains("concurrency");
   const Signals signals;
-  Terminal terminal(stdout);
   try {
-    const auto ended = up(std::move(*settings), **system, listen, with_load, terminal);
+    const auto ended = keep_up(std::move(*settings), **system, with_load);
     return ended ? 0 : complain(ended.error().exit_code, ended.error().message);
   } catch (const std::exception& error) {
     return complain(kHarnessFailed, fmt::format("failed: {}", error.what()));

@@ -10,7 +10,6 @@ cold_sources(harness_lib
   report_facts.cc
   run.cc
   store.cc
-  up.cc
   possible_faults.cc
   program_output.cc
   real_testbed.cc)
