@@ -86,8 +86,7 @@ RealTestbed::RealTestbed(std::unique_ptr<Hosts> hosts, const RunSettings& settin
 
 void RealTestbed::stop_nodes(std::chrono::milliseconds grace, const std::function<void()>& stopping) {
   worker_.run_and_wait([](Hosts& /*hosts*/) {});  // an empty task makes the worker report pending exits
-  stopping();
-  worker_.run_and_wait([grace](Hosts& hosts) { hosts.stop_all(grace); });
+  Testbed::stop_nodes(grace, stopping);
 }
 
 }  // namespace harness

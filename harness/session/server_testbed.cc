@@ -31,10 +31,6 @@ class ServerTestbed : public Testbed {
   std::string withheld() const override { return hosts_.withheld_under_load(); }
   std::optional<uint64_t> trace_hash() const override { return world_.hash(); }
   const std::vector<maelstrom::Said>* said() const override { return &said_; }
-  void stop_nodes(std::chrono::milliseconds grace, const std::function<void()>& stopping) override {
-    stopping();
-    hosts_.stop_all(grace);
-  }
 
  private:
   void note(const std::string& who, const std::string& whom, std::string_view bytes) {

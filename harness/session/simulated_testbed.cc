@@ -49,11 +49,6 @@ std::optional<std::string> SimulatedTestbed::last_words(const std::string& node)
   return world_.cluster->last_words(node);
 }
 
-void SimulatedTestbed::stop_nodes(std::chrono::milliseconds grace, const std::function<void()>& stopping) {
-  stopping();
-  environment().worker.run_and_wait([grace](Hosts& hosts) { hosts.stop_all(grace); });
-}
-
 std::vector<checkers::Event> SimulatedTestbed::closing_events() {
   for (std::ofstream& log : changes_) log.flush();  // the report reads these logs next
   if (!world_.cluster) return {};

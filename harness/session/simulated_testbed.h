@@ -31,7 +31,6 @@ class SimulatedTestbed : public Testbed {
   std::optional<uint64_t> trace_hash() const override { return world().hash(); }
   const std::vector<maelstrom::Said>* said() const override { return programs() ? &programs()->said() : nullptr; }
   void after_phases() override { world_.simulation->finish_long_exchanges(); }
-  void stop_nodes(std::chrono::milliseconds grace, const std::function<void()>& stopping) override;
   std::vector<checkers::NodeExit> broken_rules() const override { return world_.simulation->broken_contracts(); }
   std::vector<checkers::Event> closing_events() override;
 

@@ -46,7 +46,10 @@ class Testbed {
   // Called after the last phase, while the nodes still run.
   virtual void after_phases() {}
   // Stops all node processes. First reports those that have already exited, then calls `stopping`, then ends the rest.
-  virtual void stop_nodes(std::chrono::milliseconds grace, const std::function<void()>& stopping) = 0;
+  virtual void stop_nodes(std::chrono::milliseconds grace, const std::function<void()>& stopping) {
+    stopping();
+    environment().worker.run_and_wait([grace](Hosts& hosts) { hosts.stop_all(grace); });
+  }
   // broken_rules() returns the invariants that nodes violated, and closing_events() returns counts of messages. Both
   // are appended to the history when the run ends.
   virtual std::vector<checkers::NodeExit> broken_rules() const { return {}; }
