@@ -4,7 +4,6 @@
 #include <netinet/tcp.h>
 #include <sys/eventfd.h>
 #include <sys/socket.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <cstdint>
@@ -29,45 +28,56 @@ timeval to_timeval(std::chrono::nanoseconds duration) {
   return out;
 }
 
-}  // namespace
+// An event of libevent and the function that it calls. Without a descriptor it is an alarm.
+class CallingEvent : public Loop::Alarm, public Io::Watch {
+ public:
+  CallingEvent(event_base* base, int descriptor, short kinds, Loop::Call call)
+      : call_(std::move(call)), event_(event_new(base, descriptor, kinds, &fire, this)) {
+    if (kinds != 0) event_add(event_.get(), nullptr);
+  }
 
-EventLoop::EventLoop() {
+  void arm(std::chrono::nanoseconds delay) override {
+    timeval time = to_timeval(delay);
+    event_add(event_.get(), &time);
+  }
+  void disarm() override { event_del(event_.get()); }
+
+ private:
+  static void fire(evutil_socket_t, short, void* self) { static_cast<CallingEvent*>(self)->call_(); }
+
+  const Loop::Call call_;
+  const EventPtr event_;
+};
+
+event_base* new_event_base() {
   event_config* config = event_config_new();
   event_config_set_flag(config, EVENT_BASE_FLAG_PRECISE_TIMER);
   event_config_set_flag(config, EVENT_BASE_FLAG_NOLOCK);
-  base_ = event_base_new_with_config(config);
+  event_base* base = event_base_new_with_config(config);
   event_config_free(config);
-  wake_fd_ = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
-  if (base_ == nullptr || wake_fd_ < 0)
-    throw std::system_error(errno, std::generic_category(), "cannot make an event loop");
-  wake_event_ = event_new(
-      base_, wake_fd_, EV_READ | EV_PERSIST,
-      [](evutil_socket_t, short, void* self) { static_cast<EventLoop*>(self)->take_posted(); }, this);
-  tick_event_ = event_new(
-      base_, -1, 0, [](evutil_socket_t, short, void* self) { static_cast<EventLoop*>(self)->tick(); }, this);
-  event_add(wake_event_, nullptr);
+  return base;
 }
 
-EventLoop::~EventLoop() {
-  event_free(tick_event_);
-  event_free(wake_event_);
-  close(wake_fd_);
-  event_base_free(base_);
+}  // namespace
+
+EventLoop::EventLoop() : base_(new_event_base(), event_base_free), wake_fd_(eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC)) {
+  if (!base_ || !wake_fd_) throw std::system_error(errno, std::generic_category(), "cannot make an event loop");
+  wake_watch_ = EventLoop::watch(wake_fd_.get(), Ready::kToRead, [this] { take_posted(); });
+  tick_alarm_ = EventLoop::make_alarm([this] { tick(); }, Timer::kLastRank);
 }
 
 bool EventLoop::run_until(const std::function<bool()>& done, SteadyClock::time_point deadline) {
   arm_tick();  // restart the tick timer, so that time outside the loop is not measured as a delay
   while (!done()) {
     if (SteadyClock::now() >= deadline) return false;
-    event_base_loop(base_, EVLOOP_ONCE);
+    event_base_loop(base(), EVLOOP_ONCE);
   }
   return true;
 }
 
 void EventLoop::arm_tick() {
   tick_due_ = SteadyClock::now() + kTick;
-  timeval delay = to_timeval(kTick);
-  event_add(tick_event_, &delay);
+  tick_alarm_->arm(kTick);
 }
 
 void EventLoop::tick() {
@@ -81,14 +91,13 @@ void EventLoop::post(Call call) {
     std::lock_guard lock(mutex_);
     posted_.push_back(std::move(call));
   }
-  uint64_t one = 1;
   // The write fails only when the wake-up counter is full, and then the loop is about to wake up anyway.
-  [[maybe_unused]] ssize_t written = write(wake_fd_, &one, sizeof one);
+  eventfd_write(wake_fd_.get(), 1);
 }
 
 void EventLoop::take_posted() {
   uint64_t count = 0;
-  [[maybe_unused]] ssize_t got = read(wake_fd_, &count, sizeof count);
+  eventfd_read(wake_fd_.get(), &count);
   std::vector<Call> calls;
   {
     std::lock_guard lock(mutex_);
@@ -98,32 +107,6 @@ void EventLoop::take_posted() {
 }
 
 namespace {
-
-class EventAlarm : public Loop::Alarm {
- public:
-  EventAlarm(event_base* base, Loop::Call call) : call_(std::move(call)) {
-    event_ = event_new(
-        base, -1, 0, [](evutil_socket_t, short, void* self) { static_cast<EventAlarm*>(self)->call_(); }, this);
-  }
-  ~EventAlarm() override { event_free(event_); }
-  EventAlarm(const EventAlarm&) = delete;
-  EventAlarm& operator=(const EventAlarm&) = delete;
-
-  void arm(std::chrono::nanoseconds delay) override {
-    timeval time = to_timeval(delay);
-    event_add(event_, &time);
-  }
-  void disarm() override { event_del(event_); }
-
- private:
-  Loop::Call call_;
-  event* event_ = nullptr;
-};
-
-struct EventWatch : Io::Watch {
-  Loop::Call call;
-  EventPtr event;
-};
 
 struct RealProgram : Io::Program {
   explicit RealProgram(Subprocess started) : process(std::move(started)) {}
@@ -136,13 +119,8 @@ struct RealProgram : Io::Program {
 }  // namespace
 
 std::unique_ptr<Io::Watch> EventLoop::watch(int descriptor, Ready ready, Call call) {
-  auto made = std::make_unique<EventWatch>();
-  made->call = std::move(call);
-  made->event.reset(event_new(
-      base_, descriptor, ready == Ready::kToRead ? EV_READ | EV_PERSIST : EV_WRITE | EV_PERSIST,
-      [](evutil_socket_t, short, void* own) { static_cast<EventWatch*>(own)->call(); }, made.get()));
-  event_add(made->event.get(), nullptr);
-  return made;
+  const short kinds = ready == Ready::kToRead ? EV_READ | EV_PERSIST : EV_WRITE | EV_PERSIST;
+  return std::make_unique<CallingEvent>(base(), descriptor, kinds, std::move(call));
 }
 
 tl::expected<Fd, int> EventLoop::connect(const sockaddr_in& address) {
@@ -170,7 +148,7 @@ Io::Started EventLoop::start(const std::vector<std::string>& argv, const Subproc
 
 // Ignores `rank`, which orders timers that are due at the same instant. That order matters only in a simulated run.
 std::unique_ptr<Loop::Alarm> EventLoop::make_alarm(Call call, uint16_t /*rank*/) {
-  return std::make_unique<EventAlarm>(base_, std::move(call));
+  return std::make_unique<CallingEvent>(base(), -1, short{0}, std::move(call));
 }
 
 }  // namespace harness

@@ -6,7 +6,6 @@
 
 #include "harness/base/io.h"
 
-struct event;
 struct event_base;
 
 namespace harness {
@@ -14,11 +13,10 @@ namespace harness {
 class EventLoop : public Loop, public Io {
  public:
   EventLoop();
-  ~EventLoop() override;
   EventLoop(const EventLoop&) = delete;
   EventLoop& operator=(const EventLoop&) = delete;
 
-  event_base* base() { return base_; }
+  event_base* base() { return base_.get(); }
 
   SteadyClock::time_point now() const override { return SteadyClock::now(); }
   bool run_until(const std::function<bool()>& done,
@@ -39,10 +37,10 @@ class EventLoop : public Loop, public Io {
   void tick();
   void take_posted();
 
-  event_base* base_ = nullptr;
-  event* tick_event_ = nullptr;
-  event* wake_event_ = nullptr;
-  int wake_fd_ = -1;
+  const std::unique_ptr<event_base, void (*)(event_base*)> base_;
+  const Fd wake_fd_;
+  std::unique_ptr<Watch> wake_watch_;
+  std::unique_ptr<Alarm> tick_alarm_;
   SteadyClock::time_point tick_due_;
   std::chrono::nanoseconds lateness_{0};
   Call tick_call_;
