@@ -1,6 +1,5 @@
 #include "harness/base/privileges.h"
 
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <linux/capability.h>
 #include <sched.h>
@@ -51,11 +50,6 @@ std::string machine_remedy(std::string_view command) {
 std::string apparmor_remedy() { return machine_remedy("sysctl kernel.apparmor_restrict_unprivileged_userns=0"); }
 bool apparmor_restricts() { return kernel_setting("kernel/apparmor_restrict_unprivileged_userns") == "1"; }
 
-bool write_at_once(const std::string& path, const std::string& text) {
-  const Fd file(::open(path.c_str(), O_WRONLY | O_CLOEXEC));
-  return file && ::write(file.get(), text.data(), text.size()) > 0;
-}
-
 tl::unexpected<std::string> unusable_namespace(std::string_view step) {
   const std::string error = errno_text(step);
   return tl::unexpected(
@@ -85,17 +79,17 @@ void share_all_ids(pid_t child) {
     for (uint64_t first = 0, outside = 0, count = 0; own >> first >> outside >> count;) {
       ranges += fmt::format("{0} {0} {1}\n", first, count);
     }
-    if (!write_at_once(fmt::format("/proc/{}/{}", child, map), ranges)) return;
+    if (!write_proc(fmt::format("/proc/{}/{}", child, map), ranges)) return;
   }
 }
 
 tl::expected<void, std::string> become_root_inside(uid_t user, gid_t group) {
   if (::geteuid() != 0) {  // else share_all_ids() has written the maps
-    if (!write_at_once("/proc/self/setgroups", "deny") ||
-        !write_at_once("/proc/self/gid_map", fmt::format("0 {} 1", group))) {
+    if (!write_proc("/proc/self/setgroups", "deny") ||
+        !write_proc("/proc/self/gid_map", fmt::format("0 {} 1", group))) {
       return unusable_namespace("mapping its group");
     }
-    if (!write_at_once("/proc/self/uid_map", fmt::format("0 {} 1", user))) {
+    if (!write_proc("/proc/self/uid_map", fmt::format("0 {} 1", user))) {
       if (user != 0) return unusable_namespace("mapping its user");
       return tl::unexpected("root needs the capability SETFCAP for a user namespace; an ordinary user needs none" +
                             container_remedy("--cap-add SETFCAP"));

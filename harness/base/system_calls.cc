@@ -41,6 +41,11 @@ Fd open_to_read(const char* path) { return Fd(open(path, O_RDONLY | O_CLOEXEC));
 
 Fd open_to_append(const char* path) { return Fd(open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644)); }
 
+bool write_proc(const std::string& path, std::string_view text) {
+  const Fd file(open(path.c_str(), O_WRONLY | O_CLOEXEC));
+  return file && write(file.get(), text.data(), text.size()) == std::ssize(text);
+}
+
 std::string find_program(const std::string& name) {
   const char* path = std::getenv("PATH");
   std::istringstream folders(fmt::format("{}:/usr/sbin:/sbin", path != nullptr ? path : "/usr/bin:/bin"));

@@ -8,6 +8,8 @@
 
 namespace harness {
 
+using Status = tl::expected<void, std::string>;  // the error says what failed, for people
+
 // Owns a file descriptor; -1 is none.
 class Fd {
  public:
@@ -38,6 +40,9 @@ struct PipeEnds {
 tl::expected<PipeEnds, std::string> open_pipe();
 Fd open_to_read(const char* path);
 Fd open_to_append(const char* path);  // creates the file if it is missing
+
+// Writes a file of /proc or /sys in one write(2). A failure sets errno.
+bool write_proc(const std::string& path, std::string_view text);
 
 // Searches PATH, then /usr/sbin and /sbin, which an ordinary user's PATH lacks. Returns the full path, or "".
 std::string find_program(const std::string& name);

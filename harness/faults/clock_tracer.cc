@@ -26,7 +26,6 @@ namespace {
 
 using vtime::Address;
 using vtime::Tracee;
-using Traced = tl::expected<void, std::string>;
 
 // Returns the offset of clock_gettime in the kernel's vDSO, or 0 if there is no vDSO. The offset is the same in all
 // processes.
@@ -69,7 +68,7 @@ class ClockTracer {
       if (id < 0) return errno_error("waitpid");
       if (WIFSTOPPED(status)) {
         Tracee thread(id);
-        if (const Traced handled = handle_stop(thread, status); !handled) return tl::make_unexpected(handled.error());
+        if (const Status handled = handle_stop(thread, status); !handled) return tl::make_unexpected(handled.error());
       } else if (id == program) {
         return status;
       } else {
@@ -79,7 +78,7 @@ class ClockTracer {
   }
 
  private:
-  Traced handle_stop(Tracee& thread, int status) {
+  Status handle_stop(Tracee& thread, int status) {
     constexpr int kCallReturns = SIGTRAP | 0x80;
     const int event = status >> 16;
     const int signal = WSTOPSIG(status);
@@ -118,11 +117,11 @@ class ClockTracer {
     rings_.forget(thread);
   }
 
-  Traced replace_vdso(Tracee& process) {
+  Status replace_vdso(Tracee& process) {
     constexpr uint64_t kCodeSegmentOf64Bits = 0x33;
     forget(process.id());
     process.load_registers();
-    const Traced replaced = process.registers.cs == kCodeSegmentOf64Bits
+    const Status replaced = process.registers.cs == kCodeSegmentOf64Bits
                                 ? map_clock_file(process)
                                 : tl::make_unexpected(std::string("it is a 32-bit program"));
     if (replaced || !process.is_stopped()) return {};  // a process that was killed meanwhile needs no clock
@@ -134,7 +133,7 @@ class ClockTracer {
   //
   // The mapping is copy-on-write, so only the page with that address becomes private. The process still sees the fault
   // server's updates to the ClockErrorPage.
-  Traced map_clock_file(Tracee& process) const {
+  Status map_clock_file(Tracee& process) const {
     vtime::Injection injection(process);
     const Address entry = injection.auxiliary_value(AT_SYSINFO_EHDR);
     if (entry == 0) return tl::make_unexpected(std::string("the kernel gives programs no vDSO"));

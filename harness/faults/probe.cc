@@ -22,10 +22,8 @@
 namespace harness::faults {
 namespace {
 
-using Probed = tl::expected<void, std::string>;
-
 // Enters a new network namespace. An ordinary user first becomes root of a user namespace, as in a real run.
-Probed enter_own_network() {
+Status enter_own_network() {
   const uid_t user = geteuid();
   const gid_t group = getegid();
   if (may_make_networks() && unshare(CLONE_NEWNET) == 0) return {};
@@ -33,7 +31,7 @@ Probed enter_own_network() {
   return become_root_inside(user, group);
 }
 
-Probed reset_own_connection() {
+Status reset_own_connection() {
   const Fd listener(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
   const Fd client(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
   ifreq loopback = {};
@@ -53,23 +51,23 @@ Probed reset_own_connection() {
 
 }  // namespace
 
-Probed probe_disk() {
+Status probe_disk() {
   return enter_own_network().and_then([] { return mount_over("/dev"); }).map([](const Fd&) {});
 }
 
-Probed probe_cuts() { return enter_own_network().and_then(try_firewall); }
+Status probe_cuts() { return enter_own_network().and_then(try_firewall); }
 
-Probed probe_packet_queue() {
+Status probe_packet_queue() {
   return enter_own_network()
       .and_then([] { return PacketQueue::create(0); })
       .and_then([](const auto& queue) { return queue->set("probe", {.from = {htonl(INADDR_LOOPBACK)}}); })
       .map([](uint64_t) {});
 }
 
-Probed probe_resets() { return enter_own_network().and_then(reset_own_connection); }
+Status probe_resets() { return enter_own_network().and_then(reset_own_connection); }
 
 // Sets a clock a day ahead, and asks `date` for the time.
-Probed probe_clock() {
+Status probe_clock() {
   auto clock = WrongClock::create();
   if (!clock) return tl::make_unexpected(clock.error());
   clock->set({.skew = std::chrono::hours(24)});

@@ -20,7 +20,6 @@ add_library(harness_hosts STATIC
   local/namespace_host.cc
   local/star.cc
   nftables.cc
-  posix.cc
   real_hosts.cc)
 target_link_libraries(harness_hosts PUBLIC harness_base nemesis fmt::fmt Threads::Threads)
 optimise_lightly(harness_hosts)

@@ -20,7 +20,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/hosts/posix.h"
+#include "harness/base/system_calls.h"
 #include "nemesis/fault_target.h"
 
 namespace harness {

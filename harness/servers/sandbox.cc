@@ -22,8 +22,6 @@
 namespace harness::servers {
 namespace {
 
-using Status = tl::expected<void, std::string>;
-
 Status mount_disks(const std::vector<std::string>& hosts) {
   const auto in_memory = [](const std::string& folder) {
     ::mkdir(folder.c_str(), 0755);

@@ -8,7 +8,7 @@
 #include <fstream>
 #include <thread>
 
-#include "harness/hosts/posix.h"
+#include "harness/base/system_calls.h"
 
 namespace harness::lab {
 
@@ -20,9 +20,7 @@ constexpr const char* kCgroupMount = "/sys/fs/cgroup";
 constexpr const char* kMembers = "cgroup.procs";
 constexpr const char* kHandedDown = "cgroup.subtree_control";
 
-bool set_control(const fs::path& file, const std::string& value) { return write_proc(file, value).has_value(); }
-
-bool move_into(const fs::path& group) { return set_control(group / kMembers, "0"); }
+bool move_into(const fs::path& group) { return write_proc(group / kMembers, "0"); }
 
 // Returns the word after `name` in a file. Returns `name` itself if it is the last word, and "" if the file does not
 // contain it.
@@ -77,14 +75,14 @@ Cgroups::~Cgroups() {
 bool Cgroups::hand_down_memory() {
   std::error_code error;
   if (!fs::create_directory(top_ / "grader", error) || !move_into(top_ / "grader")) return false;
-  if (word_after(own_ / kHandedDown, "memory").empty()) enabled_ = set_control(own_ / kHandedDown, "+memory");
-  return set_control(top_ / kHandedDown, "+memory");
+  if (word_after(own_ / kHandedDown, "memory").empty()) enabled_ = write_proc(own_ / kHandedDown, "+memory");
+  return write_proc(top_ / kHandedDown, "+memory");
 }
 
 void Cgroups::remove() {
   if (unified_) {
-    set_control(top_ / kHandedDown, "-memory");
-    if (enabled_) set_control(own_ / kHandedDown, "-memory");
+    write_proc(top_ / kHandedDown, "-memory");
+    if (enabled_) write_proc(own_ / kHandedDown, "-memory");
     move_into(own_);
   }
   std::error_code error;
@@ -100,9 +98,9 @@ void Cgroups::enter(const std::string& group, uint64_t bytes) const {
   std::error_code error;
   if (!available() || !fs::create_directory(folder, error)) return;
   const std::string most = std::to_string(bytes);
-  set_control(folder / (unified_ ? "memory.max" : "memory.limit_in_bytes"), most);
+  write_proc(folder / (unified_ ? "memory.max" : "memory.limit_in_bytes"), most);
   // Forbids swapping, if the machine has swap.
-  set_control(folder / (unified_ ? "memory.swap.max" : "memory.memsw.limit_in_bytes"), unified_ ? "0" : most);
+  write_proc(folder / (unified_ ? "memory.swap.max" : "memory.memsw.limit_in_bytes"), unified_ ? "0" : most);
   move_into(folder);
 }
 

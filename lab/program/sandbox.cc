@@ -21,7 +21,6 @@
 #include "harness/base/confinement.h"
 #include "harness/base/privileges.h"
 #include "harness/base/subprocess.h"
-#include "harness/hosts/posix.h"
 
 namespace harness::lab {
 

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/hosts/posix.h"
+#include "harness/base/system_calls.h"
 
 namespace harness {
 

@@ -14,7 +14,6 @@
 
 #include "harness/base/subprocess.h"
 #include "harness/hosts/machine.h"
-#include "harness/hosts/posix.h"
 
 namespace harness {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/hosts/posix.h"
+#include "harness/base/system_calls.h"
 #include "harness/hosts/real_hosts.h"
 #include "nemesis/action.h"
 

@@ -19,9 +19,9 @@
 #include <tl/expected.hpp>
 #include <vector>
 
+#include "harness/base/system_calls.h"
 #include "harness/hosts/agent/channel.h"
 #include "harness/hosts/local/local_hosts.h"
-#include "harness/hosts/posix.h"
 
 namespace harness {
 

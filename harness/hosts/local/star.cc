@@ -21,7 +21,7 @@ constexpr char kGateway[] = "169.254.0.1";  // the hub's address on every link
 // ignored.
 void tune_namespace(bool hub) {
   const auto set = [](const char* name, const char* value) {
-    (void)write_proc(fmt::format("/proc/sys/net/{}", name), value);
+    write_proc(fmt::format("/proc/sys/net/{}", name), value);
   };
   // Disables IPv6. Partitions are IPv4 firewall rules, which IPv6 traffic would bypass.
   set("ipv6/conf/all/disable_ipv6", "1");

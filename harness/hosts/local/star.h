@@ -11,7 +11,7 @@
 #include <tl/expected.hpp>
 #include <vector>
 
-#include "harness/hosts/posix.h"
+#include "harness/base/system_calls.h"
 
 namespace harness {
 

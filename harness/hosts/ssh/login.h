@@ -11,7 +11,6 @@
 
 #include "harness/base/subprocess.h"
 #include "harness/hosts/agent/channel.h"
-#include "harness/hosts/posix.h"
 
 namespace harness {
 

@@ -10,7 +10,7 @@
 
 #include <cerrno>
 
-#include "harness/hosts/posix.h"
+#include "harness/base/system_calls.h"
 
 namespace harness {
 namespace {

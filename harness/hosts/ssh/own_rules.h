@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/hosts/posix.h"
+#include "harness/base/system_calls.h"
 #include "harness/hosts/ssh/nf_tables.h"
 
 namespace harness {

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/system_calls.h"
 #include "harness/hosts/machine.h"
-#include "harness/hosts/posix.h"
 
 namespace harness {
 

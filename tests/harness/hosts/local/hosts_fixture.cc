@@ -12,7 +12,7 @@
 #include <fstream>
 #include <stdexcept>
 
-#include "harness/hosts/posix.h"
+#include "harness/base/system_calls.h"
 
 namespace harness {
 namespace {

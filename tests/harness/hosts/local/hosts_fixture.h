@@ -14,8 +14,8 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/system_calls.h"
 #include "harness/hosts/local/local_hosts.h"
-#include "harness/hosts/posix.h"
 
 namespace harness {
 void PrintTo(LocalHosts::Way way, std::ostream* out);  // for the names of tests

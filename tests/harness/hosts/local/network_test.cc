@@ -9,7 +9,7 @@
 #include <fstream>
 #include <thread>
 
-#include "harness/hosts/posix.h"
+#include "harness/base/system_calls.h"
 #include "tests/harness/hosts/local/hosts_fixture.h"
 
 namespace harness::hosts_test {
