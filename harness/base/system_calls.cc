@@ -4,6 +4,8 @@
 #include <fmt/format.h>
 #include <signal.h>
 #include <sys/resource.h>
+#include <sys/signalfd.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -35,6 +37,20 @@ tl::expected<PipeEnds, std::string> open_pipe() {
   int ends[2];
   if (pipe2(ends, O_CLOEXEC) != 0) return errno_error("pipe");
   return PipeEnds{Fd(ends[0]), Fd(ends[1])};
+}
+
+tl::expected<SocketEnds, std::string> open_socket_pair(int type) {
+  int ends[2];
+  if (socketpair(AF_UNIX, type | SOCK_CLOEXEC, 0, ends) != 0) return errno_error("socketpair");
+  return SocketEnds{Fd(ends[0]), Fd(ends[1])};
+}
+
+Fd open_stop_signals() {
+  sigset_t signals;
+  sigemptyset(&signals);
+  for (const int number : {SIGTERM, SIGINT, SIGHUP}) sigaddset(&signals, number);
+  sigprocmask(SIG_BLOCK, &signals, nullptr);
+  return Fd(signalfd(-1, &signals, SFD_CLOEXEC));
 }
 
 Fd open_to_read(const char* path) { return Fd(open(path, O_RDONLY | O_CLOEXEC)); }

@@ -38,6 +38,13 @@ struct PipeEnds {
   Fd writer;
 };
 tl::expected<PipeEnds, std::string> open_pipe();
+struct SocketEnds {
+  Fd ours;
+  Fd theirs;
+};
+tl::expected<SocketEnds, std::string> open_socket_pair(int type);  // SOCK_STREAM or SOCK_SEQPACKET
+// Blocks SIGTERM, SIGINT and SIGHUP. The result becomes readable when one of them comes.
+Fd open_stop_signals();
 Fd open_to_read(const char* path);
 Fd open_to_append(const char* path);  // creates the file if it is missing
 

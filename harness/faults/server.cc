@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 #include <poll.h>
 #include <signal.h>
-#include <sys/signalfd.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -186,14 +185,6 @@ void answer_sender(Engines& engines, Fd sender) {
 
 pollfd for_reading(const Fd& fd) { return {.fd = fd.get(), .events = POLLIN, .revents = 0}; }
 
-Fd watch_for_end() {
-  sigset_t signals;
-  sigemptyset(&signals);
-  for (const int signal : {SIGTERM, SIGINT, SIGHUP}) sigaddset(&signals, signal);
-  sigprocmask(SIG_BLOCK, &signals, nullptr);
-  return Fd(signalfd(-1, &signals, SFD_CLOEXEC));
-}
-
 void wait_for_work(const Engines& engines, std::vector<pollfd>& descriptors) {
   engines.disk.add_descriptors(descriptors);
   Clock::time_point deadline = engines.disk.next_deadline();
@@ -217,7 +208,7 @@ std::string describe_orders() {
 }
 
 tl::expected<void, std::string> serve(const std::string& folder, uint64_t seed, DiskRules rules) {
-  const Fd end = watch_for_end();
+  const Fd end = open_stop_signals();
   const auto listener = listen_for_orders(folder);
   if (!listener) return tl::make_unexpected(listener.error());
   umask(0);                // the kernel has already applied the node's umask

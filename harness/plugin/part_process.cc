@@ -249,31 +249,25 @@ int start_parts(const std::string& library, int socket, const plugin::Node* func
   }
 }
 
-tl::expected<PipeEnds, std::string> open_socket_pair() {
-  int ends[2];
-  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) return errno_error("socketpair");
-  return PipeEnds{Fd(ends[0]), Fd(ends[1])};
-}
-
 }  // namespace
 
 tl::expected<PartStarter, std::string> PartStarter::make(const std::string& library, const plugin::Node* functions) {
-  auto orders = open_socket_pair();
+  auto orders = open_socket_pair(SOCK_STREAM);
   if (!orders) return tl::unexpected(orders.error());
-  auto process = Subprocess::start_copy([&] { return start_parts(library, orders->reader.get(), functions); }, {});
+  auto process = Subprocess::start_copy([&] { return start_parts(library, orders->theirs.get(), functions); }, {});
   if (!process) return tl::unexpected(process.error());
-  return PartStarter(std::move(*process), std::move(orders->writer));
+  return PartStarter(std::move(*process), std::move(orders->ours));
 }
 
 tl::expected<Channel, std::string> PartStarter::start_part(std::chrono::seconds timeout) {
-  auto to = open_socket_pair(), from = open_socket_pair();
+  auto to = open_socket_pair(SOCK_STREAM), from = open_socket_pair(SOCK_STREAM);
   if (!to || !from) return tl::unexpected(to ? from.error() : to.error());
   const timeval time{timeout.count(), 0}, look{0, std::chrono::microseconds(ProgramTimer::kLookEvery).count()};
-  ::setsockopt(to->writer.get(), SOL_SOCKET, SO_SNDTIMEO, &time, sizeof time);
-  ::setsockopt(from->reader.get(), SOL_SOCKET, SO_RCVTIMEO, &look, sizeof look);
-  const Order order({to->reader.get(), from->writer.get()});
+  ::setsockopt(to->ours.get(), SOL_SOCKET, SO_SNDTIMEO, &time, sizeof time);
+  ::setsockopt(from->ours.get(), SOL_SOCKET, SO_RCVTIMEO, &look, sizeof look);
+  const Order order({to->theirs.get(), from->theirs.get()});
   if (::sendmsg(orders_.get(), &order.message, MSG_NOSIGNAL) < 0) return errno_error("starting the part's process");
-  return Channel(std::move(from->reader), std::move(to->writer));
+  return Channel(std::move(from->ours), std::move(to->ours));
 }
 
 }  // namespace harness::isolated

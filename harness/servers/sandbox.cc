@@ -90,18 +90,17 @@ sockaddr_un address_of(const std::filesystem::path& file) {
 }  // namespace
 
 tl::expected<Sandbox, std::string> Sandbox::create(const std::vector<std::string>& hosts) {
-  int ends[2];
-  if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0) return errno_error("socketpair");
-  Fd ours(ends[0]), theirs(ends[1]);
+  auto ends = open_socket_pair(SOCK_SEQPACKET);
+  if (!ends) return tl::unexpected(ends.error());
   const bool rootless = !may_make_networks();
-  auto maker = Subprocess::start_copy([&] { return make_namespaces(theirs, rootless, hosts); }, {});
+  auto maker = Subprocess::start_copy([&] { return make_namespaces(ends->theirs, rootless, hosts); }, {});
   if (!maker) return tl::unexpected(maker.error());
-  theirs.close();
+  ends->theirs.close();
   const pid_t id = maker->started().value_or(0);
-  const Status made = hear(ours).and_then([&] {
+  const Status made = hear(ends->ours).and_then([&] {
     if (rootless) share_all_ids(id);
-    tell(ours, {});
-    return hear(ours);
+    tell(ends->ours, {});
+    return hear(ends->ours);
   });
   if (!made) return tl::unexpected(made.error());
 

@@ -72,20 +72,18 @@ tl::expected<Launched, std::string> launch(const std::vector<std::string>& argv,
     filters[more_rules] = compile_filter(supervising_rules(more_rules), SCMP_ACT_ALLOW);
   const auto& filter = filters[more_rules];
   if (!filter) return tl::unexpected(filter.error());
-  int ends[2];
-  if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0) return errno_error("socketpair");
-  const Fd ours(ends[0]);
-  Fd theirs(ends[1]);
+  auto ends = open_socket_pair(SOCK_SEQPACKET);
+  if (!ends) return tl::unexpected(ends.error());
   options.environment = fixed_environment(argv, std::move(options.environment));
   options.before_exec = [&, harness = ::getpid(), first = options.before_exec] {
-    return (!first || first()) && submit_to_tracing(ends[1], harness, *filter);
+    return (!first || first()) && submit_to_tracing(ends->theirs.get(), harness, *filter);
   };
   auto program = Subprocess::start(argv, options);
   if (!program) return tl::unexpected(program.error());
-  theirs.close();
+  ends->theirs.close();
 
   pid_t id = 0;
-  if (TEMP_FAILURE_RETRY(::read(ours.get(), &id, sizeof id)) != sizeof id) {
+  if (TEMP_FAILURE_RETRY(::read(ends->ours.get(), &id, sizeof id)) != sizeof id) {
     const auto started = program->started();
     return tl::unexpected(started ? "its process ended at once" : started.error().text);
   }
@@ -98,7 +96,7 @@ tl::expected<Launched, std::string> launch(const std::vector<std::string>& argv,
   }
   ::ptrace(PTRACE_INTERRUPT, id, 0L, 0L);
   Tracee(id).await_status();
-  ::send(ours.get(), "", 1, MSG_NOSIGNAL);
+  ::send(ends->ours.get(), "", 1, MSG_NOSIGNAL);
   return Launched{std::move(*program), id};
 }
 

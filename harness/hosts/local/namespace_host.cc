@@ -145,10 +145,9 @@ class NamespaceHostProcess {
 
 tl::expected<std::unique_ptr<NamespaceHost>, std::string> fork_namespace_host(const NamespaceHost::Setup& setup,
                                                                               bool process_namespace) {
-  int sockets[2];
-  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, sockets) != 0) return errno_error("socketpair");
-  Fd ours(sockets[0]);
-  Fd theirs(sockets[1]);
+  auto ends = open_socket_pair(SOCK_STREAM);
+  if (!ends) return tl::unexpected(ends.error());
+  auto& [ours, theirs] = *ends;
   const uid_t user = geteuid();
   const gid_t group = getegid();
   const pid_t pid = fork_into(namespaces_of(setup.way) | (process_namespace ? CLONE_NEWPID : 0));

@@ -8,7 +8,6 @@
 #include <fmt/format.h>
 #include <signal.h>
 #include <sys/file.h>
-#include <sys/signalfd.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
@@ -66,16 +65,8 @@ Status clean_up(const std::string& folder) {
   return {};
 }
 
-Fd stop_signals() {
-  sigset_t signals;
-  sigemptyset(&signals);
-  for (const int number : {SIGTERM, SIGHUP, SIGINT}) sigaddset(&signals, number);
-  sigprocmask(SIG_BLOCK, &signals, nullptr);
-  return Fd(signalfd(-1, &signals, SFD_CLOEXEC));
-}
-
 Status serve_one_run(const std::string& machine, std::chrono::milliseconds lease, uint64_t memory_mb) {
-  const Fd stop = stop_signals();
+  const Fd stop = open_stop_signals();
   signal(SIGPIPE, SIG_IGN);
   const std::string folder = agent_folder(geteuid());
   const auto host_claim = claim_host();

@@ -106,10 +106,9 @@ tl::expected<std::unique_ptr<SshLogin>, std::string> SshLogin::open(const Option
   const std::string program = find_program("ssh");
   if (program.empty())
     return tl::unexpected(std::string("ssh is not on PATH here: install the package openssh-client"));
-  int sockets[2];
-  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, sockets) != 0) return errno_error("socketpair");
-  Fd ours(sockets[0]);
-  Fd theirs(sockets[1]);
+  auto ends = open_socket_pair(SOCK_STREAM);
+  if (!ends) return tl::unexpected(ends.error());
+  auto& [ours, theirs] = *ends;
   Fd errors(memfd_create("ssh", MFD_CLOEXEC));
   if (!errors) return errno_error("memfd_create");
   auto ssh = Subprocess::start(ssh_command(program, options),
