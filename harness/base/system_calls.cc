@@ -57,6 +57,31 @@ Fd open_to_read(const char* path) { return Fd(open(path, O_RDONLY | O_CLOEXEC));
 
 Fd open_to_append(const char* path) { return Fd(open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644)); }
 
+bool send_parcel(int socket, std::string text, int first, int second) {
+  const int descriptors[] = {first, second};
+  const size_t length = CMSG_LEN(second < 0 ? sizeof first : sizeof descriptors);
+  const cmsghdr rights{length, SOL_SOCKET, SCM_RIGHTS};
+  alignas(cmsghdr) char control[CMSG_SPACE(sizeof descriptors)] = {};
+  std::memcpy(control, &rights, sizeof rights);
+  std::memcpy(control + CMSG_LEN(0), descriptors, sizeof descriptors);
+  iovec data{text.data(), text.size()};
+  const msghdr message{nullptr, 0, &data, 1, control, first < 0 ? 0 : length, 0};
+  return sendmsg(socket, &message, MSG_NOSIGNAL) > 0;
+}
+
+Parcel receive_parcel(int socket, size_t most_bytes) {
+  std::string text(most_bytes, '\0');
+  int descriptors[] = {-1, -1};
+  alignas(cmsghdr) char control[CMSG_SPACE(sizeof descriptors)] = {};
+  iovec data{text.data(), text.size()};
+  msghdr message{nullptr, 0, &data, 1, control, sizeof control, 0};
+  const ssize_t size = TEMP_FAILURE_RETRY(recvmsg(socket, &message, MSG_CMSG_CLOEXEC));
+  if (size <= 0) return {};
+  if (const cmsghdr* rights = CMSG_FIRSTHDR(&message))
+    std::memcpy(descriptors, control + CMSG_LEN(0), rights->cmsg_len - CMSG_LEN(0));
+  return {text.substr(0, static_cast<size_t>(size)), {Fd(descriptors[0]), Fd(descriptors[1])}};
+}
+
 bool write_proc(const std::string& path, std::string_view text) {
   const Fd file(open(path.c_str(), O_WRONLY | O_CLOEXEC));
   return file && write(file.get(), text.data(), text.size()) == std::ssize(text);

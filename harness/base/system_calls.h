@@ -1,6 +1,7 @@
 // Small helpers around system calls.
 #pragma once
 
+#include <array>
 #include <string>
 #include <string_view>
 #include <tl/expected.hpp>
@@ -47,6 +48,14 @@ tl::expected<SocketEnds, std::string> open_socket_pair(int type);  // SOCK_STREA
 Fd open_stop_signals();
 Fd open_to_read(const char* path);
 Fd open_to_append(const char* path);  // creates the file if it is missing
+
+// A message on a Unix socket, with up to two descriptors.
+struct Parcel {
+  std::string text;  // empty if nothing came
+  std::array<Fd, 2> descriptors = {};
+};
+bool send_parcel(int socket, std::string text, int first = -1, int second = -1);  // a failure sets errno
+Parcel receive_parcel(int socket, size_t most_bytes);
 
 // Writes a file of /proc or /sys in one write(2). A failure sets errno.
 bool write_proc(const std::string& path, std::string_view text);

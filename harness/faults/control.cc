@@ -6,7 +6,6 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <cstring>
 #include <thread>
 #include <utility>
 
@@ -38,46 +37,6 @@ bool is_own_user(const Fd& connection) {
   return getsockopt(connection.get(), SOL_SOCKET, SO_PEERCRED, &peer, &size) == 0 && peer.uid == geteuid();
 }
 
-// A message with room for one descriptor.
-struct Envelope {
-  explicit Envelope(std::string& text) : data{text.data(), text.size()} {
-    header.msg_iov = &data;
-    header.msg_iovlen = 1;
-    header.msg_control = control;
-    header.msg_controllen = sizeof control;
-  }
-  iovec data;
-  msghdr header = {};
-  alignas(cmsghdr) char control[CMSG_SPACE(sizeof(int))] = {};
-};
-
-bool send_text(const Fd& connection, std::string text, const Fd& attachment) {
-  Envelope envelope(text);
-  cmsghdr* rights = CMSG_FIRSTHDR(&envelope.header);
-  rights->cmsg_level = SOL_SOCKET;
-  rights->cmsg_type = SCM_RIGHTS;
-  rights->cmsg_len = CMSG_LEN(sizeof(int));
-  const int fd = attachment.get();
-  std::memcpy(CMSG_DATA(rights), &fd, sizeof fd);
-  if (!attachment) envelope.header.msg_controllen = 0;
-  return sendmsg(connection.get(), &envelope.header, MSG_NOSIGNAL) > 0;
-}
-
-// Receives one message, and any descriptor that is attached to it. Returns an empty string if nothing came.
-std::string receive_text(const Fd& connection, Fd& attachment) {
-  std::string text(kMaxMessageBytes, '\0');
-  Envelope envelope(text);
-  const ssize_t size = recvmsg(connection.get(), &envelope.header, MSG_CMSG_CLOEXEC);
-  if (size <= 0) return "";
-  if (const cmsghdr* rights = CMSG_FIRSTHDR(&envelope.header)) {
-    int fd = -1;
-    std::memcpy(&fd, CMSG_DATA(rights), sizeof fd);
-    attachment = Fd(fd);
-  }
-  text.resize(static_cast<size_t>(size));
-  return text;
-}
-
 }  // namespace
 
 tl::expected<Fd, std::string> listen_for_orders(const std::string& folder) {
@@ -97,16 +56,12 @@ Fd accept_sender(const Fd& listener) {
   return connection;
 }
 
-std::optional<Order> receive_order(Fd connection) {
-  Order order;
-  order.connection = std::move(connection);
-  order.text = receive_text(order.connection, order.attachment);
-  if (order.text.empty()) return std::nullopt;
-  return order;
-}
-
-void send_answer(const Order& order, const Answer& answer) {
-  send_text(order.connection, answer ? kSuccess + *answer : kFailure + answer.error(), order.attachment);
+void answer_order(Fd connection, const std::function<Answer(const std::string& text, Fd& attachment)>& carry_out) {
+  Parcel order = receive_parcel(connection.get(), kMaxMessageBytes);
+  if (order.text.empty()) return;
+  const Answer answer = carry_out(order.text, order.descriptors[0]);
+  fmt::print(stderr, "{}: {}\n", order.text, answer ? *answer : answer.error());
+  send_parcel(connection.get(), answer ? kSuccess + *answer : kFailure + answer.error(), order.descriptors[0].get());
 }
 
 Answer send_order(const std::string& folder, const std::string& text, Fd& attachment) {
@@ -118,9 +73,10 @@ Answer send_order(const std::string& folder, const std::string& text, Fd& attach
     std::this_thread::sleep_for(std::chrono::milliseconds(5));
   }
   if (!is_own_user(connection)) return tl::make_unexpected("another user serves " + folder);
-  if (!send_text(connection, text, attachment)) return errno_error("sending an order");
+  if (!send_parcel(connection.get(), text, attachment.get())) return errno_error("sending an order");
   attachment.close();
-  const std::string answer = receive_text(connection, attachment);
+  auto [answer, descriptors] = receive_parcel(connection.get(), kMaxMessageBytes);
+  attachment = std::move(descriptors[0]);
   if (answer.empty()) return tl::make_unexpected("the server for " + folder + " ended without an answer");
   if (answer[0] == kFailure) return tl::make_unexpected(answer.substr(1));
   return answer.substr(1);

@@ -4,7 +4,7 @@
 #pragma once
 
 #include <chrono>
-#include <optional>
+#include <functional>
 #include <string>
 #include <tl/expected.hpp>
 
@@ -17,17 +17,12 @@ using Answer = tl::expected<std::string, std::string>;
 // Opens the socket on which a server receives orders. There is one server per folder, so `folder` identifies it.
 tl::expected<Fd, std::string> listen_for_orders(const std::string& folder);
 
-struct Order {
-  std::string text;
-  Fd attachment;  // a file descriptor that came with the command, or that is sent back with the answer
-  Fd connection;
-};
 // Accepts a connection; call it when the listener is readable. Returns an empty Fd if the sender is another user.
 Fd accept_sender(const Fd& listener);
-// Reads a command (an Order) from the connection. Returns nothing if the sender is gone. Call it only when the
-// connection is readable; otherwise a paused sender could block the call for a long time.
-std::optional<Order> receive_order(Fd connection);
-void send_answer(const Order& order, const Answer& answer);  // sends Order::attachment along
+// Reads an order, and logs and sends the answer, unless the sender is gone. Call it only when the connection is
+// readable; otherwise a paused sender could block the call for a long time. `attachment` is the descriptor that came
+// with the order, and goes back with the answer.
+void answer_order(Fd connection, const std::function<Answer(const std::string& text, Fd& attachment)>& carry_out);
 
 // send_order() sends the command `text` and the file descriptor `attachment` to the fault server. It then replaces
 // `attachment` with the descriptor in the answer. It waits up to kServerStart for a server that is still starting.

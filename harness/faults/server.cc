@@ -3,7 +3,6 @@
 #include <arpa/inet.h>
 #include <fmt/format.h>
 #include <poll.h>
-#include <signal.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -12,7 +11,6 @@
 #include <charconv>
 #include <cstdlib>
 #include <memory>
-#include <optional>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -40,7 +38,7 @@ struct Engines {
 struct Operands {
   std::vector<int64_t> numbers;
   Addresses addresses;
-  Fd& attachment;  // see Order::attachment
+  Fd& attachment;  // see answer_order()
 };
 
 Answer count_text(uint64_t count) { return std::to_string(count); }
@@ -163,24 +161,16 @@ bool parse_operands(const std::vector<std::string>& usage, const std::vector<std
   return true;
 }
 
-Answer carry_out(Engines& engines, Order& order) {
-  const std::vector<std::string> words = words_of(order.text);
+Answer carry_out(Engines& engines, const std::string& text, Fd& attachment) {
+  const std::vector<std::string> words = words_of(text);
   for (const OrderKind& kind : kOrders) {
     const std::vector<std::string> usage = words_of(kind.usage);
     if (words.empty() || usage[0] != words[0]) continue;
-    Operands operands{.numbers = {}, .addresses = {}, .attachment = order.attachment};
+    Operands operands{.numbers = {}, .addresses = {}, .attachment = attachment};
     if (parse_operands(usage, words, operands)) return kind.carry_out(engines, operands);
-    return tl::make_unexpected(fmt::format("expected \"{}\", got \"{}\"", kind.usage, order.text));
+    return tl::make_unexpected(fmt::format("expected \"{}\", got \"{}\"", kind.usage, text));
   }
-  return tl::make_unexpected(fmt::format("unknown order \"{}\": see harness-faults --help", order.text));
-}
-
-void answer_sender(Engines& engines, Fd sender) {
-  std::optional<Order> order = receive_order(std::move(sender));
-  if (!order) return;
-  const Answer answer = carry_out(engines, *order);
-  fmt::print(stderr, "{}: {}\n", order->text, answer ? *answer : answer.error());
-  send_answer(*order, answer);
+  return tl::make_unexpected(fmt::format("unknown order \"{}\": see harness-faults --help", text));
 }
 
 pollfd for_reading(const Fd& fd) { return {.fd = fd.get(), .events = POLLIN, .revents = 0}; }
@@ -226,7 +216,8 @@ tl::expected<void, std::string> serve(const std::string& folder, uint64_t seed, 
     engines.disk.work();
     if (engines.queue) engines.queue->work();
     for (size_t i = 0; i < senders.size(); ++i) {
-      if (descriptors[first_sender + i].revents != 0) answer_sender(engines, std::move(senders[i]));
+      if (descriptors[first_sender + i].revents != 0)
+        answer_order(std::move(senders[i]), std::bind_front(carry_out, std::ref(engines)));
     }
     if (descriptors[1].revents != 0) senders.push_back(accept_sender(*listener));
     std::erase_if(senders, [](const Fd& sender) { return !sender; });

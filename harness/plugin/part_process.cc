@@ -4,10 +4,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include <array>
 #include <csignal>
 #include <cstdio>
-#include <cstring>
 #include <map>
 #include <unordered_map>
 
@@ -192,35 +190,6 @@ class RemoteNode : public plugin::Node {
   ::_exit(0);
 }
 
-// The message that asks the PartStarter for a new plug-in process: one byte, with the channel's two sockets attached
-// (SCM_RIGHTS).
-struct Order {
-  using Ends = std::array<int, 2>;
-
-  explicit Order(const Ends& ends = {-1, -1}) {
-    message.msg_iov = &text;
-    message.msg_iovlen = 1;
-    message.msg_control = control;
-    message.msg_controllen = sizeof control;
-    const cmsghdr header{CMSG_LEN(sizeof ends), SOL_SOCKET, SCM_RIGHTS};
-    std::memcpy(control, &header, sizeof header);
-    std::memcpy(control + CMSG_LEN(0), ends.data(), sizeof ends);
-  }
-  Order(const Order&) = delete;
-  Order& operator=(const Order&) = delete;
-
-  Channel channel() const {
-    Ends ends{};
-    std::memcpy(ends.data(), control + CMSG_LEN(0), sizeof ends);
-    return {Fd(ends[0]), Fd(ends[1])};
-  }
-
-  char byte = 0;
-  iovec text{&byte, 1};
-  alignas(cmsghdr) char control[CMSG_SPACE(sizeof(Ends))] = {};
-  msghdr message = {};
-};
-
 // The main loop of the PartStarter's process. A plug-in inherits only its channel and standard error. Its standard
 // output is redirected, so that it cannot interfere with the verdict that the harness prints.
 int start_parts(const std::string& library, int socket, const plugin::Node* functions) {
@@ -233,11 +202,9 @@ int start_parts(const std::string& library, int socket, const plugin::Node* func
   std::signal(SIGCHLD, SIG_IGN);  // the kernel reaps the plug-ins' processes
   prepare_confinement();
   while (true) {
-    Order order;
-    const ssize_t got = ::recvmsg(kOrders, &order.message, 0);
-    if (got < 0 && errno == EINTR) continue;
-    if (got <= 0) return 0;
-    Channel channel = order.channel();
+    Parcel order = receive_parcel(kOrders, 1);  // any byte, with the two sockets of the channel
+    if (order.text.empty()) return 0;
+    Channel channel(std::move(order.descriptors[0]), std::move(order.descriptors[1]));
     const pid_t part = ::fork();
     if (part < 0) {
       channel.send(Op::kFailed, {errno_text("its process could not be started")});
@@ -265,8 +232,8 @@ tl::expected<Channel, std::string> PartStarter::start_part(std::chrono::seconds 
   const timeval time{timeout.count(), 0}, look{0, std::chrono::microseconds(ProgramTimer::kLookEvery).count()};
   ::setsockopt(to->ours.get(), SOL_SOCKET, SO_SNDTIMEO, &time, sizeof time);
   ::setsockopt(from->ours.get(), SOL_SOCKET, SO_RCVTIMEO, &look, sizeof look);
-  const Order order({to->theirs.get(), from->theirs.get()});
-  if (::sendmsg(orders_.get(), &order.message, MSG_NOSIGNAL) < 0) return errno_error("starting the part's process");
+  if (!send_parcel(orders_.get(), ".", to->theirs.get(), from->theirs.get()))
+    return errno_error("starting the part's process");
   return Channel(std::move(from->ours), std::move(to->ours));
 }
 

@@ -55,16 +55,12 @@ void make_files_up(const std::vector<std::string>& hosts) {
   }
 }
 
-void tell(const Fd& socket, const Status& status) {
-  const std::string text = "." + (status ? "" : status.error());
-  ::send(socket.get(), text.data(), text.size(), MSG_NOSIGNAL);
-}
+void tell(const Fd& socket, const Status& status) { send_parcel(socket.get(), "." + (status ? "" : status.error())); }
 
 Status hear(const Fd& socket) {
-  char text[1024] = {};
-  if (TEMP_FAILURE_RETRY(::recv(socket.get(), text, sizeof text - 1, 0)) <= 0)
-    return tl::unexpected(std::string("the process that makes the namespaces has ended"));
-  return text[1] == '\0' ? Status() : tl::unexpected(std::string(text + 1));
+  const std::string text = receive_parcel(socket.get(), 1024).text;
+  if (text.empty()) return tl::unexpected(std::string("the process that makes the namespaces has ended"));
+  return text == "." ? Status() : tl::unexpected(text.substr(1));
 }
 
 // Runs in a copy of the harness, which is killed when the harness has opened its namespaces.
