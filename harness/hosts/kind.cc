@@ -45,8 +45,8 @@ std::string why_not_for_servers(nemesis::FaultEvent::Action action) {
 
 }  // namespace
 
-const HostsKind kSimulatedHosts = {"simulated", why_not_simulated};
-const HostsKind kServerHosts = {"simulated", why_not_for_servers};
-const HostsKind kRealHosts = {"real", why_not_real};
+const HostsKind kSimulatedHosts = {why_not_simulated};
+const HostsKind kServerHosts = {why_not_for_servers};
+const HostsKind kRealHosts = {why_not_real};
 
 }  // namespace harness

@@ -2,14 +2,12 @@
 #pragma once
 
 #include <string>
-#include <string_view>
 
 #include "nemesis/action.h"
 
 namespace harness {
 
 struct HostsKind {
-  std::string_view name;
   // Returns why this kind of hosts never supports the action, or "" if it does. Particular hosts may still refuse a
   // supported action, for example for lack of a firewall (Hosts::why_not).
   std::string (*why_not)(nemesis::FaultEvent::Action);

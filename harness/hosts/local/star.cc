@@ -120,20 +120,15 @@ tl::expected<std::vector<Fd>, std::string> build_star(const std::vector<std::str
   }
 
   std::vector<Command> running;
-  std::string failure;
-  for (size_t i = 0; i < addresses.size() && failure.empty(); ++i) {
+  for (size_t i = 0; i < addresses.size(); ++i) {
     auto command = Command::start(
         {.argv = {ip, "-batch", "-"}, .input = host_side(addresses[i]), .network_namespace = (*namespaces)[i].get()});
-    if (command) {
-      running.push_back(std::move(*command));
-    } else {
-      failure = command.error();
-    }
+    if (!command) return tl::make_unexpected(command.error());
+    running.push_back(std::move(*command));
   }
   for (Command& command : running) {
-    if (const auto done = command.finish(); !done && failure.empty()) failure = done.error();
+    if (const auto done = command.finish(); !done) return tl::make_unexpected(done.error());
   }
-  if (!failure.empty()) return tl::make_unexpected(failure);
   return namespaces;
 }
 

@@ -22,14 +22,10 @@ SshMachine::SshMachine(std::unique_ptr<SshLogin> login, Options options)
                                         })),
       agent_(link_, options_.name, agent_folder(login_->facts().user_id)),
       shipping_(agent_, options_.shipped),
-      copier_([this] { copy_logs_until_stopped(); }) {}
+      copier_(&SshMachine::copy_logs_until, this, stop_.get_future()) {}
 
 SshMachine::~SshMachine() {
-  {
-    const std::lock_guard lock(stopping_);
-    stop_ = true;
-  }
-  wake_.notify_one();
+  stop_.set_value();
   copier_.join();
   copy_logs();
   copy_change_log();
@@ -145,16 +141,13 @@ void SshMachine::copy_change_log() {
   settled_changes_ = std::max(settled_changes_, *size - std::min(*size, kUnsettledBytes));
 }
 
-void SshMachine::copy_logs_until_stopped() {
+void SshMachine::copy_logs_until(std::future<void> stopped) {
   constexpr std::chrono::milliseconds kInterval{200};  // well below the shortest allowed heartbeat timeout (lease)
   constexpr int kRoundsForChanges = 10;
-  std::unique_lock lock(stopping_);
-  for (int round = 1; !wake_.wait_for(lock, kInterval, [this] { return stop_; }); ++round) {
-    lock.unlock();
+  for (int round = 1; stopped.wait_for(kInterval) == std::future_status::timeout; ++round) {
     (void)agent_.pid(options_.name);  // any request serves as a heartbeat for the agent
     copy_logs();
     if (round % kRoundsForChanges == 0) copy_change_log();
-    lock.lock();
   }
 }
 

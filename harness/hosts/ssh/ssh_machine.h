@@ -2,9 +2,9 @@
 // logs while they grow. The requests for logs also serve as heartbeats, for both the agent and the harness.
 #pragma once
 
-#include <condition_variable>
 #include <cstdint>
 #include <filesystem>
+#include <future>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -68,7 +68,7 @@ class SshMachine : public Machine {
   std::optional<uint64_t> copy_back(const std::string& file, uint64_t offset);
   void copy_logs();
   void copy_change_log();
-  void copy_logs_until_stopped();
+  void copy_logs_until(std::future<void> stopped);
 
   const Options options_;
   const std::unique_ptr<SshLogin> login_;
@@ -78,9 +78,7 @@ class SshMachine : public Machine {
   std::mutex copying_;                      // guards copied_, settled_changes_ and the local logs
   std::map<std::string, uint64_t> copied_;  // how many bytes have been copied of each file in folder(), by its name
   uint64_t settled_changes_ = 0;            // the length of the change log's prefix that is final and already copied
-  std::mutex stopping_;
-  std::condition_variable wake_;
-  bool stop_ = false;
+  std::promise<void> stop_;
   std::thread copier_;
 };
 
