@@ -340,7 +340,8 @@ uint64_t Tcp::reset_connections(uint32_t host) {
   uint64_t count = 0;
   for (Socket& socket : sockets_) {
     const auto [from, to] = link_of(socket);
-    if (from != host || to == host || to == kClients || socket.state != State::kOpen || !socket.far) continue;
+    const bool is_open = socket.state == State::kOpen && (socket.events & EPOLLHUP) == 0;  // also if not yet accepted
+    if (from != host || to == host || to == kClients || !is_open) continue;
     fail(socket, ECONNRESET);
     if (passes({from, to}, kNeverLost)) fail(*socket.peer, ECONNRESET);
     ++count;

@@ -220,8 +220,9 @@ class Runs(Simulated):
         listen = "import threading; listener = socket.create_server(('', 9))"
         flags = self.store_that("pass", f"{listen}; threading.Timer(0, exec, [{wait!r}, globals()]).start(); time.sleep(2)")
         self.change("nodes = 1", "nodes = 2")
-        self.carry_out(flags, f"@0.2s reset-connections n2; @0.5s {WRITE}")
-        self.assertRegex((self.folder / "store/latest/nodes/timeline.txt").read_text(), r"0\.2\d\d +n2 +ConnectionResetError")
+        for node in "n2", "n1":  # n1 has not accepted it
+            self.carry_out(flags, f"@0.2s reset-connections {node}; @0.5s {WRITE}")
+            self.assertRegex((self.folder / "store/latest/nodes/timeline.txt").read_text(), r"0\.2\d\d +n2 +ConnectionResetError")
 
     def test_a_wrong_clock_shows(self) -> None:
         flags = self.store_that("print('hour', time.gmtime().tm_hour, flush=True)")
