@@ -169,7 +169,12 @@ Outcome on_setsockopt(const SocketCall& it) {
 Outcome on_getsockopt(const SocketCall& it) {
   const int level = it.tracee.int_argument(1), name = it.tracee.int_argument(2);
   const auto is = [&](auto... options) { return level == SOL_SOCKET && ((name == options) || ...); };
-  if (is(SO_TYPE, SO_SNDBUF, SO_RCVBUF, SO_LINGER, SO_RCVTIMEO, SO_SNDTIMEO)) return Outcome::kPassed;
+  if (is(SO_TYPE, SO_SNDBUF, SO_RCVBUF, SO_LINGER, SO_RCVTIMEO)) return Outcome::kPassed;
+  if (is(SO_SNDTIMEO)) {
+    const long milliseconds = it.socket.option(level, name);
+    it.report(3, timeval{milliseconds / 1000, milliseconds % 1000 * 1000});
+    return it.call.answer(0);
+  }
   it.report(3, is(SO_ERROR)        ? std::exchange(it.socket.error, 0)
                : is(SO_DOMAIN)     ? AF_INET
                : is(SO_ACCEPTCONN) ? int{it.socket.state == Socket::State::kListening}

@@ -83,7 +83,7 @@ class Probing(Simulated):
     }
     # The kernel of a real node outlives its power cut, and closes its connections.
     ONLY_SIMULATED = {"peer without power": "silence", "peer whose power is back": "ECONNRESET", "name": "b'x'",
-                      "it came within a second": "True"}
+                      "it came within a second": "True", "reading SO_SNDTIMEO": "(0, 300000)"}
 
     def probe(self, flags: str, expected: dict[str, str]) -> None:
         target = self.observers(5)

@@ -83,6 +83,8 @@ def calm() -> dict[str, Callable[[], object]]:
         "echo": lambda: echo(call(CUT)),
         "addresses": lambda: (call(CUT).getsockname()[0], call(CUT).getpeername()) == (ip, (CUT, OPEN)),
         "unacknowledged bytes": lambda: echo(it := call(CUT)) and struct.unpack("i", fcntl.ioctl(it, termios.TIOCOUTQ, bytes(4))),
+        "reading SO_SNDTIMEO": lambda: struct.unpack(
+            "ll", impatient(socket.socket()).getsockopt(socket.SOL_SOCKET, socket.SO_SNDTIMEO, 16)),
         "closed port": lambda: call(CUT, at=CLOSED),
         "port in use": lambda: socket.create_server((ip, OPEN)),
         "foreign address": lambda: socket.create_server((CUT, CLOSED)),
