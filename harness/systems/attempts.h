@@ -10,7 +10,7 @@
 #include <optional>
 #include <string>
 
-#include "checkers/history.h"
+#include "harness/systems/script.h"
 
 namespace harness {
 
@@ -52,6 +52,45 @@ class Attempts {
   int redirects_ = 0;
   bool may_have_happened_ = false;
   std::string error_;
+};
+
+// A script whose retries and outcome follow these rules. It deals with lost requests; a subclass reads the replies.
+class RetryingScript : public Script {
+ public:
+  Request request() const final {
+    under_way_ = true;
+    return next_request();
+  }
+  std::optional<Completion> on_reply(const Reply& reply) final {
+    under_way_ = false;
+    return read_reply(reply);
+  }
+  std::optional<Completion> on_loss(Loss loss, const std::string& why) final {
+    under_way_ = false;
+    return closed(loss == Loss::kNotSent ? attempts_.not_sent(why) : attempts_.unanswered(why));
+  }
+  Completion give_up(const std::string& why) final { return *closed(attempts_.given_up(why, under_way_)); }
+
+ protected:
+  explicit RetryingScript(Attempts::Rules rules) : attempts_(rules) {}
+
+  virtual Request next_request() const = 0;
+  virtual std::optional<Completion> read_reply(const Reply& reply) = 0;
+  // Adds the value and further fields to the completion of an operation that did not succeed.
+  virtual void describe_failure(Completion& /*failed*/) const {}
+
+  // Ends the operation if `attempts_` has returned an outcome.
+  std::optional<Completion> closed(std::optional<checkers::EventType> outcome) const {
+    if (!outcome) return std::nullopt;
+    Completion failed{*outcome, {}, checkers::Map{{"error", attempts_.error()}}};
+    describe_failure(failed);
+    return failed;
+  }
+
+  Attempts attempts_;
+
+ private:
+  mutable bool under_way_ = false;  // request() was called, and there is no outcome yet
 };
 
 }  // namespace harness

@@ -41,23 +41,19 @@ bool means_wrong(const Reply& error) {
 }
 
 // An operation that is a single request, which may be retried at other nodes.
-class OneRequest : public Script {
+class OneRequest : public RetryingScript {
  public:
   // Extracts the value of the operation from the reply. The error says what was wrong with the reply.
   using Read = Parsed<Value> (*)(const Operation& operation, const Reply& reply);
 
   OneRequest(const Operation& operation, Request request, Attempts::Rules rules, Read read)
-      : operation_(operation), request_(std::move(request)), rules_(rules), attempts_(rules), read_(read) {}
+      : RetryingScript(rules), operation_(operation), request_(std::move(request)), rules_(rules), read_(read) {}
 
-  Request request() const override {
-    under_way_ = true;
-    return request_;
-  }
+  Request next_request() const override { return request_; }
   // Always true: the operation is a single request, so any further request is a retry.
   bool new_attempt() const override { return true; }
 
-  std::optional<Completion> on_reply(const Reply& reply) override {
-    under_way_ = false;
+  std::optional<Completion> read_reply(const Reply& reply) override {
     if (reply.kind == Reply::Kind::kError) return closed(after_error(reply));
     Parsed<Answer> answer = parse_answer(reply);
     if (!answer) return closed(attempts_.unanswered("unexpected reply: " + answer.error()));
@@ -65,13 +61,6 @@ class OneRequest : public Script {
     if (!value) return closed(attempts_.unanswered("unexpected reply: " + value.error()));
     return Completion{EventType::kOk, std::move(*value), with_context(std::move(answer->fields))};
   }
-
-  std::optional<Completion> on_loss(Loss loss, const std::string& why) override {
-    under_way_ = false;
-    return closed(loss == Loss::kNotSent ? attempts_.not_sent(why) : attempts_.unanswered(why));
-  }
-
-  Completion give_up(const std::string& why) override { return *closed(attempts_.given_up(why, under_way_)); }
 
  private:
   std::optional<EventType> after_error(const Reply& error) {
@@ -81,10 +70,9 @@ class OneRequest : public Script {
     return attempts_.unanswered(error.text);
   }
 
-  std::optional<Completion> closed(std::optional<EventType> outcome) const {
-    if (!outcome) return std::nullopt;
-    return Completion{*outcome, rules_.writes ? operation_.value : Value(),
-                      with_context(Map{{"error", attempts_.error()}})};
+  void describe_failure(Completion& failed) const override {
+    if (rules_.writes) failed.value = operation_.value;
+    failed.fields = with_context(std::move(failed.fields));
   }
 
   Value with_context(Value fields) const {
@@ -97,20 +85,19 @@ class OneRequest : public Script {
   Operation operation_;
   Request request_;
   Attempts::Rules rules_;
-  Attempts attempts_;
   Read read_;
-  mutable bool under_way_ = false;  // request() was called, and there is no outcome yet
 };
 
 // Writes a register: sends VGET, then VPUT with the context that VGET returned. Nothing is written until the VPUT is
 // sent.
-class RegisterWrite : public Script {
+class RegisterWrite : public RetryingScript {
  public:
   explicit RegisterWrite(Operation operation)
-      : operation_(std::move(operation)), has_read_(operation_.blind), attempts_(has_read_ ? kUnidentified : kRead) {}
+      : RetryingScript(operation.blind ? kUnidentified : kRead),
+        operation_(std::move(operation)),
+        has_read_(operation_.blind) {}
 
-  Request request() const override {
-    under_way_ = true;
+  Request next_request() const override {
     if (!has_read_) return {"VGET", operation_.key};
     Request put{"VPUT", operation_.key, operation_.value.string()};
     if (!versions_.context.empty()) {
@@ -120,8 +107,7 @@ class RegisterWrite : public Script {
     return put;
   }
 
-  std::optional<Completion> on_reply(const Reply& reply) override {
-    under_way_ = false;
+  std::optional<Completion> read_reply(const Reply& reply) override {
     if (reply.kind == Reply::Kind::kError) return closed(after_error(reply));
     Parsed<Answer> answer = parse_answer(reply);
     if (!answer) return closed(attempts_.unanswered("unexpected reply: " + answer.error()));
@@ -135,16 +121,9 @@ class RegisterWrite : public Script {
     if (!versions) return closed(attempts_.refused("unexpected reply to VGET: " + versions.error(), false));
     versions_ = std::move(*versions);
     has_read_ = true;
-    attempts_ = Attempts(kUnidentified);
+    attempts_ = Attempts(kUnidentified);  // each of the two steps has its own
     return std::nullopt;
   }
-
-  std::optional<Completion> on_loss(Loss loss, const std::string& why) override {
-    under_way_ = false;
-    return closed(loss == Loss::kNotSent ? attempts_.not_sent(why) : attempts_.unanswered(why));
-  }
-
-  Completion give_up(const std::string& why) override { return *closed(attempts_.given_up(why, under_way_)); }
 
  private:
   std::optional<EventType> after_error(const Reply& error) {
@@ -152,17 +131,13 @@ class RegisterWrite : public Script {
     return surely_not ? attempts_.refused(error.text, false) : attempts_.unanswered(error.text);
   }
 
-  std::optional<Completion> closed(std::optional<EventType> outcome) const {
-    if (!outcome) return std::nullopt;
-    Value fields(Map{{"error", attempts_.error()}});
-    if (has_read_) fields.set("parents", versions_.siblings);
-    return Completion{*outcome, operation_.value, std::move(fields)};
+  void describe_failure(Completion& failed) const override {
+    failed.value = operation_.value;
+    if (has_read_) failed.fields.set("parents", versions_.siblings);
   }
 
   Operation operation_;
   bool has_read_;
-  Attempts attempts_;               // the attempts at the current step (VGET or VPUT)
-  mutable bool under_way_ = false;  // request() was called, and there is no outcome yet
   Versions versions_;
 };
 
@@ -171,13 +146,13 @@ class RegisterWrite : public Script {
 //
 // A final read asks again for an item that was refused. Otherwise a node that is merely slow now and then would seem to
 // refuse a cart of many items for ever.
-class SegregatedCartRead : public Script {
+class SegregatedCartRead : public RetryingScript {
  public:
-  explicit SegregatedCartRead(Operation operation) : operation_(std::move(operation)) {}
+  explicit SegregatedCartRead(Operation operation) : RetryingScript(kRead), operation_(std::move(operation)) {}
 
-  Request request() const override { return {"CART.GET", item_key(operation_.key, operation_.items[next_])}; }
+  Request next_request() const override { return {"CART.GET", item_key(operation_.key, operation_.items[next_])}; }
 
-  std::optional<Completion> on_reply(const Reply& reply) override {
+  std::optional<Completion> read_reply(const Reply& reply) override {
     if (reply.kind == Reply::Kind::kError) {
       if (operation_.final && ++refusals_ < kReadAttempts) return std::nullopt;
       return closed(attempts_.refused(reply.text, false));
@@ -193,12 +168,6 @@ class SegregatedCartRead : public Script {
     return Completion{EventType::kOk, Value(std::move(cart_)), std::move(fields_)};
   }
 
-  std::optional<Completion> on_loss(Loss loss, const std::string& why) override {
-    return closed(loss == Loss::kNotSent ? attempts_.not_sent(why) : attempts_.unanswered(why));
-  }
-
-  Completion give_up(const std::string& why) override { return *closed(attempts_.given_up(why, true)); }
-
  private:
   // Adds the metadata of one item's reply to that of the whole read: replaces the coordinator, adds up the hints, and
   // takes the union of the acks.
@@ -210,13 +179,7 @@ class SegregatedCartRead : public Script {
     }
   }
 
-  std::optional<Completion> closed(std::optional<EventType> outcome) const {
-    if (!outcome) return std::nullopt;
-    return Completion{*outcome, Value(), Value(Map{{"error", attempts_.error()}})};
-  }
-
   Operation operation_;
-  Attempts attempts_{kRead};
   size_t next_ = 0;   // the index of the next item
   int refusals_ = 0;  // of that item
   List cart_;

@@ -39,18 +39,17 @@ bool claims_success(std::string line) {
          line.find("\"type\"") == line.rfind("\"type\"");
 }
 
-class JsonScript : public Script {
+class JsonScript : public RetryingScript {
  public:
   // `context` is set for a register with siblings. A write sends it, unless it is null; a read replaces it.
   explicit JsonScript(Operation operation, std::optional<Value> context = std::nullopt)
-      : operation_(std::move(operation)),
-        context_(std::move(context)),
-        attempts_({.writes = workloads::writes(operation_),
-                   .repeatable = operation_.retried,
-                   .most = operation_.retried ? kAttempts : 1}) {}
+      : RetryingScript({.writes = workloads::writes(operation),
+                        .repeatable = operation.retried,
+                        .most = operation.retried ? kAttempts : 1}),
+        operation_(std::move(operation)),
+        context_(std::move(context)) {}
 
-  Request request() const override {
-    under_way_ = true;
+  Request next_request() const override {
     Value line(Map{{"f", operation_.f}});
     if (!operation_.key.empty()) line.set("key", operation_.key);
     if (operation_.f == "txn") line.set("on", operation_.kind == Kind::kAppend ? "lists" : "registers");
@@ -66,8 +65,7 @@ class JsonScript : public Script {
   bool new_attempt() const override { return true; }
   std::string redirect() const override { return redirect_; }
 
-  std::optional<Completion> on_reply(const Reply& reply) override {
-    under_way_ = false;
+  std::optional<Completion> read_reply(const Reply& reply) override {
     redirect_.clear();
     const Value answer = checkers::parse_json(reply.text).value_or(Value());
     const std::string& type = answer["type"].string();
@@ -95,13 +93,6 @@ class JsonScript : public Script {
     return malformed_answer(operation_.value, done.error(), to_json(answer["value"]));
   }
 
-  std::optional<Completion> on_loss(Loss loss, const std::string& why) override {
-    under_way_ = false;
-    return closed(loss == Loss::kNotSent ? attempts_.not_sent(why) : attempts_.unanswered(why));
-  }
-
-  Completion give_up(const std::string& why) override { return *closed(attempts_.given_up(why, under_way_)); }
-
  private:
   Parsed<Completion> succeeded(const Value& value) const {
     // A store need not say where in a log it put the record.
@@ -115,15 +106,10 @@ class JsonScript : public Script {
       return Completion{EventType::kOk, std::move(read), {}};
     });
   }
-  std::optional<Completion> closed(std::optional<EventType> outcome) const {
-    if (!outcome) return std::nullopt;
-    return Completion{*outcome, operation_.value, Map{{"error", attempts_.error()}}};
-  }
+  void describe_failure(Completion& failed) const override { failed.value = operation_.value; }
 
   const Operation operation_;
   std::optional<Value> context_;
-  mutable bool under_way_ = false;  // request() was called, and there is no outcome yet
-  Attempts attempts_;
   std::string redirect_;  // the node to which the last answer redirected the client, if any
 };
 

@@ -44,24 +44,20 @@ Parsed<Value> read_members(const Reply& reply) {
   return Value(std::move(members));
 }
 
-class RedisCommand : public Script {
+class RedisCommand : public RetryingScript {
  public:
   using Read = Parsed<Value> (*)(const Reply& reply);
 
   RedisCommand(Operation operation, Request request, Read read)
-      : operation_(std::move(operation)),
+      : RetryingScript({.writes = operation.f != "read", .most = 1}),  // there is only one server to ask
+        operation_(std::move(operation)),
         request_(std::move(request)),
         read_(read),
-        writes_(operation_.f != "read"),
-        attempts_({.writes = writes_, .repeatable = false, .most = 1}) {}  // there is only one server to ask
+        writes_(operation_.f != "read") {}
 
-  Request request() const override {
-    under_way_ = true;
-    return request_;
-  }
+  Request next_request() const override { return request_; }
 
-  std::optional<Completion> on_reply(const Reply& reply) override {
-    under_way_ = false;
+  std::optional<Completion> read_reply(const Reply& reply) override {
     if (reply.kind == Reply::Kind::kError) {
       const bool definite = names_redis_error(definite_redis_errors(), reply.text);
       return closed(definite ? attempts_.refused(reply.text, false) : attempts_.unanswered(reply.text));
@@ -71,25 +67,15 @@ class RedisCommand : public Script {
     return Completion{EventType::kOk, writes_ ? operation_.value : std::move(*value), Value()};
   }
 
-  std::optional<Completion> on_loss(Loss loss, const std::string& why) override {
-    under_way_ = false;
-    return closed(loss == Loss::kNotSent ? attempts_.not_sent(why) : attempts_.unanswered(why));
-  }
-
-  Completion give_up(const std::string& why) override { return *closed(attempts_.given_up(why, under_way_)); }
-
  private:
-  std::optional<Completion> closed(std::optional<EventType> outcome) const {
-    if (!outcome) return std::nullopt;
-    return Completion{*outcome, writes_ ? operation_.value : Value(), Map{{"error", attempts_.error()}}};
+  void describe_failure(Completion& failed) const override {
+    if (writes_) failed.value = operation_.value;
   }
 
   Operation operation_;
   Request request_;
   Read read_;
-  mutable bool under_way_ = false;  // request() was called, and there is no outcome yet
   bool writes_;
-  Attempts attempts_;
 };
 
 // Builds the Redis command for an operation on a set. Redis does not track individual adds, so a removal undoes all
