@@ -3,6 +3,7 @@
 #include <cstdlib>
 
 #include "harness/systems/dump_json.h"
+#include "harness/systems/dynamo/dynamo_reply.h"
 
 namespace harness {
 namespace {
@@ -11,11 +12,11 @@ class DynamoMembership : public Membership {
  public:
   Request status_request() const override { return {"ADMIN", "STATUS"}; }
   uint64_t epoch(const Reply& reply) const override {
-    return std::strtoull(field(reply, "epoch").c_str(), nullptr, 10);
+    return std::strtoull(named(reply, "epoch").c_str(), nullptr, 10);
   }
-  std::string digest(const Reply& reply) const override { return field(reply, "digest"); }
+  std::string digest(const Reply& reply) const override { return named(reply, "digest"); }
   std::string state_of(const Reply& reply, const std::string& node) const override {
-    const std::string list = "," + field(reply, "members") + ",";  // the field reads like "n1=member,n2=left"
+    const std::string list = "," + named(reply, "members") + ",";  // the field reads like "n1=member,n2=left"
     const size_t at = list.find("," + node + "=");
     if (at == std::string::npos) return "";
     const size_t begin = at + node.size() + 2;
@@ -29,15 +30,6 @@ class DynamoMembership : public Membership {
     if (reply.kind != Reply::Kind::kError) return false;
     const auto says = [&reply](const char* what) { return reply.text.find(what) != std::string::npos; };
     return says("members would be left") || says("no member is named");
-  }
-
- private:
-  // ADMIN STATUS answers with names and values in turn. Returns the value of `name`, or "".
-  static std::string field(const Reply& reply, std::string_view name) {
-    for (size_t i = 0; i + 1 < reply.elements.size(); i += 2) {
-      if (reply.elements[i].text == name) return reply.elements[i + 1].text;
-    }
-    return "";
   }
 };
 

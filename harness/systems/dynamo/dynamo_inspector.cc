@@ -1,8 +1,8 @@
 #include "harness/systems/dynamo/dynamo_inspector.h"
 
 #include <cstdlib>
-#include <sstream>
 
+#include "harness/base/comma_list.h"
 #include "harness/systems/dynamo/dynamo_reply.h"
 
 namespace harness {
@@ -12,22 +12,12 @@ using checkers::List;
 using checkers::Map;
 using checkers::Value;
 
-// The value of `name` in a reply that alternates names and values; empty if it is not there.
-const std::string& named(const Reply& reply, std::string_view name) {
-  static const std::string none;
-  for (size_t i = 0; i + 1 < reply.elements.size(); i += 2) {
-    if (reply.elements[i].text == name) return reply.elements[i + 1].text;
-  }
-  return none;
-}
-
 int64_t number(const std::string& text) { return std::strtoll(text.c_str(), nullptr, 10); }
 
 // Parses a list of members and their states, such as "n1=member,n6=joining".
 Value members(const std::string& text) {
   Map all;
-  std::istringstream in(text);
-  for (std::string one; std::getline(in, one, ',');) {
+  for (const std::string& one : comma_list(text)) {
     const size_t sign = one.find('=');
     if (sign != std::string::npos) all.emplace_back(one.substr(0, sign), one.substr(sign + 1));
   }

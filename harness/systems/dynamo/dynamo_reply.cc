@@ -56,18 +56,22 @@ const Value& shared_fields_of(std::string_view coordinator, std::string_view ack
 
 }  // namespace
 
+const std::string& named(const Reply& reply, std::string_view name) {
+  static const std::string none;
+  for (size_t i = 0; i + 1 < reply.elements.size(); i += 2) {
+    if (reply.elements[i].text == name) return reply.elements[i + 1].text;
+  }
+  return none;
+}
+
 Parsed<Answer> parse_answer(const Reply& reply) {
   const bool pair = reply.kind == Kind::kArray && reply.elements.size() == 2;
   if (!pair || reply.elements[1].kind != Kind::kArray || reply.elements[1].elements.size() % 2 != 0) {
     return expected_but("[reply, meta]", reply);
   }
-  const auto meta = [&pairs = reply.elements[1].elements](std::string_view name) -> std::string_view {
-    for (size_t i = 0; i < pairs.size(); i += 2) {
-      if (pairs[i].text == name) return pairs[i + 1].text;
-    }
-    return {};
-  };
-  return Answer{&reply.elements[0], shared_fields_of(meta("coordinator"), meta("acks"), meta("hints"))};
+  const Reply& meta = reply.elements[1];
+  return Answer{&reply.elements[0],
+                shared_fields_of(named(meta, "coordinator"), named(meta, "acks"), named(meta, "hints"))};
 }
 
 Parsed<std::string> parse_context(const Reply& reply) {

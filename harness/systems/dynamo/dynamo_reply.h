@@ -11,6 +11,9 @@
 
 namespace harness {
 
+// The value of `name` in a reply that alternates names and values; empty if it is not there.
+const std::string& named(const Reply& reply, std::string_view name);
+
 // A reply that carries metadata, because the connection has sent SESSION META ON. `fields` holds the metadata for the
 // history:
 //   coordinator  the node that coordinated the request

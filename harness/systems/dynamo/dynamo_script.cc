@@ -201,9 +201,9 @@ Parsed<Value> read_removed(const Operation& operation, const Reply& reply) {
 
 Parsed<Value> read_cart(const Operation& /*operation*/, const Reply& reply) { return parse_cart(reply); }
 
-// Checks only the type of the reply to SADD. The reply says whether the member was new, but that is just one replica's
-// view, and so unreliable.
-Parsed<Value> read_member_added(const Operation& operation, const Reply& reply) {
+// Checks only the type of the reply to SADD or COUNTER.INCR. The reply says whether the member was new, or what the sum
+// is, but that is just one replica's view, and so unreliable.
+Parsed<Value> read_any_integer(const Operation& operation, const Reply& reply) {
   const Parsed<int64_t> added = parse_integer(reply);
   if (!added) return tl::unexpected(added.error());
   return operation.value;
@@ -220,13 +220,6 @@ Parsed<Value> read_member_removed(const Operation& operation, const Reply& reply
 }
 
 Parsed<Value> read_set(const Operation& /*operation*/, const Reply& reply) { return parse_set(reply); }
-
-Parsed<Value> read_increment(const Operation& operation, const Reply& reply) {
-  // The counter value in the reply may lack other increments, so only its type is checked.
-  const Parsed<int64_t> value = parse_integer(reply);
-  if (!value) return tl::unexpected(value.error());
-  return operation.value;
-}
 
 Parsed<Value> read_counter(const Operation& /*operation*/, const Reply& reply) {
   const Parsed<int64_t> value = parse_integer(reply);
@@ -290,7 +283,7 @@ std::unique_ptr<Script> set_script(const Operation& operation) {
     return std::make_unique<OneRequest>(operation, Request{"SMEMBERS", operation.key, "WITHTAGS"}, kRead, read_set);
   const std::string& member = operation.value["member"].string();
   if (operation.f == "remove") return remove(operation, {"SREM", operation.key, member}, read_member_removed);
-  return add(operation, {"SADD", operation.key, member}, read_member_added);
+  return add(operation, {"SADD", operation.key, member}, read_any_integer);
 }
 
 std::unique_ptr<Script> counter_add(const Operation& operation) {
@@ -301,7 +294,7 @@ std::unique_ptr<Script> counter_add(const Operation& operation) {
                                    std::to_string(operation.plus), std::to_string(operation.minus)});
   }
   return std::make_unique<OneRequest>(operation, std::move(request), identified ? kIdentified : kUnidentified,
-                                      read_increment);
+                                      read_any_integer);
 }
 
 std::unique_ptr<Script> plain_script(const Operation& operation) {
