@@ -52,37 +52,29 @@ std::string names_of(const Placeholders& known) {
 }
 
 // Reads a command, and notes its line for later errors.
-void read_words(Fields& fields, std::string_view section, std::string_view name, Words& command, TargetFile& target) {
+void read_words(Fields& fields, std::string_view name, Words& command, TargetFile& target) {
   fields.words(name, command);
-  if (fields.has(name)) target.lines[fmt::format("{}.{}", section, name)] = fields.line_of(name);
+  if (fields.has(name)) target.lines[fields.full_name(name)] = fields.line_of(name);
 }
 
-// Reads the field `command` of the section `name` of a target file.
-std::string read_command(Fields& top, std::string_view name, Words& command, TargetFile& target) {
-  const toml::table* section = top.section(name);
-  if (section == nullptr) return top.error_so_far();
-  Fields fields(*section, fmt::format("{}.", name));
-  read_words(fields, name, "command", command, target);
+// Reads a section whose only field is `command`.
+template <Words TargetFile::*command>
+std::string read_command(Fields& fields, TargetFile& target) {
+  read_words(fields, "command", target.*command, target);
   return fields.error();
 }
 
-std::string read_leader(Fields& top, TargetFile& target) {
-  const toml::table* section = top.section("leader");
-  if (section == nullptr) return top.error_so_far();
-  Fields fields(*section, "leader.");
-  read_words(fields, "leader", "command", target.leader, target);
+std::string read_leader(Fields& fields, TargetFile& target) {
+  read_words(fields, "command", target.leader, target);
   fields.seconds("election_seconds", std::chrono::milliseconds(10), std::chrono::hours(1), target.election);
   if (std::string error = fields.error(); !error.empty()) return error;
   return target.leader.empty() ? "[leader] command is missing: it succeeds for the node that is the leader" : "";
 }
 
-std::string read_members(Fields& top, TargetFile& target) {
-  const toml::table* section = top.section("members");
-  if (section == nullptr) return top.error_so_far();
-  Fields fields(*section, "members.");
-  read_words(fields, "members", "start", target.newcomer, target);
-  read_words(fields, "members", "join", target.join, target);
-  read_words(fields, "members", "leave", target.leave, target);
+std::string read_members(Fields& fields, TargetFile& target) {
+  read_words(fields, "start", target.newcomer, target);
+  read_words(fields, "join", target.join, target);
+  read_words(fields, "leave", target.leave, target);
   if (std::string error = fields.error(); !error.empty()) return error;
   if (!target.join.empty() && !target.leave.empty()) return "";
   return "[members] needs join and leave: commands that succeed once the node has done that";
@@ -92,9 +84,9 @@ std::string read_fault(const std::string& name, const toml::table& section, Targ
   TargetFault& fault = target.faults[name];
   Fields fields(section, fmt::format("fault.{}.", name));
   fields.one_of("node", {"running", "killed", "wiped"}, fault.node);
-  read_words(fields, "fault." + name, "begin", fault.begin, target);
-  read_words(fields, "fault." + name, "end", fault.end, target);
-  read_words(fields, "fault." + name, "restart_with", fault.restart_with, target);
+  read_words(fields, "begin", fault.begin, target);
+  read_words(fields, "end", fault.end, target);
+  read_words(fields, "restart_with", fault.restart_with, target);
   if (std::string error = fields.error(); !error.empty()) return error;
   return fault.begin.empty() ? fmt::format("[fault.{}] begin is missing: the command that begins the fault", name) : "";
 }
@@ -107,11 +99,8 @@ bool is_plain_name(std::string_view name) {
   return !name.empty() && std::all_of(name.begin(), name.end(), is_plain);
 }
 
-std::string read_faults(Fields& top, TargetFile& target) {
-  const toml::table* section = top.section("fault");
-  if (section == nullptr) return top.error_so_far();
-  Fields faults(*section, "fault.");
-  for (const auto& [key, value] : *section) {
+std::string read_faults(Fields& faults, TargetFile& target) {
+  for (const auto& [key, value] : faults.table()) {
     const toml::table* fault = faults.section(key.str());
     if (!is_plain_name(key.str())) faults.refuse(key.str(), "a name has only letters, digits, - and _");
     if (!faults.error_so_far().empty()) return faults.error_so_far();
@@ -120,17 +109,14 @@ std::string read_faults(Fields& top, TargetFile& target) {
   return faults.error();
 }
 
-std::string read_environment(Fields& top, TargetFile& target) {
-  const toml::table* section = top.section("environment");
-  if (section == nullptr) return top.error_so_far();
-  Fields fields(*section, "environment.");
-  for (const auto& [key, value] : *section) {
+std::string read_environment(Fields& fields, TargetFile& target) {
+  for (const auto& [key, value] : fields.table()) {
     std::string text;
     fields.text(key.str(), text);
     if (!is_plain_name(key.str()) || key.str().front() == '-') fields.refuse(key.str(), "it is no name of a variable");
     target.environment.push_back(fmt::format("{}={}", key.str(), text));
   }
-  target.lines["environment"] = top.line_of("environment");
+  target.lines["environment"] = static_cast<int>(fields.table().source().begin.line);
   return fields.error();
 }
 
@@ -194,12 +180,9 @@ void read_definite_errors(Fields& client, Requests& requests) {
 }
 
 // Reads [client], which has either a program, or a protocol and requests.
-std::string read_client(Fields& top, TargetFile& target) {
-  const toml::table* section = top.section("client");
-  if (section == nullptr) return top.error_so_far();
-  Fields client(*section, "client.");
+std::string read_client(Fields& client, TargetFile& target) {
   for (const std::string& workload : target.workloads) client.may_have(name_of(*workloads::kind_of(workload)));
-  read_words(client, "client", "command", target.client, target);
+  read_words(client, "command", target.client, target);
   std::string protocol;
   client.one_of("protocol", {"http", "redis"}, protocol);
   if (!protocol.empty() && !target.client.empty()) client.refuse("protocol", "there is a command, which does without");
@@ -226,16 +209,13 @@ std::string read_client(Fields& top, TargetFile& target) {
 
 // Checks that the programs and files that the target needs exist. If one is missing, the error names the package that
 // provides it.
-std::string read_needs(Fields& top, const fs::path& folder) {
-  const toml::table* section = top.section("needs");
-  if (section == nullptr) return top.error_so_far();
-  Fields needs(*section, "needs.");
-  for (const auto& [key, value] : *section) {
+std::string read_needs(Fields& needs, TargetFile& target) {
+  for (const auto& [key, value] : needs.table()) {
     const std::string what(key.str());
     std::string package;
     needs.text(key.str(), package);
     const bool is_path = what.find('/') != std::string::npos;
-    if (is_path ? fs::exists(folder / what) : !find_program(what).empty()) continue;
+    if (is_path ? fs::exists(target.file.parent_path() / what) : !find_program(what).empty()) continue;
     needs.refuse(key.str(), fmt::format("{}: install the package {}", is_path ? "not there" : "not on PATH", package));
   }
   return needs.error();
@@ -325,6 +305,21 @@ void read_quorums(Fields& top, TargetFile& target) {
                fmt::format("it must be less than write_quorum, which is {}", target.write_quorum));
 }
 
+// The sections of a target file, in the order in which they are read.
+constexpr std::pair<std::string_view, std::string (*)(Fields&, TargetFile&)> kSections[] = {
+    {"needs", read_needs},
+    {"node", read_command<&TargetFile::node>},
+    {"sidecar", read_command<&TargetFile::sidecar>},
+    {"initialise", read_command<&TargetFile::initialise>},
+    {"ready", read_command<&TargetFile::ready>},
+    {"workload", read_command<&TargetFile::workload>},
+    {"model", read_command<&TargetFile::model>},
+    {"client", read_client},
+    {"leader", read_leader},
+    {"members", read_members},
+    {"fault", read_faults},
+    {"environment", read_environment}};
+
 std::string read(const toml::table& table, TargetFile& target) {
   Fields top(table, "");
   std::string survives = "kill", start = "together";
@@ -359,14 +354,11 @@ std::string read(const toml::table& table, TargetFile& target) {
                                          "environment", "workload", "model", "members"})
     top.may_have(section);
   if (std::string error = top.error(); !error.empty()) return error;  // further errors would only be consequences
-  if (std::string error = read_needs(top, target.file.parent_path()); !error.empty()) return error;
-  for (const auto& [name, command] : {std::pair("node", &target.node), std::pair("sidecar", &target.sidecar),
-                                      std::pair("initialise", &target.initialise), std::pair("ready", &target.ready),
-                                      std::pair("workload", &target.workload), std::pair("model", &target.model)}) {
-    if (std::string error = read_command(top, name, *command, target); !error.empty()) return error;
-  }
-  for (const auto read_section : {read_client, read_leader, read_members, read_faults, read_environment}) {
-    if (std::string error = read_section(top, target); !error.empty()) return error;
+  for (const auto& [name, read_section] : kSections) {
+    const toml::table* section = top.section(name);
+    if (section == nullptr) continue;
+    Fields fields(*section, fmt::format("{}.", name));
+    if (std::string error = read_section(fields, target); !error.empty()) return error;
   }
   if (std::string error = top.error(); !error.empty()) return error;
   target.survives_kill = survives == "kill";

@@ -39,6 +39,8 @@ class Fields {
 
   // Reports an error that the caller found in the value of a field.
   void refuse(std::string_view name, std::string_view why);
+  const toml::table& table() const { return table_; }
+  std::string full_name(std::string_view name) const { return section_ + std::string(name); }
   bool has(std::string_view name) const { return table_.contains(name); }
   int line_of(std::string_view name) const { return static_cast<int>(table_.get(name)->source().begin.line); }
   const std::string& error_so_far() const { return error_; }
