@@ -2,6 +2,7 @@
 
 #include "checkers/cluster/messages.h"
 #include "checkers/common/looks.h"
+#include "harness/run/recorder.h"
 #include "harness/systems/dynamo/settings.h"
 
 namespace harness {
@@ -52,10 +53,7 @@ Simulated make_simulated(const RunSettings& settings, const System& system, cons
 }
 
 checkers::Event messages_record(const maelstrom::Cluster& cluster, const ProgramSettings& settings) {
-  checkers::Event event;
-  event.type = checkers::EventType::kInfo;
-  event.process = checkers::kNemesisProcess;
-  event.f = checkers::kMessagesRecord;
+  checkers::Event event = nemesis_record(checkers::kMessagesRecord);
   event.fields = cluster.answers.fields();
   const auto set = [&event](std::string_view field, checkers::Value value) {
     event.value.set(std::string(field), std::move(value));

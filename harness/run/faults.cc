@@ -66,14 +66,6 @@ Value history_value(const FaultEvent& fault) {
   return value;
 }
 
-checkers::Event nemesis_record(std::string_view name) {
-  checkers::Event event;
-  event.type = checkers::EventType::kInfo;
-  event.process = checkers::kNemesisProcess;
-  event.f = name;
-  return event;
-}
-
 checkers::Event record_of(const FaultEvent& fault, const Value& more) {
   const nemesis::Action& action = nemesis::info(fault.action);
   checkers::Event event = nemesis_record(action.in_history.empty() ? action.name : action.in_history);
@@ -188,9 +180,7 @@ void Faults::report_failure(const FaultEvent& fault, const std::string& why) {
   failures_.push_back(fmt::format("{}: {}", to_text(fault), why));
   note_(failures_.back());
   if (nemesis::changes_members(fault.action)) return;  // the store was asked, and may still make the change
-  checkers::Event event = nemesis_record(checkers::kSkippedRecord);
-  event.value = checkers::Map{{"action", to_text(fault)}, {"why", why}};
-  recorder_.add(std::move(event));
+  recorder_.add(nemesis_record(checkers::kSkippedRecord, checkers::Map{{"action", to_text(fault)}, {"why", why}}));
 }
 
 void Faults::count_kills(const FaultEvent& fault, int change) {

@@ -70,10 +70,7 @@ void Probe::next(Look& look) {
 }
 
 void Probe::record(const Look& look) {
-  checkers::Event event;
-  event.type = checkers::EventType::kInfo;
-  event.process = checkers::kNemesisProcess;
-  event.f = checkers::kProbeRecord;
+  checkers::Event event = nemesis_record(checkers::kProbeRecord);
   event.value = checkers::Map{{"node", look.node}, {"asked", look.asked}, {"answered", look.answered}};
   if (look.answered < look.asked) event.value.set("error", look.error);
   recorder_.add(std::move(event));

@@ -20,6 +20,16 @@
 
 namespace harness {
 
+// An event of the harness itself, such as a fault or the result of a probe.
+inline checkers::Event nemesis_record(std::string_view name, checkers::Value value = {}) {
+  checkers::Event event;
+  event.type = checkers::EventType::kInfo;
+  event.process = checkers::kNemesisProcess;
+  event.f = name;
+  event.value = std::move(value);
+  return event;
+}
+
 class Recorder {
  public:
   // Creates the history file and writes its first record. An error names the file. `loop` supplies the run's clock.

@@ -67,13 +67,8 @@ void Tables::note(Look& look, const Reply& reply) {
   if (told == look.told) return;
   look.told = std::move(told);
   busy_ = loop_.now();
-  checkers::Event event;
-  event.type = checkers::EventType::kInfo;
-  event.process = checkers::kNemesisProcess;
-  event.f = checkers::kTableRecord;
-  event.value =
-      checkers::Map{{"node", look.node}, {"epoch", static_cast<int64_t>(epoch)}, {"digest", std::move(digest)}};
-  recorder_.add(std::move(event));
+  const checkers::Map table{{"node", look.node}, {"epoch", static_cast<int64_t>(epoch)}, {"digest", std::move(digest)}};
+  recorder_.add(nemesis_record(checkers::kTableRecord, table));
 }
 
 }  // namespace harness

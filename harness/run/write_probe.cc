@@ -82,11 +82,7 @@ bool WriteProbe::run(const std::function<bool()>& stop) {
 }
 
 checkers::Event WriteProbe::record() const {
-  checkers::Event event;
-  event.type = checkers::EventType::kInfo;
-  event.process = checkers::kNemesisProcess;
-  event.f = checkers::kWriteProbeRecord;
-  event.value = outcome_;
+  checkers::Event event = nemesis_record(checkers::kWriteProbeRecord, outcome_);
   event.fields = malformed_;
   return event;
 }
