@@ -365,9 +365,7 @@ void Phases::look_and_read() {
   await_recovery(keys);
   if (ended()) return clients_->abandon("the run was interrupted");
   if (system_.dumps_everything()) dump_stage("after-reads", environment_.loop.now() + kSettleLimit, false);
-  Probe(environment_.loop, environment_.connector, system_, environment_.hosts.hosts(), roster_, recorder_).run([this] {
-    return ended();
-  });
+  probe_nodes(environment_, system_, roster_, recorder_, [this] { return ended(); });
 }
 
 void Phases::power_cycle() {

@@ -1,6 +1,7 @@
 #include "harness/run/probe.h"
 
 #include <algorithm>
+#include <list>
 #include <utility>
 
 #include "checkers/common/looks.h"
@@ -16,64 +17,68 @@ constexpr int kProbeTries = 5;
 constexpr std::chrono::milliseconds kProbePause{200};
 constexpr std::chrono::milliseconds kProbeTimeout{6'000};
 
+class NodeProbe {
+ public:
+  NodeProbe(const Environment& environment, const System& system, const Host& host)
+      : node_(host.name),
+        again_(environment.loop, [this] { next(); }),
+        client_(environment.connector.connect(host, {}, 0)) {
+    for (int key = kProbedKeys - 1; key >= 0; --key) {
+      for (Request& request : system.probe_requests("probe:" + node_ + ":" + std::to_string(key)))
+        requests_.push_back(std::move(request));
+    }
+  }
+
+  bool done() const { return done_; }
+
+  // Sends the node's next request. The probe of a node ends when one request has failed in all its tries.
+  void next() {
+    done_ = answered_ == std::ssize(requests_) || tries_ == kProbeTries;
+    if (done_) return;
+    ++tries_;
+    client_->send(requests_[static_cast<size_t>(answered_)], kProbeTimeout, [this](const Connection::Outcome& outcome) {
+      const bool fine = outcome.answered && outcome.reply.kind != Reply::Kind::kError;
+      if (fine) {
+        ++answered_;
+        tries_ = 0;
+      } else {
+        error_ = outcome.answered ? outcome.reply.text : outcome.why;
+      }
+      again_.arm(fine ? std::chrono::milliseconds(0) : kProbePause);
+    });
+  }
+
+  void finish(Recorder& recorder) {
+    client_->cancel();
+    const int64_t asked = std::ssize(requests_);
+    if (!done_ || asked == 0) return;
+    checkers::Value value = checkers::Map{{"node", node_}, {"asked", asked}, {"answered", answered_}};
+    if (answered_ < asked) value.set("error", error_);
+    recorder.add(nemesis_record(checkers::kProbeRecord, std::move(value)));
+  }
+
+ private:
+  const std::string node_;
+  Timer again_;
+  const std::unique_ptr<Connection> client_;
+  std::vector<Request> requests_;
+  int answered_ = 0;
+  int tries_ = 0;      // how often the current request has been tried
+  std::string error_;  // the latest error
+  bool done_ = false;
+};
+
 }  // namespace
 
-Probe::Probe(Loop& loop, Connector& connector, const System& system, const std::vector<Host>& hosts,
-             const Roster& roster, Recorder& recorder)
-    : loop_(loop), connector_(connector), system_(system), hosts_(hosts), roster_(roster), recorder_(recorder) {}
-
-Probe::~Probe() {
-  for (auto& look : looks_) look->client->cancel();
-}
-
-void Probe::run(const std::function<bool()>& stop) {
-  for (const Host& host : hosts_) {
-    if (!roster_.has(host.name)) continue;
-    looks_.push_back(std::make_unique<Look>(loop_, [this, at = looks_.size()] { next(*looks_[at]); }));
-    const auto& look = looks_.back();
-    look->node = host.name;
-    look->client = connector_.connect(host, {}, 0);
-    for (int key = 0; key < kProbedKeys; ++key) {
-      std::vector<Request> requests = system_.probe_requests("probe:" + host.name + ":" + std::to_string(key));
-      look->left.insert(look->left.end(), requests.rbegin(), requests.rend());
-    }
-    look->asked = static_cast<int>(look->left.size());
+void probe_nodes(const Environment& environment, const System& system, const Roster& roster, Recorder& recorder,
+                 const std::function<bool()>& stop) {
+  std::list<NodeProbe> probes;
+  for (const Host& host : environment.hosts.hosts()) {
+    if (roster.has(host.name)) probes.emplace_back(environment, system, host);
   }
-  for (auto& look : looks_) next(*look);
-  loop_.run_until(
-      [&] { return stop() || std::all_of(looks_.begin(), looks_.end(), [](const auto& look) { return look->done; }); });
-  for (auto& look : looks_) {
-    look->client->cancel();
-    if (look->done && look->asked > 0) record(*look);
-  }
-  looks_.clear();
-}
-
-// Sends the node's next request. The probe of a node ends when one request has failed in all its tries.
-void Probe::next(Look& look) {
-  if (look.left.empty() || look.tries == kProbeTries) {
-    look.done = true;
-    return;
-  }
-  ++look.tries;
-  look.client->send(look.left.back(), kProbeTimeout, [&look](const Connection::Outcome& outcome) {
-    const bool fine = outcome.answered && outcome.reply.kind != Reply::Kind::kError;
-    if (fine) {
-      ++look.answered;
-      look.tries = 0;
-      look.left.pop_back();
-    } else {
-      look.error = outcome.answered ? outcome.reply.text : outcome.why;
-    }
-    look.again.arm(fine ? std::chrono::milliseconds(0) : kProbePause);
-  });
-}
-
-void Probe::record(const Look& look) {
-  checkers::Event event = nemesis_record(checkers::kProbeRecord);
-  event.value = checkers::Map{{"node", look.node}, {"asked", look.asked}, {"answered", look.answered}};
-  if (look.answered < look.asked) event.value.set("error", look.error);
-  recorder_.add(std::move(event));
+  for (NodeProbe& probe : probes) probe.next();
+  environment.loop.run_until([&] { return stop() || std::ranges::all_of(probes, &NodeProbe::done); });
+  for (NodeProbe& probe : probes) probe.finish(recorder);
 }
 
 }  // namespace harness

@@ -84,7 +84,7 @@ bool Phases::read_every_key(std::vector<std::string> keys) {
 }
 
 // Makes the final reads. Then checks that some node accepts a write, unless the store is the built-in one, whose
-// writes the class Probe tests later.
+// writes probe_nodes() tests later.
 void Phases::await_recovery(const std::vector<std::string>& keys) {
   Loop& loop = environment_.loop;
   const auto stop = [this] { return ended(); };
