@@ -18,14 +18,6 @@ Duration Delay::of(uint64_t drawn) const {
   return std::chrono::duration_cast<Duration>(std::chrono::duration<double, std::milli>(mean) * factor);
 }
 
-void Network::resize(int nodes) {
-  std::vector<Link> old = std::move(links_);
-  const size_t before = nodes_;
-  nodes_ = static_cast<size_t>(nodes);
-  links_.assign(nodes_ * nodes_, Link{});
-  for (size_t i = 0; i < old.size(); ++i) links_[i / before * nodes_ + i % before] = old[i];
-}
-
 void Network::heal() {
   for (Link& each : links_) each.cut = false;
 }

@@ -44,10 +44,9 @@ struct NetworkSetup {
 
 class Network {
  public:
-  Network(uint64_t seed, const NetworkSetup& setup) : seed_(seed), setup_(setup) {}
-
   // Nodes are numbered from 0.
-  void resize(int nodes);
+  Network(uint64_t seed, const NetworkSetup& setup, size_t nodes)
+      : seed_(seed), setup_(setup), nodes_(nodes), links_(nodes * nodes) {}
 
   // The arrival times of one message: none if it is lost, two if it is duplicated. A message from a node to itself is
   // never lost.

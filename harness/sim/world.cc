@@ -73,11 +73,10 @@ std::vector<std::string> names_of(const std::vector<node::Options>& nodes) {
 
 World::World(const WorldSetup& setup, std::vector<node::Options> nodes)
     : setup_(setup),
-      network_(draw(setup.seed, {kNetwork}), setup.network),
+      network_(draw(setup.seed, {kNetwork}), setup.network, nodes.size()),
       machines_(nodes.size()),
       audit_(disk_of(), on_broken(), names_of(nodes)),
       quorums_(disk_of(), on_broken(), names_of(nodes)) {
-  network_.resize(size());
   if (setup.budget) budget_.emplace(*setup.budget, size());
   for (int node = 0; node < size(); ++node) {
     configure(node, std::move(nodes[static_cast<size_t>(node)]));
@@ -119,10 +118,7 @@ World::Ticket World::submit(int node, Words words, ClientId client, OnReply repl
 }
 
 void World::hang_up(int node, ClientId client) {
-  for (auto question = questions_.begin(); question != questions_.end();) {
-    const bool theirs = question->second.node == node && question->second.client == client;
-    question = theirs ? questions_.erase(question) : std::next(question);
-  }
+  std::erase_if(questions_, [&](const auto& each) { return each.second.node == node && each.second.client == client; });
   if (!running(node)) return;
   // Tell the node in a separate event that its client is gone. A direct call could re-enter the node while the effects
   // of its last step are still being carried out.
@@ -406,9 +402,7 @@ void World::step(int node, Input&& input, uint64_t cause) {
     m.changes->bytes().clear();
   }
   if (budget_) budget_->on_events(1 + m.core->take_unseen_messages());
-  const uint64_t before = std::exchange(cause_, cause);
-  carry_out(node, std::move(effects));
-  cause_ = before;
+  take(node, std::move(effects), cause);
   check_budget(node);
 }
 
@@ -422,8 +416,8 @@ void World::check_budget(int node) {
   over_budget_ = OverBudget{node, std::move(what)};
 }
 
-void World::take(int node, node::Effects effects) {
-  const uint64_t before = std::exchange(cause_, 0);
+void World::take(int node, node::Effects effects, uint64_t cause) {
+  const uint64_t before = std::exchange(cause_, cause);
   carry_out(node, std::move(effects));
   cause_ = before;
 }
@@ -449,7 +443,8 @@ void World::carry_out(int node, node::Effects effects) {
       if (disk_watcher_) disk_watcher_(*persist);
       m.disk.write(std::move(*persist));
     } else if (auto* links = std::get_if<node::Links>(&effect)) {
-      set_links(node, *links);
+      m.links = {};
+      for (const auto& link : links->to) m.links.add(link.first);
     } else if (auto* alarm = std::get_if<node::SetAlarm>(&effect)) {
       Event& event = schedule(m.clock.when(alarm->at), kNodesRank, Event::Kind::kAlarm, node);
       event.starts = starts;
@@ -486,11 +481,6 @@ uint32_t World::occurrence_now(uint64_t identity) {
   }
   occurrences_now_.emplace_back(identity, 1);
   return 1;
-}
-
-void World::set_links(int node, const node::Links& links) {
-  machine(node).links = {};
-  for (const auto& link : links.to) machine(node).links.add(link.first);
 }
 
 void World::link_changes(int node, int peer, bool up) {

@@ -160,8 +160,8 @@ class World {
   bool advance(Instant until);
   // The time of the next event, or Instant::max() if there is none.
   Instant next() const { return queue_.empty() ? Instant::max() : queue_.first().at; }
-  // Carries out effects that a program produced on its own, not in response to an input.
-  void take(int node, node::Effects effects);
+  // Carries out the effects of a step, or those that a program produced on its own. `cause` is as in submit().
+  void take(int node, node::Effects effects, uint64_t cause = 0);
   // Runs events until the condition holds. Returns false if it does not hold within the limit.
   bool await(const std::function<bool()>& condition, Duration limit);
   void run_for(Duration time);
@@ -277,7 +277,6 @@ class World {
   void step(int node, node::Input&& input, uint64_t cause);
   void check_budget(int node);
   void carry_out(int node, node::Effects effects);
-  void set_links(int node, const node::Links& links);
   void link_changes(int node, int peer, bool up);
   void send(int node, node::Send& send);
   void transmit(Message&& message);

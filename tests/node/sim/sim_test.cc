@@ -68,11 +68,7 @@ TEST(SimDisk, ErasesAndHolds) {
   EXPECT_EQ(keys_on(disk), "");
 }
 
-Network two_nodes(const NetworkSetup& setup) {
-  Network network(1, setup);
-  network.resize(2);
-  return network;
-}
+Network two_nodes(const NetworkSetup& setup) { return Network(1, setup, 2); }
 
 TEST(SimNetwork, KeepsTheOrderOfALinkUnlessToldOtherwise) {
   for (bool in_order : {true, false}) {
