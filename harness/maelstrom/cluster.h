@@ -123,7 +123,6 @@ class Node : public sim::Program {
   uint64_t take_unseen_messages() override { return std::exchange(unseen_messages_, 0); }
   // In real time: reads what the program has written since the last call, and returns its effects.
   node::Effects collect(node::Instant now);
-  const NodeProcess* process() const { return process_.get(); }
   NodeProcess* process() { return process_.get(); }
 
  private:

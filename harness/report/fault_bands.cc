@@ -114,8 +114,7 @@ class Bands {
     if (effect == Effect::kCut) return cut(event);
     if (effect == Effect::kWhole) return end("cut", nodes_, event, done);
     if (effect == Effect::kNone) return unknown(event, done);
-    const auto* const meaning = std::find_if(std::begin(kMeanings), std::end(kMeanings),
-                                             [effect](const Meaning& each) { return each.effect == effect; });
+    const auto* const meaning = std::ranges::find(kMeanings, effect, &Meaning::effect);
     if (meaning == std::end(kMeanings)) return;
     const std::string kind(checkers::to_string(meaning->begins));
     std::vector<std::string> targets = targets_of(history_, event.value);

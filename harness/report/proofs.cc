@@ -15,8 +15,7 @@ using checkers::Event;
 namespace {
 
 const Event* event_at(const checkers::History& history, int64_t index) {
-  const auto found = std::lower_bound(history.events.begin(), history.events.end(), index,
-                                      [](const Event& event, int64_t i) { return event.index < i; });
+  const auto found = std::ranges::lower_bound(history.events, index, {}, &Event::index);
   return found != history.events.end() && found->index == index ? &*found : nullptr;
 }
 

@@ -23,10 +23,6 @@ bool same_record(const Record& a, const Record& b) {
   return a.key == b.key && a.home == b.home && a.context == b.context && a.versions == b.versions;
 }
 
-bool same_records(const std::vector<Record>& a, const std::vector<Record>& b) {
-  return std::equal(a.begin(), a.end(), b.begin(), b.end(), same_record);
-}
-
 // Returns true if no write is in flight to a disk or to a replica. Such a write would change a later dump. Comparing
 // the replicas is not enough: they also agree if none of them has received the write yet.
 bool settled(const std::vector<Dump>& dumps) {
@@ -43,7 +39,8 @@ bool hints_left(const std::vector<Dump>& dumps) {
 
 bool same_content(const std::vector<Dump>& a, const std::vector<Dump>& b) {
   return std::equal(a.begin(), a.end(), b.begin(), b.end(), [](const Dump& x, const Dump& y) {
-    return x.node == y.node && same_records(x.records, y.records) && same_records(x.hints, y.hints);
+    return x.node == y.node && std::ranges::equal(x.records, y.records, same_record) &&
+           std::ranges::equal(x.hints, y.hints, same_record);
   });
 }
 

@@ -116,8 +116,7 @@ void Faults::acknowledged(const List& nodes, int64_t event) {
 }
 
 bool Faults::idle() const {
-  const auto idle = [](const auto& handler) { return handler->idle(); };
-  return open_ == 0 && loop_.now() >= links_drained_ && std::all_of(handlers_.begin(), handlers_.end(), idle);
+  return open_ == 0 && loop_.now() >= links_drained_ && std::ranges::all_of(handlers_, &FaultHandler::idle);
 }
 
 bool Faults::changing(const std::string& node) const {

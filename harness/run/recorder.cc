@@ -30,9 +30,7 @@ Recorder::Recorder(int fd, std::filesystem::path file, checkers::TestInfo test, 
   history_.test = std::move(test);
 }
 
-Recorder::Recorder(checkers::TestInfo test, const Loop& loop) : loop_(loop), start_(loop.now()) {
-  history_.test = std::move(test);
-}
+Recorder::Recorder(checkers::TestInfo test, const Loop& loop) : Recorder(-1, {}, std::move(test), loop) {}
 
 Recorder::~Recorder() {
   if (writer_.joinable()) (void)finish();

@@ -43,9 +43,7 @@ Replicas::~Replicas() {
   for (auto& look : looks_) look->client->cancel();
 }
 
-bool Replicas::all_done() const {
-  return std::all_of(looks_.begin(), looks_.end(), [](const auto& look) { return look->done; });
-}
+bool Replicas::all_done() const { return std::ranges::all_of(looks_, &Look::done); }
 
 std::vector<std::string> Replicas::wait_for(Need need, SteadyClock::time_point calm_since,
                                             SteadyClock::time_point deadline, const std::function<bool()>& stop) {
@@ -68,8 +66,7 @@ std::vector<std::string> Replicas::wait_for(Need need, SteadyClock::time_point c
 }
 
 std::string Replicas::why_silent(const std::string& node) const {
-  const auto look =
-      std::find_if(looks_.begin(), looks_.end(), [&node](const auto& each) { return each->name == node; });
+  const auto look = std::ranges::find(looks_, node, &Look::name);
   return look == looks_.end() ? "" : (*look)->why;
 }
 

@@ -9,10 +9,6 @@ namespace harness {
 
 namespace {
 
-bool has(const std::vector<size_t>& nodes, size_t node) {
-  return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
-}
-
 // The client id for route lookups. They belong to no single client, because all clients share the cached routes.
 constexpr uint64_t kNoClient = 0;
 
@@ -41,7 +37,7 @@ std::optional<Routes::Choice> Routes::choose(const std::string& key, const std::
   if (entry.nodes.empty() || now - entry.told >= kKept) return std::nullopt;
   std::optional<Choice> last_resort;
   for (const size_t node : entry.nodes) {
-    if (has(asked, node)) continue;
+    if (std::ranges::count(asked, node) > 0) continue;
     if (now >= passed_over_until_[node]) return Choice{node, entry.epoch};
     if (!last_resort) last_resort = Choice{node, entry.epoch};
   }

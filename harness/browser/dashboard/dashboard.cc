@@ -147,11 +147,6 @@ Map Dashboard::node(const Host& host) const {
   return shown;
 }
 
-bool Dashboard::known(const std::string& node) const {
-  return std::any_of(cluster_.hosts.begin(), cluster_.hosts.end(),
-                     [&node](const Host& host) { return host.name == node; });
-}
-
 void Dashboard::act(const http::Request& request, const http::Server::Reply& reply) {
   if (request.field("action") == "join") return add_node(reply);
   if (request.field("action") == "start-load" || request.field("action") == "stop-load")
@@ -200,11 +195,10 @@ tl::expected<FaultEvent, std::string> Dashboard::fault_of(const http::Request& r
   if (cuts) name = "partition";
   const nemesis::Action* action = nemesis::find_action(name);
   if (action == nullptr) return tl::unexpected(fmt::format("there is no action \"{}\"", name));
-  FaultEvent fault;
-  fault.action = action->id;
-  fault.nodes = comma_list(request.field("nodes"));
+  const FaultEvent fault = nemesis::event_of({}, action->id, comma_list(request.field("nodes")));
   for (const std::string& node : fault.nodes) {
-    if (!known(node)) return tl::unexpected(fmt::format("there is no node \"{}\"", node));
+    if (std::ranges::count(cluster_.hosts, node, &Host::name) == 0)
+      return tl::unexpected(fmt::format("there is no node \"{}\"", node));
   }
   const bool changes = nemesis::changes_members(action->id);
   const bool takes_nodes = action->operands == Operands::kNodes || changes || cuts;
@@ -227,11 +221,8 @@ FaultEvent Dashboard::cut(const std::vector<std::string>& nodes, bool off) const
   std::erase_if(
       side, [&nodes](const std::string& node) { return std::find(nodes.begin(), nodes.end(), node) != nodes.end(); });
   if (off) side.insert(side.end(), nodes.begin(), nodes.end());
+  if (side.empty()) return nemesis::event_of({}, FaultEvent::Action::kHeal, {});
   FaultEvent fault;
-  if (side.empty()) {
-    fault.action = FaultEvent::Action::kHeal;
-    return fault;
-  }
   fault.action = FaultEvent::Action::kPartition;
   fault.shape = "by hand";
   fault.sides.resize(2);
@@ -259,9 +250,7 @@ void Dashboard::add_node(const http::Server::Reply& reply) {
     return reply(
         http::refusal(409, fmt::format("all {} hosts have a node; start with more --nodes", cluster_.hosts.size())));
   }
-  FaultEvent join;
-  join.action = FaultEvent::Action::kJoin;
-  join.nodes = {free->name};
+  const FaultEvent join = nemesis::event_of({}, FaultEvent::Action::kJoin, {free->name});
   reply({.body = to_text(join) + "\n"});
   cleared_.insert(free->name);
   cluster_.worker.run(
@@ -274,8 +263,7 @@ void Dashboard::add_node(const http::Server::Reply& reply) {
 
 void Dashboard::try_value(const http::Request& request, const http::Server::Reply& reply) {
   const Inspector* inspector = cluster_.system.traits().inspector;
-  const auto host = std::find_if(cluster_.hosts.begin(), cluster_.hosts.end(),
-                                 [&](const Host& each) { return each.name == request.field("node"); });
+  const auto host = std::ranges::find(cluster_.hosts, request.field("node"), &Host::name);
   const std::string key = request.field("key");
   if (inspector == nullptr) return reply(http::refusal(400, "this store has no values to try by hand"));
   if (host == cluster_.hosts.end())

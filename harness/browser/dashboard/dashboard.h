@@ -58,7 +58,6 @@ class Dashboard {
   void add_node(const http::Server::Reply& reply);
   void try_value(const http::Request& request, const http::Server::Reply& reply);
   void next_step(const std::shared_ptr<Try>& attempt);
-  bool known(const std::string& node) const;
 
   const Cluster cluster_;
   http::Server server_;

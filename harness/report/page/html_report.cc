@@ -73,8 +73,6 @@ Value dumps_of(const History& history, const Axis& axis) {
     for (const Record& hint : dump.hints) {
       if (of_clients(hint)) ++hints[hint.home];
     }
-    Map homes;
-    for (const auto& [home, count] : hints) homes.emplace_back(home, count);
     const auto records = std::count_if(dump.records.begin(), dump.records.end(), of_clients);
     const auto siblings = std::count_if(dump.records.begin(), dump.records.end(), [&](const Record& record) {
       return of_clients(record) && record.versions.size() > 1;
@@ -84,7 +82,7 @@ Value dumps_of(const History& history, const Axis& axis) {
                            {"stage", dump.stage},
                            {"records", int64_t{records}},
                            {"siblings", has_siblings ? Value(int64_t{siblings}) : Value()},
-                           {"hints", std::move(homes)},
+                           {"hints", Map(hints.begin(), hints.end())},
                            {"behind", List(dump.behind.begin(), dump.behind.end())},
                            {"error", dump.error}});
   }
@@ -107,8 +105,7 @@ Value differing_of(const History& history) {
   for (const std::string& key : keys) {
     Map held;
     for (const Dump& dump : dumps) {
-      const auto record = std::find_if(dump.records.begin(), dump.records.end(),
-                                       [&key](const Record& each) { return each.key == key; });
+      const auto record = std::ranges::find(dump.records, key, &Record::key);
       if (record != dump.records.end())
         held.emplace_back(dump.node, brief_json(Value(record->versions.list()), kLongest));
     }

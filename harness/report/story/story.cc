@@ -179,8 +179,7 @@ class Teller {
 
   void cycle() {
     const auto operation_of = [this](const checkers::Dependency& of) {
-      const auto found = std::find_if(selection_.chosen.begin(), selection_.chosen.end(),
-                                      [&](auto* each) { return each->invoked == of.event; });
+      const auto found = std::ranges::find(selection_.chosen, of.event, &Operation::invoked);
       return found == selection_.chosen.end() ? nullptr : *found;
     };
     const auto column = [&](const checkers::Dependency& of) {

@@ -26,9 +26,7 @@ bool alive(const Value& version, const std::string& tag) {
 bool shows(const Value& element, const std::string& tag, const std::string& item) {
   const Value& tags = element["tags"];
   if (tags.is_null()) return element["member"].is_string() && element["member"].string() == item;
-  if (tags.is_list()) {
-    return std::any_of(tags.list().begin(), tags.list().end(), [&](const Value& each) { return each.string() == tag; });
-  }
+  if (tags.is_list()) return std::ranges::count(tags.list(), tag, &Value::string) > 0;
   return !tags[tag].is_null();
 }
 
