@@ -50,10 +50,13 @@ void Triggers::stop() {
   hosts_.watch(nullptr);
   delays_.clear();
   ends_.clear();
-  waiting_.splice(waiting_.end(), delayed_);
   for (nemesis::FaultEvent& fault : std::exchange(waiting_, {})) {
     const std::string type = std::exchange(fault.trigger, std::nullopt)->type;
     faults_.report_failure(fault, "no message of type " + type + " set it off in time");
+  }
+  for (nemesis::FaultEvent& fault : std::exchange(delayed_, {})) {
+    const std::string type = std::exchange(fault.trigger, std::nullopt)->type;
+    faults_.report_failure(fault, "its delay outlasted the run, after a message of type " + type + " had set it off");
   }
 }
 

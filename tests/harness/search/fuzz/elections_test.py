@@ -89,8 +89,9 @@ class Faults(InFolder):
 
     def test_a_fault_that_is_never_set_off_is_named(self) -> None:
         self.assertEqual(self.faults("@5s on append kill receiver")[0][0], "kill")
-        for line in "@5s on append unseen 1s kill receiver", "@5s on append after 9s kill receiver":
-            self.assertIn("no message of type append set it off", self.play(line, codes=(UNKNOWN,)))
+        for line, why in (("@5s on append unseen 1s kill receiver", "no message of type append set it off"),
+                          ("@5s on append after 9s kill receiver", "its delay outlasted the run")):
+            self.assertIn(why, self.play(line, codes=(UNKNOWN,)))
 
     def test_a_wrong_line_is_refused(self) -> None:
         for line, why in (("hold-messages", "a type of messages"), ("lose-messages n1>n2", "a type of messages"),
