@@ -451,7 +451,12 @@ Result check_convergence(const CheckerInput& input) {
   // Equal replicas do not help clients that are served from a stale cache.
   Result reads = compare_final_reads(input);
   if (reads.verdict == Verdict::kInvalid) return reads;
-  return reads.verdict == Verdict::kUnknown && replicas.verdict == Verdict::kValid ? reads : replicas;
+  if (reads.verdict == Verdict::kUnknown && replicas.verdict == Verdict::kValid) return reads;
+  for (const Evidence& each : reads.left_out) {
+    // Both comparisons count the keys that lost disks excuse.
+    if (std::ranges::count(replicas.left_out, each.what, &Evidence::what) == 0) replicas.left_out.push_back(each);
+  }
+  return replicas;
 }
 
 }  // namespace checkers

@@ -342,6 +342,15 @@ TEST(FinalReads, OfALinearizableCounterMayDifferByAnOpenIncrement) {
   EXPECT_EQ(judge(s.final_read(9, "k", "n3", 1).history).verdict, Verdict::kInvalid);
 }
 
+TEST(FinalReads, SayWhatTheyLeftOutAlsoIfTheStoreHasDumps) {
+  Scenario s = declaring("counter", kLinearizableStore);
+  s.history.test.capabilities.emplace_back("dump");
+  s.invoke(0, "add", "k", 1).ok(0).invoke(0, "add", "k", 2).info(0);
+  for (const char* node : {"n1", "n2", "n3"}) s.dump(node, "before-reads", {{"k", {Map{{"value", 1}}}, "", ""}});
+  s.final_read(9, "k", "n1", 1).final_read(9, "k", "n2", 3);
+  EXPECT_EQ(check(s.history, "convergence").left_out.size(), 1u);
+}
+
 TEST(FinalReads, ProveNoLossWhileAFaultIsInForce) {
   Scenario s = declaring("counter", {});
   s.invoke(0, "add", "k", 1).ok(0).fault("end", {}, true).final_read(9, "k", "n1", 0);
