@@ -43,7 +43,7 @@ std::vector<std::string> words_of_table(const std::string& option) {
   if (option == "--bug") return names_of(all_bugs());
   if (option == "--checker") return names_of(checkers::all_checkers());
   if (option == "--format") return names_of(checkers::history_formats());
-  if (option == "WHAT") return {"workloads", "nemeses", "checkers", "bugs", "systems"};
+  if (option == "WHAT") return {"workloads", "nemeses", "partitions", "checkers", "bugs", "systems"};
   return {};
 }
 

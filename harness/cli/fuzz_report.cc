@@ -45,7 +45,7 @@ void print_class(Terminal& terminal, const FoundClass& found, const CampaignStat
                                     found.smallest->lines_after, found.smallest->runs, to_text(found.smallest->time)));
     if (found.smallest->unfinished && !found.folder.empty()) {
       terminal.print_line(fmt::format("    the time was up; to shrink further  {} shrink {} --time 5m", program_name(),
-                                      shown(found.folder)));
+                                      shell_quoted(shown(found.folder))));
     }
     print_schedule(terminal, found.smallest->schedule);
     if (!found.folder.empty()) {

@@ -198,10 +198,10 @@ class ReconcileCommand {
     const reconcile::History history{report.rules, steps_of(report.found.smallest), flags_.reconciler};
     return write_file(file, to_file(history)).map([&] {
       report.file = file.string();
-      std::vector<std::string> words{program_name(), "fuzz", "reconcile", "--replay", shown(file)};
+      std::vector<std::string> words{"fuzz", "reconcile", "--replay", shown(file)};
       if (!flags_.reconciler.empty()) words.insert(words.end(), {"--reconciler", flags_.reconciler});
       if (flags_.pure) words.emplace_back("--pure");
-      report.again = command_of(words);
+      report.again = program_name() + " " + command_of(words);
     });
   }
 

@@ -137,8 +137,8 @@ std::optional<int> shrink_simulated(const Task& task, Terminal& terminal) {
   terminal.print_line("  " + wrap(result->explanation, 2));
   terminal.print_line("");
   print_files_of_finding(terminal, task.out, "  ");
-  terminal.print_line(
-      fmt::format("  again  {} run --sim --schedule {}", program_name(), shown(task.out / "schedule.txt")));
+  terminal.print_line(fmt::format("  again  {} run --sim --schedule {}", program_name(),
+                                  shell_quoted(shown(task.out / "schedule.txt"))));
   return checkers::exit_code(checkers::Verdict::kInvalid);
 }
 
@@ -275,8 +275,7 @@ int shrink_real(const Task& task, Terminal& terminal) {
     if (auto written = write_file(task.out / name, text); !written) return complain(kHarnessFailed, written.error());
   }
   if (task.flags.json) {
-    checkers::Value value =
-        to_value(*failure, {{small.lines_before, small.lines_after, small.runs, small.time}, schedule}, task.out);
+    checkers::Value value = to_value(*failure, {small, schedule}, task.out);
     for (const auto& [name, rate_of] : {std::pair("rate_before", before), std::pair("rate_after", after)}) {
       value.set(name, checkers::Map{{"shown", rate_of.shown}, {"plays", rate_of.plays}});
     }
@@ -285,10 +284,12 @@ int shrink_real(const Task& task, Terminal& terminal) {
   terminal.print_line(fmt::format("  {}: {} lines shrunk to {} by {} candidates in {} plays, {}", to_text(*failure),
                                   small.lines_before, small.lines_after, small.runs, repeated.plays(),
                                   to_text(small.time)));
+  if (small.unfinished) terminal.print_line("  the time was up: with a longer --time it may get smaller");
   terminal.print_line(fmt::format("  reproduction rate  {} at first, {} now", to_text(before), to_text(after)));
   print_schedule(terminal, schedule);
   terminal.print_line("");
-  terminal.print_line(fmt::format("  again  {} run --schedule {}", program_name(), shown(task.out / "schedule.txt")));
+  terminal.print_line(
+      fmt::format("  again  {} run --schedule {}", program_name(), shell_quoted(shown(task.out / "schedule.txt"))));
   terminal.print_line(fmt::format("  a play that failed  {}", shown(kept)));
   print_files_of_finding(terminal, kept, "  ");
   return checkers::exit_code(checkers::Verdict::kInvalid);

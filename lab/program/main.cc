@@ -133,7 +133,7 @@ int start_exercise(const LabFlags& flags) {
   Terminal terminal(stdout);
   terminal.print_line(fmt::format("  {}  begin with README.md and prediction.txt there; then",
                                   terminal.paint(Colour::kBold, shown(*work) + "/")));
-  terminal.print_line(fmt::format("    cd {}\n    {} lab check", shown(*work), program_name()));
+  terminal.print_line(fmt::format("    cd {}\n    {} lab check", shell_quoted(shown(*work)), program_name()));
   return 0;
 }
 

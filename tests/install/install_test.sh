@@ -197,6 +197,7 @@ BashCompletes() {
   expect_completions 'harness fuzz recon' reconcile
   expect_completions 'harness fuzz reconcile --ki' --kind
   expect_completions 'harness list b' bugs
+  expect_completions 'harness list p' partitions
   expect_completions 'harness run --nodes '
   expect_completions 'dynamo-node --mode s' sloppy strict
   mkdir -p "$scratch/runs/latest"

@@ -95,6 +95,11 @@ class Manners(InFolder):
         self.shell(f"{RUN} && {FUZZ} --runs 2 && harness check store/latest && test -f store/latest-fuzz/search.json")
         self.assertIn("2 seeds", self.shell("harness fuzz merge store/latest"))
 
+    def test_a_printed_command_can_be_pasted(self) -> None:
+        self.shell(f"{RUN} --workload counter --nemesis drop-acks --nemesis-interval 200ms --bug double-increment", 1)
+        shrunk = self.shell("harness shrink store/latest --out 'a b'", 1)
+        self.shell(shrunk.split("  again  ")[1], 1)
+
     def test_nohup_keeps_a_search_going(self) -> None:
         command = f"nohup {FUZZ} --runs 20".split()
         with subprocess.Popen(command, cwd=self.folder, stdout=subprocess.PIPE, stderr=subprocess.PIPE, process_group=0) as search:
