@@ -16,15 +16,11 @@ set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 # Keeps the tree's path out of object files, so that all clones on a machine share one ccache. They do not share what is
 # built with precompiled headers.
 add_compile_options(-ffile-prefix-map=${CMAKE_SOURCE_DIR}=.)
-# jemalloc is optional, and needs no headers. With it, and their heap on huge pages, the compiler and clang-tidy take
-# an eighth less time.
+# jemalloc is optional, and needs no headers. With it, and its heap on huge pages, the compiler takes an eighth less time.
 find_library(JEMALLOC NAMES libjemalloc.so.2 jemalloc)
 set(on_huge_pages env)
 if(JEMALLOC AND NOT CMAKE_CROSSCOMPILING)
   list(APPEND on_huge_pages LD_PRELOAD=${JEMALLOC} MALLOC_CONF=thp:always,dirty_decay_ms:-1)
-endif()
-if(CMAKE_CXX_CLANG_TIDY)
-  list(PREPEND CMAKE_CXX_CLANG_TIDY ${on_huge_pages})
 endif()
 set(CMAKE_CXX_COMPILER_LAUNCHER ${on_huge_pages})
 find_program(CCACHE ccache)

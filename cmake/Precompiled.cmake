@@ -33,7 +33,7 @@ function(add_precompiled name kind optimisation)
   target_compile_options(${name} PRIVATE ${optimisation} -pthread)
   # The result holds paths and dates, so ccache must not keep it. For the sources that use it, ccache looks at the .sum
   # file in its place, and at the headers themselves.
-  set_target_properties(${name} PROPERTIES CXX_COMPILER_LAUNCHER "${on_huge_pages}" CXX_CLANG_TIDY "" UNITY_BUILD OFF)
+  set_target_properties(${name} PROPERTIES CXX_COMPILER_LAUNCHER "${on_huge_pages}" UNITY_BUILD OFF)
   file(CONFIGURE OUTPUT CMakeFiles/${name}.dir/cmake_pch.hxx.pch.sum CONTENT "${headers}")
 endfunction()
 

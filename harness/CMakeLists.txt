@@ -4,7 +4,7 @@ set(version_file ${CMAKE_CURRENT_BINARY_DIR}/version.cc)
 add_custom_target(find_version BYPRODUCTS ${version_file} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR} COMMENT "Finding the commit"
   COMMAND ${CMAKE_COMMAND} -D version=${PROJECT_VERSION} -D file=${version_file} -P cmake/version.cmake)
 add_library(harness_version STATIC ${version_file})
-set_target_properties(harness_version PROPERTIES UNITY_BUILD OFF DISABLE_PRECOMPILE_HEADERS ON CXX_CLANG_TIDY "")
+set_target_properties(harness_version PROPERTIES UNITY_BUILD OFF DISABLE_PRECOMPILE_HEADERS ON)
 
 # What a run needs.
 add_library(harness_lib STATIC)

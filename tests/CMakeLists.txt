@@ -7,9 +7,6 @@ macro(discover_tests)
   gtest_discover_tests(${ARGV} DISCOVERY_TIMEOUT 120)
 endmacro()
 
-# clang-tidy skips the tests: GoogleTest's macros would double its time, and it finds little there.
-set(CMAKE_CXX_CLANG_TIDY "")
-
 # Tests build faster with little optimisation. The code under test keeps the optimisation with which it ships.
 add_compile_options(${LIGHT_OPTIMISATION})
 

@@ -1,4 +1,4 @@
-# Runs .ci/run on every change, and each week all long tests and a build file by file.
+# On every change: .ci/run, and the builds with sanitizers and g++. Each week: all long tests and a build file by file.
 # A tag such as v0.2 also publishes the Debian packages and the tarball as a release.
 name: CI
 
@@ -20,7 +20,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix: # the long tests take more time than one job gets
-        part: ${{ fromJSON(github.event_name == 'schedule' && '[1, 2, 3, 4]' || '[0]') }}
+        part: ${{ fromJSON(github.event_name == 'schedule' && '[1, 2, 3, 4]' || '["turn", "builds"]') }}
     container:
       image: debian:12
       options: --privileged --init # the tests make namespaces, firewall rules and mounts
@@ -38,17 +38,19 @@ jobs:
       - uses: actions/cache@v4
         with:
           path: ~/.cache/ccache
-          key: ccache-${{ github.sha }}
-          restore-keys: ccache-
-      - if: matrix.part == 0
+          key: ccache-${{ matrix.part }}-${{ github.sha }}
+          restore-keys: ccache-${{ matrix.part }}-
+      - if: matrix.part == 'turn'
         run: .ci/run
         env:
           CI_TURN: ${{ github.run_number }}
-      - if: matrix.part > 0
+      - if: matrix.part == 'builds'
+        run: bin/test --long -R '^Builds\.'
+      - if: github.event_name == 'schedule'
         run: .ci/weekly ${{ matrix.part }} 4
-      - if: startsWith(github.ref, 'refs/tags/')
+      - if: matrix.part == 'turn' && startsWith(github.ref, 'refs/tags/')
         run: cmake/release.sh build/packages
-      - if: startsWith(github.ref, 'refs/tags/')
+      - if: matrix.part == 'turn' && startsWith(github.ref, 'refs/tags/')
         uses: actions/upload-artifact@v4
         with:
           name: packages

@@ -29,6 +29,11 @@ if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
   set(name "Setup.Arm64GivesTheSameResults (long)")
   add_test(NAME ${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/arm64_test.sh ${CMAKE_SOURCE_DIR} $<TARGET_FILE:harness>)
   set_tests_properties(${name} PROPERTIES LABELS long TIMEOUT 3600 SKIP_RETURN_CODE 77 PROCESSORS 2)
+
+  foreach(build Sanitizers Threads Fuzzers Gcc)
+    add_test(NAME Builds.${build} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/builds_test.sh ${build})
+    set_tests_properties(Builds.${build} PROPERTIES LABELS long TIMEOUT 3600 SKIP_RETURN_CODE 77 PROCESSORS 2)
+  endforeach()
 endif()
 
 # `lab check` has a limit of wall time.

@@ -1,0 +1,35 @@
+#!/usr/bin/env bash
+# builds_test.sh NAME: builds the tree in another way than build/release, and tests what only that build can show.
+set -euo pipefail
+self=$(readlink -f "${BASH_SOURCE[0]}")
+# shellcheck source=cmake/setup.sh
+. "${self%/*/*/*}/cmake/setup.sh"
+cd "$root"
+
+needs() { [[ $(type -P "$1") ]] || { echo "not tried: there is no $1 (.ci/run installs it)" && exit 77; }; }
+makes_the_same_runs() { tests/harness/sim/same_trace.sh "$release/bin/harness" "build/$1/bin/harness"; }
+
+case ${1:-} in
+  Sanitizers)
+    needs clang++-22
+    build_preset sanitized programs node_test checkers_test transactions_test end_of_run_test
+    # Quorums tries all quorums of all sizes: it would take minutes more, and touch no other memory. The scenarios run
+    # on one kind of ring; the other has tests of its own.
+    ctest --preset sanitized --parallel 3 --exclude-regex '_NOT_BUILT|^Fuzz\.|^Quorums\.|\(equal ring\)$'
+    makes_the_same_runs sanitized
+    ;;
+  Threads) # the live node alone: whole clusters are for `bin/test --threads`
+    needs clang++
+    build_preset tsan dynamo-node node_runtime_test
+    ctest --preset tsan --parallel 3
+    ;;
+  Fuzzers) # the same inputs every time; `tests/fuzz/run.sh 3600` tries its luck
+    needs clang++
+    FUZZ_SEED=1 tests/fuzz/run.sh 20
+    ;;
+  Gcc)
+    build_preset gcc programs
+    makes_the_same_runs gcc
+    ;;
+  *) say "usage: $program Sanitizers|Threads|Fuzzers|Gcc" && exit 254 ;;
+esac
