@@ -96,7 +96,8 @@ class Manners(InFolder):
         self.assertIn("2 seeds", self.shell("harness fuzz merge store/latest"))
 
     def test_a_printed_command_can_be_pasted(self) -> None:
-        self.shell(f"{RUN} --workload counter --nemesis drop-acks --nemesis-interval 200ms --bug double-increment", 1)
+        self.shell("harness run --sim --time-limit 3s --rate 100 --seed 1 --workload counter --bug double-increment "
+                   "--nemesis drop-acks --nemesis-interval 2s", 1)
         shrunk = self.shell("harness shrink store/latest --out 'a b'", 1)
         self.shell(shrunk.split("  again  ")[1], 1)
 
