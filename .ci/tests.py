@@ -2,7 +2,8 @@
 
     tests.py BUILD TURN COMMAND...    COMMAND takes the arguments of ctest
 
-The share is TURN modulo 10, so ten turns cover all.
+The share is TURN modulo 10, so ten turns cover all. The shares are equally costly: a long test that needs much more than
+USUAL_COST gives its seconds of processor time as its property COST. ctest also starts those first.
 
 A test of a cluster in real time gets a second try, since a busy machine can starve it. No other test does. The lines
 that begin with `tests:` name what failed, was skipped or was tried again; the last one counts.
@@ -14,9 +15,11 @@ import re
 import subprocess
 import sys
 from pathlib import Path
+from typing import Any
 from xml.etree import ElementTree
 
 SHARES = 10
+USUAL_COST = 10
 REAL_TIME = re.compile(
     r"Real/|Each/PlantedBug|TargetCheck|RealFaults|ShrinkReal|SshHosts|Findings\.Show|ShippedTargets\.(?!Clients)"
     r"|Targets(?!.*Simulated|\.A(Search|Replay|Schedule|Livelock))|(Long)?(Changes|Divergence|Nemeses)\.(?!Have|Draw)"
@@ -26,13 +29,19 @@ REAL_TIME = re.compile(
 )
 
 
-def labels_of(build: Path) -> dict[str, list[str]]:
+def properties_of(build: Path) -> dict[str, dict[str, Any]]:
     """All tests by name, in ctest's order."""
     listed = json.loads(subprocess.check_output(["ctest", "--show-only=json-v1"], cwd=build))["tests"]
-    labels = {test["name"]: [label for each in test.get("properties", []) if each["name"] == "LABELS" for label in each["value"]]
-              for test in listed}
-    assert len(labels) == len(listed), "two tests have the same name"
-    return labels
+    tests = {test["name"]: {each["name"]: each["value"] for each in test.get("properties", [])} for test in listed}
+    assert len(tests) == len(listed), "two tests have the same name"
+    return tests
+
+
+def shares_of(costs: dict[str, float]) -> list[dict[str, float]]:
+    shares: list[dict[str, float]] = [{} for _ in range(SHARES)]
+    for name in sorted(costs, key=lambda name: (-costs[name], name)):
+        min(shares, key=lambda share: sum(share.values()))[name] = costs[name]
+    return shares
 
 
 def outcome_of(case: ElementTree.Element) -> str:
@@ -51,11 +60,11 @@ def run(command: list[str], build: Path, numbers: dict[str, int]) -> dict[str, s
 
 
 def main(build: Path, turn: str, command: list[str]) -> bool:
-    labels = labels_of(build)
+    tests = properties_of(build)
     os.environ["TEST_SAMPLE"] = str(int(turn) // SHARES)  # tests of many seeds or cases take a few, others each time
-    long = sorted(name for name in labels if "long" in labels[name])
-    share = long[int(turn) % SHARES :: SHARES]
-    chosen = {name: number for number, name in enumerate(labels, 1) if name not in long or name in share}
+    long = {name: test.get("COST", USUAL_COST) for name, test in tests.items() if "long" in test.get("LABELS", [])}
+    share = shares_of(long)[int(turn) % SHARES]
+    chosen = {name: number for number, name in enumerate(tests, 1) if name not in long or name in share}
     print(f"tests: turn {turn} takes {len(share)} of {len(long)} long tests", flush=True)
     outcomes = run(command, build, chosen)
     if again := {name: chosen[name] for name in chosen if outcomes[name] == "failed" and REAL_TIME.match(name)}:

@@ -80,7 +80,8 @@ set_tests_properties(Edn.IsReadByClojureAsJepsenReadsIt PROPERTIES SKIP_RETURN_C
 add_test(NAME checkers_against_brute_force
   COMMAND checkers_test
           --gtest_filter=GrowingSet.*:Queue.*:TotalQueue.*:UniqueIds.*:Siblings.*:DifferingKeys.*:Causal.*:Sessions.*:Live.*:Reads.*:Staleness.*:CounterFromElsewhere.*:Packed.*:Stats.*:Availability.*)
-set_tests_properties(checkers_against_brute_force PROPERTIES ENVIRONMENT ORACLE_CASES=100000 LABELS long TIMEOUT 3600)
+set_tests_properties(checkers_against_brute_force PROPERTIES ENVIRONMENT ORACLE_CASES=100000 LABELS long TIMEOUT 3600
+  COST 60)
 add_test(NAME checkers_against_definitions
   COMMAND checkers_test --gtest_filter=Cart*:Sets.*:Register*:CounterReads.*:CounterFinals.*)
 set_tests_properties(checkers_against_definitions PROPERTIES ENVIRONMENT ORACLE_CASES=100000 LABELS long

@@ -96,7 +96,7 @@ if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
       COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/findings.py --harness $<TARGET_FILE:harness>
               --packages ${packages} --store ${out}/findings)
     set_tests_properties("Findings.ShowAndTheirControlsPass/${packages} (long)"
-      PROPERTIES LABELS long TIMEOUT 3600 PROCESSORS 3 SKIP_RETURN_CODE 77)
+      PROPERTIES LABELS long TIMEOUT 3600 PROCESSORS 3 SKIP_RETURN_CODE 77 COST 250)
   endforeach()
 
   # The targets of docs/examples are fair to their stores.
@@ -105,12 +105,12 @@ if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
   add_test(NAME "ShippedTargets.RedisKeepsItsRoles (long)" COMMAND ${targets_test} Long)
   set_tests_properties("ShippedTargets.RedisKeepsItsRoles (long)" PROPERTIES LABELS long TIMEOUT 600)
   add_test(NAME "ShippedTargets.TheBuiltInStoreAsAStranger (long)" COMMAND ${targets_test} AsAStranger)
-  set_tests_properties("ShippedTargets.TheBuiltInStoreAsAStranger (long)" PROPERTIES LABELS long TIMEOUT 1800)
+  set_tests_properties("ShippedTargets.TheBuiltInStoreAsAStranger (long)" PROPERTIES LABELS long TIMEOUT 1800 COST 100)
   foreach(fault kill pause partition power-loss)
     add_test(NAME "ShippedTargets.AreValidWithSafeSettings/${fault} (long)"
       COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/safe_targets.py --harness $<TARGET_FILE:harness>
               --only ${fault} --store ${out}/safe-targets)
     set_tests_properties("ShippedTargets.AreValidWithSafeSettings/${fault} (long)"
-      PROPERTIES LABELS long TIMEOUT 3600 PROCESSORS 2 SKIP_RETURN_CODE 77)
+      PROPERTIES LABELS long TIMEOUT 3600 PROCESSORS 2 SKIP_RETURN_CODE 77 COST 50)
   endforeach()
 endif()

@@ -68,5 +68,5 @@ string(JOIN ":" threaded Workers.* CheckProgress* Recorder*)
 # Slow tests: they fuzz external programs at a few hundred messages per second, and shrink each failure.
 string(JOIN ":" searches Programs.*MadeSmall Programs.*NotShrunk)
 discover_tests(harness_test TEST_FILTER -${threaded}:${searches})
-discover_tests(harness_test TEST_FILTER ${searches} PROPERTIES LABELS long TIMEOUT 900)
+discover_tests(harness_test TEST_FILTER ${searches} PROPERTIES LABELS long TIMEOUT 900 COST 25)
 discover_tests(harness_test TEST_FILTER ${threaded} PROPERTIES LABELS threads)

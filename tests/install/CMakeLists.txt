@@ -15,4 +15,4 @@ foreach(name IN LISTS names)
 endforeach()
 set_tests_properties(Install.FillsAnEmptyFolder PROPERTIES FIXTURES_REQUIRED "" FIXTURES_SETUP installed)
 # This test builds the whole library, unless ccache has it.
-set_tests_properties(Install.ACMakeProjectFetchesTheCheckers PROPERTIES LABELS slow TIMEOUT 600)
+set_tests_properties(Install.ACMakeProjectFetchesTheCheckers PROPERTIES LABELS long TIMEOUT 900 COST 80)

@@ -18,7 +18,7 @@ foreach(row ${rows})
 endforeach()
 # These rows have a sibling with the same workload, which is tried with the other tests.
 set_tests_properties(Liars.txn-register,snapshot-isolation Liars.append,read-committed Liars.register,eventual
-  Liars.set,linearizable Liars.counter,linearizable Liars.maelstrom,txn-rw-register PROPERTIES LABELS slow)
+  Liars.set,linearizable Liars.counter,linearizable Liars.maelstrom,txn-rw-register PROPERTIES LABELS long COST 20)
 # The default suite tries one lie for each of these workloads, and `bin/test --long` all of them.
 set_tests_properties(Liars.log,eventual Liars.log,linearizable Liars.lin-kv,linearizable Liars.g-set,eventual
   Liars.g-set,linearizable Liars.cart,eventual Liars.cart,quorums Liars.counter,quorums Liars.register,read-after-write
@@ -44,7 +44,7 @@ if(CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
   set_tests_properties(Liars.simulated.sample PROPERTIES LABELS slow TIMEOUT 300)
   foreach(seed RANGE 2 6)
     add_test(NAME Liars.simulated.${seed} COMMAND ${liars} $<TARGET_FILE:harness> --simulated . 40 ${seed})
-    set_tests_properties(Liars.simulated.${seed} PROPERTIES LABELS long TIMEOUT 1800)
+    set_tests_properties(Liars.simulated.${seed} PROPERTIES LABELS long TIMEOUT 1800 COST 120)
   endforeach()
 endif()
 add_test(NAME Liars.EveryWorkloadHasARow COMMAND ${liars} $<TARGET_FILE:harness> --every-workload)

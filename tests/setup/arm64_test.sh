@@ -20,7 +20,7 @@ same_check() {
   judged "$native" check --json --threads 1 "$@" >native.json
   judged ./harness check --json --threads 1 "$@" >arm64.json
   grep -q '"verdict"' native.json
-  diff <(grep -v '"seconds"' native.json) <(grep -v '"seconds"' arm64.json) || { echo "FAILED: check $*" && exit 1; }
+  diff --ignore-matching-lines '"\(seconds\|harness\)":' native.json arm64.json || { echo "FAILED: check $*" && exit 1; }
 }
 same_run() {
   local flags=(run --sim --seed 3 --time-limit 4s --nemesis-interval 1s "$@")

@@ -36,5 +36,9 @@ class Tests(unittest.TestCase):
         tests += f"set_tests_properties({' '.join(names)} PROPERTIES LABELS long)"
         self.assertCountEqual([name for turn in range(7, 17) for name in ci(tests, turn)[2]], names + 10 * ["short"])
 
+    def test_a_costly_test_has_a_turn_for_itself(self) -> None:
+        tests = "".join(f"add_test(t{n} touch t{n}.ran)\nset_tests_properties(t{n} PROPERTIES LABELS long)\n" for n in range(23))
+        self.assertEqual(ci(tests + "set_tests_properties(t5 PROPERTIES COST 100)")[2], ["t5"])
+
 
 unittest.main()

@@ -46,7 +46,7 @@ discover_tests(system_test TEST_FILTER Isolation.* PROPERTIES LABELS slow LABELS
 discover_tests(system_test
   TEST_FILTER "Long*:*/Long*"
   TEST_SUFFIX " (long)"
-  PROPERTIES LABELS long TIMEOUT 3600)
+  PROPERTIES LABELS long TIMEOUT 3600 COST 15)
 
 add_executable(export_test export_test.cc program.cc)
 target_link_libraries(export_test PRIVATE workloads GTest::gtest_main nlohmann_json::nlohmann_json)
@@ -86,5 +86,5 @@ if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
   set_tests_properties(Workloads.OfTargetFiles PROPERTIES LABELS system TIMEOUT 180)
   add_test(NAME "Workloads.OnRealStores (long)" COMMAND ${workloads_test} Long)
   set_tests_properties(Workloads.OfTargetFiles "Workloads.OnRealStores (long)" PROPERTIES SKIP_REGULAR_EXPRESSION "\nOK .skipped=")
-  set_tests_properties("Workloads.OnRealStores (long)" PROPERTIES LABELS long TIMEOUT 3600)
+  set_tests_properties("Workloads.OnRealStores (long)" PROPERTIES LABELS long TIMEOUT 3600 COST 200)
 endif()

@@ -8,7 +8,7 @@ allocate_by_jemalloc(linear_test)
 discover_tests(linear_test)
 # The same tests on many more histories, for `bin/test --long`.
 add_test(NAME Linearizability.IsDecidedRightlyOnMillionsOfHistories COMMAND linear_test --gtest_filter=*IsDecidedRightly:*Agrees*)
-set_tests_properties(Linearizability.IsDecidedRightlyOnMillionsOfHistories PROPERTIES LABELS long ENVIRONMENT
+set_tests_properties(Linearizability.IsDecidedRightlyOnMillionsOfHistories PROPERTIES LABELS long COST 100 ENVIRONMENT
                      ORACLE_CASES=400000 TIMEOUT 1800)
 
 add_executable(blame_test blame_test.cc ../scenario.cc)

@@ -17,5 +17,5 @@ discover_tests(transactions_test TEST_FILTER -${soaks})
 discover_tests(transactions_test TEST_FILTER ${soaks} PROPERTIES LABELS soak)
 # The same tests on many more histories, for `bin/test --long`.
 add_test(NAME Isolation.IsDecidedRightlyOnManyHistories COMMAND transactions_test --gtest_filter=Isolation.*)
-set_tests_properties(Isolation.IsDecidedRightlyOnManyHistories PROPERTIES LABELS long ENVIRONMENT ORACLE_CASES=50000
+set_tests_properties(Isolation.IsDecidedRightlyOnManyHistories PROPERTIES LABELS long COST 70 ENVIRONMENT ORACLE_CASES=50000
                      TIMEOUT 3600)

@@ -23,14 +23,14 @@ foreach(subject PowerLoss DamagedFiles Network Clocks TargetFiles Syncing AllSyn
   set_tests_properties(RealFaults.${subject} PROPERTIES LABELS system TIMEOUT 300
     SKIP_REGULAR_EXPRESSION "OK \\(skipped=" ENVIRONMENT HARNESS_FAULTS=$<TARGET_FILE:harness-faults>)
 endforeach()
-set_tests_properties(RealFaults.AllSyncing RealFaults.Long PROPERTIES LABELS long TIMEOUT 1200)
+set_tests_properties(RealFaults.AllSyncing RealFaults.Long PROPERTIES LABELS long TIMEOUT 1200 COST 80)
 
 foreach(subject Tcp Disk Limits Runs Real Long)
   add_test(NAME SimulatedStores.${subject} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/simulated_test.py -v ${subject})
   set_tests_properties(SimulatedStores.${subject} PROPERTIES LABELS system TIMEOUT 600
     SKIP_REGULAR_EXPRESSION "OK \\(skipped=" ENVIRONMENT HARNESS_FAULTS=$<TARGET_FILE:harness-faults>)
 endforeach()
-set_tests_properties(SimulatedStores.Long PROPERTIES LABELS long TIMEOUT 1800)
+set_tests_properties(SimulatedStores.Long PROPERTIES LABELS long TIMEOUT 1800 COST 250)
 
 # Ten runs of two minutes for each configuration of the built-in node, four at a time.
 foreach(storage lmdb redis)
@@ -38,6 +38,6 @@ foreach(storage lmdb redis)
     set(name "RealFaults.TheNodePassesAll.${storage}.${mode}")
     add_test(NAME ${name}
       COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/all_faults_test.py $<TARGET_FILE:harness> ${storage} ${mode})
-    set_tests_properties(${name} PROPERTIES LABELS long TIMEOUT 1800 RUN_SERIAL ON)
+    set_tests_properties(${name} PROPERTIES LABELS long TIMEOUT 1800 RUN_SERIAL ON COST 80)
   endforeach()
 endforeach()

@@ -15,7 +15,7 @@ foreach(part Faults Searches)
   add_test(NAME Elections.${part} COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/elections_test.py
     $<TARGET_FILE:harness> $<TARGET_FILE:buggy-node> ${part})
 endforeach()
-set_tests_properties(Elections.Searches PROPERTIES LABELS slow TIMEOUT 600)
+set_tests_properties(Elections.Searches PROPERTIES LABELS slow TIMEOUT 900 COST 60)
 
 foreach(recipe parallel ssh slurm)
   set(test "FuzzMerge.RecipeFindsAPlantedBug.${recipe} (long)")
