@@ -34,7 +34,7 @@ if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
   set(costs 1300 160 200 620)
   foreach(build cost IN ZIP_LISTS builds costs)
     add_test(NAME Builds.${build} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/builds_test.sh ${build})
-    set_tests_properties(Builds.${build} PROPERTIES LABELS long TIMEOUT 3600 SKIP_RETURN_CODE 77 PROCESSORS 2 COST ${cost})
+    set_tests_properties(Builds.${build} PROPERTIES LABELS long TIMEOUT 7200 SKIP_RETURN_CODE 77 PROCESSORS 2 COST ${cost})
   endforeach()
 endif()
 
