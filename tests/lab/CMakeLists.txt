@@ -67,4 +67,5 @@ endforeach()
 
 set(name "Lab.TheStepsOfItsContainerfileWorkOnANewDebian (long)")
 add_test(NAME ${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/image_test.sh bookworm ${CMAKE_SOURCE_DIR})
-set_tests_properties(${name} PROPERTIES LABELS long TIMEOUT 1800 SKIP_RETURN_CODE 77 COST 150)
+# It runs alone, because `lab check` has too little time on a busy machine.
+set_tests_properties(${name} PROPERTIES LABELS long TIMEOUT 1800 SKIP_RETURN_CODE 77 RUN_SERIAL ON COST 250)

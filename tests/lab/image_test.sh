@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the steps of lab/Containerfile on a fresh Debian in a folder, and then uses the lab there as a student would. In
-# each language, the starter code must run and must fail in the expected way. Takes minutes, and 2 GB.
+# each language, the starter code must run and must fail its check in the expected way. Takes minutes, and 2 GB.
 #
 #   image_test.sh SUITE TREE   SUITE is the Debian release on which build/release was built; TREE is the repository
 #
@@ -29,7 +29,8 @@ in_debian "$root" 'cd /work
   harness lab list
   for language in python javascript go c++; do
     harness lab start 4 --language $language --to $language
-    harness lab grade 4 $language/04-two-carts >told # a check has too little time on a busy machine
+    status=0
+    harness lab check --work $language/04-two-carts >told || status=$?
     cat told
-    grep -q "is added at r" told || { echo "FAILED: $language" && exit 1; }
+    [[ $status == 1 ]] && grep -q "milk is added at r1" told || { echo "FAILED: $language, exit $status" && exit 1; }
   done'
