@@ -11,6 +11,7 @@
 #include "harness/cli/print_schedule.h"
 #include "harness/cli/results.h"
 #include "harness/report/text.h"
+#include "harness/search/fuzz/finding.h"
 #include "harness/search/fuzz/repeatable.h"
 #include "harness/session/store.h"
 
@@ -48,10 +49,7 @@ void print_class(Terminal& terminal, const FoundClass& found, const CampaignStat
                                       shell_quoted(shown(found.folder))));
     }
     print_schedule(terminal, found.smallest->schedule);
-    if (!found.folder.empty()) {
-      terminal.print_line(fmt::format("    again  {} run --sim --schedule {}", program_name(),
-                                      shell_quoted(shown(found.folder / "schedule.txt"))));
-    }
+    if (!found.folder.empty()) terminal.print_line("    again  " + command_to_repeat(found.folder));
   } else if (!state.difference.empty()) {
     terminal.print_line("    not shrunk: the program is not repeatable");
   } else if (!found.problem.empty()) {

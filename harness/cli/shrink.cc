@@ -24,6 +24,7 @@
 #include "harness/report/terminal.h"
 #include "harness/report/text.h"
 #include "harness/search/fuzz/campaign.h"
+#include "harness/search/fuzz/finding.h"
 #include "harness/search/fuzz/repeat.h"
 #include "harness/search/fuzz/repeatable.h"
 #include "harness/session/run.h"
@@ -48,6 +49,8 @@ struct ShrinkFlags {
 };
 
 namespace fs = std::filesystem;
+
+constexpr const char* kTimeWasUp = "  the time was up: with a longer --time it may get smaller";
 
 // The run to shrink, the time allowed for shrinking, and the folder for the result.
 struct Task {
@@ -131,14 +134,13 @@ std::optional<int> shrink_simulated(const Task& task, Terminal& terminal) {
   if (task.flags.json) print_results(to_value(*failure, smallest, task.out));
   terminal.print_line(fmt::format("  {}: {} lines shrunk to {} in {} runs, {}", to_text(*failure),
                                   smallest.lines_before, smallest.lines_after, smallest.runs, to_text(smallest.time)));
-  if (smallest.unfinished) terminal.print_line("  the time was up: with a longer --time it may get smaller");
+  if (smallest.unfinished) terminal.print_line(kTimeWasUp);
   print_schedule(terminal, smallest.schedule);
   terminal.print_line("");
   terminal.print_line("  " + wrap(result->explanation, 2));
   terminal.print_line("");
   print_files_of_finding(terminal, task.out, "  ");
-  terminal.print_line(fmt::format("  again  {} run --sim --schedule {}", program_name(),
-                                  shell_quoted(shown(task.out / "schedule.txt"))));
+  terminal.print_line("  again  " + command_to_repeat(task.out));
   return checkers::exit_code(checkers::Verdict::kInvalid);
 }
 
@@ -284,7 +286,7 @@ int shrink_real(const Task& task, Terminal& terminal) {
   terminal.print_line(fmt::format("  {}: {} lines shrunk to {} by {} candidates in {} plays, {}", to_text(*failure),
                                   small.lines_before, small.lines_after, small.runs, repeated.plays(),
                                   to_text(small.time)));
-  if (small.unfinished) terminal.print_line("  the time was up: with a longer --time it may get smaller");
+  if (small.unfinished) terminal.print_line(kTimeWasUp);
   terminal.print_line(fmt::format("  reproduction rate  {} at first, {} now", to_text(before), to_text(after)));
   print_schedule(terminal, schedule);
   terminal.print_line("");

@@ -90,5 +90,14 @@ TEST(ShrinkReal, TakesLinesAwayAndSaysHowOftenTheRestFails) {
   EXPECT_FALSE(std::filesystem::exists(workshop.path() / "shrunk" / "plays"));
 }
 
+TEST(ShrinkReal, SaysWhenItsTimeWasUp) {
+  const Workshop workshop;
+  const std::filesystem::path file = std::filesystem::path(SCHEDULES) / "planted" / "reuse-actor.txt";
+  const Ended ended = workshop.run({"shrink", file.string(), "--real", "--repeats", "2", "--time", "1ms", "--bug",
+                                    "reuse-actor", "--out", (workshop.path() / "shrunk").string()});
+  EXPECT_EQ(ended.exit_code, 1) << ended.errors;
+  EXPECT_NE(ended.output.find("the time was up"), std::string::npos) << ended.output;
+}
+
 }  // namespace
 }  // namespace system_test

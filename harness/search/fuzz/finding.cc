@@ -59,8 +59,7 @@ tl::expected<Played, std::string> play_and_keep(const RunSettings& settings, con
   if (directory.empty()) return std::move(*played);
   checkers::Judgement& judgement = played->judgement;
   ReportFacts facts = report_facts(settings, system, played->faults, judgement);
-  const std::string again =
-      fmt::format("{} run --sim --schedule {}", program_name(), shell_quoted(shown(directory / "schedule.txt")));
+  const std::string again = command_to_repeat(directory);
   facts.facts = {{"again", again}, {"store", shown(directory)}};
   facts.stories = tell_witnesses(played->history, judgement, directory, played->clock_zero);
   auto kept = write_file(directory / "report.html", html_report(played->history, judgement, facts));
@@ -74,6 +73,10 @@ tl::expected<Played, std::string> play_and_keep(const RunSettings& settings, con
   if (kept) kept = write_story(directory / "story.txt", failure, judgement, facts.stories);
   if (!kept) return tl::unexpected(kept.error());
   return std::move(*played);
+}
+
+std::string command_to_repeat(const std::filesystem::path& directory) {
+  return fmt::format("{} run --sim --schedule {}", program_name(), shell_quoted(shown(directory / "schedule.txt")));
 }
 
 }  // namespace harness

@@ -17,4 +17,7 @@ checkers::Witness first_witness(const FailureClass& failure, const checkers::Jud
 tl::expected<Played, std::string> play_and_keep(const RunSettings& settings, const System& system,
                                                 const FailureClass& failure, const std::filesystem::path& directory);
 
+// The command that repeats the run that play_and_keep() has left in `directory`.
+std::string command_to_repeat(const std::filesystem::path& directory);
+
 }  // namespace harness
