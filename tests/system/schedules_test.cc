@@ -92,9 +92,14 @@ TEST(ShrinkReal, TakesLinesAwayAndSaysHowOftenTheRestFails) {
 
 TEST(ShrinkReal, SaysWhenItsTimeWasUp) {
   const Workshop workshop;
-  const std::filesystem::path file = std::filesystem::path(SCHEDULES) / "planted" / "reuse-actor.txt";
-  const Ended ended = workshop.run({"shrink", file.string(), "--real", "--repeats", "2", "--time", "1ms", "--bug",
-                                    "reuse-actor", "--out", (workshop.path() / "shrunk").string()});
+  const std::filesystem::path file = workshop.path() / "failing.txt";
+  std::filesystem::copy_file(std::filesystem::path(SCHEDULES) / "planted" / "reuse-actor.txt", file);
+  // A schedule of a few lines would count as finished.
+  for (int line = 0; line < 40; ++line) {
+    std::ofstream(file, std::ios::app) << "@0." << 500 + 10 * line << "s p0 set.add set:3 dennis via n2\n";
+  }
+  const Ended ended =
+      workshop.run({"shrink", file.string(), "--real", "--repeats", "2", "--time", "1ms", "--bug", "reuse-actor"});
   EXPECT_EQ(ended.exit_code, 1) << ended.errors;
   EXPECT_NE(ended.output.find("the time was up"), std::string::npos) << ended.output;
 }
