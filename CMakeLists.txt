@@ -23,6 +23,9 @@ link_first(node_core node_runtime history_formats checkers workloads nemesis har
   harness_vtime harness_servers harness_lib harness_search harness_reconcile harness_bench)
 inline_sparingly(workloads nemesis harness_base harness_vtime harness_servers harness_systems harness_lib harness_search harness_reconcile
   harness-faults)
+if(NOT DYNAMOCS_BUILD_SOONER) # the node runs 3 % faster, and takes half as long again to compile
+  inline_eagerly(node_core node_runtime harness_world)
+endif()
 
 if(DYNAMOCS_SANITIZE)
   target_sources(dynamo-node PRIVATE ${CMAKE_SOURCE_DIR}/cmake/node_sanitizer_defaults.cc)

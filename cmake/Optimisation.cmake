@@ -3,9 +3,9 @@ option(DYNAMOCS_BUILD_SOONER "Leave cold code unoptimised; the presets do, but n
 
 # For hot code made of tiny functions, which both compilers inline too little by default. With more
 # inlining g++ warns of impossible overflows inside fmt and the standard library, so those warnings are turned off.
-function(inline_eagerly target)
+function(inline_eagerly)
   if(CMAKE_BUILD_TYPE STREQUAL Release)
-    target_compile_options(${target} PRIVATE -O3
+    set_property(TARGET ${ARGN} APPEND PROPERTY COMPILE_OPTIONS -O3
       "$<$<CXX_COMPILER_ID:Clang>:SHELL:-mllvm -inline-threshold=800>"
       "$<$<CXX_COMPILER_ID:GNU>:--param=inline-unit-growth=200;-Wno-stringop-overflow;-Wno-array-bounds>")
   endif()

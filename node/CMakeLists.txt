@@ -80,6 +80,5 @@ cold_sources(node_core
   commands/ring_view.cc
   reconfiguration/paxos.cc
   wire/greeting.cc)
-inline_eagerly(node_core)
 
 add_subdirectory(runtime)

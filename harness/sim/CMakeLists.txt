@@ -2,7 +2,6 @@
 # to harness_lib.
 add_library(harness_world STATIC audit.cc disk.cc network.cc quorums.cc world.cc budget.cc sim_loop.cc)
 target_link_libraries(harness_world PUBLIC node_core)
-inline_eagerly(harness_world)
 target_sources(harness_lib PRIVATE
   redis.cc
   redis_host.cc

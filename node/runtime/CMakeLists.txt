@@ -32,4 +32,3 @@ target_link_libraries(node_runtime
 add_executable(dynamo-node ../main.cc)
 target_link_libraries(dynamo-node PRIVATE node_runtime fmt::fmt)
 allocate_by_jemalloc(dynamo-node)
-inline_eagerly(node_runtime)
