@@ -112,16 +112,15 @@ Instant next_aligned_tick(const Turn& turn, Duration interval) {
 
 // Returns the cause to record in the change log for any changes that this message makes.
 Cause::Kind cause_of(const Message& message) {
-  using Kind = Cause::Kind;
   if (const auto* write = std::get_if<WriteRequest>(&message.body)) {
-    return write->left_ms > 0 ? Kind::kCopy : Kind::kHandoff;  // a client's write has a deadline; a hint has none
+    return write->left_ms > 0 ? Cause::Kind::kCopy : Cause::Kind::kHandoff;  // only a client's write has a deadline
   }
-  if (holds<Repair>(message.body)) return message.id.n > 0 ? Kind::kRepair : Kind::kSync;
-  if (holds<WriteReply, MisplacedKnown>(message.body)) return Kind::kHandoff;
-  if (holds<SyncPage>(message.body)) return Kind::kRefill;
-  if (holds<Fetched>(message.body)) return Kind::kTransfer;
-  if (holds<Reap, ReapAgree>(message.body)) return Kind::kReap;
-  return Kind::kOther;
+  if (holds<Repair>(message.body)) return message.id.n > 0 ? Cause::Kind::kRepair : Cause::Kind::kSync;
+  if (holds<WriteReply, MisplacedKnown>(message.body)) return Cause::Kind::kHandoff;
+  if (holds<SyncPage>(message.body)) return Cause::Kind::kRefill;
+  if (holds<Fetched>(message.body)) return Cause::Kind::kTransfer;
+  if (holds<Reap, ReapAgree>(message.body)) return Cause::Kind::kReap;
+  return Cause::Kind::kOther;
 }
 
 Cause::Kind cause_of(const Timer& timer) {
