@@ -10,6 +10,7 @@ add_library(checkers STATIC
   collections/cart.cc
   collections/cart_history.cc
   collections/growing_set.cc
+  collections/merges.cc
   collections/queue.cc
   collections/removed_members.cc
   collections/set_full.cc
@@ -29,7 +30,9 @@ add_library(checkers STATIC
   common/conclusions.cc
   common/earlier_names.cc
   common/effects.cc
+  common/exemptions.cc
   common/explain.cc
+  common/lag.cc
   judge/judge.cc
   common/spelling.cc
   linear/fields.cc
@@ -105,6 +108,7 @@ add_library(checkers STATIC
   common/verdict.cc
   replicas/holders.cc
   replicas/routing.cc
+  judge/advice.cc
   judge/coverage.cc
   judge/doubts.cc
   durability/bank_end.cc

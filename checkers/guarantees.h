@@ -33,7 +33,8 @@ struct Guarantees {
   // How concurrent carts and sets are merged. "union" may bring removed items back, and "last-write-wins" may also lose
   // additions.
   std::string merge = "observed-remove";
-  std::optional<int> copies = {};  // how many nodes hold each key; if the store does not say, all of them
+  std::optional<int> copies = {};   // how many nodes hold each key; if the store does not say, all of them
+  bool survives_power_loss = true;  // if false, a node whose power is cut counts as a lost disk
 
   bool linearizable() const { return order == Order::kLinearizable; }
   // Up to how many lost disks a loss is a violation. Unless the store says more, that is a minority if its reads are

@@ -20,6 +20,15 @@ inline constexpr Nanos kStarved = std::chrono::seconds(1);
 inline constexpr const char* kNotSimulated = ", which the simulated world does not provide";  // after History::withheld
 inline constexpr const char* kBehindWhileStarved = "differences between nodes while the harness lacked processor time";
 
+// What several checkers advise when they cannot decide (Result::doubt).
+inline constexpr const char* kAdviceForBusyMachine =
+    "run it again when the machine is less busy, with a lower --rate, or on virtual time with --sim";
+inline constexpr const char* kAdviceForNotSimulated = "run it on real processes, without --sim";
+inline constexpr const char* kAdviceForBudget =
+    "raise --time-budget or --memory-budget, or use fewer concurrent clients for each key";
+inline constexpr const char* kAdviceForFailedChange =
+    "see in the report why the join or leave failed; if its command is only slow, raise start_seconds";
+
 // The disks lost during the run. An acknowledged write must survive as many of them as the store guarantees: for
 // Dynamo, fewer than W of the nodes that acknowledged it. A lost disk counts as lost until the end of the run, because
 // the history does not show when the node got its data back.
@@ -35,7 +44,11 @@ class LostDisks {
   bool any() const { return !losses_.empty(); }
   // Returns the first time at which more than `nodes` distinct nodes had lost their disks, or nullopt if that never
   // happened.
-  std::optional<Nanos> beyond(int nodes) const;
+  std::optional<Nanos> beyond(int nodes, Nanos since = Nanos::min()) const;
+  // The same for the key whose first operation is `first`. For a target file, only later losses can reach it.
+  std::optional<Nanos> end_of_key(const Operation& first, int nodes) const;
+  // The losses that excuse `write`, as in "n1 at 1.300 s, n2 at 4.100 s".
+  std::string describe(const Operation& write) const;
   // The operations of one key, without the reads that ended after lost disks may have taken a write of it.
   std::vector<const Operation*> while_kept(const KeyOperations& key) const;
 
@@ -46,6 +59,9 @@ class LostDisks {
   static constexpr const char* kExcusedWrites = "acknowledged writes that nodes may have lost with their data";
   static constexpr const char* kExcusedKeys = "keys on which nodes may differ since they lost their data";
   static constexpr const char* kLateOperations = "operations after too many nodes had lost their data";
+  // For Result::doubt().
+  static constexpr const char* kAdvice =
+      "choose faults that the store is declared to survive (--nemesis, --kill), or raise --time-limit";
 
  private:
   int replicas_ = 0;

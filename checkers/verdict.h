@@ -50,6 +50,13 @@ struct Witness {
   std::vector<Dependency> cycle = {};  // empty unless the anomaly is a dependency cycle
 };
 
+// Anomalies of one kind that the store's declaration allows, because the history has a cause for each of them.
+struct Exemption {
+  int64_t count = 0;
+  int64_t assumed = 0;  // those whose cause is possible, but cannot be seen from outside
+  Witness witness;      // one of them, with its cause
+};
+
 struct Result {
   std::string checker;
   Verdict verdict = Verdict::kUnknown;
@@ -61,10 +68,12 @@ struct Result {
   Value details;                        // figures for results.json: latencies, counts, times
   Evidence examined = {};               // what could have been a violation
   std::vector<Evidence> left_out = {};  // what was excused or not tested; it is shown beside the verdict
+  std::vector<Exemption> exemptions = {};
+  std::string advice = {};  // if the verdict is unknown: what the user can change to get one
 
   // Sets the verdict by verdict_of(). What the store has not `promised` is reported instead of valid.
   void conclude(Evidence what_was_examined, bool promised = true);
-  void doubt();                                     // makes the verdict unknown, unless there is a violation
+  void doubt(std::string what_to_change = "");      // makes the verdict unknown, unless there is a violation
   void leave_out(std::string what, int64_t count);  // adds to `left_out`, unless `count` is 0
 };
 
@@ -101,6 +110,11 @@ std::vector<std::string> differing_keys(const History& history, const std::vecto
 
 // What the results have left out, each once, as in "writes that lost disks may have taken: 12".
 std::vector<std::string> not_tested(const Judgement& judgement);
+
+// One line for each kind of exempted anomaly, with its count and one witness.
+std::vector<std::string> allowed(const Judgement& judgement);
+// If the verdict is unknown: the advice of the unknown results, each once.
+std::vector<std::string> advice(const Judgement& judgement);
 
 // Returns the content of results.json.
 Value to_value(const Judgement& judgement);

@@ -256,6 +256,8 @@ void take_aim(FaultEvent& event, std::string_view placeholder, const std::string
 bool changes_members(Id action) { return info(action).operands == Operands::kMembers; }
 bool kills(Id action) { return info(action).effect == Effect::kDown || action == Id::kKillAckers; }
 
+bool loses_unsynced(Id action) { return action == Id::kCutPower || action == Id::kTearDisk; }
+
 bool wipes(Id action) {
   const Effect effect = info(action).effect;
   return effect == Effect::kDiskLost || effect == Effect::kStorageLost || effect == Effect::kRemoved;

@@ -58,7 +58,7 @@ Result check_answers(const CheckerInput& input) {
     for (const auto& [what, times] : record->fields["unjudged"].map()) result.leave_out(what, times.integer());
     if (!record->fields["doubt"].is_string()) continue;
     result.summary += "; " + record->fields["doubt"].string();
-    result.doubt();
+    result.doubt("make the node answer each request with the type and the fields that its workload defines");
   }
   return result;
 }

@@ -297,6 +297,7 @@ Result check_availability(const CheckerInput& input) {
   if (result.verdict == Verdict::kInvalid && !history.withheld.empty()) {
     result.summary += "; but " + history.withheld + kNotSimulated;
     result.verdict = Verdict::kUnknown;
+    result.advice = kAdviceForNotSimulated;
     result.violations = 0;
     result.witnesses.clear();
   }

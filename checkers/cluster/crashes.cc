@@ -50,7 +50,7 @@ Result check_crashes(const CheckerInput& input) {
       if (over_limit == nullptr) over_limit = &exit;
       continue;
     }
-    const bool excused = !breaks_rule(exit) && is_explained_by_disk(exit, input.operations.faults());
+    const bool excused = !breaks_rule(exit) && is_explained_by_disk(exit, input);
     const bool disk = excused || (!history.test.guarantees && exit.signal == 0 && exit.code == kDiskFailed);
     killed += exit.expected && !breaks_rule(exit);
     failed_disks += (!exit.expected && disk) || (excused && !exit.report.empty());
@@ -78,7 +78,7 @@ Result check_crashes(const CheckerInput& input) {
   // The harness killed a node for exceeding a resource limit. The limit may be too low even for a correct store, so the
   // verdict is unknown, not invalid.
   if (over_limit != nullptr) {
-    result.doubt();
+    result.doubt("raise the limit that the node exceeded, such as --memory-mb or memory_mb in the target file");
     result.summary += fmt::format("; the harness ended {} at {}: {}", over_limit->node, seconds(over_limit->time),
                                   over_limit->report.substr(kPassedLimit.size()));
   }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <chrono>
 
+#include "checkers/common/effects.h"
+
 namespace checkers {
 namespace {
 
@@ -16,13 +18,18 @@ bool names_node(const Event& fault, const std::string& node) {
 
 }  // namespace
 
-bool is_explained_by_disk(const NodeExit& exit, const std::vector<const Event*>& faults) {
+bool is_explained_by_disk(const NodeExit& exit, const CheckerInput& input) {
   // A node and its storage server (named NODE-storage) share one disk.
   const std::string node = exit.node.substr(0, exit.node.rfind("-storage"));
+  if (!input.promises.guarantees.survives_power_loss) {
+    for (const auto& [time, victim] : power_cuts_in(input.operations.faults())) {
+      if (victim == node && time < exit.time && !exit.expected) return true;
+    }
+  }
   bool failing = false, damaged = false;
   // The number of disk faults that were requested but not yet confirmed. Confirmation can be slow on a busy machine.
   int commanded = 0;
-  for (const Event* fault : faults) {
+  for (const Event* fault : input.operations.faults()) {
     if (fault->time > exit.time) break;
     if (!names_node(*fault, node)) continue;
     if (damaged && fault->f == "restart") return true;

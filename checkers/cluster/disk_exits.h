@@ -2,14 +2,12 @@
 // fails, is full or is damaged.
 #pragma once
 
-#include <vector>
-
-#include "checkers/history.h"
+#include "checkers/input.h"
 
 namespace checkers {
 
 // True if the node's disk was failing or full at the exit or shortly before, or if it was ever restarted on
-// damaged files. `faults` are the events of the nemesis, in order.
-bool is_explained_by_disk(const NodeExit& exit, const std::vector<const Event*>& faults);
+// damaged files. That includes those after a power cut that the store does not promise to survive.
+bool is_explained_by_disk(const NodeExit& exit, const CheckerInput& input);
 
 }  // namespace checkers

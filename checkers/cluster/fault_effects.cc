@@ -193,8 +193,10 @@ Result check_fault_effects(const CheckerInput& input) {
   for (const Event* record : input.operations.faults()) {
     if (!is_failed_change(input.history.test, *record)) continue;
     result.summary += fmt::format("; a {} failed, and the changes that waited for it were given up", record->f);
-    result.doubt();
+    result.doubt(kAdviceForFailedChange);
   }
+  if (result.verdict == Verdict::kUnknown)
+    result.doubt("choose a --nemesis that can affect this store, or raise --time-limit or --rate");
   const bool disks_were_used = std::ranges::any_of(
       effects.totals, [](const auto& total) { return total.first->field == kDisturbedWrites && total.second > 0; });
   List idle;

@@ -71,7 +71,7 @@ Result check_messages(const CheckerInput& input) {
     if (most.is_null()) continue;
     const bool exceeded = !limit.figure.is_null() && limit.figure.number() > most.number();
     if (limit.figure.is_null() || (exceeded && input.history.lateness > kTooLateToMeasure)) {
-      result.verdict = Verdict::kUnknown;
+      result.doubt(exceeded ? kAdviceForBusyMachine : "");
       result.summary += fmt::format("; the {} could not be measured", limit.words);
       if (exceeded)
         result.summary += " on a machine so busy that messages were " + duration(input.history.lateness) + " late";

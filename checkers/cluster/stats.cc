@@ -86,7 +86,8 @@ Result check_stats(const CheckerInput& input) {
   if (input.history.test.has(kNoFinalReads) && by_f.contains("txn"))
     result.leave_out("whether commits last, as there are no final reads; commits", by_f["txn"].ok);
   if (ok > 0) result.summary += never;
-  if (!never.empty() && !input.history.test.workload.empty()) result.verdict = Verdict::kUnknown;
+  if (!never.empty() && !input.history.test.workload.empty())
+    result.doubt("see in the report why one kind of operation never succeeded; if it was rare, raise --time-limit");
   findings.move_into(result);
   return result;
 }

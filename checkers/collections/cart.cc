@@ -12,6 +12,7 @@
 
 #include "checkers/collections/cart_history.h"
 #include "checkers/collections/checks.h"
+#include "checkers/collections/merges.h"
 #include "checkers/common/seen_too_early.h"
 #include "checkers/explain.h"
 #include "checkers/input.h"
@@ -25,7 +26,9 @@ class CartChecker {
   CartChecker(const CheckerInput& input, std::string name)
       : input_(input),
         collection_(collection_of(input.history.test)),
-        result_(result_of(std::move(name), input.promises.lost_additions.text)) {}
+        result_(result_of(std::move(name), input.promises.lost_additions.text)),
+        lag_(input),
+        merges_(input, lag_) {}
 
   Result check();
 
@@ -34,9 +37,9 @@ class CartChecker {
   void check_contents(const CartHistory& cart, const Operation& read);
   void check_finals(const CartHistory& cart);
   void check_lost(const CartHistory& cart, const Addition& addition);
-  void check_emptied(const CartHistory& cart);
   void check_returned(const Addition& addition);
   void check_removed_members(const KeyOperations& key);
+  std::optional<Cause> why_left_behind(const Operation& write, const Operation& read) const;
   std::string expected_of(std::string_view merge) const;
   void name(List& list, const Addition& addition) const;
   void summarize();
@@ -48,7 +51,10 @@ class CartChecker {
   const CheckerInput& input_;
   const Collection collection_;
   Result result_;
+  const Lag lag_;
+  Merges merges_;
   Findings violations_;
+  Exemptions exemptions_;
   // Violations that no way of merging conflicts allows: invented or doubled items, wrong quantities.
   Findings dishonest_;
   int64_t reads_ = 0, final_reads_ = 0, acknowledged_ = 0, judged_ = 0, removals_ = 0, lost_ = 0, returned_ = 0;
@@ -56,16 +62,7 @@ class CartChecker {
   bool any_shown_ = false;  // by any read
   // The first few additions that were lost, and the first few that reappeared after their removal.
   List lost_names_, returned_names_;
-  struct FinalRead {
-    const Operation* read = nullptr;
-    std::unordered_set<std::string_view> tags, items;
-
-    bool shows(const Addition& addition, Collection collection) const {
-      return tags.count(addition.tag) > 0 ||
-             ((collection == Collection::kSet || tags.empty()) && items.count(addition.item) > 0);
-    }
-  };
-  std::vector<FinalRead> finals_;  // the final reads of the current cart
+  std::vector<ShownCart> finals_;  // the final reads of the current cart
   // A cache entry for one item's map of tags (ids of additions) that is_in_order() has found correct. The cache is
   // keyed by the Map's address, because reads that show the same tags share one Map object.
   struct Shown {
@@ -178,30 +175,38 @@ void CartChecker::check_contents(const CartHistory& cart, const Operation& read)
   }
 }
 
+// Where nothing repairs replicas, one that missed a write may stay behind until the end.
+std::optional<Cause> CartChecker::why_left_behind(const Operation& write, const Operation& read) const {
+  return input_.promises.finals_complete ? std::nullopt : lag_.behind(write, read);
+}
+
 void CartChecker::check_lost(const CartHistory& cart, const Addition& addition) {
   const Operation& add = *addition.operation;
   if (!add.ok() || addition.may_be_hidden()) return;
-  const Operation* missed = nullptr;
+  const ShownCart* missed = nullptr;
   std::vector<std::string> without;
   bool judged = false;
-  for (const FinalRead& final : finals_) {
-    if (input_.lost_disks.excuse(add, final.read->end())) continue;
+  for (const ShownCart& final : finals_) {
+    if (input_.lost_disks.excuse(add, final.read().end())) continue;
     judged = true;
-    if (final.shows(addition, collection_)) continue;
-    if (missed == nullptr) missed = final.read;
-    without.push_back(final.read->node());
+    if (final.shows(addition)) continue;
+    if (missed == nullptr) missed = &final;
+    without.push_back(final.read().node());
   }
   ++(judged ? judged_ : excused_);
   if (missed == nullptr) return;
+  const Operation& read = missed->read();
+  std::optional<Cause> cause = merges_.why_lost(add, *missed);
+  if (!cause) cause = why_left_behind(add, read);
   // Do not report an addition that only some final reads miss if the harness was short of CPU time. The harness may
   // then have read from a node before that node had caught up.
-  if (without.size() < finals_.size() && input_.starved()) {
+  if (!cause && without.size() < finals_.size() && input_.starved()) {
     ++in_doubt_;
     return;
   }
   ++lost_;
   name(lost_names_, addition);
-  if (input_.promises.lost_additions.status != Promise::Status::kPromised) return;
+  if (cause) return exemptions_.add("lost addition", add, read, *cause);
   violations_.add([&] {
     const std::string everywhere = without.size() == finals_.size()
                                        ? "neither B nor any other final read shows it"
@@ -210,56 +215,40 @@ void CartChecker::check_lost(const CartHistory& cart, const Addition& addition) 
         cart.removals_of(addition.item) == 0
             ? fmt::format("no removal of {} can have taken effect", addition.item)
             : fmt::format("no removal of {} named {} or could have hidden it", addition.item, addition.tag);
-    return make_witness("lost addition", {&add, missed},
-                        fmt::format("Let A = {}, B = {}. Then A happened before B, because {}, and {}; yet {}.{}",
-                                    describe_with_end(add), describe_with_end(*missed), before("A", add, "B", *missed),
-                                    hidden, everywhere, where_held(input_.history, add.key(), addition.tag)));
-  });
-}
-
-// Whichever version wins under last-write-wins, somebody wrote it. If nobody removed anything, it is not empty.
-void CartChecker::check_emptied(const CartHistory& cart) {
-  const std::vector<Addition>& all = cart.additions();
-  const auto kept = std::ranges::find_if(all, [](const Addition& each) { return each.operation->ok(); });
-  if (kept == all.end() || finals_.empty() || cart.has_removals() ||
-      std::ranges::any_of(finals_, [](const FinalRead& final) { return !final.items.empty(); }))
-    return;
-  const Operation &add = *kept->operation, &read = *finals_.front().read;
-  if (input_.lost_disks.excuse(*all.front().operation, read.end())) return;
-  violations_.add([&] {
     return make_witness(
         "lost addition", {&add, &read},
-        fmt::format("Let A = {}, B = {}. Nobody removed anything from this key, so each of its versions holds an "
-                    "addition, whichever write wins; yet B and all other final reads show nothing.",
-                    describe_with_end(add), describe_with_end(read)));
+        fmt::format("Let A = {}, B = {}. Then A happened before B, because {}, and {}; yet {}.{}{}",
+                    describe_with_end(add), describe_with_end(read), before("A", add, "B", read), hidden, everywhere,
+                    merges_.no_cause_of_loss("A"), where_held(input_.history, add.key(), addition.tag)));
   });
 }
 
 void CartChecker::check_returned(const Addition& addition) {
-  const Operation* removal = addition.removed_by;
-  if (removal == nullptr) return;
-  for (const FinalRead& final : finals_) {
-    if (final.tags.count(addition.tag) == 0 || input_.lost_disks.excuse(*removal, final.read->end())) continue;
-    ++returned_;
-    name(returned_names_, addition);
-    if (input_.promises.returned_items.status != Promise::Status::kPromised) return;
-    const Operation& shows = *final.read;
-    violations_.add([&] {
-      return make_witness(
-          "returned item", {addition.operation, removal, &shows},
-          fmt::format("Let A = {}, B = {}, C = {}. B named A's tag {} as removed, and B happened before C, because {}; "
-                      "yet C shows {}.",
-                      describe_with_end(*addition.operation), describe_with_end(*removal), describe_with_end(shows),
-                      addition.tag, before("B", *removal, "C", shows), addition.tag));
-    });
-    return;
-  }
+  if (addition.removed_by == nullptr) return;
+  const Operation &add = *addition.operation, &removal = *addition.removed_by;
+  const auto shown = std::ranges::find_if(finals_, [&](const ShownCart& final) {
+    return final.has_tag(addition.tag) && !input_.lost_disks.excuse(removal, final.read().end());
+  });
+  if (shown == finals_.end()) return;
+  const Operation& read = shown->read();
+  ++returned_;
+  name(returned_names_, addition);
+  std::optional<Cause> cause = merges_.why_returned(add, removal, *shown);
+  if (!cause) cause = why_left_behind(removal, read);
+  if (cause) return exemptions_.add("returned item", removal, read, *cause);
+  violations_.add([&] {
+    return make_witness(
+        "returned item", {&add, &removal, &read},
+        fmt::format("Let A = {}, B = {}, C = {}. B named A's tag {} as removed, and B happened before C, because {}; "
+                    "yet C shows {}.{}",
+                    describe_with_end(add), describe_with_end(removal), describe_with_end(read), addition.tag,
+                    before("B", removal, "C", read), addition.tag, merges_.no_cause_of_return("B")));
+  });
 }
 
-// Checks that removed members stay removed, for a store that does not report which additions a removal deleted. A
-// removal is checked only if it must have seen every addition of its member. That requires:
-// - All those additions were acknowledged before the removal began.
-// - With sloppy quorums, they were also sent to the same node as the removal.
+// Checks that removed members stay removed, for a store that does not report which additions a removal deleted. It
+// takes the last removal that began after all additions of its member were acknowledged. That removal has found them,
+// unless its replica can have been behind. A node that holds every key is never behind what it has acknowledged itself.
 void CartChecker::check_removed_members(const KeyOperations& key) {
   struct Member {
     std::vector<const Operation*> additions;  // the additions that may have taken effect
@@ -274,27 +263,34 @@ void CartChecker::check_removed_members(const KeyOperations& key) {
   for (const auto& entry : members) {
     const Member& member = entry.second;
     const auto removal = std::find_if(member.removals.rbegin(), member.removals.rend(), [&](const Operation* remove) {
-      return std::all_of(member.additions.begin(), member.additions.end(), [&](const Operation* add) {
-        return add->returned < remove->invoked && (input_.promises.strict || add->node() == remove->node());
+      return std::ranges::all_of(member.additions, [&](const Operation* add) {
+        return add->returned < remove->invoked &&
+               (input_.promises.strict || lag_.share_a_replica(*add, *remove) || !lag_.behind(*add, *remove));
       });
     });
     if (member.additions.empty() || removal == member.removals.rend()) continue;
-    const auto shows = std::find_if(finals_.begin(), finals_.end(), [&](const FinalRead& final) {
-      return final.items.contains(entry.first) && (*removal)->returned < final.read->invoked &&
-             !input_.lost_disks.excuse(*member.additions.front(), final.read->end());
+    const auto shown = std::ranges::find_if(finals_, [&](const ShownCart& final) {
+      return final.has_item(entry.first) && (*removal)->returned < final.read().invoked &&
+             !input_.lost_disks.excuse(*member.additions.front(), final.read().end());
     });
-    if (shows == finals_.end()) continue;
+    if (shown == finals_.end()) continue;
     ++returned_;
-    if (input_.promises.returned_items.status != Promise::Status::kPromised) continue;
+    const Operation &add = *member.additions.back(), &remove = **removal, &read = shown->read();
+    std::optional<Cause> cause = merges_.why_returned(add, remove, *shown);
+    if (!cause) cause = why_left_behind(remove, read);
+    if (cause) {
+      exemptions_.add("returned item", remove, read, *cause);
+      continue;
+    }
     violations_.add([&] {
-      const Operation &add = *member.additions.back(), &remove = **removal, &read = *shows->read;
+      const bool by_same_node = !input_.promises.strict && lag_.behind(add, remove);
       return make_witness(
           "lost removal", {&add, &remove, &read},
           fmt::format("Let A = {}, B = {}, C = {}. A is the last addition of {}, and all were acknowledged before B "
-                      "began{}. Then B happened before C, because {}; yet C shows {}.",
+                      "began{}. Then B happened before C, because {}; yet C shows {}.{}",
                       describe_with_end(add), describe_with_end(remove), describe_with_end(read), entry.first,
-                      input_.promises.strict ? "" : ", by B's node " + remove.node(), before("B", remove, "C", read),
-                      entry.first));
+                      by_same_node ? ", by B's node " + remove.node() : "", before("B", remove, "C", read), entry.first,
+                      merges_.no_cause_of_return("B")));
     });
   }
 }
@@ -302,13 +298,7 @@ void CartChecker::check_removed_members(const KeyOperations& key) {
 void CartChecker::check_finals(const CartHistory& cart) {
   finals_.clear();
   for (const Operation* read : cart.reads()) {
-    if (!read->final()) continue;
-    FinalRead& final = finals_.emplace_back();
-    final.read = read;
-    for (const Value& entry : read->result().list()) {
-      final.items.insert(item_of(entry).string());
-      for_each_tag(entry, [&final](std::string_view tag, int64_t /*quantity*/) { final.tags.insert(tag); });
-    }
+    if (read->final()) finals_.emplace_back(*read, collection_);
   }
   final_reads_ += static_cast<int64_t>(finals_.size());
   for (const Addition& addition : cart.additions()) {
@@ -331,8 +321,8 @@ Result CartChecker::check() {
     }
     reads_ += static_cast<int64_t>(cart.reads().size());
     removals_ += cart.acknowledged_removals();
+    merges_.turn_to(key, cart);
     check_finals(cart);
-    if (input_.promises.guarantees.merge == "last-write-wins") check_emptied(cart);
     if (collection_ == Collection::kSet && input_.promises.opaque()) check_removed_members(key);
   }
   summarize();
@@ -386,14 +376,14 @@ void CartChecker::summarize() {
   result_.conclude({"additions that had to be there at the end", judged_}, lost_judged);
   result_.leave_out(LostDisks::kExcusedWrites, excused_);
   result_.leave_out(kBehindWhileStarved, in_doubt_);
-  if (in_doubt_ > 0 && lost_judged) result_.doubt();
+  if (in_doubt_ > 0) result_.doubt();
   if (final_reads_ == 0) {
     result_.summary = "no final read succeeded";
   } else if (judged_ == 0) {
     result_.summary = "no acknowledged addition had to be there at the end";
   } else {
     result_.summary = lost_of(lost_, judged_, "addition");
-    if (!lost_judged) {
+    if (!lost_judged && violations_.count() == 0) {
       result_.summary += fmt::format(" ({}, expected with {}){}", percent(lost_, judged_),
                                      expected_of("last-write-wins"), example(lost_names_));
     }
@@ -403,12 +393,16 @@ void CartChecker::summarize() {
     result_.summary += "; no read showed anything, so the store may keep nothing";
   }
   if (returned_ > 0 || !returned_judged) {
-    result_.summary += fmt::format(
-        "; {} came back{}", count(returned_, "removed addition"),
-        returned_judged ? "" : fmt::format(" (expected with {}){}", expected_of("union"), example(returned_names_)));
+    result_.summary +=
+        fmt::format("; {} came back{}", count(returned_, "removed addition"),
+                    returned_judged || violations_.count() > 0
+                        ? ""
+                        : fmt::format(" (expected with {}){}", expected_of("union"), example(returned_names_)));
   }
-  if (!lost_judged && !returned_judged && violations_.count() > 0)
-    result_.summary += fmt::format("; {} that no merge can have emptied", count(violations_.count(), "key"));
+  if (!returned_judged && violations_.count() > 0)
+    result_.summary +=
+        fmt::format("; {} of these cannot be explained by {}", violations_.count(), expected_of("union"));
+  exemptions_.move_into(result_);
   if (dishonest_.count() > 0)
     result_.summary += fmt::format("; {} {} from nowhere, doubled or of wrong quantity", dishonest_.count(),
                                    dishonest_.count() == 1 ? "entry" : "entries");

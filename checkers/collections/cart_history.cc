@@ -6,6 +6,14 @@
 
 namespace checkers {
 
+ShownCart::ShownCart(const Operation& read, Collection collection) : read_(&read) {
+  for (const Value& entry : read.result().list()) {
+    items_.insert(item_of(entry).string());
+    for_each_tag(entry, [this](std::string_view tag, int64_t /*quantity*/) { tags_.insert(tag); });
+  }
+  by_item_ = collection == Collection::kSet || tags_.empty();
+}
+
 CartHistory::CartHistory(const KeyOperations& key, Collection collection) : collection_(collection) {
   std::vector<const Operation*> removals;
   for (size_t i = 0; i < key.operations.size(); ++i) {

@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <unordered_set>
 #include <utility>
 #include <vector>
 
@@ -26,6 +27,23 @@ struct Addition {
   bool may_be_hidden() const { return hidden_from != kNever; }
 };
 
+// The tags and items of one answered read.
+class ShownCart {
+ public:
+  ShownCart(const Operation& read, Collection collection);
+
+  const Operation& read() const { return *read_; }
+  bool has_tag(std::string_view tag) const { return tags_.contains(tag); }
+  bool has_item(std::string_view item) const { return items_.contains(item); }
+  // In a set, and in a cart without tags, the item stands for all its additions.
+  bool shows(const Addition& addition) const { return has_tag(addition.tag) || (by_item_ && has_item(addition.item)); }
+
+ private:
+  const Operation* read_;
+  std::unordered_set<std::string_view> tags_, items_;
+  bool by_item_ = false;
+};
+
 class CartHistory {
  public:
   CartHistory(const KeyOperations& key, Collection collection);
@@ -43,7 +61,6 @@ class CartHistory {
   // addition of the item: the other removal may already have deleted an addition on some replicas.
   bool beside_another(const Operation& removal) const;
   int64_t acknowledged_removals() const { return acknowledged_removals_; }
-  bool has_removals() const { return !removals_.empty(); }  // that may have taken effect
   int64_t removals_of(std::string_view item) const;  // The number of removals of `item` that may have taken effect.
 
   const Addition* find(std::string_view tag) const;

@@ -11,6 +11,7 @@
 #include <unordered_set>
 
 #include "checkers/collections/log_offsets.h"
+#include "checkers/common/lag.h"
 #include "checkers/input.h"
 
 namespace checkers {
@@ -30,6 +31,7 @@ constexpr LogWords kLogWords = {.record = "record",
 // anomalies. For example, the next append may reuse the offset of a lost record.
 struct LogTally {
   Findings losses, contradictions;
+  Exemptions exemptions;
   std::map<std::string_view, int64_t> anomalies;  // how often each contradiction was found
   int64_t acknowledged = 0;
   int64_t judged = 0;         // records that a final read had to show
@@ -67,8 +69,9 @@ struct JudgedPart : LogHistory {
 
 class WholeLogJudge {
  public:
-  WholeLogJudge(const CheckerInput& input, const KeyOperations& of_key, LogTally& tally)
+  WholeLogJudge(const CheckerInput& input, const Lag& lag, const KeyOperations& of_key, LogTally& tally)
       : input_(input),
+        lag_(lag),
         linearizable_(input.promises.guarantees.linearizable()),
         key_(of_key.key),
         log_(of_key, input.lost_disks),
@@ -160,8 +163,13 @@ class WholeLogJudge {
       if (known.by->returned > reader.invoked) return;
       if (shown.contains(known.append->record) || gone_.contains(known.append->record)) continue;
       ++tally_.stale_reads;
-      if (linearizable_) tally_.contradictions.add([&] { return miss_witness("stale read", known, reader, ""); });
-      return;
+      // Only a linearizable store promises to show again what it has not acknowledged.
+      const Operation& append = *known.append->operation;
+      if (!linearizable_ && append.returned > reader.invoked) return;
+      if (const std::optional<Cause> cause = linearizable_ ? std::nullopt : lag_.behind(append, reader))
+        return tally_.exemptions.add("stale read", append, reader, *cause);
+      const char* more = linearizable_ ? "" : ". No replica can have been behind for so long";
+      return tally_.contradictions.add([&] { return miss_witness("stale read", known, reader, more); });
     }
   }
 
@@ -211,6 +219,7 @@ class WholeLogJudge {
   }
 
   const CheckerInput& input_;
+  const Lag& lag_;
   const bool linearizable_;
   const std::string key_;
   const JudgedPart log_;
@@ -249,16 +258,17 @@ std::vector<Promise> log_promises(const Guarantees& guarantees, const std::strin
           {"log", linearizable ? Status::kPromised : Status::kExpected,
            linearizable
                ? "reads and appends come after all records that were acknowledged or read before they began" + limit
-               : "stale reads are counted: a node may be behind until the faults are over"}};
+               : "stale reads are counted: a replica may be behind until it has had its time to settle"}};
 }
 
 Result check_log(const CheckerInput& input) {
   Result result = result_of("log", std::string(kLogPromise));
   LogTally tally;
+  const Lag lag(input);
   ProgressMeter progress(input.options, "log", input.operations.by_key().size());
   for (const KeyOperations& of_key : input.operations.by_key()) {
     if (!progress.advance()) break;
-    WholeLogJudge(input, of_key, tally).judge();
+    WholeLogJudge(input, lag, of_key, tally).judge();
   }
   result.evidence = {{"records that must be there at the end", tally.judged},
                      {"reads after a record was known", tally.reads}};
@@ -271,7 +281,9 @@ Result check_log(const CheckerInput& input) {
   result.conclude({"records that had to be there at the end", tally.judged});
   result.leave_out("logs that nodes may have lost with their data", tally.excused_logs);
   result.leave_out("records of unknown outcome that only some final reads show", tally.late);
-  if (tally.unread_logs > 0 || tally.late > 0 || in_doubt) result.doubt();
+  if (tally.late > 0) result.doubt("give late appends more time with --convergence-limit");
+  if (tally.unread_logs > 0 || in_doubt) result.doubt();
+  tally.exemptions.move_into(result);
   tally.losses.move_into(result);
   tally.contradictions.move_into(result);
   return result;

@@ -245,7 +245,8 @@ void Queues::summarize() {
   if (input_.promises.guarantees.linearizable())
     result_.leave_out("whether queues are linearizable; elements", put_in_);
   result_.leave_out("missing elements whose node was not emptied", unreached_);
-  if (total_ && unreached_ > 0) result_.doubt();
+  if (total_ && unreached_ > 0)
+    result_.doubt("let every node answer the final dequeues; see their errors in the report");
   const bool imported = input_.history.test.workload.empty();
   if (total_ && emptied_ == 0 && !input_.operations.all().empty())
     result_.verdict = imported ? Verdict::kReported : Verdict::kUnknown;

@@ -348,7 +348,7 @@ void GrowingSets::summarize() {
   result_.conclude({"elements that reads had to show", stable_ + lost_ + removed_judged_});
   result_.leave_out("reads after too many nodes had lost their data", late_reads_);
   result_.leave_out("members whose search ran out of budget", undecided_);
-  if (undecided_ > 0) result_.doubt();
+  if (undecided_ > 0) result_.doubt(kAdviceForBudget);
   findings_.move_into(result_);
   result_.summary =
       all_reads_ == 0 ? "no read succeeded"

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <set>
 #include <string>
 
 namespace checkers {
@@ -81,6 +82,21 @@ std::string_view to_string(Effect effect) {
 Effect effect_of(const Event& event) {
   const Value& told = event.fields["effect"];
   return told.is_string() ? find(kNames, told.string()) : find(kFaults, event.f);
+}
+
+std::vector<std::pair<Nanos, std::string>> power_cuts_in(const std::vector<const Event*>& faults) {
+  std::vector<std::pair<Nanos, std::string>> cuts;
+  std::set<std::string> tearing;
+  for (const Event* fault : faults) {
+    for (const Value& name : fault->value["nodes"].list()) {
+      const std::string& node = name.string();
+      if (fault->f == "tear-disk") tearing.insert(node);
+      if (fault->f == "good-disk" && fault->fields["done"].boolean()) tearing.erase(node);
+      if (fault->f == "cut-power" || (effect_of(*fault) == Effect::kDown && tearing.contains(node)))
+        cuts.emplace_back(fault->time, node);
+    }
+  }
+  return cuts;
 }
 
 bool expects(const TestInfo& test, Effect effect) {

@@ -2,7 +2,10 @@
 // and never at its name, so a new fault needs no change in any checker.
 #pragma once
 
+#include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "checkers/history.h"
 
@@ -40,6 +43,10 @@ std::string_view to_string(Effect effect);
 // The effect of a nemesis record. Older histories and Jepsen's histories lack the field `effect`; then the effect is
 // derived from the fault's name.
 Effect effect_of(const Event& event);
+
+// When which node went down together with what it had not synced: by a power cut, or by a kill while its disk tore
+// writes.
+std::vector<std::pair<Nanos, std::string>> power_cuts_in(const std::vector<const Event*>& faults);
 
 // True if the run's faults can have `effect`. Older histories list no effects in their settings; the effects are then
 // derived from the names of the nemeses.

@@ -1,9 +1,12 @@
+#include <fmt/format.h>
+
 #include <algorithm>
-#include <cmath>
+#include <iterator>
 #include <map>
 #include <set>
 
 #include "checkers/common/effects.h"
+#include "checkers/explain.h"
 #include "checkers/input.h"
 
 namespace checkers {
@@ -84,6 +87,8 @@ LostDisks::LostDisks(const History& history, const std::vector<const Event*>& fa
     ends[exit.node].push_back(exit.time);
     if (kill_loses_disk) losses_.emplace_back(exit.time, exit.node);
   }
+  if (history.test.guarantees && !history.test.guarantees->survives_power_loss)
+    std::ranges::copy(power_cuts_in(faults), std::back_inserter(losses_));
   std::map<std::string, NodeFaults> faults_of;
   std::vector<std::pair<Nanos, std::string>> emptied;  // (time, node) for each storage server that lost its data
   for (const Event* fault : faults) {
@@ -113,9 +118,10 @@ LostDisks::LostDisks(const History& history, const std::vector<const Event*>& fa
   std::sort(losses_.begin(), losses_.end());
 }
 
-std::optional<Nanos> LostDisks::beyond(int nodes) const {
+std::optional<Nanos> LostDisks::beyond(int nodes, Nanos since) const {
   std::set<std::string_view> lost;
   for (const auto& [time, node] : losses_) {
+    if (time < since) continue;
     lost.insert(node);
     if (static_cast<int>(lost.size()) > nodes) return time;
   }
@@ -146,27 +152,26 @@ bool LostDisks::excuse(const Operation& write, Nanos until) const {
   return !spare_ && (anywhere ? count(lost) : lost_acks) >= write.w;
 }
 
+std::optional<Nanos> LostDisks::end_of_key(const Operation& first, int nodes) const {
+  return beyond(nodes, of_target_file_ ? first.start() : Nanos::min());
+}
+
+std::string LostDisks::describe(const Operation& write) const {
+  std::vector<std::string> words;
+  std::set<std::string_view> named;
+  for (const auto& [time, node] : losses_) {
+    if (time < write.start() || !named.insert(node).second) continue;
+    words.push_back(fmt::format("{} at {}", node, seconds(time)));
+    if (excuse(write, time)) break;
+  }
+  return join(words);
+}
+
 std::vector<const Operation*> LostDisks::while_kept(const KeyOperations& key) const {
   std::vector<const Operation*> kept(key.operations.begin(), key.operations.end());
   std::erase_if(
       kept, [&](const Operation* each) { return each->f() == "read" && excuse(*key.operations.front(), each->end()); });
   return kept;
-}
-
-bool CheckerInput::clocks_may_swap(const Operation& earlier, const Operation& later) const {
-  if (!history.test.guarantees) return expects(history.test, Effect::kClockOff);
-  // The errors of all faults so far are added up, because a hybrid clock passes an error on, and keeps it.
-  using Time = std::chrono::duration<double, std::milli>;
-  Time error{0};
-  for (const Event* fault : operations.faults()) {
-    if (fault->index > later.returned) break;
-    if (effect_of(*fault) != Effect::kClockOff || fault->fields["done"].boolean()) continue;
-    const auto size = [fault](const char* field) {
-      return std::abs(static_cast<double>(fault->value[field].integer()));
-    };
-    error += Time(size("milliseconds")) + Time(later.end() - fault->time) * size("millionths") / 1e6;
-  }
-  return error > Time(0) && later.start() - earlier.end() <= error + Time(1);
 }
 
 int64_t CheckerInput::operations_after(std::optional<Nanos> time) const {

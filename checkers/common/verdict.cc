@@ -1,6 +1,10 @@
 #include "checkers/verdict.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+
+#include "checkers/explain.h"
 
 namespace checkers {
 namespace {
@@ -43,6 +47,11 @@ Value to_value(const Result& result) {
   List witnesses;
   for (const Witness& witness : result.witnesses) witnesses.push_back(to_value(witness));
   out.set("witnesses", std::move(witnesses));
+  List exemptions;
+  for (const auto& [number, assumed, witness] : result.exemptions)
+    exemptions.push_back(Map{{"count", number}, {"assumed", assumed}, {"witness", to_value(witness)}});
+  out.set("exemptions", std::move(exemptions));
+  if (!result.advice.empty()) out.set("advice", result.advice);
   out.set("details", result.details);
   return out;
 }
@@ -69,8 +78,10 @@ void Result::conclude(Evidence what_was_examined, bool promised) {
   if (verdict == Verdict::kValid && !promised) verdict = Verdict::kReported;
 }
 
-void Result::doubt() {
-  if (verdict != Verdict::kInvalid) verdict = Verdict::kUnknown;
+void Result::doubt(std::string what_to_change) {
+  if (verdict == Verdict::kInvalid) return;
+  verdict = Verdict::kUnknown;
+  if (advice.empty()) advice = std::move(what_to_change);
 }
 
 void Result::leave_out(std::string what, int64_t count) {
@@ -89,14 +100,42 @@ std::vector<std::string> not_tested(const Judgement& judgement) {
   return lines;
 }
 
+std::vector<std::string> allowed(const Judgement& judgement) {
+  std::vector<std::string> lines;
+  std::vector<std::string_view> kinds;  // two checkers may exempt the same anomalies
+  for (const Result& result : judgement.results) {
+    for (const auto& [number, assumed, witness] : result.exemptions) {
+      if (std::ranges::count(kinds, witness.anomaly) > 0) continue;
+      kinds.push_back(witness.anomaly);
+      const std::string some = assumed > 0 && assumed < number ? fmt::format(" ({} assumed)", assumed) : "";
+      lines.push_back(fmt::format("{}{}{} {}", count(number, witness.anomaly), some,
+                                  number == 1 ? ":" : "; for example,", witness.explanation));
+    }
+  }
+  return lines;
+}
+
+std::vector<std::string> advice(const Judgement& judgement) {
+  std::vector<std::string> lines;
+  if (judgement.verdict != Verdict::kUnknown) return lines;
+  for (const Result& result : judgement.results) {
+    if (!result.advice.empty() && std::ranges::count(lines, result.advice) == 0) lines.push_back(result.advice);
+  }
+  if (lines.empty())
+    lines.emplace_back("name a checker that gives a verdict with --checker, or the kind of data with --model");
+  return lines;
+}
+
 Value to_value(const Judgement& judgement) {
   Value out;
   out.set("verdict", to_string(judgement.verdict));
   List results;
   for (const Result& result : judgement.results) results.push_back(to_value(result));
   out.set("results", std::move(results));
-  const std::vector<std::string> untested = not_tested(judgement);
-  out.set("not_tested", List(untested.begin(), untested.end()));
+  const auto list_of = [](const std::vector<std::string>& lines) { return List(lines.begin(), lines.end()); };
+  out.set("not_tested", list_of(not_tested(judgement)));
+  out.set("allowed", list_of(allowed(judgement)));
+  out.set("advice", list_of(advice(judgement)));
   return out;
 }
 

@@ -13,7 +13,7 @@ constexpr size_t kMostNamed = 3;
 
 // One possible cause of a counter's wrong value, and the operations that may be responsible. If the deltas of some of
 // those operations match the error exactly, only the matching operations are kept.
-struct Cause {
+struct CounterMistake {
   std::string anomaly;
   std::string words;
   std::vector<const Operation*> suspects = {};
@@ -42,10 +42,11 @@ CounterBlame blame(const CounterHistory& counter, const CounterFault& fault) {
   const bool above = fault.off > 0;
   const std::string more = above ? "increment" : "decrement", less = above ? "decrement" : "increment";
   const auto same_way = [above](const Operation& add) { return (add.argument().integer() > 0) == above; };
-  Cause repeated{more + " counted twice", fault.may_repeat ? "one was applied twice"
-                                                           : "one that was sent more than once counted more than once"};
-  Cause failed{"failed " + more + " counted", "one that was reported as failed took effect"};
-  Cause lost{"lost " + less, fmt::format("an acknowledged {} was lost", less)};
+  CounterMistake repeated{more + " counted twice", fault.may_repeat
+                                                       ? "one was applied twice"
+                                                       : "one that was sent more than once counted more than once"};
+  CounterMistake failed{"failed " + more + " counted", "one that was reported as failed took effect"};
+  CounterMistake lost{"lost " + less, fmt::format("an acknowledged {} was lost", less)};
   for (const Operation* add : counter.adds()) {
     if (fault.surplus && same_way(*add) && (fault.may_repeat || add->attempts() > 1) && add->invoked < fault.ended)
       repeated.add(*add, fault.off);
@@ -55,7 +56,7 @@ CounterBlame blame(const CounterHistory& counter, const CounterFault& fault) {
     if (fault.surplus && same_way(*add) && add->invoked < fault.ended) failed.add(*add, fault.off);
   }
   CounterBlame blame;
-  for (const Cause* cause : {&repeated, &failed, &lost}) {
+  for (const CounterMistake* cause : {&repeated, &failed, &lost}) {
     if (cause->suspects.empty()) continue;
     const bool first = blame.words.empty();
     blame.anomaly = first ? cause->anomaly : above ? "sum too high" : "sum too low";

@@ -89,9 +89,13 @@ bool DurabilityTally::is_certain(size_t wrong, size_t reads) {
 
 void DurabilityTally::add_loss(const std::string& key, const Operation& write, const std::string& what_it_did,
                                const std::vector<const Operation*>& missed, size_t reads, const Operation* older) {
-  if (!input.promises.finals_complete || (missed.size() < reads && !input.promises.guarantees.converges)) {
+  // Where nothing repairs replicas, one that missed the write may stay behind until the end.
+  const bool stays_behind =
+      !input.promises.finals_complete || (missed.size() < reads && !input.promises.guarantees.converges);
+  if (stays_behind && lag.is_replicated()) {
     ++lost_as_expected;
-    return;
+    return exemptions.add("lost write", write, *missed.front(),
+                          lag.behind(write, *missed.front()).value_or(Cause{Cause::kAssumedLag}));
   }
   if (!is_certain(missed.size(), reads)) return;
   ++lost;
@@ -152,7 +156,9 @@ std::vector<Promise> durability_promises(const TestInfo& test, const Promises& p
   if (promises.kill_loses_disk && expects(test, Effect::kDown)) {
     rows.push_back({"durability", Status::kNotJudged, "writes that a kill may have taken: nodes keep nothing on disk"});
   } else if (expects(test, Effect::kDiskLost)) {
-    rows.push_back({"durability", Status::kNotJudged, "writes that lost disks may have taken"});
+    rows.push_back({"durability", Status::kNotJudged,
+                    promises.guarantees.survives_power_loss ? "writes that lost disks may have taken"
+                                                            : "writes that a power cut or lost disks may have taken"});
   }
   if (!promises.guarantees.converges) {
     rows.push_back({"durability", Status::kExpected,
@@ -208,6 +214,7 @@ Result check_durability(const CheckerInput& input) {
   }
   if (tally.clocks_may_explain && input.promises.guarantees.order == Guarantees::Order::kEventual)
     result.summary += "; if the store's clocks choose between writes, declare that with --conflicts last-write-wins";
+  tally.exemptions.move_into(result);
   tally.findings.move_into(result);
   return result;
 }

@@ -134,14 +134,27 @@ bool is_cut_short(const History& history) {
          (history.test.guarantees && history.phase_time("main") && !history.phase_time("end"));
 }
 
-// The reason why unanswered keys are not a violation in this run, or an empty string if there is none.
-std::string excuse_for_silence(const CheckerInput& input, Nanos limit) {
-  if (!input.history.withheld.empty()) return input.history.withheld + kNotSimulated;
-  if (input.starved())
-    return fmt::format("the harness was starved: its timers were {} late", duration(input.history.lateness));
+// Why unanswered keys are not a violation in this run.
+struct Excuse {
+  std::string why, advice;
+};
+
+std::optional<Excuse> excuse_for_silence(const CheckerInput& input, Nanos limit) {
+  if (!input.history.withheld.empty()) return Excuse{input.history.withheld + kNotSimulated, kAdviceForNotSimulated};
+  if (input.starved()) {
+    return Excuse{fmt::format("the harness was starved: its timers were {} late", duration(input.history.lateness)),
+                  kAdviceForBusyMachine};
+  }
+  // A node on its own that keeps nothing is as new after a kill. In a cluster, nodes may wait for what others forgot.
+  const auto damages = [](const Event* fault) { return effect_of(*fault) == Effect::kDiskLost; };
+  if (input.promises.kill_loses_disk && members_ever(input.history).size() == 1 &&
+      std::ranges::none_of(input.operations.faults(), damages))
+    return std::nullopt;
   const std::optional<Guarantees>& declared = input.history.test.guarantees;
   const std::optional<Nanos> lost = input.lost_disks.beyond(declared ? declared->survives_lost_disks.value_or(0) : 0);
-  return lost && *lost < limit ? "nodes have lost their data, and may need it to recover" : "";
+  if (!lost || *lost >= limit) return std::nullopt;
+  return Excuse{fmt::format("nodes have lost their data at {}, and may need it to recover", seconds(*lost)),
+                LostDisks::kAdvice};
 }
 
 // Names what the final reads have not reached, although the store has recovered.
@@ -217,7 +230,7 @@ Result check_recovery(const CheckerInput& input) {
   const std::vector<std::string> nodes = members_at_end(input.history);
   const Nanos heal = end_of_faults(input);
   const Nanos limit = input.history.phase_time(kRecoveryLimit).value_or(Nanos::max());
-  const std::string excuse = excuse_for_silence(input, limit);
+  const std::optional<Excuse> excuse = excuse_for_silence(input, limit);
   const int64_t answered =
       std::count_if(keys.begin(), keys.end(), [](const auto& key) { return key.second.answered(); });
   int64_t unanswered = 0;
@@ -228,23 +241,28 @@ Result check_recovery(const CheckerInput& input) {
     ++unanswered;
     if (named.size() < kListed) named.emplace_back(key.first);
     const std::vector<const Operation*> failures = key.second.failures(nodes, limit);
-    if (failures.empty() || !excuse.empty()) continue;
+    if (failures.empty() || excuse) continue;
     findings.add([&] { return unanswered_witness(key.first, key.second, failures, answered > 0, heal); });
   }
 
   result.evidence = {{"keys answered at the end", answered},
                      {"nodes that answered", static_cast<int64_t>(answering.size())}};
+  const auto note_excuse = [&] {
+    if (!excuse) return;
+    result.summary += "; " + excuse->why;
+    result.doubt(excuse->advice);
+  };
   if (unanswered > 0) {
     constexpr size_t kNamed = 5;
     std::vector<std::string> first;
     for (size_t i = 0; i < std::min(kNamed, named.size()); ++i) first.push_back(key_in_words(named[i].string()));
     result.summary = fmt::format("no node answered for {} of {}: {}{}", unanswered, count(answered + unanswered, "key"),
                                  join(first), named.size() > kNamed ? ", …" : "");
-    if (!excuse.empty()) result.summary += "; " + excuse;
+    note_excuse();
   } else if (const Event* probe = refused_write(input)) {
     result.summary = fmt::format("{} answered after the last fault, but no node took a write", count(answered, "key"));
-    if (!excuse.empty()) result.summary += "; " + excuse;
-    if (excuse.empty() && probe->time >= limit) findings.add([&] { return read_only_witness(*probe, heal); });
+    note_excuse();
+    if (!excuse && probe->time >= limit) findings.add([&] { return read_only_witness(*probe, heal); });
   } else if (answered == 0) {
     result.summary = "no final read succeeded";
   } else if (is_cut_short(input.history)) {

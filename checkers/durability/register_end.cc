@@ -4,16 +4,13 @@
 
 #include <algorithm>
 
+#include "checkers/common/lag.h"
 #include "checkers/durability/tally.h"
 
 namespace checkers {
 namespace {
 
 using Access = KeyEnd::Access;
-
-// Last-write-wins timestamps are often in milliseconds. So two nodes may give the same timestamp to writes that are at
-// most kClockTick apart. For an eventually consistent store, such writes count as concurrent.
-constexpr Nanos kClockTick = std::chrono::milliseconds(1);
 
 // The value that a read shows, or null for the initial value. Runs record a register's read as a list of siblings.
 const Value* value_shown(const Access& read) {
@@ -31,8 +28,8 @@ bool must_replace(const Access& last, const Access& write, const Operation& read
   // - It need not be durable, for example because too many disks were lost.
   if (earlier.attempts() > 1 || !tally.must_last(earlier, read)) return false;
   const Promises& promises = tally.input.promises;
-  const bool same_time = (promises.by_clock || (promises.foreign && !promises.strict)) &&
-                         later.node() != earlier.node() && later.start() - earlier.end() <= kClockTick;
+  const bool same_time =
+      (promises.by_clock || (promises.foreign && !promises.strict)) && in_one_clock_tick(earlier, later);
   return earlier.returned < later.invoked && !same_time;
 }
 
@@ -48,7 +45,8 @@ void judge_register_end(const std::string& key, const KeyEnd& end, DurabilityTal
 
   std::vector<const Operation*> missed;
   const Operation* older = nullptr;  // the write whose stale value the read missed.front() returned
-  bool phantom = false, by_wrong_clock = false;
+  bool phantom = false;
+  std::optional<std::pair<const Operation*, Cause>> by_wrong_clock;  // a read, and why it may show an older value
   for (const Access& read : end.reads) {
     const Value* shown = value_shown(read);
     const Access* source = nullptr;  // the latest write of the shown value, preferring one that did not fail
@@ -62,15 +60,19 @@ void judge_register_end(const std::string& key, const KeyEnd& end, DurabilityTal
       phantom = true;
     } else if (!any_must_last || (source != nullptr && !must_replace(*last, *source, *read.operation, tally))) {
       continue;
-    } else if (source != nullptr && tally.input.promises.by_clock &&
-               tally.input.clocks_may_swap(*source->operation, *last->operation)) {
-      by_wrong_clock = true;
+    } else if (const Event* fault = source != nullptr && tally.input.promises.by_clock
+                                        ? wrong_clock(tally.input, *source->operation, *last->operation)
+                                        : nullptr) {
+      by_wrong_clock = {read.operation, {Cause::kWrongClock, fault, source->operation}};
     } else {
       if (missed.empty() && source != nullptr && source->operation != last->operation) older = source->operation;
       missed.push_back(read.operation);
     }
   }
-  tally.lost_as_expected += by_wrong_clock && missed.empty();
+  if (by_wrong_clock && missed.empty()) {
+    ++tally.lost_as_expected;
+    tally.exemptions.add("lost write", *last->operation, *by_wrong_clock->first, by_wrong_clock->second);
+  }
   if (missed.empty()) return;
   tally.clocks_may_explain |= older != nullptr && tally.input.clocks_may_swap(*older, *last->operation);
   tally.add_loss(key, *last->operation, fmt::format("wrote {} to key {}", excerpt(to_json(*last->value)), key), missed,

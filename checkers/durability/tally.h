@@ -6,13 +6,14 @@
 #include <string>
 #include <vector>
 
+#include "checkers/common/lag.h"
 #include "checkers/durability/key_ends.h"
 #include "checkers/explain.h"
 
 namespace checkers {
 
 struct DurabilityTally {
-  explicit DurabilityTally(const CheckerInput& t) : input(t) {}
+  explicit DurabilityTally(const CheckerInput& t) : input(t), lag(t) {}
 
   // True if `write` was acknowledged before `read` began, and too few disks were lost to explain losing `write`.
   bool must_last(const Operation& write, const Operation& read) const {
@@ -33,7 +34,9 @@ struct DurabilityTally {
   bool is_certain(size_t wrong, size_t reads);
 
   const CheckerInput& input;
+  const Lag lag;
   Findings findings;
+  Exemptions exemptions;
   int64_t acknowledged = 0, judged = 0, lost = 0, final_reads = 0;
   int64_t lost_in_places = 0;    // those of `lost` that some final reads do show
   int64_t lost_as_expected = 0;  // lost writes that the run's settings allow

@@ -110,6 +110,7 @@ Guarantees read_guarantees(Fields& test, const Value& declared) {
   guarantees.survives_lost_disks = optional_count("survives_lost_disks", 0, "disks");
   guarantees.copies = optional_count("copies", 1, "copies");
   fields.optional_text("merge", guarantees.merge);
+  fields.optional_bool("survives_power_loss", guarantees.survives_power_loss);
   fields.optional_bool("last_write_wins", guarantees.last_write_wins);
   fields.optional_bool("converges", guarantees.converges);
   if (fields.failed()) test.fail("guarantees", "in \"guarantees\": " + fields.reason);

@@ -81,6 +81,7 @@ Value declaration_of(const Guarantees& guarantees) {
   out.set("order", Guarantees::kOrderNames.at(static_cast<size_t>(guarantees.order)));
   out.set("survives_kill", guarantees.survives_kill);
   if (guarantees.survives_lost_disks) out.set("survives_lost_disks", *guarantees.survives_lost_disks);
+  if (!guarantees.survives_power_loss) out.set("survives_power_loss", false);
   out.set("last_write_wins", guarantees.last_write_wins);
   out.set("converges", guarantees.converges);
   if (guarantees.merge != Guarantees().merge) out.set("merge", guarantees.merge);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/base/names.h"
+#include "checkers/common/exemptions.h"
 #include "checkers/common/looks.h"
 #include "checkers/common/members.h"
 #include "checkers/durability/recovery.h"
@@ -10,22 +11,30 @@
 namespace checkers {
 namespace {
 
-// Until its faults are over, a store need not recover or converge. If its reads may be stale, so may the final ones.
+// Until its faults are over, a store need not converge. If its reads may be stale, so may the final ones. Nor need it
+// recover, unless all that failed is a join or a leave: those are no faults, and a store must serve during them.
 std::optional<Doubt> fault_in_force(const CheckerInput& input) {
-  const auto failed_to_end = [&input](const Event* fault) {
-    return is_failed_change(input.history.test, *fault) ||
-           ((fault->f == "end" || fault->f == "stop-partition") && !fault->fields["error"].is_null());
-  };
-  if (std::ranges::none_of(input.operations.faults(), failed_to_end)) return std::nullopt;
+  const std::vector<const Event*>& records = input.operations.faults();
+  const auto fault = std::ranges::find_if(records, [](const Event* record) {
+    return (record->f == "end" || record->f == "stop-partition") && !record->fields["error"].is_null();
+  });
+  const auto change = std::ranges::find_if(
+      records, [&input](const Event* record) { return is_failed_change(input.history.test, *record); });
+  if (fault == records.end() && change == records.end()) return std::nullopt;
   History history = input.history;
   history.test.convergence_limit = Nanos::max();
-  std::erase_if(history.phases, [](const Phase& phase) { return phase.name == kRecoveryLimit; });
-  std::erase_if(history.events,
-                [](const Event& event) { return event.process == kNemesisProcess && event.f == kProbeRecord; });
   for (Event& event : history.events) {
     if (!input.promises.guarantees.linearizable() && event.fields["final"].boolean()) event.fields.set("final", false);
   }
-  return Doubt{std::move(history), "a fault could not be ended"};
+  if (fault == records.end()) {
+    return Doubt{std::move(history), "data may still be moving, since " + describe_fault(**change) + " failed",
+                 kAdviceForFailedChange, "recovery"};
+  }
+  std::erase_if(history.phases, [](const Phase& phase) { return phase.name == kRecoveryLimit; });
+  std::erase_if(history.events,
+                [](const Event& event) { return event.process == kNemesisProcess && event.f == kProbeRecord; });
+  return Doubt{std::move(history), "a fault could not be ended: " + describe_fault(**fault) + " failed",
+               "fix the command that ends the fault; its error is in the report"};
 }
 
 // True for a field such as "success": false, or an HTTP status that is an error.
@@ -43,8 +52,8 @@ std::optional<Doubt> failures_in_fields(const CheckerInput& input) {
       for (const auto& [name, value] : event->fields.map()) {
         if (!tells_of_failure(name, value)) continue;
         if (!doubt)
-          doubt = Doubt{input.history,
-                        "the field \"" + name + "\" may mean that operations failed: record them as fail or info"};
+          doubt = Doubt{input.history, "the field \"" + name + "\" may mean that operations failed",
+                        "record operations that failed as fail or info"};
         doubt->lenient.events[static_cast<size_t>(operation.completion - input.history.events.data())].type =
             EventType::kInfo;
       }

@@ -12,6 +12,8 @@ namespace checkers {
 struct Doubt {
   History lenient;  // the second reading; its events keep their indices
   std::string why;
+  std::string advice;
+  std::string_view spares = {};  // a checker whose findings the cause of the doubt cannot explain
 };
 
 std::optional<Doubt> doubt_about(const CheckerInput& input);

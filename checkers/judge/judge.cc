@@ -1,7 +1,11 @@
 // Selects the checkers that fit a history, runs them, and combines their verdicts.
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
+#include "checkers/explain.h"
+#include "checkers/judge/advice.h"
 #include "checkers/judge/checker.h"
 #include "checkers/judge/coverage.h"
 #include "checkers/judge/doubts.h"
@@ -55,6 +59,7 @@ Result check_without_excuse(const Checker& checker, const CheckerInput& input, c
   result.leave_out("anomalies of " + result.checker + " that lost disks may explain",
                    std::exchange(result.violations, 0));
   result.summary += "; lost disks may explain it, but the target file has no survives_lost_disks";
+  result.advice = "say in the target file how many lost disks the store survives: survives_lost_disks = 0 or more";
   return result;
 }
 
@@ -63,7 +68,7 @@ Result check_without_excuse(const Checker& checker, const CheckerInput& input, c
 void confirm(const Checker& checker, const CheckerInput& input, Result& result) {
   if (result.verdict != Verdict::kInvalid || checker.sweeps) return;
   const std::optional<Doubt> doubt = doubt_about(input);
-  if (!doubt) return;
+  if (!doubt || doubt->spares == checker.info.name) return;
   if (Result certain = checker.check(CheckerInput(doubt->lenient, input.options));
       certain.verdict == Verdict::kInvalid) {
     result = std::move(certain);
@@ -72,6 +77,21 @@ void confirm(const Checker& checker, const CheckerInput& input, Result& result) 
   result.verdict = Verdict::kUnknown;
   result.violations = 0;
   result.summary += "; but " + doubt->why;
+  result.advice = doubt->advice;
+}
+
+// Checkers leave out what lost disks can have taken. This names the disks, for the first such write.
+void name_lost_disks(const CheckerInput& input, Result& result) {
+  const auto left_out = std::ranges::find(result.left_out, LostDisks::kExcusedWrites, &Evidence::what);
+  if (left_out == result.left_out.end()) return;
+  const std::vector<Operation>& all = input.operations.all();
+  const auto write = std::ranges::find_if(all, [&input](const Operation& each) {
+    return each.ok() && each.f() != "read" && input.lost_disks.excuse(each, Nanos::max());
+  });
+  if (write == all.end()) return;
+  const std::string why = fmt::format("after the {} at event {}, these nodes lost their data: {}", write->f(),
+                                      write->invoked, input.lost_disks.describe(*write));
+  result.exemptions.push_back({left_out->count, 0, make_witness("unchecked write", {&*write}, why)});
 }
 
 Judgement run_checkers(const CheckerInput& input) {
@@ -93,10 +113,18 @@ Judgement run_checkers(const CheckerInput& input) {
     }
     judgement.results.push_back(unexcused ? check_without_excuse(checker, input, *unexcused) : checker.check(input));
     confirm(checker, input, judgement.results.back());
+    name_lost_disks(input, judgement.results.back());
     if (input.options.stopped()) cut_short(judgement.results.back());
   }
   const TestInfo& test = input.history.test;
   if (input.options.only.empty() && !test.workload.empty()) demand_every_promise(test, judgement.results);
+  for (Result& result : judgement.results) {
+    if (result.verdict != Verdict::kUnknown) {
+      result.advice.clear();
+    } else if (result.advice.empty()) {
+      result.advice = advice_for(input, result);
+    }
+  }
   judgement.verdict = overall(judgement.results);
   return judgement;
 }

@@ -288,7 +288,7 @@ Promises::Promises(const TestInfo& test)
   lost_additions =
       last_write_wins ? Promise{bag, Status::kExpected,
                                 "acknowledged additions may be lost: last-write-wins keeps one of two concurrent " +
-                                    bag + "s; the cost is counted"}
+                                    bag + "s; they are counted, and a loss without such a rival is a violation"}
       : !finals_complete
           ? Promise{bag, Status::kExpected, "final reads may miss acknowledged additions: " + behind}
           : Promise{bag, Status::kPromised,
@@ -302,13 +302,13 @@ Promises::Promises(const TestInfo& test)
                       "removed " + item + "s may come back: the " +
                           (union_merge ? "union of two " + bag + "s holds what one of them removed"
                                        : bag + " that wins may be the one without the removal") +
-                          "; they are counted"};
+                          "; they are counted, and a return without such a cause is a violation"};
   } else if (!finals_complete) {
     returned_items = {bag, Status::kExpected, "final reads may show removed " + item + "s: " + behind};
   } else if (bag == "set" && guarantees.copies && guarantees.order == Guarantees::Order::kEventual) {
     returned_items = {
         bag, Status::kExpected,
-        "removed members may come back: a removal may ask replicas that lack the addition; they are counted"};
+        "a removal may leave its member in the set, if it may have asked replicas that lacked the addition"};
   } else if (bag == "set" && opaque()) {
     returned_items = {bag, Status::kPromised,
                       "a member stays out of the final set if its removal was acknowledged after all its additions" +

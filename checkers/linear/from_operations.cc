@@ -53,7 +53,12 @@ class Translator {
 
  private:
   void add(const Source& source, std::optional<Nanos> end) {
-    if (!transactions_ && source.key_number == out_.keys.size()) out_.keys.push_back(source.key());
+    if (!transactions_ && source.key_number == out_.keys.size()) {
+      out_.keys.push_back(source.key());
+      if (end) ends_.push_back(input_.lost_disks.end_of_key(source, input_.promises.spare_disks));
+    }
+    if (end && !transactions_) end = ends_[source.key_number];
+    out_.late += end && source.end() > *end;
     if (end && source.start() > *end) return;
     Operation operation;
     operation.called = source.invoked;
@@ -326,6 +331,7 @@ class Translator {
   const CheckerInput& input_;
   const std::string_view model_;
   const bool transactions_;
+  std::vector<std::optional<Nanos>> ends_;  // the cut-off time of each key; empty if the history has none
   const bool imported_ = input_.history.test.workload.empty();
   FieldNames field_names_;
   bool cas_says_true_ = false, cas_says_null_ = false;

@@ -26,11 +26,13 @@ struct Translation {
   // True if transactions may take effect in any order, regardless of when they ran: only serializability is checked.
   bool any_time = false;
   std::map<std::string, int64_t> ignored;  // the fields that --model has overruled, and how many operations have each
+  int64_t late = 0;                        // operations that ended after the cut-off time of their key
   std::string refused;                     // why the operations cannot be judged, or empty
 };
 
 // Translates the operations for the data type in `input.data_type` (data_type.h). If the cut-off time `end` is given,
 // operations that are open at that time get an unknown outcome, and later operations are left out.
+// A key that lost disks cannot have reached by then has a later cut-off time (LostDisks::end_of_key).
 Translation translate(const CheckerInput& input, std::optional<Nanos> end);
 
 }  // namespace checkers::linear

@@ -184,7 +184,7 @@ Result check_linearizable(const CheckerInput& input) {
                      {"answers that could have contradicted", translation.observations}};
   result.details = details_of(answer, translation);
   result.conclude({"answers that could have contradicted", translation.observations});
-  result.leave_out(LostDisks::kLateOperations, input.operations_after(end));
+  result.leave_out(LostDisks::kLateOperations, translation.late);
   for (const auto& [name, times] : translation.ignored)
     result.leave_out(fmt::format("the field \"{}\"; operations", name), times);
   const std::string all =
@@ -196,9 +196,10 @@ Result check_linearizable(const CheckerInput& input) {
   } else {
     result.summary = all + (answer.undecided.empty() ? (operations == 1 ? " is linearizable" : " are linearizable")
                                                      : ": no violation found");
-    if (!answer.undecided.empty()) result.doubt();
+    if (!answer.undecided.empty()) result.doubt(kAdviceForBudget);
     if (input.data_type.name == "reentrant-mutex" && input.options.model.empty()) {
-      result.verdict = Verdict::kUnknown;  // the lock was only guessed to be reentrant; the user did not say so
+      result.doubt("choose with --model whether the lock is reentrant");  // the lock was only guessed to be reentrant;
+                                                                          // the user did not say so
       result.summary +=
           " if the holder may acquire the lock again: pass --model reentrant-mutex if it may, --model mutex if not";
     }
@@ -206,6 +207,7 @@ Result check_linearizable(const CheckerInput& input) {
   if (!answer.undecided.empty()) result.summary += "; " + how_far(answer, translation);
   result.summary += hint_at_initial(answer, translation, input);
   if (end) result.summary += fmt::format("; judged until too many disks were lost, at {}", seconds(*end));
+  if (translation.late < input.operations_after(end)) result.summary += ", and keys that were first used later";
   findings.move_into(result);
   return result;
 }

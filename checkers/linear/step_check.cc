@@ -229,7 +229,7 @@ class StepCheck {
     if (undecided_ > 0) {
       result.summary +=
           fmt::format("; {} undecided{}", count(undecided_, "key"), wrong > 0 ? "" : " within the budget");
-      result.doubt();
+      result.doubt(kAdviceForBudget);
     }
     if (split_.mixes_keys) result.summary += "; all keys share one state, because the model has no function key";
     findings_.move_into(result);

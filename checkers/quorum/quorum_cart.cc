@@ -12,6 +12,7 @@
 #include <unordered_set>
 
 #include "checkers/collections/cart_history.h"
+#include "checkers/collections/merges.h"
 #include "checkers/common/seen_too_early.h"
 #include "checkers/quorum/quorum_reads.h"
 
@@ -20,9 +21,10 @@ namespace {
 
 class CartReads {
  public:
-  CartReads(const CheckerInput& input, const CartHistory& cart, QuorumTally& tally)
+  CartReads(const CheckerInput& input, const CartHistory& cart, Merges& merges, QuorumTally& tally)
       : input_(input),
         cart_(cart),
+        merges_(merges),
         tally_(tally),
         promised_(input.promises.merge != "last-write-wins"),
         removals_promised_(input.promises.returned_items.status == Promise::Status::kPromised),
@@ -45,10 +47,16 @@ class CartReads {
   const Addition* note_shown(const Operation& observer, std::string_view tag);
   void judge_shown(const Operation& read, std::string_view tag, Missed& missed);
   void judge_shown_item(const Operation& read, std::string_view item);
+  bool meets(const Operation& observer, const Operation& write) const {
+    return quorums_overlap(observer, write, input_.promises.replicas) ||
+           (!observer.final() && !tally_.lag.behind(write, observer));
+  }
+  bool exempts(const Operation& read, const Operation& write, const Operation* removed);
   void report(const Operation& observer, const Addition& addition, const Missed& missed);
 
   const CheckerInput& input_;
   const CartHistory& cart_;
+  Merges& merges_;
   QuorumTally& tally_;
   const bool promised_;
   const bool removals_promised_;
@@ -62,6 +70,9 @@ class CartReads {
   // The additions that the current read may be required to show. Each was acknowledged before the read began, and no
   // removal could have deleted it by that time.
   std::vector<const Addition*> live_;
+  // Of the current read: what it shows, if a merge was asked about it; and the first write that it may have missed.
+  std::optional<ShownCart> shown_;
+  std::optional<std::pair<const Operation*, Cause>> exempted_;
 };
 
 void CartReads::judge() {
@@ -84,6 +95,8 @@ void CartReads::judge(const Operation& observer) {
   const bool is_read = observer.f() == "read";
   std::unordered_set<std::string_view> items;
   Missed missed;
+  shown_.reset();
+  exempted_.reset();
   tally_.judged += overlapping_.before(observer, input_.promises.replicas);
   if (is_read) {
     tally_.note_answered(observer);
@@ -107,12 +120,33 @@ void CartReads::judge(const Operation& observer) {
       ++tally_.excused;
       continue;
     }
-    const bool judged = promised_ && quorums_overlap(observer, add, input_.promises.replicas);
+    const bool judged = (promised_ && quorums_overlap(observer, add, input_.promises.replicas)) ||
+                        (is_read && must_show == nullptr && !exempts(observer, add, nullptr));
     missed.add(add, judged);
     if (missed.must_show == &add) must_show = addition;
   }
   if (is_read && missed.versions > 0) tally_.note_stale(observer, missed);
-  if (must_show != nullptr) report(observer, *must_show, missed);
+  if (must_show != nullptr) {
+    report(observer, *must_show, missed);
+  } else if (exempted_) {
+    tally_.exemptions.add("stale read", *exempted_->first, observer, exempted_->second);
+  }
+}
+
+// True if `read` may miss `write`, because its replica can have been behind, or the declared merge can have undone the
+// write. For a removal, `removed` is the addition that the read shows. The checkers `cart` and `set` judge final reads.
+bool CartReads::exempts(const Operation& read, const Operation& write, const Operation* removed) {
+  if (read.final()) return true;
+  std::optional<Cause> cause;
+  if (!quorums_overlap(read, write, input_.promises.replicas)) cause = tally_.lag.behind(write, read);
+  if (!cause || cause->kind == Cause::kBusyMachine) {
+    if (!shown_) shown_.emplace(read, cart_.collection());
+    const auto merged =
+        removed != nullptr ? merges_.why_returned(*removed, write, *shown_) : merges_.why_lost(write, *shown_);
+    if (merged) cause = merged;
+  }
+  if (cause && (!exempted_ || cause->kind == Cause::kBusyMachine)) exempted_.emplace(&write, *cause);
+  return cause.has_value();
 }
 
 void CartReads::report(const Operation& observer, const Addition& addition, const Missed& missed) {
@@ -125,10 +159,10 @@ void CartReads::report(const Operation& observer, const Addition& addition, cons
     return make_witness(
         "stale read", {&add, &observer},
         fmt::format("Let A = {}, B = {}. Then A happened before B, because {}, no removal that could have hidden {} "
-                    "had begun before B returned, and B had to {} it, because {}; yet B does not {} it{}.",
+                    "had begun before B returned, and B had to {} it, because {}; yet B does not {} it{}.{}",
                     describe_with_end(add), describe_with_end(observer), before("A", add, "B", observer), addition.tag,
-                    observer.f() == "read" ? "show" : "find", why_read_must_see(observer, add, input_.promises),
-                    observer.f() == "read" ? "show" : "name", more));
+                    observer.f() == "read" ? "show" : "find", why_read_must_see(observer, add, input_),
+                    observer.f() == "read" ? "show" : "name", more, merges_.no_cause_of_loss("A")));
   });
 }
 
@@ -146,45 +180,46 @@ void CartReads::judge_shown(const Operation& read, std::string_view tag, Missed&
   const Operation& removal = *addition->removed_by;
   if (removal.returned >= read.invoked || input_.lost_disks.excuse(removal, read.end())) return;
   missed.add(removal, false);
-  if (!removals_promised_ || !quorums_overlap(read, removal, input_.promises.replicas)) return;
+  const bool judged = removals_promised_ && quorums_overlap(read, removal, input_.promises.replicas);
+  if (!judged && exempts(read, removal, addition->operation)) return;
   tally_.findings.add([&] {
     return make_witness(
         "stale read", {addition->operation, &removal, &read},
         fmt::format("Let A = {}, B = {}, C = {}. B named A's tag {} as removed, B happened before C, because {}, and C "
-                    "had to reflect it, because {}; yet C shows {}.",
+                    "had to reflect it, because {}; yet C shows {}.{}",
                     describe_with_end(*addition->operation), describe_with_end(removal), describe_with_end(read), tag,
-                    before("B", removal, "C", read), why_read_must_see(read, removal, input_.promises), tag));
+                    before("B", removal, "C", read), why_read_must_see(read, removal, input_), tag,
+                    merges_.no_cause_of_return("B")));
   });
 }
 
 // Reports a violation if `read` shows `item` although an earlier strict removal should have removed every addition of
 // that item.
 void CartReads::judge_shown_item(const Operation& read, std::string_view item) {
-  if (!removals_promised_) return;
   for (const Operation* removal : cart_.silent_removals()) {
     if (item_of(removal->argument()).string() != item || removal->returned >= read.invoked) continue;
-    if (!quorums_overlap(read, *removal, input_.promises.replicas) || cart_.beside_another(*removal)) continue;
+    if (!meets(read, *removal) || cart_.beside_another(*removal)) continue;
     // Of the item's additions that began before the read returned, the one that returned last.
     const Operation* last = nullptr;
     bool all_found = true;
     for (const Addition& addition : cart_.additions()) {
       const Operation& add = *addition.operation;
       if (addition.item != item || add.failed() || add.invoked > read.returned) continue;
-      all_found = all_found && add.returned < removal->invoked &&
-                  quorums_overlap(*removal, add, input_.promises.replicas) &&
+      all_found = all_found && add.returned < removal->invoked && meets(*removal, add) &&
                   !input_.lost_disks.excuse(add, removal->end());
       if (last == nullptr || add.returned > last->returned) last = &add;
     }
     if (!all_found || last == nullptr || input_.lost_disks.excuse(*removal, read.end())) continue;
+    if (!removals_promised_ && exempts(read, *removal, last)) continue;
     tally_.findings.add([&] {
       return make_witness(
           "stale read", {last, removal, &read},
           fmt::format("Let A = {}, B = {}, C = {}. A is the last addition of {}, and all of them happened before B, "
                       "because {}; B removed all that it found and happened before C, because {}; and each had to "
-                      "reflect the ones before it, because {}; yet C shows {}.",
+                      "reflect the ones before it, because {}; yet C shows {}.{}",
                       describe_with_end(*last), describe_with_end(*removal), describe_with_end(read), item,
                       before("A", *last, "B", *removal), before("B", *removal, "C", read),
-                      why_read_must_see(read, *removal, input_.promises), item));
+                      why_read_must_see(read, *removal, input_), item, merges_.no_cause_of_return("B")));
     });
     return;
   }
@@ -194,10 +229,12 @@ void CartReads::judge_shown_item(const Operation& read, std::string_view item) {
 
 void judge_cart_reads(const CheckerInput& input, QuorumTally& tally) {
   ProgressMeter progress(input.options, "quorum-reads", input.operations.all().size());
+  Merges merges(input, tally.lag);
   for (const KeyOperations& key : input.operations.by_key()) {
     if (!progress.advance(key.operations.size())) break;
     const CartHistory cart(key, collection_of(input.history.test));
-    CartReads(input, cart, tally).judge();
+    merges.turn_to(key, cart);
+    CartReads(input, cart, merges, tally).judge();
   }
 }
 

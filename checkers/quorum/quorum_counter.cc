@@ -63,8 +63,11 @@ class CounterReads {
 
  private:
   void judge(const Operation& read);
+  bool must_see(const Operation& read, const Operation& add) const {
+    return quorums_overlap(read, add, input_.promises.replicas) || (!read.final() && !tally_.lag.behind(add, read));
+  }
   int64_t required(const Operation& read, const Acknowledged& adds);
-  void note_staleness(const Operation& read, const Acknowledged& adds, int64_t seen);
+  const Operation* note_staleness(const Operation& read, const Acknowledged& adds, int64_t seen);
 
   const CheckerInput& input_;
   const CounterHistory& counter_;
@@ -79,7 +82,7 @@ int64_t CounterReads::required(const Operation& read, const Acknowledged& adds) 
   const size_t count = adds.count_before(read.invoked);
   for (size_t i = 0; i < count; ++i) {
     const Operation& add = *adds.adds()[i];
-    if (!quorums_overlap(read, add, input_.promises.replicas)) continue;
+    if (!must_see(read, add)) continue;
     if (input_.lost_disks.excuse(add, read.end())) {
       ++tally_.excused;
     } else {
@@ -92,12 +95,13 @@ int64_t CounterReads::required(const Operation& read, const Acknowledged& adds) 
 // Records the read as stale if it missed any of `adds`. `seen` is the most that these adds can have contributed to the
 // value read.
 // Example: +1, +2 and +4 returned, in that order, before the read began. A `seen` of 2 covers +1 but not +1 and +2
-// together, so +2 and +4 count as missed.
-void CounterReads::note_staleness(const Operation& read, const Acknowledged& adds, int64_t seen) {
+// together, so +2 and +4 count as missed. Returns the first that was missed, or null.
+const Operation* CounterReads::note_staleness(const Operation& read, const Acknowledged& adds, int64_t seen) {
   const size_t count = adds.count_before(read.invoked);
   const size_t first = adds.first_beyond(seen, &adds == &ups_, count);
-  if (first == count) return;
+  if (first == count) return nullptr;
   tally_.note_stale(read, static_cast<int64_t>(count - first), read.start() - adds.adds()[first]->end());
+  return adds.adds()[first];
 }
 
 void CounterReads::judge(const Operation& read) {
@@ -111,17 +115,22 @@ void CounterReads::judge(const Operation& read) {
   if (!misses_ups && !misses_downs) return;
   const Acknowledged& adds = misses_ups ? ups_ : downs_;
   const int64_t other = misses_ups ? attempted.low : attempted.high;
-  note_staleness(read, adds, value - other);
+  const Operation* missed = note_staleness(read, adds, value - other);
 
   const int64_t must = required(read, adds);
-  if (misses_ups ? value >= must + other : value <= must + other) return;
+  if (misses_ups ? value >= must + other : value <= must + other) {
+    const std::optional<Cause> cause =
+        missed == nullptr || read.final() ? std::nullopt : tally_.lag.behind(*missed, read);
+    if (cause) tally_.exemptions.add("stale read", *missed, read, *cause);
+    return;
+  }
   tally_.findings.add([&] {
     std::vector<const Operation*> operations = {&read};
     const Operation* last = nullptr;
     int64_t how_many = 0;
     const size_t count_before = adds.count_before(read.invoked);
     for (size_t i = 0; i < count_before; ++i) {
-      if (!quorums_overlap(read, *adds.adds()[i], input_.promises.replicas)) continue;
+      if (!must_see(read, *adds.adds()[i])) continue;
       last = adds.adds()[i];
       ++how_many;
     }
@@ -135,8 +144,8 @@ void CounterReads::judge(const Operation& read) {
             "{} {}, yet it is {}.",
             count(how_many, "increment"), misses_ups ? "above" : "below", read.key(), last->returned, must,
             describe_with_end(*last), describe_with_end(read), last->returned, read.invoked,
-            why_read_must_see(read, *last, input_.promises), other, misses_ups ? "least" : "most",
-            misses_ups ? "least" : "most", must + other, value));
+            why_read_must_see(read, *last, input_), other, misses_ups ? "least" : "most", misses_ups ? "least" : "most",
+            must + other, value));
   });
 }
 

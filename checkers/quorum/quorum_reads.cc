@@ -1,5 +1,5 @@
-// The checker `quorum-reads`. A stale read can be a violation only if both the read and the missed write used strict
-// quorums. Other stale reads appear only in the statistics.
+// The checker `quorum-reads`. A stale read is a violation if the quorums of the read and the missed write overlap, or
+// if no replica can have been behind. Other stale reads are exempted, and appear in the statistics.
 #include "checkers/quorum/quorum_reads.h"
 #include "checkers/quorum/checks.h"
 
@@ -57,7 +57,14 @@ bool OverlappingWrites::before(const Operation& read, int replicas) const {
   return false;
 }
 
-std::string why_read_must_see(const Operation& read, const Operation& write, const Promises& promises) {
+std::string why_read_must_see(const Operation& read, const Operation& write, const CheckerInput& input) {
+  const Promises& promises = input.promises;
+  if (!quorums_overlap(read, write, promises.replicas)) {
+    if (input.history.test.nodes.size() == 1) return "the store has one node, so that no replica can be behind";
+    if (promises.guarantees.copies == 1) return "the store keeps one copy of each key, and no fault was in force";
+    return fmt::format("no fault was in force, and the store's time to settle ({}, settle_seconds) had passed",
+                       duration(input.history.test.convergence_limit));
+  }
   if (promises.black_box && promises.guarantees.linearizable()) return "the store promises to be linearizable";
   if (promises.foreign) return "the store promises that a read reflects every acknowledged write";
   return fmt::format("both were strict and R+W = {}+{} exceeds N = {}", read.r, write.w, promises.replicas);
@@ -66,7 +73,7 @@ std::string why_read_must_see(const Operation& read, const Operation& write, con
 Result check_quorum_reads(const CheckerInput& input) {
   const Promise& promise = input.promises.quorum_reads;
   Result result = result_of("quorum-reads", promise.text);
-  QuorumTally tally;
+  QuorumTally tally(input);
   const std::string& workload = input.history.test.workload;
   const bool imported = workload.empty();
   const std::string& data = imported ? input.data_type.name : workload;
@@ -109,6 +116,7 @@ Result check_quorum_reads(const CheckerInput& input) {
   if (!quorums_known) result.summary += "; not judged: nothing says N, R and W (--quorums N,R,W)";
   tally.findings.move_into(result);
   if (tally.findings.count() > 0) result.summary += fmt::format("; {}", count(tally.findings.count(), "violation"));
+  if (!imported) tally.exemptions.move_into(result);
   result.details.set("pairs looked at one by one", tally.looked_at);
   result.details.set("versions_behind", std::move(versions));
   result.details.set("nanoseconds_behind", std::move(nanos));

@@ -1,11 +1,12 @@
 // Code that the checker `quorum-reads` uses for all data types. A read is stale if it misses a write that was
-// acknowledged before the read began. A stale read is a violation only if its quorum had to overlap the quorum of the
-// missed write.
+// acknowledged before the read began. A stale read is a violation if its quorum had to overlap the quorum of the
+// missed write, or if no replica can have been behind.
 #pragma once
 
 #include <map>
 #include <vector>
 
+#include "checkers/common/lag.h"
 #include "checkers/explain.h"
 #include "checkers/input.h"
 
@@ -21,6 +22,9 @@ struct Missed {
 };
 
 struct QuorumTally {
+  explicit QuorumTally(const CheckerInput& input) : lag(input) {}
+
+  const Lag lag;
   int64_t reads = 0;      // answered reads, not counting final reads
   int64_t judged = 0;     // reads that had to see an earlier write, because their quorums overlap
   int64_t stale = 0;      // all stale reads, whether or not they are violations
@@ -35,6 +39,7 @@ struct QuorumTally {
   // began.
   std::vector<Share> seconds;
   Findings findings;
+  Exemptions exemptions;
 
   void note_answered(const Operation& read);
   // Records a stale read that missed `versions` writes. `behind` is how long before the read began the oldest of them
@@ -61,7 +66,7 @@ class OverlappingWrites {
 };
 
 // Returns the reason why the read had to see the write, such as `both were strict and R+W = 2+2 exceeds N = 3`.
-std::string why_read_must_see(const Operation& read, const Operation& write, const Promises& promises);
+std::string why_read_must_see(const Operation& read, const Operation& write, const CheckerInput& input);
 
 void judge_register_reads(const CheckerInput& input, QuorumTally& tally);
 void judge_counter_reads(const CheckerInput& input, QuorumTally& tally);

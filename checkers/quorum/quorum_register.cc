@@ -106,6 +106,7 @@ class RegisterReads {
   void judge_by_context();
   void judge_by_time();
   void note(const RegisterRead& read, size_t position, Missed& missed);
+  std::optional<Cause> why_stale(const RegisterRead& read, const Operation& write) const;
   void report(const RegisterRead& read, const Missed& missed);
   bool begin(const RegisterRead& read);
   bool is_promised() const { return !input_.promises.by_clock || input_.promises.fresh_but_for_clocks(); }
@@ -142,12 +143,34 @@ void RegisterReads::note(const RegisterRead& read, size_t position, Missed& miss
   missed.add(write, meet(read, write));
 }
 
+// Either the read's replica lacked `write`, or the value that it shows has won against `write`.
+std::optional<Cause> RegisterReads::why_stale(const RegisterRead& read, const Operation& write) const {
+  for (const size_t sibling : read.siblings) {
+    const Operation& shown = *history_.writes()[sibling].operation;
+    const Event* fault = input_.promises.by_clock ? wrong_clock(input_, shown, write) : nullptr;
+    if (fault != nullptr) return Cause{Cause::kWrongClock, fault, &shown};
+  }
+  if (const std::optional<Cause> cause = tally_.lag.behind(write, *read.operation)) return cause;
+  for (const size_t sibling : read.siblings) {
+    const Operation& shown = *history_.writes()[sibling].operation;
+    const bool may_stay = shown.attempts() > 1 || in_one_clock_tick(shown, write) ||
+                          input_.lost_disks.excuse(shown, read.operation->end());
+    if (may_stay && !history_.any_context())
+      return Cause{shown.attempts() > 1 ? Cause::kUnanswered : Cause::kOverlap, nullptr, &shown};
+  }
+  return std::nullopt;
+}
+
 void RegisterReads::report(const RegisterRead& read, const Missed& missed) {
   if (missed.versions == 0) return;
   tally_.note_stale(*read.operation, missed);
-  if (missed.must_show == nullptr) return;
+  if (missed.must_show == nullptr) {
+    if (read.operation->final()) return;  // the checkers of final reads judge it
+    if (const std::optional<Cause> cause = why_stale(read, *missed.oldest))
+      return tally_.exemptions.add("stale read", *missed.oldest, *read.operation, *cause);
+  }
   tally_.findings.add([&] {
-    const Operation &a = *missed.must_show, &b = *read.operation;
+    const Operation &a = missed.must_show != nullptr ? *missed.must_show : *missed.oldest, &b = *read.operation;
     std::vector<const Operation*> operations = {&a, &b};
     std::string yet = "yet B returned no value at all";
     if (!read.siblings.empty()) {
@@ -178,7 +201,7 @@ void RegisterReads::report(const RegisterRead& read, const Missed& missed) {
                         fmt::format("Let A = {}, B = {}. Then A happened before B, because {}, and B had to show A's "
                                     "value or one built on it, because {}; {}.",
                                     describe_with_end(a), describe_with_end(b), before("A", a, "B", b),
-                                    why_read_must_see(b, a, input_.promises), yet));
+                                    why_read_must_see(b, a, input_), yet));
   });
 }
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <unordered_set>
 
+#include "checkers/common/lag.h"
 #include "checkers/common/seen_too_early.h"
 #include "checkers/explain.h"
 #include "checkers/input.h"
@@ -34,6 +35,8 @@ class SiblingsChecker {
   const CheckerInput& input_;
   Result result_;
   Findings findings_;
+  const Lag lag_{input_};
+  Exemptions exemptions_;
   int64_t reads_ = 0, final_reads_ = 0, acknowledged_ = 0, judged_ = 0, excused_ = 0, in_doubt_ = 0,
           reads_of_written_ = 0, lost_ = 0, most_siblings_ = 0;
   std::vector<const RegisterRead*> finals_;  // the final reads of the current register
@@ -134,7 +137,10 @@ void SiblingsChecker::check_lost(const RegisterHistory& history) {
       continue;
     }
     ++lost_;
-    if (!complete()) continue;
+    if (const std::optional<Cause> cause = complete() ? std::nullopt : lag_.behind(operation, *missed)) {
+      exemptions_.add("lost write", operation, *missed, *cause);
+      continue;
+    }
     findings_.add([&] {
       const std::string everywhere = without.size() == finals_.size()
                                          ? "neither B nor any other final read returned it"
@@ -244,6 +250,7 @@ void SiblingsChecker::summarize() {
   result_.leave_out(LostDisks::kExcusedWrites, excused_);
   result_.leave_out(kBehindWhileStarved, in_doubt_);
   if (in_doubt_ > 0 && complete()) result_.doubt();
+  exemptions_.move_into(result_);
   findings_.move_into(result_);
   const int64_t others = findings_.count() - (complete() ? lost_ : 0);
   if (others > 0) result_.summary += fmt::format("; {} that should not show", count(others, "value"));

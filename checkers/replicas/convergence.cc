@@ -407,10 +407,10 @@ void Convergence::judge(const Stage& stage) {
       result_.summary = result_.left_out.empty() ? "no acknowledged key was found on any replica"
                                                  : "nodes may have lost every key with their data";
     if (!stage.missing.empty()) {
-      result_.verdict = Verdict::kUnknown;
+      result_.doubt("see in the logs in the folder nodes why a node could not be dumped");
       result_.summary += "; not every node could be dumped: " + join(stage.missing, "; ");
     } else if (!unlike_reads_.empty()) {
-      result_.verdict = Verdict::kUnknown;
+      result_.doubt("raise settle_seconds, or make the client's dump show what a read would");
       result_.summary += fmt::format(
           "; but the final reads of {}, such as \"{}\", show something else than the dumps: writes are held elsewhere, "
           "came after the time to settle, or are missing from the dumps",
@@ -424,11 +424,12 @@ void Convergence::judge(const Stage& stage) {
     result_.summary +=
         fmt::format("; {}, but the harness was starved: its timers were {} late", differ, duration(history_.lateness));
   } else if (const auto unseen = members_in_doubt(history_); !unseen.empty()) {
-    result_.verdict = Verdict::kUnknown;
+    result_.doubt(kAdviceForFailedChange);
     result_.summary +=
         fmt::format("; {}, but copies may be on {}, whose join was not seen to end", differ, join(unseen, ", "));
   } else if (waited < history_.test.convergence_limit) {
-    result_.verdict = Verdict::kUnknown;
+    result_.doubt(
+        "let the run wait for the whole --convergence-limit; it does not if a node is down or it is interrupted");
     result_.summary += fmt::format("; {}, but only {} after the heal, and they are allowed {}", differ,
                                    duration(waited), duration(history_.test.convergence_limit));
   } else {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "checkers/input.h"
 #include "checkers/transactions/decide.h"
 #include "checkers/transactions/proofs.h"
 
@@ -194,7 +195,7 @@ void Account::move_into(Result& result) {
   result.details.set("strongest_that_holds", list_of(standing_.strongest()));
   result.details.set("undecided", list_of(standing_.open()));
   result.summary += summary();
-  if (!standing_.holds(asked_)) result.doubt();
+  if (!standing_.holds(asked_)) result.doubt(result.examined.count > 0 ? kAdviceForBudget : "");
   findings_.move_into(result);  // makes the result invalid if an anomaly rules out the requested model
 }
 

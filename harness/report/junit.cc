@@ -43,6 +43,7 @@ std::vector<JunitCase> cases_of(const JunitSuite& suite) {
                    result["summary"].string()};
     for (const Value& witness : result["witnesses"].list())
       each.proof += fmt::format("{}: {}\n\n", witness["anomaly"].string(), witness["explanation"].string());
+    each.proof += result["advice"].string();
     cases.push_back(std::move(each));
   }
   const auto is_unknown = [](const JunitCase& each) { return each.verdict == "unknown"; };

@@ -179,9 +179,15 @@ void print_judgement(Terminal& terminal, const checkers::Judgement& judgement, c
       print_witnesses(terminal, result, shown_name(result.checker, test));
   }
   print_headline(terminal, judgement.verdict, allowed_losses(judgement, test));
-  for (const std::string& line : checkers::not_tested(judgement))
-    terminal.print_line("  " + terminal.paint(Colour::kYellow, pad("not tested", kNameColumn)) +
-                        wrap(on_one_line(line), 2 + kNameColumn, terminal.width()));
+  const auto print_lines = [&terminal](std::string_view label, Colour colour, const std::vector<std::string>& lines) {
+    for (const std::string& line : lines) {
+      terminal.print_line("  " + terminal.paint(colour, pad(label, kNameColumn)) +
+                          wrap(on_one_line(line), 2 + kNameColumn, terminal.width()));
+    }
+  };
+  if (!any_invalid) print_lines("allowed", Colour::kDim, checkers::allowed(judgement));
+  print_lines("not tested", Colour::kYellow, checkers::not_tested(judgement));
+  print_lines("next step", Colour::kYellow, checkers::advice(judgement));
   for (const std::string& note : notes)
     terminal.print_line("  " + terminal.paint(Colour::kYellow, wrap(note, 2, terminal.width())));
 }

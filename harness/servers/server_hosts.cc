@@ -99,17 +99,23 @@ void ServerHosts::copy_to_logs(const std::string& name) {
 }
 
 bool ServerHosts::note_withheld(const std::string& name, const std::string& what) {
+  // C libraries and runtimes look at these when they first need them, and have defaults. So their absence explains no
+  // failure.
+  constexpr std::string_view kOptionalFiles[] = {"/proc/sys/vm/overcommit_memory",
+                                                 "/proc/sys/kernel/ngroups_max",
+                                                 "/proc/sys/kernel/rtsig-max",
+                                                 "/proc/sys/net/core/somaxconn",
+                                                 "/proc/self/task/N/comm",
+                                                 "/sys/devices/system/cpu",
+                                                 "/sys/devices/system/cpu/online",
+                                                 "/sys/devices/system/cpu/possible",
+                                                 "/sys/kernel/mm/transparent_hugepage/enabled",
+                                                 "/sys/kernel/mm/transparent_hugepage/hpage_pmd_size"};
   if (!withheld_.insert(what).second) return false;
-  if (main_began_) processes_.at(name).newly_withheld = {world_.time(), what};
+  if (main_began_ && std::ranges::count(kOptionalFiles, what) == 0)
+    denials_.push_back({name, what, world_.time() - *main_began_});
   add_to_timeline("WORLD", fmt::format("{} asks for {}, which is not provided", name, what));
   return true;
-}
-
-std::string ServerHosts::withheld_under_load() const {
-  for (const auto& [name, process] : processes_) {
-    if (const std::string& what = process.newly_withheld.second; !what.empty()) return name + " asked for " + what;
-  }
-  return "";
 }
 
 void ServerHosts::add_to_timeline(const std::string& who, const std::string& line) {
@@ -123,10 +129,11 @@ void ServerHosts::report_end(const std::string& name) {
   servers::Program& program = *processes_.at(name).program;
   const Subprocess::End end = program.kill();
   copy_to_logs(name);
-  const auto& [when, what] = processes_.at(name).newly_withheld;
-  if (!end.killed && !what.empty() && world_.time() < when + std::chrono::seconds(1))
-    world_.refuse(
-        fmt::format("{} ended after it had asked for {}, which the simulated world does not provide", name, what));
+  const auto last = std::ranges::find(denials_.rbegin(), denials_.rend(), name, &Denial::process);
+  if (!end.killed && last != denials_.rend() && world_.time() < *main_began_ + last->time + kTimeToStumble) {
+    world_.refuse(fmt::format("{} ended after it had asked for {}, which the simulated world does not provide", name,
+                              last->what));
+  }
   const std::string why =
       end.used_mb > 0 ? memory_limit_text(end.used_mb, node_memory_mb(setup_.memory_mb)) : program.why_not_executed();
   world_.post([this, ended = ProcessEnd{name, end.code, end.signal, end.killed, why}] { setup_.on_exit(ended); });

@@ -53,7 +53,15 @@ class ServerHosts : public Hosts, public Io {
   tl::expected<Fd, int> connect(const sockaddr_in& address) override;
   int connect_error(const Fd& socket) override { return tcp_.find(socket)->error; }
   Started start(const std::vector<std::string>& argv, const Subprocess::Options& options) override;
-  std::string withheld_under_load() const;
+
+  // Something that a node or sidecar asked for under load, as the first of them, and did not get.
+  struct Denial {
+    std::string process, what;
+    std::chrono::nanoseconds time;  // since the main phase began
+  };
+  const std::vector<Denial>& denials() const { return denials_; }
+  // A program that cannot do without something shows that within this time.
+  static constexpr std::chrono::seconds kTimeToStumble{1};
 
  private:
   using Action = nemesis::FaultEvent::Action;
@@ -70,7 +78,6 @@ class ServerHosts : public Hosts, public Io {
     PipeEnds output;
     std::unique_ptr<Watch> readable;
     std::string unfinished_line;
-    std::pair<Instant, std::string> newly_withheld;  // the last that it asked for under load, and no node before
     std::unique_ptr<servers::Program> program;
 
     bool runs() const { return program && !program->has_ended(); }
@@ -99,6 +106,7 @@ class ServerHosts : public Hosts, public Io {
   std::ofstream timeline_;                  // the logs of all nodes, and the faults
   std::map<std::string, uint64_t> starts_;  // by the name of the program
   std::set<std::string> withheld_;
+  std::vector<Denial> denials_;
   std::optional<Instant> main_began_;
   std::vector<servers::Program*> programs_;
   std::map<std::string, Process> processes_;

@@ -2,8 +2,11 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
+#include "checkers/durability/recovery.h"
+#include "checkers/operations.h"
 #include "harness/base/printable.h"
 #include "harness/base/scratch.h"
 #include "harness/maelstrom/simulated.h"
@@ -11,6 +14,17 @@
 
 namespace harness {
 namespace {
+
+// A denial explains no outage if its node went on to acknowledge writes, or if the time to recover was over by then.
+bool may_explain_outage(const servers::ServerHosts::Denial& denial, const checkers::History& history) {
+  if (denial.time > history.phase_time(checkers::kRecoveryLimit).value_or(checkers::Nanos::max())) return false;
+  const checkers::Operations operations(history);
+  return std::ranges::none_of(operations.all(), [&denial](const checkers::Operation& each) {
+    const bool on_its_host = denial.process == each.node() || denial.process == storage_of(each.node());
+    return each.ok() && each.f() != "read" && !each.final() && on_its_host &&
+           each.start() > denial.time + servers::ServerHosts::kTimeToStumble;
+  });
+}
 
 class ServerTestbed : public Testbed {
  public:
@@ -28,7 +42,12 @@ class ServerTestbed : public Testbed {
 
   Environment environment() override { return {world_, *connector_, hosts_, worker_, false, &hosts_}; }
   std::string_view refusal() const override { return world_.refusal(); }
-  std::string withheld() const override { return hosts_.withheld_under_load(); }
+  std::string withheld(const checkers::History& history) const override {
+    for (const servers::ServerHosts::Denial& denial : hosts_.denials()) {
+      if (may_explain_outage(denial, history)) return denial.process + " asked for " + denial.what;
+    }
+    return "";
+  }
   std::optional<uint64_t> trace_hash() const override { return world_.hash(); }
   const std::vector<maelstrom::Said>* said() const override { return &said_; }
 

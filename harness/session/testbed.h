@@ -36,7 +36,7 @@ class Testbed {
   // Why the nodes cannot run on this testbed at all, or empty. If there is a reason, the run ends without a verdict.
   virtual std::string_view refusal() const { return {}; }
   // Something that the simulated world lacks, and that a node first wanted under load: "n1 asked for IPv6". Or "".
-  virtual std::string withheld() const { return ""; }
+  virtual std::string withheld(const checkers::History& /*history*/) const { return ""; }
 
   // Of a simulated world: the hash of all events, what programs have sent (or null), and the file of --trace.
   virtual std::optional<uint64_t> trace_hash() const { return std::nullopt; }

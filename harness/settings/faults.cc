@@ -122,6 +122,7 @@ Checked check_nemeses(const RunSettings& s, const System& system) {
 // True if the nemesis would excuse the loss of every write before it, and so hide what the other nemeses find.
 bool destroys_too_much(const nemesis::Nemesis& nemesis, const RunSettings& s) {
   const std::optional<checkers::Guarantees> declared = declared_guarantees(s);
+  if (!s.cluster.survives_power_loss && std::ranges::any_of(nemesis.actions, nemesis::loses_unsynced)) return true;
   if (!declared || declared->survives_lost_disks.value_or(0) > 0) return nemesis.loses_too_many;
   return nemesis.loses_disks || (nemesis.kills && !declared->survives_kill);
 }

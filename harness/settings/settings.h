@@ -161,6 +161,8 @@ nemesis::Settings nemesis_settings(const RunSettings& settings);
 
 // What the store declares for this run. Empty for the built-in Dynamo, whose guarantees follow from its settings.
 std::optional<checkers::Guarantees> declared_guarantees(const RunSettings& settings);
+// True if the run cuts the power although the store does not promise to survive that.
+bool loses_power_unprepared(const RunSettings& settings);
 
 // Builds the first record of the history, which describes the test and the guarantees to check.
 checkers::TestInfo test_info(const RunSettings& settings, const System& system);

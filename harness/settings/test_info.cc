@@ -31,7 +31,7 @@ std::vector<std::string> effects_of(const RunSettings& s) {
   const auto drawn = [&s](bool Nemesis::*kind) { return nemesis::any_of(s.nemeses, kind); };
   bool kills = drawn(&Nemesis::kills);
   bool wipes = drawn(&Nemesis::loses_disks) || (drawn(&Nemesis::changes_members) && !s.declares_guarantees) ||
-               drawn(&Nemesis::needs_storage_server);
+               drawn(&Nemesis::needs_storage_server) || loses_power_unprepared(s);
   bool spoils_clocks = drawn(&Nemesis::spoils_clocks);
   if (s.schedule) {
     for (const nemesis::FaultEvent& fault : s.schedule->faults) {

@@ -27,6 +27,7 @@ struct ClusterSettings {
   std::string isolation;         // the isolation level that transactions must meet; empty: strict-serializable
   std::string conflicts;         // "last-write-wins" if another store declares that its clocks choose between writes
   std::optional<int> survives_lost_disks;  // as a target file declares it
+  bool survives_power_loss = true;         // as a target file declares it
   // Where N, R and W of another store come from. Unless its target file names them, N is the number of nodes.
   enum class Quorums { kByMode, kMajorities, kNamed } quorums = Quorums::kByMode;
 

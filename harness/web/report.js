@@ -40,6 +40,15 @@ const contradicting = new Set(
 /** A sentence that says what data loss the run's settings permit, or "". @type {string} */
 const losses = report.losses;
 
+/**
+ * @param {string} label
+ * @param {string} look
+ * @param {string[]} lines
+ */
+function labelled(label, look, lines) {
+  return lines.map((line) => h("p", {}, h("strong", { class: look }, `${label}: `), line));
+}
+
 /** @param {string} checker */
 const nameOf = (checker) => report.names[checker] ?? checker;
 
@@ -72,7 +81,9 @@ function verdictSection() {
         ...(storyOf.get(witnesses[0])?.conclusions ?? []).slice(0, 1).flatMap((why) => [h("br"), `For example: ${why}`]),
       ),
     ),
-    ...report.judgement.not_tested.map((/** @type {string} */ line) => h("p", {}, h("strong", { class: "unsure" }, "Not tested: "), line)),
+    ...labelled("Allowed", "faint", verdict === "invalid" ? [] : report.judgement.allowed),
+    ...labelled("Not tested", "unsure", report.judgement.not_tested),
+    ...labelled("Next step", "unsure", report.judgement.advice),
     ...report.notes.map((/** @type {string} */ note) => h("p", { class: "faint" }, note)),
     scrolling(
       "What each checker found",

@@ -29,11 +29,12 @@ started = time.monotonic()
 journal = open(journal_path, "ab+", buffering=0)
 read_until = 0
 forgotten = 0  # the number of "forget" entries in the journal; the forgets-* bugs add one per restart
+last_write = 0.0
 turn = threading.Lock()
 dumps = itertools.count()
 SLOW_START = 4  # seconds
 LOADS = {"loads-slowly": SLOW_START, "loads-shards": SLOW_START, "always-loads": SLOW_START, "loads-shards-unseen": 2.5}
-old_copy = Data([]) if lie in ("catches-up-slowly", "starts-slowly", *LOADS) else None
+old_copy = Data([]) if lie in ("catches-up-slowly", "starts-slowly", "rewrites-old-carts", *LOADS) else None
 loading = lie == "always-loads" or (lie in LOADS and restarts > 0)
 
 
@@ -42,7 +43,7 @@ def record(entry: Json) -> None:
     read_until += journal.write(json.dumps(entry).encode() + b"\n")
 
 
-store = Store(lie, name, record)
+store = Store(lie.removesuffix("-after-restart") if restarts else lie, name, record)
 
 
 def catch_up() -> None:
@@ -65,6 +66,9 @@ def change_members(how: str) -> Json:
         os._exit(1)
     if how == "leave" and lie == "exits-on-sigterm":
         os.kill(os.getpid(), signal.SIGTERM)
+    if how == "leave" and lie == "stops-at-leave":
+        open(f"{journal_path}.stopped", "w").close()
+        return refusal("out of order")
     if how == "leave" and lie == "takes-data-along":
         with open(journal_path, "a") as shared:
             shared.write('{"forget": "all"}\n')
@@ -72,14 +76,22 @@ def change_members(how: str) -> Json:
 
 
 def answer(operation: Json) -> Json:
+    global last_write
     if operation["f"] in ("join", "leave"):
         return change_members(operation["f"])
+    last_write = time.time() if writes(operation) else last_write
     if operation["f"] == "dump" and lie == "repairs-slowly" and name == "n3" and next(dumps) < 6:
         return Data([]).apply(operation)
     numbers = key_numbers(operation)
     owner = numbers[0] % 3 + 1 if layout == "shards" and numbers else 2
     if layout in ("leader", "shards") and name != f"n{owner}" and operation["f"] != "dump":
         return refusal(f"ask n{owner}") | ({"redirect": f"n{owner}"} if layout == "shards" else {})
+    if lie == "stops-at-leave" and os.path.exists(f"{journal_path}.stopped"):
+        return refusal("out of order")
+    if lie == "is-stale-under-load" and not writes(operation) and time.time() < last_write + 0.9:
+        return Data([]).apply(operation)
+    if lie in ("rewrites-carts", "rewrites-old-carts", "merges-by-union") and writes(operation):
+        return rewrite(operation)
     if restarts > 0 and lie == "hangs":
         threading.Event().wait()
     if restarts > 0 and (lie == "never-recovers" or (lie == "recovers-slowly" and time.monotonic() < started + 2)):
@@ -92,6 +104,17 @@ def answer(operation: Json) -> Json:
         for stream in (sys.stdout, sys.stderr):
             print(ALARMING, file=stream, flush=True)
     return old_copy.apply(operation) if old_copy and not writes(operation) else in_turn(operation)
+
+
+def rewrite(operation: Json) -> Json:
+    """Reads a whole cart or set, and writes it back a little later, so that concurrent changes really conflict."""
+    key = operation["key"]
+    in_turn({"f": "echo"})
+    before = dict((old_copy or store.data).values.get(key, {}))
+    changed = Data([{"f": "rewrite", "key": key, "value": before}, operation]).values[key]
+    time.sleep(0.05)
+    whole = {"f": "rewrite", "key": key, "value": {name: each for name, each in changed.items() if each}}
+    return in_turn(whole | ({"replaced": list(before)} if lie == "merges-by-union" else {}))
 
 
 def in_turn(operation: Json) -> Json:

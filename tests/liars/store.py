@@ -71,6 +71,9 @@ class Data:
                 return OK | {"value": values.get(key), "context": values.get(key)}
             case "register", "write" if SIBLINGS:
                 values[key] = [each for each in values.get(key, []) if each not in operation.get("context", [])] + [value]
+            case _, "rewrite":  # `value` is a cart or set, and replaces `replaced` or else all that the key has
+                kept = {name: each for name, each in values.get(key, {}).items() if name not in operation.get("replaced", [name])}
+                values[key] = kept | value
             case _, "tear":
                 values[key] = [each for each in values[key] if each not in operation["context"]]
             case _, "transfer":
@@ -224,7 +227,7 @@ class Store:
         times = {
             "drops-writes": int(self.written % 10 != 0 or lowers),
             "drops-removals": int(operation["f"] != "remove"),
-            "merges-by-union": int(operation["f"] != "remove"),
+            "keeps-first": int(self.lie == "keeps-first" and all(each["key"] != operation["key"] for each in self.kept)),
             "keeps-nothing": 0,
             "applies-twice": 1 if operation["f"] == "dequeue" else 2,
         }.get(self.lie, 1)

@@ -241,6 +241,7 @@ RunSettings draw_for_servers(const SwarmFrame& frame, const System& system, uint
   s.cluster.seed = seed;
   s.require_availability = frame.require_availability;
   s.nemeses = named_or(kUsual, frame, random);
+  if (frame.nemeses.empty() && !s.cluster.survives_power_loss) std::erase(s.nemeses, "power-loss");
   const Millis unit = std::max(Millis(500), nemesis::outlasting(s.elects_within));
   s.fault_length = unit * between(1, 4, random) / 2;
   s.nemesis_interval = *s.fault_length + unit;

@@ -116,6 +116,7 @@ ClusterSettings settings_for_workload(const std::string& workload, const TargetF
   settings.isolation = promise.isolation;
   settings.storage = target.survives_kill ? "disk" : "memory";
   settings.survives_lost_disks = target.survives_lost_disks;
+  settings.survives_power_loss = target.survives_power_loss;
   if (!target.merge.empty()) settings.merge = target.merge;
   if (!promise.linearizable() && target.conflicts != "siblings") settings.conflicts = target.conflicts;
   settings.request_timeout = target.timeout;

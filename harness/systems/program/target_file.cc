@@ -335,6 +335,9 @@ std::string read(const toml::table& table, TargetFile& target) {
   top.number("settle_seconds", 0, 3600, target.settle_seconds);
   top.number("repair_seconds", 0, 3600, target.repair_seconds);
   top.one_of("survives", {"kill", "nothing"}, survives);
+  top.boolean("survives_power_loss", target.survives_power_loss);
+  if (survives == "nothing" && top.has("survives_power_loss") && target.survives_power_loss)
+    top.refuse("survives_power_loss", "a store that does not survive a kill cannot survive a power cut");
   int lost_disks = 0;
   top.number("survives_lost_disks", 0, target.nodes - 1, lost_disks);
   if (top.has("survives_lost_disks")) target.survives_lost_disks = lost_disks;

@@ -41,6 +41,7 @@ struct TargetFile {
   int repair_seconds = 0;                         // replicas whose dumps still differ then get this much longer
   bool survives_kill = true;                      // an acknowledged write outlives kill -9 of all nodes
   std::optional<int> survives_lost_disks;         // and the loss of this many disks
+  bool survives_power_loss = true;                // and a power cut
   std::string conflicts;                          // of registers: "last-write-wins", "siblings", or empty
   std::string merge;                              // of carts and sets, or empty
   int replicas = 0, read_quorum = 0, write_quorum = 0;  // N, R and W; 0 if the file has no replicas

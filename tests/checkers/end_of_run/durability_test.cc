@@ -93,12 +93,15 @@ TEST(Durability, OneNodeThatIsBehindIsNamedUnlessTheHarnessWasStarved) {
 }
 
 TEST(Durability, WrongClocksMayChooseAnOlderWriteButNotLoseAll) {
-  Scenario older = overwritten();
-  older.history.test.nemesis = {"clock"};
-  older.history.test.effects = {"clock-off"};
+  Scenario older = foreign_run("register");
+  older.fault("skew-clock", Map{}).history.events.back().fields.set("effect", "clock-off");
+  older.invoke(0, "write", "k", "a").ok(0).invoke(0, "write", "k", "b").ok(0);
   Scenario none = older;
   EXPECT_EQ(finding_of(older.final_read(9, "k", "n1", texts({"a"})), "durability"), "valid");
   EXPECT_EQ(check(older.history, "durability").details["lost writes"].integer(), 1);
+  Scenario only_announced = overwritten();
+  only_announced.history.test.effects = {"clock-off"};
+  EXPECT_EQ(finding_of(only_announced.final_read(9, "k", "n1", texts({"a"})), "durability"), "lost write");
   EXPECT_EQ(finding_of(none.final_read(9, "k", "n1", List{}), "durability"), "lost write");
 }
 

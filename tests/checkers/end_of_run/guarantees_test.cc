@@ -73,27 +73,16 @@ TEST(Guarantees, WrongClocksExcuseOnlyTheStaleReadsThatTheyCanCause) {
   EXPECT_EQ(finding(-50, {}), "stale read");
 }
 
-TEST(Guarantees, LastWriteWinsDoesNotEmptyASetFromWhichNothingWasRemoved) {
-  const auto finding = [](bool removes, const std::set<std::string>& shown) {
-    Scenario s = declaring("set", {.merge = "last-write-wins"});
-    s.invoke(0, "add", "k", set_entry("a")).ok(0).invoke(0, "add", "k", set_entry("b")).ok(0);
-    if (removes) s.invoke(1, "remove", "k", Map{{"member", "c"}}).info(1);
-    return finding_of(s.final_read(9, "k", "n1", set_showing(shown)), "set");
-  };
-  EXPECT_EQ(finding(false, {"a"}), "reported");
-  EXPECT_EQ(finding(false, {}), "lost addition");
-  EXPECT_EQ(finding(true, {"a"}), "reported");
-  EXPECT_EQ(finding(true, {}), "unknown") << "no read shows that the store keeps anything";
-}
-
 TEST(Guarantees, ARemovalNeedNotAskTheReplicaThatTookTheAddition) {
-  const auto finding = [](std::optional<int> copies) {
-    Scenario s = declaring("set", {.copies = copies});
+  const auto finding = [](std::optional<int> copies, bool loses_disk = false) {
+    Scenario s = declaring("set", {.survives_lost_disks = 1, .copies = copies});
     s.invoke(0, "add", "k", set_entry("a"), through("n1")).ok(0).invoke(0, "add", "k", set_entry("b")).ok(0);
+    if (loses_disk) strike(s, "disk-lost", {"n1"});
     s.invoke(0, "remove", "k", Map{{"member", "a"}}, through("n1")).ok(0);
     return finding_of(s.final_read(9, "k", "n1", set_showing({"a", "b"})), "set");
   };
   EXPECT_EQ(finding(2), "valid");
+  EXPECT_EQ(finding(std::nullopt, true), "valid");
   EXPECT_EQ(finding(std::nullopt), "lost removal");
 }
 

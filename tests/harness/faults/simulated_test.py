@@ -182,6 +182,13 @@ class Limits(Simulated):
             self.assertEqual("but n1 asked for" in self.expect(code, f"{flags} --require-availability 0.9"), code == UNKNOWN)
             self.harness(code, "check", "store/latest")
 
+    def test_a_denial_that_a_node_gets_over_excuses_no_outage(self) -> None:
+        hangs = "os.listdir('keys') and time.sleep(1000)"
+        for file, kill in ("/proc/sys/vm/overcommit_memory", 0.3), ("/proc/loadavg", 2.3):
+            flags = self.store_that(f"os.system('cat {file}')", hangs).replace("--time-limit 1s", "--time-limit 3s")
+            writes = f"@0s {WRITE}; " + f"@2s {WRITE}; " * (kill > 2)
+            self.assertIn("no recovery", self.expect(INVALID, flags, f"{writes}@{kill}s kill n1; @2.5s restart n1"))
+
     def test_what_a_node_did_without_at_its_start_hides_no_crash(self) -> None:
         flags = self.store_that("pass", "os.system('cat /proc/$$/stat'); os.listdir('keys') and os.abort()")
         self.expect(INVALID, flags, f"@0s {WRITE}; @0.3s kill n1; @0.5s restart n1")

@@ -1,0 +1,63 @@
+// What a declared merge of carts or sets can explain. Each function looks for the witness that an exemption needs.
+//
+// Under last-write-wins a read shows the version of one write, which was built on the version of another, and so on.
+// If this chain lacks a write, then one of its links had not seen that write, and has won against it: the rival.
+#pragma once
+
+#include <optional>
+#include <unordered_map>
+#include <vector>
+
+#include "checkers/collections/cart_history.h"
+#include "checkers/common/lag.h"
+
+namespace checkers {
+
+class Merges {
+ public:
+  Merges(const CheckerInput& input, const Lag& lag) : input_(input), lag_(lag) {}
+
+  // The other functions are about this key. `cart` must outlive their calls.
+  void turn_to(const KeyOperations& key, const CartHistory& cart);
+
+  // Why `shown` may lack the acknowledged addition `add`.
+  std::optional<Cause> why_lost(const Operation& add, const ShownCart& shown);
+  // Why `shown` may have what `add` put in, although the acknowledged `removal` took it out.
+  std::optional<Cause> why_returned(const Operation& add, const Operation& removal, const ShownCart& shown);
+
+  // Sentences for a proof about the write called `name`: that the declared merge has no witness. Empty if the declared
+  // merge never causes that anomaly.
+  std::string no_cause_of_loss(std::string_view name) const;
+  std::string no_cause_of_return(std::string_view name) const;
+
+ private:
+  struct Change {
+    const Operation* operation = nullptr;
+    const Addition* addition = nullptr;  // null for a removal
+  };
+  // What the reads of the whole run show about the lag of replicas.
+  struct Observed {
+    Nanos usual_lag{0};           // twice the longest lag and some more, since reads only sample it
+    std::vector<Nanos> arrivals;  // for each lasting addition, how soon another node showed it; sorted
+    int64_t own_reads = 0;        // reads directly after an addition through the same node
+    int64_t own_misses = 0;       // those that miss it
+  };
+  std::optional<Cause> find_rival(const Operation& write, const ShownCart& shown);
+  std::optional<Cause> as_rival(const Change& change, const Operation& write, const ShownCart& shown);
+  std::optional<Cause> why_concurrent(const Change& change, const Operation& write);
+  std::optional<Cause> why_later_may_miss(const Operation& later, const Operation& write);
+  std::optional<Cause> why_earlier_may_win(const Operation& earlier, const Operation& write);
+  std::optional<Cause> why_a_copy_was_kept(const Operation& removal);
+  int64_t first_shown(const Addition& addition);  // when the first read that shows it returned, or kNever
+  const Observed& observed();
+
+  const CheckerInput& input_;
+  const Lag& lag_;
+  const CartHistory* cart_ = nullptr;
+  std::vector<Change> changes_;  // those that may have taken effect, in order of invocation
+  std::unordered_map<const Operation*, const Change*> last_rivals_;  // most reads that miss a write have the same one
+  std::unordered_map<const Addition*, int64_t> first_shown_;
+  std::optional<Observed> observed_;
+};
+
+}  // namespace checkers

@@ -1,0 +1,69 @@
+#include "checkers/common/exemptions.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "checkers/explain.h"
+#include "checkers/input.h"
+
+namespace checkers {
+namespace {
+
+std::string at_its_event(const Operation& operation) {
+  const std::string& f = operation.f();
+  return fmt::format("{} at event {}", f == "add" ? "addition" : f == "remove" ? "removal" : f, operation.invoked);
+}
+
+std::string cause_in_words(const Cause& cause, const Operation& write) {
+  const std::string rival = cause.rival == nullptr ? "" : at_its_event(*cause.rival);
+  if (cause.kind == Cause::kOverlap) return fmt::format("the concurrent {} can have replaced it", rival);
+  if (cause.kind == Cause::kUnanswered)
+    return fmt::format("the unanswered {} can have replaced it if it took effect late (assumed)", rival);
+  if (cause.kind == Cause::kWriteBack)
+    return fmt::format("the concurrent {} can have written the old version back (assumed)", rival);
+  if (cause.kind == Cause::kWrongClock)
+    return fmt::format("the earlier {} can have won, because of {}", rival, describe_fault(*cause.fault));
+  const std::string why = cause.kind == Cause::kFault         ? ", because of " + describe_fault(*cause.fault)
+                          : cause.kind == Cause::kBusyMachine ? ", because the machine was busy (assumed)"
+                                                              : " (assumed)";
+  if (cause.rival == nullptr) return "a replica can have been behind" + why;
+  return fmt::format("the {} {} can have replaced it if a replica was behind{}",
+                     cause.rival->invoked < write.invoked ? "earlier" : "later", rival, why);
+}
+
+}  // namespace
+
+std::string describe_fault(const Event& fault) {
+  std::vector<std::string> nodes;
+  for (const Value& node : fault.value["nodes"].list()) nodes.push_back(node.string());
+  return fmt::format("{}{}{} at {} (event {})", fault.f, nodes.empty() ? "" : " of ", join(nodes), seconds(fault.time),
+                     fault.index);
+}
+
+void Exemptions::add(std::string_view anomaly, const Operation& write, const Operation& read, const Cause& cause) {
+  auto kind = std::ranges::find(kinds_, anomaly,
+                                [](const Exemption& each) -> std::string_view { return each.witness.anomaly; });
+  if (kind == kinds_.end()) kind = kinds_.insert(kind, Exemption{});
+  const bool replaces_witness = kind->count == 0 || (kind->assumed == kind->count && !cause.is_assumed());
+  ++kind->count;
+  kind->assumed += cause.is_assumed();
+  on_busy_machine_ = on_busy_machine_ || cause.kind == Cause::kBusyMachine;
+  if (!replaces_witness) return;
+  std::vector<const Operation*> cast = {&write, &read};
+  if (cause.rival != nullptr) cast.push_back(cause.rival);
+  kind->witness = make_witness(std::string(anomaly), cast,
+                               fmt::format("the {} of \"{}\" misses the {}, and {}", at_its_event(read),
+                                           excerpt(read.key()), at_its_event(write), cause_in_words(cause, write)));
+  std::vector<int64_t>& events = kind->witness.events;
+  if (cause.fault != nullptr) events.insert(std::ranges::lower_bound(events, cause.fault->index), cause.fault->index);
+}
+
+void Exemptions::move_into(Result& result) {
+  for (Exemption& kind : kinds_) result.exemptions.push_back(std::move(kind));
+  if (!on_busy_machine_) return;
+  result.summary += "; a replica was behind for longer than its time to settle, but the machine was busy";
+  result.doubt(kAdviceForBusyMachine);
+}
+
+}  // namespace checkers

@@ -1,0 +1,192 @@
+#include "checkers/common/lag.h"
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+
+#include "checkers/common/effects.h"
+#include "checkers/common/looks.h"
+
+namespace checkers {
+namespace {
+
+// If the harness's timers were later than this, nodes may have taken each other for dead without any fault.
+constexpr Nanos kBusyMachine = std::chrono::milliseconds(250);
+
+// An imported history names no nodes, and a node for Maelstrom may keep its data in a replicated service.
+bool is_one_node(const CheckerInput& input) {
+  const auto joins = [](const Event* record) { return effect_of(*record) == Effect::kJoins; };
+  return input.history.test.nodes.size() == 1 && !input.history.test.has("standard-streams") &&
+         std::ranges::none_of(input.operations.faults(), joins);
+}
+
+bool can_keep_replicas_apart(Effect effect) {
+  using enum Effect;
+  constexpr Effect kHarmless[] = {kWhole,    kUp,          kResumed,     kStorageBack,  kFast,      kClockTrue,
+                                  kDiskGood, kRepliesLost, kClientsBack, kRepliesHeard, kClientsCut};
+  return std::ranges::count(kHarmless, effect) == 0;
+}
+
+// True if `record` ends what `fault` has done to `node`. Other faults than these count until the end of the run.
+bool undoes(const Event& record, const Event& fault, const Value& node) {
+  using enum Effect;
+  constexpr std::pair<Effect, Effect> kOfNodes[] = {
+      {kPaused, kResumed}, {kDown, kUp}, {kDiskLost, kUp}, {kClockOff, kClockTrue}};
+  // Several faults share these effects, and each has its own end.
+  constexpr std::pair<std::string_view, std::string_view> kByName[] = {{"bad-network", "good-network"},
+                                                                       {"slow-links", "fast-links"},
+                                                                       {"narrow-links", "wide-links"},
+                                                                       {"reset-connections", "reset-connections"}};
+  const std::pair effects(effect_of(fault), effect_of(record));
+  if (effects == std::pair(kCut, kWhole)) return true;
+  if (std::ranges::count(kByName, std::pair<std::string_view, std::string_view>(fault.f, record.f)) > 0) return true;
+  const bool fits = std::ranges::count(kOfNodes, effects) > 0 || (effects.first == kDiskBad && record.f == "good-disk");
+  return fits && std::ranges::count(record.value["nodes"].list(), node) > 0;
+}
+
+// An operation of unknown outcome, or an unanswered attempt of one that was retried, can be carried out at any time.
+Nanos latest_effect(const Operation& operation) {
+  return operation.f() == "read" || (operation.ok() && operation.attempts() == 1) ? operation.end() : Nanos::max();
+}
+
+}  // namespace
+
+Lag::Lag(const CheckerInput& input)
+    : input_(input),
+      replicated_(!is_one_node(input)),
+      // The built-in store builds a write on one replica's copy, also where its reads ask a quorum.
+      lags_(replicated_ && (!input.promises.declared || !input.promises.strict)),
+      bounded_(input.promises.declared && input.promises.black_box &&
+               input.history.test.convergence_limit < Nanos::max()),
+      patience_(bounded_ ? input.history.test.convergence_limit + kUnderLoad : Nanos(0)) {
+  std::vector<Disturbance> all = disturbances_in(input.operations.faults());
+  if (bounded_) find_when_settled(all);
+  Nanos settled{0};
+  for (const Disturbance& each : all) {
+    if (disturbances_.empty() || disturbances_.back().undone < each.undone) disturbances_.push_back(each);
+    disturbances_.back().settled = settled = std::max(settled, each.settled);
+  }
+}
+
+std::vector<Lag::Disturbance> Lag::disturbances_in(const std::vector<const Event*>& records) {
+  std::vector<Disturbance> all;
+  std::vector<std::pair<size_t, Value>> open;  // a place in `all`, and a node that it hit
+  for (const Event* record : records) {
+    if (is_look(record->f)) continue;
+    if (record->fields["done"].boolean()) {
+      std::erase_if(open, [&](const auto& each) {
+        Disturbance& disturbance = all[each.first];
+        if (!record->fields["error"].is_null() || !undoes(*record, *disturbance.fault, each.second)) return false;
+        disturbance.undone = record->time;
+        return true;
+      });
+    } else if (can_keep_replicas_apart(effect_of(*record))) {
+      const List& nodes = record->value["nodes"].list();
+      for (const Value& node : nodes.empty() ? List{Value()} : nodes) {
+        open.emplace_back(all.size(), node);
+        all.push_back({record});
+      }
+    }
+  }
+  return all;
+}
+
+// As at the end of a run, the time to settle counts from when nodes answer again: all that have clients, and those that
+// were down. Retries back off during a fault, so they may pause for as long again as it has lasted.
+void Lag::find_when_settled(std::vector<Disturbance>& all) const {
+  std::map<std::string, std::vector<const Operation*>> answered;
+  for (const Operation& operation : input_.operations.all()) {
+    if (operation.final()) continue;
+    std::vector<const Operation*>& of_node = answered[operation.node()];
+    if (operation.ok()) of_node.push_back(&operation);
+  }
+  for (Disturbance& each : all) {
+    const Effect effect = effect_of(*each.fault);
+    const auto is_asked = [&answered](const Value& node) { return answered.contains(node.string()); };
+    const bool restarts = effect == Effect::kDown || effect == Effect::kDiskLost;
+    if (restarts && !std::ranges::all_of(each.fault->value["nodes"].list(), is_asked)) continue;
+    Nanos all_answer = each.undone;
+    for (const auto& [node, operations] : answered) {
+      const auto first = std::ranges::lower_bound(operations, each.undone, {}, &Operation::start);
+      all_answer = std::max(all_answer, first == operations.end() ? Nanos::max() : (*first)->end());
+    }
+    if (all_answer < Nanos::max()) each.settled = all_answer + (each.undone - each.fault->time) + patience_;
+  }
+}
+
+const Lag::Disturbance* Lag::longest_begun_by(Nanos time) const {
+  const auto after =
+      std::ranges::upper_bound(disturbances_, time, {}, [](const Disturbance& each) { return each.fault->time; });
+  return after == disturbances_.begin() ? nullptr : &*std::prev(after);
+}
+
+const Event* Lag::fault_during(Nanos from, Nanos until) const {
+  const Disturbance* longest = longest_begun_by(until);
+  return longest != nullptr && longest->undone >= from ? longest->fault : nullptr;
+}
+
+const Event* Lag::unsettled_fault(Nanos from, Nanos until) const {
+  const Disturbance* longest = longest_begun_by(until);
+  return longest != nullptr && longest->settled >= from ? longest->fault : nullptr;
+}
+
+bool Lag::share_a_replica(const Operation& first, const Operation& second) const {
+  return input_.promises.opaque() && !input_.promises.guarantees.copies && first.node() == second.node() &&
+         input_.lost_disks.beyond(0, first.start()).value_or(Nanos::max()) > second.end();
+}
+
+// During a fault a replica may lack a write of any age: it may be a stand-in, or have come back empty.
+std::optional<Cause> Lag::behind(const Operation& write, const Operation& observer) const {
+  if (!lags_) return std::nullopt;
+  const Nanos until = latest_effect(observer);
+  const bool unsettled = unsettled_fault(observer.start(), until) != nullptr;
+  if (const Event* fault = fault_during(write.start(), until); fault != nullptr && unsettled)
+    return Cause{Cause::kFault, fault};
+  const bool recent = input_.promises.guarantees.copies != 1 && observer.start() - write.end() <= patience_;
+  if (!bounded_ || unsettled || recent) return Cause{Cause::kAssumedLag};
+  if (input_.history.lateness > kBusyMachine) return Cause{Cause::kBusyMachine};
+  return std::nullopt;
+}
+
+// The errors of all faults so far are added up, because a hybrid clock passes an error on, and keeps it until real time
+// has caught up. The clock of a single node cannot swap two writes unless it changes between them.
+const Event* wrong_clock(const CheckerInput& input, const Operation& earlier, const Operation& later) {
+  using Time = std::chrono::duration<double, std::milli>;
+  Time error{0};
+  const Event* last = nullptr;
+  std::map<std::string, const Event*> wrong;  // by node
+  Nanos changed{0};                           // when a clock was last set
+  for (const Event* fault : input.operations.faults()) {
+    if (fault->index > later.returned) break;
+    const Effect effect = effect_of(*fault);
+    if (effect != Effect::kClockOff && effect != Effect::kClockTrue) continue;
+    changed = fault->time;
+    if (fault->fields["done"].boolean() == (effect == Effect::kClockOff)) continue;
+    for (const Value& node : fault->value["nodes"].list()) {
+      wrong.erase(node.string());
+      if (effect == Effect::kClockOff) wrong.emplace(node.string(), fault);
+    }
+    if (effect == Effect::kClockTrue) continue;
+    const auto size = [fault](const char* field) {
+      return std::abs(static_cast<double>(fault->value[field].integer()));
+    };
+    error += Time(size("milliseconds")) + Time(later.end() - fault->time) * size("millionths") / 1e6;
+    last = fault;
+  }
+  // Older histories do not say how wrong a clock was.
+  if (!input.history.test.guarantees || last == nullptr) return last;
+  if (wrong.empty() && changed + error < earlier.start()) return nullptr;
+  const bool steady = std::ranges::none_of(wrong, [](const auto& each) { return each.second->f == "strobe-clock"; });
+  if (steady && changed < earlier.start() && earlier.attempts() == 1 && is_one_node(input)) return nullptr;
+  return error > Time(0) && later.start() - earlier.end() <= error + Time(1) ? last : nullptr;
+}
+
+bool in_one_clock_tick(const Operation& earlier, const Operation& later) {
+  return later.node() != earlier.node() && later.start() - earlier.end() <= std::chrono::milliseconds(1);
+}
+
+bool CheckerInput::clocks_may_swap(const Operation& earlier, const Operation& later) const {
+  return wrong_clock(*this, earlier, later) != nullptr;
+}
+
+}  // namespace checkers

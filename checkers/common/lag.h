@@ -1,0 +1,56 @@
+// Says whether a replica can have been behind a write, and why. This is the witness that every stale read needs, and
+// that a write needs if its author is to have missed another (docs/verdicts.md, Exemptions).
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "checkers/common/exemptions.h"
+#include "checkers/input.h"
+
+namespace checkers {
+
+class Lag {
+ public:
+  // Under load a replica may need this much longer than the store's time to settle, which is measured at rest.
+  static constexpr Nanos kUnderLoad = std::chrono::seconds(1);
+
+  explicit Lag(const CheckerInput& input);
+
+  // False if the store has one node, so that nothing can be behind.
+  bool is_replicated() const { return replicated_; }
+  // Why the replica that served `observer` may have lacked the acknowledged `write`; nullopt if it must have had it.
+  std::optional<Cause> behind(const Operation& write, const Operation& observer) const;
+  // True if both went through one node, which holds every key, and no node lost its data between them.
+  bool share_a_replica(const Operation& first, const Operation& second) const;
+  // A fault that was in force at some time between `from` and `until`, and can keep replicas apart; or null.
+  const Event* fault_during(Nanos from, Nanos until) const;
+  // The same, but a fault also counts until the store has had its time to settle after it.
+  const Event* unsettled_fault(Nanos from, Nanos until) const;
+
+ private:
+  struct Disturbance {
+    const Event* fault = nullptr;
+    Nanos undone = Nanos::max();
+    Nanos settled = Nanos::max();  // when all nodes had answered again, and then had their time to settle
+  };
+  static std::vector<Disturbance> disturbances_in(const std::vector<const Event*>& records);
+  void find_when_settled(std::vector<Disturbance>& all) const;
+  const Disturbance* longest_begun_by(Nanos time) const;
+
+  const CheckerInput& input_;
+  const bool replicated_;
+  const bool lags_;     // an operation may be served by a replica that is behind
+  const bool bounded_;  // the store has declared how long that can last
+  const Nanos patience_;
+  // In the order of their beginnings. Each lasts longer than all before it, because the others add nothing.
+  std::vector<Disturbance> disturbances_;
+};
+
+// The fault by which clocks were so wrong that `earlier` may have got a later timestamp than `later`, or null.
+const Event* wrong_clock(const CheckerInput& input, const Operation& earlier, const Operation& later);
+
+// Timestamps are often in milliseconds, so two nodes may give the same one to writes that are this close.
+bool in_one_clock_tick(const Operation& earlier, const Operation& later);
+
+}  // namespace checkers

@@ -1,0 +1,275 @@
+// An anomaly is exempted only if the history has a cause that the declaration allows, and the result names it.
+#include <gtest/gtest.h>
+
+#include <set>
+
+#include "checkers/durability/recovery.h"
+#include "tests/checkers/end_of_run/foreign_run.h"
+
+namespace checkers {
+namespace {
+
+using std::chrono::milliseconds;
+using std::chrono::seconds;
+constexpr auto kFresh = Guarantees::Order::kReadAfterWrite;
+
+// A store that settles within 2 s.
+Scenario store_of(const std::string& workload, size_t nodes, const Guarantees& guarantees) {
+  Scenario s = foreign_run(workload);
+  s.history.test.nodes.resize(nodes);
+  s.history.test.guarantees = guarantees;
+  s.history.test.convergence_limit = seconds(2);
+  s.history.test.promises = derive_promises(s.history.test);
+  return s;
+}
+
+void inject(Scenario& s, const std::string& name, const std::string& effect,
+            const std::vector<std::string>& nodes = {}) {
+  for (const bool done : {false, true}) {
+    s.fault(name, Map{{"nodes", texts(nodes)}, {"milliseconds", 5000}}, done);
+    s.history.events.back().fields.set("effect", effect);
+  }
+}
+
+Scenario& put_in(Scenario& s, const std::string& item, const std::string& node = "n1") {
+  return s.invoke(0, "add", "k", addition(item, 1, item), through(node)).ok(0);
+}
+Scenario& take_out(Scenario& s, const std::string& item) {
+  return s.invoke(0, "remove", "k", Map{{"item", item}}, Map{{"node", "n1"}, {"observed", texts({item})}})
+      .ok(0, Map{{"item", item}, {"removed", texts({item})}});
+}
+Value cart_of(const std::set<std::string>& items) {
+  std::vector<Line> lines;
+  for (const std::string& item : items) lines.push_back({item, {{item, 1}}});
+  return cart(lines);
+}
+void let_all_answer(Scenario& s) {
+  for (const std::string& node : s.history.test.nodes) s.invoke(8, "read", "other", {}, through(node)).ok(8, List{});
+}
+
+// The first violation; or else the witness of the first exemption; or else the verdict.
+std::string outcome_of(const Scenario& s, const std::string& checker) {
+  const Result result = check(s.history, checker);
+  if (result.verdict == Verdict::kInvalid || result.exemptions.empty()) return finding_of(s, checker);
+  return result.exemptions.front().witness.explanation;
+}
+std::string ending_with(Scenario s, const std::set<std::string>& items) {
+  return outcome_of(s.final_read(9, "k", "n1", cart_of(items)), "cart");
+}
+#define EXPECT_WITNESS(text, part) \
+  EXPECT_PRED2([](const std::string& a, const char* b) { return a.find(b) != a.npos; }, text, part)
+
+TEST(LastWriteWins, ExplainsALossOnlyByARivalThatWon) {
+  Scenario s = store_of("cart", 1, {.merge = "last-write-wins"});
+  s.invoke(1, "add", "k", addition("a", 1, "a"), through("n1"));
+  put_in(s, "b").ok(1);
+  put_in(s, "c");
+  EXPECT_WITNESS(ending_with(s, {"a", "c"}), "the concurrent addition at event 0 can have replaced it");
+  EXPECT_EQ(ending_with(s, {"c"}), "lost addition") << "a and b cannot have replaced each other";
+  EXPECT_EQ(ending_with(s, {"a", "b"}), "lost addition");
+}
+
+TEST(LastWriteWins, AWriteThatFailedIsNoRivalButOneOfUnknownOutcomeIs) {
+  for (const bool fails : {true, false}) {
+    Scenario s = store_of("cart", 1, {.merge = "last-write-wins"});
+    put_in(s, "a").invoke(1, "remove", "k", Map{{"item", "x"}});
+    fails ? s.fail(1) : s.info(1);
+    EXPECT_WITNESS(ending_with(put_in(s, "b"), {"a"}), fails ? "lost addition" : "unanswered removal");
+  }
+}
+
+TEST(LastWriteWins, ALaterWriteIsARivalOnlyIfItsReplicaCanHaveBeenBehind) {
+  const auto outcome = [](size_t nodes, Guarantees guarantees, Nanos gap, bool partition = false) {
+    guarantees.merge = "last-write-wins";
+    Scenario s = store_of("cart", nodes, guarantees);
+    put_in(s, "a").wait(gap);
+    if (partition) inject(s, "start-partition", "cut");
+    return ending_with(put_in(s, "b"), {"b"});
+  };
+  EXPECT_WITNESS(outcome(3, {}, seconds(1)), "(assumed)");
+  EXPECT_WITNESS(outcome(3, {}, seconds(9), true), "because of start-partition");
+  EXPECT_EQ(outcome(3, {}, seconds(9)), "lost addition");
+  EXPECT_EQ(outcome(1, {}, seconds(1)), "lost addition");
+  EXPECT_EQ(outcome(3, {.copies = 1}, seconds(1)), "lost addition");
+  EXPECT_EQ(outcome(3, {.order = kFresh}, seconds(1), true), "lost addition");
+}
+
+TEST(LastWriteWins, AnEarlierWriteWinsOnlyByAWrongClockOrAcrossAFault) {
+  const auto outcome = [](const std::string& fault, const std::string& effect, bool before) {
+    Scenario s = store_of("cart", 3, {.merge = "last-write-wins"});
+    for (const std::string key : {"1", "2", "3", "4", "5", "6", "7", "8"})  // these show that replicas are fast
+      s.add(0, key, "x", 1, "x").invoke(1, "read", key, {}, through("n3")).ok(1, cart_of({"x"}));
+    if (before) inject(s, fault, effect, {"n1"});
+    put_in(s, "a").wait(seconds(1));
+    put_in(s, "b", "n2");
+    if (!before) inject(s, fault, effect, {"n1", "n2", "n3"});
+    return ending_with(s, {"a"});
+  };
+  EXPECT_WITNESS(outcome("skew-clock", "clock-off", true), "can have won, because of skew-clock of n1");
+  EXPECT_WITNESS(outcome("start-partition", "cut", true), "the earlier addition");
+  EXPECT_EQ(outcome("cut-clients", "clients-cut", true), "lost addition");
+  EXPECT_EQ(outcome("skew-clock", "clock-off", false), "lost addition");
+  EXPECT_EQ(outcome("cut-power", "down", false), "lost addition");
+}
+
+TEST(LastWriteWins, VersionsMayBeCountedUnlessReadsShowThatReplicasAreFast) {
+  Scenario s = store_of("cart", 3, {.merge = "last-write-wins"});
+  EXPECT_WITNESS(ending_with(put_in(put_in(s, "a").wait(seconds(1)), "b", "n2"), {"a"}), "(assumed)");
+}
+
+TEST(LastWriteWins, OnOneNodeAnUnansweredWriteIsOverOnceAReadShowsIt) {
+  for (const bool shown : {true, false}) {
+    Scenario s = store_of("cart", 1, {.merge = "last-write-wins"});
+    s.invoke(1, "add", "k", addition("a", 1, "a")).info(1);
+    if (shown) s.read(2, "k", cart_of({"a"}));
+    EXPECT_WITNESS(ending_with(put_in(s, "b"), {"a"}), shown ? "lost addition" : "unanswered addition");
+  }
+}
+
+TEST(LastWriteWins, ANodeWhoseReadsShowItsOwnWritesIsNotBehindThem) {
+  for (const bool fresh : {true, false}) {
+    Scenario s = store_of("cart", 3, {.merge = "last-write-wins"});
+    for (const std::string item : {"a", "b", "c", "d", "e", "f", "g", "h"})
+      put_in(s, item).invoke(0, "read", "k", {}, through("n1")).ok(0, fresh ? cart_of({item}) : cart_of({}));
+    EXPECT_WITNESS(ending_with(s, {"h"}), fresh ? "lost addition" : "(assumed)");
+    EXPECT_EQ(ending_with(s, {"a"}), "lost addition");
+  }
+}
+
+TEST(LastWriteWins, AClockThatStaysWrongOrIsLongRightAgainSwapsNoWrites) {
+  const auto outcome = [](size_t nodes, bool corrected, Nanos pause) {
+    Scenario s = store_of("cart", nodes, {.order = kFresh, .merge = "last-write-wins"});
+    inject(s, "skew-clock", "clock-off", {"n1"});  // by 5 s
+    if (corrected) inject(s, "true-clock", "clock-true", {"n1"});
+    return ending_with(put_in(put_in(s.wait(pause), "a"), "b"), {"a"});
+  };
+  EXPECT_EQ(outcome(1, false, seconds(1)), "lost addition");
+  EXPECT_EQ(outcome(3, true, seconds(9)), "lost addition");
+  EXPECT_WITNESS(outcome(3, true, seconds(1)), "skew-clock");
+  EXPECT_WITNESS(outcome(3, false, seconds(9)), "skew-clock");
+}
+
+TEST(LastWriteWins, DoesNotExemptAStaleReadOfAStoreThatPromisesFreshOnes) {
+  Scenario s = store_of("cart", 3, {.order = kFresh, .merge = "last-write-wins"});
+  put_in(s, "a").read(1, "k", cart_of({}));
+  EXPECT_EQ(outcome_of(s, "quorum-reads"), "stale read");
+}
+
+TEST(Union, BringsAnItemBackOnlyFromACopyThatTheRemovalHadNotReached) {
+  const auto outcome = [](size_t nodes, Guarantees guarantees, const std::string& beside = "") {
+    guarantees.merge = "union";
+    Scenario s = store_of("cart", nodes, guarantees);
+    put_in(s, "a");
+    if (beside == "partition") inject(s, "start-partition", "cut");
+    if (beside == "write") s.invoke(1, "add", "k", addition("b", 1, "b"));
+    if (beside == "read") s.invoke(1, "read", "k");
+    take_out(s, "a");
+    if (beside == "read") s.ok(1, cart_of({"a"}));
+    beside == "write" ? s.ok(1) : put_in(s, "b");
+    return ending_with(s, {"a", "b"});
+  };
+  EXPECT_EQ(outcome(1, {}), "returned item");
+  EXPECT_EQ(outcome(1, {}, "partition"), "returned item");
+  EXPECT_EQ(outcome(3, {.order = kFresh}), "returned item");
+  EXPECT_WITNESS(outcome(1, {}, "read"), "can have written the old version back");
+  EXPECT_WITNESS(outcome(1, {}, "write"), "concurrent addition");
+  EXPECT_WITNESS(outcome(3, {.order = kFresh}, "partition"), "because of start-partition");
+  EXPECT_WITNESS(outcome(3, {.order = kFresh, .copies = 3}), "(assumed)");
+  EXPECT_WITNESS(outcome(3, {}), "(assumed)");
+}
+
+TEST(Union, AFaultThatIsLongOverBringsNothingBack) {
+  for (const auto& [fault, effect, end, undone] : {std::tuple("start-partition", "cut", "stop-partition", "whole"),
+                                                   std::tuple("slow-links", "slow", "fast-links", "fast"),
+                                                   std::tuple("skew-clock", "clock-off", "true-clock", "clock-true")}) {
+    Scenario s = store_of("cart", 3, {.order = kFresh, .merge = "union"});
+    inject(s, fault, effect, {"n2"});
+    inject(s, end, undone, {"n2"});
+    EXPECT_EQ(ending_with(take_out(put_in(s, "a").wait(seconds(9)), "a"), {"a"}), "returned item") << fault;
+  }
+}
+
+struct StaleRead {
+  std::string workload, checker, f;
+  Value written, shown;
+};
+
+TEST(StaleReads, NeedAReplicaThatCanStillBeBehind) {
+  for (const StaleRead& row : std::vector<StaleRead>{{"register", "quorum-reads", "write", "a", List{}},
+                                                     {"counter", "quorum-reads", "add", 1, 0},
+                                                     {"cart", "quorum-reads", "add", addition("a", 1, "a"), List{}},
+                                                     {"log", "log", "append", "a", List{}}}) {
+    SCOPED_TRACE(row.workload);
+    const auto outcome = [&row](size_t nodes, const std::function<void(Scenario&)>& between) {
+      Scenario s = store_of(row.workload, nodes, {});
+      s.invoke(0, row.f, "k", row.written, through("n1")).ok(0);
+      between(s);
+      return outcome_of(s.invoke(1, "read", "k", {}, through("n1")).ok(1, row.shown), row.checker);
+    };
+    const auto restarted = [](Nanos ago, bool answers) {
+      return [=](Scenario& s) {
+        inject(s.wait(seconds(9)), "kill", "down", {"n2"});
+        inject(s, "restart", "up", {"n2"});
+        if (answers) let_all_answer(s);
+        s.wait(ago);
+      };
+    };
+    EXPECT_EQ(outcome(1, [](Scenario&) {}), "stale read");
+    EXPECT_WITNESS(outcome(3, [](Scenario& s) { s.wait(seconds(2)); }), "(assumed)");
+    EXPECT_EQ(outcome(3, [](Scenario& s) { s.wait(seconds(4)); }), "stale read");
+    EXPECT_WITNESS(outcome(3, restarted(seconds(2), true)), "because of kill of n2");
+    EXPECT_WITNESS(outcome(3, restarted(seconds(9), false)), "because of kill of n2");
+    EXPECT_EQ(outcome(3, restarted(seconds(4), true)), "stale read");
+  }
+}
+
+TEST(StaleReads, AreUnknownOnABusyMachine) {
+  Scenario s = store_of("counter", 3, {});
+  s.invoke(0, "add", "k", 1).ok(0).wait(seconds(4)).read(1, "k", 0);
+  s.history.lateness = milliseconds(500);
+  const Result result = check(s.history, "quorum-reads");
+  EXPECT_EQ(result.verdict, Verdict::kUnknown);
+  EXPECT_WITNESS(result.advice, "less busy");
+}
+
+TEST(LostData, APowerCutCountsOnlyIfTheStoreDoesNotSurviveOne) {
+  const auto outcome = [](const std::string& fault, bool survives) {
+    Scenario s = store_of("cart", 1, {.survives_lost_disks = 0, .survives_power_loss = survives});
+    if (fault == "tear-disk") inject(s, fault, "disk-bad", {"n1"});
+    inject(put_in(s, "a"), fault == "tear-disk" ? "kill" : fault, "down", {"n1"});
+    return ending_with(put_in(s, "b"), {"b"});
+  };
+  EXPECT_WITNESS(outcome("tear-disk", false), "these nodes lost their data: n1 at");
+  EXPECT_WITNESS(outcome("cut-power", false), "these nodes lost their data: n1 at");
+  EXPECT_EQ(outcome("cut-power", true), "lost addition");
+  EXPECT_EQ(outcome("kill", false), "lost addition");
+}
+
+TEST(LostData, DoesNotReachAKeyThatIsFirstUsedLater) {
+  for (const std::string key : {"old", "new"}) {
+    Scenario s = store_of(
+        "register", 1, {.order = Guarantees::Order::kLinearizable, .survives_kill = false, .survives_lost_disks = 0});
+    inject(s.invoke(0, "write", "old", "a").ok(0).read(0, "old", texts({"a"})), "kill", "down", {"n1"});
+    s.invoke(0, "write", key, "b").ok(0).read(0, key, texts({}));
+    EXPECT_EQ(check(s.history, "linearizable").verdict, key == "new" ? Verdict::kInvalid : Verdict::kValid);
+  }
+}
+
+TEST(Recovery, IsExcusedOnlyByWhatCanKeepAStoreDown) {
+  const auto result_after = [](size_t nodes, const std::string& fault, const std::string& effect, bool fails) {
+    Scenario s = store_of("cart", nodes, {.survives_kill = false, .survives_lost_disks = 0});
+    inject(put_in(s, "a"), fault, effect, {"n1"});
+    if (fails) s.history.events.back().fields.set("error", "its command did not succeed");
+    s.phase("heal").wait(seconds(30)).phase(std::string(kRecoveryLimit));
+    for (const std::string& node : s.history.test.nodes) s.invoke(9, "read", "k", {}, finally_through(node)).fail(9);
+    return check(s.history, "recovery");
+  };
+  EXPECT_EQ(result_after(3, "leave", "leaves", true).verdict, Verdict::kInvalid);
+  EXPECT_EQ(result_after(3, "join", "joins", true).verdict, Verdict::kInvalid);
+  EXPECT_EQ(result_after(1, "kill", "down", false).verdict, Verdict::kInvalid);
+  EXPECT_WITNESS(result_after(3, "kill", "down", false).advice, "declared to survive");
+  EXPECT_WITNESS(result_after(3, "end", "", true).advice, "ends the fault");
+}
+
+}  // namespace
+}  // namespace checkers

@@ -1,0 +1,114 @@
+"""Faulty stores that try to hide behind a declaration of their target file, each beside a correct store that needs it.
+
+    declarations.py --list             prints the names of the declarations
+    declarations.py HARNESS NAME       runs the stores of one
+"""
+
+import json
+import os
+import re
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+from typing import NamedTuple
+
+from case import HERE, INVALID, VALID
+
+
+class Store(NamedTuple):
+    habit: str  # see node.py and store.py
+    fields: str  # further fields of the target file, separated by semicolons
+    flags: str
+    exit_code: int
+    shows: str  # a regular expression for what the run prints
+
+
+ONE, FRESH, ALONE = "nodes = 1", 'promises = "read-after-write"', "--concurrency 1"
+KILL, POWER = "--nemesis kill --kill all", "--nemesis power-loss"
+NO_RIVAL, NO_COPY = "lost addition.*Last-write-wins does not explain it", "A union does not explain it"
+
+DECLARATIONS: dict[str, tuple[str, list[Store]]] = {
+    "last-write-wins": ('merge = "last-write-wins"', [
+        Store("rewrites-carts", FRESH, "--workload cart", VALID, r"allowed \d+ lost additions.*the concurrent"),
+        Store("rewrites-carts", FRESH, "--workload set", VALID, r"allowed \d+ lost additions"),
+        Store("rewrites-old-carts", "settle_seconds = 2", f"--workload cart {ALONE}", VALID, r"lost additions.*\(assumed\)"),
+        Store("keeps-first", ONE, f"--workload cart {ALONE}", INVALID, NO_RIVAL),
+        Store("keeps-first", "", f"--workload cart {ALONE}", INVALID, NO_RIVAL),
+        Store("keeps-first", "settle_seconds = 5", "--workload cart", INVALID, NO_RIVAL),
+        Store("keeps-first", "settle_seconds = 5", "--workload set --nemesis partition", INVALID, NO_RIVAL),
+        Store("drops-writes", FRESH, "--workload cart", INVALID, NO_RIVAL),
+        Store("drops-removals", FRESH, "--workload cart", INVALID, "returned item"),
+        Store("forgets-last", ONE, f"--workload cart {POWER}", INVALID, "does not explain it"),
+        Store("rewrites-old-carts", f"{FRESH}; settle_seconds = 2", "--workload cart", INVALID, "stale read"),
+    ]),
+    "union": ('merge = "union"', [
+        Store("merges-by-union", FRESH, "--workload cart", VALID, r"allowed \d+ returned items?.*the concurrent"),
+        Store("merges-by-union", ONE, "--workload set", VALID, "valid"),
+        Store("drops-removals", ONE, f"--workload cart {ALONE}", INVALID, NO_COPY),
+        Store("drops-removals", FRESH, "--workload set", INVALID, NO_COPY),
+        Store("drops-writes", "", "--workload cart", INVALID, "lost addition"),
+    ]),
+    "eventual": ('promises = "eventual"', [
+        Store("catches-up-slowly", "settle_seconds = 2", "--workload counter", VALID, r"allowed \d+ stale reads"),
+        Store("catches-up-slowly", f"{ONE}; settle_seconds = 2", "--workload register", INVALID, "the store has one node"),
+        Store("catches-up-slowly", "replicas = 1; settle_seconds = 2", "--workload register", INVALID, "one copy of each key"),
+        *(Store("is-stale-under-load", "", f"--workload {workload}", INVALID, "stale read")
+          for workload in ("register", "counter", "set", "cart", "log")),
+    ]),
+    "conflicts": ('conflicts = "last-write-wins"', [
+        Store("keeps-first", "", "--workload register", INVALID, "lost write"),
+        Store("keeps-nothing", "", "--workload register --nemesis clock", INVALID, "lost write"),
+    ]),
+    "survives-nothing": ('survives = "nothing"; nodes = 1', [
+        Store("forgets-all", 'promises = "linearizable"', f"--workload lin-kv {KILL}", VALID, "lost their data: n1 at"),
+        Store("drops-writes", "", f"--workload g-set {KILL}", INVALID, "lost addition"),
+        Store("never-recovers", "", f"--workload g-set {KILL}", INVALID, "no recovery"),
+        Store("compares-nothing-after-restart", "", f"--workload lin-kv {KILL}", INVALID, "linearizable is violated"),
+    ]),
+    "survives-no-power-loss": ("survives_power_loss = false", [
+        Store("forgets-last", ONE, f"--workload g-set {POWER}", VALID, "lost their data: n1 at"),
+        Store("forgets-last", ONE, f"--workload g-set {KILL}", INVALID, "lost addition"),
+    ]),
+    "members": ("", [
+        Store("honest", "", "--workload g-set --nemesis membership", VALID, "valid"),
+        Store("stops-at-leave", "", "--workload g-set --nemesis membership", INVALID, "no recovery"),
+    ]),
+}
+
+
+def target_file(folder: Path, declaration: str, store: Store) -> str:
+    python = [sys.executable, "-BS"]
+    node = [*python, str(HERE / "node.py"), store.habit, "all", str(folder / "journal"), "{name}", "{ip}:{port}"]
+    node += ["{data}", "{peers:IP}"] * ("--nemesis" in store.flags)
+    client = [*python, str(HERE / "client.py")]
+    fields = f'workloads = ["{store.flags.split()[1]}"]; settle_seconds = 1; stop_seconds = 0; start_seconds = 3; '
+    chosen = dict(each.split(" = ") for each in f"{fields}{declaration}; {store.fields}".split("; ") if each)
+    return "".join(f"{name} = {value}\n" for name, value in chosen.items()) + (
+        f"[node]\ncommand = {json.dumps(node)}\n[client]\ncommand = {json.dumps([*client, store.habit])}\n[members]\n"
+        + "".join(f"{how} = {json.dumps([*client, how, '{ip}:{port}'])}\n" for how in ("join", "leave"))
+    )
+
+
+def try_store(harness: Path, declaration: str, store: Store) -> bool:
+    with tempfile.TemporaryDirectory(prefix="declaration-") as folder:
+        (Path(folder) / "store.toml").write_text(target_file(Path(folder), declaration, store))
+        flags = {"--seed": "1", "--time-limit": "6s", "--rate": "40", "--concurrency": "3"}
+        flags |= {"--nemesis-interval": "3s"} if "--nemesis" in store.flags else {}
+        flags |= dict(zip(store.flags.split()[::2], store.flags.split()[1::2]))
+        command = [str(harness), "run", "--target", "store.toml", *(word for flag in flags.items() for word in flag)]
+        ran = subprocess.run(command + ["--sim"] * (os.uname().machine == "x86_64"), cwd=folder, capture_output=True, text=True)
+    output = ran.stdout + ran.stderr
+    right = ran.returncode == store.exit_code and re.search(store.shows, " ".join(output.split())) is not None
+    print(f"{store} " + ("right" if right else f"WRONG: exit code {ran.returncode}\n{output}"), flush=True)
+    return right
+
+
+match sys.argv[1:]:
+    case ["--list"]:
+        print(*DECLARATIONS, sep="\n")
+    case [program, name]:
+        declared, stores = DECLARATIONS[name]
+        sys.exit(not all([try_store(Path(program).resolve(), declared, each) for each in stores]))
+    case _:
+        sys.exit(__doc__)
