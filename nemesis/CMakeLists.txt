@@ -3,6 +3,7 @@ add_library(nemesis STATIC
   all.cc
   schedule.cc)
 cold_sources(nemesis
+  conditions.cc
   schedule_builder.cc
   faults/bad_storage.cc
   faults/clock.cc

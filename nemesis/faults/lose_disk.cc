@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "nemesis/conditions.h"
 #include "nemesis/schedule_builder.h"
 
 namespace nemesis::faults {
@@ -10,11 +11,6 @@ namespace {
 
 using workloads::Random;
 using Id = FaultEvent::Action;
-
-// The minimum age of a backup when it is restored. A node detects a restored backup only if its peers know of writes
-// that the backup lacks (node/reconfiguration/introductions.h). This age gives the peers time to learn of such writes,
-// even during other faults.
-constexpr Millis kSurelyOlder{3'000};
 
 constexpr char kLoseDisk[] = "lose-disk", kOldDisk[] = "old-disk", kLoseMany[] = "lose-many-disks";
 
