@@ -61,8 +61,9 @@ int placement_command(const PlacementFlags& flags) {
   if (late) wrong.clear();
   Terminal terminal(flags.json ? stderr : stdout);
   if (late) {
-    terminal.print_line(fmt::format("  {} the time was up before all clusters were tried; none went wrong until then",
-                                    terminal.paint(Colour::kYellow, "?")));
+    terminal.print_line(fmt::format(
+        "  {} the time was up before all clusters were tried; none went wrong until then. Raise --time-limit",
+        terminal.paint(Colour::kYellow, "?")));
   } else if (wrong.empty()) {
     terminal.print_line(
         fmt::format("  {} {} clusters of 3 to {} members, {} keys each: copies move only to new members",
