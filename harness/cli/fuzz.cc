@@ -171,6 +171,7 @@ tl::expected<CampaignSettings, std::string> campaign_of(const FuzzFlags& flags, 
   if (frame.time_limit) tried.time_limit = *frame.time_limit;
   if (auto read = read_flags(frame.flags, tried); !read) return tl::unexpected(read.error());
   if (!frame.program.empty()) count_replicas(tried);
+  tried.cluster.spares = spares_needed(tried);
   if (auto valid = validate(tried, system); !valid) return tl::unexpected(valid.error());
   if (!frame.mode.empty() && frame.mode != "sloppy" && frame.mode != "strict" && frame.mode != "lin") {
     return tl::unexpected(fmt::format("--mode \"{}\": there are sloppy, strict, lin", frame.mode));
@@ -280,7 +281,7 @@ bool needs_a_kill(const FoundClass& found, const FuzzSetup& setup) {
   if (found.smallest) {
     const auto& faults = found.smallest->schedule.faults;
     if (std::none_of(faults.begin(), faults.end(), ends_a_node)) return false;
-    if (found.smallest->time < setup.settings.shrink_time) return true;
+    if (!found.smallest->interrupted && found.smallest->time < setup.settings.shrink_time) return true;
   }
   if (!found.problem.empty()) return false;
   RunSettings run = draw_swarm(setup.settings.frame, *setup.system, found.first_seed);
@@ -333,16 +334,19 @@ int fuzz_command(const FuzzFlags& flags) {
   if (!state.error.empty()) return complain(state.refused ? kBadArguments : kHarnessFailed, state.error);
   const checkers::Verdict verdict = verdict_of_search(state, !state.interrupted);
   if (flags.json) print_results(to_value(state, settings.first_seed, verdict));
-  if (no_seed_has_evidence(state)) {
-    return complain(checkers::exit_code(verdict),
-                    "unknown: no seed had evidence for every promise; " + state.why_unknown);
+  if (!state.found.empty()) return checkers::exit_code(verdict);
+  if (state.interrupted) {
+    const uint64_t next = settings.first_seed + static_cast<uint64_t>(state.consecutive_seeds);
+    terminal.print_line(
+        fmt::format("  interrupted; no failure until then. To go on, search again with --seed {}", next));
+  } else if (state.seeds == 0) {
+    complain(checkers::exit_code(verdict),
+             "unknown: no seed came to its end in that time; give a longer --time, or --runs 1");
+  } else if (const std::string why = why_search_is_unknown(state); !why.empty()) {
+    complain(checkers::exit_code(verdict), why);
+  } else {
+    terminal.print_line("  no failure");
   }
-  if (state.seeds == 0 && !state.interrupted) {
-    return complain(checkers::exit_code(verdict),
-                    "unknown: no seed came to its end in that time; give a longer --time, or --runs 1");
-  }
-  if (state.found.empty())
-    terminal.print_line(state.interrupted ? "  interrupted; no failure until then" : "  no failure");
   return checkers::exit_code(verdict);
 }
 

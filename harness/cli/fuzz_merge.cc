@@ -116,6 +116,13 @@ void print_missing(Terminal& terminal, const MergedSearches& merged, const Searc
   }
 }
 
+std::string how_to_complete(const MergedSearches& merged) {
+  if (!merged.missing.empty()) return "search the missing seeds";
+  if (!merged.errors.empty())
+    return "repeat the searches that an error has stopped, and merge without their old results";
+  return "no seed came to its end; search with a longer --time, or with --runs";
+}
+
 checkers::Value to_value(const MergedSearches& merged, size_t searches, checkers::Verdict verdict) {
   const SeedSet::Ranges& searched = merged.searched.ranges();
   checkers::Value value = to_value(merged.state, searched.empty() ? 0 : searched.begin()->first, verdict);
@@ -136,7 +143,9 @@ checkers::Value to_value(const MergedSearches& merged, size_t searches, checkers
 int merge_command(const MergeFlags& flags) {
   const Signals signals;
   const auto searches = read_searches({flags.folders.begin(), flags.folders.end()});
-  if (Signals::interrupted()) return complain(checkers::exit_code(checkers::Verdict::kUnknown), "interrupted");
+  if (Signals::interrupted())
+    return complain(checkers::exit_code(checkers::Verdict::kUnknown),
+                    "interrupted before all searches were read; merge them again");
   if (!searches) return complain(kBadArguments, searches.error());
   std::optional<SeedSet> expected;
   if (flags.runs) expected = seeds_from(flags.seed, *flags.runs);
@@ -156,14 +165,12 @@ int merge_command(const MergeFlags& flags) {
   const bool complete = merged->missing.empty() && merged->errors.empty();
   const checkers::Verdict verdict = verdict_of_search(state, complete);
   if (flags.json) print_results(to_value(*merged, searches->size(), verdict));
-  if (no_seed_has_evidence(state)) {
-    return complain(checkers::exit_code(verdict),
-                    "unknown: no seed had evidence for every promise; " + state.why_unknown);
-  }
-  if (state.found.empty()) {
-    terminal.print_line(verdict == checkers::Verdict::kValid ? "  no failure"
-                                                             : "  no failure so far; the search is incomplete");
-  }
+  if (!state.found.empty()) return checkers::exit_code(verdict);
+  if (const std::string why = why_search_is_unknown(state); !why.empty())
+    return complain(checkers::exit_code(verdict), why);
+  terminal.print_line(verdict == checkers::Verdict::kValid
+                          ? "  no failure"
+                          : "  no failure so far; the search is incomplete: " + how_to_complete(*merged));
   return checkers::exit_code(verdict);
 }
 
@@ -188,7 +195,7 @@ version of the harness.
 Exit codes
   0 no seed failed and none is missing
   1 a seed failed
-  2 no seed failed, but some are missing
+  2 no seed failed, but some are missing, or a guarantee was never tested
 )");
   app.add_option("DIR", f.folders, "folders with the results of searches, at any depth")->required()->type_name("");
   CLI::Option* runs =

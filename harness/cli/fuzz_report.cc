@@ -1,6 +1,7 @@
 #include "harness/cli/fuzz_report.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <sstream>
@@ -44,9 +45,11 @@ void print_class(Terminal& terminal, const FoundClass& found, const CampaignStat
   if (found.smallest) {
     terminal.print_line(fmt::format("    {} lines shrunk to {} in {} runs, {}", found.smallest->lines_before,
                                     found.smallest->lines_after, found.smallest->runs, to_text(found.smallest->time)));
+    if (!found.problem.empty()) terminal.print_line("    not shrunk further: " + found.problem);
     if (found.smallest->unfinished && !found.folder.empty()) {
-      terminal.print_line(fmt::format("    the time was up; to shrink further  {} shrink {} --time 5m", program_name(),
-                                      shell_quoted(shown(found.folder))));
+      terminal.print_line(fmt::format("    {}; to shrink further  {}",
+                                      found.smallest->interrupted ? "interrupted" : "the time was up",
+                                      command_to_shrink_further(found.folder)));
     }
     print_schedule(terminal, found.smallest->schedule);
     if (!found.folder.empty()) terminal.print_line("    again  " + command_to_repeat(found.folder));
@@ -58,6 +61,52 @@ void print_class(Terminal& terminal, const FoundClass& found, const CampaignStat
     terminal.print_line("    not shrunk; to shrink it  " + fuzz_command_line(arguments, found.first_seed, 1));
   }
   print_files_of_finding(terminal, found.folder, "    ");
+}
+
+constexpr const char* kHowToGetEvidence =
+    "give each run more time with --time-limit, name other faults with --nemesis, or try more seeds with --runs";
+
+std::string name_of_guarantee(const Guarantee& guarantee) {
+  return fmt::format("{} of the workload {}", guarantee.checker, guarantee.workload);
+}
+
+// Names each guarantee for which most seeds had no evidence.
+void print_untested(Terminal& terminal, const CampaignState& state, const std::vector<std::string>& arguments) {
+  bool any = false;
+  for (const auto& [guarantee, evidence] : state.evidence) {
+    if (!evidence.is_mostly_untested()) continue;
+    any = true;
+    const auto print = [&terminal](const std::string& text) {
+      terminal.print_line("    " + wrap(defused(text), 6, terminal.width()));
+    };
+    const int64_t untested = evidence.untested.size();
+    terminal.print_line("");
+    terminal.print_line(
+        fmt::format("  {}  {}: no evidence in {} of {} seeds",
+                    terminal.paint(Colour::kYellow, evidence.is_never_tested() ? "never tested" : "seldom tested"),
+                    name_of_guarantee(guarantee), with_commas(untested),
+                    with_commas(untested + std::min(evidence.tested, INT64_MAX - untested))));
+    if (!evidence.promise.empty()) print("promise  " + evidence.promise);
+    print(fmt::format("seed {}  {}", evidence.example(), evidence.why));
+    terminal.print_line("    again  " + fuzz_command_line(arguments, evidence.example(), 1));
+  }
+  if (any)
+    terminal.print_line("\n  " + wrap(fmt::format("For more evidence, {}.", kHowToGetEvidence), 2, terminal.width()));
+}
+
+checkers::Value untested_to_value(const SearchEvidence& all) {
+  checkers::List untested;
+  for (const auto& [guarantee, evidence] : all) {
+    if (!evidence.is_mostly_untested()) continue;
+    untested.push_back(checkers::Map{{"workload", guarantee.workload},
+                                     {"checker", guarantee.checker},
+                                     {"promise", evidence.promise},
+                                     {"tested_seeds", evidence.tested},
+                                     {"untested_seeds", evidence.untested.size()},
+                                     {"seed", std::to_string(evidence.example())},
+                                     {"why", evidence.why}});
+  }
+  return untested;
 }
 
 void print_combinations(Terminal& terminal, std::map<std::string, int64_t> reached) {
@@ -119,6 +168,12 @@ void print_findings(Terminal& terminal, const CampaignState& state, const std::v
   if (!state.unknown_seeds.empty()) {
     terminal.print_line(
         fmt::format("  {} of them without evidence for some promise", with_commas(state.unknown_seeds.size())));
+    const auto is_named = [](const auto& each) { return each.second.is_mostly_untested(); };
+    if (state.unknown_seeds.size() > state.seeds / 2 && std::ranges::none_of(state.evidence, is_named)) {
+      terminal.print_line("    " +
+                          wrap(fmt::format("{}\nFor more evidence, {}.", defused(state.why_unknown), kHowToGetEvidence),
+                               4, terminal.width()));
+    }
   }
   for (const auto& [what, seeds] : state.not_tested) {
     // What few seeds have left out, others have tested.
@@ -127,6 +182,7 @@ void print_findings(Terminal& terminal, const CampaignState& state, const std::v
           "  " + wrap(fmt::format("not tested in {} of them: {}", with_commas(seeds), what), 4, terminal.width()));
   }
   if (state.found.empty() && !state.reached.empty()) print_combinations(terminal, state.reached);
+  print_untested(terminal, state, arguments);
   for (const FoundClass& found : state.found) print_class(terminal, found, state, arguments);
   if (state.difference.empty()) return;
   terminal.print_line("");
@@ -135,12 +191,20 @@ void print_findings(Terminal& terminal, const CampaignState& state, const std::v
       wrap(fmt::format("{}. So no failure can be replayed or shrunk. {}", state.difference, kHowToRepeat), 18));
 }
 
-bool no_seed_has_evidence(const CampaignState& state) {
-  return state.seeds > 0 && state.unknown_seeds.size() >= state.seeds;
+std::string why_search_is_unknown(const CampaignState& state) {
+  std::vector<std::string> never;
+  for (const auto& [guarantee, evidence] : state.evidence) {
+    if (evidence.is_never_tested()) never.push_back(name_of_guarantee(guarantee));
+  }
+  if (!never.empty())
+    return fmt::format("unknown: no seed had evidence for {}; {}", fmt::join(never, ", "), kHowToGetEvidence);
+  if (state.seeds == 0 || state.unknown_seeds.size() < state.seeds) return "";
+  return fmt::format("unknown: no seed had evidence for every promise ({}); {}", state.why_unknown, kHowToGetEvidence);
 }
 
 checkers::Verdict verdict_of_search(const CampaignState& state, bool complete) {
-  return checkers::verdict_of(std::ssize(state.found), complete ? state.seeds - state.unknown_seeds.size() : 0);
+  return checkers::verdict_of(std::ssize(state.found),
+                              complete && why_search_is_unknown(state).empty() ? state.seeds : 0);
 }
 
 checkers::Value to_value(const CampaignState& state, uint64_t first_seed, checkers::Verdict verdict) {
@@ -150,6 +214,7 @@ checkers::Value to_value(const CampaignState& state, uint64_t first_seed, checke
   value.set("first_seed", std::to_string(first_seed));
   value.set("failed_seeds", state.failed_seeds);
   value.set("unknown_seeds", state.unknown_seeds.size());
+  value.set("untested", untested_to_value(state.evidence));
   value.set("seconds", std::chrono::duration<double>(state.search_time).count());
   value.set("simulated_seconds", std::chrono::duration<double>(state.virtual_time).count());
   checkers::List found;

@@ -20,17 +20,19 @@ CampaignProgress progress_on(Terminal& terminal);
 // Returns the command line that fuzzes `runs` seeds, starting at `seed`. `arguments` is SearchTask::arguments.
 std::string fuzz_command_line(const std::vector<std::string>& arguments, uint64_t seed, int64_t runs);
 
-// Prints each failure class with its shrunk schedule, or with the reason why it was not shrunk.
+// Prints what was not tested, and each failure class with its shrunk schedule, or with the reason why it was not
+// shrunk.
 void print_findings(Terminal& terminal, const CampaignState& state, const std::vector<std::string>& arguments);
 
 // Names the story, the report and the picture of messages, as far as the folder of a failure has them.
 void print_files_of_finding(Terminal& terminal, const std::filesystem::path& folder, const std::string& indent);
 
-// True if at least one seed was run, and every seed ended with the verdict unknown.
-bool no_seed_has_evidence(const CampaignState& state);
+// The message for a search whose seeds lack evidence: some guarantee was never tested, or the verdict of every seed is
+// unknown. Otherwise "".
+std::string why_search_is_unknown(const CampaignState& state);
 
 // The verdict of a search. A search without failures is valid only if it is `complete`, which means that all requested
-// seeds were run.
+// seeds were run, and if it has tested every guarantee.
 checkers::Verdict verdict_of_search(const CampaignState& state, bool complete);
 
 // Returns the result of a search as JSON, for --json.

@@ -50,7 +50,10 @@ struct ShrinkFlags {
 
 namespace fs = std::filesystem;
 
-constexpr const char* kTimeWasUp = "  the time was up: with a longer --time it may get smaller";
+void print_why_unfinished(Terminal& terminal, const ShrinkCounts& counts, const std::string& command_to_go_on) {
+  if (counts.interrupted) return terminal.print_line("  interrupted; to shrink further  " + command_to_go_on);
+  if (counts.unfinished) terminal.print_line("  the time was up: with a longer --time it may get smaller");
+}
 
 // The run to shrink, the time allowed for shrinking, and the folder for the result.
 struct Task {
@@ -81,13 +84,20 @@ std::optional<FailureClass> chosen(const std::vector<FailureClass>& failures, co
   return std::nullopt;
 }
 
-int nothing_to_shrink(const std::vector<FailureClass>& failures, const std::string& wanted, const std::string& where) {
+int nothing_to_shrink(const std::vector<FailureClass>& failures, const std::string& wanted, const std::string& where,
+                      const std::string& advice) {
   std::vector<std::string> classes;
-  for (const FailureClass& each : failures) classes.push_back(to_text(each));
+  for (const FailureClass& each : failures) classes.push_back(to_folder(each));
   return complain(checkers::exit_code(checkers::Verdict::kUnknown),
                   classes.empty()
-                      ? fmt::format("the run does not fail {}: there is nothing to shrink", where)
-                      : fmt::format("the run does not fail as {}: it fails as {}", wanted, fmt::join(classes, ", ")));
+                      ? fmt::format("the run does not fail {}: there is nothing to shrink. {}", where, advice)
+                      : fmt::format("the run does not fail as {}: it fails as {}. Name one of these with --failure",
+                                    wanted, fmt::join(classes, ", ")));
+}
+
+int interrupted_too_early() {
+  return complain(checkers::exit_code(checkers::Verdict::kUnknown),
+                  "interrupted before the failure was repeated, so nothing was shrunk; run the command again");
 }
 
 checkers::Value to_value(const FailureClass& failure, const Smallest& smallest, const fs::path& folder) {
@@ -102,7 +112,8 @@ checkers::Value to_value(const FailureClass& failure, const Smallest& smallest, 
 // Returns the exit code, or nothing if the simulated world does not repeat the failure of a real run.
 std::optional<int> shrink_simulated(const Task& task, Terminal& terminal) {
   auto first = play(task.settings, task.system);
-  const bool was_real = !task.results.is_null() && !Signals::interrupted();
+  if (Signals::interrupted()) return interrupted_too_early();
+  const bool was_real = !task.results.is_null();
   if (!first && was_real) return {};
   if (!first) return complain(kHarnessFailed, first.error().message);
   if (was_real && task.flags.failure.empty())
@@ -111,34 +122,35 @@ std::optional<int> shrink_simulated(const Task& task, Terminal& terminal) {
   const std::optional<FailureClass> failure = chosen(first->failures, task.flags.failure);
   if (!failure && was_real) return {};
   if (!failure)
-    return nothing_to_shrink(first->failures, task.flags.failure,
-                             "in the simulated world (--real tries real processes)");
+    return nothing_to_shrink(first->failures, task.flags.failure, "in the simulated world",
+                             "Name a run that is invalid, or try real processes with --real");
   if (!first->said.empty()) {
     const std::string difference =
         first_difference(task.settings, task.system, first->said, after_real_time(std::chrono::minutes(10)));
     if (!difference.empty()) {
       if (was_real) return {};
-      return complain(
-          checkers::exit_code(checkers::Verdict::kUnknown),
-          fmt::format("the run differs when it is repeated, so it cannot be shrunk: {}. {}", difference, kHowToRepeat));
+      return complain(checkers::exit_code(checkers::Verdict::kUnknown),
+                      fmt::format("the run differs when it is repeated, so it cannot be shrunk: {}. {}. --real shrinks "
+                                  "it with real processes",
+                                  difference, kHowToRepeat));
     }
   }
-  const auto result = shrink_run(task.settings, task.system, *failure, task.time, task.out, [&](const Shrunk& so_far) {
-    if (!terminal.interactive()) return;
-    terminal.show_status(
-        fmt::format("  {} lines of {}, {} runs", so_far.lines_after, so_far.lines_before, so_far.runs));
-  });
+  const auto result =
+      shrink_run(task.settings, task.system, *failure, task.time, task.out, [&](const Smallest& so_far) {
+        if (!terminal.interactive()) return;
+        terminal.show_status(
+            fmt::format("  {} lines of {}, {} runs", so_far.lines_after, so_far.lines_before, so_far.runs));
+      });
   terminal.clear_status();
-  if (!result) return complain(kHarnessFailed, result.error());
+  if (!result) return Signals::interrupted() ? interrupted_too_early() : complain(kHarnessFailed, result.error());
   const Smallest& smallest = result->smallest;
   if (task.flags.json) print_results(to_value(*failure, smallest, task.out));
   terminal.print_line(fmt::format("  {}: {} lines shrunk to {} in {} runs, {}", to_text(*failure),
                                   smallest.lines_before, smallest.lines_after, smallest.runs, to_text(smallest.time)));
-  if (smallest.unfinished) terminal.print_line(kTimeWasUp);
+  print_why_unfinished(terminal, smallest, command_to_shrink_further(task.out));
   print_schedule(terminal, smallest.schedule);
   terminal.print_line("");
-  terminal.print_line("  " + wrap(result->explanation, 2));
-  terminal.print_line("");
+  if (!result->explanation.empty()) terminal.print_line("  " + wrap(result->explanation, 2) + "\n");
   print_files_of_finding(terminal, task.out, "  ");
   terminal.print_line("  again  " + command_to_repeat(task.out));
   return checkers::exit_code(checkers::Verdict::kInvalid);
@@ -231,6 +243,7 @@ int shrink_real(const Task& task, Terminal& terminal) {
   for (int i = 0; i < times && !Signals::interrupted(); ++i) {
     for (const FailureClass& each : runs.play(settings)) ++shown_in[each];
   }
+  if (Signals::interrupted()) return interrupted_too_early();
   std::vector<FailureClass> failures;
   for (const auto& [failure, count] : shown_in) failures.push_back(failure);
   std::stable_sort(failures.begin(), failures.end(),
@@ -238,7 +251,8 @@ int shrink_real(const Task& task, Terminal& terminal) {
   const std::optional<FailureClass> failure = chosen(failures, task.flags.failure);
   if (!failure) {
     if (failures.empty() && !runs.problem().empty()) return complain(kHarnessFailed, runs.problem());
-    return nothing_to_shrink(failures, task.flags.failure, fmt::format("in any of {} plays", times));
+    return nothing_to_shrink(failures, task.flags.failure, fmt::format("in any of {} plays", times),
+                             "If it fails only now and then, raise --repeats");
   }
   const Rate before{shown_in[*failure], times};
   terminal.print_line(fmt::format("  {}: {} lines, shown by {} plays", to_text(*failure), lines_of(*settings.schedule),
@@ -258,24 +272,26 @@ int shrink_real(const Task& task, Terminal& terminal) {
     return validate(candidate, task.system).has_value() && repeated.fails(candidate);
   };
   const ShrinkOptions options = options_for_real(task, *failure);
+  if (auto written = write_file(task.out / "original.txt", nemesis::to_text(with_header(task.settings))); !written)
+    return complain(kHarnessFailed, written.error());
   const Shrunk small = shrink(settings, still_fails, options, [&](const Shrunk& so_far) {
+    (void)replace_file(task.out / "schedule.txt",
+                       nemesis::to_text(with_header(so_far.settings)));  // a lasting error shows at the end
     const std::string line =
         fmt::format("  {} lines of {}   {} candidates in {} plays   the last to fail did in {}", so_far.lines_after,
                     so_far.lines_before, so_far.runs, repeated.plays(), to_text(repeated.last()));
-    terminal.show_status(line);
+    if (so_far.runs > 0) terminal.show_status(line);
   });
   terminal.clear_status();
-  const Rate after = repeated.rate(small.settings);
+  Rate after = repeated.rate(small.settings);
+  if (Signals::interrupted()) after = repeated.last().plays > 0 ? repeated.last() : before;  // as measured earlier
   std::error_code ignored;
   fs::remove_all(runs.folder(), ignored);
 
   const nemesis::Schedule schedule = with_header(small.settings);
   const std::string rate = fmt::format("# {}, shown by {} plays\n", to_text(*failure), to_text(after));
-  const std::pair<const char*, std::string> files[] = {{"original.txt", nemesis::to_text(with_header(task.settings))},
-                                                       {"schedule.txt", nemesis::to_text(schedule) + rate}};
-  for (const auto& [name, text] : files) {
-    if (auto written = write_file(task.out / name, text); !written) return complain(kHarnessFailed, written.error());
-  }
+  if (auto written = replace_file(task.out / "schedule.txt", nemesis::to_text(schedule) + rate); !written)
+    return complain(kHarnessFailed, written.error());
   if (task.flags.json) {
     checkers::Value value = to_value(*failure, {small, schedule}, task.out);
     for (const auto& [name, rate_of] : {std::pair("rate_before", before), std::pair("rate_after", after)}) {
@@ -286,7 +302,8 @@ int shrink_real(const Task& task, Terminal& terminal) {
   terminal.print_line(fmt::format("  {}: {} lines shrunk to {} by {} candidates in {} plays, {}", to_text(*failure),
                                   small.lines_before, small.lines_after, small.runs, repeated.plays(),
                                   to_text(small.time)));
-  if (small.unfinished) terminal.print_line(kTimeWasUp);
+  print_why_unfinished(terminal, small,
+                       fmt::format("{} shrink {} --real", program_name(), shell_quoted(shown(task.out))));
   terminal.print_line(fmt::format("  reproduction rate  {} at first, {} now", to_text(before), to_text(after)));
   print_schedule(terminal, schedule);
   terminal.print_line("");

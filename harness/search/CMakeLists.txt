@@ -7,10 +7,12 @@ target_sources(harness_search PRIVATE
   explore/tiny_world.cc
   fuzz/anomalies.cc
   fuzz/combinations.cc
+  fuzz/legal.cc
   fuzz/shrink.cc)
 cold_sources(harness_search
   fuzz/campaign.cc
   fuzz/children.cc
+  fuzz/evidence.cc
   fuzz/finding.cc
   fuzz/merge.cc
   fuzz/pace.cc

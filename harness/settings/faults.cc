@@ -7,6 +7,7 @@
 #include "harness/base/comma_list.h"
 #include "harness/hosts/kind.h"
 #include "harness/settings/subjects.h"
+#include "harness/settings/survivable.h"
 #include "nemesis/partitions.h"
 #include "nemesis/track.h"
 
@@ -119,13 +120,6 @@ Checked check_nemeses(const RunSettings& s, const System& system) {
   return {};
 }
 
-// True if the nemesis would excuse the loss of every write before it, and so hide what the other nemeses find.
-bool destroys_too_much(const nemesis::Nemesis& nemesis, const RunSettings& s) {
-  const std::optional<checkers::Guarantees> declared = declared_guarantees(s);
-  if (!declared || declared->survives_lost_disks.value_or(0) > 0) return nemesis.loses_too_many;
-  return nemesis.loses_disks || (nemesis.kills && !declared->survives_kill);
-}
-
 Checked check_disk_rules(const RunSettings& s, const System& system) {
   if (s.disk_rules.empty()) return {};
   const bool may_cut = s.all_nemeses || s.schedule || has_nemesis(s, "power-loss") || has_nemesis(s, "disk");
@@ -232,6 +226,12 @@ Checked check_schedule(const RunSettings& s, const System& system) {
   return {};
 }
 
+bool destroys_too_much(const nemesis::Nemesis& nemesis, const RunSettings& s) {
+  const std::optional<checkers::Guarantees> declared = declared_guarantees(s);
+  if (!declared || declared->survives_lost_disks.value_or(0) > 0) return nemesis.loses_too_many;
+  return nemesis.loses_disks || (nemesis.kills && !declared->survives_kill);
+}
+
 std::vector<std::string> possible_nemeses(const RunSettings& settings, const System& system,
                                           std::vector<std::string>* left_out) {
   std::vector<std::string> possible;
@@ -248,7 +248,7 @@ std::vector<std::string> possible_nemeses(const RunSettings& settings, const Sys
     tried.cluster.spares = spares_needed(tried);
     if (!validate(tried, system)) continue;
     if (destroys_too_much(info, settings)) {
-      by_reason["the store does not promise to survive that"].push_back(info.name);
+      by_reason[kNotSurvived].push_back(info.name);
     } else if (nemesis::draw_schedule(nemesis_settings(tried))) {
       possible = tried.nemeses;
     } else if (nemesis::what_does_not_fit(nemesis_settings(tried)).empty()) {

@@ -18,6 +18,7 @@ add_executable(harness_test
   search/fuzz/anomalies_test.cc
   search/fuzz/campaign_test.cc
   search/fuzz/drawn_runs_test.cc
+  search/fuzz/legal_test.cc
   search/fuzz/programs_test.cc
   search/fuzz/repeat_test.cc
   search/fuzz/shrink_test.cc

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <csignal>
 #include <map>
 #include <sstream>
 #include <string_view>
@@ -38,6 +39,8 @@ std::vector<std::string> split(const std::string& text, char separator) {
 //   begin SEED
 //   differs SEED TEXT     a second run of the seed differed from the first
 //   unknown SEED TEXT     the run gave too little evidence to check some guarantee
+//   tested SEED WORKLOAD CHECKER                the run could have refuted this guarantee
+//   lacking SEED WORKLOAD CHECKER TEXT TEXT     it could not; the promise, and the checker's summary
 //   crashed SEED TEXT     a node of a user's program ended by itself; the text has the end of its log
 //   untested SEED TEXT    something that the checkers left out
 //   reached SEED TEXT     a combination (combinations.h)
@@ -68,19 +71,21 @@ std::string difference_in(const Played& played, const RunSettings& settings, con
   return first_difference(settings, system, played.said, after_real_time(std::chrono::hours(1)));
 }
 
+// As in Maelstrom, a program passes if it sends nothing that a partition could drop. The search says so: "not tested".
+bool lacks_evidence(const checkers::Result& result, const RunSettings& settings) {
+  const bool may_be_unhurt =
+      !settings.cluster.program.empty() && settings.nemeses == std::vector<std::string>{"partition"};
+  return result.verdict == checkers::Verdict::kUnknown && !(may_be_unhurt && result.checker == "faults");
+}
+
 // Returns why the verdict is unknown, or "" if the verdict is valid or invalid.
 std::string lacking_evidence(const checkers::Judgement& judgement, const RunSettings& settings) {
   if (judgement.verdict != checkers::Verdict::kUnknown) return "";
-  // As in Maelstrom, a program passes if it sends nothing that a partition could drop. The search says so: "not
-  // tested".
-  const bool may_be_unhurt =
-      !settings.cluster.program.empty() && settings.nemeses == std::vector<std::string>{"partition"};
-  bool unhurt = false;
   for (const checkers::Result& result : judgement.results) {
-    if (result.verdict != checkers::Verdict::kUnknown) continue;
-    unhurt = may_be_unhurt && result.checker == "faults";
-    if (!unhurt) return result.checker + ": " + result.summary;
+    if (lacks_evidence(result, settings)) return result.checker + ": " + result.summary;
   }
+  const bool unhurt =
+      std::ranges::count(judgement.results, checkers::Verdict::kUnknown, &checkers::Result::verdict) > 0;
   return unhurt ? "" : "nothing was judged";
 }
 
@@ -91,6 +96,7 @@ std::set<std::string> left_out_of(const checkers::Judgement& judgement) {
     for (const auto& [what, count] : result.left_out)
       kinds.insert(what.substr(0, std::min({what.find(';'), what.find(" ("), what.find(", such as")})));
   }
+  for (const std::string& nemesis : judgement.nemeses_left_out) kinds.insert("nemesis " + nemesis);
   return kinds;
 }
 
@@ -111,6 +117,14 @@ void search_seeds(const CampaignSettings& settings, const System& system, uint64
     if (!difference.empty()) report("differs", in_one_field(difference));
     if (const std::string lack = lacking_evidence(played->judgement, drawn); !lack.empty())
       report("unknown", in_one_field(lack));
+    for (const checkers::Result* result : results_that_count(played->history.test, played->judgement)) {
+      const std::string guarantee = drawn.workload + kField + result->checker;
+      if (lacks_evidence(*result, drawn)) {
+        report("lacking", guarantee + kField + in_one_field(result->promise) + kField + in_one_field(result->summary));
+      } else if (result->verdict != checkers::Verdict::kUnknown) {
+        report("tested", guarantee);
+      }
+    }
     for (const std::string& what : left_out_of(played->judgement)) report("untested", in_one_field(what));
     if (system.dumps_everything()) {
       for (const std::string& each : combinations_in(played->history, played->background)) report("reached", each);
@@ -149,6 +163,7 @@ class SeedSearch {
   struct Job {
     uint64_t seed = 0;  // the seed that the worker runs now, or will run next
     bool playing = false;
+    std::string earlier_crash = {};  // if the worker runs `seed` again to confirm a crash: how the first one ended
   };
 
   // Returns true if a seed below the lowest failing seed is unfinished. The search must then go on, so that its result
@@ -159,7 +174,8 @@ class SeedSearch {
 
   bool must_stop() const {
     const bool late = settings_.time.count() > 0 && Clock::now() - began_ >= settings_.time;
-    return late || Signals::interrupted() || state_.interrupted || !state_.error.empty();
+    const bool confirming = std::ranges::any_of(jobs_, [](const Job& job) { return !job.earlier_crash.empty(); });
+    return (late && !confirming) || Signals::interrupted() || state_.interrupted || !state_.error.empty();
   }
 
   void save() {
@@ -168,14 +184,14 @@ class SeedSearch {
     if (auto saved = settings_.save(state_); !saved && state_.error.empty()) state_.error = saved.error();
   }
 
-  void start_job(uint64_t seed) {
+  void start_job(uint64_t seed, const std::string& earlier_crash = "") {
     children_.start([&](const ParentPipe& parent) { search_seeds(settings_, system_, seed, parent); });
-    jobs_.push_back({seed, false});
+    jobs_.push_back({seed, false, earlier_crash});
   }
 
   void handle(const Children::Event& event) {
     Job& job = jobs_.at(event.worker);
-    if (event.ended) return worker_exited(job, event.signal);
+    if (event.ended) return worker_exited(std::exchange(job, {}), event.signal);
     const std::vector<std::string> fields = split(event.line, kField);
     if (fields.size() < 2) return;
     const std::string& kind = fields[0];
@@ -187,6 +203,12 @@ class SeedSearch {
     } else if (kind == "unknown") {
       if (state_.unknown_seeds.empty()) state_.why_unknown = fmt::format("seed {}, {}", job.seed, text);
       state_.unknown_seeds.add(job.seed);
+    } else if (kind == "tested") {
+      ++state_.evidence[{fields.at(2), fields.at(3)}].tested;
+    } else if (kind == "lacking") {
+      GuaranteeEvidence lack{0, {}, text_in(fields.at(4)), fields.size() > 5 ? text_in(fields[5]) : ""};
+      lack.untested.add(job.seed);
+      state_.evidence[{fields.at(2), fields.at(3)}].add_untested(lack);
     } else if (kind == "crashed") {
       if (state_.crash.empty() || job.seed < crashed_seed_)
         std::tie(state_.crash, crashed_seed_) = std::tie(text, job.seed);
@@ -200,6 +222,7 @@ class SeedSearch {
       state_.refused = kind == "refused";
       state_.error = fmt::format("seed {}: {}", job.seed, text);
     } else if (kind == "done") {
+      if (!job.earlier_crash.empty()) return lose_worker(job.earlier_crash, job.seed);
       seed_done(job.seed, fields);
     }
   }
@@ -214,17 +237,28 @@ class SeedSearch {
     }
   }
 
-  // Handles the exit of a worker. An exit in the middle of a seed is a crash: an assertion failed, or a student's
-  // plug-in called exit(). That seed counts as a failure, and a new worker continues with the seeds after it.
-  void worker_exited(Job job, int signal) {
-    if (!job.playing && signal != 0 && !Signals::interrupted())
-      state_.error = fmt::format("a worker was ended by {} near seed {}, and its later seeds were not searched",
-                                 signal_name(signal), job.seed);
-    if (!job.playing || (signal == 0 && Signals::interrupted())) return;
+  // Handles the exit of a worker. The nodes of the built-in store run inside it, so an exit in the middle of a seed may
+  // be their crash: an assertion failed, or a student's plug-in called exit(). It is if the seed ends a second worker
+  // in the same way. That seed then counts as a failure, and a new worker continues with the seeds after it.
+  void worker_exited(const Job& job, int signal) {
+    if (Signals::interrupted() || (!job.playing && signal == 0)) return;
+    const FailureClass crash{"crashes", signal == 0 ? "exit" : signal_name(signal)};
+    const bool differs = !job.earlier_crash.empty() && job.earlier_crash != crash.anomaly;
+    if (!job.playing || !system_.dumps_everything() || signal == SIGKILL || differs)
+      return lose_worker(crash.anomaly, job.seed);
+    if (job.earlier_crash.empty() && std::ranges::count(state_.found, crash, &FoundClass::failure) == 0)
+      return start_job(job.seed, crash.anomaly);
     count_seed(job.seed, true);
-    count_failure({"crashes", signal == 0 ? "exit" : signal_name(signal)}, job.seed, 0,
-                  "the seed crashes the process that runs it");
+    count_failure(crash, job.seed, 0, "the seed crashes the process that runs it");
     start_job(job.seed + static_cast<uint64_t>(settings_.jobs));
+  }
+
+  void lose_worker(const std::string& how, uint64_t seed) {
+    state_.error = fmt::format(
+        "a worker of the search was ended by {} at seed {}. That is no finding about the store. {}", how, seed,
+        how == signal_name(SIGKILL)
+            ? "If the kernel was short of memory, search again with fewer --jobs"
+            : "Unless something else sent that signal, it is a bug of the harness or a plug-in");
   }
 
   void count_seed(uint64_t seed, bool failed) {
@@ -253,17 +287,22 @@ class SeedSearch {
   CampaignState state_;
 };
 
-// Runs in a child process, and shrinks one class of failure. Reports "problem TEXT", or else "shrunk NUMBERS… TEXT"
-// with the text of the schedule.
+// Runs in a child process, and shrinks one class of failure. Reports "shrunk NUMBERS… TEXT" with the text of each
+// smaller schedule, and may end with "problem TEXT". Every schedule but the last is marked as interrupted, because it
+// is what remains if this process is killed.
 void shrink_and_report(const FoundClass& found, const CampaignSettings& settings, const System& system,
                        const ParentPipe& parent) {
-  const auto result = shrink_run(draw_swarm(settings.frame, system, found.first_seed), system, found.failure,
-                                 settings.shrink_time, found.folder, nullptr);
-  if (!result) return parent.write_line(fmt::format("problem{}{}", kField, in_one_field(result.error())));
-  const Smallest& smallest = result->smallest;
-  parent.write_line(fmt::format("shrunk{0}{1}{0}{2}{0}{3}{0}{4}{0}{5:d}{0}{6}", kField, smallest.lines_before,
-                                smallest.lines_after, smallest.runs, smallest.time.count(), smallest.unfinished,
-                                in_one_field(nemesis::to_text(smallest.schedule))));
+  const auto report = [&parent](const Smallest& smallest, bool interrupted) {
+    parent.write_line(fmt::format("shrunk{0}{1}{0}{2}{0}{3}{0}{4}{0}{5:d}{0}{6:d}{0}{7}", kField, smallest.lines_before,
+                                  smallest.lines_after, smallest.runs, smallest.time.count(),
+                                  smallest.unfinished || interrupted, interrupted,
+                                  in_one_field(nemesis::to_text(smallest.schedule))));
+  };
+  const auto result =
+      shrink_run(draw_swarm(settings.frame, system, found.first_seed), system, found.failure, settings.shrink_time,
+                 found.folder, [&](const Smallest& so_far) { report(so_far, true); });
+  if (result) return report(result->smallest, result->smallest.interrupted);
+  if (!Signals::interrupted()) parent.write_line(fmt::format("problem{}{}", kField, in_one_field(result.error())));
 }
 
 // A program that does not repeat itself cannot be shrunk. Keeps a whole run instead, if one of a few fails again.
@@ -293,16 +332,22 @@ void shrink_class(FoundClass& found, const CampaignSettings& settings, const Sys
       if (event.ended) {
         if (event.signal != 0) found.problem = "the process that shrank it was ended by " + signal_name(event.signal);
       } else if (fields[0] == "shrunk") {
-        const ShrinkCounts counts{std::stoull(fields.at(1)), std::stoull(fields.at(2)), std::stoi(fields.at(3)),
-                                  std::chrono::nanoseconds(std::stoll(fields.at(4))), fields.at(5) == "1"};
-        found.smallest = Smallest{counts, nemesis::parse_schedule(text_in(fields.at(6))).value_or(nemesis::Schedule{})};
+        const ShrinkCounts counts{std::stoull(fields.at(1)), std::stoull(fields.at(2)),
+                                  std::stoi(fields.at(3)),   std::chrono::nanoseconds(std::stoll(fields.at(4))),
+                                  fields.at(5) == "1",       fields.at(6) == "1"};
+        found.smallest = Smallest{counts, nemesis::parse_schedule(text_in(fields.at(7))).value_or(nemesis::Schedule{})};
       } else if (fields[0] == "problem" && fields.size() > 1) {
         found.problem = text_in(fields[1]);
       }
     }
     show_progress();
   }
-  if (std::error_code ignored; !repeatable && !std::filesystem::exists(found.folder, ignored)) found.folder.clear();
+  children.kill_all();
+  // The child may have been ended while it wrote the files of its last run.
+  if (found.smallest && found.smallest->interrupted && !found.folder.empty()) {
+    if (auto kept = keep_schedule(found.smallest->schedule, found.folder); !kept) found.problem = kept.error();
+  }
+  if (std::error_code ignored; !std::filesystem::exists(found.folder, ignored)) found.folder.clear();
 }
 
 }  // namespace
@@ -366,7 +411,7 @@ void shrink_found(CampaignState& state, const CampaignSettings& settings, const 
 tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, const System& system,
                                                    const FailureClass& failure, Millis most_time,
                                                    const std::filesystem::path& directory,
-                                                   const std::function<void(const Shrunk&)>& progress) {
+                                                   const std::function<void(const Smallest&)>& progress) {
   auto first = play(failing, system);
   if (!first) return tl::unexpected(first.error().message);
   if (first->failures.empty()) return tl::unexpected(std::string("the run does not fail: there is nothing to shrink"));
@@ -400,18 +445,35 @@ tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, c
   if (!still_fails(settings)) {
     return tl::unexpected(std::string("the schedule of the failing run does not fail when it is replayed"));
   }
-  const Shrunk shrunk = shrink(settings, still_fails, options, progress);
-  auto small = play_and_keep(shrunk.settings, system, failure, directory);
-  if (!small) return tl::unexpected(small.error());
+  const auto with_short_header = [&system](const Shrunk& shrunk) {
+    Smallest smallest{shrunk, *shrunk.settings.schedule};
+    smallest.schedule.header = header_of(telling_flags(shrunk.settings, system));
+    return smallest;
+  };
+  const auto keep = [&directory](const nemesis::Schedule& schedule) {
+    return directory.empty() ? tl::expected<void, std::string>() : keep_schedule(schedule, directory);
+  };
+  auto kept = keep(original);
+  if (kept && !directory.empty()) kept = write_file(directory / "original.txt", nemesis::to_text(original));
+  if (!kept) return tl::unexpected(kept.error());
+  const Shrunk shrunk = shrink(settings, still_fails, options, [&](const Shrunk& so_far) {
+    const Smallest smallest = with_short_header(so_far);
+    (void)keep(smallest.schedule);  // a lasting error shows at the end
+    if (progress) progress(smallest);
+  });
 
-  ShrinkResult result{{shrunk, *shrunk.settings.schedule}, first_witness(failure, small->judgement).explanation};
-  result.smallest.schedule.header = header_of(telling_flags(shrunk.settings, system));
-  if (directory.empty()) return result;
-  const std::pair<const char*, std::string> files[] = {{"original.txt", nemesis::to_text(original)},
-                                                       {"schedule.txt", nemesis::to_text(result.smallest.schedule)}};
-  for (const auto& [name, text] : files) {
-    if (auto written = write_file(directory / name, text); !written) return tl::unexpected(written.error());
+  ShrinkResult result{with_short_header(shrunk), ""};
+  const auto small = play_and_keep(shrunk.settings, system, failure, directory);
+  if (small) {
+    result.explanation = first_witness(failure, small->judgement).explanation;
+    if (!directory.empty()) kept = replace_file(directory / "schedule.txt", nemesis::to_text(result.smallest.schedule));
+  } else if (Signals::interrupted()) {
+    result.smallest.interrupted = result.smallest.unfinished = true;
+    kept = keep(result.smallest.schedule);
+  } else {
+    return tl::unexpected(small.error());
   }
+  if (!kept) return tl::unexpected(kept.error());
   return result;
 }
 

@@ -12,6 +12,7 @@
 #include <tl/expected.hpp>
 #include <vector>
 
+#include "harness/search/fuzz/evidence.h"
 #include "harness/search/fuzz/play.h"
 #include "harness/search/fuzz/seed_set.h"
 #include "harness/search/fuzz/shrink.h"
@@ -31,7 +32,7 @@ struct FoundClass {
   size_t rank = 0;          // the index of this class in Played::failures of the run with seed `first_seed`
   int64_t found_after = 0;  // how many seeds had finished when the class was first seen
   std::optional<Smallest> smallest;
-  std::string problem;  // why the failure could not be shrunk, or empty
+  std::string problem;  // why the failure could not be shrunk, or no further; or empty
   std::filesystem::path folder;
 };
 
@@ -44,8 +45,9 @@ struct CampaignState {
   // finished.
   int64_t consecutive_seeds = 0;
   int64_t failed_seeds = 0;
-  SeedSet unknown_seeds;                      // the seeds whose verdict is "unknown"
-  std::string why_unknown;                    // why the verdict is unknown, for one of those seeds
+  SeedSet unknown_seeds;    // the seeds whose verdict is "unknown"
+  std::string why_unknown;  // why the verdict is unknown, for one of those seeds
+  SearchEvidence evidence;
   std::map<std::string, int64_t> not_tested;  // in how many seeds each thing was left out
   std::map<std::string, int64_t> reached;     // how many seeds of the built-in store had each combination
   std::chrono::nanoseconds virtual_time{0};
@@ -93,14 +95,15 @@ std::vector<nemesis::OperationEvent> lines_of_events(const std::vector<int64_t>&
 
 struct ShrinkResult {
   Smallest smallest;
-  std::string explanation;  // the checker's explanation of why the shrunk run fails
+  std::string explanation;  // the checker's explanation of why the shrunk run fails; empty after ctrl-C
 };
 // Shrinks a failing run while preserving the failure class `failure`. Writes the files of the shrunk run to
-// `directory`, unless that is empty. The error says why the run cannot be shrunk.
+// `directory`, unless that is empty. Until then, and after ctrl-C, it holds the smallest schedule so far, which is also
+// given to `progress`. The error says why the run cannot be shrunk.
 tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, const System& system,
                                                    const FailureClass& failure, Millis most_time,
                                                    const std::filesystem::path& directory,
-                                                   const std::function<void(const Shrunk&)>& progress);
+                                                   const std::function<void(const Smallest&)>& progress);
 
 // Each run of a database takes seconds.
 inline std::string usual_shrink_time(const System& system) { return system.can(Capability::kBlackBox) ? "3m" : "30s"; }

@@ -75,6 +75,30 @@ tl::expected<Played, std::string> play_and_keep(const RunSettings& settings, con
   return std::move(*played);
 }
 
+tl::expected<void, std::string> keep_schedule(const nemesis::Schedule& schedule,
+                                              const std::filesystem::path& directory) {
+  std::error_code error;
+  std::filesystem::create_directories(directory, error);
+  if (error) return tl::unexpected(fmt::format("cannot make {}: {}", directory.string(), error.message()));
+  for (const char* name : {"history.jsonl", "history.edn", "test.edn", "results.json", "report.html", "explanation.txt",
+                           "story.txt", "messages.jsonl", "messages.svg", "nodes/timeline.txt"})
+    std::filesystem::remove(directory / name, error);
+  return replace_file(directory / "schedule.txt", nemesis::to_text(schedule));
+}
+
+tl::expected<void, std::string> replace_file(const std::filesystem::path& path, const std::string& text) {
+  const std::filesystem::path draft = path.string() + ".new";
+  if (auto written = write_file(draft, text); !written) return written;
+  std::error_code error;
+  std::filesystem::rename(draft, path, error);
+  if (error) return tl::unexpected(fmt::format("cannot write {}: {}", path.string(), error.message()));
+  return {};
+}
+
+std::string command_to_shrink_further(const std::filesystem::path& directory) {
+  return fmt::format("{} shrink {} --sim --time 5m", program_name(), shell_quoted(shown(directory)));
+}
+
 std::string command_to_repeat(const std::filesystem::path& directory) {
   return fmt::format("{} run --sim --schedule {}", program_name(), shell_quoted(shown(directory / "schedule.txt")));
 }

@@ -17,6 +17,16 @@ checkers::Witness first_witness(const FailureClass& failure, const checkers::Jud
 tl::expected<Played, std::string> play_and_keep(const RunSettings& settings, const System& system,
                                                 const FailureClass& failure, const std::filesystem::path& directory);
 
+// Leaves in `directory` the smallest schedule so far, and removes the files of a run, which would not fit it.
+tl::expected<void, std::string> keep_schedule(const nemesis::Schedule& schedule,
+                                              const std::filesystem::path& directory);
+
+// Replaces the file in one step, so that a process that is killed leaves a complete file.
+tl::expected<void, std::string> replace_file(const std::filesystem::path& path, const std::string& text);
+
+// The command that shrinks further what a simulated shrinking has left in `directory`.
+std::string command_to_shrink_further(const std::filesystem::path& directory);
+
 // The command that repeats the run that play_and_keep() has left in `directory`.
 std::string command_to_repeat(const std::filesystem::path& directory);
 

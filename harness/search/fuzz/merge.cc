@@ -65,6 +65,17 @@ void add_time(std::chrono::nanoseconds& sum, std::chrono::nanoseconds time) {
   sum += std::min(time, std::chrono::nanoseconds::max() - sum);
 }
 
+// `fresh` holds the seeds of this search that no earlier one has run. A file does not list the seeds that have tested a
+// guarantee, so their number is an upper bound if searches overlap. It is 0 only if there are none.
+void add_evidence(SearchEvidence& sum, const SearchEvidence& evidence, const SeedSet& fresh) {
+  for (const auto& [guarantee, more] : evidence) {
+    GuaranteeEvidence& all = sum[guarantee];
+    all.tested += std::min({more.tested, fresh.without(more.untested).size(), INT64_MAX - all.tested});
+    all.tested = std::max(all.tested, more.tested);
+    all.add_untested(more);
+  }
+}
+
 void add_state(CampaignState& sum, const CampaignState& state) {
   for (const FoundClass& found : state.found) add_found(sum.found, found);
   sum.unknown_seeds.add(state.unknown_seeds);
@@ -115,6 +126,7 @@ tl::expected<MergedSearches, std::string> merge_searches(const std::vector<Searc
         sum += std::min({count, fresh, INT64_MAX - sum});
       }
     }
+    add_evidence(state.evidence, search.state.evidence, seeds.without(merged.searched));
     merged.searched.add(seeds);
     add_state(state, search.state);
   }

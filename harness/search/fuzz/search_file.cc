@@ -9,7 +9,7 @@
 #include <stdexcept>
 
 #include "harness/report/terminal.h"
-#include "harness/session/store.h"
+#include "harness/search/fuzz/finding.h"
 
 namespace harness {
 
@@ -80,6 +80,17 @@ FoundClass class_in(const SearchJson& json) {
   return found;
 }
 
+SearchEvidence evidence_in(const SearchJson& json) {
+  SearchEvidence evidence;
+  if (!json.contains("guarantees")) return evidence;
+  for (const SearchJson& each : field_of(json, "guarantees", &SearchJson::is_array, "a list")) {
+    evidence[{text_field(each, "workload"), text_field(each, "checker")}] = {
+        count_field(each, "tested"), seeds_field(each, "untested_seeds"), text_field(each, "promise"),
+        text_field(each, "why")};
+  }
+  return evidence;
+}
+
 CampaignState state_in(const SearchJson& json) {
   CampaignState state;
   state.consecutive_seeds = count_field(json, "finished");
@@ -89,6 +100,7 @@ CampaignState state_in(const SearchJson& json) {
   state.why_unknown = text_field(json, "why_unknown");
   state.difference = text_field(json, "not_repeatable");
   state.error = text_field(json, "error");
+  state.evidence = evidence_in(json);
   state.not_tested = optional_counts(json, "not_tested");
   state.reached = optional_counts(json, "reached");
   for (const SearchJson& found : field_of(json, "found", &SearchJson::is_array, "a list")) {
@@ -125,6 +137,15 @@ tl::expected<void, std::string> write_search_file(const std::filesystem::path& p
                      {"rank", each.rank},
                      {"problem", each.problem}});
   }
+  SearchJson guarantees = SearchJson::array();
+  for (const auto& [guarantee, evidence] : state.evidence) {
+    guarantees.push_back({{"workload", guarantee.workload},
+                          {"checker", guarantee.checker},
+                          {"tested", evidence.tested},
+                          {"untested_seeds", to_text(evidence.untested)},
+                          {"promise", evidence.promise},
+                          {"why", evidence.why}});
+  }
   const SearchJson json = {{"format", kSearchFormat},
                            {"version", kSearchFormatVersion},
                            {"harness", task.harness_version},
@@ -137,17 +158,12 @@ tl::expected<void, std::string> write_search_file(const std::filesystem::path& p
                            {"found", found},
                            {"unknown_seeds", to_text(state.unknown_seeds)},
                            {"why_unknown", state.why_unknown},
+                           {"guarantees", guarantees},
                            {"not_tested", state.not_tested},
                            {"reached", state.reached},
                            {"not_repeatable", state.difference},
                            {"error", state.error}};
-  const std::filesystem::path draft = path.string() + ".new";
-  auto written = write_file(draft, json.dump(2, ' ', false, SearchJson::error_handler_t::replace) + "\n");
-  if (!written) return written;
-  std::error_code error;
-  std::filesystem::rename(draft, path, error);
-  if (error) return tl::unexpected(fmt::format("cannot write {}: {}", path.string(), error.message()));
-  return {};
+  return replace_file(path, json.dump(2, ' ', false, SearchJson::error_handler_t::replace) + "\n");
 }
 
 tl::expected<SearchFile, std::string> read_search_file(const std::filesystem::path& path) {

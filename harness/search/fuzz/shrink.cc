@@ -8,6 +8,7 @@
 #include <variant>
 
 #include "harness/base/signals.h"
+#include "harness/search/fuzz/legal.h"
 #include "harness/settings/run_flags.h"
 #include "harness/systems/dynamo/settings.h"
 
@@ -50,44 +51,70 @@ class Shrinker {
  public:
   Shrinker(const RunSettings& failing, const StillFails& still_fails, const ShrinkOptions& options,
            const std::function<void(const Shrunk&)>& progress)
-      : still_fails_(still_fails), options_(options), progress_(progress), settings_(failing) {
+      : still_fails_(still_fails), options_(options), progress_(progress), original_(failing) {
     lines_ = lines_in(*failing.schedule);
-    settings_.schedule = schedule_of(lines_);
+    original_.schedule = schedule_of(lines_);
+    settings_ = best_ = original_;
     so_far_.lines_before = lines_.size();
   }
 
   Shrunk shrink() {
-    const RunSettings failing = settings_;
-    const Lines all = lines_;
-    const bool shortened = shorten_convergence_limit();
+    if (progress_) progress_(result());
+    drop_performance_limits();
+    try_short_wait();
     make_small();
-    if (!shortened) return result();
-    RunSettings full_limit = settings_;
-    full_limit.convergence_limit = failing.convergence_limit;
-    ++so_far_.runs;
-    if (still_fails_(full_limit)) {
-      settings_ = std::move(full_limit);
-      return result();
+    confirm();
+    if (std::exchange(misled_, false)) {
+      short_wait_ = false;
+      settings_ = best_;
+      lines_ = lines_in(*best_.schedule);
+      make_small();
+      confirm();
     }
-    // The shrunk run fails only because the wait for convergence was shortened: its replicas do converge, but slowly.
-    // Shrink again from the start, with the full wait.
-    settings_ = failing;
-    lines_ = all;
-    make_small();
     return result();
   }
 
  private:
   static constexpr size_t kFew = 6;  // a schedule of this many lines is short enough to read
+  static constexpr Millis kShortWait{5'000};
 
-  // Tries a shorter time limit for convergence. A run whose replicas never converge spends most of its time waiting for
-  // that limit to pass, and a few seconds are usually enough to show the failure.
-  bool shorten_convergence_limit() {
-    constexpr Millis kSoon{5'000};
-    if (options_.keeps_convergence_limit || settings_.convergence_limit <= kSoon) return false;
-    RunSettings settings = settings_;
-    settings.convergence_limit = kSoon;
-    return attempt(std::move(settings));
+  // Keeps only the limits that the failure is about. A correct store may miss the others on a part of the schedule.
+  void drop_performance_limits() {
+    const auto drop = [this](auto change) { return has_performance_limits(settings_) && try_settings(change); };
+    drop([](RunSettings& s) {
+      s.require_availability.reset();
+      s.programs.most_msgs_per_op = 0;
+      s.programs.most_median_latency = s.programs.most_latency = Millis(0);
+    });
+    drop([](RunSettings& s) { s.require_availability.reset(); });
+    drop([](RunSettings& s) { s.programs.most_msgs_per_op = 0; });
+    drop([](RunSettings& s) { s.programs.most_median_latency = Millis(0); });
+    drop([](RunSettings& s) { s.programs.most_latency = Millis(0); });
+  }
+
+  // A run whose replicas never converge spends most of its time waiting for them, and a few seconds are usually enough
+  // to show the failure. So candidates get a short wait, and confirm() gives the full one to some of them.
+  void try_short_wait() {
+    if (options_.keeps_convergence_limit || settings_.convergence_limit <= kShortWait) return;
+    short_wait_ = true;
+    short_wait_ = attempt(settings_);
+  }
+
+  // Makes the current run the result, if it also fails with the full wait.
+  void confirm() {
+    if (misled_ || text_of(settings_) == text_of(best_)) return;
+    if (short_wait_) {
+      if (Signals::interrupted()) return;
+      ++so_far_.runs;
+      misled_ = !still_fails_(settings_);
+      if (misled_) return;
+    }
+    best_ = settings_;
+    if (progress_) progress_(result());
+  }
+
+  static std::string text_of(const RunSettings& settings) {
+    return schedule_header(settings) + "\n" + nemesis::to_text(*settings.schedule);
   }
 
   void make_small() {
@@ -144,29 +171,38 @@ class Shrinker {
   }
 
   Shrunk result() const {
-    Shrunk shrunk{so_far_, settings_};
-    shrunk.lines_after = lines_.size();
+    Shrunk shrunk{so_far_, best_};
+    shrunk.lines_after = lines_of(*best_.schedule);
     shrunk.time = Clock::now() - began_;
-    shrunk.unfinished = spent() && lines_.size() > kFew;
+    shrunk.interrupted = Signals::interrupted();
+    shrunk.unfinished = shrunk.interrupted || (spent() && shrunk.lines_after > kFew);
     return shrunk;
   }
 
   bool spent() const { return so_far_.runs >= options_.most_runs || Clock::now() - began_ > options_.most_time; }
-  bool over() const { return other_seeds_ == OtherSeeds::kNoHelp || spent() || Signals::interrupted(); }
+  bool over() const { return other_seeds_ == OtherSeeds::kNoHelp || misled_ || spent() || Signals::interrupted(); }
 
-  // Runs the candidate, and keeps it if it still fails.
+  RunSettings as_it_is_tried(RunSettings settings) const {
+    if (short_wait_) settings.convergence_limit = kShortWait;
+    return settings;
+  }
+
+  // Runs the candidate if it is legal, and keeps it if it still fails.
   bool attempt(RunSettings settings, Lines lines) {
     if (over()) return false;
     settings.schedule = schedule_of(lines);
     // The same number of spare hosts as `harness run --schedule` would use.
     settings.cluster.spares = spares_needed(settings);
-    const std::string text = schedule_header(settings) + "\n" + nemesis::to_text(*settings.schedule);
-    if (!tried_.insert(text).second) return false;  // this candidate was tried before
+    if (!why_illegal(settings, original_, options_.usual).empty()) return false;
+    const RunSettings candidate = as_it_is_tried(settings);
+    if (!tried_.insert(text_of(candidate)).second) return false;  // this candidate was tried before
     ++so_far_.runs;
-    if (!still_fails_(settings)) return false;
+    if (!still_fails_(candidate)) return false;
     settings_ = std::move(settings);
     lines_ = std::move(lines);
-    if (progress_) progress_(result());
+    // A confirmation that takes a run is worth it when a quarter of the lines have gone.
+    const size_t best = lines_of(*best_.schedule);
+    if (lines_.size() <= (short_wait_ ? best * 3 / 4 : best)) confirm();
     return true;
   }
   bool attempt(Lines lines) { return attempt(settings_, std::move(lines)); }
@@ -181,6 +217,7 @@ class Shrinker {
     std::sort(rarest.begin(), rarest.end());
     std::vector<Lines> alone;
     for (const auto& [count, key] : rarest) {
+      if (over()) return;
       Lines& lines = alone.emplace_back();
       for (const Line& line : lines_) {
         const auto* operation = std::get_if<OperationEvent>(&line);
@@ -224,7 +261,7 @@ class Shrinker {
     while (chunk >= smallest && !lines_.empty() && !over()) {
       chunk = std::min(chunk, lines_.size());
       bool less = false;
-      for (size_t end = lines_.size(); end > 0;) {
+      for (size_t end = lines_.size(); end > 0 && !over();) {
         const size_t begin = end > chunk ? end - chunk : 0;
         less = attempt(without(begin, end)) || less;
         end = begin;
@@ -239,7 +276,8 @@ class Shrinker {
   }
 
   bool take_away_under_other_seeds(size_t chunk) {
-    if (lines_.size() <= kFew || chunk == lines_.size()) return false;
+    if (other_seeds_ == OtherSeeds::kNotTried || over() || lines_.size() <= kFew || chunk == lines_.size())
+      return false;
     std::vector<Lines> candidates;
     for (size_t end = lines_.size(); end > 0; end -= std::min(end, chunk)) {
       candidates.push_back(without(end > chunk ? end - chunk : 0, end));
@@ -268,10 +306,10 @@ class Shrinker {
   // Returns true if the failure disappears under some other seed, which means that it depends on this seed's timing.
   bool depends_on_seed() {
     constexpr int kDraws = 4;
-    if (!settings_.sim) return false;
+    if (!settings_.sim || has_performance_limits(settings_)) return false;
     for (int i = 0; i < kDraws && !over(); ++i) {
       ++so_far_.runs;
-      if (!still_fails_(with_next_seed())) return true;
+      if (!still_fails_(as_it_is_tried(with_next_seed()))) return true;
     }
     return false;
   }
@@ -291,12 +329,12 @@ class Shrinker {
 
   // Tries to remove two fault lines at once. Often a fault and the line that undoes it can only be removed together.
   void take_pairs_away() {
+    const auto is_fault = [this](size_t i) {
+      return i < lines_.size() && std::holds_alternative<FaultEvent>(lines_[i]);
+    };
     for (size_t i = lines_.size(); i-- > 0;) {
-      for (size_t j = i; j-- > 0;) {
-        if (i >= lines_.size() || std::holds_alternative<OperationEvent>(lines_[i]) ||
-            std::holds_alternative<OperationEvent>(lines_[j])) {
-          continue;
-        }
+      for (size_t j = i; j-- > 0 && is_fault(i) && !over();) {
+        if (!is_fault(j)) continue;
         Lines lines = lines_;
         lines.erase(lines.begin() + static_cast<std::ptrdiff_t>(i));
         lines.erase(lines.begin() + static_cast<std::ptrdiff_t>(j));
@@ -376,9 +414,9 @@ class Shrinker {
       Lines lines;
       for (Line line : lines_) {
         if (auto* fault = std::get_if<FaultEvent>(&line)) {
-          const bool had_links = !fault->cuts.empty();
+          const bool had_links = !fault->cuts.empty(), had_nodes = !fault->nodes.empty();
           drop_node(*fault, last);
-          if (had_links && fault->cuts.empty()) continue;
+          if ((had_links && fault->cuts.empty()) || (had_nodes && fault->nodes.empty())) continue;
         } else if (auto& operation = std::get<OperationEvent>(line); operation.node == last) {
           operation.node = node_names(1, settings_.programs.first_node).front();
         }
@@ -410,6 +448,7 @@ class Shrinker {
   }
 
   void simplify_lines() {
+    if (has_performance_limits(settings_)) return;  // they were required for these faults, at these times
     for (size_t i = 0; i < lines_.size() && !over(); ++i) {
       if (auto* fault = std::get_if<FaultEvent>(&lines_[i])) {
         simplify_fault(i, *fault);
@@ -476,8 +515,12 @@ class Shrinker {
   const ShrinkOptions options_;
   const std::function<void(const Shrunk&)>& progress_;
   const Clock::time_point began_ = Clock::now();
-  RunSettings settings_;
-  Lines lines_;
+  RunSettings original_;
+  RunSettings best_;      // the smallest run that is known to fail with the full wait for convergence
+  RunSettings settings_;  // the run that is being shrunk
+  Lines lines_;           // its schedule
+  bool short_wait_ = false;
+  bool misled_ = false;  // `settings_` fails only with the short wait: its replicas do converge, but slowly
   std::unordered_set<std::string> tried_;
   // Whether candidates are also tried under other seeds.
   enum class OtherSeeds {

@@ -24,7 +24,9 @@ struct ShrinkCounts {
   size_t lines_after = 0;
   int runs = 0;  // how many candidates were run
   std::chrono::nanoseconds time{0};
-  bool unfinished = false;  // shrinking reached its limit of time or runs while the schedule was still long
+  // Shrinking was interrupted, or reached its limit of time or runs while the schedule was still long.
+  bool unfinished = false;
+  bool interrupted = false;
 };
 
 struct Shrunk : ShrinkCounts {
@@ -41,7 +43,8 @@ struct ShrinkOptions {
   bool keeps_convergence_limit = false;
 };
 
-// `failing` has a schedule, and fails. `progress` is called whenever a smaller run is found.
+// `failing` has a schedule, and fails. Only legal candidates are run (legal.h). `progress` is called at the start, and
+// whenever a smaller run is known to fail. After ctrl-C the result is the last of these runs.
 Shrunk shrink(const RunSettings& failing, const StillFails& still_fails, const ShrinkOptions& options,
               const std::function<void(const Shrunk& so_far)>& progress);
 

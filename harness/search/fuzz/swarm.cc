@@ -6,6 +6,7 @@
 #include <span>
 #include <utility>
 
+#include "harness/settings/survivable.h"
 #include "harness/systems/dynamo/settings.h"
 #include "nemesis/nemesis.h"
 #include "nemesis/track.h"
@@ -230,6 +231,20 @@ void draw_for_elections(RunSettings& s, const SwarmFrame& frame, Random& random)
   draw_faults_at_any_time(s, frame, random);
 }
 
+void leave_out_unsurvivable(std::span<const Likely> usual, RunSettings& s) {
+  for (const Likely& each : usual) {
+    if (!destroys_too_much(*nemesis::find_nemesis(each.nemesis), s)) continue;
+    std::erase(s.nemeses, each.nemesis);
+    s.nemeses_left_out.push_back(fmt::format("{} ({})", each.nemesis, kNotSurvived));
+  }
+}
+
+// A request may take many messages and syncs, and all of them have to fit into the store's own timeout.
+std::chrono::microseconds slowest_step(const RunSettings& s) {
+  return std::clamp<std::chrono::microseconds>(s.cluster.request_timeout / 50, WorldSettings().longest_latency,
+                                               Millis(20));
+}
+
 // For the store of a target file. Its settings stay as the file has them, and faults outlast its elections.
 RunSettings draw_for_servers(const SwarmFrame& frame, const System& system, uint64_t seed, Random& random) {
   constexpr Likely kUsual[] = {{"partition", 60},  {"kill", 25},       {"pause", 25},
@@ -241,16 +256,18 @@ RunSettings draw_for_servers(const SwarmFrame& frame, const System& system, uint
   s.cluster.seed = seed;
   s.require_availability = frame.require_availability;
   s.nemeses = named_or(kUsual, frame, random);
+  if (frame.nemeses.empty()) leave_out_unsurvivable(kUsual, s);
   const Millis unit = std::max(Millis(500), nemesis::outlasting(s.elects_within));
   s.fault_length = unit * between(1, 4, random) / 2;
   s.nemesis_interval = *s.fault_length + unit;
-  s.time_limit = frame.time_limit.value_or(s.nemesis_interval * between(2, 3, random));
+  const int rounds = between(2, 3, random) * (changes_members(s) ? 2 : 1);  // nodes have to join before any can leave
+  s.time_limit = frame.time_limit.value_or(s.nemesis_interval * rounds);
   if (system.traits().has_leader && random.chance(50)) s.aim = nemesis::kLeader;
   spread_over_the_run(between(30, 120, random), s);
   s.concurrency = between(3, 6, random);
   if (workload != "custom") s.keys = std::max(workloads::find_workload(workload)->least_keys, between(1, 3, random));
-  if (random.chance(30)) s.world.longest_latency = std::chrono::milliseconds(20);
-  if (random.chance(30)) s.world.longest_sync = std::chrono::milliseconds(20);
+  if (random.chance(30)) s.world.longest_latency = slowest_step(s);
+  if (random.chance(30)) s.world.longest_sync = slowest_step(s);
   (void)read_flags(frame.flags, s);
   s.cluster.spares = spares_needed(s);
   return s;

@@ -17,6 +17,21 @@ foreach(part Faults Searches)
 endforeach()
 set_tests_properties(Elections.Searches PROPERTIES LABELS slow TIMEOUT 900 COST 60)
 
+set(outcomes Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/outcomes_test.py $<TARGET_FILE:harness>)
+set(twins Python3::Interpreter -B ${CMAKE_SOURCE_DIR}/tests/liars/twins.py $<TARGET_FILE:harness>)
+add_test(NAME SearchOutcomes.Signals COMMAND ${outcomes} Signals)
+add_test(NAME Twins.planted.sample COMMAND ${twins} --planted "persist-late|reuse-actor")
+add_test(NAME Twins.planted COMMAND ${twins} --planted .)
+add_test(NAME Twins.maelstrom COMMAND ${twins} --faulty ^maelstrom)
+set_tests_properties(SearchOutcomes.Signals Twins.planted.sample PROPERTIES LABELS system TIMEOUT 300)
+set_tests_properties(Twins.planted Twins.maelstrom PROPERTIES LABELS long TIMEOUT 7200 COST 120)
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)  # only there can the nodes of a target file be simulated
+  add_test(NAME SearchOutcomes.Targets COMMAND ${outcomes} Targets)
+  add_test(NAME Twins.targets COMMAND ${twins} --faulty "^(?!maelstrom)")
+  set_tests_properties(SearchOutcomes.Targets PROPERTIES LABELS system TIMEOUT 300)
+  set_tests_properties(Twins.targets PROPERTIES LABELS long TIMEOUT 14400 COST 120)
+endif()
+
 foreach(recipe parallel ssh slurm)
   set(test "FuzzMerge.RecipeFindsAPlantedBug.${recipe} (long)")
   add_test(NAME ${test} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/recipes_test.sh $<TARGET_FILE:harness>

@@ -120,6 +120,26 @@ TEST(Merge, RefusesSearchesInWhichASeedIsADifferentRun) {
   EXPECT_THAT(merge_searches({search_of(1, 10, 10), other_version}, std::nullopt).error(), HasSubstr("has 2.0"));
 }
 
+TEST(MergedEvidence, NamesTheLowestSeedThatLacksItAndCountsNoSeedTwice) {
+  const Guarantee guarantee{"cart", "convergence"};
+  const auto search = [&](uint64_t first, int64_t tested, std::string_view untested) {
+    SearchFile file = search_of(first, 4, 4);
+    file.state.evidence[guarantee] = {tested, seeds(untested), "", "of " + std::string(untested)};
+    return file;
+  };
+  const auto merged = [&](const std::vector<SearchFile>& searches) {
+    return merge_searches(searches, std::nullopt).value().state.evidence.at(guarantee);
+  };
+  const GuaranteeEvidence never = merged({search(5, 0, "5-8"), search(1, 0, "1-4")});
+  EXPECT_TRUE(never.is_never_tested());
+  EXPECT_EQ(never.why, "of 1-4");
+  const GuaranteeEvidence seldom = merged({search(1, 0, "1-4"), search(5, 1, "6-8"), search(3, 1, "3-4,6")});
+  EXPECT_FALSE(seldom.is_never_tested());
+  EXPECT_TRUE(seldom.is_mostly_untested());
+  EXPECT_EQ(seldom.tested, 1);
+  EXPECT_EQ(seldom.untested.size(), 7);
+}
+
 class SearchFiles : public testing::Test {
  protected:
   // Version 1 of the format, as `harness fuzz` writes it.

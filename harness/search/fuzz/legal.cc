@@ -1,0 +1,82 @@
+#include "harness/search/fuzz/legal.h"
+
+#include <algorithm>
+
+#include "nemesis/conditions.h"
+
+namespace harness {
+
+namespace {
+
+// A target file states its guarantees for its own number of nodes. Majorities need three, or no node may fail.
+int fewest_nodes(const RunSettings& original, const RunSettings& usual) {
+  if (!original.declares_guarantees) return 1;
+  return std::min(original.nodes, original.cluster.program.empty() ? usual.nodes : by_majorities(original) ? 3 : 1);
+}
+
+// Quorums are derived from the number of nodes, and guarantees from the quorums.
+bool guarantees_more(const RunSettings& candidate, const RunSettings& original) {
+  const auto now = declared_guarantees(candidate), before = declared_guarantees(original);
+  return now && before &&
+         (now->order > before->order || now->spare_disks(candidate.nodes) > before->spare_disks(original.nodes));
+}
+
+std::vector<Millis> times_of_operations(const RunSettings& settings) {
+  std::vector<Millis> times;
+  for (const nemesis::OperationEvent& operation : settings.schedule->operations) times.push_back(operation.at);
+  return times;
+}
+
+// A limit on a share, a mean or a median holds for all operations together. A correct store may miss it on some of
+// them, such as those that it need not answer during a fault, or while it starts.
+bool keeps_enough_operations(const RunSettings& candidate, const RunSettings& original) {
+  const std::vector<Millis> kept = times_of_operations(candidate), all = times_of_operations(original);
+  if (candidate.programs.most_msgs_per_op > 0 || candidate.programs.most_median_latency > Millis(0)) return kept == all;
+  if (candidate.require_availability.value_or(1) >= 1) return std::ranges::includes(all, kept);
+  if (!candidate.schedule->faults.empty()) return kept == all;
+  return kept.size() <= all.size() && std::equal(kept.rbegin(), kept.rend(), all.rbegin());
+}
+
+bool has_same_pace(const RunSettings& candidate, const RunSettings& original) {
+  const WorldSettings &now = candidate.world, &before = original.world;
+  return candidate.nodes == original.nodes && candidate.coordination == original.coordination &&
+         candidate.cluster.seed == original.cluster.seed && candidate.cluster.storage == original.cluster.storage &&
+         now.shortest_latency <= before.shortest_latency && now.longest_latency <= before.longest_latency &&
+         now.shortest_sync <= before.shortest_sync && now.longest_sync <= before.longest_sync;
+}
+
+}  // namespace
+
+bool has_performance_limits(const RunSettings& settings) {
+  const ProgramSettings& limits = settings.programs;
+  return settings.require_availability || limits.most_msgs_per_op > 0 || limits.most_median_latency > Millis(0) ||
+         limits.most_latency > Millis(0);
+}
+
+std::string why_illegal(const RunSettings& candidate, const RunSettings& original, const RunSettings& usual) {
+  if (candidate.cluster.request_timeout < original.cluster.request_timeout) return "less time for a request";
+  if (candidate.convergence_limit < original.convergence_limit) return "less time to converge";
+  if (candidate.nodes < fewest_nodes(original, usual)) return "too few nodes";
+  if (guarantees_more(candidate, original)) return "stronger guarantees";
+
+  const std::vector<nemesis::FaultEvent>&faults = candidate.schedule->faults, &before = original.schedule->faults;
+  const std::vector<std::string> none = {"none"};
+  if (candidate.nemeses == none && original.nemeses != none && !faults.empty())
+    return "the guarantees of a run without faults";
+
+  const bool limited = has_performance_limits(candidate);
+  if (limited && !has_same_pace(candidate, original)) return "the same performance of another cluster";
+  if (limited && !keeps_enough_operations(candidate, original)) return "the same performance for other operations";
+  if ((limited || std::ranges::any_of(faults, nemesis::needs_calm, &nemesis::FaultEvent::action)) &&
+      nemesis::lasts_longer(faults, before, candidate.time_limit))
+    return "a longer fault";
+
+  // A schedule that was written by hand may break conditions on purpose.
+  const std::set<std::string> accepted = nemesis::broken_conditions(nemesis_settings(original), before);
+  for (const std::string& broken : nemesis::broken_conditions(nemesis_settings(candidate), faults)) {
+    if (!accepted.contains(broken)) return broken;
+  }
+  return "";
+}
+
+}  // namespace harness
