@@ -326,7 +326,8 @@ void shrink_class(FoundClass& found, const CampaignSettings& settings, const Sys
     if (!repeatable) return keep_unshrunk(found, settings, system);
     shrink_and_report(found, settings, system, parent);
   });
-  while (children.any_running() && !Signals::interrupted()) {
+  for (bool last = false; children.any_running() && !last;) {
+    last = Signals::interrupted();  // read what the child has reported until then
     for (const Children::Event& event : children.poll(kPollInterval)) {
       const std::vector<std::string> fields = split(event.line, kField);
       if (event.ended) {
@@ -458,8 +459,8 @@ tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, c
   if (!kept) return tl::unexpected(kept.error());
   const Shrunk shrunk = shrink(settings, still_fails, options, [&](const Shrunk& so_far) {
     const Smallest smallest = with_short_header(so_far);
-    (void)keep(smallest.schedule);  // a lasting error shows at the end
     if (progress) progress(smallest);
+    (void)keep(smallest.schedule);  // a lasting error shows at the end
   });
 
   ShrinkResult result{with_short_header(shrunk), ""};
