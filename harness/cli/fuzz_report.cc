@@ -51,6 +51,7 @@ void print_class(Terminal& terminal, const FoundClass& found, const CampaignStat
                                       found.smallest->interrupted ? "interrupted" : "the time was up",
                                       command_to_shrink_further(found.folder)));
     }
+    print_why_long(terminal, *found.smallest, "    ");
     print_schedule(terminal, found.smallest->schedule);
     if (!found.folder.empty()) terminal.print_line("    again  " + command_to_repeat(found.folder));
   } else if (!state.difference.empty()) {
@@ -64,7 +65,8 @@ void print_class(Terminal& terminal, const FoundClass& found, const CampaignStat
 }
 
 constexpr const char* kHowToGetEvidence =
-    "give each run more time with --time-limit, name other faults with --nemesis, or try more seeds with --runs";
+    "If operations fail even with --nemesis none, fix the store or its client. Otherwise give each run more time with "
+    "--time-limit, name other faults with --nemesis, or try more seeds with --runs";
 
 std::string name_of_guarantee(const Guarantee& guarantee) {
   return fmt::format("{} of the workload {}", guarantee.checker, guarantee.workload);
@@ -90,8 +92,7 @@ void print_untested(Terminal& terminal, const CampaignState& state, const std::v
     print(fmt::format("seed {}  {}", evidence.example(), evidence.why));
     terminal.print_line("    again  " + fuzz_command_line(arguments, evidence.example(), 1));
   }
-  if (any)
-    terminal.print_line("\n  " + wrap(fmt::format("For more evidence, {}.", kHowToGetEvidence), 2, terminal.width()));
+  if (any) terminal.print_line("\n  " + wrap(kHowToGetEvidence, 2, terminal.width()));
 }
 
 checkers::Value untested_to_value(const SearchEvidence& all) {
@@ -142,6 +143,13 @@ std::string simulated_time(const CampaignState& state) {
   return minutes < 60 ? fmt::format("{:.1f} min simulated", minutes) : fmt::format("{:.1f} h simulated", minutes / 60);
 }
 
+void print_why_long(Terminal& terminal, const Smallest& smallest, const std::string& indent) {
+  constexpr size_t kLong = 20;
+  const auto is_limit = [](const std::string& flag) { return flag.starts_with("require-"); };
+  if (smallest.lines_after > kLong && std::ranges::any_of(words_of(smallest.schedule.header), is_limit))
+    terminal.print_line(indent + "a required share, mean or median is about all operations, so they stay");
+}
+
 void print_files_of_finding(Terminal& terminal, const std::filesystem::path& folder, const std::string& indent) {
   for (const std::filesystem::path file : {"story.txt", "report.html", "messages.svg", "nodes/timeline.txt"}) {
     if (std::error_code ignored; !folder.empty() && std::filesystem::exists(folder / file, ignored))
@@ -170,9 +178,8 @@ void print_findings(Terminal& terminal, const CampaignState& state, const std::v
         fmt::format("  {} of them without evidence for some promise", with_commas(state.unknown_seeds.size())));
     const auto is_named = [](const auto& each) { return each.second.is_mostly_untested(); };
     if (state.unknown_seeds.size() > state.seeds / 2 && std::ranges::none_of(state.evidence, is_named)) {
-      terminal.print_line("    " +
-                          wrap(fmt::format("{}\nFor more evidence, {}.", defused(state.why_unknown), kHowToGetEvidence),
-                               4, terminal.width()));
+      terminal.print_line(
+          "    " + wrap(fmt::format("{}\n{}", defused(state.why_unknown), kHowToGetEvidence), 4, terminal.width()));
     }
   }
   for (const auto& [what, seeds] : state.not_tested) {
@@ -197,9 +204,9 @@ std::string why_search_is_unknown(const CampaignState& state) {
     if (evidence.is_never_tested()) never.push_back(name_of_guarantee(guarantee));
   }
   if (!never.empty())
-    return fmt::format("unknown: no seed had evidence for {}; {}", fmt::join(never, ", "), kHowToGetEvidence);
+    return fmt::format("unknown: no seed had evidence for {}. {}", fmt::join(never, ", "), kHowToGetEvidence);
   if (state.seeds == 0 || state.unknown_seeds.size() < state.seeds) return "";
-  return fmt::format("unknown: no seed had evidence for every promise ({}); {}", state.why_unknown, kHowToGetEvidence);
+  return fmt::format("unknown: no seed had evidence for every promise ({}). {}", state.why_unknown, kHowToGetEvidence);
 }
 
 checkers::Verdict verdict_of_search(const CampaignState& state, bool complete) {

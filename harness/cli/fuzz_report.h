@@ -24,6 +24,9 @@ std::string fuzz_command_line(const std::vector<std::string>& arguments, uint64_
 // shrunk.
 void print_findings(Terminal& terminal, const CampaignState& state, const std::vector<std::string>& arguments);
 
+// Explains why a schedule is still long, if it is and if it requires a limit (harness/search/fuzz/legal.h).
+void print_why_long(Terminal& terminal, const Smallest& smallest, const std::string& indent);
+
 // Names the story, the report and the picture of messages, as far as the folder of a failure has them.
 void print_files_of_finding(Terminal& terminal, const std::filesystem::path& folder, const std::string& indent);
 

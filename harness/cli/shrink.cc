@@ -148,6 +148,7 @@ std::optional<int> shrink_simulated(const Task& task, Terminal& terminal) {
   terminal.print_line(fmt::format("  {}: {} lines shrunk to {} in {} runs, {}", to_text(*failure),
                                   smallest.lines_before, smallest.lines_after, smallest.runs, to_text(smallest.time)));
   print_why_unfinished(terminal, smallest, command_to_shrink_further(task.out));
+  print_why_long(terminal, smallest, "  ");
   print_schedule(terminal, smallest.schedule);
   terminal.print_line("");
   if (!result->explanation.empty()) terminal.print_line("  " + wrap(result->explanation, 2) + "\n");
@@ -305,6 +306,7 @@ int shrink_real(const Task& task, Terminal& terminal) {
   print_why_unfinished(terminal, small,
                        fmt::format("{} shrink {} --real", program_name(), shell_quoted(shown(task.out))));
   terminal.print_line(fmt::format("  reproduction rate  {} at first, {} now", to_text(before), to_text(after)));
+  print_why_long(terminal, {small, schedule}, "  ");
   print_schedule(terminal, schedule);
   terminal.print_line("");
   terminal.print_line(

@@ -120,7 +120,10 @@ void search_seeds(const CampaignSettings& settings, const System& system, uint64
     for (const checkers::Result* result : results_that_count(played->history.test, played->judgement)) {
       const std::string guarantee = drawn.workload + kField + result->checker;
       if (lacks_evidence(*result, drawn)) {
-        report("lacking", guarantee + kField + in_one_field(result->promise) + kField + in_one_field(result->summary));
+        const bool has_row =
+            std::ranges::count(played->history.test.promises, result->checker, &checkers::Promise::checker) > 0;
+        report("lacking", guarantee + kField + in_one_field(has_row ? result->promise : "") + kField +
+                              in_one_field(result->summary));
       } else if (result->verdict != checkers::Verdict::kUnknown) {
         report("tested", guarantee);
       }
