@@ -42,8 +42,8 @@ bool loses_power_unprepared(const RunSettings& s) {
     const nemesis::Nemesis* found = nemesis::find_nemesis(name);
     return found != nullptr && std::ranges::any_of(found->actions, nemesis::loses_unsynced);
   };
-  return s.schedule ? std::ranges::any_of(s.schedule->faults, nemesis::loses_unsynced, &nemesis::FaultEvent::action)
-                    : std::ranges::any_of(s.nemeses, cuts);
+  return std::ranges::any_of(s.nemeses, cuts) ||
+         (s.schedule && std::ranges::any_of(s.schedule->faults, nemesis::loses_unsynced, &nemesis::FaultEvent::action));
 }
 
 }  // namespace harness
