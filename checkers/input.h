@@ -61,7 +61,8 @@ class LostDisks {
   static constexpr const char* kLateOperations = "operations after too many nodes had lost their data";
   // For Result::doubt().
   static constexpr const char* kAdvice =
-      "choose faults that the store is declared to survive (--nemesis, --kill), or raise --time-limit";
+      "choose faults that the store is declared to survive, or a lower --key-life, so that new keys follow the last "
+      "fault";
 
  private:
   int replicas_ = 0;

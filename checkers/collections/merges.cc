@@ -3,6 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
+
+#include "checkers/common/effects.h"
 
 namespace checkers {
 namespace {
@@ -11,29 +14,34 @@ constexpr std::string_view kLastWriteWins = "last-write-wins", kUnion = "union";
 // So many observations refute a lag that would else be assumed.
 constexpr int64_t kEnoughReads = 8;
 
-// Looks at the additions that the last read shows. Notes the longest time for which a read missed one, and for each how
-// soon a read through another node showed it.
+// Notes the longest time for which a read missed an addition that a later read shows, and for each addition how soon a
+// read through another node showed it.
 void measure_lag(const CartHistory& cart, Nanos& longest, std::vector<Nanos>& arrivals) {
-  if (cart.reads().empty()) return;
-  const ShownCart last(*cart.reads().back(), cart.collection());
-  std::vector<std::pair<const Addition*, Nanos>> kept;
+  struct Followed {
+    const Addition* addition = nullptr;
+    Nanos missed{0};
+    bool arrived = false;
+  };
+  std::unordered_map<std::string_view, int> times_added;
+  for (const Addition& addition : cart.additions()) ++times_added[addition.item];
+  std::vector<Followed> followed;
   for (const Addition& addition : cart.additions()) {
-    if (addition.operation->ok() && !addition.may_be_hidden() && last.shows(addition))
-      kept.emplace_back(&addition, Nanos::max());
+    const bool is_told_apart = cart.collection() == Collection::kCart || times_added[addition.item] == 1;
+    if (addition.operation->ok() && is_told_apart) followed.push_back({&addition});
   }
   for (const Operation* read : cart.reads()) {
-    if (read->final()) continue;
     const ShownCart shown(*read, cart.collection());
-    for (auto& [addition, arrival] : kept) {
+    for (auto& [addition, missed, arrived] : followed) {
       const Operation& add = *addition->operation;
-      if (!shown.shows(*addition)) {
-        longest = std::max(longest, read->start() - add.end());
-      } else if (arrival == Nanos::max() && read->node() != add.node()) {
-        arrival = read->end() - add.end();
+      if (add.invoked > read->returned) break;
+      if (shown.shows(*addition)) {
+        longest = std::max(longest, missed);
+        if (read->node() != add.node() && !std::exchange(arrived, true)) arrivals.push_back(read->end() - add.end());
+      } else if (!read->final() && addition->hidden_from > read->returned) {
+        missed = read->start() - add.end();
       }
     }
   }
-  for (const auto& [addition, arrival] : kept) arrivals.push_back(arrival);
 }
 
 // Counts the reads that directly follow an acknowledged addition through the same node, and those that miss it.
@@ -81,8 +89,9 @@ std::optional<Cause> Merges::why_lost(const Operation& add, const ShownCart& sho
 }
 
 std::optional<Cause> Merges::why_returned(const Operation& add, const Operation& removal, const ShownCart& shown) {
+  if (input_.promises.merge != kLastWriteWins && input_.promises.merge != kUnion) return std::nullopt;
+  if (const std::optional<Cause> forgotten = lag_.forgotten(add, removal)) return forgotten;
   if (input_.promises.merge == kUnion) return why_a_copy_was_kept(removal);
-  if (input_.promises.merge != kLastWriteWins) return std::nullopt;
   if (const std::optional<Cause> rival = find_rival(removal, shown)) return rival;
   return lag_.behind(add, removal);  // the removal found nothing to remove, and so may have written nothing
 }
@@ -147,10 +156,14 @@ int64_t Merges::first_shown(const Addition& addition) {
   return kNever;
 }
 
-// A node may pass writes on to another, and lag behind them itself. But then its reads would show that.
+// A fault does not take from a replica what had settled before it; that would be a missing sync, not a merge. A node
+// may pass writes on to another, and lag behind them itself, but then its reads would show that.
 std::optional<Cause> Merges::why_later_may_miss(const Operation& later, const Operation& write) {
   const std::optional<Cause> cause = lag_.behind(write, later);
-  if (!cause || cause->kind != Cause::kAssumedLag || !lag_.share_a_replica(write, later)) return cause;
+  if (!cause || lag_.had_reached_every_node(write, later)) return std::nullopt;
+  const bool keeps_own_writes =
+      cause->kind == Cause::kAssumedLag || (cause->kind == Cause::kFault && effect_of(*cause->fault) == Effect::kDown);
+  if (!keeps_own_writes || !lag_.share_a_replica(write, later)) return cause;
   return observed().own_reads >= kEnoughReads && observed().own_misses == 0 ? std::nullopt : cause;
 }
 
@@ -159,17 +172,18 @@ std::optional<Cause> Merges::why_later_may_miss(const Operation& later, const Op
 std::optional<Cause> Merges::why_earlier_may_win(const Operation& earlier, const Operation& write) {
   if (const Event* fault = wrong_clock(input_, earlier, write)) return Cause{Cause::kWrongClock, fault};
   if (in_one_clock_tick(earlier, write)) return Cause{Cause::kOverlap};
+  if (const std::optional<Cause> forgotten = lag_.forgotten(earlier, write)) return forgotten;
   if (!lag_.behind(earlier, write)) return std::nullopt;
   const Observed& seen = observed();
-  const Nanos spread = earlier.end() + seen.usual_lag;
-  if (const Event* fault = lag_.fault_during(earlier.start(), std::min(spread, write.end())))
-    return Cause{Cause::kFault, fault};
-  if (lag_.share_a_replica(earlier, write)) return std::nullopt;
+  const Nanos undisturbed = std::min(lag_.next_fault_after(earlier.end()), write.start()) - earlier.end();
   // Versions spread faster than that; or nodes do not even show their own, so that no second version exists.
-  const auto faster = std::ranges::upper_bound(seen.arrivals, write.start() - earlier.end()) - seen.arrivals.begin();
+  const auto faster = std::ranges::upper_bound(seen.arrivals, undisturbed) - seen.arrivals.begin();
   const bool is_refuted =
-      faster >= kEnoughReads || (seen.own_reads >= kEnoughReads && 4 * seen.own_misses > 3 * seen.own_reads);
-  return write.start() > spread && is_refuted ? std::nullopt : std::optional(Cause{Cause::kAssumedLag});
+      undisturbed > seen.usual_lag &&
+      (faster >= kEnoughReads || (seen.own_reads >= kEnoughReads && 4 * seen.own_misses > 3 * seen.own_reads));
+  if (const Event* fault = lag_.fault_during(earlier.start(), is_refuted ? earlier.end() : write.end()))
+    return Cause{Cause::kFault, fault};
+  return is_refuted || lag_.share_a_replica(earlier, write) ? std::nullopt : std::optional(Cause{Cause::kAssumedLag});
 }
 
 const Merges::Observed& Merges::observed() {

@@ -38,7 +38,7 @@ class Merges {
   // What the reads of the whole run show about the lag of replicas.
   struct Observed {
     Nanos usual_lag{0};           // twice the longest lag and some more, since reads only sample it
-    std::vector<Nanos> arrivals;  // for each lasting addition, how soon another node showed it; sorted
+    std::vector<Nanos> arrivals;  // for each addition, how soon another node showed it; sorted
     int64_t own_reads = 0;        // reads directly after an addition through the same node
     int64_t own_misses = 0;       // those that miss it
   };

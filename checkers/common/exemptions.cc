@@ -37,7 +37,11 @@ std::string cause_in_words(const Cause& cause, const Operation& write) {
 std::string describe_fault(const Event& fault) {
   std::vector<std::string> nodes;
   for (const Value& node : fault.value["nodes"].list()) nodes.push_back(node.string());
-  return fmt::format("{}{}{} at {} (event {})", fault.f, nodes.empty() ? "" : " of ", join(nodes), seconds(fault.time),
+  const Value& custom = fault.value["fault"];
+  const std::string name = fault.f == "start-partition" ? "a partition"
+                           : custom.is_string()         ? fmt::format("{} {}", fault.f, excerpt(custom.string()))
+                                                        : fault.f;
+  return fmt::format("{}{}{} at {} (event {})", name, nodes.empty() ? "" : " of ", join(nodes), seconds(fault.time),
                      fault.index);
 }
 
@@ -53,7 +57,7 @@ void Exemptions::add(std::string_view anomaly, const Operation& write, const Ope
   std::vector<const Operation*> cast = {&write, &read};
   if (cause.rival != nullptr) cast.push_back(cause.rival);
   kind->witness = make_witness(std::string(anomaly), cast,
-                               fmt::format("the {} of \"{}\" misses the {}, and {}", at_its_event(read),
+                               fmt::format("the {} of \"{}\" does not reflect the {}, and {}", at_its_event(read),
                                            excerpt(read.key()), at_its_event(write), cause_in_words(cause, write)));
   std::vector<int64_t>& events = kind->witness.events;
   if (cause.fault != nullptr) events.insert(std::ranges::lower_bound(events, cause.fault->index), cause.fault->index);

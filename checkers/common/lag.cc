@@ -40,7 +40,9 @@ bool undoes(const Event& record, const Event& fault, const Value& node) {
   const std::pair effects(effect_of(fault), effect_of(record));
   if (effects == std::pair(kCut, kWhole)) return true;
   if (std::ranges::count(kByName, std::pair<std::string_view, std::string_view>(fault.f, record.f)) > 0) return true;
-  const bool fits = std::ranges::count(kOfNodes, effects) > 0 || (effects.first == kDiskBad && record.f == "good-disk");
+  const bool fits = std::ranges::count(kOfNodes, effects) > 0 ||
+                    (effects.first == kDiskBad && record.f == "good-disk") ||
+                    (fault.f == "begin" && record.f == "end" && fault.value["fault"] == record.value["fault"]);
   return fits && std::ranges::count(record.value["nodes"].list(), node) > 0;
 }
 
@@ -61,6 +63,10 @@ Lag::Lag(const CheckerInput& input)
       patience_(bounded_ ? input.history.test.convergence_limit + kUnderLoad : Nanos(0)) {
   std::vector<Disturbance> all = disturbances_in(input.operations.faults());
   if (bounded_) find_when_settled(all);
+  replaces_nodes_ = std::ranges::any_of(all, [](const Disturbance& each) {
+    const Effect effect = effect_of(*each.fault);
+    return effect == Effect::kJoins || effect == Effect::kDiskLost || each.fault->f == "begin";
+  });
   Nanos settled{0};
   for (const Disturbance& each : all) {
     if (disturbances_.empty() || disturbances_.back().undone < each.undone) disturbances_.push_back(each);
@@ -133,6 +139,27 @@ const Event* Lag::unsettled_fault(Nanos from, Nanos until) const {
 bool Lag::share_a_replica(const Operation& first, const Operation& second) const {
   return input_.promises.opaque() && !input_.promises.guarantees.copies && first.node() == second.node() &&
          input_.lost_disks.beyond(0, first.start()).value_or(Nanos::max()) > second.end();
+}
+
+bool Lag::had_reached_every_node(const Operation& write, const Operation& observer) const {
+  const int nodes = static_cast<int>(input_.history.test.nodes.size());
+  if (!bounded_ || replaces_nodes_ || input_.history.lateness > kBusyMachine) return false;
+  const Nanos settled = write.end() + patience_;
+  return input_.promises.guarantees.copies.value_or(nodes) >= nodes && settled < observer.start() &&
+         unsettled_fault(write.start(), settled) == nullptr &&
+         input_.lost_disks.beyond(0, write.start()).value_or(Nanos::max()) >= latest_effect(observer);
+}
+
+std::optional<Cause> Lag::forgotten(const Operation& write, const Operation& observer) const {
+  if (!replicated_ || !input_.lost_disks.excuse(write, observer.end())) return std::nullopt;
+  const Event* fault = fault_during(write.start(), observer.end());
+  return Cause{fault != nullptr ? Cause::kFault : Cause::kAssumedLag, fault};
+}
+
+Nanos Lag::next_fault_after(Nanos time) const {
+  const Disturbance* before = longest_begun_by(time);
+  const size_t next = before == nullptr ? 0 : static_cast<size_t>(before - disturbances_.data()) + 1;
+  return next < disturbances_.size() ? disturbances_[next].fault->time : Nanos::max();
 }
 
 // During a fault a replica may lack a write of any age: it may be a stand-in, or have come back empty.

@@ -23,6 +23,13 @@ class Lag {
   std::optional<Cause> behind(const Operation& write, const Operation& observer) const;
   // True if both went through one node, which holds every key, and no node lost its data between them.
   bool share_a_replica(const Operation& first, const Operation& second) const;
+  // True if every node holds every key, `write` had its time to settle before any fault, and nothing has wiped or
+  // replaced a node until `observer` ended.
+  bool had_reached_every_node(const Operation& write, const Operation& observer) const;
+  // The fault by which so many nodes lost `write` that even a quorum may have lacked it for `observer`, while others
+  // kept it.
+  std::optional<Cause> forgotten(const Operation& write, const Operation& observer) const;
+  Nanos next_fault_after(Nanos time) const;  // or Nanos::max()
   // A fault that was in force at some time between `from` and `until`, and can keep replicas apart; or null.
   const Event* fault_during(Nanos from, Nanos until) const;
   // The same, but a fault also counts until the store has had its time to settle after it.
@@ -43,6 +50,7 @@ class Lag {
   const bool lags_;     // an operation may be served by a replica that is behind
   const bool bounded_;  // the store has declared how long that can last
   const Nanos patience_;
+  bool replaces_nodes_ = false;  // some fault can leave a node without its data; a custom one can do anything
   // In the order of their beginnings. Each lasts longer than all before it, because the others add nothing.
   std::vector<Disturbance> disturbances_;
 };

@@ -139,16 +139,21 @@ struct Excuse {
   std::string why, advice;
 };
 
-std::optional<Excuse> excuse_for_silence(const CheckerInput& input, Nanos limit) {
+std::optional<Excuse> excuse_for_silence(const CheckerInput& input, Nanos limit, bool all_silent) {
   if (!input.history.withheld.empty()) return Excuse{input.history.withheld + kNotSimulated, kAdviceForNotSimulated};
   if (input.starved()) {
     return Excuse{fmt::format("the harness was starved: its timers were {} late", duration(input.history.lateness)),
                   kAdviceForBusyMachine};
   }
-  // A node on its own that keeps nothing is as new after a kill. In a cluster, nodes may wait for what others forgot.
+  // Damage may show at any later start. But a single node that keeps nothing is as new after a kill, and a store that
+  // has served since it last forgot something cannot be waiting for that.
   const auto damages = [](const Event* fault) { return effect_of(*fault) == Effect::kDiskLost; };
-  if (input.promises.kill_loses_disk && members_ever(input.history).size() == 1 &&
-      std::ranges::none_of(input.operations.faults(), damages))
+  const auto follows_last_loss = [&input](const Operation& each) {
+    return each.ok() && each.f() != "read" && !input.lost_disks.beyond(0, each.start());
+  };
+  const bool is_as_new = input.promises.kill_loses_disk && members_ever(input.history).size() == 1;
+  if (std::ranges::none_of(input.operations.faults(), damages) &&
+      (is_as_new || (all_silent && std::ranges::any_of(input.operations.all(), follows_last_loss))))
     return std::nullopt;
   const std::optional<Guarantees>& declared = input.history.test.guarantees;
   const std::optional<Nanos> lost = input.lost_disks.beyond(declared ? declared->survives_lost_disks.value_or(0) : 0);
@@ -230,9 +235,9 @@ Result check_recovery(const CheckerInput& input) {
   const std::vector<std::string> nodes = members_at_end(input.history);
   const Nanos heal = end_of_faults(input);
   const Nanos limit = input.history.phase_time(kRecoveryLimit).value_or(Nanos::max());
-  const std::optional<Excuse> excuse = excuse_for_silence(input, limit);
   const int64_t answered =
       std::count_if(keys.begin(), keys.end(), [](const auto& key) { return key.second.answered(); });
+  const std::optional<Excuse> excuse = excuse_for_silence(input, limit, answered == 0);
   int64_t unanswered = 0;
   List named;
   Findings findings;

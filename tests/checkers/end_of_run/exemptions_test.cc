@@ -87,7 +87,9 @@ TEST(LastWriteWins, ALaterWriteIsARivalOnlyIfItsReplicaCanHaveBeenBehind) {
     return ending_with(put_in(s, "b"), {"b"});
   };
   EXPECT_WITNESS(outcome(3, {}, seconds(1)), "(assumed)");
-  EXPECT_WITNESS(outcome(3, {}, seconds(9), true), "because of start-partition");
+  EXPECT_WITNESS(outcome(3, {}, seconds(1), true), "because of a partition");
+  EXPECT_WITNESS(outcome(3, {.copies = 2}, seconds(9), true), "because of a partition");
+  EXPECT_EQ(outcome(3, {}, seconds(9), true), "lost addition") << "every node had it before the partition";
   EXPECT_EQ(outcome(3, {}, seconds(9)), "lost addition");
   EXPECT_EQ(outcome(1, {}, seconds(1)), "lost addition");
   EXPECT_EQ(outcome(3, {.copies = 1}, seconds(1)), "lost addition");
@@ -173,7 +175,7 @@ TEST(Union, BringsAnItemBackOnlyFromACopyThatTheRemovalHadNotReached) {
   EXPECT_EQ(outcome(3, {.order = kFresh}), "returned item");
   EXPECT_WITNESS(outcome(1, {}, "read"), "can have written the old version back");
   EXPECT_WITNESS(outcome(1, {}, "write"), "concurrent addition");
-  EXPECT_WITNESS(outcome(3, {.order = kFresh}, "partition"), "because of start-partition");
+  EXPECT_WITNESS(outcome(3, {.order = kFresh}, "partition"), "because of a partition");
   EXPECT_WITNESS(outcome(3, {.order = kFresh, .copies = 3}), "(assumed)");
   EXPECT_WITNESS(outcome(3, {}), "(assumed)");
 }
@@ -252,6 +254,23 @@ TEST(LostData, DoesNotReachAKeyThatIsFirstUsedLater) {
     inject(s.invoke(0, "write", "old", "a").ok(0).read(0, "old", texts({"a"})), "kill", "down", {"n1"});
     s.invoke(0, "write", key, "b").ok(0).read(0, key, texts({}));
     EXPECT_EQ(check(s.history, "linearizable").verdict, key == "new" ? Verdict::kInvalid : Verdict::kValid);
+  }
+}
+
+TEST(LostData, LetsAnEarlierVersionWinOverOneThatAnEmptyQuorumWrote) {
+  Scenario s = store_of("cart", 3, {.order = kFresh, .survives_lost_disks = 0, .merge = "last-write-wins"});
+  inject(put_in(s, "a"), "lose-disk", "disk-lost", {"n1", "n2"});
+  EXPECT_WITNESS(ending_with(put_in(s, "b"), {"a"}), "because of lose-disk of n1, n2");
+}
+
+TEST(Recovery, IsNotExcusedByAPowerCutAfterWhichTheStoreServed) {
+  for (const bool served : {true, false}) {
+    Scenario s = store_of("cart", 1, {.survives_lost_disks = 0, .survives_power_loss = false});
+    inject(put_in(s, "a"), "cut-power", "down", {"n1"});
+    if (served) put_in(s, "b");
+    s.phase("heal").wait(seconds(30)).phase(std::string(kRecoveryLimit));
+    s.invoke(9, "read", "k", {}, finally_through("n1")).fail(9);
+    EXPECT_EQ(finding_of(s, "recovery"), served ? "no recovery" : "unknown");
   }
 }
 
