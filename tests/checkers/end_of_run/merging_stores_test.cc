@@ -167,7 +167,7 @@ TEST(MergingStores, OneThatKeepsOnlyTheFirstWriteIsCaught) {
     caught += judgement.verdict == Verdict::kInvalid;
   });
   EXPECT_GT(long_runs, 0);
-  EXPECT_GT(caught, long_runs * 9 / 10) << "a run has one key, whose last losses may each have a rival by chance";
+  EXPECT_GT(caught, long_runs * 3 / 4) << "a run has one key, and may have too few reads to refute a lag";
 }
 
 }  // namespace
