@@ -5,8 +5,9 @@
 The share is TURN modulo 10, so ten turns cover all. The shares are equally costly: a long test that needs much more than
 USUAL_COST gives its seconds of processor time as its property COST. ctest also starts those first.
 
-A test of a cluster in real time gets a second try, since a busy machine can starve it. No other test does. The lines
-that begin with `tests:` name what failed, was skipped or was tried again; the last one counts.
+A busy machine can leave a run without a verdict. So a test gets a second try if each failure that it reports is a run
+that ended unknown. A wrong verdict never gets one, and neither does any other failure. The lines that begin with
+`tests:` name what failed, was skipped or was tried again; the last one counts.
 """
 
 import json
@@ -20,13 +21,10 @@ from xml.etree import ElementTree
 
 SHARES = 10
 USUAL_COST = 10
-REAL_TIME = re.compile(
-    r"Real/|Each/PlantedBug|TargetCheck|RealFaults|ShrinkReal|SshHosts|Findings\.Show|ShippedTargets\.(?!Clients)"
-    r"|Targets(?!.*Simulated|\.A(Search|Replay|Schedule|Livelock))|(Long)?(Changes|Divergence|Nemeses)\.(?!Have|Draw)"
-    r"|Long(Symmetry|Etcd|Postgresql|ZooKeeper|RedisSentinel)|Partition\."
-    r"|Operating|Clients\.(?![A-Z])|Readme|Web\.dashboard|Workloads\.O[fn](Target|Real)|Liars\.(?!.*maelstrom|Every|simulated)"
-    r"|SimulatedStores\.Real"
-)
+# How GoogleTest, Python and the tests' own scripts begin the report of a failure, and how ctest marks omitted output.
+FAILURE = re.compile(r": Failure$|^Traceback \(|\bFAILED(?::| with)|\bWRONG:|of the test output was removed", re.MULTILINE)
+# How such a report gives a run's verdict: by the harness's headline, by words, or by GoogleTest's value of `exit_code`.
+VERDICT = re.compile(r"^  \S (valid|INVALID|unknown)(?:, with losses)?  \S|exit.code(?:\n +Which is:)? (-?\d+)", re.MULTILINE)
 
 
 def properties_of(build: Path) -> dict[str, dict[str, Any]]:
@@ -44,9 +42,17 @@ def shares_of(costs: dict[str, float]) -> list[dict[str, float]]:
     return shares
 
 
+def is_undecided(output: str) -> bool:
+    """True if the output reports failures, and the first verdict in each report is unknown."""
+    verdicts = [VERDICT.search(report) for report in FAILURE.split(output)[1:]]
+    return bool(verdicts) and all(found and (found[1] or found[2]) in ("unknown", "2") for found in verdicts)
+
+
 def outcome_of(case: ElementTree.Element) -> str:
     if case.get("status") == "run":
         return "passed"
+    if case.get("status") == "fail" and is_undecided(case.findtext("system-out", "")):
+        return "undecided"
     # ctest also calls a test skipped if its program is missing.
     return "skipped" if any(each.get("message", "").startswith("SKIP_") for each in case.iter("skipped")) else "failed"
 
@@ -67,8 +73,8 @@ def main(build: Path, turn: str, command: list[str]) -> bool:
     chosen = {name: number for number, name in enumerate(tests, 1) if name not in long or name in share}
     print(f"tests: turn {turn} takes {len(share)} of {len(long)} long tests", flush=True)
     outcomes = run(command, build, chosen)
-    if again := {name: chosen[name] for name in chosen if outcomes[name] == "failed" and REAL_TIME.match(name)}:
-        outcomes |= {name: "passed" for name, outcome in run(command, build, again).items() if outcome == "passed"}
+    if again := {name: chosen[name] for name in chosen if outcomes[name] == "undecided"}:
+        outcomes |= {name: "passed" if outcome == "passed" else "failed" for name, outcome in run(command, build, again).items()}
     for name, outcome in outcomes.items():
         if outcome != "passed" or name in again:
             print(f"tests: {outcome}{' at its second try' * (name in again)}: {name}")

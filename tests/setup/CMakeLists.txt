@@ -8,7 +8,7 @@ foreach(name IN LISTS names)
   add_test(NAME Setup.${name} COMMAND ${setup_test} ${name})
 endforeach()
 
-add_test(NAME Setup.CiTakesTurnsAndCountsRightly COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/ci_test.py)
+add_test(NAME Setup.CiTakesTurnsAndCountsRightly COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/ci_test.py $<TARGET_FILE:harness>)
 
 # These tests run bin/harness, which always uses build/release. In any other build they would test the wrong programs.
 if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
