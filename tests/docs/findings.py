@@ -121,7 +121,8 @@ def report(command: Command) -> str:
     lines.append(command.line)
     if not command.holds():
         lines.append("FAILED:")
-        lines += [f"  exit code {run.exit_code}{', no fault' * run.faults_missed}: {run.log}" for run in command.runs]
+        runs = sorted(command.runs, key=lambda run: run.exit_code)  # CI tries again only if the first one is undecided
+        lines += [f"  exit code {run.exit_code}{', no fault' * run.faults_missed}: {run.log}" for run in runs]
     return "\n".join(lines)
 
 

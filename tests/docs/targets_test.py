@@ -120,7 +120,7 @@ class AsAStranger(unittest.TestCase):
                 with self.subTest(how, planted=planted):
                     code, found = self.harness(f"{run} {how}", f"--hints off {planted}")
                     verdicts = {result["checker"]: result["verdict"] for result in found["results"]}
-                    self.assertEqual((code, verdicts[checker]), (1, "invalid") if planted else (0, "valid"))
+                    self.assertEqual((code, verdicts[checker]), (1, "invalid") if planted else (0, "valid"), f"exit code {code}")
 
     def test_a_quorum_that_is_counted_wrongly(self) -> None:
         self.assert_both_find("quorum-reads", "acknowledge-early", "--workload cart --nemesis partition --partition isolate-one")

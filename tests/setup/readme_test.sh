@@ -37,6 +37,6 @@ for command in "${commands[@]}"; do
   printf '\n$ %s\n' "$command"
   status=0
   bash -euo pipefail -c "$command" </dev/null || status=$?
-  ((status == 0)) || { echo "FAILED: status $status of: $command" && exit 1; }
+  ((status == 0)) || { echo "FAILED: exit code $status of: $command" && exit 1; }
 done
 printf '\n%d commands of the README work\n' "${#commands[@]}"

@@ -58,7 +58,8 @@ void expect_found(int seed) {
       run_program({"sh", "-c", "printf %s \"$1\" | redis-cli -p \"$2\"", "sh", script, port}, workshop.path()).output,
       taken);
 
-  EXPECT_EQ(run.await_end(60s), 1);
+  const int exit_code = run.await_end(60s);
+  ASSERT_EQ(exit_code, 1);
   std::ifstream file(workshop.store() / "latest" / "results.json");
   nlohmann::json results = nlohmann::json::parse(file, nullptr, false);
   bool named = false;
