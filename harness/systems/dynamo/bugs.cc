@@ -23,11 +23,11 @@ const std::vector<BugInfo>& all_bugs() {
        "--workload counter --strict --no-hints --nemesis partition --time-limit 8s --nemesis-interval 2s "
        "--convergence-limit 5s"},
       {"double-increment", "an increment that is sent again under its identity counts again", "counter",
-       "--workload counter --nemesis pause --time-limit 8s --nemesis-interval 2s"},
+       "--workload counter --nemesis pause --concurrency 40 --rate 400 --time-limit 8s --nemesis-interval 2s"},
       // The flags set N=1, so that a write exists only as a hint while the key's single replica is unreachable.
       {"forget-hints", "a restarted node no longer has its hints", "cart",
        "--workload cart --replicas 1 --read-quorum 1 --write-quorum 1 --nemesis partition,kill --partition halves "
-       "--kill all --time-limit 10s --nemesis-interval 3s"},
+       "--kill all --rate 300 --request-timeout 300ms --time-limit 10s --nemesis-interval 5s"},
       {"persist-late", "a write is acknowledged half a second before it is on disk", "cart",
        "--workload cart --nemesis kill --kill all --time-limit 8s --nemesis-interval 2s"},
       {"reuse-actor", "a node that lost its disk takes its old actor id and counts on from one", "siblings",
@@ -49,7 +49,7 @@ const std::vector<BugInfo>& all_bugs() {
        "--time-limit 60s"},
       {"skip-range", "replicas never compare a quarter of their Merkle trees", "convergence",
        "--workload counter --strict --no-hints --nemesis partition --time-limit 8s --nemesis-interval 2s "
-       "--convergence-limit 5s"},
+       "--key-life 5 --convergence-limit 5s"},
       {"clock-decides", "a write whose clock is behind that of what it was built on is thrown away", "siblings",
        "--sim --workload register --nemesis clock --time-limit 10s --nemesis-interval 2s"},
       {"stale-table", "nodes serve requests of nodes with an older routing table, and tell nobody of a newer one",
