@@ -54,25 +54,20 @@ class PlantedBug : public testing::TestWithParam<harness::BugInfo> {};
 TEST_P(PlantedBug, IsCaughtByItsCheckerAndTheCorrectNodePasses) {
   const harness::BugInfo& bug = GetParam();
   Workshop workshop;
-  // With real processes and real time, a run exposes a bug often, but not always.
-  constexpr int kSeeds = 4;
-  bool caught = false;
+  // A simulated run is the same every time, so a few seeds may be searched for one that reaches the bug. A real run
+  // gets one try: a second one could hide a checker that misses the bug now and then.
+  const int seeds = bug.flags.starts_with("--sim") ? 4 : 1;
+  const std::string checker(bug.checker);
   int seed = 0;
-  std::string last;
-  while (!caught && seed < kSeeds) {
-    Ended ended = run_with(workshop, bug, true, ++seed);
-    last = ended.output + ended.errors;
-    if (last.find("is not possible here") != std::string::npos) GTEST_SKIP() << last;
-    nlohmann::json found = rejected(workshop);
-    caught = ended.exit_code == 1 && found.contains(std::string(bug.checker));
-    if (caught) {
-      const nlohmann::json& result = found[std::string(bug.checker)];
-      ASSERT_FALSE(result["witnesses"].empty());
-      EXPECT_FALSE(result["witnesses"][0]["explanation"].get<std::string>().empty());
-    }
-  }
-  ASSERT_TRUE(caught) << bug.name << " was not caught by " << bug.checker << " in " << kSeeds << " seeds; last run:\n"
-                      << last;
+  Ended ended;
+  do {
+    ended = run_with(workshop, bug, true, ++seed);
+    if (ended.errors.find("is not possible here") != std::string::npos) GTEST_SKIP() << ended.errors;
+  } while (seed < seeds && !rejected(workshop).contains(checker));
+  ASSERT_EQ(ended.exit_code, 1) << ended.output << ended.errors;
+  nlohmann::json witnesses = rejected(workshop)[checker]["witnesses"];
+  ASSERT_FALSE(witnesses.empty()) << checker << " did not catch it:\n" << ended.output;
+  EXPECT_FALSE(witnesses[0]["explanation"].get<std::string>().empty());
   Ended clean = run_with(workshop, bug, false, seed);
   EXPECT_TRUE(rejected(workshop).empty()) << clean.output << clean.errors;
   EXPECT_EQ(clean.exit_code, 0) << clean.output << clean.errors;

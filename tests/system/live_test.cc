@@ -18,22 +18,17 @@ std::string in_one_line(const std::string& output) {
   return line;
 }
 
-Ended run(const Workshop& workshop, const std::string& time_limit, int seed, const std::vector<std::string>& more) {
-  std::vector<std::string> arguments = {
-      "run",       "--workload",   "counter",     "--strict",    "--nemesis",
-      "partition", "--partition",  "isolate-one", "--fail-fast", "--nemesis-interval",
-      "2s",        "--time-limit", time_limit,    "--seed",      std::to_string(seed)};
+Ended run(const Workshop& workshop, const std::string& time_limit, const std::vector<std::string>& more) {
+  std::vector<std::string> arguments = {"run",       "--workload",   "counter",     "--strict",    "--nemesis",
+                                        "partition", "--partition",  "isolate-one", "--fail-fast", "--nemesis-interval",
+                                        "2s",        "--time-limit", time_limit,    "--seed",      "1"};
   arguments.insert(arguments.end(), more.begin(), more.end());
   return workshop.run(arguments);
 }
 
 TEST(Live, AViolationStopsTheRunWhichHealsAsAlways) {
   Workshop workshop;
-  // With real processes and real time, a run exposes a bug often, but not always.
-  constexpr int kSeeds = 4;
-  Ended ended;
-  for (int seed = 1; seed <= kSeeds && ended.exit_code != 1; ++seed)
-    ended = run(workshop, "30s", seed, {"--bug", "acknowledge-early"});
+  const Ended ended = run(workshop, "30s", {"--bug", "acknowledge-early"});
   ASSERT_EQ(ended.exit_code, 1) << ended.output << ended.errors;
   EXPECT_NE(in_one_line(ended.output).find("Live, by counter: "), std::string::npos) << ended.output;
   EXPECT_NE(in_one_line(ended.output).find("The run was stopped there"), std::string::npos) << ended.output;
@@ -50,7 +45,7 @@ TEST(Live, AViolationStopsTheRunWhichHealsAsAlways) {
 
 TEST(Live, TheCorrectNodeRunsToItsEnd) {
   Workshop workshop;
-  const Ended ended = run(workshop, "5s", 1, {});
+  const Ended ended = run(workshop, "5s", {});
   EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
   EXPECT_NE(in_one_line(ended.output).find("no violation."), std::string::npos) << ended.output;
 }

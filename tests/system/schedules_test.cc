@@ -23,13 +23,8 @@ TEST_P(ShrunkSchedules, ShowTheSameAnomalyAmongRealProcesses) {
   const std::string file =
       (std::filesystem::path(SCHEDULES) / "planted" / (std::string(GetParam().bug) + ".txt")).string();
   const Workshop workshop;
-  // With real processes and real time, a schedule exposes a bug often, but not always.
-  constexpr int kTries = 3;
-  Ended ended;
-  for (int i = 0; i < kTries && ended.exit_code != 1; ++i) {
-    ended = workshop.run({"run", "--schedule", file, "--bug", GetParam().bug});
-  }
-  EXPECT_EQ(ended.exit_code, 1) << ended.output << ended.errors;
+  const Ended ended = workshop.run({"run", "--schedule", file, "--bug", GetParam().bug});
+  ASSERT_EQ(ended.exit_code, 1) << ended.output << ended.errors;
   EXPECT_NE(ended.output.find(GetParam().anomaly), std::string::npos) << ended.output;
 }
 
