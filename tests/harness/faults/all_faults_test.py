@@ -31,7 +31,7 @@ def passes(seed: int) -> bool:
     # successfully.
     failed_faults = re.findall(r"could not be carried out: (?!join|leave|remove)", run.stdout)
     if run.returncode != 0 or failed_faults:
-        print(f"{flags}: exit code {run.returncode}, kept in {folder}\n{run.stdout}", flush=True)
+        print(f"{flags}: FAILED with exit code {run.returncode}, kept in {folder}\n{run.stdout}", flush=True)
         return False
     results = json.loads((folder / "store/latest/results.json").read_text())["results"]
     summaries = [result["summary"].split(" (")[0] for result in results if result["checker"] in ("availability", "faults")]
