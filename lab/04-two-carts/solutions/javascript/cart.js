@@ -59,7 +59,7 @@ function merge(one, other) {
 }
 
 function read(cart) {
-  const items = {};
+  const items = Object.create(null); // {} would already have an entry for the item "constructor"
   for (const [tag, item] of Object.entries(cart.items)) items[item] = [...(items[item] || []), tag];
   return items;
 }

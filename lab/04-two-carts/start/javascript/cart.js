@@ -29,7 +29,7 @@ function merge(one, other) {
 
 // What the customer is shown: each item, with the tags of its additions.
 function read(cart) {
-  const items = {};
+  const items = Object.create(null); // {} would already have an entry for the item "constructor"
   for (const [tag, item] of Object.entries(cart.added)) items[item] = [...(items[item] || []), tag];
   return items;
 }
