@@ -24,13 +24,14 @@ namespace harness {
 namespace {
 
 struct ReconcileFlags {
-  reconcile::Wishes wishes;  // without `local` and `deltas`, which come from the fields below
+  reconcile::Wishes wishes;  // without `local`, `deltas` and `limits`, which come from the fields below
   std::string reconciler;    // the program that merges versions, with its arguments; empty: the node's built-in merge
   int histories = 1000;
   uint64_t seed = 1;
   bool local = false;
   bool contexts = false;
   std::string deltas;
+  std::string limits;
   bool no_removals = false;
   bool no_crashes = false;
   bool no_describe = false;
@@ -52,7 +53,7 @@ tl::expected<std::chrono::milliseconds, std::string> time_above_zero(const std::
 
 // Returns a hint that suggests a command-line flag, or "". A hint is given when the test may have failed only because
 // it demands more than the tested program guarantees.
-std::string hint_for(const KindReport& report, const ReconcileFlags& flags) {
+std::string hint_at_flag(const KindReport& report, const ReconcileFlags& flags) {
   constexpr int64_t kLargeAmount = 1000;
   if (report.found.passes_locally && !flags.contexts) {
     return "This history fails only by Dynamo's contract, in which an update carries what its client had read. If your "
@@ -74,6 +75,45 @@ std::string hint_for(const KindReport& report, const ReconcileFlags& flags) {
     return "If the time of a write is always later than all that its replica has seen, add --rising-times.";
   }
   return "";
+}
+
+// Returns a hint if the failure needs a name or a size for which the program may not be meant, or "".
+std::string hint_at_limits(const KindReport& report) {
+  const reconcile::Names plain = reconcile::plain_names(report.rules.limits);
+  const auto is_unusual = [&](const reconcile::TakenStep& taken) {
+    return taken.step.count > 1 || (!reconcile::is_laws(report.rules.kind) &&
+                                    !other_than(plain, reconcile::names_in(taken.step.operation)).empty());
+  };
+  if (std::ranges::none_of(report.found.smallest.steps, is_unusual)) return "";
+  return "If your program is not meant for such names or for so many updates, declare its \"limits\" "
+         "(docs/reconcile.md).";
+}
+
+// Returns a hint if the program may be correct by other rules than those of its kind, or "". Types differ in what they
+// make of two or more updates, and maps also in the requests that they expect.
+std::string hint_at_laws(const KindReport& report) {
+  using Cause = reconcile::Failure::Cause;
+  const std::string& kind = report.rules.kind;
+  const reconcile::Outcome& smallest = report.found.smallest;
+  const bool is_map = kind.starts_with("map:") || kind == "lww-map";
+  const auto updates = std::ranges::count_if(smallest.steps, [](const auto& taken) { return taken.step.updates(); });
+  const Cause cause = smallest.failure->cause;
+  if (!(cause == Cause::kWrongValue && updates > 1) &&
+      !(is_map && (cause == Cause::kWrongValue || cause == Cause::kBadAnswer)))
+    return "";
+  const bool may_be_timed = kind == "map:lww-register" || kind == "map:register";
+  return fmt::format(
+      "{}If your type has other rules than {}, test it with the kind laws.",
+      may_be_timed ? "A map in which a delete competes with writes by its time has the kind lww-map. " : "", kind);
+}
+
+std::string hint_for(const KindReport& report, const ReconcileFlags& flags) {
+  std::string hint = hint_at_flag(report, flags);
+  if (flags.reconciler.empty()) return hint;
+  // A failure that needs unusual input has passed the plain histories, so its kind probably fits.
+  std::string more = hint_at_limits(report);
+  if (more.empty()) more = hint_at_laws(report);
+  return hint + (hint.empty() || more.empty() ? "" : " ") + more;
 }
 
 class ReconcileCommand {
@@ -127,6 +167,11 @@ class ReconcileCommand {
     reconcile::Wishes wishes = flags_.wishes;
     if (wishes.kinds == std::vector<std::string>{"all"}) wishes.kinds.clear();
     if (flags_.local || flags_.contexts) wishes.local = flags_.local;
+    if (!flags_.limits.empty()) {
+      const auto limits = reconcile::parse_limits(reconcile::Json::parse(flags_.limits, nullptr, false));
+      if (!limits) return tl::unexpected("--limits: " + limits.error());
+      wishes.limits = *limits;
+    }
     if (flags_.deltas.empty()) return wishes;
     wishes.deltas = reconcile::deltas_named(flags_.deltas);
     if (!wishes.deltas)
@@ -141,7 +186,8 @@ class ReconcileCommand {
     const auto timed = [](const reconcile::Rules& rules) { return reconcile::has_times(rules.kind); };
     if (flags_.wishes.rising_times && !reconciler_->description_is_late() && !stopped() &&
         std::none_of(plan->searches.begin(), plan->searches.end(), timed))
-      return tl::unexpected<std::string>("--rising-times has no effect: only the writes of an lww-register have times");
+      return tl::unexpected<std::string>(
+          "--rising-times has no effect: only an lww-register and an lww-map have times");
     std::vector<KindReport> reports;
     for (const reconcile::Rules& rules : plan->searches) {
       // Each kind of data gets an equal share of the time that is left.
@@ -267,7 +313,7 @@ Kinds
 )";
   for (const reconcile::KindInfo& kind : reconcile::kinds())
     text += fmt::format("  {:<19}{}\n", kind.name, wrap(kind.summary, 21, 80));
-  return text + fmt::format("  {:<19}{}\n", "map:KIND", "keys that hold maps, or any kind but values, cart and laws") +
+  return text + fmt::format("  {:<19}{}\n", "map:KIND", "keys that hold maps, counters, sets, registers or flags") +
          "\nExit codes: 0 right, 1 wrong, 2 unknown (stopped early, or no update had an\neffect), 254 bad arguments.\n";
 }
 
@@ -306,9 +352,12 @@ CarryOut add_reconcile(CLI::App& app) {
       app.add_option("--amounts", f.wishes.amounts, "the only amounts of increments, for example 1,-1")
           ->delimiter(',')
           ->type_name("NUMBER,…"),
+      app.add_option("--limits", f.limits, "limits on names and sizes, for example '{\"max_items\":100}'")
+          ->type_name("JSON"),
       app.add_flag("--no-removals", f.no_removals, "nothing is removed, deleted or disabled"),
       app.add_flag("--no-crashes", f.no_crashes, "each replica keeps its state and its name"),
-      app.add_flag("--rising-times", f.wishes.rising_times, "lww-register: no clock stands still or steps back"),
+      app.add_flag("--rising-times", f.wishes.rising_times,
+                   "lww-register, lww-map: no clock stands still or steps back"),
       app.add_flag("--no-describe", f.no_describe, "do not ask the program to describe itself"),
       app.add_option("--state-limit", f.wishes.state_limit,
                      "the largest state allowed once everything is removed or replaced")

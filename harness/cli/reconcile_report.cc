@@ -7,6 +7,7 @@
 
 #include "checkers/verdict.h"
 #include "harness/base/duration.h"
+#include "harness/base/line_program.h"
 #include "harness/search/reconcile/laws.h"
 #include "harness/search/reconcile/story.h"
 
@@ -20,6 +21,7 @@ using reconcile::Json;
 
 constexpr int kStoryIndent = 6;
 constexpr size_t kMostReplicasListed = 6;
+constexpr int64_t kManyUpdates = 200;
 
 std::string counted(int64_t count, const std::string& one, const std::string& many = "") {
   return with_commas(count) + " " + (count == 1 ? one : many.empty() ? one + "s" : many);
@@ -90,6 +92,10 @@ std::string coverage_text(const reconcile::Rules& rules, const Coverage& covered
   }
   parts.push_back(counted(covered.crashes, "crash", "crashes"));
   parts.push_back("up to " + counted(covered.most_actors, "actor"));
+  parts.push_back(fmt::format("up to {} by one actor", counted(covered.most_updates, "update")));
+  if (covered.most_items > 0) parts.push_back("up to " + counted(covered.most_items, "item"));
+  if (covered.most_keys > 0) parts.push_back("up to " + counted(covered.most_keys, "key"));
+  if (covered.awkward_names > 0) parts.push_back(counted(covered.awkward_names, "awkward name"));
   std::vector<std::string> lines;
   for (const std::string& part : parts) {
     if (lines.empty() || width_of(lines.back() + "; " + part) > width) {
@@ -115,7 +121,10 @@ std::vector<std::string> never_drawn(const reconcile::Rules& rules, const Covera
       {timed && covered.equal_times == 0, "equal times of one author"},
       {timed && covered.earlier_times == 0, "clocks that step back"},
       {timed, fmt::format("times outside 1 to {}", covered.latest_time)},
-      {rules.kind == "register" || rules.kind.ends_with("map:register"), "times (only an lww-register gets them)"}};
+      {rules.kind == "register" || rules.kind.ends_with("map:register"), "times (only an lww-register gets them)"},
+      {covered.has_names && covered.awkward_names == 0, "awkward names"},
+      {covered.most_updates < kManyUpdates, "hundreds of updates by one actor"},
+      {rules.limits != reconcile::Limits(), "anything beyond the limits " + abbreviated(to_json(rules.limits).dump())}};
   std::vector<std::string> never;
   for (const auto& [missing, what] : cases) {
     if (missing && !covered.updates.empty()) never.push_back(what);
@@ -218,7 +227,11 @@ Json to_json(const KindReport& report) {
               {"deltas_out_of_order", covered.deltas_out_of_order},
               {"deltas_repeated", covered.deltas_repeated},
               {"crashes", covered.crashes},
-              {"most_actors", covered.most_actors}}}};
+              {"most_actors", covered.most_actors},
+              {"most_updates", covered.most_updates},
+              {"most_items", covered.most_items},
+              {"most_keys", covered.most_keys},
+              {"awkward_names", covered.awkward_names}}}};
   if (!smallest.failure) return json;
   Json steps = Json::array();
   for (const reconcile::TakenStep& taken : smallest.steps) {

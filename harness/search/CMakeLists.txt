@@ -25,13 +25,16 @@ target_sources(harness_reconcile PRIVATE
   reconcile/json_program.cc
   reconcile/history.cc
   reconcile/laws.cc
+  reconcile/limits.cc
   reconcile/map_model.cc
   reconcile/model.cc
+  reconcile/names.cc
   reconcile/node_reconciler.cc
   reconcile/plan.cc
   reconcile/program_reconciler.cc
   reconcile/replay.cc
   reconcile/search.cc
+  reconcile/series.cc
   reconcile/shrink.cc
   reconcile/states.cc
   reconcile/story.cc)

@@ -8,7 +8,8 @@ const hex = (/** @type {string} */ actor) => Buffer.from(actor).toString("hex");
 /** @type {(held: Held, edit: (doc: any) => unknown) => unknown} */
 const change = (held, edit) => (held.doc = A.change(held.doc, { time: 0 }, (doc) => void edit(doc)));
 /** @type {(doc: A.Doc<any>, key: string) => string[]} */
-const valuesAt = (doc, key) => (key in doc ? Object.values(A.getConflicts(doc, key) ?? [doc[key]]).map(String) : []);
+const valuesAt = (doc, key) =>
+  Object.hasOwn(doc, key) ? Object.values(A.getConflicts(doc, key) ?? [doc[key]]).map(String) : [];
 /** @type {(doc: A.Doc<any>) => string[]} */
 const keysOf = (doc) => Object.keys(doc).filter((key) => key !== "counter" && key !== "text");
 /** @type {(held: Held, key: string, value: string | undefined) => unknown} */
@@ -40,7 +41,8 @@ const kinds = {
 };
 
 serve({
-  description: { deltas: "causal" },
+  // Automerge refuses the key "__proto__", and this wrapper keeps its counter and its text under the other two.
+  description: { deltas: "causal", limits: { reserved: ["__proto__", "counter", "text"] } },
   kinds,
   empty: A.save(first.doc),
   load: ([state, ...more], actor) => ({

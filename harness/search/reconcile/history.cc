@@ -10,17 +10,16 @@ namespace harness::reconcile {
 namespace {
 
 constexpr const char* kFormat = "reconcile-history";
-constexpr int kVersion = 1;
+constexpr int kVersion = 2;  // adds series and limits; a file without them is written as version 1
 // The deepest JSON nesting allowed in a history file. An operation comes from a program's answer, so it may be nested
 // 1000 levels deep. The file adds a few levels around it.
 constexpr int kDeepestFile = 1010;
-constexpr size_t kMostUpdatesInFile = 400;  // leaves room for the updates that --state-limit appends
-// The largest amount of one increment. It is small enough that a double holds the sum of kMostUpdates amounts exactly.
+constexpr size_t kMostUpdatesInFile = 900;  // leaves room for the updates that --state-limit appends
+constexpr int kMaxVary = 5;                 // the keys of four nested maps, and an item
+// The largest amount of one increment. It is small enough that a double holds the sum of 512 amounts exactly.
 constexpr int64_t kLargestAmount = int64_t{1} << 44;
 constexpr const char* kStepNames[] = {"update",  "remove",  "read",  "merge",
                                       "deliver", "persist", "crash", "restart"};  // in the order of Step::Do
-
-bool is_update(const Step& step) { return step.what == Step::Do::kUpdate || step.what == Step::Do::kRemove; }
 
 // The functions below throw their errors. parse_history() catches and returns them.
 int integer_in(const Json& object, const char* field, int least, int most) {
@@ -41,9 +40,11 @@ Step parse_step(const Json& json, const Rules& rules, const std::vector<Step>& b
             .number = static_cast<int>(before.size()) + 1};
   const bool has_other = step.what == Step::Do::kMerge || json.contains("from");
   step.other = has_other ? integer_in(json, "from", 1, rules.replicas) - 1 : step.replica;
-  if (is_update(step)) {
+  if (step.updates()) {
     step.operation = json.value("operation", Json());
     if (step.operation.is_null()) throw std::invalid_argument("\"operation\" is missing");
+    if (json.contains("count")) step.count = integer_in(json, "count", 1, kMostUpdatesInFile);
+    if (json.contains("vary")) step.vary = integer_in(json, "vary", 1, kMaxVary);
   }
   if (step.what == Step::Do::kDeliver || json.contains("step")) {
     step.source = integer_in(json, "step", 1, step.number - 1);
@@ -62,6 +63,9 @@ Rules parse_rules(const Json& json) {
               .amounts = json.value("amounts", std::vector<int64_t>()),
               .state_limit = json.value("state_limit", size_t{0})};
   if (const std::string why = check_amounts(rules.amounts); !why.empty()) throw std::invalid_argument(why);
+  const auto limits = parse_limits(json.value("limits", Json::object()));
+  if (!limits) throw std::invalid_argument(limits.error());
+  rules.limits = *limits;
   return rules;
 }
 
@@ -84,8 +88,10 @@ std::string check_amounts(const std::vector<int64_t>& amounts) {
 
 Json to_json(const Step& step) {
   Json json{{"do", kStepNames[static_cast<size_t>(step.what)]}, {"at", step.replica + 1}};
-  if (step.what == Step::Do::kMerge || (is_update(step) && step.other != step.replica)) json["from"] = step.other + 1;
-  if (is_update(step)) json["operation"] = step.operation;
+  if (step.what == Step::Do::kMerge || (step.updates() && step.other != step.replica)) json["from"] = step.other + 1;
+  if (step.updates()) json["operation"] = step.operation;
+  if (step.count > 1) json["count"] = step.count;
+  if (step.vary > 0) json["vary"] = step.vary;
   if (step.source > 0) json["step"] = step.source;
   return json;
 }
@@ -96,16 +102,19 @@ std::string to_file(const History& history) {
   const auto text = [](const Json& json) { return json.dump(-1, ' ', false, Json::error_handler_t::replace); };
   std::vector<std::string> steps;
   for (const Step& step : history.steps) steps.push_back("\n    " + text(to_json(step)));
+  const bool limited = rules.limits != Limits();
+  const bool has_series = std::ranges::any_of(history.steps, [](const Step& step) { return step.count > 1; });
   return fmt::format(R"({{
   "format": "{}", "version": {}, "reconciler": {},
-  "kind": {}, "replicas": {}, "local": {}, "deltas": "{}", "merge": {}, "amounts": {}, "state_limit": {},
+  "kind": {}, "replicas": {}, "local": {}, "deltas": "{}", "merge": {}, "amounts": {}, "state_limit": {},{}
   "steps": [{}
   ]
 }}
 )",
-                     kFormat, kVersion, text(history.reconciler), text(rules.kind), rules.replicas, rules.local,
-                     kDeltasNames[static_cast<size_t>(rules.deltas)], rules.merges, text(rules.amounts),
-                     rules.state_limit, fmt::join(steps, ","));
+                     kFormat, limited || has_series ? kVersion : 1, text(history.reconciler), text(rules.kind),
+                     rules.replicas, rules.local, kDeltasNames[static_cast<size_t>(rules.deltas)], rules.merges,
+                     text(rules.amounts), rules.state_limit,
+                     limited ? "\n  \"limits\": " + text(to_json(rules.limits)) + "," : "", fmt::join(steps, ","));
 }
 
 tl::expected<History, std::string> parse_history(const std::string& text) {
@@ -119,16 +128,17 @@ tl::expected<History, std::string> parse_history(const std::string& text) {
     if (!json.is_object() || json.value("format", Json()) != kFormat || !json.value("steps", Json()).is_array()) {
       return tl::unexpected<std::string>("that is not a history that fuzz reconcile has saved");
     }
-    if (json.at("version") != kVersion) {
+    if (json.at("version") != 1 && json["version"] != kVersion) {
       return tl::unexpected(
-          fmt::format("it has version {}, and this program reads {}", json["version"].dump(), kVersion));
+          fmt::format("it has version {}, and this program reads 1 to {}", json["version"].dump(), kVersion));
     }
     History history{parse_rules(json), {}, json.value("reconciler", "")};
     size_t updates = 0;
     for (const Json& step : json["steps"]) {
       place = fmt::format("step {}: ", history.steps.size() + 1);
       history.steps.push_back(parse_step(step, history.rules, history.steps));
-      if (is_update(history.steps.back()) && ++updates > kMostUpdatesInFile) {
+      if (history.steps.back().updates()) updates += static_cast<size_t>(history.steps.back().count);
+      if (updates > kMostUpdatesInFile) {
         return tl::unexpected(fmt::format("{}a history may have {} updates", place, kMostUpdatesInFile));
       }
     }

@@ -3,17 +3,18 @@
 
 #include <bitset>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "harness/search/reconcile/reconciler.h"
+#include "harness/search/reconcile/names.h"
 
 namespace harness::reconcile {
 
 inline constexpr int kMostReplicas = 100;
-inline constexpr size_t kMostUpdates = 512;  // the most updates in one history
-using Updates = std::bitset<kMostUpdates>;   // a set of updates, by their numbers
+inline constexpr size_t kMostUpdates = 1024;  // the most updates in one history
+using Updates = std::bitset<kMostUpdates>;    // a set of updates, by their numbers
 
 // The delivery guarantee for deltas. A delta is the state change that an update returns for other replicas.
 enum class Deltas {
@@ -37,6 +38,7 @@ struct Rules {
   size_t state_limit = 0;
   // If true, the time of a write is later than all that its author saw. Not saved, since saved steps name their times.
   bool rising_times = false;
+  Limits limits = {};
 };
 
 struct Step {
@@ -63,6 +65,14 @@ struct Step {
   // that step.
   int source = 0;
   int number = 0;  // the step's position, from 1, in the replay that recorded it
+  // The number of updates that this step makes; with more than one it is a series (series.h).
+  int count = 1;
+  // Which name changes from one update of a series to the next: its position, from 1, among the keys and the item of
+  // the operation. A position beyond the last means the last. 0: the series repeats one operation.
+  int vary = 0;
+  std::shared_ptr<const Names> names = {};  // the names among which `choice` selects; null: the plain names
+
+  bool updates() const { return what == Do::kUpdate || what == Do::kRemove; }
 };
 
 struct History {

@@ -6,13 +6,13 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <map>
+#include <set>
 
 namespace harness::reconcile {
 
 namespace {
 
-constexpr std::array<const char*, 3> kItems = {"milk", "tea", "soap"};
-constexpr const char* kRepeatedValue = "v0";  // every other value is written once
 // The amounts for increments. Some are too large for 16 bits or 32 bits, or for a float to hold exactly.
 constexpr std::array<int64_t, 12> kAmounts = {
     1, 2, -1, 3, -2, 5, -100, 1, 70'001, 2147483649LL, -4294967299LL, 1'000'000'000'001LL};
@@ -51,9 +51,9 @@ class CounterModel : public Model {
     for (const Known& each : known) total += each.live ? each.update->operation["amount"].get<int64_t>() : 0;
     return total;
   }
-  Operations operations(const Json& /*shown*/) const override {
-    Operations all;
-    for (const int64_t amount : amounts_) all.updates.push_back({{"op", "increment"}, {"amount", amount}});
+  std::vector<Json> updates(const Json& /*shown*/, const Names& /*names*/) const override {
+    std::vector<Json> all;
+    for (const int64_t amount : amounts_) all.push_back({{"op", "increment"}, {"amount", amount}});
     return all;
   }
 
@@ -65,7 +65,10 @@ class CounterModel : public Model {
 // behave like a set with one item.
 enum class Bias { kGrowOnly, kAddWins, kRemoveWins, kRemovedForEver };
 
-bool is_addition(const Json& operation) { return operation["op"] == "add" || operation["op"] == "enable"; }
+bool is_addition(const Json& operation) {
+  const auto& op = operation["op"].get_ref<const std::string&>();
+  return op == "add" || op == "enable";
+}
 
 bool supersedes_with(Bias bias, const Json& later) {
   return bias == Bias::kRemoveWins || (bias == Bias::kAddWins && !is_addition(later));
@@ -100,23 +103,28 @@ class SetModel : public Model {
   std::string shape() const override { return "a list of strings"; }
   std::optional<Json> normalise(const Json& value) const override { return sorted_strings(value); }
   Json expected(const std::vector<Known>& known, const Json& shown) const override {
+    std::map<std::string_view, std::vector<Known>> by_item;
+    for (const Known& each : known)
+      by_item[each.update->operation["item"].get_ref<const std::string&>()].push_back(each);
+    const auto& sorted = shown.get_ref<const Json::array_t&>();
     Json items = Json::array();
-    for (const char* item : kItems) {
-      std::vector<Known> of_item;
-      std::copy_if(known.begin(), known.end(), std::back_inserter(of_item),
-                   [item](const Known& each) { return each.update->operation["item"] == item; });
-      if (is_present(bias_, of_item, holds(shown, item))) items.push_back(item);
+    for (const auto& [item, of_item] : by_item) {
+      Json name = item;
+      const bool is_shown = std::binary_search(sorted.begin(), sorted.end(), name);
+      if (is_present(bias_, of_item, is_shown)) items.push_back(std::move(name));
     }
-    return *sorted_strings(items);
+    return items;
+  }
+  std::vector<Json> updates(const Json& /*shown*/, const Names& names) const override {
+    std::vector<Json> all;
+    for (const std::string& item : names.items) all.push_back({{"op", "add"}, {"item", item}});
+    return all;
   }
   // Only items that the replica shows are removed, because some libraries refuse to remove others.
-  Operations operations(const Json& shown) const override {
-    Operations all;
-    for (const char* item : kItems) {
-      all.updates.push_back({{"op", "add"}, {"item", item}});
-      if (bias_ == Bias::kGrowOnly || !(shown.is_object() ? shown.contains(item) : holds(shown, item))) continue;
-      all.removals.push_back({{"op", "remove"}, {"item", item}});
-    }
+  std::vector<Json> removals(const Json& shown, const Names& names) const override {
+    std::vector<Json> all;
+    if (bias_ == Bias::kGrowOnly) return all;
+    for (const std::string& item : names_shown(shown, names.items)) all.push_back({{"op", "remove"}, {"item", item}});
     return all;
   }
   void complete(Json& operation, const Author& author) const override {
@@ -161,14 +169,19 @@ class CartModel : public SetModel {
   std::string text(const Json& value) const override {
     std::vector<std::string> items;
     for (const auto& item : value.items()) {
-      items.push_back(fmt::format("{} ({})", item.key(), fmt::join(item.value().get<std::vector<std::string>>(), " ")));
+      items.push_back(fmt::format("{} ({})", printed_name(item.key()),
+                                  fmt::join(item.value().get<std::vector<std::string>>(), " ")));
     }
     return fmt::format("{{{}}}", fmt::join(items, ", "));
   }
   void complete(Json& operation, const Author& author) const override {
     SetModel::complete(operation, author);
     if (is_addition(operation)) return;
-    operation["observed"] = tags_by_item(author.saw).value(operation["item"].get<std::string>(), Json::array());
+    std::vector<Known> of_item;
+    std::ranges::copy_if(author.saw, std::back_inserter(of_item), [&item = operation["item"]](const Known& each) {
+      return each.update->operation["item"] == item;
+    });
+    operation["observed"] = tags_by_item(of_item).value(operation["item"].get<std::string>(), Json::array());
   }
   bool supersedes(const Json& later, const Json& earlier) const override {
     return !is_addition(later) && is_addition(earlier) && holds(later["observed"], earlier["tag"]);
@@ -192,9 +205,9 @@ class LocalCartModel : public SetModel {
   }
   void complete(Json& operation, const Author& author) const override {
     CartModel().complete(operation, author);
-    const Json shown = author.answer.value("items", author.answer.value("value", Json()));
-    if (!is_addition(operation) && shown.is_object())
-      operation["observed"] = shown[operation["item"].get<std::string>()];
+    if (is_addition(operation)) return;
+    const Json& shown = author.answer[author.answer.contains("items") ? "items" : "value"];
+    if (shown.is_object()) operation["observed"] = shown[operation["item"].get<std::string>()];
   }
 };
 
@@ -211,11 +224,11 @@ class FlagModel : public Model {
     if (known.empty() && bias_ == Bias::kRemoveWins) return shown;
     return is_present(bias_, known, shown.get<bool>());
   }
-  Operations operations(const Json& shown) const override {
-    Operations all;
-    all.updates.push_back({{"op", "enable"}});
-    if (shown.get<bool>() || bias_ == Bias::kRemoveWins) all.removals.push_back({{"op", "disable"}});
-    return all;
+  std::vector<Json> updates(const Json& /*shown*/, const Names& /*names*/) const override {
+    return std::vector<Json>(1, {{"op", "enable"}});
+  }
+  std::vector<Json> removals(const Json& shown, const Names& /*names*/) const override {
+    return std::vector<Json>(shown.get<bool>() || bias_ == Bias::kRemoveWins ? 1 : 0, {{"op", "disable"}});
   }
   bool supersedes(const Json& later, const Json& /*earlier*/) const override { return supersedes_with(bias_, later); }
 
@@ -228,14 +241,15 @@ class WritesModel : public Model {
  public:
   // Returns the possible writes. A write of the register's current value is left out, because some CRDT libraries
   // ignore it.
-  Operations operations(const Json& shown) const override {
-    Operations all;
-    all.updates.assign(2, {{"op", "write"}});
-    if (!holds(shown, kRepeatedValue)) all.updates.push_back({{"op", "write"}, {"value", kRepeatedValue}});
+  std::vector<Json> updates(const Json& shown, const Names& names) const override {
+    std::vector<Json> all(2, {{"op", "write"}});
+    for (const std::string& value : names.values) {
+      if (!holds(shown, value)) all.push_back({{"op", "write"}, {"value", value}});
+    }
     return all;
   }
   void complete(Json& operation, const Author& author) const override {
-    operation.emplace("value", fmt::format("v{}", author.number + 1));
+    if (operation["op"] == "write") operation.emplace("value", fmt::format("v{}", author.number + 1));
   }
   bool supersedes(const Json& /*later*/, const Json& /*earlier*/) const override { return true; }
 };
@@ -247,13 +261,17 @@ class MultiValueModel : public WritesModel {
   std::optional<Json> normalise(const Json& value) const override { return sorted_strings(value); }
   // If concurrent writes wrote the same value, a read may show that value once, or once per write.
   Json expected(const std::vector<Known>& known, const Json& shown) const override {
-    Json values = Json::array();
+    std::map<Json, std::ptrdiff_t> writes;
     for (const Known& each : known) {
-      const Json& value = each.update->operation["value"];
-      const auto count_in = [&value](const Json& list) { return std::count(list.begin(), list.end(), value); };
-      if (each.live && count_in(values) < std::max<std::ptrdiff_t>(1, count_in(shown))) values.push_back(value);
+      if (each.live) ++writes[each.update->operation["value"]];
     }
-    return *sorted_strings(values);
+    const auto& sorted = shown.get_ref<const Json::array_t&>();
+    Json values = Json::array();
+    for (const auto& [value, count] : writes) {
+      const auto [first, last] = std::equal_range(sorted.begin(), sorted.end(), value);
+      values.insert(values.end(), static_cast<size_t>(std::clamp<std::ptrdiff_t>(last - first, 1, count)), value);
+    }
+    return values;
   }
 };
 
@@ -271,16 +289,32 @@ class OneValueModel : public WritesModel {
   std::optional<Json> normalise(const Json& value) const override {
     return value.is_string() || value.is_null() ? std::optional<Json>(std::in_place, value) : std::nullopt;
   }
+  // If `shown` is wrong and several writes may win, returns their values joined by kOr. A delete is a write of null.
   Json expected(const std::vector<Known>& known, const Json& shown) const override {
-    std::vector<std::string> winners;
+    Json winners = Json::array();
     for (const Known& each : known) {
-      if (may_win(each, known)) winners.push_back(each.update->operation["value"]);
+      if (may_win(each, known)) winners.push_back(each.update->operation.value("value", Json()));
     }
-    if (winners.empty()) return nullptr;
-    return holds(Json(winners), shown) ? shown : Json(fmt::format("{}", fmt::join(winners, " or ")));
+    if (holds(winners, shown)) return shown;
+    if (std::all_of(winners.begin(), winners.end(), [](const Json& each) { return each.is_null(); })) return nullptr;
+    std::vector<std::string> values;
+    for (const Json& each : winners) values.push_back(each.is_null() ? "nothing" : each.get<std::string>());
+    return fmt::format("{}", fmt::join(values, kOr));
+  }
+  std::string text(const Json& value) const override {
+    if (value.is_null()) return "null";
+    const auto& joined = value.get_ref<const std::string&>();
+    std::vector<std::string> values;
+    for (size_t begin = 0, end = 0; end != std::string::npos; begin = end + kOr.size()) {
+      end = joined.find(kOr, begin);
+      values.push_back(printed_name(joined.substr(begin, end - begin)));
+    }
+    return fmt::format("{}", fmt::join(values, kOr));
   }
 
  private:
+  static constexpr std::string_view kOr = " or ";
+
   virtual bool may_win(const Known& write, const std::vector<Known>& /*known*/) const { return write.live; }
 };
 
@@ -290,12 +324,8 @@ class LastWriteModel : public OneValueModel {
   explicit LastWriteModel(const Rules& rules) : rising_times_(rules.rising_times) {}
   // A write's time is the latest that its author saw, plus "ticks". These are few, so that times are often equal.
   // The current value is written again too: that write must renew its time.
-  Operations operations(const Json& /*shown*/) const override {
-    Operations all = WritesModel::operations(empty());
-    for (const int ticks : {3, 0, -2}) {
-      if (ticks > 0 || !rising_times_) all.updates.push_back({{"op", "write"}, {"ticks", ticks}});
-    }
-    return all;
+  std::vector<Json> updates(const Json& /*shown*/, const Names& names) const override {
+    return with_other_ticks("write", WritesModel::updates(empty(), names));
   }
   void complete(Json& operation, const Author& author) const override {
     WritesModel::complete(operation, author);
@@ -303,6 +333,14 @@ class LastWriteModel : public OneValueModel {
     for (const Known& each : author.saw) latest = std::max(latest, each.update->time);
     operation["time"] = std::max<int64_t>(1, latest + operation.value("ticks", 1));
     operation.erase("ticks");
+  }
+
+ protected:
+  std::vector<Json> with_other_ticks(const char* op, std::vector<Json> operations) const {
+    for (const int ticks : {3, 0, -2}) {
+      if (ticks > 0 || !rising_times_) operations.push_back({{"op", op}, {"ticks", ticks}});
+    }
+    return operations;
   }
 
  private:
@@ -321,6 +359,16 @@ class LastWriteModel : public OneValueModel {
   const bool rising_times_;
 };
 
+// One key of a last-write-wins map. A delete has a time, and competes with the writes like one of them.
+class LastWriteEntryModel : public LastWriteModel {
+ public:
+  using LastWriteModel::LastWriteModel;
+  std::vector<Json> removals(const Json& shown, const Names& /*names*/) const override {
+    if (shown.is_null()) return {};
+    return with_other_ticks("delete", std::vector<Json>(1, {{"op", "delete"}}));
+  }
+};
+
 // A placeholder for kinds of CRDT without a model. It accepts every value, and the program under test supplies the
 // operations.
 class NoModel : public Model {
@@ -330,7 +378,7 @@ class NoModel : public Model {
   std::optional<Json> normalise(const Json& value) const override { return std::optional<Json>(std::in_place, value); }
   Json expected(const std::vector<Known>& /*known*/, const Json& shown) const override { return shown; }
   std::string text(const Json& value) const override { return value.dump(); }
-  Operations operations(const Json& /*shown*/) const override { return {}; }
+  std::vector<Json> updates(const Json& /*shown*/, const Names& /*names*/) const override { return {}; }
 };
 
 template <typename Made, auto... kArguments>
@@ -342,6 +390,9 @@ std::unique_ptr<Model> make_counter(const Rules& rules) {
   return std::make_unique<CounterModel>(rules, kGrowsOnly);
 }
 std::unique_ptr<Model> make_last_write(const Rules& rules) { return std::make_unique<LastWriteModel>(rules); }
+std::unique_ptr<Model> make_last_write_map(const Rules& rules) {
+  return make_map_of_deletable(std::make_unique<LastWriteEntryModel>(rules));
+}
 std::unique_ptr<Model> make_cart(const Rules& rules) {
   return rules.local ? make<LocalCartModel>(rules) : make<CartModel>(rules);
 }
@@ -353,8 +404,21 @@ size_t depth_of_maps(std::string_view kind) {
 }  // namespace
 
 std::string Model::text(const Json& value) const {
-  if (value.is_array()) return fmt::format("{{{}}}", fmt::join(value.get<std::vector<std::string>>(), ", "));
-  return value.is_string() ? value.get<std::string>() : value.dump();
+  if (!value.is_array()) return value.dump();
+  std::vector<std::string> names;
+  for (const Json& name : value) names.push_back(printed_name(name));
+  return fmt::format("{{{}}}", fmt::join(names, ", "));
+}
+
+std::vector<std::string> names_shown(const Json& shown, const std::vector<std::string>& first) {
+  std::set<std::string> rest;
+  for (auto each = shown.begin(); each != shown.end(); ++each) {
+    rest.insert(shown.is_object() ? each.key() : each->get_ref<const std::string&>());
+  }
+  std::vector<std::string> names;
+  std::ranges::copy_if(first, std::back_inserter(names), [&rest](const std::string& name) { return rest.erase(name); });
+  names.insert(names.end(), rest.begin(), rest.end());
+  return names;
 }
 
 const std::vector<KindInfo>& kinds() {
@@ -376,6 +440,8 @@ const std::vector<KindInfo>& kinds() {
       {"mv-register", "all writes that no other write saw", "value", kNever, true, make<MultiValueModel>},
       {"register", "one of these writes, the same at all replicas", "value", kNever, true, make<OneValueModel>},
       {"lww-register", "the write with the latest time", "value", kNever, true, make_last_write},
+      {"lww-map", "for each key, the write or delete with the latest time", "value", kNever, false,
+       make_last_write_map},
       {"enable-wins-flag", "on after a concurrent enable and disable", "value", kOptional, true,
        make<FlagModel, Bias::kAddWins>},
       {"disable-wins-flag", "off after a concurrent enable and disable", "value", kNever, true,

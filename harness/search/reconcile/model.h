@@ -7,7 +7,7 @@
 //   struct LatchModel : FlagModel {
 //     LatchModel() : FlagModel(Bias::kGrowOnly) {}
 //     Json expected(const std::vector<Known>& known, const Json& /*shown*/) const override { return !known.empty(); }
-//     Operations operations(const Json& /*shown*/) const override { return FlagModel::operations(false); }
+//     std::vector<Json> removals(const Json& /*shown*/, const Names& /*names*/) const override { return {}; }
 //   };
 //   {"latch", "on after any enable", "value", kNever, true, make<LatchModel>},
 #pragma once
@@ -47,13 +47,6 @@ struct Author {
   size_t number;                  // the index of the new update among the history's updates
 };
 
-// The operations that a client can perform in a given state, simplest first. An operation that is listed twice is twice
-// as likely to be picked.
-struct Operations {
-  std::vector<Json> updates;
-  std::vector<Json> removals;
-};
-
 // The reference model of one kind of CRDT. Its values are normalised JSON, so they can be compared with ==.
 class Model {
  public:
@@ -67,9 +60,11 @@ class Model {
   virtual Json expected(const std::vector<Known>& known, const Json& shown) const = 0;
   virtual std::string text(const Json& value) const;
 
-  virtual Operations operations(const Json& shown) const = 0;
-  // Fills in the fields of an operation that depend on the history: tags, values and times. `operation` comes from
-  // operations().
+  // The operations that a client can perform after it was shown this value, simplest first. An operation that is listed
+  // twice is twice as likely to be picked. Updates use only `names`. Removals cover all that is shown, `names` first.
+  virtual std::vector<Json> updates(const Json& shown, const Names& names) const = 0;
+  virtual std::vector<Json> removals(const Json& /*shown*/, const Names& /*names*/) const { return {}; }
+  // Fills in the fields of a listed operation that depend on the history: tags, values and times.
   virtual void complete(Json& /*operation*/, const Author& /*author*/) const {}
   // Whether `later` supersedes `earlier`, given that the author of `later` saw `earlier`. complete() has been called
   // on both.
@@ -104,11 +99,18 @@ bool updates_are_local(const KindInfo& kind, std::optional<bool> wanted);
 // "laws". The error lists the kinds that exist.
 tl::expected<const KindInfo*, std::string> kind_named(const std::string& name);
 inline bool is_laws(const std::string& kind) { return kind == "laws" || kind.starts_with("laws:"); }
-inline bool has_times(const std::string& kind) { return !is_laws(kind) && kind.ends_with("lww-register"); }
+inline bool has_times(const std::string& kind) {
+  return kind == "lww-map" || (!is_laws(kind) && kind.ends_with("lww-register"));
+}
 
 // Makes the model for `rules.kind`, which must be a kind that exists.
 std::unique_ptr<Model> make_model(const Rules& rules);
 // The model of a map whose values follow the model `values`. The map is nested in `depth` other maps.
 std::unique_ptr<Model> make_map_model(std::unique_ptr<Model> values, size_t depth);
+// The model of a map that has no deletes of its own: `values` lists them, and treats them as updates of their key.
+std::unique_ptr<Model> make_map_of_deletable(std::unique_ptr<Model> values);
+
+// The elements of a list of strings, or the keys of an object, once each. Those that are in `first` come first.
+std::vector<std::string> names_shown(const Json& shown, const std::vector<std::string>& first);
 
 }  // namespace harness::reconcile

@@ -17,11 +17,7 @@ using node::Record;
 Record record_of(const Json& state) {
   Record record;
   if (state.is_null()) return record;
-  const auto& hex = state.get_ref<const std::string&>();
-  const auto digit = [](char c) { return c <= '9' ? c - '0' : c - 'a' + 10; };
-  std::string bytes;
-  for (size_t i = 0; i + 1 < hex.size(); i += 2) bytes += static_cast<char>(digit(hex[i]) * 16 + digit(hex[i + 1]));
-  (void)Record::decode(bytes, record);
+  (void)Record::decode(node::from_hex(state.get_ref<const std::string&>()), record);
   return record;
 }
 

@@ -30,7 +30,8 @@ struct TakenStep {
   Step step;  // the step, with its number and with the operation or delta that was chosen
   std::string text;
   std::string state = {};  // JSON text of the replica's state afterwards; empty: unchanged, or there was no answer
-  std::string delta = {};
+  std::string delta = {};  // of the step's last update
+  std::vector<Json> operations = {};  // of all its updates, as the model or the program listed them
 };
 
 // Counts of what happened in the histories that were tried.
@@ -49,7 +50,12 @@ struct Coverage {
   int64_t deltas_out_of_order = 0;
   int64_t deltas_repeated = 0;
   int64_t crashes = 0;
-  int64_t most_actors = 0;                             // the most actors that made updates in one history
+  int64_t most_actors = 0;   // the most actors that made updates in one history
+  int64_t most_updates = 0;  // the most updates by one actor
+  int64_t most_items = 0;    // the most different items in one history
+  int64_t most_keys = 0;
+  bool has_names = false;                              // whether any update had an item, a key or a value
+  int64_t awkward_names = 0;                           // updates with a name that is not plain
   std::optional<std::pair<int64_t, int64_t>> amounts;  // the smallest and the largest increment
 };
 

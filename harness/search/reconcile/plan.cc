@@ -18,6 +18,7 @@ struct Description {
   Deltas deltas = Deltas::kNone;
   bool merges = true;
   std::vector<int64_t> amounts;
+  Limits limits;
 };
 
 tl::expected<Description, std::string> parse_description(const Json& json) {
@@ -43,11 +44,15 @@ tl::expected<Description, std::string> parse_description(const Json& json) {
       description.merges = value;
     } else if (field == "amounts" && is_list_of(value, &Json::is_number_integer)) {
       value.get_to(description.amounts);
+    } else if (field == "limits") {
+      const auto limits = parse_limits(value);
+      if (!limits) return wrong(limits.error());
+      description.limits = *limits;
     } else {
-      return wrong(
-          fmt::format("\"{}\" is not understood. There are \"kinds\" (a list of names), \"local\" and \"merge\" (true "
-                      "or false), \"deltas\" (\"causal\" or \"any\") and \"amounts\" (a list of integers)",
-                      abbreviated(field)));
+      return wrong(fmt::format(
+          "\"{}\" is not understood. There are \"kinds\" (a list of names), \"local\" and \"merge\" (true "
+          "or false), \"deltas\" (\"causal\" or \"any\"), \"amounts\" (a list of integers) and \"limits\" (an object)",
+          abbreviated(field)));
     }
   }
   for (const std::string& kind : description.kinds) {
@@ -65,7 +70,8 @@ tl::expected<Rules, std::string> rules_for(const std::string& kind, const Wishes
               .merges = program.merges,
               .amounts = wishes.amounts.empty() ? program.amounts : wishes.amounts,
               .state_limit = wishes.state_limit,
-              .rising_times = wishes.rising_times};
+              .rising_times = wishes.rising_times,
+              .limits = wishes.limits.value_or(program.limits)};
   if (const std::string why = check_amounts(rules.amounts); !why.empty()) return tl::unexpected(why);
   if (rules.replicas > 1 && !rules.merges && rules.deltas == Deltas::kNone) {
     return tl::unexpected<std::string>("the program has no merge, so its replicas need deltas: causal or any");
@@ -76,6 +82,9 @@ tl::expected<Rules, std::string> rules_for(const std::string& kind, const Wishes
     return tl::unexpected<std::string>(
         "--state-limit needs a kind with a model: with laws the harness cannot know which operations remove "
         "everything");
+  }
+  if (rules.state_limit > 0 && rules.limits.max_updates != Limits::kNone) {
+    return tl::unexpected<std::string>("--state-limit needs long histories, which the limit \"max_updates\" rules out");
   }
   return rules;
 }
@@ -97,9 +106,9 @@ bool has_kind(Reconciler& reconciler, Rules rules) {
     }
   };
   return succeeds([&] { states.read({}); }) || succeeds([&] {
-           Operations possible = states.model().operations(states.model().empty());
-           if (possible.updates.empty()) throw Failure{};
-           Json request = possible.updates[0];
+           const std::vector<Json> possible = states.model().updates(states.model().empty(), plain_names(rules.limits));
+           if (possible.empty()) throw Failure{};
+           Json request = possible[0];
            int additions = 0;
            states.model().complete(request, {"r1", additions, Json::object(), {}, 0});
            request["actor"] = "r1";

@@ -20,6 +20,7 @@ struct Wishes {
   std::vector<int64_t> amounts = {};
   size_t state_limit = 0;
   bool rising_times = false;
+  std::optional<Limits> limits = {};
 };
 
 struct Plan {

@@ -8,6 +8,7 @@
 
 #include "harness/search/reconcile/json_program.h"
 #include "harness/search/reconcile/laws.h"
+#include "harness/search/reconcile/series.h"
 #include "harness/search/reconcile/story.h"
 
 namespace harness::reconcile {
@@ -23,6 +24,8 @@ class Replay {
         exact_(exact),
         states_(reconciler, rules),
         replicas_(static_cast<size_t>(rules.replicas)),
+        plain_(plain_names(rules.limits)),
+        usage_(rules.limits),
         coverage_(coverage) {
     coverage_.updates.resize(replicas_.size());
     for (size_t i = 0; i < replicas_.size(); ++i) {
@@ -55,12 +58,17 @@ class Replay {
     Reading reading;
     Updates known;
   };
-  // A state or a delta, with the step that produced it.
+  // A state or deltas, with the step that produced it.
   template <typename T>
   struct Produced {
     T what;
     int given_number;  // the step's id in the input history, by which other steps refer to it
     int number;        // the step's position in the replayed history
+  };
+  // The deltas of one step's updates. They are delivered together and in their order, so a replica knows all or none.
+  struct StepDeltas {
+    size_t first_update;
+    std::vector<std::string> texts = {};
   };
   struct Replica {
     State state;  // `state.name` is the name of the replica's current actor
@@ -182,72 +190,152 @@ class Replay {
     if (crashes) change(replica, replica.state);
   }
 
-  // Sets the step's operation to one that is possible. False if there is none.
-  bool choose_operation(Step& step, const Operations& possible) const {
-    if (step.what == Do::kRemove && possible.removals.empty()) {
-      if (!step.operation.is_null()) return false;
+  // The operations among which the step chooses. A new removal becomes an update if nothing can be removed.
+  std::vector<Json> options_of(Step& step, const Json& shown) {
+    const bool own = is_laws(rules_.kind);
+    const Model& model = states_.model();
+    Names names = step.names ? *step.names : plain_;
+    if (!own) names.add(names_in(step.operation));
+    coverage_.could_remove = coverage_.could_remove || !model.removals(shown, names).empty();
+    if (step.what == Do::kRemove) {
+      std::vector<Json> removals = model.removals(shown, names);
+      if (!removals.empty() || !step.operation.is_null()) return removals;
       step.what = Do::kUpdate;
+      step.count = 1;
     }
-    const std::vector<Json>& listed = step.what == Do::kRemove ? possible.removals : possible.updates;
+    return own ? states_.own_operations(at(step.replica).state) : model.updates(shown, names);
+  }
+
+  // Sets the step's operation to one of those that are listed. False if there is none.
+  bool choose_operation(Step& step, const std::vector<Json>& listed) const {
     const auto same = std::find(listed.begin(), listed.end(), step.operation);
     if (listed.empty() || (exact_ && same == listed.end())) return false;
     step.choice =
         static_cast<uint32_t>(same == listed.end() ? step.choice % listed.size() : size_t(same - listed.begin()));
     step.operation = listed[step.choice];
+    step.vary = is_laws(rules_.kind) ? 0 : std::min(step.vary, variable_names(step.operation));
     return true;
   }
 
-  bool update(Step step) {
-    Replica& replica = at(step.replica);
-    const View view = rules_.local ? View{states_.read(replica.state), replica.state.known} : at(step.other).client;
-    const Operations possible = states_.operations(replica.state, view.reading);
-    coverage_.could_remove = coverage_.could_remove || !possible.removals.empty();
-    if (!choose_operation(step, possible)) return false;
+  // Returns the next operation of a series of the kind `laws`, or null. The harness cannot know how fast the program's
+  // own operations make it grow, so a series ends when the state or the list of operations gets large.
+  Json next_own_operation(const Step& step, const State& state) {
+    constexpr size_t kMaxListed = 500;
+    constexpr size_t kMaxStateBytes = 1 << 15;
+    const std::vector<Json> listed = states_.own_operations(state);
+    if (listed.empty() || (!exact_ && (listed.size() > kMaxListed || state.json.size() > kMaxStateBytes)))
+      return nullptr;
+    const bool is_listed = std::find(listed.begin(), listed.end(), step.operation) != listed.end();
+    return is_listed ? step.operation : listed[step.choice % listed.size()];
+  }
 
-    const std::string actor = replica.state.name;
+  bool admit(const Json& operation, const std::string& actor) {
+    return !operation.is_null() && states_.updates() < kMostUpdates &&
+           usage_.admit(is_laws(rules_.kind) ? Json::object() : operation, actor);
+  }
+
+  // An update that is ready to be sent.
+  struct Prepared {
+    Update update;
+    Json request;
+    std::string sentence;
+  };
+
+  Prepared prepare(Replica& replica, const View& view, const Json& operation) {
+    const Model& model = states_.model();
+    const std::string& actor = replica.state.name;
     const std::vector<Known> saw = states_.known(view.known);
-    Update update{step.operation, view.known, {}};
-    states_.model().complete(update.operation, {actor, replica.additions, view.reading.answer, saw, states_.updates()});
+    Update update{operation, view.known, {}};
+    model.complete(update.operation, {actor, replica.additions, view.reading.answer, saw, states_.updates()});
     Json request = is_laws(rules_.kind) ? Json{{"op", "update"}, {"operation", update.operation}} : update.operation;
     request["actor"] = actor;
-    const Model& model = states_.model();
-    std::string text = sentence_of(rules_, model, update.operation, actor);
-    if (model.has_causal_context() || (!rules_.local && !model.removes_by_tags())) {
+    if (carries_context()) {
       request["context"] = view.reading.answer.is_null() ? Json() : view.reading.answer.value("context", Json());
-      const bool nothing = view.reading.value == states_.model().empty();
-      if (!rules_.local) {
-        text += "; its author had been shown " +
-                (nothing ? "nothing" : abbreviated(states_.model().text(view.reading.value)));
-      }
     }
     // A causal context covers not only the values that were read, but also the writes that they replaced. That holds
     // even if this replica never received those writes.
     if (model.has_causal_context()) {
       for (const Known& each : saw) update.saw |= each.update->supersedes;
     }
-    count(step, update.operation, actor);
+    std::string sentence = sentence_of(rules_, model, update.operation, actor);
+    return {std::move(update), std::move(request), std::move(sentence)};
+  }
 
-    TakenStep& taken = record(std::move(step), std::move(text));
+  bool carries_context() const {
+    return states_.model().has_causal_context() || (!rules_.local && !states_.model().removes_by_tags());
+  }
+
+  std::string remark_on(const View& view) const {
+    if (rules_.local || !carries_context()) return "";
+    const bool nothing = view.reading.value == states_.model().empty();
+    return "; its author had been shown " +
+           (nothing ? "nothing" : abbreviated(states_.model().text(view.reading.value)));
+  }
+
+  bool update(Step step) {
+    Replica& replica = at(step.replica);
+    View view = rules_.local ? View{states_.read(replica.state), replica.state.known} : at(step.other).client;
+    const std::vector<Json> listed = options_of(step, view.reading.value);
+    if (!choose_operation(step, listed)) return false;
+    const bool own = is_laws(rules_.kind);
+    const std::vector<Json> planned =
+        own ? std::vector<Json>(1, step.operation) : operations_of(step, listed, rules_.limits, usage_);
+    if (!admit(planned[0], replica.state.name)) return false;
+
+    TakenStep& taken = record({.what = step.what,
+                               .replica = step.replica,
+                               .other = step.other,
+                               .choice = step.choice,
+                               .operation = planned[0]},
+                              "");
     State& before = replica.before_update.emplace(replica.state);
-    before.name = fmt::format("{} before step {}", actor, taken.step.number);
-    States::Updated updated = states_.update(replica.state, request, std::move(update));
-    coverage_.concurrent_pairs += static_cast<int64_t>(deltas_.size() - states_.causes_of(deltas_.size()).count());
+    before.name = fmt::format("{} before step {}", replica.state.name, taken.step.number);
+    deltas_.push_back({{states_.updates()}, given_number_, taken.step.number});
+    const std::string remark = remark_on(view);
+    const Prepared first = prepare(replica, view, taken.operations.emplace_back(planned[0]));
+    taken.text = first.sentence + remark;
+    State state = send(taken, replica.state, first);
+    // The record grows with each update, so that it ends with the one that gets no answer.
+    for (size_t i = 1; taken.step.count < step.count; ++i) {
+      Json operation = own ? next_own_operation(step, state) : i < planned.size() ? planned[i] : Json();
+      if (!admit(operation, state.name)) break;
+      if (rules_.local) view.known = state.known;
+      if (rules_.local && carries_context()) view.reading = states_.read(state);
+      taken.step.operation = step.operation;
+      taken.step.vary = step.vary;
+      Prepared next = prepare(replica, view, taken.operations.emplace_back(std::move(operation)));
+      taken.text = sentence_of_series(first.sentence, next.sentence, ++taken.step.count) + remark;
+      state = send(taken, state, std::move(next));
+    }
+    change(replica, std::move(state));
+    if (step.names && !own) coverage_.awkward_names += !other_than(plain_, names_in(planned[0])).empty();
+    check_effect(taken.step, first.request, before, replica.state);
+    return !exact_ || taken.step.count == step.count;
+  }
+
+  State send(TakenStep& taken, const State& state, Prepared prepared) {
+    count(taken, prepared.update.operation, state.name);
+    const size_t number = states_.updates();
+    States::Updated updated = states_.update(state, prepared.request, std::move(prepared.update));
+    coverage_.concurrent_pairs += static_cast<int64_t>(number - states_.causes_of(number).count());
     taken.delta = updated.delta;
-    deltas_.push_back({std::move(updated.delta), given_number_, taken.step.number});
-    change(replica, std::move(updated.state));
-    const bool changed = states_.read(before).value != states_.read(replica.state).value;
+    deltas_.back().what.texts.push_back(std::move(updated.delta));
+    return std::move(updated.state);
+  }
+
+  void check_effect(const Step& step, const Json& request, const State& before, const State& after) {
+    const bool changed = states_.read(before).value != states_.read(after).value;
     coverage_.changes += changed;
-    if (request.contains("time")) compare_with_previous_write(request, replica.state, changed);
+    if (request.contains("time") && request.contains("value") && step.count == 1)
+      compare_with_previous_write(request, after, changed);
     // Check that merging the old state cannot undo the update. This is needed only for CRDTs without a reference model,
     // because a model would detect the undone update anyway.
-    if (is_laws(rules_.kind) && can_merge()) check_growth(states_, before, replica.state);
-    return true;
+    if (is_laws(rules_.kind) && can_merge()) check_growth(states_, before, after);
   }
 
   // A register that always drops its author's second write within a tick still converges, and the model cannot tell it
   // from one that breaks ties by the values.
   void compare_with_previous_write(const Json& write, const State& state, bool changed) {
-    coverage_.latest_time = std::max(coverage_.latest_time, write["time"].get<int64_t>());
     const Json previous = std::exchange(last_writes_[state.name + write.value("path", Json()).dump()], write);
     if (previous.is_null()) return;
     coverage_.earlier_times += write["time"] < previous["time"];
@@ -257,18 +345,23 @@ class Replay {
     throw Failure{.cause = Failure::Cause::kWrongValue,
                   .text = fmt::format("then {} has dropped {}: of its own two writes with one time it keeps the first, "
                                       "whichever value that has",
-                                      state.name, write.value("value", "")),
+                                      state.name, printed_name(write["value"])),
                   .state = state.json,
                   .expected = write["value"],
                   .shown = states_.read(state).value};
   }
 
-  void count(const Step& step, const Json& operation, const std::string& actor) {
-    ++coverage_.updates[static_cast<size_t>(step.replica)];
-    coverage_.removals += step.what == Do::kRemove;
-    authors_.insert(actor);
-    coverage_.most_actors = std::max(coverage_.most_actors, static_cast<int64_t>(authors_.size()));
+  void count(const TakenStep& taken, const Json& operation, const std::string& actor) {
+    const auto raise = [](int64_t& most, size_t now) { most = std::max(most, static_cast<int64_t>(now)); };
+    ++coverage_.updates[static_cast<size_t>(taken.step.replica)];
+    coverage_.removals += taken.step.what == Do::kRemove;
+    raise(coverage_.most_actors, usage_.actors());
+    raise(coverage_.most_updates, usage_.updates_by(actor));
     if (is_laws(rules_.kind)) return;
+    raise(coverage_.most_items, usage_.items());
+    raise(coverage_.most_keys, usage_.keys());
+    raise(coverage_.latest_time, operation.value("time", size_t{0}));
+    coverage_.has_names |= usage_.items() + usage_.keys() > 0 || operation.contains("value");
     if (operation.contains("value")) coverage_.equal_writes += !written_.insert(operation["value"]).second;
     if (!operation.contains("amount")) return;
     const int64_t amount = operation["amount"];
@@ -276,32 +369,34 @@ class Replay {
     coverage_.amounts = {std::min(least, amount), std::max(greatest, amount)};
   }
 
-  // The updates whose deltas may be delivered to the replica now. With `repeated`, these are updates that the replica
-  // already has; otherwise they are updates that the replica lacks.
+  // The indices in `deltas_` of what may be delivered to the replica now. With `repeated`, these are updates that the
+  // replica already has; otherwise they are updates that the replica lacks.
   std::vector<size_t> deliverable(const Replica& replica, bool repeated) const {
-    std::vector<size_t> updates;
-    if (rules_.deltas == Deltas::kNone || (repeated && rules_.deltas == Deltas::kCausal)) return updates;
+    std::vector<size_t> indices;
+    if (rules_.deltas == Deltas::kNone || (repeated && rules_.deltas == Deltas::kCausal)) return indices;
     const Updates& known = replica.state.known;
     for (size_t i = 0; i < deltas_.size(); ++i) {
-      const bool in_order = (states_.causes_of(i) & ~known).none();
-      if (known[i] == repeated && (in_order || rules_.deltas == Deltas::kAny)) updates.push_back(i);
+      const size_t update = deltas_[i].what.first_update;
+      const bool in_order = (states_.causes_of(update) & ~known).none();
+      if (known[update] == repeated && (in_order || rules_.deltas == Deltas::kAny)) indices.push_back(i);
     }
-    return updates;
+    return indices;
   }
 
   bool deliver(const Step& step) {
     constexpr uint32_t kOneInSoManyIsRepeated = 4;
     const Replica& replica = at(step.replica);
     if (step.source == 0) {
-      const auto updates =
+      const auto options =
           deliverable(replica, rules_.deltas == Deltas::kAny && step.choice % kOneInSoManyIsRepeated == 0);
-      if (!updates.empty()) apply(step.replica, updates[step.choice / kOneInSoManyIsRepeated % updates.size()]);
-      return !updates.empty();
+      if (!options.empty())
+        apply(step.replica, deltas_[options[step.choice / kOneInSoManyIsRepeated % options.size()]]);
+      return !options.empty();
     }
     for (const bool repeated : {false, true}) {
-      for (const size_t update : deliverable(replica, repeated)) {
-        if (deltas_[update].given_number != step.source) continue;
-        apply(step.replica, update);
+      for (const size_t index : deliverable(replica, repeated)) {
+        if (deltas_[index].given_number != step.source) continue;
+        apply(step.replica, deltas_[index]);
         return true;
       }
     }
@@ -312,20 +407,25 @@ class Replay {
   // delta comes first.
   void catch_up(const Step& step) {
     for (std::vector<size_t> lacking; !(lacking = deliverable(at(step.replica), false)).empty();) {
-      apply(step.replica, step.choice % 2 == 0 ? lacking.front() : lacking.back());
+      apply(step.replica, deltas_[step.choice % 2 == 0 ? lacking.front() : lacking.back()]);
     }
   }
 
-  void apply(int index, size_t update) {
+  void apply(int index, const Produced<StepDeltas>& deltas) {
     Replica& replica = at(index);
+    size_t update = deltas.what.first_update;
+    const auto count = static_cast<int64_t>(deltas.what.texts.size());
     const bool repeated = replica.state.known[update];
-    ++coverage_.deltas;
-    coverage_.deltas_repeated += repeated;
-    coverage_.deltas_out_of_order += (states_.causes_of(update) & ~replica.state.known).any();
-    record({.what = Do::kDeliver, .replica = index, .source = deltas_[update].number},
-           fmt::format("{} applies the delta of step {}{}", replica.state.name, deltas_[update].number,
+    coverage_.deltas += count;
+    coverage_.deltas_repeated += repeated ? count : 0;
+    coverage_.deltas_out_of_order += (states_.causes_of(update) & ~replica.state.known).any() ? count : 0;
+    record({.what = Do::kDeliver, .replica = index, .source = deltas.number},
+           fmt::format("{} applies the {} of step {}{}", replica.state.name,
+                       count == 1 ? "delta" : fmt::format("{} deltas", count), deltas.number,
                        repeated ? ", which it knows already" : ""));
-    change(replica, states_.apply(replica.state, update, deltas_[update].what));
+    State state = replica.state;
+    for (const std::string& delta : deltas.what.texts) state = states_.apply(state, update++, delta);
+    change(replica, std::move(state));
   }
 
   // Checks that the state is small once all its data is gone. The first replica receives all updates, and a client then
@@ -337,10 +437,11 @@ class Replay {
     catch_up({});
     take({.what = Do::kRead});
     const State& left = replicas_[0].state;
-    const auto possible = [&] { return states_.model().operations(states_.read(left).value); };
-    const bool replaces = !possible().updates.empty() && possible().updates[0]["op"] == "write";
+    const Model& model = states_.model();
+    const std::vector<Json> updates = model.updates(states_.read(left).value, plain_);
+    const bool replaces = !updates.empty() && updates[0]["op"] == "write";
     if (replaces) update({.what = Do::kUpdate});
-    for (Json before; !possible().removals.empty() && states_.updates() < kMostUpdates &&
+    for (Json before; !model.removals(states_.read(left).value, plain_).empty() && states_.updates() < kMostUpdates &&
                       std::exchange(before, states_.read(left).value) != states_.read(left).value;) {
       update({.what = Do::kRemove});
       take({.what = Do::kRead});
@@ -360,11 +461,12 @@ class Replay {
   const bool exact_;
   States states_;
   std::vector<Replica> replicas_;
-  int given_number_ = 0;                       // the id that the current step has in the input history
-  std::vector<Produced<std::string>> deltas_;  // the delta of each update, in the order of the updates
+  int given_number_ = 0;                      // the id that the current step has in the input history
+  std::vector<Produced<StepDeltas>> deltas_;  // of each step that updated, in their order
+  const Names plain_;
+  Usage usage_;
   Outcome outcome_;
   Coverage& coverage_;
-  std::set<std::string> authors_;
   std::set<Json> written_;
   std::map<std::string, Json> last_writes_;  // the latest request with a time, by actor and path
 };

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "harness/search/reconcile/model.h"
 #include "harness/search/reconcile/replay.h"
 
 namespace harness::reconcile {
@@ -11,30 +12,46 @@ namespace {
 
 constexpr size_t kLongestForPairs = 14;  // trying all pairs of steps is quadratic
 constexpr uint32_t kSimplestOperations = 3;
+constexpr int kShortSeries = 3;       // a series up to this length is easier to read as single steps
+constexpr size_t kMaxCutsInName = 8;  // the number of places at which cuts of one size are tried
 
-// Returns a sort key by which histories are compared for size. Fewer steps come first; then simpler operations and
-// fewer merges of old states; then lower replica numbers.
-std::tuple<size_t, uint64_t, std::vector<int>> size_of(const Outcome& outcome) {
-  uint64_t choices = 0;
-  std::vector<int> replicas;
-  for (const TakenStep& taken : outcome.steps) {
-    if (!taken.step.operation.is_null()) choices += taken.step.choice;
-    choices += taken.step.source > 0;
-    replicas.insert(replicas.end(), {taken.step.replica, taken.step.other});
-  }
-  return {outcome.steps.size(), choices, replicas};
-}
+bool is_series(const Step& step) { return step.count > 1; }
+
+// Histories are compared by these fields, in this order.
+struct Size {
+  int steps = 0;  // a series counts as up to kShortSeries steps
+  int updates = 0;
+  int series = 0;
+  size_t awkwardness = 0;  // grows with the number and the length of names that are not plain
+  uint64_t choices = 0;    // grows with the complexity of operations, and with merges of old states
+  std::vector<int> replicas = {};
+
+  auto operator<=>(const Size&) const = default;
+};
 
 class Shrinker {
  public:
   Shrinker(Reconciler& reconciler, const Rules& rules, Outcome failed, const std::function<bool()>& stop)
-      : reconciler_(reconciler), rules_(rules), stop_(stop), best_(std::move(failed)) {}
+      : reconciler_(reconciler),
+        rules_(rules),
+        stop_(stop),
+        plain_(plain_names(rules.limits)),
+        best_(std::move(failed)) {}
 
   Outcome run() {
+    // A step's `choice` must count among the same names in all histories that are compared.
+    if (!awkward_names_in(best_).empty()) attempt([](auto&) {}, true);
+    // Replaying long series is slow, so the changes that remove most of a history come first.
+    if (std::ranges::any_of(steps_of(best_), is_series))
+      attempt([](auto& steps) { std::erase_if(steps, std::not_fn(is_series)); });
     do {
       improved_ = false;
+      join_series();
       drop_chunks();
+      join_series();
+      shorten_series();
       rename_replicas();
+      simplify_names();
       simplify_steps();
       if (!improved_) drop_pairs();
     } while (improved_ && !stopped_);
@@ -44,17 +61,42 @@ class Shrinker {
  private:
   size_t length() const { return stopped_ ? 0 : best_.steps.size(); }
 
-  // Applies a change to the smallest failing history so far, and replays it. Keeps the result if it is smaller and
-  // still fails.
+  Names awkward_names_in(const Outcome& outcome) const {
+    Names names;
+    for (const TakenStep& taken : outcome.steps) {
+      if (taken.step.what == Step::Do::kUpdate && !is_laws(rules_.kind)) names.add(names_in(taken.step.operation));
+    }
+    return other_than(plain_, std::move(names));
+  }
+
+  Size size_of(const Outcome& outcome) const {
+    Size size;
+    for (const TakenStep& taken : outcome.steps) {
+      const Step& step = taken.step;
+      size.steps += std::min(step.count, kShortSeries);
+      size.updates += step.updates() ? step.count : 0;
+      size.series += is_series(step);
+      size.choices += (step.updates() ? step.choice : 0) + (step.source > 0) + static_cast<uint64_t>(step.vary);
+      size.replicas.insert(size.replicas.end(), {step.replica, step.other});
+    }
+    const Names awkward = awkward_names_in(outcome);
+    for (const Role role : kRoles) {
+      for (const std::string& name : awkward.*role) size.awkwardness += 1 + name.size();
+    }
+    return size;
+  }
+
+  // Applies a change to the smallest failing history so far, and replays it. Keeps the result if it still fails, and is
+  // smaller or `any_size` is set.
   template <typename Change>
-  bool attempt(const Change& change) {
+  bool attempt(const Change& change, bool any_size = false) {
     if (stopped_) return false;
     std::vector<Step> steps = steps_of(best_);
     change(steps);
     Outcome outcome = replay(reconciler_, rules_, steps);
     stopped_ = stop_();
     if (stopped_ || !outcome.failure || outcome.failure->cause != best_.failure->cause) return false;
-    if (size_of(outcome) >= size_of(best_)) return false;
+    if (!any_size && size_of(outcome) >= size_of(best_)) return false;
     best_ = std::move(outcome);
     return improved_ = true;
   }
@@ -79,6 +121,93 @@ class Shrinker {
           drop(steps, second, 1);
           drop(steps, first, 1);
         });
+      }
+    }
+  }
+
+  // Tries to make one series of a series and the next or the previous step of its sort.
+  void join_series() {
+    for (size_t first = 0; first < length();) {
+      const std::vector<Step> all = steps_of(best_);
+      size_t second = first + 1;
+      while (second < all.size() && all[second].what != all[first].what) ++second;
+      const auto join = [&](size_t kept, size_t dropped) {
+        return attempt([&](auto& steps) {
+          steps[kept].count += steps[dropped].count;
+          steps[kept].vary = std::max(steps[kept].vary, steps[dropped].vary);
+          drop(steps, dropped, 1);
+        });
+      };
+      const bool possible = second < all.size() && (is_series(all[first]) || is_series(all[second]));
+      if (!possible || !(join(first, second) || join(second, first))) ++first;
+    }
+  }
+
+  void shorten_series() {
+    for (size_t i = 0; i < length(); ++i) {
+      const auto count = [&] { return i < length() ? best_.steps[i].step.count : 1; };
+      for (int fewer = count() - 1; fewer > 0; fewer = fewer == 1 ? 0 : (fewer + 1) / 2) {
+        while (fewer < count() && attempt([&](auto& steps) { steps[i].count -= fewer; })) {
+        }
+      }
+      if (count() > 1 && best_.steps[i].step.vary > 0) attempt([&](auto& steps) { steps[i].vary = 0; });
+      if (count() > 1 && count() <= kShortSeries) attempt([&](auto& steps) { unroll(steps, i); });
+    }
+  }
+
+  void unroll(std::vector<Step>& steps, size_t index) const {
+    std::vector<Step> singles;
+    for (const Json& operation : best_.steps[index].operations) {
+      Step& single = singles.emplace_back(steps[index]);
+      single.operation = operation;
+      single.count = 1;
+    }
+    drop(steps, index, 1);
+    steps.insert(steps.begin() + static_cast<std::ptrdiff_t>(index), singles.begin(), singles.end());
+  }
+
+  bool attempt_names(const std::function<void(Role, std::string&)>& change) {
+    return attempt([&](auto& steps) {
+      for (Step& step : steps) change_names(step.operation, change);
+    });
+  }
+
+  // Tries to replace each awkward name by a plain one. The names that remain are made as short as possible: all
+  // together, because the failure may need them to be alike, and then each alone.
+  void simplify_names() {
+    for (const Role role : kRoles) {
+      for (const Names awkward = awkward_names_in(best_); const std::string& old : awkward.*role) {
+        for (const std::string& plain : plain_.*role) {
+          if (attempt_names([&](Role its, std::string& name) { name = its == role && name == old ? plain : name; }))
+            break;
+        }
+      }
+      for (size_t i = 0; i < (awkward_names_in(best_).*role).size() && !stopped_; ++i) {
+        shorten_names(role, i, true);
+        shorten_names(role, i, false);
+      }
+    }
+  }
+
+  // Cuts characters out of the awkward name with this index. With `together`, all awkward names lose the same places.
+  void shorten_names(Role role, size_t index, bool together) {
+    std::vector<std::string> names;
+    const auto characters = [&] {
+      names = awkward_names_in(best_).*role;
+      return index < names.size() && !stopped_ ? characters_of(names[index]).size() : 0;
+    };
+    for (size_t cut = characters(); cut > 0 && (!together || names.size() > 1); cut = cut == 1 ? 0 : (cut + 1) / 2) {
+      for (size_t begin = 0; begin < std::min(characters(), cut * kMaxCutsInName);) {
+        const bool shorter = attempt_names([&](Role its, std::string& name) {
+          if (its != role || (together ? std::ranges::count(names, name) == 0 : name != names[index])) return;
+          std::string rest;
+          for (size_t i = 0; const std::string_view character : characters_of(name)) {
+            if (i < begin || i >= begin + cut) rest += character;
+            ++i;
+          }
+          name = std::move(rest);
+        });
+        if (!shorter) begin += cut;
       }
     }
   }
@@ -130,6 +259,7 @@ class Shrinker {
   Reconciler& reconciler_;
   const Rules& rules_;
   const std::function<bool()>& stop_;
+  const Names plain_;
   Outcome best_;
   bool improved_ = false;
   bool stopped_ = false;

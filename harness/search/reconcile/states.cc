@@ -6,6 +6,7 @@
 
 #include "harness/search/reconcile/json_program.h"
 #include "harness/search/reconcile/laws.h"
+#include "harness/search/reconcile/story.h"
 
 namespace harness::reconcile {
 
@@ -16,6 +17,13 @@ using Cause = Failure::Cause;
 Failure bad_answer(const Json& answer, const std::string& request, const std::string& why) {
   return {Cause::kBadAnswer,
           fmt::format("the program answered {} to {}: {}", abbreviated(answer.dump()), abbreviated(request), why)};
+}
+
+// Like dump(), but several times faster for states in Base64 or hexadecimal, which need no escapes.
+std::string dumped(const Json& json) {
+  const auto* text = json.get_ptr<const std::string*>();
+  const auto needs_no_escape = [](char c) { return c >= ' ' && c <= '~' && c != '"' && c != '\\'; };
+  return text != nullptr && std::all_of(text->begin(), text->end(), needs_no_escape) ? '"' + *text + '"' : json.dump();
 }
 
 }  // namespace
@@ -69,8 +77,10 @@ void States::set_times(Update& update) {
     if (update.time > 0) update.moved_time = std::max(update.moved_time, each.update->moved_time + 1);
   }
   // A map may have discarded a write that lost by its time, and then has nothing to show when the winner is deleted.
+  // That does not apply to a delete with a time of its own.
   const auto may_uncover = [](const Update& a, const Update& b) {
-    return a.operation["op"] == "delete" && b.moved_time > b.time && a.operation["path"][0] == b.operation["path"][0];
+    return b.moved_time > b.time && a.time == 0 && a.operation["op"] == "delete" &&
+           a.operation["path"][0] == b.operation["path"][0];
   };
   for (const Known& each : known(~update.saw)) {
     if (may_uncover(update, *each.update) || may_uncover(*each.update, update)) uncertain_.set(updates_.size());
@@ -81,7 +91,7 @@ bool States::ignores_second_write(const Json& write, const Json& other) {
   const auto written = [&](const State& state, const Json& value) {
     Json fields = write;
     fields["value"] = value;
-    return State{ask(request(fields, state), "state")["state"].dump()};
+    return State{dumped(ask(request(fields, state), "state")["state"])};
   };
   const auto keeps = [&](const Json& first, const Json& second) {
     const State state = written({}, first);
@@ -104,35 +114,34 @@ States::Updated States::update(const State& state, const Json& fields, Update up
 
   const std::string text = request(fields, state);
   const Json answer = ask(text, "state");
-  Updated updated{{answer["state"].dump(), Updates(state.known).set(number), state.name}, ""};
+  Updated updated{{dumped(answer["state"]), Updates(state.known).set(number), state.name}, ""};
   if (rules_.deltas == Deltas::kNone) return updated;
   if (!answer.contains("delta")) throw bad_answer(answer, text, "there is no \"delta\"");
-  updated.delta = answer["delta"].dump();
+  updated.delta = dumped(answer["delta"]);
   return updated;
 }
 
 State States::merge(const State& a, const State& b) {
   const std::string text = fmt::format(R"({{"op":"merge","kind":{},"a":{},"b":{}}})", quoted_kind_, a.json, b.json);
   auto merged = merges_.find(text);
-  if (merged == merges_.end()) merged = merges_.emplace(text, ask(text, "state")["state"].dump()).first;
+  if (merged == merges_.end()) merged = merges_.emplace(text, dumped(ask(text, "state")["state"])).first;
   return {merged->second, a.known | b.known, fmt::format("merge({}, {})", a.name, b.name)};
 }
 
 State States::apply(const State& state, size_t update, const std::string& delta) {
   const std::string text =
       fmt::format(R"({{"op":"apply","kind":{},"state":{},"delta":{}}})", quoted_kind_, state.json, delta);
-  return {ask(text, "state")["state"].dump(), Updates(state.known).set(update), state.name};
+  return {dumped(ask(text, "state")["state"]), Updates(state.known).set(update), state.name};
 }
 
-Operations States::operations(const State& state, const Reading& shown) {
-  if (!is_laws(rules_.kind)) return model_->operations(shown.value);
+std::vector<Json> States::own_operations(const State& state) {
   const std::string text = request({{"op", "operations"}}, state);
   const Json answer = ask(text, "operations");
   const Json& listed = answer["operations"];
   if (!listed.is_array() || std::find(listed.begin(), listed.end(), nullptr) != listed.end()) {
     throw bad_answer(answer, text, "\"operations\" must be a list without null");
   }
-  return {listed.get<std::vector<Json>>(), {}};
+  return listed.get<std::vector<Json>>();
 }
 
 const Reading& States::read(const State& state) {
@@ -151,9 +160,10 @@ void States::check_against_model(const State& state) {
   if ((state.known & uncertain_).any()) return;
   const Json expected = model_->expected(known(state.known), reading.value);
   if (expected != reading.value) {
+    const Contrast texts = contrast_of(rules_, *model_, expected, reading.value);
     throw Failure{.cause = Cause::kWrongValue,
-                  .text = fmt::format("then {} must show {}, and it shows {}", state.name, model_->text(expected),
-                                      abbreviated(model_->text(reading.value))),
+                  .text = fmt::format("then {} must show {}, and it shows {}{}", state.name, texts.one, texts.other,
+                                      texts.remark),
                   .state = state.json,
                   .expected = expected,
                   .shown = reading.value};
@@ -179,10 +189,10 @@ void States::check_convergence(const State& state) {
   const Reading& reading = read(state);
   const Seen& first = seen_.try_emplace(state.known, Seen{&reading, state.name}).first->second;
   if (first.reading->value == reading.value) return;
+  const Contrast texts = contrast_of(rules_, *model_, reading.value, first.reading->value);
   throw Failure{.cause = Cause::kLaw,
-                .text = fmt::format("then {} shows {}, but {} showed {} with the same updates", state.name,
-                                    abbreviated(model_->text(reading.value)), first.name,
-                                    abbreviated(model_->text(first.reading->value))),
+                .text = fmt::format("then {} shows {}, but {} showed {} with the same updates{}", state.name, texts.one,
+                                    first.name, texts.other, texts.remark),
                 .law = kConvergence,
                 .state = state.json,
                 .expected = first.reading->value,
@@ -200,13 +210,14 @@ void States::check_equal(const char* law, const State& a, const State& b) {
   const Json& shown = read(a).value;
   const Json& expected = read(b).value;
   if (shown == expected) return check_convergence(a);
-  throw Failure{.cause = Cause::kLaw,
-                .text = fmt::format("then {} shows {}, but {} shows {}", a.name, abbreviated(model_->text(shown)),
-                                    b.name, abbreviated(model_->text(expected))),
-                .law = law,
-                .state = a.json,
-                .expected = expected,
-                .shown = shown};
+  const Contrast texts = contrast_of(rules_, *model_, shown, expected);
+  throw Failure{
+      .cause = Cause::kLaw,
+      .text = fmt::format("then {} shows {}, but {} shows {}{}", a.name, texts.one, b.name, texts.other, texts.remark),
+      .law = law,
+      .state = a.json,
+      .expected = expected,
+      .shown = shown};
 }
 
 }  // namespace harness::reconcile

@@ -48,7 +48,7 @@ class States {
   Updated update(const State& state, const Json& request, Update update);
   State merge(const State& a, const State& b);
   State apply(const State& state, size_t update, const std::string& delta);
-  Operations operations(const State& state, const Reading& shown);
+  std::vector<Json> own_operations(const State& state);  // those that the program lists, for the kind `laws`
 
   const Reading& read(const State& state);
   // Checks that the state's value matches the model, and matches every earlier state that contains the same updates.

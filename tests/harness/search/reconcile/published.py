@@ -6,6 +6,7 @@ table.py says where each bug was reported.
 
 import sys
 from typing import Any, Callable
+from urllib.parse import quote, unquote
 
 from protocol import Json, serve
 
@@ -26,7 +27,7 @@ def descends(one: Clock, other: Clock) -> bool:
     return all(covers(one, list(dot)) for dot in other.items())
 
 
-# ---- Sets and maps of sets without tombstones, as in Riak. The entry "a/" is the key a, "a/milk" an item in its set.
+# ---- Sets and maps of sets without tombstones, as in Riak. The entry "a/" is the key a, "a/milk;" an item in its set.
 # If a removal's context includes writes that the replica has not seen, the replica keeps the removal and applies it
 # again after every change.
 
@@ -98,16 +99,19 @@ def sets(request: Json) -> Json:
     if request["op"] == "merge":
         return {"state": merge_sets(state_in("a"), state_in("b"))}
     state = state_in("state")
-    names = list(state["entries"])
     if request["op"] == "read":
-        keys = {key[:-1]: [n[len(key) :] for n in names if n.startswith(key) and n != key] for key in names if key[-1] == "/"}
-        return {"value": keys if request["kind"].startswith("map:") else names, "context": state["clock"]}
+        items: dict[str, list[str]] = {}
+        for name in state["entries"]:
+            key, slash, item = name.rpartition("/")
+            items.setdefault(key + slash, []).extend([unquote(item[:-1])] if item else [])
+        keys = {unquote(key[:-1]): items[key] for key in items if key in state["entries"]}
+        return {"value": keys if request["kind"].startswith("map:") else items.get("", []), "context": state["clock"]}
     if request["op"] == "apply":
         return {"state": apply_operation(state, request["delta"], remote=True)}
     operation = {
         "op": request["op"],
-        "key": "".join(key + "/" for key in request.get("path", [])),
-        "item": request.get("item", ""),
+        "key": "".join(quote(key, safe="") + "/" for key in request.get("path", [])),
+        "item": quote(request["item"], safe="") + ";" if "item" in request else "",
         "dot": [request["actor"], state["clock"].get(request["actor"], 0) + 1],
         "context": request.get("context", dict(state["clock"])) or {},
     }

@@ -7,6 +7,7 @@
 #include "harness/search/reconcile/model.h"
 #include "harness/search/reconcile/replay.h"
 #include "harness/search/reconcile/search.h"
+#include "harness/search/reconcile/shrink.h"
 #include "harness/search/reconcile/story.h"
 
 namespace harness::reconcile {
@@ -23,7 +24,8 @@ Coverage covered(const Rules& rules, const Drawing& drawing = {.histories = 200}
 
 TEST(ReconcileCoverage, EveryReplicaMakesAFairShareOfTheUpdates) {
   for (const int replicas : {2, 3, 7}) {
-    const Coverage coverage = covered({.kind = "counter", .replicas = replicas, .local = true});
+    const Coverage coverage =
+        covered({.kind = "counter", .replicas = replicas, .local = true, .limits = {.max_updates = 10}});
     ASSERT_EQ(coverage.updates.size(), replicas);
     const auto [fewest, most] = std::minmax_element(coverage.updates.begin(), coverage.updates.end());
     EXPECT_GT(*fewest, 1000 / replicas);
@@ -44,6 +46,23 @@ TEST(ReconcileCoverage, HasConcurrencyCrashesDozensOfActorsAndLargeAmounts) {
 TEST(ReconcileCoverage, HasEqualValuesAndRemovals) {
   EXPECT_GT(covered({.kind = "values"}).equal_writes, 50);
   EXPECT_GT(covered({.kind = "cart"}).removals, 150);
+}
+
+TEST(ReconcileCoverage, HasHundredsOfItemsAndUpdatesAndAwkwardNames) {
+  const Coverage coverage = covered({.kind = "cart"}, {.histories = 400});
+  EXPECT_GT(coverage.most_items, 512);
+  EXPECT_GT(coverage.most_updates, 256);
+  EXPECT_GT(coverage.awkward_names, 400);
+}
+
+TEST(ReconcileCoverage, MostHistoriesAreSmall) {
+  int small = 0;
+  for (int index = 0; index < 1000; ++index) {
+    int size = 0;
+    for (const Step& step : draw_history({.kind = "counter", .local = true}, {}, index)) size += step.count;
+    small += size <= 40;
+  }
+  EXPECT_GT(small, 850);
 }
 
 TEST(ReconcileCoverage, DeltasComeInTheOrderThatTheRulesAllow) {
@@ -120,12 +139,35 @@ TEST(ReconcileSearch, ShrinksToTheFirstReplicasAndTheSimplestOperation) {
   }
 }
 
+TEST(ReconcileSearch, ShrinksAwkwardNamesAndSeriesAwayIfTheFailureDoesNotNeedThem) {
+  Overwriter overwriter;
+  const Rules rules{.kind = "cart"};
+  for (int index = 50; index < 130; ++index) {
+    Outcome failed = replay(overwriter, rules, draw_history(rules, {.removals = false, .crashes = false}, index));
+    if (!failed.failure) continue;
+    const Outcome smallest = shrink(overwriter, rules, std::move(failed), [] { return false; });
+    EXPECT_TRUE(story_of(smallest).starts_with("milk is added at r")) << story_of(smallest);
+    EXPECT_LE(smallest.steps.size(), 2) << story_of(smallest);
+    EXPECT_EQ(smallest.steps[0].step.count, 1);
+  }
+}
+
+TEST(ReconcileLimits, WhatIsWrongWithThemIsSaid) {
+  const auto error_of = [](const char* json) { return parse_limits(Json::parse(json)).error(); };
+  EXPECT_EQ(error_of(R"({"max_items":-1})"), "the limit \"max_items\" must be an integer from 1");
+  EXPECT_EQ(error_of(R"({"min_length":5,"max_length":4})"), "the limit \"min_length\" is 5, and may be 4 at most");
+  EXPECT_EQ(error_of(R"({"alphabet":"aa"})"),
+            "the limit \"alphabet\" must be a string of two or more characters, all different");
+  EXPECT_EQ(error_of(R"({"alphabet":"01","max_length":1,"reserved":["0","1"]})"),
+            "the limits leave no name for an item");
+}
+
 TEST(ReconcileFile, EveryDrawnHistoryComesBackAsItWas) {
   const auto node = make_node_reconciler();
   for (const char* kind : {"values", "cart", "lww-register", "laws"}) {
     const bool local = kind_named(kind).value()->contexts == KindInfo::Contexts::kNever;
     const Rules rules{.kind = kind, .local = local, .deltas = Deltas::kAny};
-    for (int index = 0; index < 50; index += 7) {
+    for (int index = 0; index < 130; index += 7) {
       const Outcome drawn = replay(*node, rules, draw_history(rules, {}, index));
       const auto read = parse_history(to_file({rules, steps_of(drawn)}));
       ASSERT_TRUE(read) << read.error();
@@ -143,12 +185,25 @@ TEST(ReconcileFile, WhatIsWrongWithItIsSaid) {
   EXPECT_EQ(parse_history("[]").error(), "that is not a history that fuzz reconcile has saved");
   EXPECT_TRUE(parse_history("{\"format\":").error().starts_with("parse error at line 1"));
   EXPECT_EQ(parse_history(std::string(100'000, '[')).error(), "it is nested more than 1010 deep");
-  EXPECT_EQ(parse_history(R"({"format":"reconcile-history","version":2,"steps":[]})").error(),
-            "it has version 2, and this program reads 1");
+  EXPECT_EQ(parse_history(R"({"format":"reconcile-history","version":3,"steps":[]})").error(),
+            "it has version 3, and this program reads 1 to 2");
+  EXPECT_EQ(parse_history(
+                file_with(R"({"do":"update","at":1,"operation":1,"count":900},{"do":"update","at":1,"operation":1})"))
+                .error(),
+            "step 2: a history may have 900 updates");
   EXPECT_EQ(parse_history(file_with(R"({"do":"merge","at":1,"from":3})")).error(),
             "step 1: \"from\" must be a number from 1 to 2");
   EXPECT_EQ(parse_history(file_with(R"({"do":"persist","at":1},{"do":"update","at":1})")).error(),
             "step 2: \"operation\" is missing");
+}
+
+TEST(ReconcileFile, HasTheFirstVersionUnlessItNeedsTheSecond) {
+  const auto version_of = [](const History& history) { return Json::parse(to_file(history))["version"]; };
+  EXPECT_EQ(version_of({{.kind = "cart"}, {{.operation = 1}}}), 1);
+  EXPECT_EQ(version_of({{.kind = "cart"}, {{.operation = 1, .count = 2}}}), 2);
+  const History limited{{.kind = "cart", .limits = {.max_items = 7, .alphabet = "xy", .reserved = {"x"}}}, {}};
+  EXPECT_EQ(version_of(limited), 2);
+  EXPECT_EQ(parse_history(to_file(limited)).value().rules.limits, limited.rules.limits);
 }
 
 TEST(ReconcileFile, AStepThatIsNotPossibleIsNotReplacedByAnother) {

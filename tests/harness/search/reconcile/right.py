@@ -12,7 +12,7 @@ from protocol import Json, serve
 LIE = sys.argv[1] if len(sys.argv) > 1 else ""
 KINDS = [
     "counter", "grow-only-counter", "grow-only-set", "add-wins-set", "remove-wins-set", "two-phase-set", "mv-register",
-    "register", "lww-register", "enable-wins-flag", "disable-wins-flag",
+    "register", "lww-register", "lww-map", "enable-wins-flag", "disable-wins-flag",
 ]  # fmt: skip
 EMPTY: Json = {"live": {}, "seen": []}
 
@@ -37,13 +37,19 @@ def delta_of(kind: str, state: Json, request: Json) -> Json:
     dot = f"{request['actor']}:{len(state['seen'])}"
     update = {name: request[name] for name in ("op", "path", "item", "value", "amount", "time") if name in request}
     gone = [old for old, entry in state["live"].items() if replaces(kind, update, entry)]
-    return {"live": {} if update["op"] == "delete" else {dot: update}, "seen": [dot, *gone]}
+    leaves_nothing = update["op"] == "delete" and (kind != "lww-map" or LIE == "no-tombstone")
+    return {"live": {} if leaves_nothing else {dot: update}, "seen": [dot, *gone]}
 
 
 def value_of(kind: str, entries: list[Json], depth: int = 0) -> Any:
+    by_key: dict[str, list[Json]] = {}
+    for entry in entries if "map" in kind else []:
+        by_key.setdefault(entry["path"][depth], []).append(entry)
     if kind.startswith("map:"):
-        keys = {entry["path"][depth] for entry in entries}
-        return {key: value_of(kind[4:], [e for e in entries if e["path"][depth] == key], depth + 1) for key in keys}
+        return {key: value_of(kind[4:], below, depth + 1) for key, below in by_key.items()}
+    if kind == "lww-map":
+        last = {key: max(below, key=lambda e: (e["time"], e["op"], e.get("value"))) for key, below in by_key.items()}
+        return {key: entry["value"] for key, entry in last.items() if entry["op"] == "write"}
     if kind.endswith("counter"):
         return sum(entry["amount"] for entry in entries)
     if kind == "mv-register":

@@ -29,6 +29,11 @@ def published(family: str, bug: str, flags: str, most_steps: int) -> Row:
     return wrong(f"published.py {family} {bug}", f"{flags} --time-limit 60s", most_steps, mended=f"published.py {family}")
 
 
+def careless(mistake: str, kind: str, most_steps: int, *says: str) -> Row:
+    """Shrinking gets all the time that it needs, so that the result does not depend on the machine's speed."""
+    return wrong(f"careless.py {mistake}", f"--kind {kind} --shrink-time 10m", most_steps, *says)
+
+
 FEW = "--histories 100"
 SET, SETS = "--kind add-wins-set", "--kind map:add-wins-set"
 MAPS = "map:counter,map:add-wins-set,map:remove-wins-set,map:two-phase-set,map:lww-register,map:disable-wins-flag"
@@ -84,6 +89,41 @@ ROWS = {
     "Clocks.StepBack": wrong("clocks.py trusts-its-clock", "", 4, "add --rising-times"),
     "Clocks.SameValue": wrong("clocks.py skips-the-same-value", "--rising-times", 5, "must show v0"),
     "Clocks.Rising": Row("clocks.py by-actor", f"{FEW} --rising-times", says=["never drawn: equal times of one author; clocks"]),
+    "LwwMap.Right": Row("clocks.py by-value", f"{FEW} --kind lww-map"),
+    "LwwMap.Hybrid": Row("clocks.py counts-within-a-tick", f"{FEW} --kind lww-map"),
+    "LwwMap.SameTick": wrong("clocks.py by-actor", "--kind lww-map", 2, "has dropped v2"),
+    "LwwMap.IgnoresTime": wrong("right.py ignores-time", "--kind lww-map", 3, "kind laws"),
+    "LwwMap.NoTombstone": wrong("right.py no-tombstone", "--kind lww-map", 3, "key a is deleted at", mended="right.py"),
+    "LwwMap.OtherKind": wrong("clocks.py by-value", "--kind map:lww-register", 2, "has the kind lww-map", "kind laws"),
+    # Programs that are only correct for a few plain names and small counts.
+    "Careless.None": Row("careless.py", "--histories 200 --kind add-wins-set,map:mv-register", says=["awkward names"]),
+    "Careless.Case": careless("lower-case", "add-wins-set,map:counter,mv-register", 1, 'declare its "limits"'),
+    "Careless.ComparesWithoutCase": careless("compares-without-case", "add-wins-set,map:counter", 3),
+    "Careless.Trims": careless("trims", "add-wins-set", 1, '" " is added at r1'),
+    "Careless.Splits": careless("splits", "add-wins-set", 1, '"|" is added at r1'),
+    "Careless.Joins": careless("joins", "map:counter", 3, "/"),
+    "Careless.Prefix": careless("prefix", "add-wins-set,map:counter", 3),
+    "Careless.Empty": careless("ignores-empty", "add-wins-set,map:counter,mv-register", 1, '"" is added', '"" is written'),
+    "Careless.Ascii": careless("ascii", "add-wins-set", 1),
+    "Careless.Normalises": careless("normalises", "add-wins-set", 1, r'"e\u0301" is added'),
+    "Careless.Numbers": careless("numbers", "map:counter", 1, 'under "01"'),
+    "Careless.Inherits": careless("inherits", "add-wins-set,map:counter", 1),
+    "Careless.Long": careless("cuts-at-255", "add-wins-set", 1, "(256 bytes) is added"),
+    "Careless.VeryLong": careless("cuts-at-4096", "map:counter", 1, "(4097 bytes)"),
+    "Careless.FewItems": careless("keeps-4", "add-wins-set", 1, "item1 is added at r1, and so on until item5"),
+    "Careless.ManyKeys": careless("keeps-100", "map:counter", 1, "(101 updates)", "apart from 100 entries in both"),
+    "Careless.CountsAsText": careless("counts-as-text", "add-wins-set,counter", 6, "milk is added"),
+    "Careless.CountsAsTwoDigits": careless("counts-as-two-digits", "add-wins-set", 6),
+    "Careless.OneByte": careless("one-byte", "add-wins-set", 2, "milk is added at r1, 256 times"),
+    "Careless.Saturates": careless("saturates", "counter", 1, "1 is added at r1, 128 times"),
+    "Limits.Items": Row('careless.py keeps-2 {"max_items":2}', FEW, says=["up to 2 items", "anything beyond the limits"]),
+    "Limits.OneItemMore": careless('keeps-4 {"max_items":5}', "add-wins-set", 1),
+    "Limits.Updates": Row('careless.py counts-as-text {"max_updates":9}', FEW, says=["up to 9 updates by one actor"]),
+    "Limits.Length": Row('careless.py cuts-at-255 {"max_length":255}', "--histories 150"),
+    "Limits.OneByteMore": careless('cuts-at-255 {"max_length":256}', "add-wins-set", 1),
+    "Limits.NotEmpty": Row('careless.py ignores-empty {"min_length":1}', "--histories 60 --kind map:mv-register"),
+    "Limits.Alphabet": Row('careless.py only-digits {"alphabet":"0123456789","min_length":1}', FEW, says=["✓"]),
+    "Limits.Flag": Row("careless.py inherits", f"""{FEW} --limits '{{"reserved":["__proto__","constructor"]}}'"""),
     "Law.Idempotence": wrong("faulty.py idempotence", "--kind laws", 1, "That breaks idempotence"),
     "Law.Commutativity": wrong("faulty.py commutativity", "--kind laws", 1, "That breaks commutativity"),
     "Law.Associativity": wrong("faulty.py associativity", "--kind laws", 3, "That breaks associativity"),
@@ -113,6 +153,8 @@ ROWS = {
     "Refused.Description": refused("faulty.py misspelt", "", '"delta" is not understood'),
     "Refused.LawsAlone": refused("", "--kind laws --replicas 1", "two replicas"),
     "Refused.RisingTimes": refused("", "--rising-times", "has no effect"),
+    "Refused.Limit": refused('careless.py none {"items":3}', "", 'the limit "items" does not exist'),
+    "Refused.LimitsFlag": refused("", "--limits 100", "--limits: limits must be an object"),
     "Refused.Amount": refused("", "--amounts 9000000000000000000", "is outside"),
     # github.com/basho/riak_dt, pull requests 54, 78 and 82, issue 99
     "Reported.RiakDt54": published("sets", "one-dot-for-an-item", SET, 6),
