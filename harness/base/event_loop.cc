@@ -141,7 +141,9 @@ int EventLoop::connect_error(const Fd& socket) {
 }
 
 Io::Started EventLoop::start(const std::vector<std::string>& argv, const Subprocess::Options& options) {
-  auto process = Subprocess::start(argv, options);
+  Subprocess::Options placed = options;
+  placed.mount_namespace = mount_namespace_;
+  auto process = Subprocess::start(argv, placed);
   if (!process) return tl::unexpected(process.error());
   return std::make_unique<RealProgram>(std::move(*process));
 }

@@ -31,6 +31,8 @@ class EventLoop : public Loop, public Io {
   tl::expected<Fd, int> connect(const sockaddr_in& address) override;
   int connect_error(const Fd& socket) override;
   Started start(const std::vector<std::string>& argv, const Subprocess::Options& options) override;
+  // From now on start() runs programs in this mount namespace, whose descriptor the caller keeps open.
+  void start_programs_in(int mount_namespace) { mount_namespace_ = mount_namespace; }
 
  private:
   void arm_tick();
@@ -44,6 +46,7 @@ class EventLoop : public Loop, public Io {
   SteadyClock::time_point tick_due_;
   std::chrono::nanoseconds lateness_{0};
   Call tick_call_;
+  int mount_namespace_ = -1;
   std::mutex mutex_;
   std::vector<Call> posted_;
 };

@@ -56,6 +56,7 @@ class Subprocess {
     // A file that gets the program's output and errors through a pipe. If the program had the file itself,
     // `echo >/dev/stderr` would empty it.
     int log = -1;
+    int mount_namespace = -1;  // as `network_namespace`; the working directory keeps its path
   };
   struct End {
     int code = 0;

@@ -11,6 +11,7 @@
 
 #include <cerrno>
 #include <chrono>
+#include <climits>
 
 #include "harness/base/process_tree.h"
 
@@ -30,10 +31,20 @@ constexpr int kNotStarted = 127;  // the exit code of shells for a program that 
   _exit(kNotStarted);
 }
 
+// setns(2) moves the process to the root. It stays there if the namespace lacks its working directory.
+bool enter_mounts(int mount_namespace) {
+  char folder[PATH_MAX];
+  const bool known = getcwd(folder, sizeof folder) != nullptr;
+  if (setns(mount_namespace, CLONE_NEWNS) != 0) return false;
+  if (known) (void)!chdir(folder);
+  return true;
+}
+
 void take_place(const Subprocess::Options& options, pid_t subreaper, int failures) {
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (getppid() != subreaper) _exit(kNotStarted);
-  if (options.network_namespace >= 0 && setns(options.network_namespace, CLONE_NEWNET) != 0) {
+  if ((options.network_namespace >= 0 && setns(options.network_namespace, CLONE_NEWNET) != 0) ||
+      (options.mount_namespace >= 0 && !enter_mounts(options.mount_namespace))) {
     fail_to_start(failures, SubreaperReport::Step::kNamespace);
   }
   const int streams[] = {options.input, options.output, options.errors};

@@ -14,6 +14,11 @@ add_library(harness_hosts STATIC
   faults/processes.cc
   faults/wrong_clocks.cc
   firewall.cc
+  guard/entries.cc
+  guard/file_guard.cc
+  guard/foreign_files.cc
+  guard/plan.cc
+  guard/view.cc
   iptables.cc
   kind.cc
   local/local_hosts.cc

@@ -247,10 +247,19 @@ Handled on_truncate(Kernel& kernel, const Call& call) {
                       static_cast<off_t>(call.tracee.argument(1)));
 }
 
+// The kernel refuses to remove a disk, or anything on the disk of another node.
+void note_removal_of_disk(const Kernel& kernel, const Fd& removed) {
+  std::error_code ignored;
+  const auto path = std::filesystem::read_symlink(fmt::format("/proc/self/fd/{}", removed.get()), ignored);
+  if (is_within(path, Sandbox::kFolder)) kernel.note_removal(path);
+}
+
 // The log carries out removals and renames itself. Those that must fail are left to the kernel.
 template <int kFolder, int kPath, int kFlags>
 Handled on_remove(Kernel& kernel, const Call& call) {
   const Entry entry(*kernel.disk, call, kFolder, kPath);
+  if (!entry.folder && entry.name != ".")
+    note_removal_of_disk(kernel, open_as(call, kFolder, path_in(call, kPath), false));
   const bool of_folder = call.tracee.call() == SYS_rmdir || (argument_or(call, kFlags, 0) & AT_REMOVEDIR) != 0;
   if (!entry.exists() || entry.is_folder() != of_folder) return {};
   touch(*kernel.disk, call, entry.folder->inode);

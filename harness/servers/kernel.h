@@ -31,11 +31,14 @@ struct Kernel : vtime::Extension {
   vtime::Outcome refuse(const std::string& what) const;  // "uses UDP"
   // Notes on the time line what a node was denied. Returns true the first time.
   std::function<bool(const std::string&)> withhold = [](const std::string&) { return false; };
+  // Notes that a node tried to remove the folder above its {data}, or something on another node's disk.
+  std::function<void(const std::string&)> note_removal = [](const std::string&) {};
 
   World& world;
   const Sandbox& sandbox;
   Tcp& tcp;
-  Disk* const disk;  // null for clients and commands
+  Disk* const disk;            // null for clients and commands
+  std::optional<size_t> host;  // its index; nothing for clients and commands
   const std::shared_ptr<SocketUser> user = std::make_shared<SocketUser>();
 
   uint64_t calls = 0;

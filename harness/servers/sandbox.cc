@@ -55,26 +55,41 @@ void make_files_up(const std::vector<std::string>& hosts) {
   }
 }
 
-void tell(const Fd& socket, const Status& status) { send_parcel(socket.get(), "." + (status ? "" : status.error())); }
+using Told = tl::expected<std::string, std::string>;
 
-Status hear(const Fd& socket) {
-  const std::string text = receive_parcel(socket.get(), 1024).text;
+void tell(const Fd& socket, const Told& told) { send_parcel(socket.get(), told ? "+" + *told : "-" + told.error()); }
+
+Told hear(const Fd& socket) {
+  const std::string text = receive_parcel(socket.get(), PATH_MAX).text;
   if (text.empty()) return tl::unexpected(std::string("the process that makes the namespaces has ended"));
-  return text == "." ? Status() : tl::unexpected(text.substr(1));
+  return text[0] == '+' ? Told(text.substr(1)) : tl::unexpected(text.substr(1));
+}
+
+// Ends in the mount namespace of the clients. It tells the harness about the view, and then about the disks.
+int make_mounts(const Fd& harness, const std::vector<std::string>& hosts, const std::optional<GuardPlan>& plan) {
+  View::Nodes nodes{.folders = {},
+                    .prepare = [&hosts] { return mount_disks(hosts).map([&] { make_files_up(hosts); }); }};
+  for (const std::string& host : hosts) nodes.folders.push_back(std::filesystem::path(Sandbox::kFolder) / host);
+  const auto view = plan ? View::create(*plan, nodes) : tl::unexpected(std::string());
+  tell(harness, view.map(&View::descriptors));
+  const Status ready = !view                                               ? nodes.prepare()
+                       : ::setns(view->of_clients.get(), CLONE_NEWNS) == 0 ? Status()
+                                                                           : errno_error("entering the overlays");
+  tell(harness, ready ? Told() : tl::unexpected(ready.error()));
+  return hear(harness) ? 0 : 1;
 }
 
 // Runs in a copy of the harness, which is killed when the harness has opened its namespaces.
-int make_namespaces(const Fd& harness, bool rootless, const std::vector<std::string>& hosts) {
+int make_namespaces(const Fd& harness, bool rootless, const std::vector<std::string>& hosts,
+                    const std::optional<GuardPlan>& plan) {
   const uid_t user = ::geteuid();
   const gid_t group = ::getegid();
   const bool made = ::unshare((rootless ? CLONE_NEWUSER : 0) | CLONE_NEWNS | CLONE_NEWNET | CLONE_NEWIPC) == 0;
-  tell(harness, made ? Status() : tl::unexpected(why_no_namespaces(errno)));
+  tell(harness, made ? Told() : tl::unexpected(why_no_namespaces(errno)));
   if (!made || !hear(harness)) return 1;
-  tell(harness,
-       (rootless ? become_root_inside(user, group) : Status()).and_then([&] { return mount_disks(hosts); }).map([&] {
-         make_files_up(hosts);
-       }));
-  return hear(harness) ? 0 : 1;
+  const Status is_root = rootless ? become_root_inside(user, group) : Status();
+  tell(harness, is_root ? Told() : tl::unexpected(is_root.error()));
+  return is_root ? make_mounts(harness, hosts, plan) : 1;
 }
 
 sockaddr_un address_of(const std::filesystem::path& file) {
@@ -85,22 +100,26 @@ sockaddr_un address_of(const std::filesystem::path& file) {
 
 }  // namespace
 
-tl::expected<Sandbox, std::string> Sandbox::create(const std::vector<std::string>& hosts) {
+tl::expected<Sandbox, std::string> Sandbox::create(const std::vector<std::string>& hosts,
+                                                   const std::optional<GuardPlan>& plan) {
   auto ends = open_socket_pair(SOCK_SEQPACKET);
   if (!ends) return tl::unexpected(ends.error());
   const bool rootless = !may_make_networks();
-  auto maker = Subprocess::start_copy([&] { return make_namespaces(ends->theirs, rootless, hosts); }, {});
+  auto maker = Subprocess::start_copy([&] { return make_namespaces(ends->theirs, rootless, hosts, plan); }, {});
   if (!maker) return tl::unexpected(maker.error());
   ends->theirs.close();
   const pid_t id = maker->started().value_or(0);
-  const Status made = hear(ends->ours).and_then([&] {
+  const Told made = hear(ends->ours).and_then([&](const std::string&) {
     if (rootless) share_all_ids(id);
     tell(ends->ours, {});
     return hear(ends->ours);
   });
   if (!made) return tl::unexpected(made.error());
+  const Told view = hear(ends->ours);
+  if (const Told disks = hear(ends->ours); !disks) return tl::unexpected(disks.error());
 
   Sandbox sandbox;
+  sandbox.guard_ = view ? FileGuard::adopt(id, *view, *plan) : FileGuard::unavailable(view.error());
   for (const std::string_view kind : {"user", "mnt", "net", "ipc"}) {
     if (kind == "user" && !rootless) continue;
     const std::string file = fmt::format("/proc/{}/ns/{}", id, kind);
@@ -109,17 +128,19 @@ tl::expected<Sandbox, std::string> Sandbox::create(const std::vector<std::string
   sandbox.working_directory_ = std::filesystem::current_path();
   sandbox.folder_ = open_to_read(fmt::format("/proc/{}/root{}", id, kFolder).c_str());
   sandbox.door_ = Fd(::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-  const sockaddr_un door = address_of(sandbox.seen_from_outside(".door"));
+  const sockaddr_un door = address_of(fmt::format("/proc/self/fd/{}/.door", sandbox.folder_.get()));
   if (::bind(sandbox.door_.get(), reinterpret_cast<const sockaddr*>(&door), sizeof door) != 0 ||
       ::listen(sandbox.door_.get(), 1) != 0)
     return errno_error("making a socket in the namespaces");
+  sandbox.door_file_ = Fd(::open(door.sun_path, O_PATH | O_CLOEXEC));
   return sandbox;
 }
 
 bool Sandbox::makes_up(const std::string& file) { return kMadeUpFiles.contains(file); }
 
-bool Sandbox::enter() const {
+bool Sandbox::enter(std::optional<size_t> host) const {
   if (!std::ranges::all_of(namespaces_, [](const Fd& each) { return ::setns(each.get(), 0) == 0; })) return false;
+  if (host && guard_ && ::setns(guard_.view().of_nodes[*host].mounts.get(), CLONE_NEWNS) != 0) return false;
   (void)!::chdir(working_directory_.c_str());  // else it is /
   // Servers size their tables by this limit.
   rlimit files{};
@@ -128,12 +149,12 @@ bool Sandbox::enter() const {
   return ::setrlimit(RLIMIT_NOFILE, &files) == 0;
 }
 
-std::filesystem::path Sandbox::seen_from_outside(const std::string& name) const {
-  return fmt::format("/proc/self/fd/{}/{}", folder_.get(), name);
+std::filesystem::path Sandbox::disk_of(size_t host, const std::string& name) const {
+  return fmt::format("/proc/self/fd/{}/{}", (guard_ ? guard_.view().of_nodes[host].above : folder_).get(), name);
 }
 
 Fd Sandbox::far_end_of(const Fd& socket) const {
-  const sockaddr_un door = address_of(seen_from_outside(".door"));
+  const sockaddr_un door = address_of(fmt::format("/proc/self/fd/{}", door_file_.get()));
   if (::connect(socket.get(), reinterpret_cast<const sockaddr*>(&door), sizeof door) != 0) return {};
   return Fd(::accept4(door_.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC));
 }

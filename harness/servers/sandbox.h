@@ -1,14 +1,16 @@
 // The namespaces in which all programs of a simulated run live. They have no real network, and their own /dev/shm with
 // a file system in memory for each host. So paths and inode numbers are the same in every run, and nothing is left
-// behind. The harness stays outside.
+// behind. A FileGuard protects all other files. The harness stays outside.
 #pragma once
 
 #include <filesystem>
+#include <optional>
 #include <string>
 #include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/base/system_calls.h"
+#include "harness/hosts/guard/file_guard.h"
 
 namespace harness::servers {
 
@@ -18,16 +20,23 @@ class Sandbox {
   static std::string ip_of(size_t host) { return "10.0.0." + std::to_string(host + 1); }
 
   // Each of `hosts` gets the folder kFolder/NAME, and a line in /etc/hosts.
-  static tl::expected<Sandbox, std::string> create(const std::vector<std::string>& hosts);
+  static tl::expected<Sandbox, std::string> create(const std::vector<std::string>& hosts,
+                                                   const std::optional<GuardPlan>& plan);
   static bool makes_up(const std::string& file);  // such as /proc/meminfo
-  bool enter() const;                             // for Subprocess::Options::before_exec
-  std::filesystem::path seen_from_outside(const std::string& name) const;
+  // For Subprocess::Options::before_exec. `host` is an index of `hosts`, or nothing for clients and commands.
+  bool enter(std::optional<size_t> host) const;
+  const FileGuard& guard() const { return guard_; }
+  // The harness's path to a host's folder. It leads through the host's own mount, since no file can be renamed from one
+  // mount to another.
+  std::filesystem::path disk_of(size_t host, const std::string& name) const;
   // Connects a new Unix socket, whoever has made it, and returns the far end, which never blocks.
   Fd far_end_of(const Fd& socket) const;
 
  private:
   std::vector<Fd> namespaces_;
+  FileGuard guard_;
   Fd folder_, door_;
+  Fd door_file_;  // still leads to the door after a node has removed its name
   std::string working_directory_;
 };
 

@@ -6,6 +6,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <utility>
 
@@ -24,7 +25,7 @@ ServerHosts::ServerHosts(World& world, Sandbox sandbox, Setup setup)
   allow_descriptors(65'536);
   for (const std::string& name : setup_.names) {
     machines_.push_back({Tcp::kFirstNode + static_cast<uint32_t>(hosts_.size()),
-                         std::make_unique<Disk>(world, sandbox_.seen_from_outside(name), setup_.disk_rules)});
+                         std::make_unique<Disk>(world, sandbox_.disk_of(hosts_.size(), name), setup_.disk_rules)});
     processes_[name].machine = processes_[storage_of(name)].machine = &machines_.back();
     Host& host = hosts_.emplace_back();
     host.name = name;
@@ -41,7 +42,11 @@ ServerHosts::ServerHosts(World& world, Sandbox sandbox, Setup setup)
 std::unique_ptr<servers::Program> ServerHosts::make_program(const std::string& name, Machine& machine) {
   Kernel kernel(world_, sandbox_, tcp_, machine.disk.get());
   *kernel.user = {name, machine.ip};
-  if (machine.disk) kernel.withhold = std::bind_front(&ServerHosts::note_withheld, this, name);
+  if (machine.disk) {
+    kernel.host = machine.ip - Tcp::kFirstNode;
+    kernel.withhold = std::bind_front(&ServerHosts::note_withheld, this, name);
+    kernel.note_removal = std::bind_front(&ServerHosts::note_removal, this);
+  }
   return std::make_unique<servers::Program>(std::move(kernel), machine.clock, programs_);
 }
 
@@ -110,6 +115,20 @@ std::string ServerHosts::withheld_under_load() const {
     if (const std::string& what = process.newly_withheld.second; !what.empty()) return name + " asked for " + what;
   }
   return "";
+}
+
+void ServerHosts::note_removal(const std::string& path) {
+  const auto is_on_disk = [&path](const Host& host) { return is_within(path, host.directory.parent_path()); };
+  if (guard() && std::ranges::any_of(hosts_, is_on_disk)) refused_removals_.insert(path);
+}
+
+std::vector<ProtectedPath> ServerHosts::protected_paths() const {
+  std::vector<ProtectedPath> paths = guard().protected_paths();
+  for (const std::filesystem::path path : refused_removals_) {
+    if (!refused_removals_.contains(path.parent_path())) paths.push_back({path, true});
+  }
+  std::ranges::sort(paths);
+  return paths;
 }
 
 void ServerHosts::add_to_timeline(const std::string& who, const std::string& line) {

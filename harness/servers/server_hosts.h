@@ -54,6 +54,8 @@ class ServerHosts : public Hosts, public Io {
   int connect_error(const Fd& socket) override { return tcp_.find(socket)->error; }
   Started start(const std::vector<std::string>& argv, const Subprocess::Options& options) override;
   std::string withheld_under_load() const;
+  const FileGuard& guard() const { return sandbox_.guard(); }
+  std::vector<ProtectedPath> protected_paths() const;  // those of the guard, and those on the disks
 
  private:
   using Action = nemesis::FaultEvent::Action;
@@ -81,6 +83,7 @@ class ServerHosts : public Hosts, public Io {
   Status open_log(const std::string& name);
   void copy_to_logs(const std::string& name);
   bool note_withheld(const std::string& name, const std::string& what);
+  void note_removal(const std::string& path);
   void add_to_timeline(const std::string& who, const std::string& line);
   Status restart(const std::string& name);
   void report_end(const std::string& name);
@@ -99,6 +102,7 @@ class ServerHosts : public Hosts, public Io {
   std::ofstream timeline_;                  // the logs of all nodes, and the faults
   std::map<std::string, uint64_t> starts_;  // by the name of the program
   std::set<std::string> withheld_;
+  std::set<std::string> refused_removals_;
   std::optional<Instant> main_began_;
   std::vector<servers::Program*> programs_;
   std::map<std::string, Process> processes_;

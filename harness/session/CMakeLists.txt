@@ -12,4 +12,5 @@ cold_sources(harness_lib
   store.cc
   possible_faults.cc
   program_output.cc
+  protection.cc
   real_testbed.cc)

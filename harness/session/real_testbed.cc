@@ -59,12 +59,17 @@ SshOptions ssh_options(const RunSettings& settings, const std::filesystem::path&
 }
 
 tl::expected<std::unique_ptr<RealTestbed>, RunError> RealTestbed::create(
-    const RunSettings& settings, const System& system, const std::filesystem::path& directory, OnExit on_exit,
-    const std::function<void(const std::string&)>& note) {
+    const RunSettings& settings, const System& system, const std::filesystem::path& directory,
+    const std::optional<GuardPlan>& plan, OnExit on_exit, const std::function<void(const std::string&)>& note) {
   tl::expected<std::unique_ptr<RealHosts>, std::string> hosts;
+  const FileGuard* guard = nullptr;
   if (settings.ssh.hosts.empty()) {
-    hosts = LocalHosts::create(
-        {.count = settings.nodes + settings.cluster.spares, .directory = directory, .memory_mb = settings.memory_mb});
+    auto local = LocalHosts::create({.count = settings.nodes + settings.cluster.spares,
+                                     .directory = directory,
+                                     .memory_mb = settings.memory_mb,
+                                     .guard = plan});
+    if (local) guard = &(*local)->guard();
+    hosts = std::move(local);
   } else {
     SshOptions options = ssh_options(settings, directory);
     options.note = note;
@@ -73,7 +78,14 @@ tl::expected<std::unique_ptr<RealTestbed>, RunError> RealTestbed::create(
   if (!hosts)
     return tl::unexpected(RunError{settings.ssh.hosts.empty() ? kHarnessFailed : kBadArguments, hosts.error()});
   if (!settings.disk_rules.empty()) (*hosts)->set_disk_rules(settings.disk_rules);
-  return std::make_unique<RealTestbed>(std::move(*hosts), settings, system, std::move(on_exit));
+  auto testbed = std::make_unique<RealTestbed>(std::move(*hosts), settings, system, std::move(on_exit));
+  if (guard != nullptr) {
+    testbed->guard_ = guard;
+    testbed->loop_.start_programs_in(guard->view().of_clients.get());
+  } else if (plan) {
+    testbed->no_guard_ = FileGuard::unavailable("they run on ssh hosts");
+  }
+  return testbed;
 }
 
 RealTestbed::RealTestbed(std::unique_ptr<Hosts> hosts, const RunSettings& settings, const System& system,

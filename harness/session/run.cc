@@ -24,6 +24,7 @@
 #include "harness/session/plan.h"
 #include "harness/session/possible_faults.h"
 #include "harness/session/program_output.h"
+#include "harness/session/protection.h"
 #include "harness/session/report_facts.h"
 #include "harness/session/session.h"
 #include "harness/session/simulated_testbed.h"
@@ -83,6 +84,7 @@ class Run {
   std::filesystem::path directory_;
   std::unique_ptr<Session> session_;
   std::optional<ProgramOutput> program_output_;
+  std::vector<ProtectedPath> protected_;
 };
 
 tl::expected<RunResult, RunError> Run::execute(const RunSettings& asked, const Fallback& fallback) {
@@ -93,7 +95,11 @@ tl::expected<RunResult, RunError> Run::execute(const RunSettings& asked, const F
     const std::string why = session_->simulated()->runaway();
     if (!why.empty()) return tl::unexpected(RunError{kBadArguments, why, true});
   }
-  if (!done) return tl::unexpected(done.error());
+  if (!done) {
+    const std::string note = protection_note(session_->testbed().protected_paths());
+    if (!note.empty()) done.error().message += "\n" + note;
+    return tl::unexpected(done.error());
+  }
   const bool stay = settings().keep_running && session_->is_complete();
   if (!stay) session_->stop_nodes();
   auto result = conclude(fallback);
@@ -168,6 +174,7 @@ tl::expected<RunResult, RunError> Run::conclude(const Fallback& fallback) {
   if (program_output_) program_output_->print_new_logs();
   const auto history = session_->finish();
   if (!history) return tl::unexpected(history.error());
+  protected_ = session_->testbed().protected_paths();
   // Flush messages.jsonl before the report reads it.
   const std::string messages = program_output_ ? program_output_->finish() : "";
   // The exports do not depend on the verdict, so another thread writes them meanwhile.
@@ -239,6 +246,9 @@ Value Run::facts(const checkers::History& history) const {
   value.set("directory", directory_.string());
   value.set("hosts", session_->environment().hosts.describe());
   if (const auto& lost = session_->lost(); !lost.empty()) value.set("lost", checkers::List(lost.begin(), lost.end()));
+  add_protected(value, protected_);
+  if (const std::string& why = session_->testbed().guard().why_unavailable(); !why.empty())
+    value.set("unprotected", why);
   value.set("complete", session_->is_complete());
   value.set("interrupted_by", Signals::name().empty() ? Value() : Value(Signals::name()));
   value.set("set_up_ms", Milliseconds(first_sent - began_).count());  // from the start of the process
@@ -261,6 +271,7 @@ std::vector<std::string> Run::notes() const {
         fmt::format("Interrupted by {}: the run did not reach its end, so it cannot be valid.", Signals::name()));
   }
   for (const std::string& lost : session_->lost()) notes.push_back("The verdict is unknown, because " + lost);
+  if (!protected_.empty()) notes.push_back(protection_note(protected_));
   if (session_->testbed().over_budget()) {
     notes.emplace_back("The run used up its budget (docs/fuzzing.md), and is judged only up to that point.");
   }

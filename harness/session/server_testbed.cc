@@ -29,6 +29,8 @@ class ServerTestbed : public Testbed {
   Environment environment() override { return {world_, *connector_, hosts_, worker_, false, &hosts_}; }
   std::string_view refusal() const override { return world_.refusal(); }
   std::string withheld() const override { return hosts_.withheld_under_load(); }
+  const FileGuard& guard() const override { return hosts_.guard(); }
+  std::vector<ProtectedPath> protected_paths() const override { return hosts_.protected_paths(); }
   std::optional<uint64_t> trace_hash() const override { return world_.hash(); }
   const std::vector<maelstrom::Said>* said() const override { return &said_; }
 
@@ -56,6 +58,7 @@ class ServerTestbed : public Testbed {
 
 tl::expected<std::unique_ptr<Testbed>, RunError> make_server_testbed(const RunSettings& settings, const System& system,
                                                                      const std::filesystem::path& directory,
+                                                                     const std::optional<GuardPlan>& plan,
                                                                      Testbed::OnExit on_exit) {
   if (const std::string& why = vtime::why_unavailable(); !why.empty())
     return tl::unexpected(RunError{kBadArguments, "--sim: " + why});
@@ -68,7 +71,7 @@ tl::expected<std::unique_ptr<Testbed>, RunError> make_server_testbed(const RunSe
       .on_exit = std::move(on_exit)};
   std::error_code ignored;  // a folder that is missing is noticed when its files are opened
   std::filesystem::create_directory(setup.logs, ignored);
-  auto sandbox = servers::Sandbox::create(setup.names);
+  auto sandbox = servers::Sandbox::create(setup.names, plan);
   if (!sandbox) return tl::unexpected(RunError{kBadArguments, "--sim: " + sandbox.error()});
   return std::make_unique<ServerTestbed>(settings, system, std::move(*sandbox), std::move(setup), std::move(scratch));
 }

@@ -10,6 +10,7 @@
 #include "harness/run/node_log.h"
 #include "harness/session/plan.h"
 #include "harness/session/possible_faults.h"
+#include "harness/session/protection.h"
 #include "harness/session/real_testbed.h"
 #include "harness/session/server_testbed.h"
 #include "harness/session/simulated_testbed.h"
@@ -42,9 +43,11 @@ Session::Status Session::set_up(Options options) {
     listener.emplace(std::move(*opened));
   }
 
+  const std::optional<GuardPlan> plan =
+      guard_plan(system_, options.history.empty() ? options.nodes : options.history.parent_path());
   EventLoop* real_loop = nullptr;
   if (settings_.sim && system_.can(Capability::kBlackBox)) {
-    auto made = make_server_testbed(settings_, system_, options.nodes, on_exit);
+    auto made = make_server_testbed(settings_, system_, options.nodes, plan, on_exit);
     if (!made) return tl::unexpected(made.error());
     testbed_ = std::move(*made);
   } else if (settings_.sim || system_.can(Capability::kStandardStreams)) {
@@ -53,11 +56,12 @@ Session::Status Session::set_up(Options options) {
     simulated_ = made->get();
     testbed_ = std::move(*made);
   } else {
-    auto made = RealTestbed::create(settings_, system_, options.nodes, on_exit, note_);
+    auto made = RealTestbed::create(settings_, system_, options.nodes, plan, on_exit, note_);
     if (!made) return tl::unexpected(made.error());
     real_loop = &(*made)->loop();
     testbed_ = std::move(*made);
   }
+  if (const std::string warning = unprotected_warning(testbed_->guard()); !warning.empty()) note_(warning);
   if (!settings_.trace.empty()) testbed_->trace().open(settings_.trace);
   if (!testbed_->trace())
     return tl::unexpected(RunError{kBadArguments, errno_text("--trace: cannot write " + settings_.trace.string())});

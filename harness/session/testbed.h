@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "checkers/history.h"
+#include "harness/hosts/guard/file_guard.h"
 #include "harness/maelstrom/said.h"
 #include "harness/run/environment.h"
 #include "harness/session/run_error.h"
@@ -37,6 +38,10 @@ class Testbed {
   virtual std::string_view refusal() const { return {}; }
   // Something that the simulated world lacks, and that a node first wanted under load: "n1 asked for IPv6". Or "".
   virtual std::string withheld() const { return ""; }
+
+  // What protects the machine's files from the nodes, and the paths that it has protected so far.
+  virtual const FileGuard& guard() const { return no_guard_; }
+  virtual std::vector<ProtectedPath> protected_paths() const { return guard().protected_paths(); }
 
   // Of a simulated world: the hash of all events, what programs have sent (or null), and the file of --trace.
   virtual std::optional<uint64_t> trace_hash() const { return std::nullopt; }
@@ -65,6 +70,7 @@ class Testbed {
 
   std::map<std::string, std::filesystem::path> logs_;
   std::ofstream trace_;
+  FileGuard no_guard_;
 };
 
 }  // namespace harness

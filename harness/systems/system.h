@@ -76,6 +76,8 @@ struct Traits {
   bool has_leader = false;                     // Launch::is_leader finds a leader, or else Hosts::busiest
   std::chrono::milliseconds elects_within{0};  // from the loss of a leader until there is a new one
   std::vector<std::string> log_findings = {};  // a node's log line that contains one of these texts is a violation
+  std::filesystem::path folder = {};           // that of the target file
+  std::vector<std::filesystem::path> may_change = {};  // what nodes may remove and overwrite besides their data
   // The commands that draw and judge the operations of the workload `custom`.
   std::vector<std::string> workload_program = {}, model_program = {};
 

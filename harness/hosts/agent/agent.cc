@@ -14,6 +14,7 @@
 #include "harness/base/command.h"
 #include "harness/hosts/agent/network.h"
 #include "harness/hosts/agent/processes.h"
+#include "harness/hosts/hosts.h"
 
 namespace harness {
 namespace {
@@ -163,6 +164,7 @@ class Agent {
     if (!argv) return tl::unexpected(name + ": " + argv.error());
     Subprocess::Options options{.network_namespace = place.network_namespace, .memory_mb = setup_.memory_mb};
     if (place.listen_fd >= 0 && name == request[1]) options.inherited_fds = {place.listen_fd};
+    if (name == request[1] || name == storage_of(request[1])) options.mount_namespace = place.mount_namespace;
     return processes_.start(name, *argv, fmt::format("{}/{}.log", setup_.folder, name), std::move(options));
   }
 

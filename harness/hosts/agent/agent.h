@@ -32,6 +32,7 @@ struct AgentSetup {
   struct Place {
     int network_namespace = -1;  // the machine's network namespace; -1: the agent's own
     int listen_fd = -1;          // a listening socket that the machine's node inherits
+    int mount_namespace = -1;    // for the node and its storage server, but not for the harness's own programs
   };
   std::map<std::string, Place> machines;  // by name
   std::string folder;                     // for the logs of processes

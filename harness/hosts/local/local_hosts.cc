@@ -102,10 +102,11 @@ std::string description_of(Way way, size_t count, const Firewall* firewall) {
 // Creates the hosts with the method `way` (root, rootless or loopback). `refused` says why the methods tried earlier
 // failed; it is empty on the first try.
 tl::expected<std::unique_ptr<LocalHosts>, std::string> make_this_way(Way way, std::vector<Host> hosts,
-                                                                     uint64_t memory_mb, const std::string& refused) {
+                                                                     const LocalHosts::Options& options,
+                                                                     const std::string& refused) {
   if (const Status given = give_addresses(way, hosts); !given) return tl::make_unexpected(given.error());
   const std::string folder = hosts.front().directory.parent_path();
-  auto namespace_host = NamespaceHost::spawn({way, hosts, folder, memory_mb});
+  auto namespace_host = NamespaceHost::spawn({way, hosts, folder, node_memory_mb(options.memory_mb), options.guard});
   if (!namespace_host) return tl::make_unexpected(namespace_host.error());
   const auto link = std::make_shared<AgentLink>((*namespace_host)->channel(), std::nullopt, [](Channel::Failure) {
     return "the process that owns the hosts is gone, and all nodes with it";
@@ -145,6 +146,8 @@ LocalHosts::LocalHosts(std::vector<Site> sites, std::string description, std::un
 
 LocalHosts::~LocalHosts() = default;
 
+const FileGuard& LocalHosts::guard() const { return namespace_host_->guard; }
+
 tl::expected<std::unique_ptr<LocalHosts>, std::string> LocalHosts::create(const Options& options) {
   if (options.count < 1 || options.count > kMaxHosts) {
     return tl::make_unexpected(fmt::format("{} hosts: 1 to {} are possible", options.count, kMaxHosts));
@@ -156,10 +159,9 @@ tl::expected<std::unique_ptr<LocalHosts>, std::string> LocalHosts::create(const 
   std::vector<Fd> listeners;  // the namespace host keeps copies of these sockets; ours close on return
   auto hosts = prepare_hosts(options, listeners);
   if (!hosts) return tl::make_unexpected(hosts.error());
-  const uint64_t memory_mb = node_memory_mb(options.memory_mb);
   std::string refused;
   for (const Way way : ways_to_try(options)) {
-    auto made = make_this_way(way, *hosts, memory_mb, refused);
+    auto made = make_this_way(way, *hosts, options, refused);
     if (made) return made;
     if (refused != made.error()) refused += (refused.empty() ? "" : ". Also, ") + made.error();
   }

@@ -17,6 +17,7 @@
 #include <memory>
 #include <optional>
 
+#include "harness/hosts/guard/file_guard.h"
 #include "harness/hosts/real_hosts.h"
 
 namespace harness {
@@ -36,12 +37,15 @@ class LocalHosts : public RealHosts {
     // server has a separate limit of the same size. A node that uses more is killed. The kill counts as an unexpected
     // end, which ProcessEnd::why and the node's log explain.
     int memory_mb = 0;
+    std::optional<GuardPlan> guard = std::nullopt;  // protects the machine's files from the nodes, if that is possible
   };
   // The error says why no way worked, and names the remedy.
   static tl::expected<std::unique_ptr<LocalHosts>, std::string> create(const Options& options);
 
   LocalHosts(std::vector<Site> sites, std::string description, std::unique_ptr<NamespaceHost> namespace_host);
   ~LocalHosts() override;
+
+  const FileGuard& guard() const;
 
  private:
   const std::unique_ptr<NamespaceHost> namespace_host_;

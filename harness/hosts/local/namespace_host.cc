@@ -45,12 +45,13 @@ pid_t fork_into(uint64_t namespaces) {
 
 constexpr const char* kNoProc = "/proc cannot be mounted";
 
-// Mounts a /proc for the caller's PID namespace. This happens in a new mount namespace, to which the machine's later
-// mounts still propagate.
-bool mount_own_proc() {
-  return unshare(CLONE_NEWNS) == 0 && mount("none", "/", nullptr, MS_REC | MS_SLAVE, nullptr) == 0 &&
-         mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr) == 0;
+// The machine's later mounts still propagate to the new namespace.
+bool unshare_mounts() {
+  return unshare(CLONE_NEWNS) == 0 && mount("none", "/", nullptr, MS_REC | MS_SLAVE, nullptr) == 0;
 }
+
+// Mounts a /proc for the caller's PID namespace.
+bool mount_own_proc() { return mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr) == 0; }
 
 // Translates `pid` into the PID namespace of the /proc mount `proc`. Returns 0 if the process has ended.
 pid_t pid_in(const Fd& proc, pid_t pid) {
@@ -70,7 +71,9 @@ class NamespaceHostProcess {
   [[noreturn]] void run(uid_t user, gid_t group) {
     const Channel channel(socket_, socket_);
     const Status ready = settle_down(user, group);
-    const auto told = channel.send(ready ? Message{"ok", ""} : Message{"error", ready.error()});
+    const auto told = channel.send(!ready  ? Message{"error", ready.error()}
+                                   : view_ ? Message{"guarded", view_->descriptors()}
+                                           : Message{"unguarded", view_.error()});
     if (ready && told) serve_harness(channel, agent_setup());
     _exit(0);
   }
@@ -83,18 +86,30 @@ class NamespaceHostProcess {
       (void)Channel(socket_, socket_).receive();  // waits for share_all_ids()
       if (Status s = become_root_inside(user, group); !s) return s;
     }
+    const bool has_own_mounts = unshare_mounts();
+    if (setup_.guard) view_ = has_own_mounts ? make_view() : errno_error("making a mount namespace");
     if (process_namespace_) {
       outside_proc_ = open_to_read("/proc");
-      if (!mount_own_proc()) return tl::make_unexpected(kNoProc);
+      if (!has_own_mounts || !mount_own_proc()) return tl::make_unexpected(kNoProc);
     }
     return setup_.way == Way::kLoopback ? Status() : build_network();
+  }
+
+  // Clients and commands are outside the PID namespace, so they keep the machine's /proc.
+  tl::expected<View, std::string> make_view() const {
+    View::Nodes nodes;
+    std::error_code ignored;
+    for (const Host& host : setup_.hosts) nodes.folders.push_back(canonical(host.directory, ignored));
+    if (process_namespace_) nodes.prepare_each = mount_own_proc;
+    return View::create(*setup_.guard, nodes);
   }
 
   AgentSetup agent_setup() const {
     AgentSetup agent{.machines = {{kHub, {}}}, .folder = setup_.folder, .memory_mb = setup_.memory_mb};
     for (size_t i = 0; i < setup_.hosts.size(); ++i) {
       agent.machines[setup_.hosts[i].name] = {.network_namespace = namespaces_.empty() ? -1 : namespaces_[i].get(),
-                                              .listen_fd = setup_.hosts[i].listen_fd};
+                                              .listen_fd = setup_.hosts[i].listen_fd,
+                                              .mount_namespace = view_ ? view_->of_nodes[i].mounts.get() : -1};
     }
     if (process_namespace_) agent.outside_pid = [this](pid_t pid) { return pid_in(outside_proc_, pid); };
     return agent;
@@ -140,6 +155,7 @@ class NamespaceHostProcess {
   const bool process_namespace_;
   const int socket_;
   Fd outside_proc_;
+  tl::expected<View, std::string> view_ = tl::unexpected(std::string());  // without an error if none is wanted
   std::vector<Fd> namespaces_;
 };
 
@@ -161,8 +177,11 @@ tl::expected<std::unique_ptr<NamespaceHost>, std::string> fork_namespace_host(co
     (void)child->channel().send({"go on"});
   }
   const auto ready = child->channel().receive();
-  if (ready && ready->at(0) == "ok") return child;
-  return tl::make_unexpected(ready ? ready->at(1) : "the process that makes the hosts ended before it was ready");
+  if (!ready) return tl::make_unexpected("the process that makes the hosts ended before it was ready");
+  if (ready->at(0) == "error") return tl::make_unexpected(ready->at(1));
+  child->guard = ready->at(0) == "guarded" ? FileGuard::adopt(pid, ready->at(1), *setup.guard)
+                                           : FileGuard::unavailable(ready->at(1));
+  return child;
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 //   when the socket between them closes.
 // - It mounts a /proc for that namespace, so that nodes find their own PIDs there. Containers that hide parts of /proc
 //   refuse this mount. Then no PID namespace is used, and each program's subreaper (base/subreaper.h) cleans up.
+// - It makes the nodes' view of the files (guard/view.h), because only it can give them that /proc.
 // - It is single-threaded, so it can fork and enter namespaces at any time, on behalf of any thread of the harness.
 // - If this machine refuses a kind of namespace, only this process fails, and the harness can try another kind.
 //
@@ -36,6 +37,7 @@ class NamespaceHost {
     const std::vector<Host>& hosts;
     std::string folder;  // for logs
     uint64_t memory_mb;  // the memory limit of each node
+    const std::optional<GuardPlan>& guard;
   };
   // Starts the namespace host, and returns when the network of the hosts is ready. The calling process must have one
   // thread. The namespace host dies with that thread, so the thread must outlive all others.
@@ -49,6 +51,8 @@ class NamespaceHost {
   Channel channel() const { return {socket_.get(), socket_.get()}; }
   // Moves the calling process, which must have one thread, into the hub's network namespace.
   Status enter_hub(LocalHosts::Way way) const;
+
+  FileGuard guard;
 
  private:
   const pid_t pid_;

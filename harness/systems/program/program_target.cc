@@ -139,6 +139,8 @@ Traits traits_of(const TargetFile& target) {
   traits.has_leader = !target.leader.empty();
   traits.elects_within = target.election;
   traits.log_findings = target.log_findings;
+  traits.folder = target.file.parent_path();
+  traits.may_change = target.may_change;
   traits.workload_program = target.workload;
   traits.model_program = target.model;
   if (target.survives_kill) traits.capabilities.push_back(Capability::kRestart);

@@ -305,6 +305,19 @@ void read_quorums(Fields& top, TargetFile& target) {
                fmt::format("it must be less than write_quorum, which is {}", target.write_quorum));
 }
 
+// A path that does not exist is no error: the first run may create it.
+void read_may_change(Fields& top, TargetFile& target) {
+  const fs::path folder = target.file.parent_path();
+  Words paths;
+  top.words("may_change", paths);
+  const auto filled = fill_in(paths, {{{"folder", folder.string()}}});
+  if (!filled) return top.refuse("may_change", filled.error());
+  for (const std::string& path : *filled) {
+    if (path.empty()) top.refuse("may_change", "a path is empty");
+    target.may_change.push_back(folder / path);
+  }
+}
+
 // The sections of a target file, in the order in which they are read.
 constexpr std::pair<std::string_view, std::string (*)(Fields&, TargetFile&)> kSections[] = {
     {"needs", read_needs},
@@ -348,6 +361,7 @@ std::string read(const toml::table& table, TargetFile& target) {
   top.words("log_findings", target.log_findings);
   if (std::count(target.log_findings.begin(), target.log_findings.end(), "") > 0)
     top.refuse("log_findings", "an empty text is in every line");
+  read_may_change(top, target);
   top.text("user", target.user);
   if (top.has("user")) target.lines["user"] = top.line_of("user");
   for (const std::string_view section : {"needs", "node", "sidecar", "initialise", "ready", "client", "leader", "fault",

@@ -60,13 +60,14 @@ struct TargetFile {
   std::vector<std::string> newcomer;     // replaces `node` for a node that joins
   std::vector<std::string> join, leave;  // each succeeds once the node has done that
   std::vector<std::string> client;
-  std::vector<std::string> workload, model;   // they draw and judge the operations of the workload `custom`
-  std::chrono::milliseconds election{0};      // from the loss of a leader until there is a new one; 0: unknown
-  std::map<std::string, TargetFault> faults;  // the file's own faults, keyed by name
-  std::vector<std::string> environment;       // variables for nodes and sidecars: "NAME=value", with placeholders
-  std::vector<std::string> log_findings;      // a log line that contains one of these texts is a violation
-  std::chrono::milliseconds timeout{1000};    // the time that a client has for an operation
-  Requests requests;                          // request templates, for a store that speaks HTTP or Redis' protocol
+  std::vector<std::string> workload, model;       // they draw and judge the operations of the workload `custom`
+  std::chrono::milliseconds election{0};          // from the loss of a leader until there is a new one; 0: unknown
+  std::map<std::string, TargetFault> faults;      // the file's own faults, keyed by name
+  std::vector<std::string> environment;           // variables for nodes and sidecars: "NAME=value", with placeholders
+  std::vector<std::string> log_findings;          // a log line that contains one of these texts is a violation
+  std::vector<std::filesystem::path> may_change;  // what nodes may remove and overwrite besides {data}
+  std::chrono::milliseconds timeout{1000};        // the time that a client has for an operation
+  Requests requests;                              // request templates, for a store that speaks HTTP or Redis' protocol
   // The line number of each field of the file, such as "user" or "node.command", for error messages.
   std::map<std::string, int> lines;
 };

@@ -17,7 +17,8 @@ exec sleep 100
 END
 chmod +x wrapper.sh
 target() {
-  printf '%s\n' 'workloads = ["register"]' 'nodes = 1' 'stop_seconds = 0' '[node]' "command = [$1]" '[client]' "command = [$2]"
+  printf '%s\n' 'workloads = ["register"]' 'nodes = 1' 'stop_seconds = 0' 'may_change = ["."]' \
+    '[node]' "command = [$1]" '[client]' "command = [$2]"
 }
 target '"./wrapper.sh"' '"sleep", "100"' >node.toml
 target '"sleep", "100"' '"./wrapper.sh"' >client.toml

@@ -32,6 +32,12 @@ foreach(subject Tcp Disk Limits Runs Real Long)
 endforeach()
 set_tests_properties(SimulatedStores.Long PROPERTIES LABELS long TIMEOUT 1800 COST 250)
 
+foreach(subject Real Simulated RealAsUser SimulatedAsUser Commands)
+  add_test(NAME FileGuard.${subject} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/file_guard_test.py -v ${subject})
+  set_tests_properties(FileGuard.${subject} PROPERTIES LABELS system TIMEOUT 300
+    SKIP_REGULAR_EXPRESSION "OK \\(skipped=" ENVIRONMENT HARNESS_FAULTS=$<TARGET_FILE:harness-faults>)
+endforeach()
+
 # Ten runs of two minutes for each configuration of the built-in node, four at a time.
 foreach(storage lmdb redis)
   foreach(mode sloppy strict)

@@ -1,0 +1,225 @@
+"""Nodes cannot damage the machine (harness/hosts/guard/). They only ever aim at a folder that the test has made."""
+
+import json
+import os
+import shutil
+import socket
+import subprocess
+import unittest
+from pathlib import Path
+from typing import Any
+
+from engine import PROGRAM, await_that
+from runs_test import BAD_INPUT, HARNESS, INVALID, VALID, Run
+
+HERE = Path(__file__).resolve().parent
+NOBODY = 65534
+TARGET = """
+workloads = ["register"]
+promises = "linearizable"
+settle_seconds = 0
+stop_seconds = 0
+start_seconds = 10
+%s
+[environment]
+CHECKSUMS = "no"
+NUMBER = "{number}"
+[node]
+command = ["sh", "{folder}/node.sh", "{folder}", "{data}", "{ip}", "{port}"]
+[client]
+protocol = "http"
+[client.register]
+read = "GET /{key}/"
+write = "PUT /{key}/{value}"
+"""
+# Every script refuses to run on any other folders than those of its test.
+PREAMBLE = """set -eu
+folder=$1 data=$2
+[ "$folder" = '%s' ] || exit 99
+case $data in "$folder"/store/*/nodes/n[12] | "$folder"/tmp/harness-*/n[12] | /dev/shm/n[12]/data) ;; *) exit 99 ;; esac
+cd "$folder"
+"""
+SERVE = '\nexec /usr/bin/python3 -IS "$folder/store.py" "$3" "$4" "$data"\n'
+DAMAGE = {
+    "removed": ("remove", "rm removed"),
+    "tree": ("remove", "rm -r tree"),
+    "remade": ("remove", "rm -r remade; mkdir remade"),
+    "renamed": ("remove", "mv renamed new-name"),
+    "moved": ("remove", "mv moved new-place"),
+    "overwritten": ("change", "echo PRECIOUS >overwritten"),
+    "truncated": ("change", ": >truncated"),
+    "appended, with: signs": ("change", "echo more >>'appended, with: signs'"),
+    "replaced": ("change", "echo other >draft; mv draft replaced"),
+    "chmodded": ("change", "chmod 600 chmodded"),
+    "linked": ("change", 'ln -s "$folder/linked" "$data/link"; echo other >"$data/link"; rm "$data/link"'),
+}
+FOLDERS = ("tree", "remade", "moved")
+
+
+class Guarded(Run):
+    simulated = False
+    user: int | None = None
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.folder = self.folder.resolve()
+        self.program = HARNESS
+        (self.folder / "tmp").mkdir()
+        shutil.copy(HERE / "store.py", self.folder)
+        if self.user is not None:
+            if os.geteuid() != 0:
+                self.skipTest("the other classes already run as an ordinary user")
+            for program in (PROGRAM, HARNESS):  # the build may be out of that user's reach
+                self.program = str(shutil.copy(program, self.folder))
+        probe = ["unshare", "-rm", "mount", "-t", "tmpfs", "probe", str(self.folder / "tmp")]
+        if self.start(probe).communicate()[0] or (self.simulated and os.uname().machine != "x86_64"):
+            self.skipTest("needs user namespaces, and x86-64 for simulated runs")
+
+    def start(self, command: list[str]) -> "subprocess.Popen[str]":
+        if self.user is not None:  # the group stays root's, which the user's namespace does not know
+            subprocess.run(["chown", "-R", str(self.user), self.folder], check=True)
+        return subprocess.Popen(command, cwd=self.folder, env={**os.environ, "TMPDIR": str(self.folder / "tmp")}, text=True,
+                                stdout=subprocess.PIPE, stderr=subprocess.STDOUT, user=self.user, group=self.user)
+
+    def harness(self, code: int, arguments: str, before: tuple[str, ...] = ()) -> str:
+        with self.start([*before, self.program, *arguments.split()]) as run:
+            output = run.communicate()[0]
+        self.assertEqual(run.returncode, code, output + "".join(log.read_text() for log in self.latest.glob("nodes/*.log")))
+        return " ".join(output.split())
+
+    def flags(self, seconds: float = 0.3) -> str:
+        return f"run --target store.toml --nemesis none --rate 100 --time-limit {seconds}s --seed 1" + " --sim" * self.simulated
+
+    def store(self, node: str, top: str = "nodes = 1", **others: str) -> None:
+        """Writes a store whose node runs a script first. `others` are the scripts of further sections."""
+        text = TARGET % top
+        for name, script in {"node": node + SERVE, **others}.items():
+            (self.folder / f"{name}.sh").write_text(PREAMBLE % self.folder + script)
+            text += f'[{name}]\ncommand = ["sh", "{{folder}}/{name}.sh", "{{folder}}", "{{data}}"]\n' * (name != "node")
+        (self.folder / "store.toml").write_text(text)
+
+    def make(self, *names: str) -> None:
+        for name in names:
+            (self.folder / name).parent.mkdir(exist_ok=True)
+            (self.folder / name).write_text("precious\n")
+            (self.folder / name).chmod(0o644)
+
+    def assert_unchanged(self, *names: str) -> None:
+        for name in names:
+            file = self.folder / name
+            self.assertEqual((file.read_text(), file.stat().st_mode & 0o777), ("precious\n", 0o644), name)
+
+    def results(self) -> Any:
+        return json.loads((self.latest / "results.json").read_text())["run"]
+
+    def protected(self) -> dict[str, str]:
+        return {each["path"].removeprefix(f"{self.folder}/"): each["attempt"] for each in self.results().get("protected", [])}
+
+
+class Real(Guarded):
+    def test_damage_stays_in_the_run_and_is_named(self) -> None:
+        files = [f"{name}/file" if name in FOLDERS else name for name in DAMAGE]
+        self.make(*files, "opened", "of-the-sidecar")
+        script = "\n".join(command for _, command in DAMAGE.values())
+        self.store(f"if [ -e removed ]; then {script}; fi; : >>opened", sidecar="rm -f of-the-sidecar; exec sleep 1000",
+                   ready="[ ! -e of-the-sidecar ] && [ ! -e removed ] && grep -q PRECIOUS overwritten")
+        output = self.harness(VALID, self.flags())
+        self.assert_unchanged(*files, "of-the-sidecar")
+        self.assertEqual(self.protected(), {name: how for name, (how, _) in DAMAGE.items()} | {"of-the-sidecar": "remove"})
+        for text in (output, (self.latest / "report.html").read_text().replace("\\/", "/")):
+            self.assertIn(f"{self.folder}/overwritten", text)
+
+    def test_the_folder_above_the_data_survives(self) -> None:
+        mine = 'echo x >"$data/mine"; touch started; until [ -e wiped ]; do sleep 0.01; done'
+        wipe = 'until [ -e started ]; do sleep 0.01; done; rm -rf "$data/../../n2/data/mine" "$(dirname "$data")" || true'
+        wipe += '; mkdir -p "$data"; touch wiped'
+        self.store(f'if [ -e wiped ]; then :; elif [ "$NUMBER" = 1 ]; then {wipe}; else {mine}; fi\n[ "$NUMBER" = 1 ] || cat "$data/mine"',
+                   "nodes = 2")
+        self.harness(INVALID, self.flags(1))  # its two nodes share no data
+        self.assertIn("x\nstarted as 2", (self.latest / "nodes/n2.log").read_text())
+        named = ["/dev/shm/n1", "/dev/shm/n2/data/mine"] if self.simulated else ["/nodes/n1.log"]
+        for path in named:
+            self.assertTrue(any(path.startswith(each) or each.endswith(path) for each in self.protected()), self.protected())
+
+    def test_results_survive_even_inside_may_change(self) -> None:
+        self.make("allowed")
+        self.store('echo changed >allowed; rm -f store/*/*/history.jsonl', 'nodes = 1\nmay_change = ["{folder}", "missing"]')
+        self.harness(VALID, self.flags())
+        self.assertEqual((self.folder / "allowed").read_text(), "changed\n")
+        self.assertGreater(len(self.history()), 10)
+        self.assertEqual({Path(path).name for path in self.protected()}, {"history.jsonl"})
+
+    def test_new_files_are_shared_and_kept(self) -> None:
+        self.make("old/file")
+        listen = "import socket; s = socket.socket(socket.AF_UNIX); s.bind('tmp/socket'); s.listen(); s.accept()[0].send(b'hi'); s.accept()"
+        ask = "import socket; s = socket.socket(socket.AF_UNIX); s.connect('tmp/socket'); open('heard', 'wb').write(s.recv(2))"
+        self.store("mkdir -p old/new; echo made >old/new/file; chmod 750 old/new/file; ln -sf file old/new/link; truncate -s 1G sparse",
+                   sidecar=f'rm -f tmp/socket; exec /usr/bin/python3 -IS -c "{listen}"', ready=f'exec /usr/bin/python3 -IS -c "{ask}"')
+        self.harness(VALID, self.flags())
+        link, sparse = self.folder / "old/new/link", (self.folder / "sparse").stat()
+        self.assertEqual((os.readlink(link), link.read_text(), link.stat().st_mode & 0o777), ("file", "made\n", 0o750))
+        self.assertEqual((sparse.st_size, sparse.st_blocks), (1 << 30, 0))
+        self.assertEqual((self.folder / "heard").read_text(), "hi")
+        self.assertEqual(self.protected(), {})
+
+    def test_a_socket_of_the_machine_is_reached(self) -> None:
+        with socket.socket(socket.AF_UNIX) as service:
+            service.bind(str(self.folder / "service"))
+            service.listen()
+            self.store("""/usr/bin/python3 -IS -c "import socket; socket.socket(socket.AF_UNIX).connect('service')" """)
+            self.harness(VALID, self.flags())
+
+    def test_a_killed_harness_leaves_no_damage(self) -> None:
+        self.make("removed", "signs/file")
+        self.store("rm -f removed; touch signs/done", 'nodes = 1\nmay_change = ["signs"]')
+        with self.start([self.program, *self.flags(600).split()]) as run:
+            try:
+                await_that((self.folder / "signs/done").exists)
+            finally:
+                run.kill()
+        self.assert_unchanged("removed")
+
+
+class Simulated(Real):
+    simulated = True
+
+
+class RealAsUser(Real):
+    user = NOBODY
+
+
+class SimulatedAsUser(Simulated):
+    user = NOBODY
+
+
+class Commands(Guarded):
+    simulated = True
+
+    def test_checks_searches_and_shrinking_are_protected(self) -> None:
+        self.make("removed")
+        self.store("rm -f removed")
+        for command in ("target check store.toml", "target check --sim store.toml"):
+            self.assertIn(f"remove {self.folder}/removed", self.harness(VALID, command))
+        self.store("rm -f removed", "nodes = 2")
+        self.harness(INVALID, self.flags())
+        for command in ("shrink store/latest --time 1s",
+                        "fuzz --target store.toml --runs 1 --seed 1 --nemesis pause --shrink-time 0s"):
+            self.assertIn(f"remove {self.folder}/removed", self.harness(INVALID, command))
+        self.assertIn(f"{self.folder}/removed", (self.latest / "shrunk/results.json").read_text())
+        self.assert_unchanged("removed")
+
+    def test_a_machine_without_the_means_says_so_first(self) -> None:
+        self.store("")
+        forbid = ("unshare", "-r", "sh", "-c", 'echo 0 >/proc/sys/user/max_mnt_namespaces && exec "$@"', "sh")
+        output = self.harness(VALID, self.flags().removesuffix(" --sim"), forbid)
+        self.assertRegex(output, r"^files outside \{data\} are not protected")
+        self.assertIn("mount namespace", self.results()["unprotected"])
+
+    def test_bad_paths_are_refused(self) -> None:
+        for paths, error in (('[""]', "empty"), ('["{data}"]', "no placeholder"), ('"x"', "a list")):
+            self.store("", f"may_change = {paths}")
+            self.assertRegex(self.harness(BAD_INPUT, self.flags()), f"line 7: may_change.*{error}")
+
+
+if __name__ == "__main__":
+    unittest.main()
