@@ -25,6 +25,7 @@
 #include "harness/search/fuzz/repeatable.h"
 #include "harness/search/fuzz/search_file.h"
 #include "harness/session/artifacts.h"
+#include "harness/session/protection.h"
 #include "harness/session/run.h"
 #include "harness/session/store.h"
 #include "harness/settings/run_flags.h"
@@ -322,6 +323,7 @@ int fuzz_command(const FuzzFlags& flags) {
   if (!settings.frame.program.empty() && !supervision_warning().empty()) {
     terminal.print_line(wrap(supervision_warning(), 0));
   }
+  if (const std::string warning = unprotected_warning(*setup->system); !warning.empty()) terminal.print_line(warning);
   settings.frame.pace = measure_pace(settings.frame, *setup->system);
   print_pace(terminal, settings.frame.pace);
   const CampaignState state = run_campaign(settings, *setup->system, progress_on(terminal));

@@ -13,6 +13,7 @@
 #include "harness/report/text.h"
 #include "harness/search/fuzz/finding.h"
 #include "harness/search/fuzz/repeatable.h"
+#include "harness/session/protection.h"
 #include "harness/session/store.h"
 
 namespace harness {
@@ -126,6 +127,10 @@ void print_findings(Terminal& terminal, const CampaignState& state, const std::v
       terminal.print_line(
           "  " + wrap(fmt::format("not tested in {} of them: {}", with_commas(seeds), what), 4, terminal.width()));
   }
+  std::vector<ProtectedPath> paths;
+  for (const auto& [path, seeds] : state.protected_from_removal) paths.push_back({path, true});
+  for (const auto& [path, seeds] : state.protected_from_change) paths.push_back({path, false});
+  if (!paths.empty()) terminal.print_line("  " + wrap(protection_note(paths), 2, terminal.width()));
   if (state.found.empty() && !state.reached.empty()) print_combinations(terminal, state.reached);
   for (const FoundClass& found : state.found) print_class(terminal, found, state, arguments);
   if (state.difference.empty()) return;

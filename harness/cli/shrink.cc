@@ -27,6 +27,7 @@
 #include "harness/search/fuzz/finding.h"
 #include "harness/search/fuzz/repeat.h"
 #include "harness/search/fuzz/repeatable.h"
+#include "harness/session/protection.h"
 #include "harness/session/run.h"
 #include "harness/session/store.h"
 #include "harness/settings/run_flags.h"
@@ -139,6 +140,7 @@ std::optional<int> shrink_simulated(const Task& task, Terminal& terminal) {
   terminal.print_line("");
   terminal.print_line("  " + wrap(result->explanation, 2));
   terminal.print_line("");
+  if (!first->protected_paths.empty()) terminal.print_line("  " + wrap(protection_note(first->protected_paths), 2));
   print_files_of_finding(terminal, task.out, "  ");
   terminal.print_line("  again  " + command_to_repeat(task.out));
   return checkers::exit_code(checkers::Verdict::kInvalid);
@@ -337,6 +339,7 @@ int shrink_command(const ShrinkFlags& flags) {
 
   Signals signals;
   Terminal terminal(flags.json ? stderr : stdout);
+  if (const std::string warning = unprotected_warning(**system); !warning.empty()) terminal.print_line(warning);
   (*run_flags)["sim"] = "";
   const auto simulated = settings_of(*run_flags, **system);
   if (!simulated && flags.sim) return complain(kBadArguments, simulated.error());

@@ -18,6 +18,7 @@
 #include "harness/run/node_log.h"
 #include "harness/search/fuzz/play.h"
 #include "harness/search/fuzz/repeatable.h"
+#include "harness/session/protection.h"
 #include "harness/session/real_testbed.h"
 #include "harness/session/session.h"
 #include "harness/session/store.h"
@@ -401,6 +402,9 @@ int check_target(const std::string& file, TypedFlags typed, const std::filesyste
   }
   if (tried && !Signals::interrupted()) tried = check.try_leader(terminal);
   if (const auto why = (*session)->testbed().refusal(); !why.empty()) tried = trouble(kBadArguments, std::string(why));
+  if (const auto paths = (*session)->testbed().protected_paths(); !paths.empty())
+    terminal.print_line("  " + wrap(protection_note(paths), 2, terminal.width()));
+  (*session)->testbed().guard().keep_new_files();  // so that the next two runs begin with the same files
   if (tried && first.sim && !Signals::interrupted()) tried = try_to_repeat(**system, first, terminal);
   if (Signals::interrupted()) return complain(kHarnessFailed, "interrupted");
   if (!(*session)->lost().empty()) tried = trouble(kHarnessFailed, (*session)->lost().front());

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <tuple>
 
+#include "harness/base/printable.h"
 #include "harness/base/signals.h"
 #include "harness/search/fuzz/children.h"
 #include "harness/search/fuzz/finding.h"
@@ -41,6 +42,7 @@ std::vector<std::string> split(const std::string& text, char separator) {
 //   crashed SEED TEXT     a node of a user's program ended by itself; the text has the end of its log
 //   untested SEED TEXT    something that the checkers left out
 //   reached SEED TEXT     a combination (combinations.h)
+//   removes SEED PATH     a protected path (session/protection.h); also: changes SEED PATH
 //   done SEED VIRTUAL_NANOSECONDS [CHECKER=ANOMALY …]
 //   error SEED TEXT       the harness failed
 //   refused SEED TEXT     the nodes cannot be simulated
@@ -112,6 +114,8 @@ void search_seeds(const CampaignSettings& settings, const System& system, uint64
     if (const std::string lack = lacking_evidence(played->judgement, drawn); !lack.empty())
       report("unknown", in_one_field(lack));
     for (const std::string& what : left_out_of(played->judgement)) report("untested", in_one_field(what));
+    for (const auto& [path, removed] : played->protected_paths)
+      report(removed ? "removes" : "changes", on_one_line(in_one_field(path)));
     if (system.dumps_everything()) {
       for (const std::string& each : combinations_in(played->history, played->background)) report("reached", each);
     }
@@ -194,6 +198,8 @@ class SeedSearch {
       ++state_.not_tested[text];
     } else if (kind == "reached") {
       ++state_.reached[text];
+    } else if (kind == "removes" || kind == "changes") {
+      ++(kind == "removes" ? state_.protected_from_removal : state_.protected_from_change)[text];
     } else if (kind == "interrupted") {
       state_.interrupted = true;
     } else if (kind == "error" || kind == "refused") {

@@ -48,6 +48,8 @@ struct CampaignState {
   std::string why_unknown;                    // why the verdict is unknown, for one of those seeds
   std::map<std::string, int64_t> not_tested;  // in how many seeds each thing was left out
   std::map<std::string, int64_t> reached;     // how many seeds of the built-in store had each combination
+  // In how many seeds the nodes tried to remove, or to change, each path outside their data.
+  std::map<std::string, int64_t> protected_from_removal, protected_from_change;
   std::chrono::nanoseconds virtual_time{0};
   std::chrono::nanoseconds search_time{0};
   std::vector<FoundClass> found;  // sorted by first seed, then by rank

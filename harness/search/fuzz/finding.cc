@@ -9,6 +9,7 @@
 #include "harness/base/system_calls.h"
 #include "harness/report/page/html_report.h"
 #include "harness/session/artifacts.h"
+#include "harness/session/protection.h"
 #include "harness/session/report_facts.h"
 #include "harness/session/store.h"
 
@@ -61,12 +62,15 @@ tl::expected<Played, std::string> play_and_keep(const RunSettings& settings, con
   ReportFacts facts = report_facts(settings, system, played->faults, judgement);
   const std::string again = command_to_repeat(directory);
   facts.facts = {{"again", again}, {"store", shown(directory)}};
+  if (!played->protected_paths.empty()) facts.notes.push_back(protection_note(played->protected_paths));
   facts.stories = tell_witnesses(played->history, judgement, directory, played->clock_zero);
   auto kept = write_file(directory / "report.html", html_report(played->history, judgement, facts));
   add_conclusions(judgement, facts.stories);
   checkers::Value results = checkers::to_value(judgement);
-  results.set("run",
-              checkers::Map{{"command", again}, {"clock_zero_ns", static_cast<int64_t>(played->clock_zero.count())}});
+  checkers::Value run =
+      checkers::Map{{"command", again}, {"clock_zero_ns", static_cast<int64_t>(played->clock_zero.count())}};
+  add_protected(run, played->protected_paths);
+  results.set("run", std::move(run));
   if (kept) kept = write_file(directory / "results.json", pretty_json(results));
   if (kept) kept = write_exports(directory, settings, played->history, played->faults);
   if (kept) kept = write_file(directory / "explanation.txt", first_witness(failure, judgement).explanation + "\n");

@@ -13,6 +13,7 @@
 
 #include "checkers/history.h"
 #include "checkers/verdict.h"
+#include "harness/hosts/guard/file_guard.h"
 #include "harness/maelstrom/said.h"
 #include "harness/search/fuzz/combinations.h"
 #include "harness/session/run_error.h"
@@ -52,6 +53,7 @@ struct Played {
   std::chrono::nanoseconds clock_zero{0};    // the start of the history, on the nodes' clock
   double budget_used = 0;                    // the highest fraction of any work limit that the run used (sim/budget.h)
   std::vector<maelstrom::Said> said;  // the output of the nodes, if they are external programs (maelstrom/cluster.h)
+  std::vector<ProtectedPath> protected_paths;
 };
 
 struct PlayOptions {

@@ -91,6 +91,8 @@ CampaignState state_in(const SearchJson& json) {
   state.error = text_field(json, "error");
   state.not_tested = optional_counts(json, "not_tested");
   state.reached = optional_counts(json, "reached");
+  state.protected_from_removal = optional_counts(json, "protected_from_removal");
+  state.protected_from_change = optional_counts(json, "protected_from_change");
   for (const SearchJson& found : field_of(json, "found", &SearchJson::is_array, "a list")) {
     state.found.push_back(class_in(found));
   }
@@ -139,6 +141,8 @@ tl::expected<void, std::string> write_search_file(const std::filesystem::path& p
                            {"why_unknown", state.why_unknown},
                            {"not_tested", state.not_tested},
                            {"reached", state.reached},
+                           {"protected_from_removal", state.protected_from_removal},
+                           {"protected_from_change", state.protected_from_change},
                            {"not_repeatable", state.difference},
                            {"error", state.error}};
   const std::filesystem::path draft = path.string() + ".new";
