@@ -63,6 +63,9 @@ class ServerHosts : public Hosts, public Io {
   // A program that cannot do without something shows that within this time.
   static constexpr std::chrono::seconds kTimeToStumble{1};
 
+  const FileGuard& guard() const { return sandbox_.guard(); }
+  std::vector<ProtectedPath> protected_paths() const;  // those of the guard, and those on the disks
+
  private:
   using Action = nemesis::FaultEvent::Action;
   struct Machine {
@@ -88,6 +91,7 @@ class ServerHosts : public Hosts, public Io {
   Status open_log(const std::string& name);
   void copy_to_logs(const std::string& name);
   bool note_withheld(const std::string& name, const std::string& what);
+  void note_removal(const std::string& path);
   void add_to_timeline(const std::string& who, const std::string& line);
   Status restart(const std::string& name);
   void report_end(const std::string& name);
@@ -107,6 +111,7 @@ class ServerHosts : public Hosts, public Io {
   std::map<std::string, uint64_t> starts_;  // by the name of the program
   std::set<std::string> withheld_;
   std::vector<Denial> denials_;
+  std::set<std::string> refused_removals_;
   std::optional<Instant> main_began_;
   std::vector<servers::Program*> programs_;
   std::map<std::string, Process> processes_;

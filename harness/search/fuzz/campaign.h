@@ -50,6 +50,8 @@ struct CampaignState {
   SearchEvidence evidence;
   std::map<std::string, int64_t> not_tested;  // in how many seeds each thing was left out
   std::map<std::string, int64_t> reached;     // how many seeds of the built-in store had each combination
+  // In how many seeds the nodes tried to remove, or to change, each path outside their data.
+  std::map<std::string, int64_t> protected_from_removal, protected_from_change;
   std::chrono::nanoseconds virtual_time{0};
   std::chrono::nanoseconds search_time{0};
   std::vector<FoundClass> found;  // sorted by first seed, then by rank

@@ -103,6 +103,8 @@ CampaignState state_in(const SearchJson& json) {
   state.evidence = evidence_in(json);
   state.not_tested = optional_counts(json, "not_tested");
   state.reached = optional_counts(json, "reached");
+  state.protected_from_removal = optional_counts(json, "protected_from_removal");
+  state.protected_from_change = optional_counts(json, "protected_from_change");
   for (const SearchJson& found : field_of(json, "found", &SearchJson::is_array, "a list")) {
     state.found.push_back(class_in(found));
   }
@@ -161,6 +163,8 @@ tl::expected<void, std::string> write_search_file(const std::filesystem::path& p
                            {"guarantees", guarantees},
                            {"not_tested", state.not_tested},
                            {"reached", state.reached},
+                           {"protected_from_removal", state.protected_from_removal},
+                           {"protected_from_change", state.protected_from_change},
                            {"not_repeatable", state.difference},
                            {"error", state.error}};
   return replace_file(path, json.dump(2, ' ', false, SearchJson::error_handler_t::replace) + "\n");
