@@ -12,6 +12,7 @@
 #include "harness/cli/command.h"
 #include "harness/report/text.h"
 #include "harness/session/plan.h"
+#include "harness/session/protection.h"
 #include "harness/session/session.h"
 
 namespace harness {
@@ -47,6 +48,8 @@ Session::Status keep_up(RunSettings settings, const System& system, bool with_lo
                                     {.nodes = scratch.path(), .title = "A cluster to play with", .playground = true});
   if (!made) return tl::unexpected(made.error());
   Session& session = **made;
+  if (const std::string warning = unprotected_warning(session.testbed().guard()); !warning.empty())
+    complain(0, warning);
   session.recorder().discard_records();
   if (auto started = session.start_nodes(); !started) return started;
   if (with_load) session.phases().clients().start();
