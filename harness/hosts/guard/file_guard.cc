@@ -3,10 +3,12 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/xattr.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <cstdio>
+#include <map>
 #include <sstream>
 #include <tuple>
 
@@ -26,20 +28,36 @@ bool replaces_folder(const std::filesystem::path& upper) {
       [&upper](const char* mark) { return ::lgetxattr(upper.c_str(), mark, nullptr, 0) > 0; });
 }
 
-// Only ever creates entries. It descends through no symbolic link of the machine.
+// What earlier runs of this process have left on the machine, with its status then. A search, or a check, makes many
+// runs. These files belong to the store and not to the machine, so a later run may really change them.
+std::map<std::filesystem::path, struct stat> kept_by_this_process;
+
+// False once anybody else has touched the file.
+bool was_kept_earlier(const std::filesystem::path& path) {
+  const auto kept = kept_by_this_process.find(path);
+  const auto now = kept == kept_by_this_process.end() ? std::nullopt : entry_status(path);
+  if (!now) return false;
+  const struct stat& then = kept->second;
+  return now->st_dev == then.st_dev && now->st_ino == then.st_ino && now->st_size == then.st_size &&
+         now->st_ctim.tv_sec == then.st_ctim.tv_sec && now->st_ctim.tv_nsec == then.st_ctim.tv_nsec;
+}
+
+// It descends through no symbolic link of the machine.
 void copy_missing(const std::filesystem::path& upper, const std::filesystem::path& path, std::string& first_error) {
-  const auto written = entry_status(upper), existing = entry_status(path);
-  if (!written || is_whiteout(*written) || S_ISSOCK(written->st_mode)) return;
-  if (!existing && !copy_entry(upper, path) && errno != EEXIST) {
-    if (first_error.empty()) first_error = errno_text(path.native());
-    return;
-  }
-  const auto folder = entry_status(path);
-  if (!S_ISDIR(written->st_mode) || !folder || !S_ISDIR(folder->st_mode)) return;
-  const bool made_read_only = !existing && (folder->st_mode & S_IWUSR) == 0;
-  if (made_read_only) ::chmod(path.c_str(), folder->st_mode | S_IWUSR);
+  const auto written = entry_status(upper);
+  if (!written) return;
+  if (was_kept_earlier(path) && entries_differ(upper, path)) ::unlink(path.c_str());
+  if (is_whiteout(*written) || S_ISSOCK(written->st_mode)) return;
+  const bool is_missing = !entry_status(path), copied = is_missing && copy_entry(upper, path);
+  if (is_missing && !copied && errno != EEXIST && first_error.empty()) first_error = errno_text(path.native());
+  const auto now = entry_status(path);
+  if (!now) return;
+  if (copied && !S_ISDIR(now->st_mode)) kept_by_this_process[path] = *now;
+  if (!S_ISDIR(written->st_mode) || !S_ISDIR(now->st_mode)) return;
+  const bool made_read_only = copied && (now->st_mode & S_IWUSR) == 0;
+  if (made_read_only) ::chmod(path.c_str(), now->st_mode | S_IWUSR);
   for (const std::string& name : entry_names(upper)) copy_missing(upper / name, path / name, first_error);
-  if (made_read_only) ::chmod(path.c_str(), folder->st_mode);
+  if (made_read_only) ::chmod(path.c_str(), now->st_mode);
 }
 
 }  // namespace
@@ -93,7 +111,7 @@ bool FileGuard::is_new_on_machine(const std::filesystem::path& path) const {
 
 void FileGuard::find_protected(const Overlay& at, std::vector<ProtectedPath>& found) const {
   const auto written = entry_status(at.upper), existing = entry_status(at.path);
-  if (!written || !existing || is_new_on_machine(at.path)) return;
+  if (!written || !existing || is_new_on_machine(at.path) || was_kept_earlier(at.path)) return;
   if (is_whiteout(*written) || replaces_folder(at.upper)) return found.push_back({at.path, true});
   const std::filesystem::path stand_in = in_layers(kStandIns + at.path.native());
   if (entries_differ(at.upper, entry_status(stand_in) ? stand_in : at.path)) found.push_back({at.path, false});

@@ -133,8 +133,7 @@ class Real(Guarded):
         mine = 'echo x >"$data/mine"; touch started; until [ -e wiped ]; do sleep 0.01; done'
         wipe = 'until [ -e started ]; do sleep 0.01; done; rm -rf "$data/../../n2/data/mine" "$(dirname "$data")" || true'
         wipe += '; mkdir -p "$data"; touch wiped'
-        self.store(f'if [ -e wiped ]; then :; elif [ "$NUMBER" = 1 ]; then {wipe}; else {mine}; fi\n[ "$NUMBER" = 1 ] || cat "$data/mine"',
-                   "nodes = 2")
+        self.store(f'if [ -e wiped ]; then :; elif [ "$NUMBER" = 1 ]; then {wipe}; else {mine}; cat "$data/mine"; fi', "nodes = 2")
         self.harness(INVALID, self.flags(1))  # its two nodes share no data
         self.assertIn("x\nstarted as 2", (self.latest / "nodes/n2.log").read_text())
         named = ["/dev/shm/n1", "/dev/shm/n2/data/mine"] if self.simulated else ["/nodes/n1.log"]
@@ -151,10 +150,11 @@ class Real(Guarded):
 
     def test_new_files_are_shared_and_kept(self) -> None:
         self.make("old/file")
-        listen = "import socket; s = socket.socket(socket.AF_UNIX); s.bind('tmp/socket'); s.listen(); s.accept()[0].send(b'hi'); s.accept()"
-        ask = "import socket; s = socket.socket(socket.AF_UNIX); s.connect('tmp/socket'); open('heard', 'wb').write(s.recv(2))"
-        self.store("mkdir -p old/new; echo made >old/new/file; chmod 750 old/new/file; ln -sf file old/new/link; truncate -s 1G sparse",
-                   sidecar=f'rm -f tmp/socket; exec /usr/bin/python3 -IS -c "{listen}"', ready=f'exec /usr/bin/python3 -IS -c "{ask}"')
+        unix = '/usr/bin/python3 -IS -c "import socket; s = socket.socket(socket.AF_UNIX); %s"'
+        listen = unix % "s.bind('tmp/socket'); s.listen(); s.accept()[0].send(b'hi'); s.accept()"
+        ask = unix % "s.connect('tmp/socket'); open('heard', 'wb').write(s.recv(2))"
+        make = "mkdir -p old/new; echo made >old/new/file; chmod 750 old/new/file; ln -sf file old/new/link"
+        self.store(f"{make}; truncate -s 1G sparse", sidecar=f"rm -f tmp/socket; exec {listen}", ready=ask)
         self.harness(VALID, self.flags())
         link, sparse = self.folder / "old/new/link", (self.folder / "sparse").stat()
         self.assertEqual((os.readlink(link), link.read_text(), link.stat().st_mode & 0o777), ("file", "made\n", 0o750))
@@ -207,6 +207,15 @@ class Commands(Guarded):
             self.assertIn(f"remove {self.folder}/removed", self.harness(INVALID, command))
         self.assertIn(f"{self.folder}/removed", (self.latest / "shrunk/results.json").read_text())
         self.assert_unchanged("removed")
+
+    def test_a_search_may_change_only_what_its_own_runs_have_made(self) -> None:
+        self.store("echo start >>starts")
+        search, starts = "fuzz --target store.toml --runs 2 --jobs 1 --seed 1 --nemesis pause", self.folder / "starts"
+        self.assertNotIn("tried to", self.harness(VALID, search))
+        written = starts.read_text()
+        self.assertGreaterEqual(written.count("start"), 2)
+        self.assertIn(f"tried to change {starts}", self.harness(VALID, search))
+        self.assertEqual(starts.read_text(), written)
 
     def test_a_machine_without_the_means_says_so_first(self) -> None:
         self.store("")

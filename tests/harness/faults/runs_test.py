@@ -360,7 +360,8 @@ class TargetFiles(Run):
             self.assertEqual([fault["f"] for fault in self.faults()[:2]], ["pause", "resume"])
 
     def test_the_command_of_a_fault_does_not_outlive_a_killed_harness(self) -> None:
-        target = self.target('nodes = 1\nmay_change = ["."]', more='[fault.wait]\nbegin = ["sh", "-c", "echo begun > {folder}/begun; sleep 600"]')
+        wait = '[fault.wait]\nbegin = ["sh", "-c", "echo begun > {folder}/begun; sleep 600"]'
+        target = self.target('nodes = 1\nmay_change = ["."]', more=wait)
         self.kill_harness(target, "@0s begin wait n1", "begun", "begun", 3)
 
     def test_a_member_is_replaced_and_the_heal_finishes_that(self) -> None:

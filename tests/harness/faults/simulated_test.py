@@ -197,7 +197,6 @@ class Limits(Simulated):
         self.target()
         self.assertIn("two runs sent the same", self.harness(VALID, "target", "check", "--sim", "store.toml"))
         self.store_that("pass", f"os.system('echo >>{self.folder}/starts'); time.sleep(os.stat('{self.folder}/starts').st_size)")
-        self.change("nodes = 1", 'nodes = 1\nmay_change = ["."]')
         self.assertRegex(self.harness(BAD_INPUT, "target", "check", "--sim", "store.toml"), "differs .* s after the start")
 
 
