@@ -153,6 +153,7 @@ def the_files_that_a_target_names_are_copied(lab: Lab) -> None:
     target = TREE / "docs/examples/first-store/store.toml"
     output = lab.call(0, "target", "check", target, *lab.flags())
     assert "host db3 (n3): ready" in output and "works" in output
+    assert output.count("not protected from the nodes: they run on ssh hosts") == 1
     assert "dynamo works" in lab.call(0, "target", "check", "dynamo", *lab.flags())
 
 
