@@ -124,6 +124,6 @@ def run(harness: str, case: Case, folder: Path) -> Run:
         table = json.loads(history.readline())["promises"]
     results = {result["checker"]: result for result in json.loads(done.stdout)["results"]}
     again = subprocess.run([harness, "check", "store/latest"], cwd=folder, capture_output=True, text=True)
-    assert again.returncode == done.returncode, f"{case}: check exits {again.returncode}\n{again.stdout}"
+    assert again.returncode == done.returncode, f"FAILED: verdicts differ for {case}: check exits {again.returncode}"
     promised = {each["checker"] for each in table if each["status"] == "promised"}
     return Run(done.returncode, done.stderr, results, promised)

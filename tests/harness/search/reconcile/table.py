@@ -1,7 +1,9 @@
 """The expected result of `harness fuzz reconcile` for each test program. run.py runs one row of this table, and
 CMake makes a test of each row."""
 
+import shlex
 from dataclasses import dataclass, field
+from pathlib import Path
 
 
 @dataclass
@@ -34,6 +36,7 @@ def careless(mistake: str, kind: str, most_steps: int, *says: str) -> Row:
     return wrong(f"careless.py {mistake}", f"--kind {kind} --shrink-time 10m", most_steps, *says)
 
 
+SAVED = shlex.quote(str(Path(__file__).resolve().with_name("saved-by-0.4.0.json")))
 FEW = "--histories 100"
 SET, SETS = "--kind add-wins-set", "--kind map:add-wins-set"
 MAPS = "map:counter,map:add-wins-set,map:remove-wins-set,map:two-phase-set,map:lww-register,map:disable-wins-flag"
@@ -131,6 +134,8 @@ ROWS = {
     "Law.Convergence": wrong("faulty.py lossy-deltas", "--kind laws --deltas causal", 2, "That breaks convergence"),
     "Law.NothingShown": Row("faulty.py shows-nothing", f"{FEW} --kind laws", 2, ["no update changed"]),
     "Law.NoOperations": Row("faulty.py no-operations", f"{FEW} --kind laws", 2, ["no update changed"]),
+    "Saved.Version1StillFails": Row("published.py sets in-both-is-kept", f"--replay {SAVED}", 1, ["must show"]),
+    "Saved.Version1StillPasses": Row("published.py sets", f"--replay {SAVED}"),
     "Help.PointsToLocal": wrong("faulty.py textbook", "--kind values", 2, "add --local"),
     "Help.Throws": wrong("faulty.py throws", "--kind counter", 2, "ended instead of answering", "RuntimeError"),
     "Help.Hangs": wrong("faulty.py hangs", "--kind counter --timeout 2s", 2, "did not answer within"),
