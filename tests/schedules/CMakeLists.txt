@@ -5,5 +5,5 @@ add_test(NAME Schedules.AreValidWithoutTheirBugs COMMAND ${schedules_test} Short
 if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
   set(name "Schedules.FailWhenTheirBugsArePutBack (long)")
   add_test(NAME ${name} COMMAND ${schedules_test} Long)
-  set_tests_properties(${name} PROPERTIES LABELS long TIMEOUT 3600 PROCESSORS 2 COST 170)
+  set_tests_properties(${name} PROPERTIES LABELS long TIMEOUT 3600 PROCESSORS 2 COST 220)
 endif()
