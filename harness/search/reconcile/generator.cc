@@ -140,6 +140,8 @@ void append_series(std::vector<Step>& steps, const Rules& rules, Step series, in
     const int even = updates / left;
     series.count = left == 1 ? updates : std::max(1, even - even / 4 + below(even / 2 + 1));
     updates -= series.count;
+    // Writes that saw nothing would pile up as siblings, and a series without new names is meant to stay cheap.
+    if (!rules.local && series.vary == 0) steps.push_back({.what = kRead, .replica = author});
     steps.push_back(series);
     if (below(4) > 0) steps.push_back({.what = kMerge, .replica = author, .other = peer});
     if (left > 1 || below(2) == 0)
