@@ -11,6 +11,7 @@ add_library(checkers STATIC
   collections/cart_history.cc
   collections/growing_set.cc
   collections/merges.cc
+  collections/observed_lag.cc
   collections/queue.cc
   collections/removed_members.cc
   collections/set_full.cc

@@ -11,61 +11,6 @@ namespace checkers {
 namespace {
 
 constexpr std::string_view kLastWriteWins = "last-write-wins", kUnion = "union";
-// So many observations refute a lag that would else be assumed.
-constexpr int64_t kEnoughReads = 8;
-
-// Notes the longest time for which a read missed an addition that a later read shows, and for each addition how soon a
-// read through another node showed it.
-void measure_lag(const CartHistory& cart, Nanos& longest, std::vector<Nanos>& arrivals) {
-  struct Followed {
-    const Addition* addition = nullptr;
-    Nanos missed{0};
-    bool arrived = false;
-  };
-  std::unordered_map<std::string_view, int> times_added;
-  for (const Addition& addition : cart.additions()) ++times_added[addition.item];
-  std::vector<Followed> followed;
-  for (const Addition& addition : cart.additions()) {
-    const bool is_told_apart = cart.collection() == Collection::kCart || times_added[addition.item] == 1;
-    if (addition.operation->ok() && is_told_apart) followed.push_back({&addition});
-  }
-  for (const Operation* read : cart.reads()) {
-    const ShownCart shown(*read, cart.collection());
-    for (auto& [addition, missed, arrived] : followed) {
-      const Operation& add = *addition->operation;
-      if (add.invoked > read->returned) break;
-      if (shown.shows(*addition)) {
-        longest = std::max(longest, missed);
-        if (read->node() != add.node() && !std::exchange(arrived, true)) arrivals.push_back(read->end() - add.end());
-      } else if (!read->final() && addition->hidden_from > read->returned) {
-        missed = read->start() - add.end();
-      }
-    }
-  }
-}
-
-// Counts the reads that directly follow an acknowledged addition through the same node, and those that miss it.
-void count_own_reads(const KeyOperations& key, const CartHistory& cart, int64_t& reads, int64_t& misses) {
-  auto addition = cart.additions().begin();
-  const Addition* last = nullptr;
-  int64_t others_over = -1;  // when all other writes so far had returned
-  const Operation* latest = nullptr;
-  for (auto each = key.operations.begin(); each != key.operations.end(); ++each) {
-    const Operation& operation = **each;
-    const Addition* added = addition != cart.additions().end() && addition->operation == *each ? &*addition++ : nullptr;
-    if (operation.failed()) continue;
-    if (operation.f() != "read") {
-      if (latest != nullptr) others_over = std::max(others_over, latest->returned);
-      latest = &operation;
-      last = operation.ok() && others_over < operation.invoked ? added : nullptr;
-    } else if (last != nullptr && operation.ok() && !operation.final() && latest->returned < operation.invoked &&
-               latest->node() == operation.node() &&
-               (each + 1 == key.operations.end() || each[1]->invoked > operation.returned)) {
-      ++reads;
-      misses += !ShownCart(operation, cart.collection()).shows(*last);
-    }
-  }
-}
 
 }  // namespace
 
@@ -164,7 +109,7 @@ std::optional<Cause> Merges::why_later_may_miss(const Operation& later, const Op
   const bool keeps_own_writes =
       cause->kind == Cause::kAssumedLag || (cause->kind == Cause::kFault && effect_of(*cause->fault) == Effect::kDown);
   if (!keeps_own_writes || !lag_.share_a_replica(write, later)) return cause;
-  return observed().own_reads >= kEnoughReads && observed().own_misses == 0 ? std::nullopt : cause;
+  return observed().refutes_own_lag(later.start() - write.end()) ? std::nullopt : cause;
 }
 
 // Clocks let an earlier write win only if they are wrong. But some stores, such as CouchDB, count versions instead, and
@@ -174,32 +119,14 @@ std::optional<Cause> Merges::why_earlier_may_win(const Operation& earlier, const
   if (in_one_clock_tick(earlier, write)) return Cause{Cause::kOverlap};
   if (const std::optional<Cause> forgotten = lag_.forgotten(earlier, write)) return forgotten;
   if (!lag_.behind(earlier, write)) return std::nullopt;
-  const Observed& seen = observed();
   const Nanos undisturbed = std::min(lag_.next_fault_after(earlier.end()), write.start()) - earlier.end();
-  // Versions spread faster than that; or nodes do not even show their own, so that no second version exists.
-  const auto faster = std::ranges::upper_bound(seen.arrivals, undisturbed) - seen.arrivals.begin();
-  const bool is_refuted =
-      undisturbed > seen.usual_lag &&
-      (faster >= kEnoughReads || (seen.own_reads >= kEnoughReads && 4 * seen.own_misses > 3 * seen.own_reads));
+  const bool is_refuted = observed().refutes_lag(earlier.node(), write.node(), undisturbed);
   if (const Event* fault = lag_.fault_during(earlier.start(), is_refuted ? earlier.end() : write.end()))
     return Cause{Cause::kFault, fault};
   return is_refuted || lag_.share_a_replica(earlier, write) ? std::nullopt : std::optional(Cause{Cause::kAssumedLag});
 }
 
-const Merges::Observed& Merges::observed() {
-  constexpr Nanos kUnseen = std::chrono::milliseconds(100);
-  if (observed_) return *observed_;
-  Observed& seen = observed_.emplace(Observed{});
-  Nanos longest{0};
-  for (const KeyOperations& key : input_.operations.by_key()) {
-    const CartHistory cart(key, collection_of(input_.history.test));
-    measure_lag(cart, longest, seen.arrivals);
-    count_own_reads(key, cart, seen.own_reads, seen.own_misses);
-  }
-  seen.usual_lag = 2 * longest + kUnseen;
-  std::ranges::sort(seen.arrivals);
-  return seen;
-}
+const ObservedLag& Merges::observed() { return observed_ ? *observed_ : observed_.emplace(input_); }
 
 // A union brings an item back from any version or replica that the removal has not reached.
 std::optional<Cause> Merges::why_a_copy_was_kept(const Operation& removal) {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "checkers/collections/cart_history.h"
+#include "checkers/collections/observed_lag.h"
 #include "checkers/common/lag.h"
 
 namespace checkers {
@@ -35,13 +36,6 @@ class Merges {
     const Operation* operation = nullptr;
     const Addition* addition = nullptr;  // null for a removal
   };
-  // What the reads of the whole run show about the lag of replicas.
-  struct Observed {
-    Nanos usual_lag{0};           // twice the longest lag and some more, since reads only sample it
-    std::vector<Nanos> arrivals;  // for each addition, how soon another node showed it; sorted
-    int64_t own_reads = 0;        // reads directly after an addition through the same node
-    int64_t own_misses = 0;       // those that miss it
-  };
   std::optional<Cause> find_rival(const Operation& write, const ShownCart& shown);
   std::optional<Cause> as_rival(const Change& change, const Operation& write, const ShownCart& shown);
   std::optional<Cause> why_concurrent(const Change& change, const Operation& write);
@@ -49,7 +43,7 @@ class Merges {
   std::optional<Cause> why_earlier_may_win(const Operation& earlier, const Operation& write);
   std::optional<Cause> why_a_copy_was_kept(const Operation& removal);
   int64_t first_shown(const Addition& addition);  // when the first read that shows it returned, or kNever
-  const Observed& observed();
+  const ObservedLag& observed();
 
   const CheckerInput& input_;
   const Lag& lag_;
@@ -57,7 +51,7 @@ class Merges {
   std::vector<Change> changes_;  // those that may have taken effect, in order of invocation
   std::unordered_map<const Operation*, const Change*> last_rivals_;  // most reads that miss a write have the same one
   std::unordered_map<const Addition*, int64_t> first_shown_;
-  std::optional<Observed> observed_;
+  std::optional<ObservedLag> observed_;
 };
 
 }  // namespace checkers

@@ -183,6 +183,7 @@ const Event* wrong_clock(const CheckerInput& input, const Operation& earlier, co
   const Event* last = nullptr;
   std::map<std::string, const Event*> wrong;  // by node
   Nanos changed{0};                           // when a clock was last set
+  bool drifted = false;                       // a simulated clock keeps what it has gained by drifting
   for (const Event* fault : input.operations.faults()) {
     if (fault->index > later.returned) break;
     const Effect effect = effect_of(*fault);
@@ -198,11 +199,12 @@ const Event* wrong_clock(const CheckerInput& input, const Operation& earlier, co
       return std::abs(static_cast<double>(fault->value[field].integer()));
     };
     error += Time(size("milliseconds")) + Time(later.end() - fault->time) * size("millionths") / 1e6;
+    drifted = drifted || size("millionths") > 0;
     last = fault;
   }
   // Older histories do not say how wrong a clock was.
   if (!input.history.test.guarantees || last == nullptr) return last;
-  if (wrong.empty() && changed + error < earlier.start()) return nullptr;
+  if (wrong.empty() && !drifted && changed + error < earlier.start()) return nullptr;
   const bool steady = std::ranges::none_of(wrong, [](const auto& each) { return each.second->f == "strobe-clock"; });
   if (steady && changed < earlier.start() && earlier.attempts() == 1 && is_one_node(input)) return nullptr;
   return error > Time(0) && later.start() - earlier.end() <= error + Time(1) ? last : nullptr;

@@ -100,7 +100,10 @@ TEST(LastWriteWins, AnEarlierWriteWinsOnlyByAWrongClockOrAcrossAFault) {
   const auto outcome = [](const std::string& fault, const std::string& effect, bool before) {
     Scenario s = store_of("cart", 3, {.merge = "last-write-wins"});
     for (const std::string key : {"1", "2", "3", "4", "5", "6", "7", "8"})  // these show that replicas are fast
-      s.add(0, key, "x", 1, "x").invoke(1, "read", key, {}, through("n3")).ok(1, cart_of({"x"}));
+      s.invoke(0, "add", key, addition("x", 1, "x"), through("n1"))
+          .ok(0)
+          .invoke(1, "read", key, {}, through("n2"))
+          .ok(1, cart_of({"x"}));
     if (before) inject(s, fault, effect, {"n1"});
     put_in(s, "a").wait(seconds(1));
     put_in(s, "b", "n2");
@@ -132,7 +135,9 @@ TEST(LastWriteWins, ANodeWhoseReadsShowItsOwnWritesIsNotBehindThem) {
   for (const bool fresh : {true, false}) {
     Scenario s = store_of("cart", 3, {.merge = "last-write-wins"});
     for (const std::string item : {"a", "b", "c", "d", "e", "f", "g", "h"})
-      put_in(s, item).invoke(0, "read", "k", {}, through("n1")).ok(0, fresh ? cart_of({item}) : cart_of({}));
+      put_in(s.wait(milliseconds(200)), item)
+          .invoke(0, "read", "k", {}, through("n1"))
+          .ok(0, fresh ? cart_of({item}) : cart_of({}));  // the final read shows h late
     EXPECT_WITNESS(ending_with(s, {"h"}), fresh ? "lost addition" : "(assumed)");
     EXPECT_EQ(ending_with(s, {"a"}), "lost addition");
   }
@@ -149,6 +154,14 @@ TEST(LastWriteWins, AClockThatStaysWrongOrIsLongRightAgainSwapsNoWrites) {
   EXPECT_EQ(outcome(3, true, seconds(9)), "lost addition");
   EXPECT_WITNESS(outcome(3, true, seconds(1)), "skew-clock");
   EXPECT_WITNESS(outcome(3, false, seconds(9)), "skew-clock");
+}
+
+TEST(LastWriteWins, AClockThatHasDriftedMayStayWrong) {
+  Scenario s = store_of("cart", 3, {.order = kFresh, .merge = "last-write-wins"});
+  s.fault("drift-clock", Map{{"nodes", texts({"n1"})}, {"millionths", 200'000}});
+  s.history.events.back().fields.set("effect", "clock-off");
+  inject(s.wait(seconds(5)), "true-clock", "clock-true", {"n1"});
+  EXPECT_WITNESS(ending_with(put_in(put_in(s.wait(seconds(9)), "a"), "b", "n2"), {"a"}), "drift-clock");
 }
 
 TEST(LastWriteWins, DoesNotExemptAStaleReadOfAStoreThatPromisesFreshOnes) {
