@@ -36,9 +36,9 @@ bool ObservedLag::refutes_lag(const std::string& from, const std::string& to, Na
   return arrivals != arrivals_.end() && has_enough_within(arrivals->second, lag);
 }
 
-// A node that misses its own additions, although none ever shows up late, is not behind: it drops them.
+// A node that misses its own additions is not behind if only the first of each key ever shows up: it drops the others.
 bool ObservedLag::refutes_own_lag(Nanos lag) const {
-  if (own_misses_ > 0) return own_misses_ >= kEnoughReads && longest_ == Nanos(0) && !may_be_unseen(lag);
+  if (own_misses_ > 0) return own_misses_ >= kEnoughReads && !shows_later_additions_ && !may_be_unseen(lag);
   return lag > std::chrono::milliseconds(100) && has_enough_within(own_arrivals_, lag);
 }
 
@@ -63,6 +63,7 @@ void ObservedLag::follow_additions(const CartHistory& cart) {
       if (add.invoked > read->returned) break;
       if (shown.shows(*addition)) {
         longest_ = std::max(longest_, missed);
+        shows_later_additions_ = shows_later_additions_ || addition != &cart.additions().front();
         if (arrived.insert(node).second) arrivals_[{add.node(), node}].push_back(read->end() - add.end());
       } else if (!read->final() && addition->hidden_from > read->returned) {
         missed = read->start() - add.end();

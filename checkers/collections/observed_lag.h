@@ -33,6 +33,7 @@ class ObservedLag {
   // missed it.
   std::vector<Nanos> own_arrivals_;
   int64_t own_misses_ = 0;
+  bool shows_later_additions_ = false;  // than the first of a key
 };
 
 }  // namespace checkers

@@ -86,7 +86,7 @@ std::vector<Lag::Disturbance> Lag::disturbances_in(const std::vector<const Event
         disturbance.undone = record->time;
         return true;
       });
-    } else if (can_keep_replicas_apart(effect_of(*record))) {
+    } else if (record->f != "end" && can_keep_replicas_apart(effect_of(*record))) {
       const List& nodes = record->value["nodes"].list();
       for (const Value& node : nodes.empty() ? List{Value()} : nodes) {
         open.emplace_back(all.size(), node);

@@ -137,7 +137,7 @@ TEST(LastWriteWins, ANodeWhoseReadsShowItsOwnWritesIsNotBehindThem) {
     for (const std::string item : {"a", "b", "c", "d", "e", "f", "g", "h"})
       put_in(s.wait(milliseconds(200)), item)
           .invoke(0, "read", "k", {}, through("n1"))
-          .ok(0, fresh ? cart_of({item}) : cart_of({}));  // the final read shows h late
+          .ok(0, fresh ? cart_of({item}) : cart_of({}));
     EXPECT_WITNESS(ending_with(s, {"h"}), fresh ? "lost addition" : "(assumed)");
     EXPECT_EQ(ending_with(s, {"a"}), "lost addition");
   }
@@ -194,9 +194,10 @@ TEST(Union, BringsAnItemBackOnlyFromACopyThatTheRemovalHadNotReached) {
 }
 
 TEST(Union, AFaultThatIsLongOverBringsNothingBack) {
-  for (const auto& [fault, effect, end, undone] : {std::tuple("start-partition", "cut", "stop-partition", "whole"),
-                                                   std::tuple("slow-links", "slow", "fast-links", "fast"),
-                                                   std::tuple("skew-clock", "clock-off", "true-clock", "clock-true")}) {
+  for (const auto& [fault, effect, end, undone] :
+       {std::tuple("start-partition", "cut", "stop-partition", "whole"),
+        std::tuple("slow-links", "slow", "fast-links", "fast"), std::tuple("begin", "", "end", ""),
+        std::tuple("skew-clock", "clock-off", "true-clock", "clock-true")}) {
     Scenario s = store_of("cart", 3, {.order = kFresh, .merge = "union"});
     inject(s, fault, effect, {"n2"});
     inject(s, end, undone, {"n2"});
