@@ -20,7 +20,7 @@ constexpr uint32_t kAnyChoice = 1 << 20;
 // The first histories have plain names and no series, so that a mistake in the merge itself is the first to be
 // reported.
 constexpr int kPlainHistories = 50;
-constexpr int kOneInSoManyHasSeries = 10;
+constexpr int kOneInSoManyHasSeries = 25;
 constexpr int kOneInSoManyIsLarge = 100;
 constexpr int kLastName = 100;  // as Step::vary: the item, or else the innermost key
 

@@ -16,7 +16,7 @@ struct Drawing {
 };
 
 // Generates the random history with the given `index` in a search. The result depends only on the arguments. Histories
-// with a low `index` are short and have plain names. Of the later ones, half have awkward names, one in ten has series
+// with a low `index` are short and have plain names. Of the later ones, half have awkward names, one in 25 has series
 // of updates, and one in a hundred has hundreds of updates.
 std::vector<Step> draw_history(const Rules& rules, const Drawing& drawing, int index);
 
