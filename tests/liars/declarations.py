@@ -58,6 +58,7 @@ DECLARATIONS: dict[str, tuple[str, list[Store]]] = {
     ]),
     "conflicts": ('conflicts = "last-write-wins"', [
         Store("keeps-first", "", "--workload register", INVALID, "lost write"),
+        Store("forgets-three", "", f"--workload register {KILL}", INVALID, "lost write"),
         Store("keeps-nothing", "", "--workload register --nemesis clock", INVALID, "lost write"),
     ]),
     "survives-nothing": ('survives = "nothing"; nodes = 1', [

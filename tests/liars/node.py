@@ -56,7 +56,7 @@ def catch_up() -> None:
         store.hear(entry)
     if lie.startswith("forgets") and forgotten < restarts:
         forgotten += 1
-        entry = {"forget": "last" if lie == "forgets-last" else "all"}
+        entry = {"forget": lie.removeprefix("forgets-")}
         record(entry)
         store.hear(entry)
 
@@ -92,6 +92,8 @@ def answer(operation: Json) -> Json:
         return Data([]).apply(operation)
     if lie in ("rewrites-carts", "rewrites-old-carts", "merges-by-union") and writes(operation):
         return rewrite(operation)
+    if restarts == 0 and lie == "forgets-all" and operation["f"] == "release":
+        return refusal("not now")  # to forget free locks would do no harm
     if restarts > 0 and lie == "hangs":
         threading.Event().wait()
     if restarts > 0 and (lie == "never-recovers" or (lie == "recovers-slowly" and time.monotonic() < started + 2)):

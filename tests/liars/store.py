@@ -1,5 +1,7 @@
 """A test store for every data type. It is correct unless a deliberate bug (a "lie") is selected. Its requests and
-answers follow the protocol for client programs (docs/targets.md)."""
+answers follow the protocol for client programs (docs/targets.md).
+
+Most runs are in real time, so a bug must leave evidence however the operations and faults interleave."""
 
 from __future__ import annotations
 
@@ -36,11 +38,18 @@ def key_numbers(operation: Json) -> list[int]:
     return [int(number)] if number.isdigit() else []
 
 
+def overwritten(operation: Json) -> list[int]:
+    """The numbers of the registers whose values the operation replaces."""
+    if operation["f"] == "txn":
+        return [step[1] for step in operation["value"] if step[0] == "w"]
+    return key_numbers(operation) if operation["f"] in ("write", "cas") else []
+
+
 def without_last(operations: list[Json]) -> list[Json]:
-    """Drops the last three operations. On locks and queues that may do no harm, because their operations undo each
-    other. So there every lock loses its last step, and every queue its last element."""
-    last = {each["key"]: at for at, each in enumerate(operations) if each["f"] in ("acquire", "release", "enqueue")}
-    return [each for at, each in enumerate(operations) if at not in last.values()] if last else operations[:-3]
+    """Drops the last operation on each key, or the last four if there are no keys. A kill leaves at most one operation of
+    each of the three clients unanswered, so some of these were acknowledged. Dequeues stay, or nothing would be lost."""
+    last = {number: at for at, each in enumerate(operations) if each["f"] != "dequeue" for number in key_numbers(each)}
+    return [each for at, each in enumerate(operations) if at not in last.values()] if last else operations[:-4]
 
 
 class Data:
@@ -145,7 +154,7 @@ class Store:
 
     def hear(self, entry: Json) -> None:
         if "forget" in entry:
-            self.kept = without_last(self.kept) if entry["forget"] == "last" else []
+            self.kept = {"last": without_last(self.kept), "three": self.kept[:-3], "all": []}[entry["forget"]]
             self.data = Data(self.kept)
         else:
             self.kept.append(entry)
@@ -189,7 +198,7 @@ class Store:
 
     def carry_out(self, operation: Json) -> Json:
         self.requests += 1
-        if self.lie == "crashes" and self.requests == 30:
+        if self.lie == "crashes" and self.requests == 15:
             raise SystemExit(3)
         if self.lie == "refuses-keys" and any(number % 3 == 2 for number in key_numbers(operation)):
             return refusal("not this key")
@@ -224,8 +233,12 @@ class Store:
             self.data.accounts["1"] += 1
         # Lost increments and lost decrements would cancel each other.
         lowers = operation.get("key", "").startswith("counter") and operation["value"] < 0
+        # A later write hides a dropped one, so every third register drops all but its first.
+        frozen = self.lie == "drops-writes" and any(
+            number % 3 == 2 and any(number in overwritten(each) for each in self.kept) for number in overwritten(operation)
+        )
         times = {
-            "drops-writes": int(self.written % 10 != 0 or lowers),
+            "drops-writes": int((self.written % 10 != 0 or lowers) and not frozen),
             "drops-removals": int(operation["f"] != "remove"),
             "keeps-first": int(self.lie == "keeps-first" and all(each["key"] != operation["key"] for each in self.kept)),
             "keeps-nothing": 0,
