@@ -154,7 +154,8 @@ class Store:
 
     def hear(self, entry: Json) -> None:
         if "forget" in entry:
-            self.kept = {"last": without_last(self.kept), "three": self.kept[:-3], "all": []}[entry["forget"]]
+            left: dict[str, list[Json]] = {"last": without_last(self.kept), "three": self.kept[:-3], "all": []}
+            self.kept = left[entry["forget"]]
             self.data = Data(self.kept)
         else:
             self.kept.append(entry)
