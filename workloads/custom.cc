@@ -79,7 +79,7 @@ WorkloadInfo custom() {
           .what = "operations that a program of the target file draws, judged by its model",
           .data = Operation::Kind::kCustom,
           .make = [](const Load& load) -> std::unique_ptr<Workload> { return std::make_unique<Custom>(load); },
-          .mode = "lin"};
+          .order = checkers::Guarantees::Order::kLinearizable};
 }
 
 }  // namespace workloads

@@ -72,7 +72,7 @@ WorkloadInfo lin_kv() {
             if (!load.cas) return registers;
             return std::make_unique<CasRegisters>(std::move(registers));
           },
-          .mode = "lin"};
+          .order = checkers::Guarantees::Order::kLinearizable};
 }
 
 }  // namespace workloads

@@ -107,7 +107,7 @@ WorkloadInfo lock() {
           .what = "locks that have one holder at a time",
           .data = Operation::Kind::kLock,
           .make = [](const Load& load) -> std::unique_ptr<Workload> { return std::make_unique<Lock>(load); },
-          .mode = "lin",
+          .order = checkers::Guarantees::Order::kLinearizable,
           .keys_per_client = 0.5,
           // Use at least five locks, so that some lock is nearly always held. A store can lose a lock in a fault only
           // if the lock is held at that time.

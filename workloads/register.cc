@@ -128,7 +128,7 @@ WorkloadInfo quorum_kv() {
   info.name = "quorum-kv";
   info.what =
       "registers whose reads show every write acknowledged before them: the workload register with majority quorums";
-  info.mode = "strict";
+  info.order = checkers::Guarantees::Order::kReadAfterWrite;
   info.make = [](const Load& load) -> std::unique_ptr<Workload> { return std::make_unique<Register>(load, false); };
   return info;
 }

@@ -51,10 +51,7 @@ std::optional<Operation::Kind> kind_of(std::string_view workload) {
   return info == nullptr ? std::nullopt : std::optional(info->data);
 }
 
-std::string data_of(std::string_view workload) {
-  const auto data = kind_of(workload);
-  return std::string(data ? name_of(*data) : workload);
-}
+Operation::Kind data_of(std::string_view workload) { return kind_of(workload).value_or(Operation::Kind::kCustom); }
 
 std::unique_ptr<Workload> make_workload(std::string_view name, const Load& load) {
   const WorkloadInfo* info = find_workload(name);

@@ -192,9 +192,9 @@ struct WorkloadInfo {
   // The data type of the workload's keys. The type determines the operations, the guarantees and the checkers.
   Operation::Kind data = Operation::Kind::kRegister;
   std::unique_ptr<Workload> (*make)(const Load&) = nullptr;
-  // The consistency mode that the workload needs, which overrides the command-line flags: "lin" (as with --lin), or
-  // "strict" (with majority quorums). Empty if any mode will do.
-  std::string_view mode = "";
+  // The order of operations that the workload needs, which overrides the mode that the user chose. Its quorums are then
+  // majorities. Empty if any order will do.
+  std::optional<checkers::Guarantees::Order> order = {};
   // True if clients resend increments, so that the store must recognize the increments that it has already counted.
   bool retried = false;
   // The default number of keys in use per client. With many keys, operations seldom conflict; with few keys, they
@@ -207,8 +207,8 @@ const WorkloadInfo* find_workload(std::string_view name);  // null if there is n
 std::string_view name_of(Operation::Kind data);            // the name of a data type: cart, counter, register …
 // The data type of a workload's keys; nullopt if there is no such workload.
 std::optional<Operation::Kind> kind_of(std::string_view workload);
-// Returns the name of the workload's data type, or `workload` itself if there is no such workload.
-std::string data_of(std::string_view workload);
+// The same, but a name that is no workload counts as kCustom, about which nothing is assumed.
+Operation::Kind data_of(std::string_view workload);
 
 // Returns null unless `name` is one of all_workloads().
 std::unique_ptr<Workload> make_workload(std::string_view name, const Load& load);

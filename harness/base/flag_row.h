@@ -10,6 +10,7 @@
 
 #include <charconv>
 #include <chrono>
+#include <cmath>
 #include <functional>
 #include <limits>
 #include <optional>
@@ -19,8 +20,8 @@
 #include <type_traits>
 #include <vector>
 
-#include <cmath>
 #include "harness/base/duration.h"
+#include "harness/base/named_enum.h"
 
 namespace harness {
 
@@ -96,6 +97,16 @@ FlagRow<Settings> duration(FlagRow<Settings> row, std::chrono::milliseconds Sett
     return {};
   };
   row.write = [member](const Settings& settings) { return Written(to_flag(settings.*member)); };
+  return row;
+}
+
+// Binds a flag to an enum member. Errors call the value `what`.
+template <typename Settings, NamedEnum Enum>
+FlagRow<Settings> one_of(FlagRow<Settings> row, Enum Settings::*member, std::string_view what) {
+  row.read = [member, what](Settings& settings, const std::string& typed) -> Read {
+    return parse_enum<Enum>(what, typed).map([&](Enum value) { settings.*member = value; });
+  };
+  row.write = [member](const Settings& settings) { return Written(to_string(settings.*member)); };
   return row;
 }
 

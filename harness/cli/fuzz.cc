@@ -122,7 +122,11 @@ tl::expected<CampaignSettings, std::string> campaign_of(const FuzzFlags& flags, 
   if (!flags.nemesis.empty() && flags.nemesis != "all") frame.nemeses = comma_list(flags.nemesis);
   frame.bug = flags.bug;
   frame.plugin_file = flags.plugin_file;
-  frame.mode = flags.mode;
+  if (!flags.mode.empty()) {
+    const auto mode = parse_enum<Mode>("mode", flags.mode);
+    if (!mode) return tl::unexpected(mode.error());
+    frame.mode = *mode;
+  }
   settings.runs = flags.runs.value_or(0);
   if (!flags.runs) settings.time = kDefaultSearchTime;
   const auto take = [](const char* flag, const std::string& text, auto& into) -> Checked {
@@ -156,8 +160,8 @@ tl::expected<CampaignSettings, std::string> campaign_of(const FuzzFlags& flags, 
     return tl::unexpected(
         std::string("--bin needs --workload NAME: the workload that the program serves, for example broadcast"));
   }
-  if (!system.dumps_everything() && !frame.mode.empty()) {
-    return tl::unexpected(fmt::format("--mode {} has no effect on a program of your own", frame.mode));
+  if (!system.dumps_everything() && frame.mode) {
+    return tl::unexpected(fmt::format("--mode {} has no effect on a program of your own", flags.mode));
   }
   frame.flags = flags.of_runs;
   if (system.can(Capability::kBlackBox)) frame.flags["target"] = flags.target;
@@ -165,19 +169,16 @@ tl::expected<CampaignSettings, std::string> campaign_of(const FuzzFlags& flags, 
   if (!frame.workload.empty()) tried.workload = frame.workload;
   if (!frame.nemeses.empty()) tried.nemeses = frame.nemeses;
   provide_storage(tried);
-  if (!frame.mode.empty()) tried.cluster.mode = frame.mode;
-  if (frame.mode == "lin") tried.workload = frame.workload.empty() ? "register" : frame.workload;
-  dynamo_of(tried.cluster).bug = frame.bug;
-  dynamo_of(tried.cluster).plugin_file = frame.plugin_file;
+  if (frame.mode) tried.cluster.set_mode(*frame.mode);
+  if (frame.mode == Mode::kLin) tried.workload = frame.workload.empty() ? "register" : frame.workload;
+  tried.cluster.dynamo.bug = frame.bug;
+  tried.cluster.dynamo.plugin_file = frame.plugin_file;
   if (frame.time_limit) tried.time_limit = *frame.time_limit;
   if (auto read = read_flags(frame.flags, tried); !read) return tl::unexpected(read.error());
   if (!frame.program.empty()) count_replicas(tried);
   tried.cluster.spares = spares_needed(tried);
   if (auto valid = validate(tried, system); !valid) return tl::unexpected(valid.error());
-  if (!frame.mode.empty() && frame.mode != "sloppy" && frame.mode != "strict" && frame.mode != "lin") {
-    return tl::unexpected(fmt::format("--mode \"{}\": there are sloppy, strict, lin", frame.mode));
-  }
-  if (frame.mode == "lin") frame.workload = "register";
+  if (frame.mode == Mode::kLin) frame.workload = "register";
   tried.nemesis_interval = kShortestInterval;
   auto schedule = nemesis::draw_schedule(nemesis_settings(tried));
   if (!schedule) return tl::unexpected(schedule.error());

@@ -34,7 +34,7 @@ struct MatrixFlags {
   bool simulated() const { return target == "dynamo"; }
 };
 
-struct Mode {
+struct Variant {
   std::string workload;
   std::string name;
   std::vector<std::string> flags;  // the flags of `harness run` other than the workload
@@ -43,8 +43,8 @@ struct Mode {
 };
 
 // The modes of each workload, from the weakest to the strongest.
-const std::vector<Mode>& modes() {
-  static const std::vector<Mode> all = {
+const std::vector<Variant>& modes() {
+  static const std::vector<Variant> all = {
       {"cart", "last-write-wins", {"--merge", "last-write-wins"}},
       {"cart", "union", {"--merge", "union"}},
       {"cart", "observed-remove", {}},
@@ -64,21 +64,21 @@ const std::vector<Mode>& modes() {
 }
 
 // The modes of another store: its own settings, and others for each flag that its target file passes on.
-std::vector<Mode> modes_of(const System& system) {
+std::vector<Variant> modes_of(const System& system) {
   const auto has = [](const std::vector<std::string>& all, std::string_view one) {
     return std::ranges::count(all, one) > 0;
   };
   const std::vector<std::string>& passed = system.traits().passed_flags;
-  std::vector<Mode> all;
+  std::vector<Variant> all;
   for (const std::string workload : {"cart", "counter", "register", "set", "g-set"}) {
     if (!has(system.traits().data, workload)) continue;
     const ClusterSettings& own = system.settings_for(workload);
     for (const std::string merge : {"last-write-wins", "union", "observed-remove"}) {
-      if (workload == "cart" && has(passed, "merge") && merge != own.merge)
+      if (workload == "cart" && has(passed, "merge") && merge != to_string(own.merge))
         all.push_back({workload, merge, {"--merge", merge}});
     }
     for (const int quorum : std::set{1, majority(own.replicas)}) {
-      if (!has(passed, "read-quorum") || !has(passed, "write-quorum") || own.mode == "lin") break;
+      if (!has(passed, "read-quorum") || !has(passed, "write-quorum") || own.linearizable()) break;
       const std::string size = std::to_string(quorum);
       if (quorum != own.read_quorum || quorum != own.write_quorum)
         all.push_back({workload, "R=W=" + size, {"--read-quorum", size, "--write-quorum", size}});
@@ -88,7 +88,7 @@ std::vector<Mode> modes_of(const System& system) {
   return all;
 }
 
-std::vector<std::string> flags_of(const Mode& mode, const std::string& nemesis, const MatrixFlags& flags) {
+std::vector<std::string> flags_of(const Variant& mode, const std::string& nemesis, const MatrixFlags& flags) {
   std::vector<std::string> all = {"--workload", mode.workload};
   all.insert(all.end(), mode.flags.begin(), mode.flags.end());
   all.insert(all.end(), {"--nemesis", nemesis});
@@ -134,7 +134,7 @@ tl::expected<Cell, std::string> cell_of(const std::vector<std::string>& argument
     if (!played) return tl::unexpected(played.error().message);
     cell.judged += played->judgement.verdict != checkers::Verdict::kUnknown;
     cell.counts += count_anomalies(*played, *settings);
-    if (cell.broken.empty() && dynamo_of(settings->cluster).bug.empty() && !played->failures.empty())
+    if (cell.broken.empty() && settings->cluster.dynamo.bug.empty() && !played->failures.empty())
       cell.broken = fmt::format("{} (--seed {})", to_text(played->failures.front()), seed);
   }
   return cell;
@@ -156,7 +156,7 @@ std::string heading(const std::string& first) {
   return line;
 }
 
-std::string row(const Terminal& terminal, const Mode& mode, const Cell& cell) {
+std::string row(const Terminal& terminal, const Variant& mode, const Cell& cell) {
   std::string line = "  " + pad(mode.title(), kModeColumns);
   if (!cell.refused.empty()) return line + terminal.paint(Colour::kDim, "  " + cell.refused);
   for (const AnomalyInfo& info : all_anomalies()) {
@@ -169,7 +169,7 @@ std::string row(const Terminal& terminal, const Mode& mode, const Cell& cell) {
   return line;
 }
 
-checkers::Value to_value(const Mode& mode, const std::string& nemesis, const std::vector<std::string>& arguments,
+checkers::Value to_value(const Variant& mode, const std::string& nemesis, const std::vector<std::string>& arguments,
                          const Cell& cell) {
   checkers::Value value;
   value.set("mode", mode.title());
@@ -192,15 +192,15 @@ checkers::Value to_value(const Mode& mode, const std::string& nemesis, const std
 int matrix_command(const MatrixFlags& flags) {
   auto system = make_system(flags.target, node_program());
   if (!system) return complain(kBadArguments, system.error());
-  std::vector<Mode> rows = flags.simulated() ? modes() : modes_of(**system);
+  std::vector<Variant> rows = flags.simulated() ? modes() : modes_of(**system);
   if (rows.empty() || (*system)->can(Capability::kStandardStreams))
     return complain(
         kBadArguments,
         fmt::format("--target {}: matrix needs a target file with carts, counters, registers or sets", flags.target));
   std::set<std::string> workloads;
-  for (const Mode& mode : rows) workloads.insert(mode.workload);
+  for (const Variant& mode : rows) workloads.insert(mode.workload);
   std::erase_if(rows,
-                [&flags](const Mode& mode) { return flags.workload != "all" && mode.workload != flags.workload; });
+                [&flags](const Variant& mode) { return flags.workload != "all" && mode.workload != flags.workload; });
   if (rows.empty())
     return complain(kBadArguments,
                     fmt::format("--workload \"{}\": there are {}, all", flags.workload, fmt::join(workloads, ", ")));
@@ -222,7 +222,7 @@ int matrix_command(const MatrixFlags& flags) {
   for (const std::string& nemesis : nemeses) {
     terminal.print_line("");
     terminal.print_line(terminal.paint(Colour::kDim, heading(nemesis)));
-    for (const Mode& mode : rows) {
+    for (const Variant& mode : rows) {
       const std::vector<std::string> arguments = flags_of(mode, nemesis, flags);
       if (terminal.interactive()) terminal.show_status("  " + mode.title() + " …");
       auto cell = cell_of(arguments, flags, **system);

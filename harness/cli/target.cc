@@ -175,12 +175,7 @@ class TargetCheck {
           recorder(test_info(run, check.system_), loop),
           operations(*workload, static_cast<size_t>(run.nodes)),
           clients(loop, check.session_.environment().connector, check.system_, check.hosts_.hosts(), *workload,
-                  operations, recorder,
-                  {.concurrency = 1,
-                   .request_timeout = run.cluster.request_timeout,
-                   .read_quorum = run.cluster.read_quorum,
-                   .write_quorum = run.cluster.write_quorum,
-                   .mode = run.cluster.mode}) {}
+                  operations, recorder, {.concurrency = 1, .cluster = run.cluster}) {}
 
     // Runs the trial operations. Fails if some kind of operation never succeeds on any node.
     Tried operate() {
@@ -294,7 +289,7 @@ tl::expected<std::vector<RunSettings>, std::string> all_settings(const System& s
     // A workload variant such as lin-kv uses its own range of keys, because the trial run of the workload that it is
     // based on has already written the default keys.
     constexpr int kKeysOfATrial = 10'000;
-    if (name != data_of(*settings)) settings->shape.keys_before = kKeysOfATrial;
+    if (name != name_of(data_of(*settings))) settings->shape.keys_before = kKeysOfATrial;
     all.push_back(std::move(*settings));
   }
   return all;

@@ -33,7 +33,7 @@ Simulated make_simulated(const RunSettings& settings, const System& system, cons
   if (settings.sim) setup.budget = programs ? sim::BudgetSetup::of_programs() : sim::BudgetSetup{};
   // Internal invariants are audited only for the unmodified built-in store. External programs and students' plug-ins
   // are judged only by what clients see.
-  setup.audited = !programs && dynamo_of(settings.cluster).plugin_file.empty();
+  setup.audited = !programs && settings.cluster.dynamo.plugin_file.empty();
   if (programs) {
     const ProgramSettings& rules = settings.programs;
     made.cluster = std::make_unique<maelstrom::Cluster>(
@@ -42,7 +42,7 @@ Simulated make_simulated(const RunSettings& settings, const System& system, cons
                                   .logs = logs,
                                   .virtual_time = settings.sim,
                                   .dialect = maelstrom::Dialect(settings.workload, rules.as_maelstrom),
-                                  .memory_mb = settings.memory_mb,
+                                  .memory_mb = settings.cluster.memory_mb,
                                   .topology = rules.topology.empty() ? "total" : rules.topology,
                                   .delay = setup.network.delay,
                                   .strict = rules.as_maelstrom});

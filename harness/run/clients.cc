@@ -77,14 +77,15 @@ Clients::Clients(Loop& loop, Connector& connector, const System& system, const s
       operations_(operations),
       recorder_(recorder),
       options_(std::move(options)),
-      mode_(options_.mode),
+      mode_(to_string(options_.cluster.mode())),
       greeting_(system.traits().greeting),
       takes_contexts_(system.can(Capability::kContexts) && !system.can(Capability::kBlackBox)),
       routing_(options_.client_driven ? system.traits().routing : nullptr),
       last_served_(hosts.size()) {
   for (const Host& host : hosts) names_.emplace_back(host.name);
   if (routing_ != nullptr) {
-    routes_ = std::make_unique<Routes>(loop, connector, *routing_, hosts, options_.request_timeout + kReplyGrace);
+    routes_ =
+        std::make_unique<Routes>(loop, connector, *routing_, hosts, options_.cluster.request_timeout + kReplyGrace);
   }
   for (int i = 0; i < options_.concurrency; ++i) {
     workers_.push_back(std::make_unique<Worker>(*this, i));
@@ -180,8 +181,8 @@ Map Clients::operation_fields(const workloads::Operation& operation, size_t node
     fields.emplace_back("session", operation.session);
     fields.emplace_back("seq", operation.seq);
   }
-  fields.emplace_back("r", options_.read_quorum);
-  fields.emplace_back("w", options_.write_quorum);
+  fields.emplace_back("r", options_.cluster.read_quorum);
+  fields.emplace_back("w", options_.cluster.write_quorum);
   fields.emplace_back("mode", mode_);
   if (operation.final) fields.emplace_back("final", true);
   if (operation.blind) fields.emplace_back("blind", true);
@@ -213,7 +214,7 @@ void Clients::begin(Worker& worker, workloads::Operation operation, size_t node,
   open.script = system_.script(operation);
   open.operation = std::move(operation);
   open.began = loop_.now();
-  open.deadline = open.began + kTimeoutsPerOperation * (options_.request_timeout + kReplyGrace);
+  open.deadline = open.began + kTimeoutsPerOperation * (options_.cluster.request_timeout + kReplyGrace);
   open.asked = {node};
   open.epoch = epoch;
   ++open_;
@@ -230,7 +231,7 @@ void Clients::send(Worker& worker) {
     connection = connector_.connect(hosts_[open.node()], greeting_, static_cast<uint64_t>(worker.index) + 1);
   }
   auto left = std::chrono::ceil<std::chrono::milliseconds>(open.deadline - loop_.now());
-  auto timeout = std::clamp(left, std::chrono::milliseconds(1), options_.request_timeout + kReplyGrace);
+  auto timeout = std::clamp(left, std::chrono::milliseconds(1), options_.cluster.request_timeout + kReplyGrace);
   Request request = open.script->request();
   if (open.epoch) request = routing_->with_table(std::move(request), *open.epoch);
   const auto done = [this, &worker](const Connection::Outcome& outcome) {
@@ -363,7 +364,7 @@ void Clients::finish(Worker& worker, const Completion& completion) {
   if (open.operation.final) {
     // Count the read as timed out if it took at least half of the request timeout. The threshold is this low because an
     // external client program gives up a little before the full timeout.
-    return after_final_read(worker, completion, 2 * (loop_.now() - open.began) >= options_.request_timeout);
+    return after_final_read(worker, completion, 2 * (loop_.now() - open.began) >= options_.cluster.request_timeout);
   }
   if (worker.behind) {
     const workloads::Operation behind = *std::exchange(worker.behind, std::nullopt);

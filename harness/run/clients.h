@@ -30,11 +30,7 @@ class Clients {
  public:
   struct Options {
     int concurrency = 10;
-    std::chrono::milliseconds request_timeout{1000};
-    // The quorum sizes and the consistency mode, which are recorded with each operation.
-    int read_quorum = 2;
-    int write_quorum = 2;
-    std::string mode = "sloppy";
+    ClusterSettings cluster = {};    // its quorums and its mode are recorded with each operation
     const Roster* roster = nullptr;  // the nodes that clients may ask; null: all nodes
     bool client_driven = false;      // send each operation directly to a replica of its key (Routing)
     // Called for every acknowledged write. `nodes` are the nodes that acknowledged it, according to the reply. `event`

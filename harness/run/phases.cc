@@ -49,7 +49,7 @@ bool majority_remembers(const ClusterSettings& cluster, const std::vector<nemesi
   std::set<std::string> wiped;
   size_t unnamed = 0;
   for (const nemesis::FaultEvent& fault : faults) {
-    if (!nemesis::wipes(fault.action) && !(nemesis::kills(fault.action) && cluster.storage == "memory")) continue;
+    if (!nemesis::wipes(fault.action) && !(nemesis::kills(fault.action) && !cluster.survives_kill())) continue;
     if (fault.trigger) {  // `sender` may be another node each time
       unnamed += fault.nodes.size();
     } else {
@@ -73,7 +73,7 @@ std::unique_ptr<workloads::Workload> Phases::new_workload() const {
   return workloads::make_workload(settings_.workload,
                                   {.keys_at_once = keys_at_once(settings_),
                                    .registers = registers(settings_.cluster),
-                                   .layout = cart_layout(settings_.cluster),
+                                   .layout = settings_.cluster.cart_layout,
                                    .shape = settings_.shape,
                                    .cas = system_.can(Capability::kCas),
                                    .tags = system_.can(Capability::kContexts) && !settings_.cluster.one_value(),
@@ -97,7 +97,7 @@ Phases::Phases(const RunSettings& settings, const System& system, const Environm
                                          roster_)),
       replicas_(std::make_unique<Replicas>(environment.loop, environment.connector, system, environment.hosts.hosts(),
                                            roster_, ping_timeout(),
-                                           cart_layout(settings.cluster) == workloads::CartLayout::kSegregated)) {
+                                           settings.cluster.cart_layout == workloads::CartLayout::kSegregated)) {
   const ClusterSettings& cluster = settings_.cluster;
   if (listed) {
     operations_ =
@@ -136,10 +136,7 @@ Phases::Phases(const RunSettings& settings, const System& system, const Environm
       environment_.loop, environment_.connector, system_, environment_.hosts.hosts(), *workload_, *operations_,
       recorder_,
       Clients::Options{.concurrency = settings_.concurrency,
-                       .request_timeout = cluster.request_timeout,
-                       .read_quorum = cluster.read_quorum,
-                       .write_quorum = cluster.write_quorum,
-                       .mode = cluster.mode,
+                       .cluster = cluster,
                        .roster = &roster_,
                        .client_driven = client_driven(settings_),
                        .acknowledged =
@@ -370,7 +367,7 @@ void Phases::look_and_read() {
 
 void Phases::power_cycle() {
   if (tables_) tables_->stop();
-  const bool durable = settings_.cluster.storage != "memory";
+  const bool durable = settings_.cluster.survives_kill();
   if (ended() || stopped_early_ || !system_.dumps_everything() || !system_.can(Capability::kRestart) || !durable)
     return;
   show("power cycle");

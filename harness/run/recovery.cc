@@ -20,7 +20,7 @@ constexpr std::chrono::milliseconds kFirstRecoveryPause{250};
 }  // namespace
 
 bool Phases::may_lag() const {
-  return settings_.cluster.mode != "lin" && settings_.convergence_limit > Millis(0) && settings_.workload != "lock";
+  return !settings_.cluster.linearizable() && settings_.convergence_limit > Millis(0) && settings_.workload != "lock";
 }
 
 // A restarted node may answer the ping while it still loads other keys. If nobody saw it refuse them, their loading
@@ -49,7 +49,7 @@ void Phases::let_settle() {
   Loop& loop = environment_.loop;
   show("converging");
   // A store of locks is pinged with a release, which every node may refuse.
-  const bool can_serve = workloads::data_of(system_.traits().data.front()) != "lock";
+  const bool can_serve = workloads::data_of(system_.traits().data.front()) != DataType::kLock;
   for (bool again = true; again && !ended();) {
     const int refusing = replicas_->refusing();
     const size_t revived = revived_.size();

@@ -36,7 +36,7 @@ std::vector<std::filesystem::path> files_to_ship(const RunSettings& settings) {
   namespace fs = std::filesystem;
   std::vector<fs::path> files = {node_program(), this_program().parent_path() / "harness-faults"};
   if (!settings.upgrade_from.empty()) files.push_back(fs::absolute(settings.upgrade_from));
-  if (const std::string& plugin_file = dynamo_of(settings.cluster).plugin_file; !plugin_file.empty())
+  if (const std::string& plugin_file = settings.cluster.dynamo.plugin_file; !plugin_file.empty())
     files.emplace_back(plugin_file);
   if (const fs::path target = target_file_of(settings.target); !target.empty()) files.push_back(target.parent_path());
   return files;
@@ -51,7 +51,7 @@ SshOptions ssh_options(const RunSettings& settings, const std::filesystem::path&
                      .shipped = files_to_ship(settings),
                      // With a dashboard, the user may trigger any fault, including those that need root.
                      .wants_root = settings.dashboard || has_faults_that_need_root(settings),
-                     .memory_mb = settings.memory_mb};
+                     .memory_mb = settings.cluster.memory_mb};
   const size_t needed = static_cast<size_t>(settings.nodes) + static_cast<size_t>(settings.cluster.spares);
   assert(needed <= settings.ssh.hosts.size() && "the settings are valid");
   options.settings.hosts.resize(needed);
@@ -66,7 +66,7 @@ tl::expected<std::unique_ptr<RealTestbed>, RunError> RealTestbed::create(
   if (settings.ssh.hosts.empty()) {
     auto local = LocalHosts::create({.count = settings.nodes + settings.cluster.spares,
                                      .directory = directory,
-                                     .memory_mb = settings.memory_mb,
+                                     .memory_mb = settings.cluster.memory_mb,
                                      .guard = plan});
     if (local) guard = &(*local)->guard();
     hosts = std::move(local);

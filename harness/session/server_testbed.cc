@@ -48,6 +48,9 @@ class ServerTestbed : public Testbed {
     }
     return "";
   }
+  std::string advice_for_failed_start() const override {
+    return "\nIf it starts without --sim, look for WORLD in nodes/timeline.txt (docs/simulated-stores.md)";
+  }
   const FileGuard& guard() const override { return hosts_.guard(); }
   std::vector<ProtectedPath> protected_paths() const override { return hosts_.protected_paths(); }
   std::optional<uint64_t> trace_hash() const override { return world_.hash(); }
@@ -86,7 +89,7 @@ tl::expected<std::unique_ptr<Testbed>, RunError> make_server_testbed(const RunSe
       .names = node_names(settings.nodes + settings.cluster.spares),
       .logs = scratch ? scratch->path() : directory,
       .disk_rules = faults::kDiskRulesByName.at(settings.disk_rules.empty() ? "linux" : settings.disk_rules),
-      .memory_mb = settings.memory_mb,
+      .memory_mb = settings.cluster.memory_mb,
       .on_exit = std::move(on_exit)};
   std::error_code ignored;  // a folder that is missing is noticed when its files are opened
   std::filesystem::create_directory(setup.logs, ignored);

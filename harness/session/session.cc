@@ -15,6 +15,7 @@
 #include "harness/session/server_testbed.h"
 #include "harness/session/simulated_testbed.h"
 #include "harness/session/workers.h"
+#include "harness/settings/worlds.h"
 #include "harness/systems/model_program.h"
 
 namespace harness {
@@ -46,11 +47,12 @@ Session::Status Session::set_up(Options options) {
   const std::optional<GuardPlan> plan =
       guard_plan(system_, options.history.empty() ? options.nodes : options.history.parent_path());
   EventLoop* real_loop = nullptr;
-  if (settings_.sim && system_.can(Capability::kBlackBox)) {
+  const HostsKind* hosts = &world_of(settings_, system_).hosts;
+  if (hosts == &kServerHosts) {
     auto made = make_server_testbed(settings_, system_, options.nodes, plan, on_exit);
     if (!made) return tl::unexpected(made.error());
     testbed_ = std::move(*made);
-  } else if (settings_.sim || system_.can(Capability::kStandardStreams)) {
+  } else if (hosts == &kSimulatedHosts) {
     auto made = SimulatedTestbed::create(settings_, system_, options.nodes, on_exit);
     if (!made) return tl::unexpected(made.error());
     simulated_ = made->get();
@@ -129,10 +131,9 @@ RunError Session::failure(std::string message) const {
 Session::Status Session::start_nodes() {
   const auto started = phases_->start_nodes();
   if (!lost_.empty()) return tl::unexpected(failure(lost_.front()));
-  const bool withholds = settings_.sim && system_.can(Capability::kBlackBox) && !Signals::interrupted();
-  constexpr char kHint[] =
-      "\nIf it starts without --sim, look for WORLD in nodes/timeline.txt (docs/simulated-stores.md)";
-  if (!started) return tl::unexpected(failure(started.error() + (withholds ? kHint : "")));
+  if (!started)
+    return tl::unexpected(
+        failure(started.error() + (Signals::interrupted() ? "" : testbed_->advice_for_failed_start())));
   if (!testbed_->refusal().empty()) return tl::unexpected(failure(""));
   return {};
 }
@@ -177,7 +178,7 @@ checkers::Judgement Session::judge(const checkers::History& history, size_t thre
   Workers workers(threads);
   lend_machine(how, workers);
   how.time_budget = settings_.time_budget;
-  if (settings_.workload == "custom") how.step_model = start_model(system_.traits().model_program);
+  if (data_of(settings_) == DataType::kCustom) how.step_model = start_model(system_.traits().model_program);
   // If ctrl-C has ended the run, the checkers must still run on its history.
   if (Signals::interrupted()) how.stop = nullptr;
   checkers::Judgement judgement = checkers::judge(history, how);

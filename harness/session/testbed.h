@@ -38,6 +38,8 @@ class Testbed {
   virtual std::string_view refusal() const { return {}; }
   // Something that the simulated world lacks, and that a node first wanted under load: "n1 asked for IPv6". Or "".
   virtual std::string withheld(const checkers::History& /*history*/) const { return ""; }
+  // A line to append to the error if the nodes do not start, with its line break before it. Or "".
+  virtual std::string advice_for_failed_start() const { return ""; }
 
   // What protects the machine's files from the nodes, and the paths that it has protected so far.
   virtual const FileGuard& guard() const { return no_guard_; }

@@ -11,4 +11,5 @@ cold_sources(harness_lib
   settings.cc
   test_info.cc
   topology.cc
-  verdict.cc)
+  verdict.cc
+  worlds.cc)

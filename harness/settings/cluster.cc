@@ -9,6 +9,7 @@
 #include "harness/base/shell.h"
 #include "harness/base/system_calls.h"
 #include "harness/settings/subjects.h"
+#include "harness/settings/worlds.h"
 
 namespace harness {
 namespace {
@@ -62,7 +63,7 @@ Checked check_quorums(const RunSettings& s) {
   if (c.write_quorum > c.replicas) {
     return tl::unexpected(fmt::format("write_quorum {} exceeds replicas {}", c.write_quorum, c.replicas));
   }
-  if (c.mode == "lin" && (c.read_quorum != majority(c.replicas) || c.write_quorum != majority(c.replicas))) {
+  if (c.linearizable() && (c.read_quorum != majority(c.replicas) || c.write_quorum != majority(c.replicas))) {
     return tl::unexpected(
         fmt::format("read_quorum {} and write_quorum {} have no effect: mode lin takes majorities, {} of {} replicas",
                     c.read_quorum, c.write_quorum, majority(c.replicas), c.replicas));
@@ -72,41 +73,9 @@ Checked check_quorums(const RunSettings& s) {
 
 Checked check_upgrade(const RunSettings& s) {
   if (s.upgrade_from.empty()) return {};
-  if (s.sim) return tl::unexpected(std::string("--upgrade-from: simulated nodes run no program of their own"));
   if (access(s.upgrade_from.c_str(), X_OK) != 0) return errno_error("--upgrade-from " + s.upgrade_from);
   if (std::error_code ignored; std::filesystem::is_regular_file(s.upgrade_from, ignored)) return {};
   return tl::unexpected(fmt::format("--upgrade-from {} is no program", s.upgrade_from));
-}
-
-Checked check_world(const RunSettings& s, const System& system) {
-  if (s.dashboard && system.can(Capability::kStandardStreams))
-    return tl::unexpected(
-        fmt::format("--dashboard: nodes of {} are asked through their standard input alone", s.target));
-  const std::vector<std::string> server = storage_server(s, system);
-  if (!s.sim) {
-    if (!server.empty() && server.front().empty()) {
-      return tl::unexpected(fmt::format("storage {}: redis-server not found on PATH; Debian's package is redis-server",
-                                        s.cluster.storage));
-    }
-    // Pipelined requests (--send-ahead) need the simulator. Their invocation time is the moment when the node starts to
-    // process them, which the harness cannot observe on a real node.
-    if (s.send_ahead > 0 && !s.schedule) return tl::unexpected(std::string("--send-ahead needs --sim"));
-    if (s.trace.empty()) return {};
-    return tl::unexpected(std::string("--trace writes the events of a simulated run: it needs --sim"));
-  }
-  if (!system.can(Capability::kSimulation)) {
-    return tl::unexpected(fmt::format("--sim: the target is {}, whose nodes cannot be simulated", s.target));
-  }
-  if (!server.empty() && s.cluster.storage != "redis") {
-    return tl::unexpected(
-        fmt::format("--sim: storage {} is not simulated: take redis, lmdb or memory", s.cluster.storage));
-  }
-  if (s.live) return tl::unexpected(std::string("--live: a simulated run takes seconds, and is judged at its end"));
-  if (s.dashboard)
-    return tl::unexpected(std::string("--dashboard: a simulated run takes seconds, and has no nodes to look at"));
-  if (s.keep_running)
-    return tl::unexpected(std::string("--keep-running: a simulated cluster is gone when it is judged"));
-  return {};
 }
 
 Checked check_members(const RunSettings& s, const System& system) {
@@ -117,16 +86,12 @@ Checked check_members(const RunSettings& s, const System& system) {
   return check_range("nodes, those that join included,", s.nodes + s.cluster.spares, 1, kMaxNodes);
 }
 
-Checked check_hosts(const RunSettings& s, const System& system) {
+Checked check_hosts(const RunSettings& s) {
   const SshSettings& ssh = s.ssh;
   if (ssh.hosts.empty()) {
     if (ssh.config.empty() && ssh.lease == SshSettings().lease) return {};
     return tl::unexpected(
         fmt::format("{} has no effect without --hosts", ssh.config.empty() ? "--ssh-lease" : "--ssh-config"));
-  }
-  if (s.sim) return tl::unexpected(std::string("simulated nodes run inside the harness, and on no other hosts"));
-  if (system.can(Capability::kStandardStreams)) {
-    return tl::unexpected(fmt::format("nodes of {} talk through the harness, and run on no other hosts", s.target));
   }
   if (!ssh.config.empty() && access(ssh.config.c_str(), R_OK) != 0) {
     return errno_error("--ssh-config " + ssh.config);
@@ -141,13 +106,13 @@ Checked check_hosts(const RunSettings& s, const System& system) {
   return check_time("ssh-lease", ssh.lease, Millis(1'000), Millis(3'600'000));
 }
 
-// Reads the --hosts file, and sets the number of nodes to the number of hosts. Another store than the built-in
-// one gets no more than its default number of nodes.
+// Reads the --hosts file, and sets the number of nodes to the number of hosts. A store whose quorums the user does not
+// choose gets no more than its default number of nodes.
 Checked read_hosts(RunSettings& s, const std::string& file) {
   auto hosts = read_hosts_file(file);
   if (!hosts) return tl::unexpected(fmt::format("--hosts {}: {}", file, hosts.error()));
   const int count = static_cast<int>(hosts->size());
-  s.nodes = s.declares_guarantees ? std::min(s.nodes, count) : count;
+  s.nodes = s.cluster.quorums == Quorums::kChosen ? count : std::min(s.nodes, count);
   s.ssh.hosts = std::move(*hosts);
   s.ssh.hosts_file = file;
   return {};
@@ -227,23 +192,22 @@ std::vector<RunFlag> cluster_flags() {
   };
   rows::append(
       table,
-      std::vector{rows::duration({"request-timeout", "TIME", kClusterFlags,
-                                  "a node answers a request within this time (default 1s, or the target file's)"},
-                                 &ClusterSettings::request_timeout)},
+      std::vector{
+          rows::duration({"request-timeout", "TIME", kClusterFlags,
+                          "a node answers a request within this time (default 1s, or the target file's)"},
+                         &ClusterSettings::request_timeout),
+          rows::number({"memory-mb", "MIB", kClusterFlags,
+                        "a node whose processes use more memory is killed (default 2048, or the target file's)"},
+                       &ClusterSettings::memory_mb)},
       &RunSettings::cluster);
-  table.push_back(
-      rows::number({"memory-mb", "MIB", kClusterFlags,
-                    "a node whose processes use more memory is killed (default 2048, or the target file's)"},
-                   &RunSettings::memory_mb));
   return table;
 }
 
 Checked check_cluster(const RunSettings& s, const System& system) {
   return first_error({check_range("nodes", s.nodes, 1, kMaxNodes), check_quorums(s),
-                      check_word("merge", s.cluster.merge, {"observed-remove", "union", "last-write-wins"}),
                       check_time("request-timeout", s.cluster.request_timeout, Millis(10), Millis(60'000)),
-                      check_range("memory-mb", s.memory_mb, 0, 1 << 20), check_upgrade(s), check_world(s, system),
-                      check_members(s, system), check_hosts(s, system)});
+                      check_range("memory-mb", s.cluster.memory_mb, 0, 1 << 20), check_world(s, system),
+                      check_upgrade(s), check_members(s, system), check_hosts(s)});
 }
 
 std::vector<std::string> storage_server(const RunSettings& settings, const System& system) {

@@ -5,9 +5,9 @@
 #include <map>
 
 #include "harness/base/comma_list.h"
-#include "harness/hosts/kind.h"
 #include "harness/settings/subjects.h"
 #include "harness/settings/survivable.h"
+#include "harness/settings/worlds.h"
 #include "nemesis/partitions.h"
 #include "nemesis/track.h"
 
@@ -18,37 +18,31 @@ bool has_nemesis(const RunSettings& settings, std::string_view name) {
   return std::find(settings.nemeses.begin(), settings.nemeses.end(), name) != settings.nemeses.end();
 }
 
-// Returns whether the run uses real or simulated hosts. Nodes that talk over stdin and stdout use simulated hosts even
-// in real time, because the harness delivers their messages.
-const HostsKind& hosts_kind(const RunSettings& s, const System& system) {
-  if (s.sim && system.can(Capability::kBlackBox)) return kServerHosts;
-  return s.sim || system.can(Capability::kStandardStreams) ? kSimulatedHosts : kRealHosts;
-}
-
 Checked check_needs(const nemesis::Nemesis& nemesis, const RunSettings& s, const System& system) {
-  const std::string& storage = s.cluster.storage;
-  if (nemesis.needs_disk && storage == "memory") {
+  const ClusterSettings& cluster = s.cluster;
+  if (nemesis.needs_disk && !cluster.survives_kill()) {
     return tl::unexpected(fmt::format("nemesis {} has nothing to hurt: {} keeps nothing on a disk", nemesis.name,
-                                      system.can(Capability::kBlackBox) ? "this store" : "storage memory"));
+                                      system.traits().storages.empty() ? "this store" : "storage memory"));
   }
-  if (nemesis.loses_disks && !nemesis.loses_too_many && s.declares_guarantees) {
+  if (nemesis.loses_disks && !nemesis.loses_too_many && cluster.declared) {
     if (s.nodes < 2) return tl::unexpected(fmt::format("nemesis {} needs 2 nodes, and there is 1", nemesis.name));
-    if (storage == "memory" && s.cluster.write_quorum < 2)
+    if (!cluster.survives_kill() && cluster.write_quorum < 2)
       return tl::unexpected(
           fmt::format("nemesis {} has nothing to hurt: nodes of {} keep nothing on a disk", nemesis.name, s.target));
   }
   if (nemesis.needs_storage_server && storage_server(s, system).empty()) {
     return tl::unexpected(fmt::format("nemesis {} needs a storage server under each node, and storage {} has none",
-                                      nemesis.name, storage));
+                                      nemesis.name, to_string(cluster.storage)));
   }
-  if (nemesis.spoils_clocks && system.can(Capability::kStandardStreams) && !s.sim && !s.schedule)
-    return tl::unexpected(
-        fmt::format("nemesis {} needs --sim: only there do nodes of {} read wrong clocks", nemesis.name, s.target));
+  if (nemesis.spoils_clocks && !s.schedule) {
+    if (const Checked possible = check_feature(Feature::kWrongClocks, s, system); !possible)
+      return tl::unexpected(fmt::format("nemesis {} {}", nemesis.name, possible.error()));
+  }
   if (nemesis.needs_old_program && s.upgrade_from.empty()) {
     return tl::unexpected(
         fmt::format("nemesis {} needs --upgrade-from PROGRAM: what the nodes run before", nemesis.name));
   }
-  const std::string why = nemesis::why_impossible(nemesis, hosts_kind(s, system).why_not);
+  const std::string why = nemesis::why_impossible(nemesis, world_of(s, system).hosts.why_not);
   if (!why.empty() && !s.schedule) {  // with a schedule, check_schedule() checks each line instead
     return tl::unexpected(fmt::format("nemesis {}: {}", nemesis.name, why));
   }
@@ -66,7 +60,7 @@ Checked check_leader(const System& system, std::string_view what) {
 }
 
 Checked check_custom_fault(const RunSettings& s, const std::string& name) {
-  if (!s.custom_faults.empty()) return check_name("custom fault", name, s.custom_faults);
+  if (!s.cluster.faults.custom.empty()) return check_name("custom fault", name, s.cluster.faults.custom);
   return tl::unexpected(fmt::format("{} defines no faults: a target file may have sections [fault.NAME]", s.target));
 }
 
@@ -123,7 +117,7 @@ Checked check_nemeses(const RunSettings& s, const System& system) {
 Checked check_disk_rules(const RunSettings& s, const System& system) {
   if (s.disk_rules.empty()) return {};
   const bool may_cut = s.all_nemeses || s.schedule || has_nemesis(s, "power-loss") || has_nemesis(s, "disk");
-  if (!may_cut || &hosts_kind(s, system) == &kSimulatedHosts) {
+  if (!may_cut || &world_of(s, system).hosts == &kSimulatedHosts) {
     return tl::unexpected(
         fmt::format("--disk-rules {} has no effect without power-loss or disk on real nodes", s.disk_rules));
   }
@@ -188,20 +182,20 @@ Checked check_schedule(const RunSettings& s, const System& system) {
     if (node.empty() || std::find(nodes.begin(), nodes.end(), node) != nodes.end()) return {};
     return refuse(event, fmt::format(" names {}, and the nodes are {} to {}", node, nodes.front(), nodes.back()));
   };
-  const HostsKind& hosts = hosts_kind(s, system);
+  const HostsKind& hosts = world_of(s, system).hosts;
   for (const nemesis::FaultEvent& fault : s.schedule->faults) {
     if (const std::string why = hosts.why_not(fault.action); !why.empty()) return refuse(fault, ": " + why);
     if (fault.action == nemesis::FaultEvent::Action::kUpgrade && s.upgrade_from.empty())
       return refuse(fault, " needs --upgrade-from PROGRAM");
-    if (s.declares_guarantees && nemesis::changes_members(fault.action) &&
+    if (!s.cluster.faults.removes_members && nemesis::changes_members(fault.action) &&
         (!system.can(Capability::kMembership) || fault.at_ack ||
          fault.action == nemesis::FaultEvent::Action::kRemove)) {
       return refuse(fault, fmt::format(": {} has no command for that", s.target));
     }
-    if (fault.trigger && system.can(Capability::kBlackBox))
-      return refuse(fault, fmt::format(": the messages of {} have no types", s.target));
-    if (fault.trigger && &hosts == &kRealHosts)
-      return refuse(fault, ": only simulated hosts show their messages: add --sim");
+    if (fault.trigger) {
+      if (auto possible = check_feature(Feature::kTriggers, s, system); !possible)
+        return refuse(fault, ": " + possible.error());
+    }
     if (nemesis::aims_at_leader(fault)) {
       if (auto found = check_leader(system, quoted(fault)); !found) return found;
     }
@@ -228,7 +222,7 @@ Checked check_schedule(const RunSettings& s, const System& system) {
 
 bool destroys_too_much(const nemesis::Nemesis& nemesis, const RunSettings& s) {
   const std::optional<checkers::Guarantees> declared = declared_guarantees(s);
-  if (!s.cluster.survives_power_loss && std::ranges::any_of(nemesis.actions, nemesis::loses_unsynced)) return true;
+  if (!s.cluster.survives_power_loss() && std::ranges::any_of(nemesis.actions, nemesis::loses_unsynced)) return true;
   if (!declared || declared->survives_lost_disks.value_or(0) > 0) return nemesis.loses_too_many;
   return nemesis.loses_disks || (nemesis.kills && !declared->survives_kill);
 }
@@ -239,7 +233,7 @@ std::vector<std::string> possible_nemeses(const RunSettings& settings, const Sys
   std::map<std::string_view, std::vector<std::string_view>> by_reason;
   for (const nemesis::Nemesis& info : nemesis::all_nemeses()) {
     using InAll = nemesis::Nemesis::InAll;
-    const bool real = &hosts_kind(settings, system) != &kSimulatedHosts;
+    const bool real = &world_of(settings, system).hosts != &kSimulatedHosts;
     if (info.name == "none" || info.in_all == InAll::kNever || (info.in_all == InAll::kOnRealHosts && !real)) continue;
     RunSettings tried = settings;
     tried.nemeses = possible;
@@ -283,10 +277,8 @@ nemesis::Settings nemesis_settings(const RunSettings& settings) {
   out.nemeses = settings.nemeses;
   out.nodes = node_names(settings.nodes, settings.programs.first_node);
   for (int i = 1; i <= settings.cluster.spares; ++i) out.spares.push_back(fmt::format("n{}", settings.nodes + i));
-  out.least_members = static_cast<size_t>(settings.cluster.replicas);
-  // The nodes of another store are compared with each other, which takes two.
-  if (settings.declares_guarantees) out.least_members = std::max<size_t>(out.least_members, 2);
-  out.removes_members = !settings.declares_guarantees;
+  out.least_members = std::max(static_cast<size_t>(settings.cluster.replicas), settings.cluster.faults.min_members);
+  out.removes_members = settings.cluster.faults.removes_members;
   out.seed = settings.cluster.seed;
   out.time_limit = settings.time_limit;
   out.interval = settings.nemesis_interval;
@@ -294,32 +286,32 @@ nemesis::Settings nemesis_settings(const RunSettings& settings) {
   out.kill_targets = settings.kill_targets;
   out.aim = settings.aim;
   out.fault_length = settings.fault_length;
-  out.elects_within = settings.elects_within;
+  out.elects_within = settings.cluster.faults.elects_within;
   out.restless = out.same_disks = settings.restless;
   out.message_types = settings.message_types;
   out.in_rounds = settings.in_rounds;
   out.takeover = settings.takeover;
-  if (!out.fault_length && out.aim == nemesis::kLeader && settings.elects_within > Millis(0)) {
-    out.fault_length = std::max(nemesis::outlasting(settings.elects_within), out.interval / 2);
+  if (!out.fault_length && out.aim == nemesis::kLeader && settings.cluster.faults.elects_within > Millis(0)) {
+    out.fault_length = std::max(nemesis::outlasting(settings.cluster.faults.elects_within), out.interval / 2);
   }
   const std::vector<std::string> chosen = comma_list(settings.custom);
-  for (const nemesis::CustomFault& fault : settings.custom_faults) {
+  for (const nemesis::CustomFault& fault : settings.cluster.faults.custom) {
     if (settings.custom.empty() || std::count(chosen.begin(), chosen.end(), fault.name) > 0)
       out.custom_faults.push_back(fault);
   }
   // With in-memory storage, killing a node loses its data. Allow at most W-1 such losses, the most that an acknowledged
   // write survives. If the user chooses which nodes to kill there is no limit, because losing more may be intended.
   const ClusterSettings& cluster = settings.cluster;
-  const bool loses_disks = cluster.storage == "memory";
+  const bool loses_disks = !cluster.survives_kill();
   out.write_quorum = cluster.write_quorum;
   if (loses_disks && settings.kill_targets.empty()) out.max_lost_disks = cluster.write_quorum - 1;
   // Membership changes need a majority with intact disks, even in a cluster of only N nodes.
-  if (loses_disks && changes_members(settings) && !settings.declares_guarantees) {
+  if (loses_disks && changes_members(settings) && out.removes_members) {
     out.max_lost_disks = std::max(1, std::min(cluster.write_quorum - 1, (cluster.replicas - 1) / 2));
   }
   // Another store loses the disks that it can spare, or one if it can spare none.
-  if (const auto declared = declared_guarantees(settings); declared && (!loses_disks || cluster.survives_lost_disks)) {
-    const int spare = declared->spare_disks(settings.nodes);
+  if (cluster.declared && (!loses_disks || cluster.declared->survives_lost_disks)) {
+    const int spare = declared_guarantees(settings).value().spare_disks(settings.nodes);
     out.write_quorum = std::max(1, spare) + 1;
     if (loses_disks && settings.kill_targets.empty()) out.max_lost_disks = spare;
     out.same_disks = spare > 0;

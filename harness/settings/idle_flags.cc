@@ -5,34 +5,34 @@
 
 #include "harness/base/shell.h"
 #include "harness/settings/subjects.h"
+#include "harness/settings/worlds.h"
 
 namespace harness {
 namespace {
-
-using Order = checkers::Guarantees::Order;
 
 // Completes "the target is NAME, which …" if the flag does nothing for such a store. Otherwise returns "".
 std::string_view why_idle(std::string_view flag, const RunSettings& s, const System& system) {
   const auto is = [flag](auto... names) { return ((flag == names) || ...); };
   const Order order = order_of(s.cluster);
-  if (is("merge") && data_of(s) != "cart" && data_of(s) != "set") return "has no carts or sets in this workload";
+  const HostsKind* hosts = &world_of(s, system).hosts;
+  if (is("merge") && !has_items(data_of(s))) return "has no carts or sets in this workload";
   if (std::ranges::count(system.traits().passed_flags, flag) > 0) return "";
-  if (is("merge") ||
-      (is("replicas", "read-quorum", "write-quorum") && s.cluster.quorums != ClusterSettings::Quorums::kByMode))
+  if (is("merge") || (is("replicas", "read-quorum", "write-quorum") && s.cluster.quorums != Quorums::kByMode))
     return "takes it through no placeholder";
   if (is("no-hints", "no-anti-entropy", "background-repair", "rare-paths", "cart-layout", "unidentified"))
     return "is not the built-in store";
-  if (is("sim-latency", "sim-sync", "sim-drawn") && !s.sim && system.can(Capability::kBlackBox))
-    return "is not simulated without --sim";
-  if (is("send-ahead") && system.can(Capability::kBlackBox)) return "gets one request at a time";
-  if (is("storage") && !system.can(Capability::kOneCopy)) return "chooses its own storage";
-  if (is("keys", "keys-a-slot", "key-life", "items") && s.workload == "custom") return "draws its own operations";
-  if (is("plain") && data_of(s) != "register") return "has no registers in this workload";
+  if (is("sim-latency", "sim-sync", "sim-drawn") && hosts == &kRealHosts) return "is not simulated without --sim";
+  if (is("send-ahead") && hosts != &kSimulatedHosts) return "gets one request at a time";
+  if (is("storage") && system.traits().storages.empty()) return "chooses its own storage";
+  if (is("keys", "keys-a-slot", "key-life", "items") && data_of(s) == DataType::kCustom)
+    return "draws its own operations";
+  if (is("plain") && data_of(s) != DataType::kRegister) return "has no registers in this workload";
   if (is("write-quorum") &&
       declared_guarantees(s).value_or(checkers::Guarantees{}).spare_disks(s.nodes) != s.cluster.write_quorum - 1)
     return "has its own survives_lost_disks";
   const bool idle_quorum = (is("replicas", "read-quorum") && order != Order::kReadAfterWrite) ||
-                           (is("strict") && order == Order::kEventual) || (is("sloppy") && s.cluster.mode != "sloppy");
+                           (is("strict") && order == Order::kEventual) ||
+                           (is("sloppy") && s.cluster.mode() != Mode::kSloppy);
   return idle_quorum ? "chooses its own quorums" : "";
 }
 
@@ -56,18 +56,17 @@ Checked check_flags_of_other_stores(const RunSettings& settings, const System& s
 Checked check_typed_flags(const TypedFlags& typed, const RunSettings& s, const System& system) {
   for (const auto& [flag, value] : typed) {
     if (is_in_header(flag, value, s)) continue;
-    if (flag == "key-life" && s.shape.key_life == 1 && s.declares_guarantees && order_of(s.cluster) != Order::kEventual)
+    if (flag == "key-life" && s.shape.key_life == 1 && s.cluster.declared && order_of(s.cluster) != Order::kEventual)
       return tl::unexpected(std::string("--key-life 1 lets no read meet a write: take 2 or more"));
     if (flag == "fault-length" && s.nemeses == std::vector<std::string>{"none"})
       return tl::unexpected(std::string("--fault-length has no effect without a --nemesis"));
     if (flag == "conflicts") {
-      if (auto known = check_word("way to resolve conflicts", value, {"last-write-wins"}); !known) return known;
-      const bool registers = data_of(s) == "register" || data_of(s) == "txn-register";
+      const bool registers = data_of(s) == DataType::kRegister || data_of(s) == DataType::kTxnRegister;
       if (registers && declared_guarantees(s).value_or(checkers::Guarantees{}).last_write_wins) continue;
       return tl::unexpected(
           std::string("--conflicts has no effect: it is for the registers of another store whose reads may be stale"));
     }
-    if (const std::string_view why = s.declares_guarantees ? why_idle(flag, s, system) : ""; !why.empty())
+    if (const std::string_view why = s.cluster.declared ? why_idle(flag, s, system) : ""; !why.empty())
       return tl::unexpected(fmt::format("--{} has no effect: the target is {}, which {}", flag, s.target, why));
   }
   return {};

@@ -39,17 +39,17 @@ Checked check_shape(const RunSettings& s) {
     if (fits || value == 0) return {};
     return tl::unexpected(fmt::format("--{} {} has no effect: the workload is {}, {}", flag, value, s.workload, why));
   };
-  const std::string data = data_of(s);
-  const bool numbered = has_transactions(s) || data == "bank";
+  const DataType data = data_of(s);
+  const bool numbered = has_transactions(s) || data == DataType::kBank;
   if (auto fits = only_if(!numbered, "keys-a-slot", s.shape.keys_a_slot, "whose keys are numbers"); !fits) return fits;
-  if (data == "bank" && (s.keys != 0 || s.shape.key_life != 0)) {
+  if (data == DataType::kBank && (s.keys != 0 || s.shape.key_life != 0)) {
     return tl::unexpected(std::string("--keys and --key-life have no effect: a bank always has the same accounts"));
   }
   return first_error(
-      {only_if(data == "cart" || data == "set", "items", s.shape.items, "and carts and sets have items"),
-       only_if(data == "counter", "unidentified", s.shape.unidentified_percent, "and it is for counters"),
+      {only_if(has_items(data), "items", s.shape.items, "and carts and sets have items"),
+       only_if(data == DataType::kCounter, "unidentified", s.shape.unidentified_percent, "and it is for counters"),
        only_if(has_transactions(s), "max-txn-length", s.shape.txn_length, "and it is for transactions"),
-       only_if(has_transactions(s) || data == "kafka", "max-writes-per-key", s.shape.writes_per_key,
+       only_if(has_transactions(s) || data == DataType::kKafka, "max-writes-per-key", s.shape.writes_per_key,
                "and it is for transactions and kafka"),
        check_range("max-txn-length", s.shape.txn_length, 0, 100),
        check_range("max-writes-per-key", s.shape.writes_per_key, 0, 1'000'000),
@@ -67,16 +67,15 @@ Checked check_retries(const RunSettings& s, const System& system) {
 }
 
 Checked check_coordination(const RunSettings& s, const System& system) {
-  if (s.coordination == "server" || system.traits().routing != nullptr) return {};
+  if (!client_driven(s) || system.traits().routing != nullptr) return {};
   return tl::unexpected(fmt::format("--coordination {}: the target is {}, whose clients cannot route by themselves",
-                                    s.coordination, s.target));
+                                    to_string(s.coordination), s.target));
 }
 
 Checked check_cart_layout(const RunSettings& s) {
-  const std::string& layout = s.cluster.cart_layout;
-  if (auto known = check_word("cart layout", layout, {"object", "segregated"}); !known) return known;
-  if (data_of(s) == "cart" || layout == "object") return {};
-  return tl::unexpected(fmt::format("--cart-layout {} has no effect: the workload is {}", layout, s.workload));
+  if (data_of(s) == DataType::kCart || s.cluster.cart_layout == workloads::CartLayout::kObject) return {};
+  return tl::unexpected(
+      fmt::format("--cart-layout {} has no effect: the workload is {}", to_string(s.cluster.cart_layout), s.workload));
 }
 
 Checked check_rate(double rate) {
@@ -113,16 +112,15 @@ std::vector<RunFlag> load_flags() {
                    &RunSettings::keys),
   };
   rows::append(table, shape_flags(), &RunSettings::shape);
-  table.push_back(
-      rows::text({"coordination", "WHO", kLoadFlags,
-                  "server: each client asks one node for all keys; client: it asks a home of the key (default server)"},
-                 &RunSettings::coordination));
+  table.push_back(rows::one_of(
+      {"coordination", "WHO", kLoadFlags,
+       "server: each client asks one node for all keys; client: it asks a home of the key (default server)"},
+      &RunSettings::coordination, "coordination"));
   return table;
 }
 
 Checked check_load(const RunSettings& s, const System& system) {
-  return first_error({check_cart_layout(s), check_word("coordination", s.coordination, {"client", "server"}),
-                      check_time("time-limit", s.time_limit, Millis(100), std::chrono::hours(24)),
+  return first_error({check_cart_layout(s), check_time("time-limit", s.time_limit, Millis(100), std::chrono::hours(24)),
                       check_range("concurrency", s.concurrency, 1, kMaxConcurrency),
                       check_range("send-ahead", s.send_ahead, 0, 100), check_rate(s.rate), check_shape(s),
                       check_retries(s, system), check_coordination(s, system)});

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/shell.h"
 #include "harness/settings/subjects.h"
 #include "harness/settings/topology.h"
 
@@ -67,8 +68,10 @@ std::vector<RunFlag> program_flags() {
 
 Checked check_programs(const RunSettings& s, const System& system) {
   const ProgramSettings& p = s.programs;
-  if (p == ProgramSettings{}) return {};
   if (!system.can(Capability::kStandardStreams)) {
+    if (const std::string command = command_of(s.cluster.program); !command.empty())
+      return tl::unexpected(fmt::format("--bin {} has no effect: the target is {}", command, s.target));
+    if (p == ProgramSettings{}) return {};
     return tl::unexpected(fmt::format("the flags for Maelstrom's nodes have no effect: the target is {}", s.target));
   }
   const bool has_latencies = s.workload == "broadcast" || s.workload == "g-set";

@@ -127,14 +127,16 @@ tl::expected<void, std::string> read_flags(const TypedFlags& typed, RunSettings&
 tl::expected<RunSettings, std::string> settings_of(const TypedFlags& typed, const System& system) {
   const auto is_typed = [&typed](std::string_view name) { return typed.find(name) != typed.end(); };
   RunSettings s = default_settings(system, is_typed("workload") ? typed.at("workload") : "");
+  if (is_typed("storage")) {  // so that the error lists this store's storages, not those of all stores
+    if (auto known = system.check_storage(typed.at("storage")); !known) return tl::unexpected(known.error());
+  }
   if (auto read = read_flags(typed, s); !read) return tl::unexpected(read.error());
   // The remaining settings are derived from what the user typed.
-  const workloads::WorkloadInfo* workload = workloads::find_workload(s.workload);
-  if (workload != nullptr && !workload->mode.empty()) s.cluster.mode = workload->mode;
-  if (system.can(Capability::kOneCopy) && s.cluster.mode == "strict") s.cluster.mode = "lin";
-  // The mode `lin` already implies the flag `plain`. Clear the flag, because a schedule header that has both would be
-  // rejected.
-  if (s.cluster.mode == "lin") s.cluster.plain = false;
+  follow_workload(s);
+  if (system.can(Capability::kOneCopy) && s.cluster.mode() == Mode::kStrict) {
+    s.cluster.set_mode(Mode::kLin);
+    s.cluster.plain = false;
+  }
   derive_quorums(s, s.cluster, {is_typed("replicas"), is_typed("read-quorum"), is_typed("write-quorum")});
   if (is_typed("lin") && !is_typed("workload") && by_majorities(s)) s.workload = "register";
   if (!is_typed("concurrency")) s.concurrency = kClientsPerNode * s.nodes;
@@ -149,13 +151,6 @@ tl::expected<RunSettings, std::string> settings_of(const TypedFlags& typed, cons
     }
   }
   s.cluster.spares = spares_needed(s);
-  if (system.can(Capability::kStandardStreams) && s.cluster.program.empty()) {
-    return tl::unexpected(fmt::format("--target {} needs --bin PROGRAM: the node, as ./node.py", s.target));
-  }
-  if (!system.can(Capability::kStandardStreams) && !s.cluster.program.empty()) {
-    return tl::unexpected(
-        fmt::format("--bin {} has no effect: the target is {}", command_of(s.cluster.program), s.target));
-  }
   if (auto valid = validate(s, system); !valid) return tl::unexpected(valid.error());
   if (auto obeyed = check_typed_flags(typed, s, system); !obeyed) return tl::unexpected(obeyed.error());
   return s;
@@ -173,7 +168,7 @@ std::vector<Flag> all_flags(const RunSettings& settings) {
 std::vector<Flag> telling_flags(const RunSettings& settings, const System& system) {
   RunSettings defaults = default_settings(system, settings.workload);
   defaults.concurrency = kClientsPerNode * settings.nodes;
-  if (settings.declares_guarantees)
+  if (settings.cluster.quorums != Quorums::kChosen)
     derive_quorums(settings, defaults.cluster);  // omit derived quorums from the command
   const std::vector<Flag> usual = all_flags(defaults);
   std::vector<Flag> flags;

@@ -30,11 +30,7 @@ RunSettings default_settings(const System& system, const std::string& workload) 
   settings.target = traits.name;
   settings.workload = workload.empty() ? first_workload_of(system) : workload;
   settings.cluster = system.settings_for(settings.workload);
-  settings.declares_guarantees = traits.declares_guarantees;
   settings.nodes = traits.nodes;
-  settings.memory_mb = traits.memory_mb;
-  settings.custom_faults = traits.custom_faults;
-  settings.elects_within = traits.elects_within;
   if (!system.dumps_everything()) settings.convergence_limit = traits.settles_within;
   settings.concurrency = kClientsPerNode * settings.nodes;
   return settings;
@@ -55,42 +51,41 @@ Checked check_time(std::string_view what, Millis value, Millis least, Millis mos
   return {};
 }
 
-std::string data_of(const RunSettings& settings) { return workloads::data_of(settings.workload); }
+std::optional<Mode> mode_of_workload(const RunSettings& settings) {
+  const workloads::WorkloadInfo* workload = workloads::find_workload(settings.workload);
+  return workload != nullptr && workload->order ? std::optional(mode_for(*workload->order)) : std::nullopt;
+}
 
-bool has_transactions(const RunSettings& settings) {
-  const std::string data = data_of(settings);
-  return data == "append" || data == "txn-register";
+void follow_workload(RunSettings& settings) {
+  if (const auto mode = mode_of_workload(settings)) settings.cluster.set_mode(*mode);
+  // Mode lin implies `plain`, and a schedule's header that has both flags would be rejected.
+  if (settings.cluster.linearizable()) settings.cluster.plain = false;
 }
 
 bool by_majorities(const RunSettings& settings) {
-  const workloads::WorkloadInfo* workload = workloads::find_workload(settings.workload);
-  return settings.cluster.mode == "lin" || settings.cluster.quorums == ClusterSettings::Quorums::kMajorities ||
-         (workload != nullptr && !workload->mode.empty());
+  return settings.cluster.linearizable() || settings.cluster.quorums == Quorums::kMajorities ||
+         mode_of_workload(settings);
 }
 
 void derive_quorums(const RunSettings& run, ClusterSettings& cluster, ChosenQuorums chosen) {
-  if (run.declares_guarantees && cluster.quorums != ClusterSettings::Quorums::kNamed && !chosen.replicas)
-    cluster.replicas = run.nodes;
+  const bool on_all_nodes = cluster.quorums == Quorums::kByMode || cluster.quorums == Quorums::kMajorities;
+  if (on_all_nodes && !chosen.replicas) cluster.replicas = run.nodes;
   const auto derived = [&](int usual) {
     if (by_majorities(run)) return majority(cluster.replicas);
-    return run.declares_guarantees ? std::min(usual, cluster.replicas) : usual;
+    return cluster.quorums == Quorums::kChosen ? usual : std::min(usual, cluster.replicas);
   };
   if (!chosen.read) cluster.read_quorum = derived(cluster.read_quorum);
   if (!chosen.write) cluster.write_quorum = derived(cluster.write_quorum);
 }
 
 bool compares_replicas(const RunSettings& settings, const System& system) {
-  return system.dumps_everything() ||
-         (system.can(Capability::kDump) && settings.cluster.replicas > 1 && checkers::is_stored(data_of(settings)));
+  return system.dumps_everything() || (system.can(Capability::kDump) && settings.cluster.replicas > 1 &&
+                                       checkers::is_stored(name_of(data_of(settings))));
 }
 
 workloads::Registers registers(const ClusterSettings& cluster) {
-  if (cluster.mode == "lin") return workloads::Registers::kLinear;
+  if (cluster.linearizable()) return workloads::Registers::kLinear;
   return cluster.plain ? workloads::Registers::kPlain : workloads::Registers::kSiblings;
-}
-
-workloads::CartLayout cart_layout(const ClusterSettings& cluster) {
-  return cluster.cart_layout == "segregated" ? workloads::CartLayout::kSegregated : workloads::CartLayout::kObject;
 }
 
 std::vector<std::string> node_names(int nodes, int first) {

@@ -46,6 +46,10 @@ struct ProgramSettings {
   friend bool operator==(const ProgramSettings&, const ProgramSettings&) = default;
 };
 
+// Who finds the replicas of a key: the client (run/routes.h), or the node that client i always asks, node i mod nodes.
+enum class Coordination { kClient, kServer };
+inline std::vector<std::string> enum_names(Coordination) { return {"client", "server"}; }
+
 struct RunSettings {
   std::string workload = "cart";                // one of workloads::all_workloads()
   std::vector<std::string> nemeses = {"none"};  // names from nemesis::all_nemeses()
@@ -54,36 +58,31 @@ struct RunSettings {
   std::string target = "dynamo";                // the store under test (System::name())
   int nodes = 5;                                // 1 to kMaxNodes
   ClusterSettings cluster;                      // the settings of the store itself, and the seed
-  bool declares_guarantees = false;             // copied from the store's Traits
   Millis time_limit{20'000};                    // length of the main phase
   double rate = 200;                            // operations per second over all clients; 0: unlimited
-  std::string coordination =
-      "server";          // "server": client i talks to node i mod nodes; "client": to a replica of the key (routes.h)
+  Coordination coordination = Coordination::kServer;
   int concurrency = 10;  // the number of clients, each with one open operation
   int send_ahead = 0;    // percent of additions that are followed by a pipelined read of their key (operations.h)
   int keys = 0;          // how many keys are in use at a time; 0: two for each client
-  int memory_mb = 0;     // the memory limit of each real node; 0: the default (base/subprocess.h)
   workloads::Shape shape;
-  Millis nemesis_interval{4'000};                   // mean time between two faults of one kind
-  std::string partition_shape;                      // how partitions split the nodes; empty: random for each partition
-  std::string kill_targets;                         // "one", "minority", "all"; empty: random for each kill
-  std::string aim;                                  // one of nemesis::all_aims(); empty: random for each fault
-  std::optional<Millis> fault_length;               // a fault's mean length; unset: a fraction of nemesis_interval
-  std::string disk_rules;                           // what a real node's disk keeps at a power cut; empty: "linux"
-  std::string custom;                               // a comma list of the store's custom faults; empty: all
-  std::vector<nemesis::CustomFault> custom_faults;  // the store's own faults, copied from its Traits
-  Millis elects_within{0};                          // the time to elect a leader, copied from the store's Traits
-  bool restless = false;                            // as in nemesis::Settings, and set only by a search
-  bool in_rounds = false;                           // the same
-  std::vector<std::string> message_types;           // the same
-  std::vector<nemesis::TakeoverStep> takeover;      // the same
-  std::string upgrade_from;                         // the old version that nodes run until upgraded, or empty
-  Millis convergence_limit{30'000};                 // the time that replicas get to converge after the last fault
-  Millis time_budget{60'000};                       // the time limit for expensive checkers, such as linearizability
-  std::optional<double> require_availability;       // least share (0 to 1) of operations that must be answered
-  std::filesystem::path store = "store";            // runs are kept in store/<workload>-<nemesis>/<time>/
-  bool sim = false;                                 // run in the simulated world, on virtual time
-  WorldSettings world;                              // the latencies of a simulated run
+  Millis nemesis_interval{4'000};               // mean time between two faults of one kind
+  std::string partition_shape;                  // how partitions split the nodes; empty: random for each partition
+  std::string kill_targets;                     // "one", "minority", "all"; empty: random for each kill
+  std::string aim;                              // one of nemesis::all_aims(); empty: random for each fault
+  std::optional<Millis> fault_length;           // a fault's mean length; unset: a fraction of nemesis_interval
+  std::string disk_rules;                       // what a real node's disk keeps at a power cut; empty: "linux"
+  std::string custom;                           // a comma list of the store's custom faults; empty: all
+  bool restless = false;                        // as in nemesis::Settings, and set only by a search
+  bool in_rounds = false;                       // the same
+  std::vector<std::string> message_types;       // the same
+  std::vector<nemesis::TakeoverStep> takeover;  // the same
+  std::string upgrade_from;                     // the old version that nodes run until upgraded, or empty
+  Millis convergence_limit{30'000};             // the time that replicas get to converge after the last fault
+  Millis time_budget{60'000};                   // the time limit for expensive checkers, such as linearizability
+  std::optional<double> require_availability;   // least share (0 to 1) of operations that must be answered
+  std::filesystem::path store = "store";        // runs are kept in store/<workload>-<nemesis>/<time>/
+  bool sim = false;                             // run in the simulated world, on virtual time
+  WorldSettings world;                          // the latencies of a simulated run
   SshSettings ssh;
   ProgramSettings programs;
   std::optional<nemesis::Schedule> schedule;  // if set, replayed instead of random operations and faults
@@ -116,9 +115,13 @@ tl::expected<void, std::string> validate(const RunSettings& settings, const Syst
 std::vector<std::string> possible_nemeses(const RunSettings& settings, const System& system,
                                           std::vector<std::string>* left_out = nullptr);
 
-// What the keys of the workload hold: cart, counter, register or set.
-std::string data_of(const RunSettings& settings);
-bool has_transactions(const RunSettings& settings);
+// What the keys of the workload hold.
+inline DataType data_of(const RunSettings& settings) { return workloads::data_of(settings.workload); }
+inline bool has_transactions(const RunSettings& settings) { return is_transactional(data_of(settings)); }
+// The mode that the workload needs, if it needs one.
+std::optional<Mode> mode_of_workload(const RunSettings& settings);
+// Switches to that mode. Call this function after choosing the workload and the mode.
+void follow_workload(RunSettings& settings);
 bool changes_members(const RunSettings& settings);  // true if a nemesis adds or removes nodes
 
 // Returns true if R and W default to a majority of N. They do in the linearizable mode (`lin`), and for workloads that
@@ -136,7 +139,7 @@ struct ChosenQuorums {
 void derive_quorums(const RunSettings& run, ClusterSettings& cluster, ChosenQuorums chosen = {});
 // Adjusts derived quorums to the number of nodes. Call this function after changing that number.
 inline void count_replicas(RunSettings& settings) {
-  if (settings.declares_guarantees) derive_quorums(settings, settings.cluster);
+  if (settings.cluster.quorums != Quorums::kChosen) derive_quorums(settings, settings.cluster);
 }
 
 // How many extra nodes the nemesis `membership` or the schedule needs. The extra nodes get the last numbers, and join
@@ -151,16 +154,18 @@ bool has_final_reads(const RunSettings& settings);
 // True if the run dumps the replicas before its final reads.
 bool compares_replicas(const RunSettings& settings, const System& system);
 
-// Return the variant of the register workload and of the cart workload to use with these cluster settings.
+// Returns the variant of the register workload to use with these cluster settings.
 workloads::Registers registers(const ClusterSettings& cluster);
-workloads::CartLayout cart_layout(const ClusterSettings& cluster);
-inline bool client_driven(const RunSettings& settings) { return settings.coordination == "client"; }
+inline bool client_driven(const RunSettings& settings) { return settings.coordination == Coordination::kClient; }
 
 // The part of the settings that the nemesis needs.
 nemesis::Settings nemesis_settings(const RunSettings& settings);
 
-// What the store declares for this run. Empty for the built-in Dynamo, whose guarantees follow from its settings.
+// The declared guarantees that hold in this run. Empty for the built-in Dynamo, whose guarantees follow from its
+// settings.
 std::optional<checkers::Guarantees> declared_guarantees(const RunSettings& settings);
+// True if the run sets a clock wrong.
+bool spoils_clocks(const RunSettings& settings);
 // True if the run cuts the power although the store does not promise to survive that.
 bool loses_power_unprepared(const RunSettings& settings);
 

@@ -30,12 +30,10 @@ std::vector<std::string> effects_of(const RunSettings& s) {
   using nemesis::Nemesis;
   const auto drawn = [&s](bool Nemesis::*kind) { return nemesis::any_of(s.nemeses, kind); };
   bool kills = drawn(&Nemesis::kills);
-  bool wipes = drawn(&Nemesis::loses_disks) || (drawn(&Nemesis::changes_members) && !s.declares_guarantees) ||
+  bool wipes = drawn(&Nemesis::loses_disks) || (drawn(&Nemesis::changes_members) && s.cluster.faults.removes_members) ||
                drawn(&Nemesis::needs_storage_server) || loses_power_unprepared(s);
-  bool spoils_clocks = drawn(&Nemesis::spoils_clocks);
   if (s.schedule) {
     for (const nemesis::FaultEvent& fault : s.schedule->faults) {
-      spoils_clocks = spoils_clocks || nemesis::info(fault.action).effect == Effect::kClockOff;
       kills = kills || nemesis::kills(fault.action);
       wipes = wipes || nemesis::wipes(fault.action);
     }
@@ -43,7 +41,7 @@ std::vector<std::string> effects_of(const RunSettings& s) {
   std::vector<std::string> effects;
   if (kills) effects.emplace_back(checkers::to_string(Effect::kDown));
   if (wipes) effects.emplace_back(checkers::to_string(Effect::kDiskLost));
-  if (spoils_clocks) effects.emplace_back(checkers::to_string(Effect::kClockOff));
+  if (spoils_clocks(s)) effects.emplace_back(checkers::to_string(Effect::kClockOff));
   return effects;
 }
 
@@ -51,7 +49,7 @@ std::vector<std::string> effects_of(const RunSettings& s) {
 
 checkers::TestInfo test_info(const RunSettings& settings, const System& system) {
   checkers::TestInfo test;
-  test.workload = data_of(settings);
+  test.workload = name_of(data_of(settings));
   if (test.workload != settings.workload) test.drawn_by = settings.workload;
   test.nemesis = settings.nemeses;
   test.effects = effects_of(settings);
@@ -62,20 +60,16 @@ checkers::TestInfo test_info(const RunSettings& settings, const System& system) 
   test.nemeses_left_out = settings.nemeses_left_out;
   test.system = system.name();
   test.guarantees = declared_guarantees(settings);
-  // Quorums and time stamps give read-after-write only as long as the clocks are right.
-  if (test.guarantees && !test.guarantees->linearizable() && !settings.cluster.conflicts.empty() &&
-      checkers::expects(test, checkers::Effect::kClockOff))
-    test.guarantees->last_write_wins = true;
   test.seed = settings.cluster.seed;
   test.nodes = node_names(settings.nodes, settings.programs.first_node);
   test.replicas = settings.cluster.replicas;
   test.read_quorum = settings.cluster.read_quorum;
   test.write_quorum = settings.cluster.write_quorum;
-  test.mode = settings.cluster.mode;
+  test.mode = to_string(settings.cluster.mode());
   test.client_driven = client_driven(settings);
-  test.merge = settings.cluster.merge;
-  test.segregated_carts = cart_layout(settings.cluster) == workloads::CartLayout::kSegregated;
-  test.storage = settings.cluster.storage;
+  test.merge = to_string(settings.cluster.merge);
+  test.segregated_carts = settings.cluster.cart_layout == workloads::CartLayout::kSegregated;
+  test.storage = to_string(settings.cluster.storage);
   if (has_transactions(settings)) {
     const std::string& promised = settings.cluster.isolation;
     test.isolation = promised.empty() ? name_of(checkers::transactions::Model{}) : promised;

@@ -20,6 +20,23 @@ Checked read_availability(RunSettings& settings, const std::string& text) {
   return {};
 }
 
+FlagRow<ClusterSettings> conflicts_flag() {
+  static constexpr char kRule[] = "last-write-wins";
+  return {.name = "conflicts",
+          .argument = "RULE",
+          .group = kVerdictFlags,
+          .help = "last-write-wins: wrong clocks may cost a register its later write (default: as the target declares)",
+          .read =
+              [](ClusterSettings& cluster, const std::string& typed) {
+                if (cluster.declared) cluster.declared->last_write_wins = true;
+                return check_word("way to resolve conflicts", typed, {kRule});
+              },
+          .write =
+              [](const ClusterSettings& cluster) {
+                return cluster.declared && cluster.declared->last_write_wins ? rows::Written(kRule) : std::nullopt;
+              }};
+}
+
 Checked check_isolation(const RunSettings& s, const System& system) {
   const std::string& model = s.cluster.isolation;
   if (model == system.settings_for(s.workload).isolation) return {};
@@ -43,10 +60,7 @@ std::vector<RunFlag> verdict_flags() {
               {"model", "NAME", kVerdictFlags,
                "transactions: how they must be isolated, as in snapshot-isolation (default: as the target promises)"},
               &ClusterSettings::isolation),
-          rows::text(
-              {"conflicts", "RULE", kVerdictFlags,
-               "last-write-wins: wrong clocks may cost a register its later write (default: as the target declares)"},
-              &ClusterSettings::conflicts)},
+          conflicts_flag()},
       &RunSettings::cluster);
   rows::append(
       table,

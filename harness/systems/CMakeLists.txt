@@ -2,6 +2,7 @@
 add_library(harness_systems STATIC
   attempts.cc
   client.cc
+  cluster_settings.cc
   dump_json.cc
   dynamo/dynamo.cc
   dynamo/dynamo_reply.cc

@@ -62,7 +62,7 @@ tl::expected<std::unique_ptr<System>, std::string> make_system(std::string_view 
   }
   if (name == "maelstrom") return make_maelstrom();
   if (name == "redis") {
-    if (const fs::path program = find_redis_server(); !program.empty()) return make_redis(program);
+    if (const fs::path server = find_redis_server(); !server.empty()) return make_redis(server);
     return tl::unexpected(std::string("redis-server not found on PATH; Debian's package is redis-server"));
   }
   if (const auto shipped = shipped_targets(); shipped.contains(name))

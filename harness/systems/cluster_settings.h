@@ -1,45 +1,120 @@
-// The settings of a run that concern the store.
+// The settings of a run that concern the store. A store supplies their defaults (Traits::settings), and flags change
+// them.
 #pragma once
 
-#include <any>
 #include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "checkers/guarantees.h"
+#include "harness/base/named_enum.h"
+#include "nemesis/nemesis.h"
+#include "workloads/workload.h"
+
 namespace harness {
 
+using DataType = workloads::Operation::Kind;
+using Order = checkers::Guarantees::Order;
+
+// Sloppy quorums, strict quorums, or linearizable registers, which use majorities whatever R and W are.
+enum class Mode { kSloppy, kStrict, kLin };
+inline std::vector<std::string> enum_names(Mode) { return {"sloppy", "strict", "lin"}; }
+// The mode that is needed for this order of operations.
+Mode mode_for(Order order);
+
+// How concurrent versions of a cart or a set are merged.
+enum class Merge { kObservedRemove, kUnion, kLastWriteWins };
+inline std::vector<std::string> enum_names(Merge) { return {"observed-remove", "union", "last-write-wins"}; }
+
+// Where a node keeps its data. kMemory is lost with the process. kAof is Redis' own log, and kDisk is whatever the
+// store of a target file does with its folder.
+enum class Storage { kMemory, kLmdb, kRedis, kRedisEverysec, kAof, kDisk };
+inline std::vector<std::string> enum_names(Storage) {
+  return {"memory", "lmdb", "redis", "redis-everysec", "aof", "disk"};
+}
+
+// Where N, R and W come from.
+enum class Quorums {
+  kChosen,      // the user chooses them, as for the built-in store
+  kNamed,       // a target file names them
+  kByMode,      // N is the number of nodes; R and W are majorities if the mode or the workload needs that
+  kMajorities,  // N is the number of nodes; R and W are majorities
+};
+
+// The settings that only the built-in store has. dynamo/settings.h has their flags.
+struct DynamoSettings {
+  Mode mode = Mode::kSloppy;
+  std::string ring;  // tokens[:count] or equal[:partitions]; empty: the node's default
+  bool hints = true;
+  bool anti_entropy = true;
+  bool repair_first = true;  // read repair finishes before the read is answered
+  std::string experiment;    // "non-expanding", or empty
+  std::string bug;           // one of all_bugs(), or empty
+  std::string plugin_file;   // the path of a plug-in library that replaces parts of the node's code (node/plugin/)
+  // A seed for tests that makes nodes run some rarely used code more often (dynamo-node --help). 0 turns this off.
+  uint64_t rare_paths = 0;
+};
+
+// What the nemesis must know about a store.
+struct StoreFaults {
+  std::vector<nemesis::CustomFault> custom = {};  // the faults that a target file defines
+  std::chrono::milliseconds elects_within{0};     // from the loss of a leader until there is a new one; 0: unknown
+  size_t min_members = 1;                         // this many members stay, even if N is smaller
+  // The store has the built-in store's further ways to change members: it removes a dead one, whose data is then lost,
+  // and begins a change at an acknowledgement.
+  bool removes_members = true;
+};
+
 struct ClusterSettings {
-  // For the built-in store, the user sets the following fields. For other stores they stand for what the store
-  // declares, and the checkers get that declaration instead (settings/guarantees.cc).
+  // The defaults of a store that declares its guarantees. The plain constructor gives those of the built-in store.
+  static ClusterSettings declaring(checkers::Guarantees guarantees);
+
+  // What the store declares; declared_guarantees() says how much of that holds in a run. The built-in store declares
+  // nothing, because the checkers derive its guarantees from its settings.
+  std::optional<checkers::Guarantees> declared = {};
+  std::string isolation = {};  // the isolation level that transactions must meet; empty: strict-serializable
+
   int replicas = 3;
   int read_quorum = 2;
   int write_quorum = 2;
-  // "sloppy" or "strict" quorums, or "lin" (linearizable). The mode "lin" uses majorities, whatever quorums are set.
-  std::string mode = "sloppy";
-  // If true, a register has one value instead of siblings. In mode lin, a register always has one value.
-  bool plain = false;
-  std::string merge = "observed-remove";
-  // "object" keeps a cart under one key; "segregated" uses one key for each item of a cart.
-  std::string cart_layout = "object";
-  std::string storage = "lmdb";  // "memory" means that a killed node loses its data
-  std::string isolation;         // the isolation level that transactions must meet; empty: strict-serializable
-  std::string conflicts;         // "last-write-wins" if another store declares that its clocks choose between writes
-  std::optional<int> survives_lost_disks;  // as a target file declares it
-  bool survives_power_loss = true;         // as a target file declares it
-  // Where N, R and W of another store come from. Unless its target file names them, N is the number of nodes.
-  enum class Quorums { kByMode, kMajorities, kNamed } quorums = Quorums::kByMode;
+  Quorums quorums = Quorums::kChosen;
+  bool plain = false;  // a register has one value instead of siblings, as it always has in mode lin
+  Merge merge = Merge::kObservedRemove;
+  bool declares_merge = false;  // `merge` is part of the declared guarantees
+  workloads::CartLayout cart_layout = workloads::CartLayout::kObject;
+  Storage storage = Storage::kLmdb;
+  DynamoSettings dynamo = {};
+  StoreFaults faults = {};
 
-  std::vector<std::string> program;  // the command line of the user's own node program, if the store runs one
-  int spares = 0;                    // how many hosts, at the end of the list, join the cluster only later
+  std::vector<std::string> program = {};  // the command line of the user's own node program, if the store runs one
+  int spares = 0;                         // how many hosts, at the end of the list, join the cluster only later
+  int memory_mb = 0;                      // the memory limit of each node; 0: the default (base/subprocess.h)
   uint64_t seed = 0;
   std::chrono::milliseconds request_timeout{1000};
-  std::any own;  // settings that only one store understands, such as DynamoSettings
 
-  bool one_value() const { return plain || mode == "lin"; }
+  // Flags, schedules and histories have a mode and a storage for every store. If the store declares its guarantees,
+  // the mode is another name for their order, and choosing a storage says whether they survive a kill.
+  Mode mode() const { return declared ? mode_for(declared->order) : dynamo.mode; }
+  void set_mode(Mode mode);
+  void set_storage(Storage chosen);
+
+  bool linearizable() const { return mode() == Mode::kLin; }
+  bool one_value() const { return plain || linearizable(); }
+  bool survives_kill() const { return declared ? declared->survives_kill : storage != Storage::kMemory; }
+  bool survives_power_loss() const { return !declared || declared->survives_power_loss; }
 };
 
+// The order of operations that holds with these quorums: reads may be stale unless R + W exceeds N.
+Order order_of(const ClusterSettings& settings);
+
 inline int majority(int replicas) { return replicas / 2 + 1; }
+inline bool has_items(DataType data) { return data == DataType::kCart || data == DataType::kSet; }
+inline bool is_transactional(DataType data) { return data == DataType::kAppend || data == DataType::kTxnRegister; }
 
 }  // namespace harness
+
+namespace workloads {
+inline std::vector<std::string> enum_names(CartLayout) { return {"object", "segregated"}; }
+}  // namespace workloads

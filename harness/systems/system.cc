@@ -10,19 +10,12 @@
 
 namespace harness {
 
-checkers::Guarantees::Order order_of(const ClusterSettings& settings) {
-  using enum checkers::Guarantees::Order;
-  if (settings.mode == "lin") return kLinearizable;
-  return settings.mode == "strict" && settings.read_quorum + settings.write_quorum > settings.replicas ? kReadAfterWrite
-                                                                                                       : kEventual;
-}
-
 bool System::can(Capability capability) const {
   return std::find(traits_.capabilities.begin(), traits_.capabilities.end(), capability) != traits_.capabilities.end();
 }
 
 const ClusterSettings& System::settings_for(const std::string& workload) const {
-  for (const std::string& name : {workload, workloads::data_of(workload)}) {
+  for (const std::string& name : {workload, std::string(name_of(workloads::data_of(workload)))}) {
     const auto own = traits_.settings_by_workload.find(name);
     if (own != traits_.settings_by_workload.end()) return own->second;
   }
@@ -30,11 +23,17 @@ const ClusterSettings& System::settings_for(const std::string& workload) const {
 }
 
 Checked System::check(const ClusterSettings& settings, const std::string& workload, int nodes) const {
-  const std::string data = workloads::data_of(workload);
-  const auto fits = [&](const std::string& taken) { return taken == workload || taken == data; };
+  const DataType data = workloads::data_of(workload);
+  const auto fits = [&](const std::string& taken) { return taken == workload || taken == name_of(data); };
   if (std::none_of(traits_.data.begin(), traits_.data.end(), fits))
     return tl::unexpected(fmt::format("workload {}: {} takes {}", workload, name(), fmt::join(traits_.data, ", ")));
-  return check_settings(settings, data, nodes);
+  return first_error({check_storage(to_string(settings.storage)), check_settings(settings, data, nodes)});
+}
+
+Checked System::check_storage(std::string_view name) const {
+  std::vector<std::string> names;
+  for (const Storage storage : traits_.storages) names.push_back(to_string(storage));
+  return names.empty() ? Checked() : check_word("storage", name, names);
 }
 
 std::unique_ptr<Connector> System::connector(Io& io, const std::vector<Host>& /*hosts*/,
@@ -56,18 +55,18 @@ Checked System::check_faults(const ClusterSettings& /*settings*/, const std::vec
   return {};
 }
 
-System::Description System::describe(const ClusterSettings& settings, const std::string& data) const {
+System::Description System::describe(const ClusterSettings& settings, DataType data) const {
   constexpr std::string_view kOrders[] = {"eventual", "no stale reads", "linearizable"};
   std::string_view promise = kOrders[static_cast<size_t>(order_of(settings))];
-  const bool transactions = data == "append" || data == "txn-register" || data == "bank";
+  const bool transactions = is_transactional(data) || data == DataType::kBank;
   if (transactions && !settings.isolation.empty()) promise = settings.isolation;
-  return {{"cluster",
-           fmt::format("promises: {}, survives: {}", promise, settings.storage == "memory" ? "nothing" : "kill")}};
+  return {
+      {"cluster", fmt::format("promises: {}, survives: {}", promise, settings.survives_kill() ? "kill" : "nothing")}};
 }
 
 void System::record(const ClusterSettings& /*settings*/, checkers::TestInfo& /*test*/) const {}
 
-Checked System::check_settings(const ClusterSettings& /*settings*/, const std::string& /*data*/, int /*nodes*/) const {
+Checked System::check_settings(const ClusterSettings& /*settings*/, DataType /*data*/, int /*nodes*/) const {
   return {};
 }
 

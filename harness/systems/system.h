@@ -41,9 +41,6 @@ class Membership;
 class RingLayout;
 class Routing;
 
-// The order of operations that the mode and the quorums stand for.
-checkers::Guarantees::Order order_of(const ClusterSettings& settings);
-
 // The facts about a store that no setting changes.
 struct Traits {
   std::string name;
@@ -52,15 +49,14 @@ struct Traits {
   // type.
   std::vector<std::string> data = {};
 
-  // Defaults of a run.
-  ClusterSettings settings = {};
+  // The defaults of a run, with the store's guarantees.
+  ClusterSettings settings = ClusterSettings::declaring({});
   // Per-workload replacements for `settings`, for a store whose guarantees differ by workload. The keys are elements of
   // `data`.
   std::map<std::string, ClusterSettings> settings_by_workload = {};
   int nodes = 5;
-  int memory_mb = 0;  // the memory limit of each node; 0: the harness's default
+  std::vector<Storage> storages = {};  // what --storage may choose; empty if the store chooses by itself
 
-  bool declares_guarantees = true;                  // false if they follow from Dynamo's settings
   bool starts_one_by_one = false;                   // each node starts when the one before it is ready
   bool serves_outside = false;                      // redis-cli reaches a node at Host::outside_port
   std::chrono::milliseconds starts_within{30'000};  // the time that a node has to get ready, also after a restart
@@ -71,10 +67,7 @@ struct Traits {
 
   // Those of the flags replicas, read-quorum, write-quorum and merge that a target file passes on to its programs.
   std::vector<std::string> passed_flags = {};
-  // The faults that a target file defines.
-  std::vector<nemesis::CustomFault> custom_faults = {};
   bool has_leader = false;                     // Launch::is_leader finds a leader, or else Hosts::busiest
-  std::chrono::milliseconds elects_within{0};  // from the loss of a leader until there is a new one
   std::vector<std::string> log_findings = {};  // a node's log line that contains one of these texts is a violation
   std::filesystem::path folder = {};           // that of the target file
   std::vector<std::filesystem::path> may_change = {};  // what nodes may remove and overwrite besides their data
@@ -135,6 +128,7 @@ class System {
   // Checks that the store can run this workload with these settings. The error says what the store cannot accept, and
   // what it would accept.
   tl::expected<void, std::string> check(const ClusterSettings& settings, const std::string& workload, int nodes) const;
+  tl::expected<void, std::string> check_storage(std::string_view name) const;
 
   virtual Launch launch(const ClusterSettings& settings, const std::vector<Host>& hosts, size_t index) const = 0;
   virtual std::unique_ptr<Script> script(const workloads::Operation& operation) const = 0;
@@ -159,14 +153,14 @@ class System {
   // describe() returns the settings for reports, as pairs of label and text. The first text completes the phrase "5
   // nodes of NAME, …". By default that text names the store's consistency guarantees.
   using Description = std::vector<std::pair<std::string, std::string>>;
-  virtual Description describe(const ClusterSettings& settings, const std::string& data) const;
+  virtual Description describe(const ClusterSettings& settings, DataType data) const;
   // Adds the store's own settings to the first record of the history.
   virtual void record(const ClusterSettings& settings, checkers::TestInfo& test) const;
 
  protected:
   explicit System(Traits traits) : traits_(std::move(traits)) {}
   // The store-specific checks, which check() calls.
-  virtual tl::expected<void, std::string> check_settings(const ClusterSettings& settings, const std::string& data,
+  virtual tl::expected<void, std::string> check_settings(const ClusterSettings& settings, DataType data,
                                                          int nodes) const;
 
   Traits traits_;

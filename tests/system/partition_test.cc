@@ -42,7 +42,7 @@ void check_sides() {
   auto system = harness::make_system("dynamo", workshop.node());
   ASSERT_TRUE(system.has_value()) << system.error();
   harness::ClusterSettings settings;
-  settings.storage = "memory";
+  settings.storage = harness::Storage::kMemory;
   for (size_t i = 0; i < cluster.hosts().size(); ++i) {
     auto started = cluster.start(cluster.hosts()[i].name, (*system)->launch(settings, cluster.hosts(), i).node);
     ASSERT_TRUE(started.has_value()) << started.error();

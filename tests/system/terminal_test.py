@@ -72,7 +72,9 @@ class Terminal(unittest.TestCase):
     def test_a_valid_run_is_one_screen_with_the_rows_of_the_readme(self) -> None:
         shown = self.harness("run --sim --workload cart --nemesis partition --time-limit 4s --seed 7")
         self.assert_fits(shown)
-        rows = sum(max(1, -(-len(line) // 80)) for line in shown.lines)
+        # The README's run is real. It has no trace, and its command lacks the flags that make this run short.
+        lines = [re.sub(" --time-limit 4s| --sim$", "", line) for line in shown.lines if not line.startswith("  trace ")]
+        rows = sum(max(1, -(-len(line) // 80)) for line in lines)
         self.assertLessEqual(rows, 24, "\n".join(shown.lines))
         row = re.compile(r"^  [✓·] [a-z ]{10}[a-z-]+", re.MULTILINE)
         self.assertEqual(row.findall("\n".join(shown.lines)), row.findall(README.read_text("utf-8")))

@@ -445,7 +445,7 @@ tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, c
   settings.rate = options.usual.rate;
   settings.nemesis_interval = options.usual.nemesis_interval;
   settings.shape = {.items =
-                        cart_layout(settings.cluster) == workloads::CartLayout::kSegregated ? settings.shape.items : 0};
+                        settings.cluster.cart_layout == workloads::CartLayout::kSegregated ? settings.shape.items : 0};
   settings.cluster.spares = spares_needed(settings);
   const StillFails still_fails = [&](const RunSettings& candidate) {
     if (!validate(candidate, system)) return false;

@@ -10,7 +10,7 @@ namespace {
 
 // A target file states its guarantees for its own number of nodes. Majorities need three, or no node may fail.
 int fewest_nodes(const RunSettings& original, const RunSettings& usual) {
-  if (!original.declares_guarantees) return 1;
+  if (!original.cluster.declared) return 1;
   return std::min(original.nodes, original.cluster.program.empty() ? usual.nodes : by_majorities(original) ? 3 : 1);
 }
 

@@ -317,7 +317,7 @@ class Shrinker {
   RunSettings with_next_seed() {
     RunSettings settings = settings_;
     settings.cluster.seed = ++last_other_seed_;
-    if (dynamo_of(settings.cluster).rare_paths != 0) dynamo_of(settings.cluster).rare_paths = last_other_seed_;
+    if (settings.cluster.dynamo.rare_paths != 0) settings.cluster.dynamo.rare_paths = last_other_seed_;
     return settings;
   }
 
@@ -360,11 +360,11 @@ class Shrinker {
     const RunSettings& usual = options_.usual;
     const ClusterSettings& usual_cluster = usual.cluster;
     fewer_nemeses();
-    try_settings([&](RunSettings& s) { dynamo_of(s.cluster).rare_paths = 0; });
+    try_settings([&](RunSettings& s) { s.cluster.dynamo.rare_paths = 0; });
     try_settings([&](RunSettings& s) { s.coordination = usual.coordination; });
-    try_settings([&](RunSettings& s) { dynamo_of(s.cluster).hints = true; });
-    try_settings([&](RunSettings& s) { dynamo_of(s.cluster).anti_entropy = true; });
-    try_settings([&](RunSettings& s) { dynamo_of(s.cluster).repair_first = true; });
+    try_settings([&](RunSettings& s) { s.cluster.dynamo.hints = true; });
+    try_settings([&](RunSettings& s) { s.cluster.dynamo.anti_entropy = true; });
+    try_settings([&](RunSettings& s) { s.cluster.dynamo.repair_first = true; });
     try_settings([&](RunSettings& s) { s.cluster.merge = usual_cluster.merge; });
     try_settings([&](RunSettings& s) { s.cluster.storage = usual_cluster.storage; });
     try_settings([&](RunSettings& s) { s.cluster.request_timeout = usual_cluster.request_timeout; });

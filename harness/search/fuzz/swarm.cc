@@ -34,8 +34,6 @@ std::string any_workload(const System& system, Random& random) {
   return one_of(names, random);
 }
 
-std::string_view mode_of_workload(const RunSettings& s) { return workloads::find_workload(s.workload)->mode; }
-
 void draw_latencies(RunSettings& s, Random& random) {
   const uint64_t world = random.below(6);
   if (world == 0) s.world.shortest_latency = s.world.longest_latency = std::chrono::milliseconds(1);
@@ -64,25 +62,25 @@ void draw_cluster(RunSettings& s, const SwarmFrame& frame, Random& random) {
   const auto replicas = static_cast<uint64_t>(c.replicas);
   c.read_quorum = random.chance(50) ? majority(c.replicas) : static_cast<int>(1 + random.below(replicas));
   c.write_quorum = random.chance(50) ? majority(c.replicas) : static_cast<int>(1 + random.below(replicas));
-  c.mode = !frame.mode.empty() ? frame.mode : random.chance(50) ? "sloppy" : "strict";
-  const bool linear = frame.mode.empty() && data_of(s) == "register" && random.chance(50);
-  if (linear) c.mode = "lin";
-  if (const std::string_view mode = mode_of_workload(s); !mode.empty()) c.mode = mode;
+  c.set_mode(frame.mode ? *frame.mode : random.chance(50) ? Mode::kSloppy : Mode::kStrict);
+  const bool linear = !frame.mode && data_of(s) == DataType::kRegister && random.chance(50);
+  if (linear) c.set_mode(Mode::kLin);
+  follow_workload(s);
   if (by_majorities(s)) c.read_quorum = c.write_quorum = majority(c.replicas);
   const uint64_t merge = random.below(10);
-  c.merge = merge == 0 ? "union" : merge == 1 ? "last-write-wins" : "observed-remove";
-  c.storage = random.chance(80) ? "lmdb" : "memory";
-  dynamo_of(c).hints = !random.chance(20);
-  if (data_of(s) == "cart" && random.chance(20)) c.cart_layout = "segregated";
-  if (random.chance(20)) dynamo_of(c).ring = "equal:256";
+  c.merge = merge == 0 ? Merge::kUnion : merge == 1 ? Merge::kLastWriteWins : Merge::kObservedRemove;
+  c.storage = random.chance(80) ? Storage::kLmdb : Storage::kMemory;
+  c.dynamo.hints = !random.chance(20);
+  if (data_of(s) == DataType::kCart && random.chance(20)) c.cart_layout = workloads::CartLayout::kSegregated;
+  if (random.chance(20)) c.dynamo.ring = "equal:256";
   draw_latencies(s, random);
-  if (random.chance(50)) dynamo_of(c).rare_paths = 1 + random.below(1'000'000);
+  if (random.chance(50)) c.dynamo.rare_paths = 1 + random.below(1'000'000);
   c.request_timeout = Millis(300 + 100 * static_cast<int64_t>(random.below(8)));
 }
 
 // Picks at random how many keys there are, and how clients use them.
 void draw_keys(RunSettings& s, const SwarmFrame& frame, Random& random) {
-  const bool bags = data_of(s) == "cart" || data_of(s) == "set";
+  const bool bags = has_items(data_of(s));
   const uint64_t key_mix = random.below(10);
   if (key_mix < 4) {  // few keys, so that reads overlap with writes and their retries
     s.keys = between(1, 4, random);
@@ -101,7 +99,7 @@ void draw_keys(RunSettings& s, const SwarmFrame& frame, Random& random) {
     s.rate = 10 * between(3, 6, random);
   }
   if (bags && (key_mix == 6 || random.chance(25))) s.shape.items = between(1, 2, random);
-  if (data_of(s) == "counter" && random.chance(40)) s.shape.unidentified_percent = between(10, 100, random);
+  if (data_of(s) == DataType::kCounter && random.chance(40)) s.shape.unidentified_percent = between(10, 100, random);
 }
 
 void draw_load(RunSettings& s, const SwarmFrame& frame, Random& random) {
@@ -172,7 +170,7 @@ void draw_light_load(int operations, RunSettings& s, Random& random) {
   s.concurrency = s.nodes * (s.workload == "kafka" ? 1 : 7);
   s.keys = between(1, 2, random);
   // No later write hides the loss of one that has a key to itself.
-  if (data_of(s) == "register" && random.chance(60)) s.shape.key_life = 4;
+  if (data_of(s) == DataType::kRegister && random.chance(60)) s.shape.key_life = 4;
 }
 
 void draw_faults_at_takeovers(RunSettings& s, const SwarmFrame& frame, Random& random) {
@@ -257,7 +255,7 @@ RunSettings draw_for_servers(const SwarmFrame& frame, const System& system, uint
   s.require_availability = frame.require_availability;
   s.nemeses = named_or(kUsual, frame, random);
   if (frame.nemeses.empty()) leave_out_unsurvivable(kUsual, s);
-  const Millis unit = std::max(Millis(500), nemesis::outlasting(s.elects_within));
+  const Millis unit = std::max(Millis(500), nemesis::outlasting(s.cluster.faults.elects_within));
   s.fault_length = unit * between(1, 4, random) / 2;
   s.nemesis_interval = *s.fault_length + unit;
   const int rounds = between(2, 3, random) * (changes_members(s) ? 2 : 1);  // nodes have to join before any can leave
@@ -280,9 +278,9 @@ bool is_possible(const RunSettings& s, const System& system) {
 // Makes a random share of the clusters store their data in Redis. Those clusters get Redis faults in addition to the
 // other faults.
 void draw_redis(RunSettings& s, const System& system, Random& random) {
-  if (s.cluster.storage != "lmdb" || !random.chance(20)) return;
+  if (s.cluster.storage != Storage::kLmdb || !random.chance(20)) return;
   RunSettings on_redis = s;
-  on_redis.cluster.storage = "redis";
+  on_redis.cluster.storage = Storage::kRedis;
   for (const auto& info : nemesis::all_nemeses()) {
     if (info.needs_storage_server && random.chance(70)) on_redis.nemeses.emplace_back(info.name);
   }
@@ -297,10 +295,10 @@ void draw_slow_changes(RunSettings& s, Random& random) {
   if (random.chance(50)) s.nemeses.emplace_back("partition");
   s.kill_targets.clear();
   s.message_types = {"FETCH", "FETCHED", "TABLE", "WRITE"};
-  c.storage = "lmdb";
+  c.storage = Storage::kLmdb;
   c.spares = spares_needed(s);
   if (!by_majorities(s)) c.read_quorum = c.replicas + 1 - c.write_quorum;
-  if (data_of(s) == "cart" || data_of(s) == "set") s.shape.items = 1;
+  if (has_items(data_of(s))) s.shape.items = 1;
 }
 
 // With sloppy quorums of one, a node that has noticed a cut answers everything. A node that overlooks a one-way cut
@@ -314,7 +312,7 @@ void draw_one_way_cut(RunSettings& s, const System& system, Random& random) {
   s.nodes = 3;  // so each is the home of some of the keys
   s.cluster.seed = drawn.cluster.seed;
   s.cluster.replicas = s.cluster.read_quorum = s.cluster.write_quorum = 1;
-  dynamo_of(s.cluster).bug = dynamo_of(drawn.cluster).bug;
+  s.cluster.dynamo.bug = drawn.cluster.dynamo.bug;
   s.require_availability = 1;
   s.time_limit = std::chrono::seconds(2 * kSecondsToNotice);
   const std::vector<std::string> nodes = nemesis::shuffled(node_names(s.nodes), random);
@@ -329,7 +327,7 @@ void draw_one_way_cut(RunSettings& s, const System& system, Random& random) {
 
 // Gives some seeds to the combinations that independent draws hardly ever reach.
 void draw_combination(RunSettings& s, const SwarmFrame& frame, const System& system, Random& random) {
-  const bool is_free = frame.workload.empty() && frame.mode.empty() && !frame.time_limit && frame.flags.empty() &&
+  const bool is_free = frame.workload.empty() && !frame.mode && !frame.time_limit && frame.flags.empty() &&
                        frame.plugin_file.empty() && !frame.require_availability;
   RunSettings combined = s;
   if (random.chance(15)) {
@@ -345,12 +343,12 @@ RunSettings draw_candidate(const SwarmFrame& frame, const System& system, uint64
   RunSettings s = default_settings(system);
   s.sim = true;
   s.cluster.seed = seed;
-  dynamo_of(s.cluster).bug = frame.bug;
-  dynamo_of(s.cluster).plugin_file = frame.plugin_file;
+  s.cluster.dynamo.bug = frame.bug;
+  s.cluster.dynamo.plugin_file = frame.plugin_file;
   s.require_availability = frame.require_availability;
   s.workload = frame.workload.empty() ? any_workload(system, random) : frame.workload;
   // Pick the register workload more often than the others, so that more runs test the linearizable mode (MODE lin).
-  if (frame.workload.empty() && frame.mode.empty() && random.chance(15)) s.workload = "register";
+  if (frame.workload.empty() && !frame.mode && random.chance(15)) s.workload = "register";
   if (frame.pace.election > Millis(0)) {
     draw_for_elections(s, frame, random);
   } else {
@@ -377,11 +375,8 @@ std::vector<std::string> simulated_nemeses() {
 
 void use_program(RunSettings& s, const SwarmFrame& frame) {
   s.cluster.program = frame.program;
-  if (const std::string_view mode = mode_of_workload(s); !mode.empty()) {
-    s.cluster.mode = mode;
-    if (mode == "lin") s.cluster.plain = false;  // it is implied, and a schedule's header must not have both
-    s.nodes = std::max(s.nodes, 3);              // if one of two nodes fails, no majority is left
-  }
+  follow_workload(s);
+  if (mode_of_workload(s)) s.nodes = std::max(s.nodes, 3);  // if one of two nodes fails, no majority is left
   // Keep the wait for convergence short. The harness cannot inspect a program's replicas, so it always waits for the
   // full limit.
   s.convergence_limit = std::chrono::seconds(5);
@@ -391,7 +386,7 @@ void use_program(RunSettings& s, const SwarmFrame& frame) {
 
 void provide_storage(RunSettings& settings) {
   const bool needed = nemesis::any_of(settings.nemeses, &nemesis::Nemesis::needs_storage_server);
-  if (needed && settings.cluster.program.empty()) settings.cluster.storage = "redis";
+  if (needed && settings.cluster.program.empty()) settings.cluster.storage = Storage::kRedis;
 }
 
 bool can_draw_swarm(const SwarmFrame& frame, const System& system) {
@@ -412,13 +407,13 @@ RunSettings draw_swarm(const SwarmFrame& frame, const System& system, uint64_t s
     if (!system.dumps_everything()) return s;
     // New random choices belong here at the end, so that they do not change the earlier choices of a seed.
     if (random.chance(25)) {
-      s.coordination = "client";
+      s.coordination = Coordination::kClient;
     } else if (random.chance(25)) {
       s.send_ahead = 50;
     }
     if (!frame.nemeses.empty()) return s;
     draw_redis(s, system, random);
-    if (s.cluster.storage != "redis") draw_combination(s, frame, system, random);
+    if (s.cluster.storage != Storage::kRedis) draw_combination(s, frame, system, random);
     return s;
   }
 }

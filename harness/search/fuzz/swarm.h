@@ -30,7 +30,7 @@ struct SwarmFrame {
   std::vector<std::string> nemeses;  // each seed uses some of these nemeses; empty: any that can be simulated
   std::string bug;
   std::string plugin_file;
-  std::string mode;                            // the consistency mode; empty: each seed picks one at random
+  std::optional<Mode> mode;                    // if not set, each seed picks one at random
   std::vector<std::string> program;            // the user's program (--bin); it requires a `workload`
   std::optional<Millis> time_limit;            // the length of the main phase
   std::optional<double> require_availability;  // the minimum share of operations answered in each run

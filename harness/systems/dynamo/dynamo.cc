@@ -26,7 +26,8 @@ Traits dynamo_traits() {
           .capabilities = {kDump, kSiblings, kContexts, kSloppy, kOperationIds, kRestart, kAcks, kRepair, kMembership,
                            kSimulation, kPlugins},
           .data = {"cart", "counter", "register", "set"},
-          .declares_guarantees = false,
+          .settings = {},
+          .storages = {Storage::kMemory, Storage::kLmdb, Storage::kRedis, Storage::kRedisEverysec},
           .serves_outside = true,
           .greeting = {{"SESSION", "META", "ON"}},
           .dumps = &dynamo_dumps(),
@@ -36,11 +37,13 @@ Traits dynamo_traits() {
           .inspector = &dynamo_inspector()};
 }
 
-bool uses_redis(const ClusterSettings& settings) { return settings.storage.starts_with("redis"); }
+bool uses_redis(const ClusterSettings& settings) {
+  return settings.storage == Storage::kRedis || settings.storage == Storage::kRedisEverysec;
+}
 
 std::vector<std::string> node_command(const std::filesystem::path& program, const ClusterSettings& settings,
                                       const std::vector<Host>& hosts, size_t index) {
-  const DynamoSettings& own = dynamo_of(settings);
+  const DynamoSettings& own = settings.dynamo;
   const Host& host = hosts[index];
   const size_t members = hosts.size() - static_cast<size_t>(settings.spares);
   std::vector<std::string> peers;
@@ -72,12 +75,12 @@ std::vector<std::string> node_command(const std::filesystem::path& program, cons
     }
     flag("--join", fmt::format("{}", fmt::join(contacts, ",")));
   }
-  flag("--mode", settings.mode);
-  flag("--merge", settings.merge);
+  flag("--mode", to_string(settings.mode()));
+  flag("--merge", to_string(settings.merge));
   if (uses_redis(settings)) {
     flag("--storage", fmt::format("redis://{}:{}", host.storage_ip, host.storage_port));
   } else {
-    flag("--storage", settings.storage);
+    flag("--storage", to_string(settings.storage));
     flag("--data", host.directory.string());
   }
   flag("--hints", own.hints ? "on" : "off");
@@ -102,10 +105,11 @@ class Dynamo : public System {
     Launch commands{.node = node_command(node_binary_, settings, hosts, index)};
     if (!uses_redis(settings)) return commands;
     const Host& host = hosts[index];
-    commands.storage = redis_command(redis_server_, {.ip = host.storage_ip,
-                                                     .port = host.storage_port,
-                                                     .directory = host.directory,
-                                                     .sync = settings.storage == "redis" ? "always" : "everysec"});
+    commands.storage =
+        redis_command(redis_server_, {.ip = host.storage_ip,
+                                      .port = host.storage_port,
+                                      .directory = host.directory,
+                                      .sync = settings.storage == Storage::kRedis ? "always" : "everysec"});
     return commands;
   }
 
@@ -138,17 +142,19 @@ class Dynamo : public System {
     return check_dynamo_faults(settings, nemeses, kill_targets);
   }
 
-  Description describe(const ClusterSettings& settings, const std::string& data) const override {
+  Description describe(const ClusterSettings& settings, DataType data) const override {
     Description lines = {{"cluster", dynamo_text(settings, data)}};
-    const std::string layout = settings.cart_layout == "segregated" ? ", a key for each item" : "";
-    if (data == "cart" || data == "set") lines.emplace_back(data + "s", "merged by " + settings.merge + layout);
-    if (const std::string& bug = dynamo_of(settings).bug; !bug.empty())
+    const std::string layout =
+        settings.cart_layout == workloads::CartLayout::kSegregated ? ", a key for each item" : "";
+    if (has_items(data))
+      lines.emplace_back(fmt::format("{}s", name_of(data)), "merged by " + to_string(settings.merge) + layout);
+    if (const std::string& bug = settings.dynamo.bug; !bug.empty())
       lines.emplace_back("bug", bug + ", planted on purpose");
     return lines;
   }
 
   void record(const ClusterSettings& settings, checkers::TestInfo& test) const override {
-    const DynamoSettings& own = dynamo_of(settings);
+    const DynamoSettings& own = settings.dynamo;
     test.hints = own.hints;
     test.anti_entropy = own.anti_entropy;
     test.experiment = own.experiment;
@@ -156,7 +162,7 @@ class Dynamo : public System {
   }
 
  private:
-  Checked check_settings(const ClusterSettings& settings, const std::string& data, int nodes) const override {
+  Checked check_settings(const ClusterSettings& settings, DataType data, int nodes) const override {
     return first_error({check_dynamo_settings(settings, data), check_ring(settings, nodes)});
   }
 

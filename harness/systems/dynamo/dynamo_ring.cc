@@ -15,7 +15,7 @@ namespace {
 node::Options ring_options(const ClusterSettings& settings, const std::vector<std::string>& members) {
   node::Options options;
   options.replicas = settings.replicas;
-  if (const auto kind = node::RingKind::parse(dynamo_of(settings).ring)) options.ring = *kind;
+  if (const auto kind = node::RingKind::parse(settings.dynamo.ring)) options.ring = *kind;
   for (const std::string& name : members) options.peers.push_back({name, name});
   return options;
 }
@@ -49,7 +49,7 @@ class DynamoRing : public RingLayout {
 }  // namespace
 
 Checked check_ring(const ClusterSettings& settings, int nodes) {
-  const std::string& ring = dynamo_of(settings).ring;
+  const std::string& ring = settings.dynamo.ring;
   if (ring.empty()) return {};
   if (auto known = check_word("ring", ring.substr(0, ring.find(':')), {"tokens", "equal"}); !known) return known;
   if (const auto kind = node::RingKind::parse(ring); !kind) return tl::unexpected(kind.error());

@@ -44,23 +44,46 @@ FlagRow<ClusterSettings> experiment_flag() {
           .group = kDynamoGroup,
           .help = "non-expanding: requests reach R or W random homes only; strict, no hints, no anti-entropy",
           .read = [](ClusterSettings& cluster, const std::string& typed) -> Checked {
-            DynamoSettings& own = dynamo_of(cluster);
+            DynamoSettings& own = cluster.dynamo;
             own.experiment = typed;
             own.hints = own.anti_entropy = false;
-            cluster.mode = "strict";
+            cluster.set_mode(Mode::kStrict);
             return {};
           },
           .write =
               [](const ClusterSettings& cluster) {
-                const std::string& name = dynamo_of(cluster).experiment;
+                const std::string& name = cluster.dynamo.experiment;
                 return name.empty() ? std::nullopt : rows::Written(name);
               },
           .only_for = "dynamo"};
 }
 
+FlagRow<ClusterSettings> mode_flag(FlagRow<ClusterSettings> row, Mode mode) {
+  row.read = [mode](ClusterSettings& cluster, const std::string& /*typed*/) -> Checked {
+    cluster.set_mode(mode);
+    return {};
+  };
+  row.write = [mode](const ClusterSettings& cluster) {
+    return cluster.mode() == mode ? rows::Written("") : std::nullopt;
+  };
+  return row;
+}
+
+FlagRow<ClusterSettings> storage_flag() {
+  return {
+      .name = "storage",
+      .argument = "NAME",
+      .group = kDynamoGroup,
+      .help = "lmdb; redis or redis-everysec, a Redis under each node; memory, lost with the process (default lmdb)",
+      .read = [](ClusterSettings& cluster, const std::string& typed) -> Checked {
+        return parse_enum<Storage>("storage", typed).map([&](Storage chosen) { cluster.set_storage(chosen); });
+      },
+      .write = [](const ClusterSettings& cluster) { return rows::Written(to_string(cluster.storage)); }};
+}
+
 std::vector<FlagRow<ClusterSettings>> replication_flags() {
   using Cluster = ClusterSettings;
-  using rows::choice, rows::kAlwaysWritten, rows::number, rows::text;
+  using rows::choice, rows::kAlwaysWritten, rows::number, rows::one_of;
   return {
       number({"replicas", "N", kDynamoGroup, "N: copies of each key (default 3)"}, &Cluster::replicas, kAlwaysWritten),
       number({"read-quorum", "R", kDynamoGroup, "R: replies that a read waits for (default 2)"}, &Cluster::read_quorum,
@@ -68,29 +91,27 @@ std::vector<FlagRow<ClusterSettings>> replication_flags() {
       number({"write-quorum", "W", kDynamoGroup, "W: acknowledgements that a write waits for (default 2)"},
              &Cluster::write_quorum, kAlwaysWritten),
       experiment_flag(),
-      choice({"sloppy", "", kDynamoGroup, "other nodes stand in for homes that cannot be reached (default)"},
-             &Cluster::mode, "sloppy"),
-      choice({"strict", "", kDynamoGroup, "only the N homes of a key count", nullptr, nullptr, {"sloppy"}},
-             &Cluster::mode, "strict"),
-      choice({.name = "lin",
-              .group = kDynamoGroup,
-              .help = "registers are linearizable, by majorities, whatever R and W are",
-              .excludes = {"sloppy", "strict"}},
-             &Cluster::mode, "lin"),
+      mode_flag({"sloppy", "", kDynamoGroup, "other nodes stand in for homes that cannot be reached (default)"},
+                Mode::kSloppy),
+      mode_flag({"strict", "", kDynamoGroup, "only the N homes of a key count", nullptr, nullptr, {"sloppy"}},
+                Mode::kStrict),
+      mode_flag({.name = "lin",
+                 .group = kDynamoGroup,
+                 .help = "registers are linearizable, by majorities, whatever R and W are",
+                 .excludes = {"sloppy", "strict"}},
+                Mode::kLin),
       choice({.name = "plain",
               .group = kDynamoGroup,
               .help = "registers have one value, by GET and SET, instead of siblings",
               .excludes = {"lin"}},
              &Cluster::plain, true),
-      text({"merge", "NAME", kDynamoGroup,
-            "carts and sets: observed-remove, union or last-write-wins (default observed-remove)"},
-           &Cluster::merge),
-      text({"cart-layout", "NAME", kDynamoGroup,
-            "object: one key per cart; segregated: one key per item of a cart (default object)"},
-           &Cluster::cart_layout),
-      text({"storage", "NAME", kDynamoGroup,
-            "lmdb; redis or redis-everysec, a Redis under each node; memory, lost with the process (default lmdb)"},
-           &Cluster::storage)};
+      one_of({"merge", "NAME", kDynamoGroup,
+              "carts and sets: observed-remove, union or last-write-wins (default observed-remove)"},
+             &Cluster::merge, "merge"),
+      one_of({"cart-layout", "NAME", kDynamoGroup,
+              "object: one key per cart; segregated: one key per item of a cart (default object)"},
+             &Cluster::cart_layout, "cart layout"),
+      storage_flag()};
 }
 
 std::vector<FlagRow<DynamoSettings>> repair_flags() {
@@ -111,17 +132,17 @@ std::vector<FlagRow<DynamoSettings>> repair_flags() {
 }
 
 // Checks that --plain and --lin are used only with registers. Neither supports any other data type.
-Checked check_one_value(const ClusterSettings& cluster, const std::string& data) {
-  if (!cluster.one_value() || data == "register") return {};
+Checked check_one_value(const ClusterSettings& cluster, DataType data) {
+  if (!cluster.one_value() || data == DataType::kRegister) return {};
   return tl::unexpected(fmt::format("{} is for registers, and the workload is {}: take --workload register",
-                                    cluster.mode == "lin" ? "mode lin" : "--plain", data));
+                                    cluster.linearizable() ? "mode lin" : "--plain", name_of(data)));
 }
 
 Checked check_experiment(const ClusterSettings& cluster) {
-  const DynamoSettings& own = dynamo_of(cluster);
+  const DynamoSettings& own = cluster.dynamo;
   if (own.experiment.empty()) return {};
   if (auto known = check_word("experiment", own.experiment, {"non-expanding"}); !known) return known;
-  if (cluster.mode == "strict" && !own.hints && !own.anti_entropy) return {};
+  if (cluster.mode() == Mode::kStrict && !own.hints && !own.anti_entropy) return {};
   return tl::unexpected(std::string(
       "experiment non-expanding needs --strict, --no-hints and --no-anti-entropy: they repair what it measures"));
 }
@@ -138,30 +159,17 @@ Checked check_library(const std::string& path) {
 
 }  // namespace
 
-const DynamoSettings& dynamo_of(const ClusterSettings& cluster) {
-  static const DynamoSettings kDefaults;
-  const auto* own = std::any_cast<DynamoSettings>(&cluster.own);
-  return own == nullptr ? kDefaults : *own;
-}
-
-DynamoSettings& dynamo_of(ClusterSettings& cluster) {
-  auto* own = std::any_cast<DynamoSettings>(&cluster.own);
-  return own == nullptr ? cluster.own.emplace<DynamoSettings>() : *own;
-}
-
 std::vector<FlagRow<ClusterSettings>> dynamo_flags() {
-  const auto own = [](auto& cluster) -> auto& { return dynamo_of(cluster); };
   std::vector<FlagRow<ClusterSettings>> table;
-  rows::append(table, planted_flags(), own);
+  rows::append(table, planted_flags(), &ClusterSettings::dynamo);
   rows::append(table, replication_flags());
-  rows::append(table, repair_flags(), own);
+  rows::append(table, repair_flags(), &ClusterSettings::dynamo);
   return table;
 }
 
-Checked check_dynamo_settings(const ClusterSettings& cluster, const std::string& data) {
-  const DynamoSettings& own = dynamo_of(cluster);
-  return first_error({check_word("mode", cluster.mode, {"strict", "sloppy", "lin"}), check_one_value(cluster, data),
-                      check_word("storage", cluster.storage, {"memory", "lmdb", "redis", "redis-everysec"}),
+Checked check_dynamo_settings(const ClusterSettings& cluster, DataType data) {
+  const DynamoSettings& own = cluster.dynamo;
+  return first_error({check_one_value(cluster, data),
                       own.bug.empty() ? Checked() : check_name("bug", bug_behind(own.bug), all_bugs()),
                       check_experiment(cluster), check_library(own.plugin_file)});
 }
@@ -170,9 +178,9 @@ Checked check_dynamo_faults(const ClusterSettings& cluster, std::vector<std::str
                             const std::string& kill_targets) {
   using nemesis::Nemesis;
   const auto any = [&nemeses](bool Nemesis::*kind) { return nemesis::any_of(nemeses, kind); };
-  const bool in_memory = cluster.storage == "memory";  // in memory, a kill loses all of a node's data
+  const bool in_memory = !cluster.survives_kill();
   const bool loses_disks = any(&Nemesis::loses_disks) || (in_memory && any(&Nemesis::kills));
-  if (loses_disks && !dynamo_of(cluster).anti_entropy) {
+  if (loses_disks && !cluster.dynamo.anti_entropy) {
     return tl::unexpected(std::string(
         "these nemeses lose disks, and without anti-entropy nothing brings back what they held: nothing is promised"));
   }
@@ -197,17 +205,17 @@ Checked check_dynamo_faults(const ClusterSettings& cluster, std::vector<std::str
   return {};
 }
 
-std::string dynamo_text(const ClusterSettings& cluster, const std::string& data) {
-  const DynamoSettings& own = dynamo_of(cluster);
+std::string dynamo_text(const ClusterSettings& cluster, DataType data) {
+  const DynamoSettings& own = cluster.dynamo;
   std::string text = fmt::format("N={} R={} W={}, {} quorums", cluster.replicas, cluster.read_quorum,
-                                 cluster.write_quorum, cluster.mode);
-  if (data == "register" && cluster.one_value()) text += ", one value per key";
+                                 cluster.write_quorum, to_string(cluster.mode()));
+  if (data == DataType::kRegister && cluster.one_value()) text += ", one value per key";
   if (!own.ring.empty()) text += ", ring " + own.ring;
   if (!own.experiment.empty()) text += ", experiment " + own.experiment;
   if (!own.hints) text += ", no hints";
   if (!own.anti_entropy) text += ", no anti-entropy";
   if (!own.repair_first) text += ", repair in the background";
-  return text + ", storage " + cluster.storage;
+  return text + ", storage " + to_string(cluster.storage);
 }
 
 }  // namespace harness

@@ -189,16 +189,18 @@ std::unique_ptr<Script> context_script(const Operation& operation) {
   return with_context(operation);
 }
 
-Request json_ping(std::string_view data) {
-  if (data == "append") return {R"({"f":"txn","on":"lists","value":[["r",0,null]]})"};
-  if (data == "txn-register") return {R"({"f":"txn","on":"registers","value":[["r",0,null]]})"};
-  constexpr std::pair<std::string_view, std::string_view> kHarmless[] = {
-      {"queue", "dequeue"}, {"lock", "release"}, {"unique-ids", "generate"}, {"echo", "echo"}};
+Request json_ping(DataType data) {
+  if (data == DataType::kAppend) return {R"({"f":"txn","on":"lists","value":[["r",0,null]]})"};
+  if (data == DataType::kTxnRegister) return {R"({"f":"txn","on":"registers","value":[["r",0,null]]})"};
+  constexpr std::pair<DataType, std::string_view> kHarmless[] = {{DataType::kQueue, "dequeue"},
+                                                                 {DataType::kLock, "release"},
+                                                                 {DataType::kUniqueIds, "generate"},
+                                                                 {DataType::kEcho, "echo"}};
   const auto* known =
       std::find_if(std::begin(kHarmless), std::end(kHarmless), [data](const auto& each) { return each.first == data; });
   const bool reads = known == std::end(kHarmless);
-  Value line(Map{{"f", reads ? "read" : known->second}, {"key", fmt::format("{}:ping", data)}});
-  if (data == "lock" || data == "echo") line.set("value", "ping");
+  Value line(Map{{"f", reads ? "read" : known->second}, {"key", fmt::format("{}:ping", name_of(data))}});
+  if (data == DataType::kLock || data == DataType::kEcho) line.set("value", "ping");
   return {to_json(line)};
 }
 

@@ -15,7 +15,7 @@ std::unique_ptr<Script> context_script(const workloads::Operation& operation);
 
 // json_ping() returns a harmless operation on an unused key, to test whether a node is running. is_alive() judges the
 // reply: a success, a redirect, or a refusal (as from a follower) shows that the node is running.
-Request json_ping(std::string_view data);
+Request json_ping(DataType data);
 bool is_alive(const Reply& reply);
 bool is_success(const Reply& reply);
 

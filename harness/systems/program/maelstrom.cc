@@ -18,12 +18,13 @@ Traits maelstrom_traits() {
   Traits traits{.name = "maelstrom",
                 .capabilities = {kSimulation, kStandardStreams, kSloppy, kRequestIds, kOrderedWrites, kCas},
                 .data = {"counter", "register", "set", "echo", "unique-ids", "append", "txn-register", "kafka"},
+                // A node has no disk, so a kill may lose acknowledged writes.
+                .settings = ClusterSettings::declaring({.survives_kill = false}),
                 .settles_within = std::chrono::seconds(5)};
   traits.has_leader = true;
   traits.settings.replicas = traits.nodes;
   traits.settings.read_quorum = traits.settings.write_quorum = 1;
   traits.settings.plain = true;
-  traits.settings.storage = "memory";  // a node has no disk, so a kill may lose acknowledged writes
   return traits;
 }
 
@@ -51,9 +52,10 @@ class Maelstrom : public System {
   Question ping() const override { return {{R"({"f":"ping"})"}, is_alive}; }
 
  private:
-  tl::expected<void, std::string> check_settings(const ClusterSettings& settings, const std::string& /*data*/,
+  tl::expected<void, std::string> check_settings(const ClusterSettings& settings, DataType /*data*/,
                                                  int /*nodes*/) const override {
-    if (settings.program.empty()) return {};  // settings_of() reports the missing --bin
+    if (settings.program.empty())
+      return tl::unexpected(std::string("--target maelstrom needs --bin PROGRAM: the node, as ./node.py"));
     const std::string program = path_of_node(settings.program.front());
     if (::access(program.c_str(), X_OK) != 0 && errno != ENOENT) {
       const char* hint = errno == EACCES ? " (chmod +x?)" : "";

@@ -26,9 +26,10 @@ using Protocol = Requests::Protocol;
 // is returned unchanged.
 tl::expected<std::string, std::string> find_program_of(const std::filesystem::path& folder, const std::string& name) {
   if (name.find('{') != std::string::npos) return name;
-  std::string program = name.find('/') != std::string::npos ? (folder / name).string() : find_program(name);
-  if (!program.empty() && ::access(program.c_str(), X_OK) == 0) return program;
-  return tl::unexpected(program.empty() ? name + " is not on PATH" : program + " is no program that can be run");
+  std::string path = name.find('/') != std::string::npos ? (folder / name).string() : find_program(name);
+  if (path.empty()) return tl::unexpected(name + " is not on PATH");
+  if (::access(path.c_str(), X_OK) != 0) return tl::unexpected(path + " is no program that can be run");
+  return path;
 }
 
 // Returns a command prefix that makes a program appear to run as `user`, by means of a user namespace. Outside the
@@ -38,21 +39,20 @@ tl::expected<Words, std::string> become_user(const std::string& user) {
   if (user.empty()) return Words{};
   const passwd* entry = ::getpwnam(user.c_str());
   if (entry == nullptr) return tl::unexpected(fmt::format("there is no user {} on this machine", user));
-  const std::string program = find_program("unshare");
-  if (program.empty()) return tl::unexpected(std::string("unshare is not on PATH: install the package util-linux"));
-  return Words{program, "--user", fmt::format("--map-user={}", entry->pw_uid),
+  const std::string unshare = find_program("unshare");
+  if (unshare.empty()) return tl::unexpected(std::string("unshare is not on PATH: install the package util-linux"));
+  return Words{unshare, "--user", fmt::format("--map-user={}", entry->pw_uid),
                fmt::format("--map-group={}", entry->pw_gid), "--"};
 }
 
 // Adds what nodes and clients have in common to their own placeholders. Nodes that have yet to join are no peers.
-Placeholders with_shared(Placeholders known, const TargetFile& target, const ClusterSettings& settings,
-                         const std::vector<Host>& hosts) {
-  if (target.replicas > 0) {
+Placeholders with_shared(Placeholders known, const ClusterSettings& settings, const std::vector<Host>& hosts) {
+  if (settings.quorums == Quorums::kNamed) {
     known.values.insert(known.values.end(), {{"replicas", std::to_string(settings.replicas)},
                                              {"read_quorum", std::to_string(settings.read_quorum)},
                                              {"write_quorum", std::to_string(settings.write_quorum)}});
   }
-  if (!target.merge.empty()) known.values.emplace_back("merge", settings.merge);
+  if (settings.declares_merge) known.values.emplace_back("merge", to_string(settings.merge));
   for (size_t i = 0; i + static_cast<size_t>(settings.spares) < hosts.size(); ++i)
     known.peers.push_back({hosts[i].name, hosts[i].ip, std::to_string(hosts[i].port)});
   return known;
@@ -63,7 +63,7 @@ Placeholders client_placeholders(const TargetFile& target, const ClusterSettings
   return with_shared(
       {{{"folder", target.file.parent_path().string()},
         {"timeout", fmt::format("{:g}", std::chrono::duration<double>(settings.request_timeout).count())}}},
-      target, settings, hosts);
+      settings, hosts);
 }
 
 Placeholders node_placeholders(const TargetFile& target, const ClusterSettings& settings,
@@ -74,7 +74,7 @@ Placeholders node_placeholders(const TargetFile& target, const ClusterSettings& 
                        {"port", std::to_string(own.port)},
                        {"data", own.directory.string()},
                        {"folder", target.file.parent_path().string()}}},
-                     target, settings, hosts);
+                     settings, hosts);
 }
 
 // The flags of a run whose placeholders reach a program of the store.
@@ -90,36 +90,26 @@ Words passed_flags(const TargetFile& target) {
 }
 
 // True if writes to this kind of data name what they replace.
-bool has_contexts(const TargetFile& target, std::string_view data) {
-  return data == "cart" || (data == "register" && target.conflicts == "siblings");
+bool has_contexts(const TargetFile& target, DataType data) {
+  return data == DataType::kCart || (data == DataType::kRegister && target.siblings);
 }
 
-// The default settings of a run.
+// The default settings of a run of this workload.
 ClusterSettings settings_for_workload(const std::string& workload, const TargetFile& target) {
-  using Quorums = ClusterSettings::Quorums;
   const TargetPromise& promise = target.promises.at(workload);
-  const bool eventual = promise.order == TargetPromise::Order::kEventual;
-  ClusterSettings settings;
+  const DataType data = workloads::data_of(workload);
+  ClusterSettings settings = target.settings;
+  checkers::Guarantees& declared = settings.declared.value();
   // No checker judges a cart as one linearizable object.
-  settings.mode = eventual ? "sloppy" : promise.linearizable() && workload != "cart" ? "lin" : "strict";
-  if (target.replicas > 0) {
-    settings.quorums = Quorums::kNamed;
-    settings.replicas = target.replicas;
-    settings.read_quorum = target.read_quorum;
-    settings.write_quorum = target.write_quorum;
-  } else {
-    if (settings.mode == "strict") settings.quorums = Quorums::kMajorities;
+  declared.order = data == DataType::kCart ? std::min(promise.order, Order::kReadAfterWrite) : promise.order;
+  if (promise.linearizable()) declared.last_write_wins = false;
+  if (settings.quorums != Quorums::kNamed) {
+    if (declared.order == Order::kReadAfterWrite) settings.quorums = Quorums::kMajorities;
     settings.replicas = target.nodes;
-    settings.read_quorum = settings.write_quorum = eventual ? 1 : majority(target.nodes);
+    settings.read_quorum = settings.write_quorum = declared.order == Order::kEventual ? 1 : majority(target.nodes);
   }
-  settings.plain = !has_contexts(target, workloads::data_of(workload));
+  settings.plain = !has_contexts(target, data);
   settings.isolation = promise.isolation;
-  settings.storage = target.survives_kill ? "disk" : "memory";
-  settings.survives_lost_disks = target.survives_lost_disks;
-  settings.survives_power_loss = target.survives_power_loss;
-  if (!target.merge.empty()) settings.merge = target.merge;
-  if (!promise.linearizable() && target.conflicts != "siblings") settings.conflicts = target.conflicts;
-  settings.request_timeout = target.timeout;
   return settings;
 }
 
@@ -129,26 +119,22 @@ Traits traits_of(const TargetFile& target) {
                 .capabilities = {Capability::kBlackBox, Capability::kSimulation},
                 .data = target.workloads,
                 .nodes = target.nodes,
-                .memory_mb = target.memory_mb,
                 .starts_one_by_one = target.one_by_one,
                 .starts_within = seconds(target.start_seconds),
                 .stops_within = seconds(target.stop_seconds),
                 // Even a linearizable store needs a wait before the final reads. Otherwise a timed-out write could take
                 // effect between two final reads, and make them differ.
                 .settles_within = seconds(target.settle_seconds)};
-  for (const auto& [name, fault] : target.faults) traits.custom_faults.push_back({name, fault.node != "running"});
   traits.has_leader = !target.leader.empty();
-  traits.elects_within = target.election;
   traits.log_findings = target.log_findings;
   traits.folder = target.file.parent_path();
   traits.may_change = target.may_change;
   traits.workload_program = target.workload;
   traits.model_program = target.model;
-  if (target.survives_kill) traits.capabilities.push_back(Capability::kRestart);
+  if (target.settings.survives_kill()) traits.capabilities.push_back(Capability::kRestart);
   if (target.promises.contains("lin-kv")) traits.capabilities.push_back(Capability::kCas);
-  if (target.conflicts == "siblings") traits.capabilities.push_back(Capability::kSiblings);
-  if (target.conflicts == "siblings" || target.promises.contains("cart"))
-    traits.capabilities.push_back(Capability::kContexts);
+  if (target.siblings) traits.capabilities.push_back(Capability::kSiblings);
+  if (target.siblings || target.promises.contains("cart")) traits.capabilities.push_back(Capability::kContexts);
   if (!target.join.empty()) traits.capabilities.push_back(Capability::kMembership);
   if (target.dumps) {
     traits.capabilities.push_back(Capability::kDump);
@@ -199,9 +185,9 @@ class ProgramTarget : public System {
                                               *fill_in(target_.client, client_placeholders(target_, settings, hosts)));
   }
   std::unique_ptr<Script> script(const workloads::Operation& operation) const override {
-    if (has_contexts(target_, workloads::name_of(operation.kind))) return context_script(operation);
+    if (has_contexts(target_, operation.kind)) return context_script(operation);
     if (target_.requests.protocol == Protocol::kNone) return json_script(operation);
-    return template_script(target_.requests, workloads::name_of(operation.kind), json_script(operation));
+    return template_script(target_.requests, operation.kind, json_script(operation));
   }
   // If the harness talks to the node directly, without a client program, any answer shows that the node is running.
   Question ping() const override {
@@ -216,28 +202,24 @@ class ProgramTarget : public System {
             [this](const Reply& reply) { return is_served_read(target_.requests, first_data(), reply); }};
   }
 
-  Description describe(const ClusterSettings& settings, const std::string& data) const override {
+  Description describe(const ClusterSettings& settings, DataType data) const override {
     Description description = System::describe(settings, data);
     std::string& text = description.front().second;
-    if (target_.replicas > 0)
+    if (settings.quorums == Quorums::kNamed)
       text.insert(0, fmt::format("N={} R={} W={}, ", settings.replicas, settings.read_quorum, settings.write_quorum));
-    if (merges(data)) text += ", merge: " + settings.merge;
+    if (settings.declares_merge && has_items(data)) text += ", merge: " + to_string(settings.merge);
     return description;
-  }
-  void record(const ClusterSettings& settings, checkers::TestInfo& test) const override {
-    if (test.guarantees && merges(test.workload) && settings.mode != "lin") test.guarantees->merge = settings.merge;
   }
 
  private:
-  Status check_settings(const ClusterSettings& settings, const std::string& data, int /*nodes*/) const override {
-    if (!has_contexts(target_, data) || (!settings.one_value() && (data == "cart" || settings.conflicts.empty())))
-      return {};
+  Status check_settings(const ClusterSettings& settings, DataType data, int /*nodes*/) const override {
+    const bool picks_one = data == DataType::kRegister && settings.declared && settings.declared->last_write_wins;
+    if (!has_contexts(target_, data) || !(settings.one_value() || picks_one)) return {};
     return tl::unexpected(fmt::format(
         "{} keeps concurrent writes of a {} side by side: it cannot be judged as linearizable, or as one value", name(),
-        data));
+        name_of(data)));
   }
-  bool merges(const std::string& data) const { return !target_.merge.empty() && (data == "cart" || data == "set"); }
-  std::string first_data() const { return workloads::data_of(target_.workloads.front()); }
+  DataType first_data() const { return workloads::data_of(target_.workloads.front()); }
 
   // Extends the command so that it runs with `environment`, and as the user that the target file names.
   Words on_host(const Words& command, const Words& environment) const {
@@ -262,9 +244,9 @@ tl::expected<std::unique_ptr<System>, std::string> make_program_target(const std
     return tl::unexpected(fmt::format("{}: line {}: {}: {}", file.string(), target->lines.at(field), field, why));
   };
   // Fill in the placeholders for a dummy host, so that mistakes are found before anything starts.
-  const Placeholders host = node_placeholders(*target, {}, {Host{}}, {});
+  const Placeholders host = node_placeholders(*target, target->settings, {Host{}}, {});
   const Placeholders folder = {{{"folder", target->file.parent_path().string()}}};
-  const Placeholders client = client_placeholders(*target, {}, {Host{}});
+  const Placeholders client = client_placeholders(*target, target->settings, {Host{}});
   std::vector<std::pair<std::string, Words*>> commands = {{"node.command", &target->node},
                                                           {"sidecar.command", &target->sidecar},
                                                           {"initialise.command", &target->initialise},

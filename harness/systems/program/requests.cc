@@ -84,14 +84,15 @@ Value log_entry(const Value& entry) {
 
 // Converts a value from the store to the JSON type that the harness expects for this data type. For example, a
 // counter's "5" becomes 5, and a register's 5 becomes "5".
-Value in_words_of(std::string_view data, Value value) {
-  if (data == "set" && value.is_null()) return List{};
+Value in_words_of(DataType data, Value value) {
+  if (data == DataType::kSet && value.is_null()) return List{};
   if (value.is_null()) return value;
-  if (data == "counter" && value.is_string()) return parsed(value.string());
-  if (data == "register" && !value.is_list() && !value.is_map()) return plain(value);
-  if ((data != "set" && data != "log") || !value.is_list()) return value;
+  if (data == DataType::kCounter && value.is_string()) return parsed(value.string());
+  if (data == DataType::kRegister && !value.is_list() && !value.is_map()) return plain(value);
+  if ((data != DataType::kSet && data != DataType::kLog) || !value.is_list()) return value;
   List members;
-  for (const Value& member : value.list()) members.push_back(data == "log" ? log_entry(member) : plain(member));
+  for (const Value& member : value.list())
+    members.push_back(data == DataType::kLog ? log_entry(member) : plain(member));
   return members;
 }
 
@@ -120,7 +121,7 @@ Value error_line(bool definite, std::string why) {
 
 // Translates the store's successful answer `found` into the JSON answer format of client programs (docs/targets.md).
 // For a read, `path` locates the value within `found`.
-Value success_line(std::string_view data, std::string_view f, const Value& found, const std::string& path) {
+Value success_line(DataType data, std::string_view f, const Value& found, const std::string& path) {
   if (f == "read") return Map{{"type", "ok"}, {"value", in_words_of(data, found_at(found, path))}};
   if (f == "cas" && (found == Value(0) || found == Value(false))) return error_line(true, "the key has another value");
   return Map{{"type", "ok"}, {"value", f == "append" ? offset_of(found) : Value()}};
@@ -133,9 +134,9 @@ bool breaks_off(const std::string& text) {
 }
 
 // Translates the store's answer to the operation `f` into the JSON answer format of client programs (docs/targets.md).
-Value answer_line(const Requests& requests, std::string_view data, std::string_view f, const Reply& answer) {
+Value answer_line(const Requests& requests, DataType data, std::string_view f, const Reply& answer) {
   constexpr size_t kShown = 200;
-  const std::string& path = requests.data.at(std::string(data)).value;
+  const std::string& path = requests.data.at(data).value;
   if (requests.protocol != Protocol::kHttp) {
     if (answer.kind == Reply::Kind::kError)
       return error_line(names_redis_error(requests.definite_errors, answer.text), answer.text);
@@ -162,7 +163,7 @@ Value answer_line(const Requests& requests, std::string_view data, std::string_v
 
 class TemplateScript : public Script {
  public:
-  TemplateScript(const Requests& requests, std::string_view data, std::unique_ptr<Script> script)
+  TemplateScript(const Requests& requests, DataType data, std::unique_ptr<Script> script)
       : requests_(requests), data_(data), script_(std::move(script)) {}
 
   Request request() const override {
@@ -198,7 +199,7 @@ class TemplateScript : public Script {
 
  private:
   const Requests& requests_;
-  const std::string data_;
+  const DataType data_;
   const std::unique_ptr<Script> script_;
   mutable std::string f_;      // the operation's name, such as "read"; set by request()
   Redirect redirect_;          // the last redirect, if there was one
@@ -234,7 +235,7 @@ std::string template_error(Protocol protocol, std::string_view operation, const 
   return "";
 }
 
-Request filled_request(const Requests& requests, std::string_view data, const Request& line) {
+Request filled_request(const Requests& requests, DataType data, const Request& line) {
   const Value operation = parsed(line.front());
   const List& exchange = operation["value"].list();  // [expected, new] of a cas; empty for other operations
   const Value& value = exchange.empty() ? operation["value"] : exchange.back();
@@ -242,7 +243,7 @@ Request filled_request(const Requests& requests, std::string_view data, const Re
     const std::string with_expected = exchange.empty() ? part : replaced(part, kExpected, written(exchange.front()));
     return replaced(replaced(with_expected, kKey, written(operation["key"])), kValue, written(value));
   };
-  const std::string& text = requests.data.at(std::string(data)).templates.at(operation["f"].string());
+  const std::string& text = requests.data.at(data).templates.at(operation["f"].string());
   if (requests.protocol == Protocol::kHttp) {
     const Request parts = http_parts(text);
     return {parts[0], filled(parts[1], [](const Value& each) { return percent_encoded(plain(each)); }),
@@ -254,7 +255,7 @@ Request filled_request(const Requests& requests, std::string_view data, const Re
   return words;
 }
 
-bool is_ready_answer(const Requests& requests, std::string_view data, const Reply& answer) {
+bool is_ready_answer(const Requests& requests, DataType data, const Reply& answer) {
   if (requests.protocol != Protocol::kHttp) {
     return answer.kind != Reply::Kind::kError || !names_redis_error({"LOADING"}, answer.text);
   }
@@ -262,12 +263,11 @@ bool is_ready_answer(const Requests& requests, std::string_view data, const Repl
   return is_served_read(requests, data, answer);
 }
 
-bool is_served_read(const Requests& requests, std::string_view data, const Reply& answer) {
+bool is_served_read(const Requests& requests, DataType data, const Reply& answer) {
   return answer_line(requests, data, "read", answer)["type"].string() == "ok";
 }
 
-std::unique_ptr<Script> template_script(const Requests& requests, std::string_view data,
-                                        std::unique_ptr<Script> script) {
+std::unique_ptr<Script> template_script(const Requests& requests, DataType data, std::unique_ptr<Script> script) {
   return std::make_unique<TemplateScript>(requests, data, std::move(script));
 }
 

@@ -21,7 +21,7 @@ struct Requests {
     // value.
     std::string value;
   };
-  std::map<std::string, Data> data = {};  // keyed by the kind of data: counter, register, set or log
+  std::map<DataType, Data> data = {};  // for counters, registers, sets or logs
   // The errors which mean that a request had no effect. After any other error a write may have happened
   // (definite_errors.h).
   std::vector<std::string> definite_errors = {};
@@ -40,17 +40,16 @@ std::string template_error(Requests::Protocol protocol, std::string_view operati
 
 // Builds the store's request for an operation from its template. `line` is the operation, in the JSON format of client
 // programs.
-Request filled_request(const Requests& requests, std::string_view data, const Request& line);
+Request filled_request(const Requests& requests, DataType data, const Request& line);
 
 // True if this answer to a read shows that the node has finished starting. An error also shows that, unless it is
 // Redis' LOADING or an HTTP 5xx.
-bool is_ready_answer(const Requests& requests, std::string_view data, const Reply& answer);
+bool is_ready_answer(const Requests& requests, DataType data, const Reply& answer);
 // True if `answer`, to a read, is no error or refusal.
-bool is_served_read(const Requests& requests, std::string_view data, const Reply& answer);
+bool is_served_read(const Requests& requests, DataType data, const Reply& answer);
 
 // Adapts a script that speaks the JSON format of client programs, by translating its requests and replies to and from
 // the store's own protocol. `requests` must outlive the returned script.
-std::unique_ptr<Script> template_script(const Requests& requests, std::string_view data,
-                                        std::unique_ptr<Script> script);
+std::unique_ptr<Script> template_script(const Requests& requests, DataType data, std::unique_ptr<Script> script);
 
 }  // namespace harness

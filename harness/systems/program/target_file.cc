@@ -66,7 +66,8 @@ std::string read_command(Fields& fields, TargetFile& target) {
 
 std::string read_leader(Fields& fields, TargetFile& target) {
   read_words(fields, "command", target.leader, target);
-  fields.seconds("election_seconds", std::chrono::milliseconds(10), std::chrono::hours(1), target.election);
+  fields.seconds("election_seconds", std::chrono::milliseconds(10), std::chrono::hours(1),
+                 target.settings.faults.elects_within);
   if (std::string error = fields.error(); !error.empty()) return error;
   return target.leader.empty() ? "[leader] command is missing: it succeeds for the node that is the leader" : "";
 }
@@ -88,6 +89,7 @@ std::string read_fault(const std::string& name, const toml::table& section, Targ
   read_words(fields, "end", fault.end, target);
   read_words(fields, "restart_with", fault.restart_with, target);
   if (std::string error = fields.error(); !error.empty()) return error;
+  target.settings.faults.custom.push_back({name, fault.node != "running"});
   return fault.begin.empty() ? fmt::format("[fault.{}] begin is missing: the command that begins the fault", name) : "";
 }
 
@@ -121,7 +123,7 @@ std::string read_environment(Fields& fields, TargetFile& target) {
 }
 
 // The requests that the store's workloads need for one kind of data.
-std::vector<KnownRequest> needed_requests(const Words& names, std::string_view data) {
+std::vector<KnownRequest> needed_requests(const Words& names, DataType data) {
   std::vector<KnownRequest> needed;
   for (const std::string& workload : names) {
     // Of the workloads with this data type, take the one with the most requests. Its requests include those of the
@@ -133,13 +135,13 @@ std::vector<KnownRequest> needed_requests(const Words& names, std::string_view d
 }
 
 // Reads the requests for one kind of data. Redis' protocol has defaults, which a section may override.
-std::string read_requests(Fields& client, std::string_view data, TargetFile& target) {
+std::string read_requests(Fields& client, DataType data, TargetFile& target) {
   Requests& requests = target.requests;
   static const toml::table kNone;
   const bool http = requests.protocol == Requests::Protocol::kHttp;
-  const toml::table* section = client.section(data);
-  Fields fields(section == nullptr ? kNone : *section, fmt::format("client.{}.", data));
-  Requests::Data& own = requests.data[std::string(data)];
+  const toml::table* section = client.section(name_of(data));
+  Fields fields(section == nullptr ? kNone : *section, fmt::format("client.{}.", name_of(data)));
+  Requests::Data& own = requests.data[data];
   fields.text("value", own.value);
   for (const KnownRequest& known : needed_requests(target.workloads, data)) {
     std::string& text = own.templates[std::string(known.operation)];
@@ -151,7 +153,7 @@ std::string read_requests(Fields& client, std::string_view data, TargetFile& tar
   if (std::string error = fields.error(); !error.empty()) return error;
   for (const auto& [operation, text] : own.templates) {
     if (!text.empty()) continue;
-    return fmt::format("[client.{}] {} is missing: the request for it, as in \"{}\"", data, operation,
+    return fmt::format("[client.{}] {} is missing: the request for it, as in \"{}\"", name_of(data), operation,
                        operation == "read"  ? "GET /{key}"
                        : operation == "cas" ? "PUT /{key}?was={expected} {value}"
                                             : "PUT /{key} {value}");
@@ -181,7 +183,7 @@ void read_definite_errors(Fields& client, Requests& requests) {
 
 // Reads [client], which has either a program, or a protocol and requests.
 std::string read_client(Fields& client, TargetFile& target) {
-  for (const std::string& workload : target.workloads) client.may_have(name_of(*workloads::kind_of(workload)));
+  for (const std::string& workload : target.workloads) client.may_have(name_of(workloads::data_of(workload)));
   read_words(client, "command", target.client, target);
   std::string protocol;
   client.one_of("protocol", {"http", "redis"}, protocol);
@@ -189,17 +191,17 @@ std::string read_client(Fields& client, TargetFile& target) {
   if (!protocol.empty()) {
     target.requests.protocol = protocol == "http" ? Requests::Protocol::kHttp : Requests::Protocol::kRedis;
   }
-  client.seconds("timeout_seconds", std::chrono::milliseconds(10), std::chrono::seconds(60), target.timeout);
+  client.seconds("timeout_seconds", std::chrono::milliseconds(10), std::chrono::seconds(60),
+                 target.settings.request_timeout);
   read_definite_errors(client, target.requests);
   client.boolean("dumps", target.dumps);
-  if (!protocol.empty() && (target.dumps || target.conflicts == "siblings"))
+  if (!protocol.empty() && (target.dumps || target.siblings))
     client.refuse("protocol", "dumps and siblings need a client program: a command instead");
   if (!protocol.empty() && client.error().empty()) {
     for (const std::string& workload : target.workloads) {
       if (known_requests(workload).empty()) {
         client.refuse("protocol", fmt::format("{} needs a client program: a command instead", workload));
-      } else if (std::string error = read_requests(client, name_of(*workloads::kind_of(workload)), target);
-                 !error.empty()) {
+      } else if (std::string error = read_requests(client, workloads::data_of(workload), target); !error.empty()) {
         return error;
       }
     }
@@ -224,10 +226,11 @@ std::string read_needs(Fields& needs, TargetFile& target) {
 std::string what_is_missing(const TargetFile& target) {
   if (target.workloads.empty())
     return fmt::format("workloads is missing: what the store keeps, of {}", fmt::join(kWorkloads, ", "));
-  for (const std::string& data : target.workloads) {
-    if ((data == "append" || data == "txn-register") && target.promises.at(data).isolation.empty())
-      return fmt::format("promises: {} needs the isolation of transactions, as in \"serializable\"", data);
-    if (data == "log" && target.promises.at(data).order == TargetPromise::Order::kReadAfterWrite)
+  for (const std::string& workload : target.workloads) {
+    const DataType data = workloads::data_of(workload);
+    if (is_transactional(data) && target.promises.at(workload).isolation.empty())
+      return fmt::format("promises: {} needs the isolation of transactions, as in \"serializable\"", workload);
+    if (data == DataType::kLog && target.promises.at(workload).order == Order::kReadAfterWrite)
       return R"(promises: a log is "eventual" or "linearizable")";
   }
   const bool custom = target.promises.contains("custom");
@@ -256,7 +259,6 @@ TargetPromise read_promise(Fields& fields, std::string_view name) {
   }
   // For transactions on a single register, strict serializability is the same as linearizability.
   const std::string strictest(name_of(transactions::Model{}));
-  using Order = TargetPromise::Order;
   if (word == kLinearizable || word == strictest) return {Order::kLinearizable, strictest};
   if (word == kReadAfterWrite) return {Order::kReadAfterWrite, ""};
   return {Order::kEventual, word == kEventual ? "" : word};
@@ -277,32 +279,33 @@ std::string read_promises(const toml::table& table, Fields& top, TargetFile& tar
 }
 
 // Reads N, R and W, and refuses those that contradict what the file promises.
-void read_quorums(Fields& top, TargetFile& target) {
-  top.number("replicas", 1, target.nodes, target.replicas);
-  const auto promises = [&target](TargetPromise::Order order) {
+void read_quorums(Fields& top, const checkers::Guarantees& guarantees, TargetFile& target) {
+  ClusterSettings& c = target.settings;
+  const bool named = top.has("replicas");
+  top.number("replicas", 1, target.nodes, c.replicas);
+  const auto promises = [&target](Order order) {
     return std::ranges::any_of(target.promises, [order](const auto& each) { return each.second.order == order; });
   };
   for (const auto& [name, quorum] :
-       {std::pair("read_quorum", &target.read_quorum), std::pair("write_quorum", &target.write_quorum)}) {
+       {std::pair("read_quorum", &c.read_quorum), std::pair("write_quorum", &c.write_quorum)}) {
     top.may_have(name);
-    if (target.replicas == 0) {
+    if (!named) {
       if (top.has(name)) top.refuse(name, "it needs replicas, the number of copies of each key");
       continue;
     }
-    *quorum = majority(target.replicas);
-    top.number(name, 1, target.replicas, *quorum);
-    if (*quorum != majority(target.replicas) && promises(TargetPromise::Order::kLinearizable))
-      top.refuse(name,
-                 fmt::format("linearizable takes majorities, {} of {}", majority(target.replicas), target.replicas));
+    *quorum = majority(c.replicas);
+    top.number(name, 1, c.replicas, *quorum);
+    if (*quorum != majority(c.replicas) && promises(Order::kLinearizable))
+      top.refuse(name, fmt::format("linearizable takes majorities, {} of {}", majority(c.replicas), c.replicas));
   }
-  if (target.replicas == 0) return;
-  if (promises(TargetPromise::Order::kReadAfterWrite) && target.read_quorum + target.write_quorum <= target.replicas) {
-    top.refuse("promises", fmt::format("read-after-write needs R+W = {}+{} to exceed replicas = {}", target.read_quorum,
-                                       target.write_quorum, target.replicas));
+  if (!named) return;
+  c.quorums = Quorums::kNamed;
+  if (promises(Order::kReadAfterWrite) && c.read_quorum + c.write_quorum <= c.replicas) {
+    top.refuse("promises", fmt::format("read-after-write needs R+W = {}+{} to exceed replicas = {}", c.read_quorum,
+                                       c.write_quorum, c.replicas));
   }
-  if (target.survives_lost_disks.value_or(0) >= target.write_quorum)
-    top.refuse("survives_lost_disks",
-               fmt::format("it must be less than write_quorum, which is {}", target.write_quorum));
+  if (guarantees.survives_lost_disks.value_or(0) >= c.write_quorum)
+    top.refuse("survives_lost_disks", fmt::format("it must be less than write_quorum, which is {}", c.write_quorum));
 }
 
 // A path that does not exist is no error: the first run may create it.
@@ -333,9 +336,32 @@ constexpr std::pair<std::string_view, std::string (*)(Fields&, TargetFile&)> kSe
     {"fault", read_faults},
     {"environment", read_environment}};
 
+// Reads what the store survives, and how it replicates and merges.
+void read_guarantees(Fields& top, TargetFile& target) {
+  checkers::Guarantees guarantees;
+  std::string survives = "kill", conflicts, merge = to_string(Merge::kObservedRemove);
+  top.one_of("survives", {"kill", "nothing"}, survives);
+  guarantees.survives_kill = survives == "kill";
+  top.boolean("survives_power_loss", guarantees.survives_power_loss);
+  if (!guarantees.survives_kill && top.has("survives_power_loss") && guarantees.survives_power_loss)
+    top.refuse("survives_power_loss", "a store that does not survive a kill cannot survive a power cut");
+  int lost_disks = 0;
+  top.number("survives_lost_disks", 0, target.nodes - 1, lost_disks);
+  if (top.has("survives_lost_disks")) guarantees.survives_lost_disks = lost_disks;
+  top.one_of("conflicts", {"last-write-wins", "siblings"}, conflicts);
+  guarantees.last_write_wins = conflicts == "last-write-wins";
+  target.siblings = conflicts == "siblings";
+
+  target.settings = ClusterSettings::declaring(guarantees);
+  top.one_of("merge", enum_names(Merge{}), merge);
+  target.settings.merge = parse_enum<Merge>("merge", merge).value_or(Merge::kObservedRemove);
+  target.settings.declares_merge = top.has("merge");
+  read_quorums(top, guarantees, target);
+}
+
 std::string read(const toml::table& table, TargetFile& target) {
   Fields top(table, "");
-  std::string survives = "kill", start = "together";
+  std::string start = "together";
   top.text("name", target.name);
   top.number("nodes", 1, kMostNodes, target.nodes);
   top.words("workloads", target.workloads);
@@ -347,20 +373,11 @@ std::string read(const toml::table& table, TargetFile& target) {
   if (std::string error = read_promises(table, top, target); !error.empty()) return error;
   top.number("settle_seconds", 0, 3600, target.settle_seconds);
   top.number("repair_seconds", 0, 3600, target.repair_seconds);
-  top.one_of("survives", {"kill", "nothing"}, survives);
-  top.boolean("survives_power_loss", target.survives_power_loss);
-  if (survives == "nothing" && top.has("survives_power_loss") && target.survives_power_loss)
-    top.refuse("survives_power_loss", "a store that does not survive a kill cannot survive a power cut");
-  int lost_disks = 0;
-  top.number("survives_lost_disks", 0, target.nodes - 1, lost_disks);
-  if (top.has("survives_lost_disks")) target.survives_lost_disks = lost_disks;
-  top.one_of("conflicts", {"last-write-wins", "siblings"}, target.conflicts);
-  top.one_of("merge", {"observed-remove", "union", "last-write-wins"}, target.merge);
-  read_quorums(top, target);
+  read_guarantees(top, target);
   top.one_of("start", {"together", "one-by-one"}, start);
   top.number("start_seconds", 1, 3600, target.start_seconds);
   top.number("stop_seconds", 0, 3600, target.stop_seconds);
-  top.number("memory_mb", 0, kMostMemoryMb, target.memory_mb);
+  top.number("memory_mb", 0, kMostMemoryMb, target.settings.memory_mb);
   top.words("log_findings", target.log_findings);
   if (std::count(target.log_findings.begin(), target.log_findings.end(), "") > 0)
     top.refuse("log_findings", "an empty text is in every line");
@@ -378,7 +395,6 @@ std::string read(const toml::table& table, TargetFile& target) {
     if (std::string error = read_section(fields, target); !error.empty()) return error;
   }
   if (std::string error = top.error(); !error.empty()) return error;
-  target.survives_kill = survives == "kill";
   target.one_by_one = start == "one-by-one";
   return what_is_missing(target);
 }

@@ -2,10 +2,8 @@
 // program speaks to the nodes, and which consistency the store guarantees.
 #pragma once
 
-#include <chrono>
 #include <filesystem>
 #include <map>
-#include <optional>
 #include <string>
 #include <tl/expected.hpp>
 #include <vector>
@@ -24,7 +22,6 @@ struct TargetFault {
 
 // The consistency guarantee that a store declares for one workload.
 struct TargetPromise {
-  using Order = checkers::Guarantees::Order;
   Order order = Order::kEventual;
   std::string isolation;  // the isolation level promised to transactions; empty if none is promised
 
@@ -39,18 +36,14 @@ struct TargetFile {
   std::map<std::string, TargetPromise> promises;  // has an entry for each of `workloads`
   int settle_seconds = 5;                         // the time from the last fault until all nodes show the same data
   int repair_seconds = 0;                         // replicas whose dumps still differ then get this much longer
-  bool survives_kill = true;                      // an acknowledged write outlives kill -9 of all nodes
-  std::optional<int> survives_lost_disks;         // and the loss of this many disks
-  bool survives_power_loss = true;                // and a power cut
-  std::string conflicts;                          // of registers: "last-write-wins", "siblings", or empty
-  std::string merge;                              // of carts and sets, or empty
-  int replicas = 0, read_quorum = 0, write_quorum = 0;  // N, R and W; 0 if the file has no replicas
-  bool dumps = false;                                   // the client program answers `dump`
-  int start_seconds = 30;                               // the time that nodes have to get ready
-  int stop_seconds = 2;                                 // from SIGTERM to SIGKILL
-  int memory_mb = 0;                                    // the memory limit of each node; 0: the harness' default
-  bool one_by_one = false;                              // each node starts when the one before it is ready
-  std::string user;                                     // the user that nodes appear to run as; empty: our own
+  // The defaults of a run, and the guarantees that all workloads share. Their order is in `promises`.
+  ClusterSettings settings = ClusterSettings::declaring({});
+  bool siblings = false;    // a register keeps concurrent writes side by side
+  bool dumps = false;       // the client program answers `dump`
+  int start_seconds = 30;   // the time that nodes have to get ready
+  int stop_seconds = 2;     // from SIGTERM to SIGKILL
+  bool one_by_one = false;  // each node starts when the one before it is ready
+  std::string user;         // the user that nodes appear to run as; empty: our own
   // Command lines, with placeholders. `node` is always required. `client` is required unless the file has request
   // templates. The other commands are optional.
   std::vector<std::string> node;
@@ -62,12 +55,10 @@ struct TargetFile {
   std::vector<std::string> join, leave;  // each succeeds once the node has done that
   std::vector<std::string> client;
   std::vector<std::string> workload, model;       // they draw and judge the operations of the workload `custom`
-  std::chrono::milliseconds election{0};          // from the loss of a leader until there is a new one; 0: unknown
   std::map<std::string, TargetFault> faults;      // the file's own faults, keyed by name
   std::vector<std::string> environment;           // variables for nodes and sidecars: "NAME=value", with placeholders
   std::vector<std::string> log_findings;          // a log line that contains one of these texts is a violation
   std::vector<std::filesystem::path> may_change;  // what nodes may remove and overwrite besides {data}
-  std::chrono::milliseconds timeout{1000};        // the time that a client has for an operation
   Requests requests;                              // request templates, for a store that speaks HTTP or Redis' protocol
   // The line number of each field of the file, such as "user" or "node.command", for error messages.
   std::map<std::string, int> lines;

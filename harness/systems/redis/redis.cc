@@ -14,10 +14,11 @@ Traits redis_traits() {
       .name = "redis",
       .capabilities = {Capability::kRestart, Capability::kBlackBox, Capability::kOneCopy, Capability::kSimulation},
       .data = {"register", "counter", "set"},
-      .nodes = 1};
+      .settings = ClusterSettings::declaring({.order = Order::kLinearizable}),
+      .nodes = 1,
+      .storages = {Storage::kAof, Storage::kMemory}};
   traits.settings.replicas = traits.settings.read_quorum = traits.settings.write_quorum = 1;
-  traits.settings.mode = "lin";
-  traits.settings.storage = "aof";
+  traits.settings.storage = Storage::kAof;
   return traits;
 }
 
@@ -30,7 +31,7 @@ class Redis : public System {
     return {redis_command(redis_server_, {.ip = host.ip,
                                           .port = host.port,
                                           .directory = host.directory,
-                                          .sync = settings.storage == "aof" ? "always" : ""})};
+                                          .sync = settings.storage == Storage::kAof ? "always" : ""})};
   }
 
   std::unique_ptr<Script> script(const workloads::Operation& operation) const override {
@@ -38,14 +39,11 @@ class Redis : public System {
   }
 
  private:
-  tl::expected<void, std::string> check_settings(const ClusterSettings& settings, const std::string& /*data*/,
+  tl::expected<void, std::string> check_settings(const ClusterSettings& settings, DataType /*data*/,
                                                  int nodes) const override {
     if (nodes != 1) return tl::unexpected(fmt::format("nodes {}: the target redis is one redis-server", nodes));
-    if (settings.mode == "sloppy")
-      return tl::unexpected(std::string("--sloppy has no effect: one redis-server is linearizable"));
-    if (settings.storage == "aof" || settings.storage == "memory") return {};
-    return tl::unexpected(fmt::format(
-        "unknown storage \"{}\": with redis it is aof (synced before each reply) or memory", settings.storage));
+    if (settings.mode() != Mode::kSloppy) return {};
+    return tl::unexpected(std::string("--sloppy has no effect: one redis-server is linearizable"));
   }
 
   std::filesystem::path redis_server_;

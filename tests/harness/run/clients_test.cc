@@ -27,9 +27,9 @@ class ClientsTest : public testing::Test {
     hosts_ = fake::hosts_of(nodes);
     operations_ = std::make_unique<DrawnOperations>(
         workload_, DrawnOperations::Options{.clients = concurrency, .nodes = hosts_.size(), .rate = rate, .seed = 1});
-    clients_ = std::make_unique<Clients>(
-        loop_, connector_, system_, hosts_, workload_, *operations_, *recorder_,
-        Clients::Options{.concurrency = concurrency, .request_timeout = 50ms, .mode = "sloppy"});
+    clients_ =
+        std::make_unique<Clients>(loop_, connector_, system_, hosts_, workload_, *operations_, *recorder_,
+                                  Clients::Options{.concurrency = concurrency, .cluster = {.request_timeout = 50ms}});
   }
 
   void run_main_phase(std::chrono::milliseconds length) {

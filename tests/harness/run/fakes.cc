@@ -138,7 +138,7 @@ FakeSystem::FakeSystem()
     : System({.name = "fake",
               .capabilities = {Capability::kDump, Capability::kOperationIds, Capability::kRestart},
               .data = {"cart", "counter", "register", "set"},
-              .declares_guarantees = false,
+              .settings = {},
               .dumps = &kFakeDumps}) {}
 
 workloads::Operation FakeWorkload::final_read(const std::string& key) const {

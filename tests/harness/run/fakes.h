@@ -54,9 +54,9 @@ class FakeSystem : public System {
  public:
   FakeSystem();
   void add(Capability capability) { traits_.capabilities.push_back(capability); }
-  // Returns dummy commands for the node and, if the storage is "server", for its storage server.
+  // Returns dummy commands for the node and, if the storage is Redis, for its storage server.
   Launch launch(const ClusterSettings& settings, const std::vector<Host>&, size_t) const override {
-    return {.node = {"true"}, .storage = settings.storage == "server" ? Launch::Words{"true"} : Launch::Words{}};
+    return {.node = {"true"}, .storage = settings.storage == Storage::kRedis ? Launch::Words{"true"} : Launch::Words{}};
   }
   std::unique_ptr<Script> script(const workloads::Operation& operation) const override;
 };

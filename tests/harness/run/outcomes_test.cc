@@ -107,7 +107,7 @@ TEST_P(EndOfAWrite, IsRecordedAsFailOnlyIfNoReplicaCanHaveIt) {
   DrawnOperations operations(workload, {.clients = 1, .nodes = hosts.size(), .rate = 0, .seed = 1});
   SocketConnector connector(loop);
   Clients clients(loop, connector, system, hosts, workload, operations, *recorder,
-                  {.concurrency = 1, .request_timeout = 40ms, .mode = "sloppy"});
+                  {.concurrency = 1, .cluster = {.request_timeout = 40ms}});
   clients.start();
   ASSERT_TRUE(loop.run_until([&] { return recorder->settled().events.size() >= 2; }, SteadyClock::now() + 10s));
   clients.stop();

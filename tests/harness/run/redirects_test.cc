@@ -43,7 +43,7 @@ class Redirects : public testing::Test {
     cluster.request_timeout = std::chrono::seconds(10);
     const auto connector = (*system)->connector(loop_, hosts, cluster);
     Clients clients(loop_, *connector, **system, hosts, *workload, operations, *recorder,
-                    {.concurrency = 1, .request_timeout = std::chrono::seconds(10)});
+                    {.concurrency = 1, .cluster = cluster});
     if (final) {
       clients.final_reads({"k"});
     } else {

@@ -53,7 +53,7 @@ TEST_F(SettingsTest, AQuorumBeyondTheReplicasNamesBothNumbers) {
 
 TEST_F(SettingsTest, ModeLinTakesMajoritiesAndKeepsOneValueAKey) {
   settings_.workload = "register";
-  settings_.cluster.mode = "lin";
+  settings_.cluster.set_mode(Mode::kLin);
   EXPECT_EQ(error(), "");
   EXPECT_FALSE(test_info(settings_, system_).has("contexts"));
   EXPECT_EQ(test_info(settings_, system_).mode, "lin");
@@ -122,9 +122,9 @@ TEST_F(SettingsTest, AFlagThatCouldHaveNoEffectIsRefused) {
 }
 
 TEST_F(SettingsTest, APluginPartIsALibrary) {
-  dynamo_of(settings_.cluster).plugin_file = "/nowhere/part.so";
+  settings_.cluster.dynamo.plugin_file = "/nowhere/part.so";
   EXPECT_EQ(dynamo_error(), "--plugin /nowhere/part.so: No such file or directory");
-  dynamo_of(settings_.cluster).plugin_file = "/dev/null";
+  settings_.cluster.dynamo.plugin_file = "/dev/null";
   EXPECT_EQ(dynamo_error(), "--plugin /dev/null is no shared library: `harness lab check` compiles one");
 }
 
@@ -142,7 +142,7 @@ TEST_F(SettingsTest, AnUpgradeNeedsTheProgramBefore) {
 TEST_F(SettingsTest, NemesesThatFindNothingToHurtAreRefused) {
   settings_.nemeses = {"kill-storage"};
   EXPECT_EQ(error(), "nemesis kill-storage needs a storage server under each node, and storage lmdb has none");
-  settings_.cluster.storage = "server";
+  settings_.cluster.storage = Storage::kRedis;
   EXPECT_EQ(error(), "");
   settings_.nemeses = {"kill-ackers"};
   EXPECT_EQ(error(), "nemesis kill-ackers needs replies that name who acknowledged, and those of fake do not");
@@ -169,12 +169,12 @@ TEST_F(SettingsTest, OutOfRangeValuesNameValueAndLimit) {
 
 TEST_F(SettingsTest, KillsOfForgetfulNodesStayWithinWhatAnAcknowledgedWriteOutlives) {
   settings_.nemeses = {"kill"};
-  settings_.cluster.storage = "memory";
+  settings_.cluster.storage = Storage::kMemory;
   EXPECT_EQ(nemesis_settings(settings_).max_lost_disks, 1) << "W - 1";
   settings_.kill_targets = "all";
   EXPECT_EQ(nemesis_settings(settings_).max_lost_disks, 0) << "asked for: no limit";
   settings_.kill_targets = "";
-  settings_.cluster.storage = "lmdb";
+  settings_.cluster.storage = Storage::kLmdb;
   EXPECT_EQ(nemesis_settings(settings_).max_lost_disks, 0) << "no disk is lost";
 }
 
@@ -190,8 +190,8 @@ TEST_F(SettingsTest, TheCommandThatRepeatsARunSaysWhatIsUnusualAndTheSeed) {
   settings_.target = "fake";
   settings_.nemeses = {"partition", "kill"};
   settings_.cluster.seed = 7;
-  settings_.cluster.mode = "strict";
-  dynamo_of(settings_.cluster).hints = false;
+  settings_.cluster.set_mode(Mode::kStrict);
+  settings_.cluster.dynamo.hints = false;
   settings_.time_limit = 1min;
   EXPECT_EQ(
       command_line(settings_, system_),
@@ -267,9 +267,9 @@ TEST_F(SettingsTest, ASimulatedRunRefusesWhatItCannotSimulate) {
   EXPECT_EQ(error(), "--sim: the target is fake, whose nodes cannot be simulated");
   system_.add(Capability::kSimulation);
   EXPECT_EQ(error(), "");
-  settings_.cluster.storage = "server";
+  settings_.cluster.storage = Storage::kRedis;
   EXPECT_EQ(error(), "--sim: storage server is not simulated: take redis, lmdb or memory");
-  settings_.cluster.storage = "memory";
+  settings_.cluster.storage = Storage::kMemory;
   settings_.keep_running = true;
   EXPECT_EQ(error(), "--keep-running: a simulated cluster is gone when it is judged");
   settings_.keep_running = false;
@@ -286,7 +286,7 @@ TEST_F(SettingsTest, FaultsThatOnlyASimulatedWorldCanHaveNeedOne) {
 TEST_F(SettingsTest, LostDisksNeedSomethingThatBringsBackWhatTheyHeld) {
   settings_.nemeses = {"lose-disk"};
   EXPECT_EQ(dynamo_error(), "");
-  dynamo_of(settings_.cluster).anti_entropy = false;
+  settings_.cluster.dynamo.anti_entropy = false;
   EXPECT_EQ(
       dynamo_error(),
       "these nemeses lose disks, and without anti-entropy nothing brings back what they held: nothing is promised");
@@ -304,7 +304,7 @@ TEST_F(SettingsTest, MembersDoNotChangeWhereMostDisksAreWipedAtOnce) {
   settings_.nemeses = {"membership", "kill"};
   settings_.kill_targets = "minority";
   EXPECT_FALSE(refused()) << "the disks survive";
-  settings_.cluster.storage = "memory";
+  settings_.cluster.storage = Storage::kMemory;
   EXPECT_TRUE(refused());
   settings_.kill_targets = "one";
   EXPECT_FALSE(refused());
@@ -319,29 +319,29 @@ TEST(DynamoSettings, AnExperimentNeedsWhatItMeasuresToBeLeftAlone) {
     const auto valid = validate(settings, *dynamo);
     return valid ? "" : valid.error();
   };
-  dynamo_of(settings.cluster).experiment = "shrinking";
+  settings.cluster.dynamo.experiment = "shrinking";
   EXPECT_EQ(error(), "unknown experiment \"shrinking\": there are non-expanding");
-  dynamo_of(settings.cluster).experiment = "non-expanding";
+  settings.cluster.dynamo.experiment = "non-expanding";
   EXPECT_EQ(error(),
             "experiment non-expanding needs --strict, --no-hints and --no-anti-entropy: they repair what it measures");
-  settings.cluster.mode = "strict";
-  dynamo_of(settings.cluster).hints = dynamo_of(settings.cluster).anti_entropy = false;
+  settings.cluster.set_mode(Mode::kStrict);
+  settings.cluster.dynamo.hints = settings.cluster.dynamo.anti_entropy = false;
   EXPECT_EQ(error(), "");
 }
 
 TEST_F(SettingsTest, ALayoutIsOneOfCartsAndARingOneOfDynamo) {
-  settings_.cluster.cart_layout = "scattered";
-  EXPECT_EQ(error(), "unknown cart layout \"scattered\": there are object, segregated");
-  settings_.cluster.cart_layout = "segregated";
+  EXPECT_EQ(read_flags({{"cart-layout", "scattered"}}, settings_).error(),
+            "unknown cart layout \"scattered\": there are object, segregated");
+  settings_.cluster.cart_layout = workloads::CartLayout::kSegregated;
   EXPECT_EQ(error(), "");
   EXPECT_TRUE(test_info(settings_, system_).segregated_carts);
   EXPECT_NE(schedule_header(settings_).find("cart-layout=segregated"), std::string::npos);
   settings_.workload = "set";
   EXPECT_EQ(error(), "--cart-layout segregated has no effect: the workload is set");
-  settings_.cluster.cart_layout = "object";
+  settings_.cluster.cart_layout = workloads::CartLayout::kObject;
   const auto redis = make_redis("redis-server");
   RunSettings settings = default_settings(*redis);
-  dynamo_of(settings.cluster).ring = "equal";
+  settings.cluster.dynamo.ring = "equal";
   const auto valid = validate(settings, *redis);
   ASSERT_FALSE(valid);
   EXPECT_EQ(valid.error(), "--ring equal has no effect: the target is redis");
@@ -367,7 +367,7 @@ TEST_F(SettingsTest, AWorkloadMayBeAboutMajorities) {
   const auto maelstrom = make_maelstrom();
   auto settings = settings_of({{"bin", "/bin/true"}, {"nodes", "3"}, {"workload", "quorum-kv"}}, *maelstrom);
   ASSERT_TRUE(settings) << settings.error();
-  EXPECT_EQ(settings->cluster.mode, "strict");
+  EXPECT_EQ(settings->cluster.mode(), Mode::kStrict);
   EXPECT_EQ(settings->cluster.read_quorum, 2);
   settings->nodes = 5;
   count_replicas(*settings);
@@ -444,14 +444,14 @@ TEST(Shell, WordsAreDividedAsAShellDoes) {
 }
 
 TEST_F(SettingsTest, OnlyClientsOfASystemWithRoutesCanCoordinate) {
-  settings_.coordination = "both";
-  EXPECT_EQ(error(), "unknown coordination \"both\": there are client, server");
-  settings_.coordination = "client";
+  EXPECT_EQ(read_flags({{"coordination", "both"}}, settings_).error(),
+            "unknown coordination \"both\": there are client, server");
+  settings_.coordination = Coordination::kClient;
   settings_.target = "fake";
   EXPECT_EQ(error(), "--coordination client: the target is fake, whose clients cannot route by themselves");
   const auto dynamo = make_dynamo("dynamo-node", "");
   RunSettings settings = default_settings(*dynamo);
-  settings.coordination = "client";
+  settings.coordination = Coordination::kClient;
   EXPECT_TRUE(validate(settings, *dynamo));
   EXPECT_TRUE(test_info(settings, *dynamo).client_driven);
   EXPECT_NE(command_line(settings, *dynamo).find(" --coordination client "), std::string::npos);

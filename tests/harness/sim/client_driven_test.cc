@@ -17,7 +17,7 @@ using namespace std::chrono_literals;
 using checkers::Event;
 using checkers::EventType;
 
-RunSettings with_coordination(const std::string& coordination, uint64_t seed) {
+RunSettings with_coordination(Coordination coordination, uint64_t seed) {
   RunSettings settings;
   settings.sim = true;
   settings.coordination = coordination;
@@ -80,9 +80,9 @@ Cost cost(const Played& run) {
 
 TEST(ClientDriven, CoordinationSavesTheHopToAHome) {
   for (uint64_t seed = 1; seed <= 3; ++seed) {
-    RunSettings settings = with_coordination("server", seed);
+    RunSettings settings = with_coordination(Coordination::kServer, seed);
     const Cost server = cost(played(settings));
-    settings.coordination = "client";
+    settings.coordination = Coordination::kClient;
     const Cost client = cost(played(settings));
     EXPECT_LT(server.itself, 0.75) << "with 5 nodes, 3 of which are homes";
     EXPECT_GT(client.itself, 0.9) << "all but those before the first route of a key";
@@ -96,7 +96,7 @@ TEST(ClientDriven, ARouteFromBeforeAJoinCostsOneHopAtMost) {
   int sent = 0, hops = 0;
   for (const int replicas : {1, 3}) {
     for (uint64_t seed = 1; seed <= 3; ++seed) {
-      RunSettings settings = with_coordination("client", seed);
+      RunSettings settings = with_coordination(Coordination::kClient, seed);
       settings.cluster.replicas = replicas;
       settings.cluster.read_quorum = settings.cluster.write_quorum = majority(replicas);
       settings.nemeses = {"membership"};
@@ -123,7 +123,7 @@ TEST(ClientDriven, ARouteFromBeforeAJoinCostsOneHopAtMost) {
 
 TEST(ClientDriven, ARunIsPlayedAgainToTheLastEventByItsSchedule) {
   for (const std::string workload : {"cart", "register", "set"}) {
-    RunSettings settings = with_coordination("client", 5);
+    RunSettings settings = with_coordination(Coordination::kClient, 5);
     settings.workload = workload;
     settings.nemeses = {"partition", "kill", "pause", "lose-disk", "drop-acks", "kill-ackers", "membership"};
     settings.time_limit = 4s;
@@ -137,7 +137,7 @@ TEST(ClientDriven, ARunIsPlayedAgainToTheLastEventByItsSchedule) {
 }
 
 TEST(ClientDriven, OfALineWithoutANodeTheRouteCounts) {
-  RunSettings settings = with_coordination("client", 1);
+  RunSettings settings = with_coordination(Coordination::kClient, 1);
   settings.schedule = *nemesis::parse_schedule(
       "@1s p0 cart.add cart:1 milk 1\n@2s p0 cart.read cart:1\n@2.1s p1 cart.read cart:1\n@2.2s p2 cart.read cart:1\n"
       "@2.3s p3 cart.read cart:1\n@2.4s p4 cart.read cart:1\n@2.5s p0 cart.read cart:1 via n1\n"

@@ -27,7 +27,7 @@ checkers::Value measured_of(const std::string& lines, const std::string& storage
   RunSettings settings;
   settings.workload = "counter";
   settings.nodes = 3;
-  settings.cluster.storage = storage;
+  settings.cluster.storage = parse_enum<Storage>("storage", storage).value();
   settings.time_limit = 4s;
   const auto schedule = nemesis::parse_schedule(lines + "@1.500s p0 counter.add k 1 via n1\n");
   EXPECT_TRUE(schedule) << schedule.error();
@@ -44,7 +44,7 @@ TEST(MeasuredFaults, NoNemesisLeavesAFaultWithoutAMeasurement) {
     if (!nemesis::why_impossible(each, kSimulatedHosts.why_not).empty()) continue;
     RunSettings settings;
     settings.nemeses = {std::string(each.name)};
-    if (each.needs_storage_server) settings.cluster.storage = "redis";
+    if (each.needs_storage_server) settings.cluster.storage = Storage::kRedis;
     settings.cluster.seed = 1;
     settings.rate = 30;
     settings.time_limit = 10s;

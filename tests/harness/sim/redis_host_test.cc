@@ -19,8 +19,8 @@ std::string violations_on_redis(const std::string& faults, const std::string& bu
   RunSettings settings = default_settings(*dynamo);
   settings.sim = true;
   settings.nodes = settings.cluster.replicas = settings.cluster.read_quorum = settings.cluster.write_quorum = 1;
-  settings.cluster.storage = "redis";
-  dynamo_of(settings.cluster).bug = bug;
+  settings.cluster.storage = Storage::kRedis;
+  settings.cluster.dynamo.bug = bug;
   settings.time_limit = std::chrono::seconds(30);
   std::string lines;
   for (int cart = 0; cart < 100; ++cart) lines += "@0.000s p0 cart.add cart:" + std::to_string(cart) + " milk 1\n";
@@ -81,7 +81,7 @@ TEST(RedisBeneath, HasItsPlantedBugsFoundByASearchThatIsToldNothing) {
     bool found = false;
     for (uint64_t seed = 1; seed <= 500 && !found; ++seed) {
       const RunSettings settings = draw_swarm(frame, *dynamo, seed);
-      found = settings.cluster.storage == "redis" && !play(settings, *dynamo).value().failures.empty();
+      found = settings.cluster.storage == Storage::kRedis && !play(settings, *dynamo).value().failures.empty();
     }
     EXPECT_TRUE(found) << bug.name;
   }

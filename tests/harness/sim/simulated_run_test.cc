@@ -187,7 +187,7 @@ TEST_F(SimulatedRun, TheCleanNodeKeepsItsPromisesAndAPlantedBugDoesNot) {
   RunSettings clean = settings("cart", {"kill"}, 1);
   clean.kill_targets = "all";
   EXPECT_EQ(play(clean).verdict, checkers::Verdict::kValid);
-  dynamo_of(clean.cluster).bug = "persist-late";
+  clean.cluster.dynamo.bug = "persist-late";
   EXPECT_EQ(play(clean).verdict, checkers::Verdict::kInvalid);
 }
 
@@ -195,21 +195,21 @@ TEST_F(SimulatedRun, TheCleanNodeKeepsItsPromisesAndAPlantedBugDoesNot) {
 TEST_F(SimulatedRun, OfSegregatedCartsIsValidAndAPlantedBugIsFoundInThem) {
   for (uint64_t seed = 1; seed <= 4; ++seed) {
     RunSettings clean = settings("cart", {"partition", "kill", "pause"}, seed);
-    clean.cluster.cart_layout = "segregated";
-    clean.cluster.mode = seed % 2 == 0 ? "strict" : "sloppy";
+    clean.cluster.cart_layout = workloads::CartLayout::kSegregated;
+    clean.cluster.set_mode(seed % 2 == 0 ? Mode::kStrict : Mode::kSloppy);
     EXPECT_EQ(play(clean).verdict, checkers::Verdict::kValid) << "seed " << seed;
   }
   RunSettings killed = settings("cart", {"kill"}, 1);
-  killed.cluster.cart_layout = "segregated";
+  killed.cluster.cart_layout = workloads::CartLayout::kSegregated;
   killed.kill_targets = "all";
   EXPECT_EQ(play(killed).verdict, checkers::Verdict::kValid);
-  dynamo_of(killed.cluster).bug = "persist-late";
+  killed.cluster.dynamo.bug = "persist-late";
   EXPECT_EQ(play(killed).verdict, checkers::Verdict::kInvalid);
 }
 
 TEST_F(SimulatedRun, OfSegregatedCartsIsPlayedAgainByItsSchedule) {
   RunSettings drawn = settings("cart", kAll, 5);
-  drawn.cluster.cart_layout = "segregated";
+  drawn.cluster.cart_layout = workloads::CartLayout::kSegregated;
   const Seen first = play(drawn);
   drawn.schedule = first.schedule;
   EXPECT_EQ(first_difference(first.trace, play(drawn).trace), "");
@@ -226,7 +226,7 @@ TEST_F(SimulatedRun, ClientsConnectAnewToANodeThatWasRestarted) {
 
 TEST_F(SimulatedRun, OfLinearRegistersIsPlayedAgainByItsSchedule) {
   RunSettings drawn = settings("register", {"partition", "kill"}, 5);
-  drawn.cluster.mode = "lin";
+  drawn.cluster.set_mode(Mode::kLin);
   const Seen first = play(drawn);
   drawn.schedule = first.schedule;
   EXPECT_EQ(first_difference(first.trace, play(drawn).trace), "");
@@ -238,7 +238,7 @@ TEST_F(SimulatedRun, StrictReadsMissNothingWhileMembersComeAndGo) {
   for (const std::string workload : {"cart", "counter", "register", "set"}) {
     for (uint64_t seed = 1; seed <= 3; ++seed) {
       RunSettings changing = settings(workload, {"membership", "partition", "kill", "pause"}, seed);
-      changing.cluster.mode = "strict";
+      changing.cluster.set_mode(Mode::kStrict);
       changing.time_limit = 8s;
       const Seen seen = play(changing);
       EXPECT_EQ(seen.verdict, checkers::Verdict::kValid) << workload << ", seed " << seed;
@@ -260,7 +260,7 @@ TEST_F(SimulatedRun, OfSetsUnderKillPartitionAndPauseLosesNothing) {
 TEST_F(SimulatedRun, ThroughStrictQuorumsShowsNoStaleRead) {
   for (uint64_t seed = 1; seed <= 3; ++seed) {
     RunSettings strict = settings("register", {"partition", "kill"}, seed);
-    strict.cluster.mode = "strict";
+    strict.cluster.set_mode(Mode::kStrict);
     EXPECT_EQ(play(strict).verdict, checkers::Verdict::kValid) << "seed " << seed;
   }
 }

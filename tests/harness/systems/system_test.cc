@@ -43,7 +43,7 @@ std::string refusal(const System& system, const ClusterSettings& settings, const
 TEST(Dynamo, ANodeIsToldItsNameItsPeersAndTheSettings) {
   ClusterSettings settings;
   settings.read_quorum = 1;
-  dynamo_of(settings).hints = false;
+  settings.dynamo.hints = false;
   std::vector<Host> two = hosts(2);
   two[1].listen_fd = 9;
   EXPECT_EQ(joined(dynamo_system()->launch(settings, two, 1).node),
@@ -54,10 +54,10 @@ TEST(Dynamo, ANodeIsToldItsNameItsPeersAndTheSettings) {
 
 TEST(Dynamo, StrictModeARingAndAPlantedBugReachTheNode) {
   ClusterSettings settings;
-  dynamo_of(settings).ring = "equal:256";
+  settings.dynamo.ring = "equal:256";
   EXPECT_NE(joined(dynamo_system()->launch(settings, hosts(1), 0).node).find("--ring equal:256"), std::string::npos);
-  settings.mode = "strict";
-  dynamo_of(settings).bug = "persist-late";
+  settings.set_mode(Mode::kStrict);
+  settings.dynamo.bug = "persist-late";
   const std::string line = joined(dynamo_system()->launch(settings, hosts(1), 0).node);
   EXPECT_NE(line.find("--mode strict"), std::string::npos) << line;
   EXPECT_NE(line.find("--bug persist-late"), std::string::npos) << line;
@@ -66,7 +66,7 @@ TEST(Dynamo, StrictModeARingAndAPlantedBugReachTheNode) {
 
 TEST(Dynamo, ModeLinIsForRegisters) {
   ClusterSettings settings;
-  settings.mode = "lin";
+  settings.set_mode(Mode::kLin);
   EXPECT_TRUE(dynamo_system()->check(settings, "register", 5));
   EXPECT_EQ(dynamo_system()->check(settings, "cart", 5).error(),
             "mode lin is for registers, and the workload is cart: take --workload register");
@@ -78,14 +78,14 @@ TEST(Dynamo, ASettingThatDoesNotFitIsNamedWithItsLimit) {
   EXPECT_EQ(refusal(*dynamo_system(), good, "cart", 5), "accepted");
   EXPECT_EQ(refusal(*dynamo_system(), good, "queue", 5), "workload queue: dynamo takes cart, counter, register, set");
   ClusterSettings bad = good;
-  bad.storage = "aof";
+  bad.storage = Storage::kAof;
   EXPECT_EQ(refusal(*dynamo_system(), bad, "cart", 5),
             "unknown storage \"aof\": there are memory, lmdb, redis, redis-everysec");
   bad = good;
-  dynamo_of(bad).ring = "round:5";
+  bad.dynamo.ring = "round:5";
   EXPECT_EQ(refusal(*dynamo_system(), bad, "cart", 5), "unknown ring \"round\": there are tokens, equal");
   bad = good;
-  dynamo_of(bad).bug = "eat-my-data";
+  bad.dynamo.bug = "eat-my-data";
   EXPECT_NE(refusal(*dynamo_system(), bad, "cart", 5), "accepted");
 }
 
@@ -95,7 +95,7 @@ TEST(Dynamo, OnRedisEachNodeHasAServerOfItsOwn) {
   one[0].storage_port = 6379;
   ClusterSettings settings;
   EXPECT_TRUE(dynamo_system()->launch(settings, one, 0).storage.empty());
-  settings.storage = "redis";
+  settings.storage = Storage::kRedis;
   EXPECT_EQ(refusal(*dynamo_system(), settings, "cart", 5), "accepted");
   const std::string node = joined(dynamo_system()->launch(settings, one, 0).node);
   EXPECT_NE(node.find("--storage redis://127.0.0.1:6379"), std::string::npos) << node;
@@ -103,7 +103,7 @@ TEST(Dynamo, OnRedisEachNodeHasAServerOfItsOwn) {
   std::string server = joined(dynamo_system()->launch(settings, one, 0).storage);
   EXPECT_NE(server.find("--bind 127.0.0.1 --port 6379 --dir /data/n1"), std::string::npos) << server;
   EXPECT_NE(server.find("--appendonly yes --appendfsync always"), std::string::npos) << server;
-  settings.storage = "redis-everysec";
+  settings.storage = Storage::kRedisEverysec;
   server = joined(dynamo_system()->launch(settings, one, 0).storage);
   EXPECT_NE(server.find("--appendonly yes --appendfsync everysec"), std::string::npos) << server;
 }
@@ -113,7 +113,7 @@ TEST(Redis, OneServerSyncsBeforeItAnswersUnlessItIsToKeepNothing) {
   std::string line = joined(redis()->launch(settings, hosts(1), 0).node);
   EXPECT_NE(line.find("--bind 10.0.0.1 --port 7000 --dir /data/n1"), std::string::npos) << line;
   EXPECT_NE(line.find("--save '' --appendonly yes --appendfsync always"), std::string::npos) << line;
-  settings.storage = "memory";
+  settings.storage = Storage::kMemory;
   line = joined(redis()->launch(settings, hosts(1), 0).node);
   EXPECT_NE(line.find("--save '' --appendonly no"), std::string::npos) << line;
 }
@@ -126,12 +126,11 @@ TEST(Redis, WhatOneServerCannotDoIsRefusedWithTheReason) {
   EXPECT_EQ(refusal(*redis(), good, "cart", 1), "workload cart: redis takes register, counter, set");
   EXPECT_EQ(refusal(*redis(), good, "register", 5), "nodes 5: the target redis is one redis-server");
   ClusterSettings bad = good;
-  bad.mode = "sloppy";
+  bad.set_mode(Mode::kSloppy);
   EXPECT_EQ(refusal(*redis(), bad, "register", 1), "--sloppy has no effect: one redis-server is linearizable");
   bad = good;
-  bad.storage = "lmdb";
-  EXPECT_EQ(refusal(*redis(), bad, "register", 1),
-            "unknown storage \"lmdb\": with redis it is aof (synced before each reply) or memory");
+  bad.storage = Storage::kLmdb;
+  EXPECT_EQ(refusal(*redis(), bad, "register", 1), "unknown storage \"lmdb\": there are aof, memory");
 }
 
 TEST(Systems, EveryListedOneCanBeMadeAndAcceptsItsOwnDefaults) {
@@ -154,7 +153,7 @@ TEST(Systems, AnUnknownNameOrAMissingProgramIsAnError) {
 TEST(Bugs, EachIsKnownToTheNodesSystem) {
   for (const BugInfo& bug : all_bugs()) {
     ClusterSettings settings;
-    dynamo_of(settings).bug = bug.name;
+    settings.dynamo.bug = bug.name;
     EXPECT_EQ(refusal(*dynamo_system(), settings, "cart", 5), "accepted") << bug.name;
     EXPECT_NE(bug.flags.find("--workload "), std::string_view::npos) << bug.name;
     EXPECT_FALSE(bug.checker.empty()) << bug.name;

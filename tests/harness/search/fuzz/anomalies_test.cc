@@ -30,19 +30,19 @@ AnomalyCounts under_partitions(RunSettings settings, uint64_t seed = 1) {
   return count_anomalies(played, settings);
 }
 
-RunSettings of(const std::string& workload, const std::string& mode = "sloppy") {
+RunSettings of(const std::string& workload, Mode mode = Mode::kSloppy) {
   RunSettings settings;
   settings.workload = workload;
-  settings.cluster.mode = mode;
+  settings.cluster.set_mode(mode);
   return settings;
 }
 
 TEST(Anomalies, LastWriteWinsLosesAdditionsUnionBringsItemsBackAndObservedRemoveDoesNeither) {
   RunSettings settings = of("cart");
   const AnomalyCounts observed = under_partitions(settings);
-  settings.cluster.merge = "union";
+  settings.cluster.merge = Merge::kUnion;
   const AnomalyCounts united = under_partitions(settings);
-  settings.cluster.merge = "last-write-wins";
+  settings.cluster.merge = Merge::kLastWriteWins;
   const AnomalyCounts last = under_partitions(settings);
   EXPECT_GT(last[Anomaly::kLost].count, 0);
   EXPECT_GT(united[Anomaly::kReturned].count, 0);
@@ -59,18 +59,18 @@ TEST(Anomalies, LastWriteWinsLosesAdditionsUnionBringsItemsBackAndObservedRemove
 TEST(Anomalies, AnIncrementThatIsCountedAgainWhenItIsRepeatedIsTwice) {
   RunSettings settings = of("counter");
   EXPECT_EQ(under_partitions(settings)[Anomaly::kTwice].count, 0);
-  dynamo_of(settings.cluster).bug = "double-increment";
+  settings.cluster.dynamo.bug = "double-increment";
   EXPECT_GT(under_partitions(settings)[Anomaly::kTwice].count, 0);
 }
 
 TEST(Anomalies, QuorumsThatNeedNotMeetShowStaleReadsAndLeaveKeysWithoutAnOrder) {
-  RunSettings settings = of("register", "strict");
+  RunSettings settings = of("register", Mode::kStrict);
   settings.cluster.plain = true;
   settings.cluster.read_quorum = settings.cluster.write_quorum = 1;
   const AnomalyCounts one = under_partitions(settings);
   EXPECT_GT(one[Anomaly::kStale].count, 0);
   EXPECT_GT(one[Anomaly::kNoOrder].count, 0);
-  const AnomalyCounts linear = under_partitions(of("register", "lin"));
+  const AnomalyCounts linear = under_partitions(of("register", Mode::kLin));
   for (const Anomaly anomaly : {Anomaly::kStale, Anomaly::kSession, Anomaly::kNoOrder}) {
     EXPECT_EQ(linear[anomaly].count, 0);
     EXPECT_GT(linear[anomaly].of, 0);
@@ -90,7 +90,7 @@ TEST(Anomalies, SloppyQuorumsShowStaleReadsAndTheVerdictNamesTheMode) {
   EXPECT_EQ(reads->verdict, checkers::Verdict::kReported);
   EXPECT_NE(reads->promise.find("with sloppy quorums"), std::string::npos) << reads->promise;
   EXPECT_GT(count_anomalies(played, settings)[Anomaly::kStale].count, 0);
-  settings = of("register", "strict");
+  settings = of("register", Mode::kStrict);
   EXPECT_EQ(count_anomalies(played_under_partitions(settings, 1), settings)[Anomaly::kStale].count, 0);
 }
 

@@ -29,7 +29,7 @@ TEST(Swarm, EverySeedIsARunOfItsOwnAndTheSameEachTime) {
     EXPECT_EQ(schedule_header(settings), schedule_header(draw_swarm({}, *dynamo, seed)));
     headers.insert(schedule_header(settings));
     nemeses.insert(settings.nemeses.begin(), settings.nemeses.end());
-    coordinations.insert(settings.coordination);
+    coordinations.insert(to_string(settings.coordination));
   }
   EXPECT_EQ(headers.size(), 200u);
   EXPECT_EQ(coordinations, (std::set<std::string>{"client", "server"}));
@@ -43,13 +43,13 @@ TEST(Swarm, WhatIsFixedIsNotDrawn) {
   frame.workload = "counter";
   frame.nemeses = {"kill"};
   frame.bug = "persist-late";
-  frame.mode = "strict";
+  frame.mode = Mode::kStrict;
   for (uint64_t seed = 1; seed <= 20; ++seed) {
     const RunSettings settings = draw_swarm(frame, *dynamo, seed);
     EXPECT_EQ(settings.workload, "counter");
     EXPECT_EQ(settings.nemeses, std::vector<std::string>{"kill"});
-    EXPECT_EQ(dynamo_of(settings.cluster).bug, "persist-late");
-    EXPECT_EQ(settings.cluster.mode, "strict");
+    EXPECT_EQ(settings.cluster.dynamo.bug, "persist-late");
+    EXPECT_EQ(settings.cluster.mode(), Mode::kStrict);
   }
 }
 

@@ -53,7 +53,7 @@ TEST(LegalShrinking, ShrinksAScheduleThatHadTooFewMembersAllAlong) {
 
 TEST(LegalShrinking, KeepsTheStepsOfACustomFault) {
   RunSettings run = run_of_lines("@1s kill n1; @1s begin restore n1; @2s end restore n1; @2s restart n1; @3s pause n2");
-  run.custom_faults = {{"restore", true}};
+  run.cluster.faults.custom = {{"restore", true}};
   const StillFails fails = [](const RunSettings& each) { return needs_text("end")(each) && needs_text("pause")(each); };
   EXPECT_EQ(lines_of_run(shrunk_for(run, fails)), lines_of_run(run));
 }
@@ -70,7 +70,7 @@ TEST(LegalShrinking, NeverShortensATimeout) {
 
 TEST(LegalShrinking, KeepsTheNodesOfATargetFile) {
   RunSettings run = run_of_lines(kOutage, 5), usual;
-  run.declares_guarantees = true;
+  run.cluster = ClusterSettings::declaring({});
   usual.nodes = 4;
   EXPECT_EQ(shrunk_for(run, needs_text("set:3"), usual).nodes, 4);
 }

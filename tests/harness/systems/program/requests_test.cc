@@ -17,9 +17,9 @@ using Protocol = Requests::Protocol;
 
 Requests http_requests() {
   Requests requests{.protocol = Protocol::kHttp, .definite_errors = definite_http_errors()};
-  requests.data["register"] = {{{"read", "GET /kv/{key}"}, {"write", R"(PUT /kv/{key}?by={value} {"value": {value}})"}},
-                               "node.values.1"};
-  requests.data["counter"] = {{{"read", "GET /{key}"}, {"add", "POST /{key} {value}"}}, ""};
+  requests.data[DataType::kRegister] = {
+      {{"read", "GET /kv/{key}"}, {"write", R"(PUT /kv/{key}?by={value} {"value": {value}})"}}, "node.values.1"};
+  requests.data[DataType::kCounter] = {{{"read", "GET /{key}"}, {"add", "POST /{key} {value}"}}, ""};
   return requests;
 }
 
@@ -54,7 +54,7 @@ class Asked {
  public:
   Asked(Requests requests, const Operation& asked)
       : requests_(std::move(requests)),
-        script_(template_script(requests_, workloads::name_of(asked.kind), json_script(asked))),
+        script_(template_script(requests_, asked.kind, json_script(asked))),
         request(script_->request()) {}
   Completion answered(const Reply& reply) { return *script_->on_reply(reply); }
   Script& script() { return *script_; }
@@ -89,7 +89,7 @@ TEST(Requests, AStatusTellsWhetherAWriteMayHaveHappened) {
 
 TEST(Requests, ALineEndIsNoPartOfAValueAndAListIsNoObject) {
   Requests plain = http_requests();
-  plain.data["register"].value = "";
+  plain.data[DataType::kRegister].value = "";
   const Operation read = asking(Operation::Kind::kRegister, "read");
   EXPECT_EQ(to_json(Asked(plain, read).answered(http_answer(200, "v1\r\n")).value), R"(["v1"])");
   EXPECT_TRUE(Asked(http_requests(), read).answered(http_answer(200, "[7]")).fields["malformed"].is_string());
@@ -128,11 +128,11 @@ TEST(Requests, ATargetFileSaysWhichErrorsAreDefinite) {
 }
 
 TEST(Requests, ANodeThatAnswersWithAnErrorIsReadyUnlessItStillStarts) {
-  EXPECT_TRUE(is_ready_answer(redis_requests(), "register", redis_error("TIMEOUT")));
-  EXPECT_FALSE(is_ready_answer(redis_requests(), "register", redis_error("LOADING the dataset")));
-  EXPECT_TRUE(is_ready_answer(http_requests(), "register", http_answer(408, "")));
-  EXPECT_TRUE(is_ready_answer(http_requests(), "register", http_answer(200, "{}")));
-  EXPECT_FALSE(is_ready_answer(http_requests(), "register", http_answer(503, "")));
+  EXPECT_TRUE(is_ready_answer(redis_requests(), DataType::kRegister, redis_error("TIMEOUT")));
+  EXPECT_FALSE(is_ready_answer(redis_requests(), DataType::kRegister, redis_error("LOADING the dataset")));
+  EXPECT_TRUE(is_ready_answer(http_requests(), DataType::kRegister, http_answer(408, "")));
+  EXPECT_TRUE(is_ready_answer(http_requests(), DataType::kRegister, http_answer(200, "{}")));
+  EXPECT_FALSE(is_ready_answer(http_requests(), DataType::kRegister, http_answer(503, "")));
 }
 
 TEST(Requests, AReadFindsItsValueInTheAnswer) {
@@ -202,7 +202,7 @@ TEST(Requests, AnHttpRedirectNamesTheNodeAndThePath) {
 TEST(Requests, ACompareAndSetFailsIfTheAnswerSaysNo) {
   const Operation cas = asking(Operation::Kind::kRegister, "cas", checkers::List{"old", "new"});
   Requests http = http_requests();
-  http.data["register"].templates["cas"] = "PUT /{key}?was={expected} {value}";
+  http.data[DataType::kRegister].templates["cas"] = "PUT /{key}?was={expected} {value}";
   EXPECT_EQ(Asked(http, cas).request, (Request{"PUT", "/k:1?was=old", "\"new\""}));
   EXPECT_EQ(Asked(http, cas).answered(http_answer(200, "")).outcome, EventType::kOk);
   EXPECT_EQ(Asked(http, cas).answered(http_answer(200, "false")).outcome, EventType::kFail);

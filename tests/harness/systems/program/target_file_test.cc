@@ -44,7 +44,7 @@ TEST_F(TargetFileTest, SaysWhatAStoreIsAndHowItIsStarted) {
   EXPECT_EQ(target->name, file_.stem());
   EXPECT_EQ(target->nodes, 5);
   EXPECT_TRUE(target->promises.at("set").linearizable());
-  EXPECT_FALSE(target->survives_kill);
+  EXPECT_FALSE(target->settings.survives_kill());
   EXPECT_EQ(target->node, (std::vector<std::string>{"run", "{name}"}));
 }
 
@@ -80,11 +80,11 @@ constexpr const char* kWithoutClient = "workloads = [\"register\"]\nnode = {comm
 TEST_F(TargetFileTest, AStoreWithAProtocolNeedsRequestsInsteadOfAProgram) {
   const auto redis = read(kWithoutClient + std::string("protocol = \"redis\""));
   ASSERT_TRUE(redis) << redis.error();
-  EXPECT_EQ(redis->requests.data.at("register").templates.at("read"), "GET {key}");
+  EXPECT_EQ(redis->requests.data.at(DataType::kRegister).templates.at("read"), "GET {key}");
   const auto http = read(kWithoutClient + std::string("protocol = \"http\"\n[client.register]\nread = \"GET /{key}\"\n"
                                                       "write = \"PUT /{key} {value}\"\nvalue = \"a.b\""));
   ASSERT_TRUE(http) << http.error();
-  EXPECT_EQ(http->requests.data.at("register").value, "a.b");
+  EXPECT_EQ(http->requests.data.at(DataType::kRegister).value, "a.b");
 }
 
 TEST_F(TargetFileTest, SaysWhichRequestIsWrongOrMissing) {
@@ -132,8 +132,8 @@ TEST_F(TargetFileTest, LimitsTheTimeOfClientsAndTheMemoryOfNodes) {
     EXPECT_EQ(error_of(kWhole + std::string("timeout_seconds = ") + wrong),
               "line 7: client.timeout_seconds: expected a number of seconds from 0.01 to 60");
   }
-  EXPECT_EQ(system("", "")->traits().memory_mb, 0);
-  EXPECT_EQ(system("memory_mb = 512\n", "")->traits().memory_mb, 512);
+  EXPECT_EQ(system("", "")->traits().settings.memory_mb, 0);
+  EXPECT_EQ(system("memory_mb = 512\n", "")->traits().settings.memory_mb, 512);
   EXPECT_EQ(error_of("memory_mb = -1"), "line 1: memory_mb: expected a whole number from 0 to 1048576");
 }
 
@@ -165,10 +165,10 @@ TEST_F(TargetFileTest, EachWorkloadMayHaveAPromiseOfItsOwn) {
   std::ofstream(file_) << rest << "register = 'linearizable'\nappend = 'snapshot-isolation'";
   const auto system = make_system(file_.string(), "");
   ASSERT_TRUE(system) << system.error();
-  EXPECT_EQ((*system)->settings_for("register").mode, "lin");
+  EXPECT_EQ((*system)->settings_for("register").declared->order, Order::kLinearizable);
   EXPECT_EQ((*system)->settings_for("append").isolation, "snapshot-isolation");
   EXPECT_EQ((*system)->settings_for("txn-list-append").isolation, "snapshot-isolation");
-  EXPECT_EQ((*system)->settings_for("g-set").mode, "sloppy");
+  EXPECT_EQ((*system)->settings_for("g-set").declared->order, Order::kEventual);
   EXPECT_TRUE((*system)->check({}, "g-set", 3));
   EXPECT_EQ((*system)->check({}, "set", 3).error(),
             "workload set: " + file_.stem().string() + " takes register, append, g-set");
