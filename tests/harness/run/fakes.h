@@ -56,7 +56,7 @@ class FakeSystem : public System {
   void add(Capability capability) { traits_.capabilities.push_back(capability); }
   // Returns dummy commands for the node and, if the storage is Redis, for its storage server.
   Launch launch(const ClusterSettings& settings, const std::vector<Host>&, size_t) const override {
-    return {.node = {"true"}, .storage = settings.storage == Storage::kRedis ? Launch::Words{"true"} : Launch::Words{}};
+    return {.node = {"true"}, .storage = to_string(settings.storage).starts_with("redis") ? Launch::Words{"true"} : Launch::Words{}};
   }
   std::unique_ptr<Script> script(const workloads::Operation& operation) const override;
 };

@@ -267,8 +267,8 @@ TEST_F(SettingsTest, ASimulatedRunRefusesWhatItCannotSimulate) {
   EXPECT_EQ(error(), "--sim: the target is fake, whose nodes cannot be simulated");
   system_.add(Capability::kSimulation);
   EXPECT_EQ(error(), "");
-  settings_.cluster.storage = Storage::kRedis;
-  EXPECT_EQ(error(), "--sim: storage server is not simulated: take redis, lmdb or memory");
+  settings_.cluster.storage = Storage::kRedisEverysec;
+  EXPECT_EQ(error(), "--sim: storage redis-everysec is not simulated: take redis, lmdb or memory");
   settings_.cluster.storage = Storage::kMemory;
   settings_.keep_running = true;
   EXPECT_EQ(error(), "--keep-running: a simulated cluster is gone when it is judged");
