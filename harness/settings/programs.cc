@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "harness/base/shell.h"
 #include "harness/settings/subjects.h"
 #include "harness/settings/topology.h"
 
@@ -68,15 +67,10 @@ std::vector<RunFlag> program_flags() {
 
 Checked check_programs(const RunSettings& s, const System& system) {
   const ProgramSettings& p = s.programs;
-  const std::string command = command_of(s.cluster.program);
+  if (p == ProgramSettings{}) return {};
   if (!system.can(Capability::kStandardStreams)) {
-    if (!command.empty())
-      return tl::unexpected(fmt::format("--bin {} has no effect: the target is {}", command, s.target));
-    if (p == ProgramSettings{}) return {};
     return tl::unexpected(fmt::format("the flags for Maelstrom's nodes have no effect: the target is {}", s.target));
   }
-  if (command.empty())
-    return tl::unexpected(fmt::format("--target {} needs --bin PROGRAM: the node, as ./node.py", s.target));
   const bool has_latencies = s.workload == "broadcast" || s.workload == "g-set";
   if (!has_latencies && std::max(p.most_median_latency, p.most_latency) > Millis(0)) {
     return tl::unexpected(

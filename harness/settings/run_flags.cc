@@ -99,6 +99,14 @@ std::vector<RunFlag> make_flags() {
   return table;
 }
 
+Checked check_bin(const RunSettings& s, const System& system) {
+  const std::string command = command_of(s.cluster.program);
+  if (system.can(Capability::kStandardStreams) != command.empty()) return {};
+  if (command.empty())
+    return tl::unexpected(fmt::format("--target {} needs --bin PROGRAM: the node, as ./node.py", s.target));
+  return tl::unexpected(fmt::format("--bin {} has no effect: the target is {}", command, s.target));
+}
+
 // Resolves the links in `path`, because a link such as store/latest will point elsewhere after the next run. Relative
 // paths stay relative.
 std::string without_links(const std::filesystem::path& path) {
@@ -151,6 +159,7 @@ tl::expected<RunSettings, std::string> settings_of(const TypedFlags& typed, cons
     }
   }
   s.cluster.spares = spares_needed(s);
+  if (auto named = check_bin(s, system); !named) return tl::unexpected(named.error());
   if (auto valid = validate(s, system); !valid) return tl::unexpected(valid.error());
   if (auto obeyed = check_typed_flags(typed, s, system); !obeyed) return tl::unexpected(obeyed.error());
   return s;

@@ -54,7 +54,7 @@ class Maelstrom : public System {
  private:
   tl::expected<void, std::string> check_settings(const ClusterSettings& settings, DataType /*data*/,
                                                  int /*nodes*/) const override {
-    if (settings.program.empty()) return {};  // check_programs() reports the missing --bin
+    if (settings.program.empty()) return {};  // settings_of() reports the missing --bin
     const std::string program = path_of_node(settings.program.front());
     if (::access(program.c_str(), X_OK) != 0 && errno != ENOENT) {
       const char* hint = errno == EACCES ? " (chmod +x?)" : "";
