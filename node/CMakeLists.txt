@@ -4,14 +4,13 @@ add_library(node_core STATIC
   base/error.cc
   base/hash.cc
   base/histogram.cc
-  bugs.cc
   change_log.cc
   options.cc
-  test_hooks.cc
   causality/dot.cc
   causality/context.cc
   causality/linear.cc
   causality/record.cc
+  causality/record_codec.cc
   causality/encoded_record.cc
   ring/ring.cc
   ring/spread.cc
@@ -63,6 +62,11 @@ add_library(node_core STATIC
   client/client_api.cc
   client/pipelines.cc
   plugin/plugin_part.cc
+  testing/bugs.cc
+  testing/switches.cc
+  testing/replica_hooks.cc
+  testing/coordinator_hooks.cc
+  testing/node_hooks.cc
   node.cc
 )
 cold_sources(node_core

@@ -20,7 +20,7 @@
 #include "node/runtime/plugin_library.h"
 #include "node/runtime/redis_storage.h"
 #include "node/runtime/runtime.h"
-#include "node/test_hooks.h"
+#include "node/testing/runtime_hooks.h"
 
 // Enlarges jemalloc's thread cache; jemalloc reads this setting before main. Each iteration of the event loop frees
 // thousands of small objects that the next one allocates again. By default the cache keeps only 200 per size.
@@ -44,11 +44,10 @@ int complain(int code, const std::string& what) {
 }
 
 std::array<uint64_t, 2> draw_incarnation(const node::Options& options) {
-  if (!node::TestHooks(options).planted(node::Bug::kReuseActor)) return {node::random_bits(), node::random_bits()};
-  // The planted bug gives every incarnation of this node the same id, derived from its name.
-  uint64_t of_name = 0;
-  for (const char c : options.name) of_name = of_name * 257 + static_cast<unsigned char>(c);
-  return {of_name, of_name};
+  const node::RuntimeHooks hooks(options.bug);
+  std::array<uint64_t, 2> incarnation = {node::random_bits(), node::random_bits()};
+  hooks.reuse_actor(options.name, incarnation);
+  return incarnation;
 }
 
 tl::expected<std::unique_ptr<node::Storage>, std::string> open_storage(const node::CommandLine& line) {
@@ -68,7 +67,7 @@ tl::expected<std::unique_ptr<node::Storage>, std::string> open_storage(const nod
 std::string describe(const node::CommandLine& line) {
   if (line.bare) return fmt::format("one node alone, try: redis-cli -p {} SET greeting hello", line.listen.port());
   for (const node::BugName& bug : node::all_bugs()) {
-    if (bug.bug != node::Bug::kNone && bug.bug == line.options.bug) return fmt::format("with planted bug {}", bug.name);
+    if (bug.bug == line.options.bug) return fmt::format("with planted bug {}", bug.name);
   }
   return "";
 }

@@ -1,21 +1,18 @@
 #include "node/node.h"
 
 #include <algorithm>
-#include <map>
 #include <optional>
 #include <vector>
 
 #include "node/antientropy/merkle_sync.h"
 #include "node/antientropy/reaper.h"
 #include "node/antientropy/recovery.h"
-#include "node/base/hash.h"
 #include "node/base/holds.h"
 #include "node/client/client_api.h"
 #include "node/handoff/handoff.h"
-#include "node/plugin/plugin_part.h"
 #include "node/reconfiguration/heartbeats.h"
 #include "node/reconfiguration/membership.h"
-#include "node/test_hooks.h"
+#include "node/testing/node_hooks.h"
 
 namespace node {
 
@@ -32,7 +29,8 @@ struct Node::Core {
         misplaced(replica),
         membership(replica, transfer, misplaced, old_image),
         heartbeats(replica, membership),
-        client_api(replica, coordinator, handoff, membership) {
+        client_api(replica, coordinator, handoff, membership),
+        hooks(replica, coordinator, membership) {
     replica.before_drop = [this](const std::string& key, const Record& record) { coordinator.remember(key, record); };
     replica.before_adopt = [this](Turn& turn, const RoutingTable& table) {
       if (transfer.is_cut_short_by(table)) recovery.mark_incomplete(turn);
@@ -72,16 +70,7 @@ struct Node::Core {
   Membership membership;
   Heartbeats heartbeats;
   ClientApi client_api;
-  std::unique_ptr<PluginPart> part;  // a student's plug-in, or null
-  struct Question {
-    NodeIndex from = Ring::kNobody;
-    RequestId id;
-    ReadRequest read;
-  };
-  // Reads whose answers are delayed by the test hook "late-answer" (test_hooks.h). Each is stored under an id, which is
-  // also the argument of the timer that will send the answer.
-  std::map<uint64_t, Question> to_answer_late;
-  uint64_t late_answers = 0;
+  NodeHooks hooks;
   std::vector<StoredKey> prefetched;  // scratch buffer, kept to avoid allocations
   std::string second_address;
   bool loading = true;
@@ -166,7 +155,7 @@ void Node::Core::load(Turn& turn, std::vector<StoredItem>& image, bool more) {
 
 void Node::Core::begin(Turn& turn) {
   const Options& options = replica.options();
-  if (options.plug != nullptr) part = std::make_unique<PluginPart>(turn, replica, coordinator, membership);
+  hooks.begin(turn);
   if (!owner_known) {
     replica.journal.write(turn, replica.timers, Table::kState, kOwnerKey, replica.options().name);
   }
@@ -186,8 +175,8 @@ void Node::Core::begin(Turn& turn) {
 }
 
 bool Node::Core::compares_replicas() const {
-  return replica.options().anti_entropy && !replica.hooks.planted(Bug::kNoAntiEntropy) &&
-         !replica.hooks.has_plugin(plugin::Role::kTrees);
+  if (hooks.skips_anti_entropy()) return false;
+  return replica.options().anti_entropy;
 }
 
 bool Node::Core::load(StoredItem& item) {
@@ -206,18 +195,16 @@ bool Node::Core::load(StoredItem& item) {
     replica.set_table(std::move(table));  // the stored table overrides the command line
     return true;
   }
+  if (hooks.ignores_stored(item)) return true;
   const bool hint = item.table == Table::kHints;
-  if (hint && replica.hooks.planted(Bug::kForgetHints)) return true;
   RecordTable& table = hint ? replica.hints : replica.records;
   if (item.key.size() < (hint ? 10u : 2u)) return false;
-  const bool recalled = replica.hooks.planted(Bug::kReuseActor) && !hint;
-  const std::string name = recalled ? key_of_storage_key(item.key) : "";
   StoredKey key(std::move(item.key));
   if (!table.load(key, item.value)) {
     item.key = std::move(key.bytes);
     return false;
   }
-  if (recalled) coordinator.recall(name, replica.records.visible(StoredKey::of(name)));
+  hooks.on_loaded(item.table, key);
   return true;
 }
 
@@ -294,22 +281,20 @@ bool Node::Core::check_epoch(Turn& turn, NodeIndex from, const Message& message)
   const bool request = holds<WriteRequest, ReadRequest>(body);
   const bool answer = holds<WriteReply, ReadReply>(body);
   const bool harmless = holds<Repair, Forward, ForwardReply, Heartbeat, Gossip, Hello>(body);
-  if (replica.hooks.has_plugin(plugin::Role::kTables)) {
-    part->on_other_table(turn, from, message.epoch);
-    return harmless || ((request || answer) && part->hears(turn, message.epoch, request));
-  }
-  if (older) {
-    const bool planted = replica.hooks.planted(Bug::kStaleTable);
-    if (!planted) membership.tell_table(turn, from);
-    // Refuse requests that were sent under an older routing table. Their sender does not know the key's new replicas,
-    // so those could miss a write (reconfiguration/transfer.h).
-    return harmless || answer || (request && planted);
-  }
-  if (!holds<Heartbeat>(body) && membership.may_speak_to(from, turn.now)) heartbeats.send(turn, from);
+  // Refuse requests that were sent under an older routing table. Their sender does not know the key's new replicas, so
+  // those could miss a write (reconfiguration/transfer.h).
+  //
   // Ignore answers from a peer with a newer routing table. The peer may have stored our write only after handing its
   // data to the key's new replicas, which would then lack the write. Our coordinator repeats the request once it has
   // the newer table.
-  return harmless || request || (answer && replica.hooks.planted(Bug::kStaleTable));
+  bool accepted = harmless || (older ? answer : request);
+  if (hooks.takes_over_epochs(turn, from, message, accepted)) return accepted;
+  if (older) {
+    membership.tell_table(turn, from);
+  } else if (!holds<Heartbeat>(body) && membership.may_speak_to(from, turn.now)) {
+    heartbeats.send(turn, from);
+  }
+  return accepted;
 }
 
 void Node::Core::on_body(Turn& turn, NodeIndex from, const RequestId& id, Body& body) {
@@ -338,6 +323,7 @@ void Node::Core::on_body(Turn& turn, NodeIndex from, const RequestId& id, Body& 
 }
 
 bool Node::Core::on_sync(Turn& turn, NodeIndex from, const RequestId& id, Body& body) {
+  if (hooks.takes_message(turn, from, body)) return true;
   if (auto* groups = std::get_if<SyncGroups>(&body)) {
     merkle_sync.on_groups(turn, from, *groups);
   } else if (auto* slots = std::get_if<SyncSlots>(&body)) {
@@ -360,8 +346,6 @@ bool Node::Core::on_sync(Turn& turn, NodeIndex from, const RequestId& id, Body& 
     reaper.on_agree(turn, from, id, *agree);
   } else if (auto* reap = std::get_if<Reap>(&body)) {
     reaper.on_reap(turn, *reap);
-  } else if (auto* of_plugin = std::get_if<PartMessage>(&body)) {
-    if (part) part->on_message(turn, from, *of_plugin);
   } else {
     return false;
   }
@@ -403,15 +387,7 @@ void Node::Core::on_link(Turn& turn, const LinkChanged& link) {
 }
 
 void Node::Core::on_read(Turn& turn, NodeIndex from, const RequestId& id, const ReadRequest& read) {
-  // The test hook "late-answer" (test_hooks.h) delays the answer to a read. It does not apply to sloppy reads: their
-  // coordinator would ask fallback nodes instead, which do not have the data. Coordinators that have counted equally
-  // many requests must not share their luck, or a key could go unanswered through all of them.
-  const uint64_t occasion = hash64(replica.nodes().name(from), id.n);
-  if (!read.hints && replica.hooks.rare_path("late-answer", occasion)) {
-    to_answer_late[++late_answers] = {from, id, read};
-    replica.timers.add(turn.now + TestHooks::kWhile * (5 + occasion % 32), {Timer::Kind::kLateAnswer, late_answers});
-    return;
-  }
+  if (hooks.delays_answer(turn, from, id, read)) return;
   replica.send(turn, from, id, ReadReply{replica.shown(StoredKey::of(read.key), read.hints)});
 }
 
@@ -434,13 +410,8 @@ void Node::Core::on_write(Turn& turn, NodeIndex from, const RequestId& id, const
 }
 
 void Node::Core::on_persisted(Turn& turn, uint64_t through) {
-  if (replica.hooks.has_plugin(plugin::Role::kJournal)) {
-    part->on_synced(turn, through);
-  } else if (replica.hooks.rare_path("show-late", through)) {
-    replica.timers.add(turn.now + TestHooks::kWhile, {Timer::Kind::kShowLate, through});
-  } else {
-    replica.journal.persisted(through);
-  }
+  if (hooks.delays_persisted(turn, through)) return;
+  replica.journal.persisted(through);
 }
 
 void Node::Core::on_disk_failure(Turn& turn, const PersistFailed& failure) {
@@ -458,7 +429,7 @@ void Node::Core::on_due(Turn& turn, Instant due, const Timer& timer) {
       heartbeats.tick(turn);
       membership.introductions.tick(turn);
       membership.tick(turn);
-      if (part) part->tick(turn);
+      hooks.tick(turn);
       replica.timers.add(next_aligned_tick(turn, options.heartbeat_interval), timer);
       break;
     case Timer::Kind::kGossip:
@@ -495,21 +466,11 @@ void Node::Core::on_due(Turn& turn, Instant due, const Timer& timer) {
     case Timer::Kind::kRequestDeadline:
       coordinator.on_deadline(turn, timer.request);
       break;
-    case Timer::Kind::kLateAnswer: {
-      const Question asked = std::move(to_answer_late[timer.request]);
-      to_answer_late.erase(timer.request);
-      replica.send(turn, asked.from, asked.id,
-                   ReadReply{replica.shown(StoredKey::of(asked.read.key), asked.read.hints)});
-      break;
-    }
-    case Timer::Kind::kShowLate:
-      replica.journal.persisted(timer.request);
-      break;
-    case Timer::Kind::kLatePersist:
-      replica.journal.release(turn, timer.request);
-      break;
     case Timer::Kind::kTransfer:
       transfer.on_due(turn);
+      break;
+    case Timer::Kind::kTestHook:
+      hooks.on_due(turn, timer);
       break;
   }
 }
@@ -519,9 +480,12 @@ void Node::Core::on_due(Turn& turn, Instant due, const Timer& timer) {
 void Node::Core::settle(Turn& turn) {
   recovery.settle(turn);
   membership.introductions.settle(turn);
-  const auto next = [&] { return part ? &part->settle(turn) : &replica.settle(turn.now); };
-  for (const auto* due = next(); !due->empty(); due = next()) {
-    for (const Continuation& then : *due) {
+  while (true) {
+    hooks.before_settle(turn);
+    const std::vector<Continuation>& due = replica.settle(turn.now);
+    hooks.after_settle(turn);
+    if (due.empty()) return;
+    for (const Continuation& then : due) {
       if (const auto* acknowledge = std::get_if<Acknowledge>(&then)) {
         replica.send(turn, acknowledge->to, acknowledge->id, WriteReply{});
       } else if (const auto* copy = std::get_if<LocalCopy>(&then)) {
@@ -545,7 +509,11 @@ void Node::Core::set_alarm(Turn& turn) {
   turn.effects.push_back(SetAlarm{alarm});
 }
 
-Node::Node(Options options) : options_(with_rare_paths(std::move(options))) {}
+Node::Node(Options options) {
+  NodeHooks::shrink_limits(options);
+  options_ = std::move(options);
+}
+
 Node::~Node() = default;
 
 void Node::prefetch(std::span<const Input* const> inputs) {
@@ -613,7 +581,9 @@ Effects Node::step(Instant now, WallTime wall, Input&& input) {
     if (!holds<Reply>(turn.effects[i])) continue;
     const size_t before = turn.effects.size();
     core_->client_api.on_answered(turn, std::get<Reply>(turn.effects[i]));
-    if (turn.effects.size() > before || core_->part) core_->settle(turn);
+    bool started = turn.effects.size() > before;
+    core_->hooks.force_settle(started);
+    if (started) core_->settle(turn);
   }
   core_->set_alarm(turn);
   return std::move(turn.effects);

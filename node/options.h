@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "node/base/time.h"
-#include "node/bugs.h"
+#include "node/testing/bugs.h"
 
 namespace plugin {
 struct Plug;
@@ -52,7 +52,7 @@ struct RingKind {
   friend bool operator==(const RingKind&, const RingKind&) = default;
 };
 
-// Batch sizes that operators cannot configure. Tests shrink them to exercise rarely run code (test_hooks.h).
+// Batch sizes that operators cannot configure. Tests shrink them to exercise rarely run code.
 struct Limits {
   size_t leaf_items = 64;          // a Merkle tree leaf with more items splits
   size_t sync_branches = 1024;     // Merkle tree branches per anti-entropy message
@@ -109,16 +109,15 @@ struct Options {
   bool hints = true;
   bool anti_entropy = true;
   bool repair_first = true;  // read repair finishes before the read is answered
-  // An experiment (coordinator/non_expanding.h): each request goes only to R or W of the key's replicas, chosen at
-  // random.
+
+  // ---- For tests (testing/switches.h); in production they keep these defaults
   bool non_expanding = false;
   bool debug_commands = false;
   Bug bug = Bug::kNone;
   std::string plugin_file;             // path of a student's plug-in library (plugin/part.h); empty: none
   const plugin::Plug* plug = nullptr;  // the plug-in loaded from the path in `plugin_file`
-  // The seed for test hooks that force rarely used code paths to run often (test_hooks.h). 0, the production value,
-  // disables them.
-  uint64_t rare_paths = 0;
+  uint64_t rare_paths = 0;             // the seed that decides which rare paths become common; 0: none
+
   Limits limits;
   Process process;
 

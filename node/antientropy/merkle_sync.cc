@@ -19,8 +19,6 @@ constexpr size_t kSlotsPerGroup = kSlots / kGroups;
 constexpr Duration kQuiet = std::chrono::seconds(1);
 constexpr Slot kTurns = 64;
 constexpr Duration kPause = std::chrono::milliseconds(100);
-// With the planted bug kSkipRange, the slots from this one on are never compared.
-constexpr unsigned kSkippedFrom = kSlots / 4 * 3;
 
 uint64_t digest_of_all(const std::vector<uint64_t>& digests) {
   return std::accumulate(digests.begin(), digests.end(), uint64_t{0}, std::bit_xor<>());
@@ -35,7 +33,8 @@ void MerkleSync::begin_epoch() {
   groups_.assign(replica_.nodes().size(), std::vector<uint64_t>(kGroups, 0));
   counted_.assign(kSlots, 0);
   for (const Placement& placement : replica_.layout().placements()) {
-    const unsigned end = std::min(placement.end, compared_until());
+    unsigned end = placement.end;
+    replica_.hooks.shorten_range(end);
     if (placement.begin >= end || !contains(placement.owners.front(), replica_.self())) continue;
     for (NodeIndex owner : placement.owners.front()) {
       if (owner == replica_.self()) continue;
@@ -51,12 +50,11 @@ void MerkleSync::begin_epoch() {
   }
 }
 
-unsigned MerkleSync::compared_until() const { return replica_.hooks.planted(Bug::kSkipRange) ? kSkippedFrom : kSlots; }
-
 // Whether this node includes the slot in anti-entropy. While a slot moves to new owners, only its old owners do; the
 // new owners fetch the slot instead (reconfiguration/transfer.h).
 bool MerkleSync::compared(Slot slot) const {
-  return slot < compared_until() && contains(replica_.layout().at(slot).owners.front(), replica_.self());
+  if (replica_.hooks.skips_slot(slot)) return false;
+  return contains(replica_.layout().at(slot).owners.front(), replica_.self());
 }
 
 bool MerkleSync::shares(NodeIndex peer, Slot slot) const {

@@ -46,8 +46,6 @@ class MerkleSync {
  private:
   struct Answer;
   void begin_round(Turn& turn, NodeIndex peer, bool all);
-  // The first slot that is not compared. It is kSlots, except with the planted bug kSkipRange.
-  unsigned compared_until() const;
   bool compared(Slot slot) const;
   bool shares(NodeIndex peer, Slot slot) const;
   bool busy(Slot slot, Instant now) const;

@@ -20,9 +20,10 @@ bool is_tombstone(std::string_view bytes) {
 }
 
 void Reaper::tick(Turn& turn) {
-  if (replica_.hooks.has_plugin(plugin::Role::kTombstones)) return;
+  if (replica_.hooks.takes_over_reaping()) return;
   if (!round_.tombstones.empty() && turn.now >= round_.ends) round_ = Round{};
-  const unsigned slots = replica_.hooks.planted(Bug::kReapEarly) ? kSlots : kSlots / kTicks;
+  unsigned slots = kSlots / kTicks;
+  replica_.hooks.scan_all_slots(slots);
   look(turn.now, next_slot_, next_slot_ + slots);
   next_slot_ = (next_slot_ + slots) % kSlots;
   if (round_.tombstones.empty()) begin_round(turn);
@@ -54,11 +55,15 @@ void Reaper::look(Instant now, unsigned first, unsigned end) {
 }
 
 void Reaper::begin_round(Turn& turn) {
-  const bool at_once = replica_.hooks.planted(Bug::kReapEarly);
-  if (seen_.empty() || !(everybody_is_up(turn.now) || at_once)) return;
+  if (seen_.empty()) return;
+  bool all_up = everybody_is_up(turn.now);
+  Duration min_age = replica_.options().reap_after;
+  std::vector<NodeIndex> voters = other_members();
+  replica_.hooks.reap_early(all_up, min_age, voters);
+  if (!all_up) return;
   ReapAsk ask;
   for (const auto& [key, seen] : seen_) {
-    const bool young = turn.now - seen.since < replica_.options().reap_after && !at_once;
+    const bool young = turn.now - seen.since < min_age;
     if (young || !agrees(key, seen.digest)) continue;
     ask.tombstones.emplace_back(key, seen.digest);
     if (ask.tombstones.size() == replica_.options().limits.reaped_at_once) break;
@@ -68,9 +73,7 @@ void Reaper::begin_round(Turn& turn) {
   round_.id = replica_.new_request();
   round_.ends = turn.now + replica_.options().request_timeout;
   round_.tombstones.insert(ask.tombstones.begin(), ask.tombstones.end());
-  for (const Member& member : replica_.table().members) {
-    const NodeIndex node = replica_.nodes().index(member.name);
-    if (member.state == Member::State::kLeft || node == replica_.self() || at_once) continue;
+  for (const NodeIndex node : voters) {
     round_.missing.insert(node);
     replica_.send(turn, node, round_.id, ask);
   }
@@ -135,6 +138,15 @@ bool Reaper::agrees(const std::string& key, uint64_t digest) const {
     return replica_.guard.complete && replica_.records.unchanged_since(key, digest);
   }
   return replica_.records.latest(key).empty();
+}
+
+std::vector<NodeIndex> Reaper::other_members() const {
+  std::vector<NodeIndex> nodes;
+  for (const Member& member : replica_.table().members) {
+    const NodeIndex node = replica_.nodes().index(member.name);
+    if (member.state != Member::State::kLeft && node != replica_.self()) nodes.push_back(node);
+  }
+  return nodes;
 }
 
 bool Reaper::everybody_is_up(Instant now) const {

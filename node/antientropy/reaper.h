@@ -54,6 +54,7 @@ class Reaper {
   void begin_round(Turn& turn);
   void finish_round(Turn& turn);
   bool agrees(const std::string& key, uint64_t digest) const;
+  std::vector<NodeIndex> other_members() const;  // those that have not left
   bool everybody_is_up(Instant now) const;
   void note(Turn& turn);
 

@@ -22,14 +22,11 @@ struct Timer {
     kTransfer,
     kHintTimeout,
     kRequestDeadline,
-    kLateAnswer,
-    kShowLate,
-    kLatePersist
+    kTestHook,
   };
-  static constexpr size_t kKinds = 13;
+  static constexpr size_t kKinds = 11;
   Kind kind = Kind::kHeartbeat;
-  // The timer's argument. For kReconcile it is a peer's index. For kHintTimeout and the kinds listed after it, it is
-  // the id of the request, delayed answer or journal write that the timer is for.
+  // The timer's argument: a peer's index for kReconcile, a request's id for kHintTimeout and kRequestDeadline.
   uint64_t request = 0;
 };
 

@@ -1,4 +1,18 @@
-// The rule for merging two states of a key (record.h), shared by decoded and encoded records.
+// The rule for merging two states of a key. Writes, hints, read repair and anti-entropy all end in this one rule.
+//
+// Every update has a unique name, its dot (dot.h). A state of a key (record.h) has two parts: its siblings, which are
+// the updates that are still live, and its context, the dots of all updates that it has ever seen (context.h).
+//
+// For each sibling of either state:
+//
+//   the other state holds it too                   keep it
+//   the other state has never seen its dot         keep it: it is newer than that state, or concurrent with it
+//   the other state has seen it, but lacks it      drop it: a later update superseded it there
+//
+// For example, {sibling x1, context x1} and {sibling y1, context x1 y1} merge to y1 alone, because y1 replaced x1. If
+// the second context were only y1, the two writes would be concurrent, and the merge would keep both.
+//
+// The function is a template because decoded and encoded records (encoded_record.h) share it.
 #pragma once
 
 #include "node/causality/context.h"

@@ -90,7 +90,7 @@ struct Record {
   // Merges `other` into this record. Returns false if nothing changed.
   bool merge(const Record& other);
 
-  // The encoding is canonical: equal records give equal bytes.
+  // The encoding (record_codec.cc) is canonical: equal records give equal bytes.
   std::string encode() const;
   static bool decode(std::string_view bytes, Record& record);
   // Decodes bytes that are known to be a valid record. Empty bytes give an empty record.

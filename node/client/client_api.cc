@@ -75,10 +75,10 @@ void ClientApi::on_answered(Turn& turn, const Reply& reply) {
 Pipelines::Scope ClientApi::scope_of(const ClientRequest& request) const {
   const auto session = sessions_.find(request.client);
   const std::optional<Mode> mode = session == sessions_.end() ? std::nullopt : session->second.mode;
-  const Access access = access_of(request.words, mode.value_or(replica_.options().mode));
+  Access access = access_of(request.words, mode.value_or(replica_.options().mode));
   if (access == Access::kNone) return {};
   const std::string& key = request.words[1];
-  if (replica_.hooks.planted(Bug::kBeginEarly)) return {Access::kRead, key};
+  replica_.hooks.treat_as_read(access);
   // Forwarded writes must run one at a time. Otherwise a later write could overtake an earlier one on the way to the
   // coordinating node.
   const bool forwarded = access == Access::kBlindWrite && !coordinator_.coordinates(slot_of(key));

@@ -23,7 +23,7 @@ void Coordinator::begin(Turn& turn, const Asker& asker, Command command, const W
   request.command = std::move(command);
   request.key = StoredKey::of(request.command.key);
   request.quorum = quorum;
-  request.counts_copies = replica_.hooks.planted(Bug::kCountCopies);
+  hooks.begin(request);
   request.started = asker.arrived > Instant{0} ? asker.arrived : turn.now;
   request.deadline = request.started + timeout;
   requests_.add(std::move(owned));
@@ -154,10 +154,8 @@ bool Coordinator::keeps_hints(const Request& request) const {
 }
 
 void Coordinator::start_hint_timeout(Turn& turn, Request& request) {
-  // The test hook "no-patience" (test_hooks.h) makes the hint timeout expire immediately. It does not apply to reads: a
-  // sloppy read would immediately ask fallback nodes, which do not have the data.
-  const bool none = request.state != State::kReading && replica_.hooks.rare_path("no-patience", request.id.n);
-  request.hint_deadline = none ? turn.now : turn.now + replica_.options().hint_timeout;
+  request.hint_deadline = turn.now + replica_.options().hint_timeout;
+  hooks.shorten_hint_timeout(turn, request);
   replica_.timers.add(request.hint_deadline, {Timer::Kind::kHintTimeout, request.id.n});
 }
 
@@ -174,9 +172,7 @@ NodeIndex Coordinator::free_fallback(const Request& request, Instant now) const 
 // ---- The routing table changes
 
 void Coordinator::begin_epoch(Turn& turn) {
-  // With non-expanding quorums (non_expanding.h), a request never contacts more replicas than those picked at its
-  // start.
-  if (replica_.hooks.non_expanding()) return;
+  if (hooks.ignores_new_epoch()) return;
   for (uint64_t n : requests_.numbers()) {
     Request* request = find(n);
     if (request == nullptr) continue;

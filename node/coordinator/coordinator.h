@@ -12,22 +12,21 @@
 
 #include <cstdint>
 #include <deque>
-#include <functional>
 #include <map>
 #include <memory>
 #include <string>
 #include <vector>
 
-#include "node/coordinator/non_expanding.h"
 #include "node/coordinator/request.h"
 #include "node/coordinator/requests.h"
 #include "node/replica/operations.h"
+#include "node/testing/hooks.h"
 
 namespace node {
 
 class Coordinator {
  public:
-  explicit Coordinator(Replica& replica) : replica_(replica) {}
+  explicit Coordinator(Replica& replica) : hooks(*this, replica.options()), replica_(replica) {}
 
   void begin(Turn& turn, const Asker& asker, Command command, const Words& words, const Quorum& quorum,
              Duration timeout);
@@ -51,14 +50,6 @@ class Coordinator {
   // records that this node does not store. Otherwise its next write of the key could reuse a dot or lower a total.
   void remember(const std::string& key, const Record& record);
 
-  // Set only if a student's plug-in (plugin/part.h) replaces the built-in read repair. Called when the replicas'
-  // answers to a read differ. The callback must call on_repaired() to release the reply to the client.
-  std::function<void(const Request& request)> repair_elsewhere;
-  void on_repaired(Turn& turn, uint64_t request);
-
-  // Only for Bug::kReuseActor: restores this node's write count for `key` from the record on its disk.
-  void recall(const std::string& key, const Record& record);
-
   // Whether this node coordinates writes to the slot itself instead of forwarding them. Does not apply to MODE lin.
   bool coordinates(Slot slot) const;
   size_t open_requests() const { return requests_.size(); }
@@ -68,7 +59,10 @@ class Coordinator {
   bool has_room(Turn& turn, size_t waiting);
   static void answer(Turn& turn, Replica& replica, const Asker& asker, std::string resp);
 
+  CoordinatorHooks hooks;
+
  private:
+  friend class CoordinatorHooks;
   using State = Request::State;
 
   // Milliseconds until the request's deadline, to send along to replicas.
@@ -93,8 +87,6 @@ class Coordinator {
   NodeIndex home_to_forward_to(const Request& request, Instant now) const;
   void forward(Turn& turn, Request& request, NodeIndex home, const Words& words);
   void forward_again(Turn& turn, uint64_t n);
-  // Whether the write may safely be forwarded a second time.
-  bool repeatable(const Request& request) const;
   // Computes a write's delta and stores the local copy. If the write began with a quorum read, `seen` is the merged
   // result of that read.
   void apply(Turn& turn, Request& request, const Record* seen);
@@ -113,8 +105,6 @@ class Coordinator {
   void note_own_copy(Request& request, NodeIndex home, uint64_t number);
   void hand_to(Turn& turn, Request& request, NodeIndex holder, NodeIndex home);
   void replicate(Turn& turn, Request& request);
-  void keep_few(const Turn& turn, const Request& request, size_t enough, std::vector<NodeIndex>& homes) const;
-  void write_to_drawn(Turn& turn, Request& request);
   void hint_for(Turn& turn, Request& request, NodeIndex home);
   // Returns false if the hint was refused, for example because the hint store is full.
   bool keep_own_hint(Turn& turn, Request& request, NodeIndex home);
@@ -146,13 +136,9 @@ class Coordinator {
   // reuse a dot or lower a total.
   struct OwnPast {
     uint64_t last_n = 0;
-    // How often this incarnation has written the key. Bug::kReuseActor derives the next dot from this count instead of
-    // from the key's record.
-    uint64_t own_count = 0;
     Tally tally;
   };
   std::map<std::string, OwnPast> own_past_;
-  NonExpanding experiment_;
 };
 
 }  // namespace node

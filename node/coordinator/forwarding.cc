@@ -23,8 +23,7 @@ bool Coordinator::coordinates(Slot slot) const {
 // Whether `node` may coordinate this write. Usually any replica of the key may. A linearizable write with a
 // client-supplied ID has one fixed coordinator, which is chosen by hashing the name of the client's session.
 bool Coordinator::may_coordinate(const Request& request, NodeIndex node) const {
-  // In the experiment with non-expanding quorums, any node may coordinate.
-  if (replica_.hooks.non_expanding()) return true;
+  if (hooks.lets_anyone_coordinate()) return true;
   // Only current owners qualify. A replica that is still joining may not have the key's existing versions yet.
   const std::vector<NodeIndex>& owners = placement_of(request).owners.front();
   if (std::find(owners.begin(), owners.end(), node) == owners.end()) return false;
@@ -67,13 +66,7 @@ void Coordinator::forward(Turn& turn, Request& request, NodeIndex home, const Wo
   }
   replica_.send(turn, home, request.id, std::move(message));
   if (request.words.empty()) request.words = words;
-  if (request.command.repeatable() && replica_.hooks.rare_path("forward-again", request.id.n)) {
-    forward_again(turn, request.id.n);
-  }
-}
-
-bool Coordinator::repeatable(const Request& request) const {
-  return request.command.repeatable() || replica_.hooks.planted(Bug::kRepeatIncrement);
+  hooks.forward_twice(turn, request);
 }
 
 // A write that was forwarded over the broken link may have been executed, or may be executed later. If the write is
@@ -82,7 +75,8 @@ void Coordinator::on_link_broken(Turn& turn, NodeIndex peer) {
   for (uint64_t n : requests_.numbers()) {
     Request* request = find(n);
     if (request == nullptr || request->state != State::kForwarded || request->coordinator != peer) continue;
-    if (repeatable(*request)) {
+    if (hooks.repeats_write(turn, *request)) continue;
+    if (request->command.repeatable()) {
       forward_again(turn, n);
     } else {
       fail(turn, *request,

@@ -11,13 +11,9 @@ void Coordinator::begin_read(Turn& turn, Request& request) {
   start_hint_timeout(turn, request);
   const Placement& placement = placement_of(request);
   std::vector<NodeIndex> targets;
-  if (replica_.hooks.non_expanding()) {
-    targets = NonExpanding::draw(placement.owners.front(), request.quorum.r, request.id);
-  } else {
-    for (size_t i = 0; i < placement.homes; ++i) {
-      bool skip = fallbacks_count(request) && !replica_.up(placement.preference_list[i], turn.now);
-      if (!skip) targets.push_back(placement.preference_list[i]);
-    }
+  for (size_t i = 0; i < placement.homes; ++i) {
+    bool skip = fallbacks_count(request) && !replica_.up(placement.preference_list[i], turn.now);
+    if (!skip) targets.push_back(placement.preference_list[i]);
   }
   request.asked = targets;
   request.answers.reserve(targets.size());
@@ -27,8 +23,7 @@ void Coordinator::begin_read(Turn& turn, Request& request) {
     request.asked.push_back(fallback);
     targets.push_back(fallback);
   }
-  const bool few = !fallbacks_count(request) && replica_.hooks.rare_path("few-questions", request.id.n);
-  if (few) keep_few(turn, request, request.quorum.r, targets);
+  hooks.narrow_read(turn, request, targets);
   ask(turn, request, std::move(targets));
 }
 
@@ -126,18 +121,16 @@ void Coordinator::write_back(Turn& turn, Request& request) {
 }
 
 bool Coordinator::repairs(const Request& request) const {
-  return !request.agreed && !request.doubtful && !replica_.hooks.non_expanding();
+  if (hooks.skips_repair()) return false;
+  return !request.agreed && !request.doubtful;
 }
 
 // Returns the record that read repair sends to stale replicas (Dynamo §5): the merge of all answers. The value is not
 // sent as a new write, because a new write would get a new dot and create siblings.
 std::string Coordinator::repair_record(const Request& request) const {
-  Record repaired = request.merged;
-  if (!replica_.hooks.planted(Bug::kRepairWithFirstReply)) return repaired.encode();
-  // The planted bug sends a record that has the causal context of all answers, but only the values of the first answer.
-  // The replicas then treat the other answers' values as overwritten, and discard them.
-  repaired.siblings = Record::decoded(request.answers.front().record).siblings;
-  return repaired.encode();
+  std::string repaired = request.merged.encode();
+  hooks.spoil_repair(request, repaired);
+  return repaired;
 }
 
 std::vector<NodeIndex> Coordinator::behind(const Request& request, const std::string& repaired) const {
@@ -154,7 +147,7 @@ std::vector<NodeIndex> Coordinator::behind(const Request& request, const std::st
 void Coordinator::repair_before_answer(Turn& turn, Request& request) {
   request.state = State::kRepairing;
   start_hint_timeout(turn, request);
-  if (repair_elsewhere) return repair_elsewhere(request);
+  if (hooks.takes_over_repair(request)) return;
   turn.cause = {Cause::Kind::kRepair};
   request.delta = repair_record(request);
   for (const NodeIndex home : behind(request, request.delta)) {
@@ -169,13 +162,6 @@ void Coordinator::repair_before_answer(Turn& turn, Request& request) {
   if (request.all_acknowledged()) answer_repaired(turn, request);
 }
 
-void Coordinator::on_repaired(Turn& turn, uint64_t n) {
-  Request* request = find(n);
-  if (request == nullptr || request->state != State::kRepairing) return;
-  succeed(turn, *request);
-  end_read(turn, *request);
-}
-
 void Coordinator::answer_repaired(Turn& turn, Request& request) {
   for (Request::Answer& a : request.answers) {
     if (request.has_acknowledged(a.node)) a.record = request.delta;
@@ -187,7 +173,7 @@ void Coordinator::answer_repaired(Turn& turn, Request& request) {
 // answer.
 void Coordinator::repair(Turn& turn, Request& request) {
   if (request.answers.size() < 2 || !repairs(request)) return;
-  if (repair_elsewhere) return repair_elsewhere(request);
+  if (hooks.takes_over_repair(request)) return;
   const std::string repaired = repair_record(request);
   turn.cause = {Cause::Kind::kRepair};
   for (const NodeIndex home : behind(request, repaired)) {

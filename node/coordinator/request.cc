@@ -58,8 +58,9 @@ size_t Request::holders(Counts for_home) const {
   for (auto copy = copies.begin(); copy != copies.end(); ++copy) {
     // Count each node once, even if it keeps hints for two replicas: one crash would lose both hints.
     const auto same = [&](const Copy& before) { return before.holder == copy->holder && counts(before); };
-    holders += counts(*copy) && (counts_copies || std::none_of(copies.begin(), copy, same));
+    holders += counts(*copy) && std::none_of(copies.begin(), copy, same);
   }
+  hooks.recount(copies, counts, holders);
   return holders;
 }
 

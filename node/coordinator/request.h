@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "node/replica/replica.h"
+#include "node/testing/hooks.h"
 #include "node/wire/command.h"
 #include "node/wire/resp3.h"
 
@@ -82,6 +83,7 @@ struct Request {
   std::string delta;  // the encoded record that a write or a repair sends
   std::string reply;  // the reply, held until the quorum is reached
   std::vector<Copy> copies;
+  RequestHooks hooks;
 
   bool asked_node(NodeIndex node) const;
   bool answered_by(NodeIndex node) const;
@@ -96,7 +98,6 @@ struct Request {
   bool plain_read() const { return command.is_read() && quorum.mode != Mode::kLin; }
   // The number of distinct nodes that count towards W.
   size_t acknowledgements() const;
-  bool counts_copies = false;  // set under Bug::kCountCopies: count copies towards W, not distinct nodes
   // Whether a quorum has been reached. During a membership change, the key's old and new replica sets each need their
   // own quorum. In a read, a fallback node counts towards both sets. In a write, it counts only towards the sets that
   // contain the replica that it stands in for.

@@ -7,7 +7,9 @@
 namespace node {
 
 size_t Coordinator::needed_writes(const Request& request) const {
-  return replica_.hooks.planted(Bug::kAcknowledgeEarly) ? 1 : request.quorum.w;
+  size_t needed = request.quorum.w;
+  hooks.lower_quorum(needed);
+  return needed;
 }
 
 void Coordinator::begin_write(Turn& turn, Request& request, const Words& words) {
@@ -22,8 +24,8 @@ void Coordinator::begin_write(Turn& turn, Request& request, const Words& words) 
     return;
   }
   if (!may_coordinate(request, replica_.self()) && (ours || lin)) {
-    const bool stands_in = fallbacks_count(request) && replica_.hooks.rare_path("stand-in", request.id.n);
-    const NodeIndex home = ours && !stands_in ? home_to_forward_to(request, turn.now) : Ring::kNobody;
+    NodeIndex home = ours ? home_to_forward_to(request, turn.now) : Ring::kNobody;
+    hooks.skip_forwarding(request, home);
     if (home != Ring::kNobody) {
       forward(turn, request, home, words);
       return;
@@ -51,7 +53,6 @@ Coordinating Coordinator::coordinating(Turn& turn, const std::string& key, const
                   {},
                   turn.wall.count(),
                   replica_.options().merge,
-                  replica_.hooks,
                   replica_.table().epoch};
   if (const Tally* tally = local.find(replica_.incarnation())) by.tally = *tally;
   by.next_n = std::max(by.next_n, replica_.reaped_dots() + 1);
@@ -60,19 +61,12 @@ Coordinating Coordinator::coordinating(Turn& turn, const std::string& key, const
     by.next_n = std::max(by.next_n, past->second.last_n + 1);
     by.tally = std::max(by.tally, past->second.tally);
   }
-  if (replica_.hooks.planted(Bug::kReuseActor)) {
-    by.next_n = past == own_past_.end() ? 1 : past->second.own_count + 1;
-  }
   return by;
 }
 
-void Coordinator::recall(const std::string& key, const Record& record) {
-  own_past_[key].own_count = record.context.last(replica_.incarnation());
-}
-
 void Coordinator::remember(const std::string& key, const Record& delta) {
+  hooks.count_write(key);
   OwnPast& past = own_past_[key];
-  ++past.own_count;
   past.last_n = std::max(past.last_n, delta.context.last(replica_.incarnation()));
   // Keep whichever counter totals are newer. Those in `delta` can be outdated: `delta` may be an old record that is
   // being dropped after a membership change, and this node may have coordinated more increments since.
@@ -83,12 +77,12 @@ void Coordinator::apply(Turn& turn, Request& request, const Record* seen) {
   const bool forwarded = request.asker.peer != Ring::kNobody;
   turn.cause = {Cause::Kind::kWrite, forwarded ? replica_.name(request.asker.peer) : ""};
   const std::string& key = request.command.key;
-  const bool drawn = replica_.hooks.non_expanding();
-  const Record local = drawn ? experiment_.building_on(key) : replica_.building_on(request.key, request.command);
+  Record local = replica_.building_on(request.key, request.command);
+  hooks.replace_base(key, local);
   const Coordinating by = coordinating(turn, key, local);
-  assert((by.hooks.planted(Bug::kReuseActor) || !local.context.contains(Dot{by.actor, by.next_n})) &&
-         "a dot is never reused");
+  assert(!local.context.contains(Dot{by.actor, by.next_n}) && "a dot is never reused");
   Result<Applied> applied = apply_write(request.command, local, seen == nullptr ? local : *seen, by);
+  hooks.spoil_write(request.command, local, seen, by, applied);
   if (!applied) {
     fail(turn, request, applied.error());
     done(request);
@@ -104,11 +98,7 @@ void Coordinator::apply(Turn& turn, Request& request, const Record* seen) {
     done(request);
     return;
   }
-  if (drawn) {
-    experiment_.wrote(key, delta);
-    write_to_drawn(turn, request);
-    return;
-  }
+  if (hooks.takes_over_write(turn, request, delta)) return;
   request.state = State::kPersisting;
   if (is_home(request, replica_.self())) {
     note_own_copy(request, replica_.self(), *replica_.merge(turn, request.key, request.delta));
@@ -178,35 +168,8 @@ void Coordinator::replicate(Turn& turn, Request& request) {
       hint_for(turn, request, home);
     }
   }
-  if (replica_.hooks.rare_path("few-copies", request.id.n)) keep_few(turn, request, needed_writes(request), reached);
+  hooks.narrow_write(turn, request, reached);
   replica_.send(turn, reached, request.id, WriteRequest{request.command.key, "", request.delta, left(turn, request)});
-}
-
-// Implements the test hooks "few-copies" and "few-questions" (test_hooks.h). Shortens the list `homes` to just enough
-// replicas for the quorum. Different requests keep different replicas.
-void Coordinator::keep_few(const Turn& turn, const Request& request, size_t enough,
-                           std::vector<NodeIndex>& homes) const {
-  const auto answers = [&](NodeIndex home) {
-    return replica_.up(home, turn.now) && (home != replica_.self() || replica_.guard.complete);
-  };
-  const bool all_answer = !homes.empty() && std::all_of(homes.begin(), homes.end(), answers);
-  // Keep the full list if any replica may not answer, or if the slot is changing owners. With a shorter list, the
-  // request could miss its quorum.
-  if (!all_answer || placement_of(request).changes_hands()) return;
-  const size_t there = request.acknowledgements();
-  std::rotate(homes.begin(), homes.begin() + static_cast<std::ptrdiff_t>(request.id.n % homes.size()), homes.end());
-  homes.resize(std::min(homes.size(), enough - std::min(enough, there)));
-}
-
-void Coordinator::write_to_drawn(Turn& turn, Request& request) {
-  request.state = State::kReplicating;
-  for (NodeIndex home : NonExpanding::draw(placement_of(request).owners.front(), request.quorum.w, request.id)) {
-    if (home == replica_.self()) {
-      note_own_copy(request, home, *replica_.merge(turn, request.key, request.delta));
-    } else {
-      hand_to(turn, request, home, home);
-    }
-  }
 }
 
 // Sends a hint for an unresponsive home to a fallback (Dynamo §4.6). If no fallback is left, this node keeps the hint.

@@ -14,8 +14,8 @@ void Handoff::deliver(Turn& turn) {
       ++it;
     }
   }
-  if (replica_.hints.size() == 0 || replica_.guard.may_resurrect || replica_.hooks.has_plugin(plugin::Role::kHints))
-    return;
+  if (replica_.hints.size() == 0 || replica_.guard.may_resurrect) return;
+  if (replica_.hooks.takes_over_handoff()) return;
   for (NodeIndex home = 0; home < replica_.nodes().size(); ++home) {
     if (home == replica_.self() || !replica_.up(home, turn.now)) continue;
     if (replica_.stays(home)) deliver_to(turn, home);  // readdress() handles hints for leaving nodes
@@ -30,7 +30,7 @@ void Handoff::begin_epoch() {
 
 void Handoff::readdress(Turn& turn) {
   if (!last_of_before_ || !replica_.member()) return;
-  if (replica_.hooks.keeps_what_is_not_its_own()) return;
+  if (replica_.hooks.skips_readdressing()) return;
   if (replica_.journal.visible_through() < *last_of_before_) return;
   last_of_before_.reset();
   for (const std::string& hint_key : keys_of(replica_.hints, SIZE_MAX)) {
@@ -67,22 +67,13 @@ std::vector<NodeIndex> Handoff::remaining_homes(Slot slot) const {
   return homes;
 }
 
-// Returns the node to deliver a hint to, which is normally `home`. Bug::kMisdeliverHints picks another node that is up.
-NodeIndex Handoff::receiver(NodeIndex home, Instant now) const {
-  if (!replica_.hooks.planted(Bug::kMisdeliverHints)) return home;
-  for (NodeIndex node = 0; node < replica_.nodes().size(); ++node) {
-    if (node != home && node != replica_.self() && replica_.up(node, now)) return node;
-  }
-  return home;
-}
-
 void Handoff::deliver_to(Turn& turn, NodeIndex home) {
   const std::string prefix = Replica::hint_prefix(replica_.name(home));
   size_t batch = 0;
   replica_.hints.tree().each({StoredKey(prefix).slot(), 0, 0}, [&](const Tree::Item& hint) {
     if (!hint.key.starts_with(prefix)) return true;  // this hint is for another node
     if (batch++ == replica_.options().hint_batch) return false;
-    return offer(turn, hint, receiver(home, turn.now));
+    return offer(turn, hint, home);
   });
 }
 
@@ -95,6 +86,7 @@ bool Handoff::offer(Turn& turn, const Tree::Item& hint, NodeIndex to) {
   flights_[id.n] = {key, hint.digest, turn.now};
   by_hint_[key] = id.n;
   assert(flights_.size() == by_hint_.size() && "a hint has at most one delivery in flight");
+  replica_.hooks.misdirect_hint(replica_, turn.now, to);
   replica_.send(turn, to, id,
                 WriteRequest{key_of_storage_key(Replica::storage_key_of_hint(key)), "", std::string(hint.bytes)});
   return true;
@@ -106,8 +98,8 @@ bool Handoff::delivered(Turn& turn, const RequestId& id) {
   Flight flight = std::move(it->second);
   flights_.erase(it);
   by_hint_.erase(flight.hint_key);
-  const bool again = replica_.hooks.rare_path("deliver-again", id.n);
-  if (replica_.hints.unchanged_since(flight.hint_key, flight.digest) && !again) {
+  if (replica_.hooks.keeps_delivered_hint(id)) return true;
+  if (replica_.hints.unchanged_since(flight.hint_key, flight.digest)) {
     replica_.drop_hint(turn, flight.hint_key);
     ++replica_.counters.hints_delivered;
   }

@@ -42,7 +42,6 @@ class Handoff {
   bool offer(Turn& turn, const Tree::Item& hint, NodeIndex to);
   void readdress_hint(Turn& turn, const std::string& hint_key);
   std::vector<NodeIndex> remaining_homes(Slot slot) const;  // the slot's homes that remain members
-  NodeIndex receiver(NodeIndex home, Instant now) const;
 
   Replica& replica_;
   std::map<uint64_t, Flight> flights_;       // the hint deliveries in flight, keyed by request id

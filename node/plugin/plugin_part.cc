@@ -45,7 +45,7 @@ PluginPart::PluginPart(Turn& turn, Replica& replica, Coordinator& coordinator, M
       turn_(&turn) {
   part_ = replica.options().plug->make(*this);
   if (role_ == plugin::Role::kRepair)
-    coordinator.repair_elsewhere = [this](const Request& request) { note_read(request); };
+    coordinator.hooks.repair_elsewhere = [this](const Request& request) { note_read(request); };
 }
 
 // ---- Events for the plug-in
@@ -86,7 +86,7 @@ void PluginPart::note_read(const Request& request) {
     answers.push_back({replica_.name(answer.node), answer.record, replica_.is_home(request.key.slot(), answer.node)});
   }
   reads_.emplace_back([this, key = request.command.key, answers = std::move(answers), n = request.id.n] {
-    part_->on_read(key, answers, [this, n] { coordinator_.on_repaired(*turn_, n); });
+    part_->on_read(key, answers, [this, n] { coordinator_.hooks.on_repaired(*turn_, n); });
   });
 }
 
@@ -102,12 +102,14 @@ void PluginPart::run_journal() {
   for (Continuation& then : std::exchange(promised_, {})) journal.when(0, std::move(then));
 }
 
-const std::vector<Continuation>& PluginPart::settle(Turn& turn) {
+void PluginPart::before_settle(Turn& turn) {
   if (role_ == plugin::Role::kJournal) act(turn, "", [this] { run_journal(); });
-  const std::vector<Continuation>& due = replica_.settle(turn.now);
+}
+
+void PluginPart::after_settle(Turn& turn) {
   while (true) {
     for (; !reads_.empty(); reads_.pop_front()) act(turn, "", reads_.front());
-    if (waiting_.empty() || waiting_.front().first > replica_.journal.visible_through()) return due;
+    if (waiting_.empty() || waiting_.front().first > replica_.journal.visible_through()) return;
     act(turn, "", waiting_.front().second);
     waiting_.pop_front();
   }

@@ -22,9 +22,10 @@ class PluginPart : private plugin::Node {
   void on_synced(Turn& turn, uint64_t through);
   void on_other_table(Turn& turn, NodeIndex from, uint64_t epoch);
   bool hears(Turn& turn, uint64_t epoch, bool request);
-  // Used instead of Replica::settle when the node runs a student's plug-in. Also makes the deferred calls into the
-  // plug-in: on_read(), and the callbacks passed to when_stored().
-  const std::vector<Continuation>& settle(Turn& turn);
+  // These two surround each Replica::settle(). The first runs a plug-in that replaces the journal. The second makes
+  // the deferred calls into the plug-in: on_read(), and the callbacks passed to when_stored().
+  void before_settle(Turn& turn);
+  void after_settle(Turn& turn);
 
  private:
   using Name = plugin::Name;
@@ -51,7 +52,7 @@ class PluginPart : private plugin::Node {
   std::vector<plugin::Note> notes() const override;
   State latest_note(const Name& home, const Key& key) const override;
   void erase_note(const Name& home, const Key& key) override;
-  void sync(uint64_t through) override { replica_.journal.release(*turn_, through); }
+  void sync(uint64_t through) override { replica_.journal.hooks.release(*turn_, through); }
   void show(uint64_t through) override;
   std::vector<Name> next_homes(const Key& key) const override;
   void send_table(const Name& to) override;

@@ -183,8 +183,9 @@ void Introductions::on_hello(Turn& turn, NodeIndex from, uint64_t epoch, const H
   // If the peer remembers a different disk ID for this node, we may be running on a copy of an earlier disk. Treat that
   // as a rollback. The peer may merely not have learnt our new disk ID yet, but an unnecessary recovery is harmless.
   const bool another_disk = !hello.yours.disk.is_null() && hello.yours.disk != ours.disk && found_age() > 0;
-  const bool old = another_disk || (another_life && hello.yours.age > found_age_);
-  if (old && !replica_.hooks.planted(Bug::kTrustOldDisk)) {
+  bool old = another_disk || (another_life && hello.yours.age > found_age_);
+  replica_.hooks.trust_old_disk(old);
+  if (old) {
     turn.effects.push_back(LogLine{
         "this disk is an old image of itself: " + replica_.name(from) + " remembers " +
         (another_disk ? "another one that came after it"

@@ -316,10 +316,7 @@ void Membership::advance_changes(Turn& turn) {
   for (auto request = pending_.begin(); request != pending_.end();) {
     Step step = next_step(replica_.table(), request->change);
     if (step.kind == Step::Kind::kChange && !paxos.proposing()) paxos.propose(turn, assigned(step));
-    const bool hurries = replica_.hooks.planted(Bug::kJoinLosesRange) && request->change.kind == Change::Kind::kJoin;
-    if (step.kind == Step::Kind::kWait && hurries && !paxos.proposing()) {
-      paxos.propose(turn, finished(replica_.table()));
-    }
+    replica_.hooks.finish_join_early(turn, replica_, paxos, request->change, step);
     std::string resp;
     if (step.kind == Step::Kind::kDone) {
       resp::status(resp, "OK");

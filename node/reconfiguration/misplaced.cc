@@ -38,7 +38,7 @@ std::vector<NodeIndex> MisplacedRecords::homes(Slot slot) const {
 void MisplacedRecords::tick(Turn& turn) {
   if (replica_.table().epoch == 0) return;
   if (!replica_.member()) return forget_some(turn);
-  if (replica_.hooks.keeps_what_is_not_its_own() || replica_.hooks.has_plugin(plugin::Role::kTables)) return;
+  if (replica_.hooks.keeps_misplaced()) return;
   for (auto it = moving_.begin(); it != moving_.end();) {
     // Discard handovers that have timed out, so that they start again.
     const bool late = turn.now - it->second.since > replica_.options().request_timeout;
@@ -67,11 +67,7 @@ void MisplacedRecords::tick(Turn& turn) {
     return true;
   });
   if (none && moving_.empty()) none_at_ = tree().filled();
-  // This planted bug erases the slots' records without waiting until their replicas have them.
-  if (replica_.hooks.planted(Bug::kJoinLosesRange)) {
-    for (const auto& entry : std::map<Slot, Moving>(moving_)) drop(turn, entry.first);
-    return;
-  }
+  if (replica_.hooks.drops_early(moving_, [&](Slot slot) { drop(turn, slot); })) return;
   for (auto& [home, question] : questions) replica_.send(turn, home, {}, std::move(question));
 }
 

@@ -63,7 +63,8 @@ void Transfer::begin_epoch(Turn& turn) {
     // Do not wait for members that an operator has declared dead.
     const auto needed = static_cast<uint16_t>(std::min(enough(table, before.size()) - owned, asked));
     std::fill(needed_.begin() + placement.begin, needed_.begin() + placement.end, needed);
-    const bool gained = !owned && !replica_.hooks.planted(Bug::kJoinLosesRange);
+    bool gained = !owned;
+    replica_.hooks.serve_before_fetching(gained);
     std::fill(gained_.begin() + placement.begin, gained_.begin() + placement.end, gained);
     if (needed > 0) needy_ += placement.end - placement.begin;
   }

@@ -70,7 +70,7 @@ Result<std::string> answer_counter(const Record& merged) {
 
 Result<Applied> apply_counter(const Command& command, const Record& local, const Coordinating& by) {
   Tally tally;
-  if (command.identified() && !by.hooks.planted(Bug::kDoubleIncrement)) {
+  if (command.identified()) {
     tally = {command.session, command.seq, command.plus, command.minus};
     if (tally.plus > kMaxTotal || tally.minus > kMaxTotal) {
       return tl::unexpected(Error{Error::Kind::kBadRequest, "the counter's totals would exceed 2^62"});

@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "node/base/timers.h"
-#include "node/test_hooks.h"
+#include "node/testing/hooks.h"
 #include "node/wire/effects.h"
 #include "node/wire/message.h"
 
@@ -45,7 +45,7 @@ using Continuation = std::variant<Acknowledge, LocalCopy, Install, SendVote, Pag
 
 class Journal {
  public:
-  explicit Journal(const TestHooks& hooks) : hooks_(hooks) {}
+  explicit Journal(const Options& options) : hooks(options) {}
 
   // Emits a Persist effect, and returns the write's sequence number. `news` is the delta that produced `value`; it is
   // used only for the change log.
@@ -57,7 +57,7 @@ class Journal {
   // Cancels the acknowledgements of all writes that are still waiting for the disk.
   void acknowledge_nothing();
   void persisted(uint64_t through) { on_disk_ = std::max(on_disk_, through); }
-  uint64_t visible_through() const { return hooks_.planted(Bug::kPersistLate) ? newest() : on_disk_; }
+  uint64_t visible_through() const { return on_disk_; }
   uint64_t newest() const { return next_ - 1; }
   // The number of writes so far. Writes to Table::kState whose keys begin with kBookkeeping are not counted.
   uint64_t changes() const { return changes_; }
@@ -66,23 +66,19 @@ class Journal {
   // Replaces the contents of `due` with the actions whose writes are now on disk, in order.
   void take_due(std::vector<Continuation>& due);
 
-  const TestHooks& hooks() const { return hooks_; }
-
-  // ---- Delayed writes, used by Bug::kPersistLate and by a student's journal plug-in (plugin/part.h)
   struct Wait {
     uint64_t number;
     Continuation then;
   };
-  void release(Turn& turn, uint64_t through);  // emits the held-back writes up to number `through`
-  std::deque<Wait> take_all() { return std::exchange(waits_, {}); }
+  std::deque<Wait> take_all() { return std::exchange(waits_, {}); }  // removes all actions, whether due or not
+
+  JournalHooks hooks;
 
  private:
-  const TestHooks hooks_;
   uint64_t next_ = 1;
   uint64_t on_disk_ = 0;
   uint64_t changes_ = 0;
   std::deque<Wait> waits_;  // sorted by number
-  std::deque<Persist> late_;
 };
 
 }  // namespace node

@@ -11,7 +11,6 @@
 #include "node/base/error.h"
 #include "node/causality/record.h"
 #include "node/options.h"
-#include "node/test_hooks.h"
 #include "node/wire/command.h"
 
 namespace node {
@@ -26,7 +25,6 @@ struct Coordinating {
   Tally tally;      // the coordinator's own totals for this counter: the increments that had no client-supplied ID
   int64_t wall_ms = 0;
   Merge merge = Merge::kObservedRemove;
-  TestHooks hooks = {};
   uint64_t epoch = 1;  // the epoch of the coordinator's routing table
 };
 

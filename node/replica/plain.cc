@@ -16,14 +16,6 @@ std::vector<const PlainValue*> values_of(const Record& record) {
   return values;
 }
 
-// Whether any value that the write supersedes has a later wall clock time than the write.
-bool clock_is_behind(const Record& local, const Context& superseded, int64_t wall_ms) {
-  return std::any_of(local.siblings.begin(), local.siblings.end(), [&](const Sibling& sibling) {
-    const auto* value = std::get_if<PlainValue>(&sibling.content);
-    return value != nullptr && value->wall_ms > wall_ms && superseded.contains(sibling.dot);
-  });
-}
-
 }  // namespace
 
 Applied apply_plain(const Command& command, const Record& local, const Coordinating& by) {
@@ -33,11 +25,7 @@ Applied apply_plain(const Command& command, const Record& local, const Coordinat
   // versions that it has not seen remain as siblings.
   applied.delta.context = versioned ? command.context.value_or(Context{}) : local.context;
   bool deletes = command.kind == Command::Kind::kDel || command.kind == Command::Kind::kVdel;
-  if (by.hooks.planted(Bug::kClockDecides) && clock_is_behind(local, applied.delta.context, by.wall_ms)) {
-    applied.delta = {};
-  } else if (!deletes) {
-    applied.delta.put({Dot{by.actor, by.next_n}, PlainValue{command.value, by.wall_ms}});
-  }
+  if (!deletes) applied.delta.put({Dot{by.actor, by.next_n}, PlainValue{command.value, by.wall_ms}});
   switch (command.kind) {
     case Command::Kind::kDel:
       resp::integer(applied.reply, local.siblings.empty() ? 0 : 1);

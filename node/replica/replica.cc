@@ -23,14 +23,14 @@ Replica::Replica(const Options& options, Actor incarnation, Instant now)
       liveness(options.suspect_after, now),
       meter(now),
       profiles(options.name, hash64(incarnation.to_string())),
-      journal(hooks),
+      journal(options),
       records(Table::kRecords, journal, options.limits.leaf_items),
       hints(Table::kHints, journal, options.limits.leaf_items),
       options_(options),
       self_(nodes_.add(options.name)),
       incarnation_(incarnation),
-      request_incarnation_(hooks.planted(Bug::kReuseRequestIds) ? Actor::incarnation(hash64(options.name), 1)
-                                                                : incarnation) {
+      request_incarnation_(incarnation) {
+  hooks.reuse_request_ids(options, request_incarnation_);
   counters.since = now;
   if (options.join.empty()) {
     set_table(RoutingTable::first(options));
@@ -178,18 +178,18 @@ void Replica::forget_until(Turn& turn, uint64_t time_ms) {
 }
 
 std::string Replica::shown(const StoredKey& key, bool with_hints) const {
-  const bool early = hooks.planted(Bug::kShowEarly);
-  std::string bytes = early ? records.latest(key).encode() : std::string(records.visible_bytes(key));
+  std::string bytes(records.visible_bytes(key));
+  hooks.show_early(records, key, bytes);
   if (!with_hints || hints.size() == 0) return bytes;
-  Record record = early ? records.latest(key) : records.visible(key);
+  Record record = Record::decoded(bytes);
   bool more = false;
   for (const std::string& home : nodes_.names()) more |= record.merge(hints.visible(hint_key(home, key.bytes)));
   return more ? record.encode() : bytes;
 }
 
 Record Replica::building_on(const StoredKey& key, const Command& write) const {
-  const std::string_view bytes =
-      hooks.planted(Bug::kBuildOnDisk) ? records.visible_bytes(key) : records.latest_bytes(key);
+  std::string_view bytes = records.latest_bytes(key);
+  hooks.ignore_staged(records, key, bytes);
   if (is_home(key.slot(), self_)) return decode_for(write, bytes, options_.merge);
   Record record = Record::decoded(bytes);
   for (const std::string& home : nodes_.names()) record.merge(hints.latest(hint_key(home, key.bytes)));

@@ -23,7 +23,7 @@
 #include "node/replica/read_guard.h"
 #include "node/replica/table.h"
 #include "node/ring/layout.h"
-#include "node/test_hooks.h"
+#include "node/testing/hooks.h"
 #include "node/wire/command.h"
 #include "node/wire/message.h"
 
@@ -68,7 +68,7 @@ class Replica {
   NodeIndex self() const { return self_; }
   const std::string& name(NodeIndex node) const { return nodes_.name(node); }
   const Actor& incarnation() const { return incarnation_; }
-  // The ID of this process run that goes into request ids. It equals incarnation(), except under Bug::kReuseRequestIds.
+  // The incarnation in the ids of this node's requests. It tells their answers from late ones to an earlier process.
   const Actor& request_incarnation() const { return request_incarnation_; }
 
   // ---- Who keeps a key
@@ -157,7 +157,7 @@ class Replica {
   NodeIndex home_of_hint(const std::string& hint_key) const;  // the node that the hint is for; kNobody if unknown
 
   Timers timers;
-  const TestHooks hooks;
+  const ReplicaHooks hooks;
   Liveness liveness;
   LoadMeter meter;
   Profiles profiles;

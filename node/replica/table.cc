@@ -7,16 +7,6 @@
 
 namespace node {
 
-namespace {
-
-// Include the key in the digest. A slot's digest is the XOR of its records' digests, so equal records under two keys
-// would otherwise cancel out.
-uint64_t digest_of(const StoredKey& key, std::string_view bytes, const TestHooks& hooks) {
-  return hooks.planted(Bug::kDigestsCancel) ? hash64(bytes) : hash64(bytes, key.hash);
-}
-
-}  // namespace
-
 bool RecordTable::load(const StoredKey& key, std::string_view bytes) {
   Record record;
   if (!newer_.read(bytes) && !Record::decode(bytes, record)) return false;
@@ -104,7 +94,10 @@ uint64_t RecordTable::stage(Turn& turn, Timers& timers, const StoredKey& key, st
 }
 
 void RecordTable::put(const StoredKey& key, std::string_view bytes, Instant now) {
-  const uint64_t digest = digest_of(key, bytes, journal_.hooks());
+  // Include the key in the digest. A slot's digest is the XOR of its records' digests, so equal records under two keys
+  // would otherwise cancel out.
+  uint64_t digest = hash64(bytes, key.hash);
+  journal_.hooks.spoil_digest(bytes, digest);
   ++hashed_;
   tree_.put(key, bytes, digest, now);
 }

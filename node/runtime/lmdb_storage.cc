@@ -252,7 +252,7 @@ tl::expected<std::unique_ptr<Storage>, std::string> open_lmdb_storage(const Lmdb
   return WriteAheadLog::open(
       directory,
       std::make_unique<LmdbStorage>(directory, opened->map_bytes, std::move(*lock), std::move(opened->env), *tables),
-      options.bug);
+      RuntimeHooks(options.bug));
 }
 
 }  // namespace node

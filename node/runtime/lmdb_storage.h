@@ -7,8 +7,8 @@
 #include <string>
 #include <tl/expected.hpp>
 
-#include "node/bugs.h"
 #include "node/runtime/storage.h"
+#include "node/testing/bugs.h"
 
 namespace node {
 

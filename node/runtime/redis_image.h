@@ -10,8 +10,8 @@
 #include <unordered_map>
 #include <vector>
 
-#include "node/bugs.h"
 #include "node/runtime/redis_link.h"
+#include "node/testing/runtime_hooks.h"
 #include "node/wire/effects.h"
 
 namespace node {
@@ -24,7 +24,7 @@ class RedisImage {
  public:
   using Items = std::unordered_map<std::string, std::string>;
 
-  RedisImage(RedisLink& link, Bug bug) : link_(link), bug_(bug) {}
+  RedisImage(RedisLink& link, RuntimeHooks hooks) : link_(link), hooks_(hooks) {}
 
   RedisResult<void> read();
   bool is_read() const { return read_; }
@@ -55,7 +55,7 @@ class RedisImage {
   RedisResult<void> write_image();
 
   RedisLink& link_;
-  const Bug bug_;
+  const RuntimeHooks hooks_;
   std::array<Items, kTables.size()> image_;
   bool read_ = false;
 };

@@ -74,7 +74,8 @@ RedisKeeper::Try RedisKeeper::attempt(const std::function<RedisResult<void>()>& 
   link_.close();
   const RedisTrouble& trouble = done.error();
   const bool refuses = trouble.kind == RedisTrouble::Kind::kRefusing && !hurried_;
-  const bool lasts = trouble.kind == RedisTrouble::Kind::kLasting || (refuses && options_.bug == Bug::kGiveUpEarly);
+  bool lasts = trouble.kind == RedisTrouble::Kind::kLasting;
+  hooks_.give_up_early(refuses, lasts);
   const Instant deadline = refuses ? waiting.began + kLongestRefusal : waiting.heard + timeout;
   if (lasts || link_.now() + waiting.pause > deadline) {
     return tl::unexpected(fmt::format("redis at {}: {}", options_.address.text(), trouble.what));
@@ -133,7 +134,9 @@ RedisResult<void> RedisKeeper::find_no_other_node(Instant since) {
       continue;
     }
     const int silent = std::atoi(field(" idle=").c_str());
-    if (silent >= kSilentSeconds && options_.bug != Bug::kWaitForDead) {
+    bool dead = silent >= kSilentSeconds;
+    hooks_.wait_for_dead(dead);
+    if (dead) {
       if (const auto closed = link_.ask({"CLIENT", "KILL", "ID", id}); !closed) return tl::unexpected(closed.error());
       link_.log(fmt::format("had a connection of a node that was silent for {} s; it is closed", silent));
       continue;
@@ -148,7 +151,7 @@ RedisResult<void> RedisKeeper::find_no_other_node(Instant since) {
 // Rejects settings with which Redis could lose acknowledged writes unnoticed. Returns a description of what Redis keeps
 // after a crash.
 RedisResult<std::string> RedisKeeper::read_settings() {
-  if (options_.bug == Bug::kTrustAnyRedis) return "whatever its settings are";
+  if (hooks_.trusts_any_redis()) return "whatever its settings are";
   const auto info = link_.ask({"INFO"});
   if (!info) return tl::unexpected(info.error());
   const std::string policy(after(info->text, "maxmemory_policy:", "\r\n"));

@@ -26,7 +26,7 @@ class RedisKeeper {
   static constexpr std::chrono::milliseconds kSilence{250};
 
   RedisKeeper(RedisLink& link, RedisOptions options)
-      : link_(link), options_(std::move(options)), image_(link, options_.bug) {}
+      : link_(link), options_(std::move(options)), hooks_(options_.bug), image_(link, hooks_) {}
 
   // Call open(), then read(), then commit() for each batch.
   Try open();
@@ -55,6 +55,7 @@ class RedisKeeper {
 
   RedisLink& link_;
   const RedisOptions options_;
+  const RuntimeHooks hooks_;
   RedisImage image_;
   std::optional<Waiting> waiting_;  // set if the previous attempt failed
   std::optional<Instant> reached_;  // when Redis was first reached with safe settings

@@ -11,6 +11,7 @@
 
 #include "node/runtime/redis_link.h"
 #include "node/runtime/storage.h"
+#include "node/testing/bugs.h"
 
 namespace node {
 

@@ -60,12 +60,12 @@ bool decode_items(std::string_view bytes, std::vector<Persist>& items) {
 
 // ---- One file
 
-tl::expected<LogFile, std::string> LogFile::open(const std::string& path, Bug bug) {
+tl::expected<LogFile, std::string> LogFile::open(const std::string& path, RuntimeHooks hooks) {
   LogFile log(Fd(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644)), path);
   if (!log.fd_) return log.failure("open");
   const off_t size = lseek(log.fd_.get(), 0, SEEK_END);
   if (size < 0) return log.failure("measure");
-  log.bug_ = bug;
+  log.hooks_ = hooks;
   log.filled_ = static_cast<size_t>(size);
   return log;
 }
@@ -95,8 +95,7 @@ tl::expected<void, std::string> LogFile::append(std::string_view frame) {
     if (!transfer_all(pwrite, fd_.get(), zeros.data(), zeros.size(), filled_)) return failure("write");
     filled_ += zeros.size();
   }
-  const bool written = transfer_all(pwrite, fd_.get(), frame.data(), frame.size(), end_);
-  if (!written || (bug_ != Bug::kSkipSync && fdatasync(fd_.get()) != 0)) return failure("write");
+  if (!transfer_all(pwrite, fd_.get(), frame.data(), frame.size(), end_) || !sync()) return failure("write");
   end_ += frame.size();
   return {};
 }
@@ -124,13 +123,19 @@ tl::expected<LogFile::Content, std::string> LogFile::read() const {
   return content;
 }
 
+bool LogFile::sync() const {
+  if (hooks_.skips_sync()) return true;
+  return fdatasync(fd_.get()) == 0;
+}
+
 // ---- Two log files in front of a storage
 
 tl::expected<std::unique_ptr<Storage>, std::string> WriteAheadLog::open(const std::string& directory,
-                                                                        std::unique_ptr<Storage> beneath, Bug bug) {
-  tl::expected<LogFile, std::string> first = LogFile::open(directory + "/log.0", bug);
+                                                                        std::unique_ptr<Storage> beneath,
+                                                                        RuntimeHooks hooks) {
+  tl::expected<LogFile, std::string> first = LogFile::open(directory + "/log.0", hooks);
   if (!first) return tl::unexpected(first.error());
-  tl::expected<LogFile, std::string> second = LogFile::open(directory + "/log.1", bug);
+  tl::expected<LogFile, std::string> second = LogFile::open(directory + "/log.1", hooks);
   if (!second) return tl::unexpected(second.error());
   // A file just made survives power loss only once its directory is synced too.
   const Fd fd(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));

@@ -19,9 +19,9 @@
 #include <utility>
 #include <vector>
 
-#include "node/bugs.h"
 #include "node/runtime/fd.h"
 #include "node/runtime/storage.h"
+#include "node/testing/runtime_hooks.h"
 
 namespace node {
 
@@ -36,7 +36,7 @@ class LogFile {
   static constexpr size_t kBytes = size_t{8} << 20;
 
   // Creates the file if it is missing.
-  static tl::expected<LogFile, std::string> open(const std::string& path, Bug bug = Bug::kNone);
+  static tl::expected<LogFile, std::string> open(const std::string& path, RuntimeHooks hooks = RuntimeHooks());
 
   // The result of read(), which syncs the file first. Holds the number of the newest log in the file (0: none), and the
   // items of that log's intact frames, in order.
@@ -60,10 +60,11 @@ class LogFile {
  private:
   LogFile(Fd fd, std::string path) : fd_(std::move(fd)), path_(std::move(path)) {}
   tl::unexpected<std::string> failure(const char* doing) const;
+  bool sync() const;
 
   Fd fd_;
   std::string path_;
-  Bug bug_ = Bug::kNone;
+  RuntimeHooks hooks_;
   uint64_t number_ = 0;
   size_t end_ = 0;
   size_t filled_ = 0;  // the size of the file
@@ -74,7 +75,7 @@ class WriteAheadLog : public Storage {
   // The log files are kept in `directory`, which must exist.
   static tl::expected<std::unique_ptr<Storage>, std::string> open(const std::string& directory,
                                                                   std::unique_ptr<Storage> beneath,
-                                                                  Bug bug = Bug::kNone);
+                                                                  RuntimeHooks hooks = RuntimeHooks());
   ~WriteAheadLog() override;
 
   tl::expected<void, std::string> read(const Take& take) override;

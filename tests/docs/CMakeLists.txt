@@ -85,6 +85,8 @@ if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
   set_tests_properties(Documents.CommandsAreThoseOfTheHelp PROPERTIES SKIP_RETURN_CODE 77)
   add_test(NAME Documents.LinesAreShortAndLinksLeadSomewhere
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/pages.py ${CMAKE_SOURCE_DIR})
+  add_test(NAME Documents.TheMinimalNodeReadsWithoutItsTestHooks
+    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/minimal_node.py ${CMAKE_SOURCE_DIR}/node)
   add_test(NAME Documents.TheTutorialPrintsWhatItShows
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/tutorial.py $<TARGET_FILE:harness>
             ${CMAKE_SOURCE_DIR}/docs/tutorial.md)

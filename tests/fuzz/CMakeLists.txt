@@ -26,7 +26,7 @@ if(DYNAMOCS_FUZZ)
   add_fuzzed_library(node_parsers node/base/bytes.cc node/base/error.cc node/base/hash.cc node/causality/context.cc
     node/causality/dot.cc node/causality/encoded_record.cc node/causality/linear.cc node/causality/record.cc
     node/ring/assignment.cc node/ring/balance.cc node/ring/ring.cc node/ring/routing_table.cc node/ring/spread.cc
-    node/wire/message.cc node/wire/resp.cc)
+    node/causality/record_codec.cc node/wire/message.cc node/wire/resp.cc)
   add_fuzzed_library(schedule_parser nemesis/action.cc nemesis/partitions.cc nemesis/schedule.cc workloads/operation_words.cc)
   target_link_libraries(schedule_parser PUBLIC history_formats)
 else()

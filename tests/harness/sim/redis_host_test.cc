@@ -5,7 +5,7 @@
 #include "harness/search/fuzz/campaign.h"
 #include "harness/systems/dynamo/dynamo.h"
 #include "harness/systems/dynamo/settings.h"
-#include "node/bugs.h"
+#include "node/testing/bugs.h"
 
 namespace harness {
 namespace {

@@ -1,6 +1,6 @@
-// Tests the option --rare-paths (node/test_hooks.h), which makes a node take its seldom-used code paths often. The
-// paths must really be taken, and the node must stay correct.
-#include "node/test_hooks.h"
+// Tests the option --rare-paths (node/testing/switches.h), which makes a node take its seldom-used code paths often.
+// The paths must really be taken, and the node must stay correct.
+#include "node/testing/switches.h"
 
 #include <set>
 
@@ -22,8 +22,8 @@ TEST(RarePaths, AreOffWithoutANumber) {
   const Options options = with_rare_paths(ordinary());
   EXPECT_EQ(options.limits.leaf_items, Limits{}.leaf_items);
   EXPECT_EQ(options.hint_timeout, Options{}.hint_timeout);
-  const TestHooks hooks(options);
-  for (uint64_t occasion = 0; occasion < kNumbers; ++occasion) EXPECT_FALSE(hooks.rare_path("any", occasion));
+  const TestSwitches switches(options);
+  for (uint64_t occasion = 0; occasion < kNumbers; ++occasion) EXPECT_FALSE(switches.rare_path("any", occasion));
 }
 
 TEST(RarePaths, MakeSettingsThatAreValidUnderEveryNumber) {
@@ -50,8 +50,8 @@ TEST(RarePaths, EachPointIsAliveUnderSomeNumbersAndThenHappensNowAndThen) {
       size_t happened = 0;
       Options options;
       options.rare_paths = number;
-      const TestHooks hooks(options);
-      for (uint64_t occasion = 0; occasion < 100; ++occasion) happened += hooks.rare_path(point, occasion);
+      const TestSwitches switches(options);
+      for (uint64_t occasion = 0; occasion < 100; ++occasion) happened += switches.rare_path(point, occasion);
       EXPECT_LT(happened, 50u) << point;
       times.insert(happened);
     }
@@ -73,10 +73,10 @@ TEST(RarePaths, SomeWritesAreAcknowledgedLate) {
     }
     return longest;
   };
-  EXPECT_LT(slowest(0), TestHooks::kWhile);
+  EXPECT_LT(slowest(0), TestSwitches::kWhile);
   Duration longest{0};
   for (uint64_t number = 1; number <= 5; ++number) longest = std::max(longest, slowest(number));
-  EXPECT_GE(longest, TestHooks::kWhile);
+  EXPECT_GE(longest, TestSwitches::kWhile);
 }
 
 TEST(RarePaths, NothingIsLostByThem) {

@@ -1,6 +1,5 @@
 // Bugs that can be switched on with `--bug NAME`. Each breaks one guarantee on purpose, to show that the checkers
-// notice. bugs.cc describes the bugs. The code that implements a bug asks TestHooks::planted() whether the bug is
-// switched on.
+// notice. bugs.cc describes the bugs. The hooks in this folder implement them (hooks.h); search it for a bug's name.
 #pragma once
 
 #include <string_view>
@@ -31,8 +30,8 @@ enum class Bug {
   kDigestsCancel,
   kBuildOnDisk,
   kTrustOldDisk,
-  kServeUnsynced,
-  kSkipSync,  // implemented in runtime/write_ahead_log.cc, so only real nodes have this bug
+  kServeUnsynced,  // implemented by the simulated disk of the harness
+  kSkipSync,       // affects runtime/write_ahead_log.cc, so only real nodes have this bug
   // Bugs of the Redis storage (runtime/redis_keeper.h).
   kTrustAnyRedis,
   kNoWriteBack,

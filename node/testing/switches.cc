@@ -1,4 +1,4 @@
-#include "node/test_hooks.h"
+#include "node/testing/switches.h"
 
 #include "node/base/hash.h"
 
@@ -58,7 +58,7 @@ Options with_rare_paths(Options options) {
   return options;
 }
 
-bool TestHooks::drawn(std::string_view point, uint64_t occasion) const {
+bool TestSwitches::drawn(std::string_view point, uint64_t occasion) const {
   const bool alive = hash64(point, rare_paths_) % 2 == 0;
   return alive && mix_bits(hash64(point, rare_paths_ + 1) ^ occasion) % 4 == 0;
 }

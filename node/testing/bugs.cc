@@ -1,4 +1,4 @@
-#include "node/bugs.h"
+#include "node/testing/bugs.h"
 
 namespace node {
 

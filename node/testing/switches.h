@@ -25,10 +25,10 @@ namespace node {
 // Changes nothing if the seed is 0.
 Options with_rare_paths(Options options);
 
-class TestHooks {
+// Which switches are on. Only the hooks ask (hooks.h).
+class TestSwitches {
  public:
-  TestHooks() = default;
-  explicit TestHooks(const Options& options)
+  explicit TestSwitches(const Options& options)
       : bug_(options.bug),
         rare_paths_(options.rare_paths),
         non_expanding_(options.non_expanding),
@@ -51,15 +51,11 @@ class TestHooks {
   bool rare_path(std::string_view point, uint64_t occasion) const { return rare_paths_ != 0 && drawn(point, occasion); }
   static constexpr Duration kWhile = std::chrono::milliseconds(20);  // unit of the delays that tests inject
 
-  // Whether each request goes only to R or W of the key's replicas, chosen at random (coordinator/non_expanding.h).
+  // Whether each request goes only to R or W of the key's replicas, chosen at random (non_expanding.h).
   bool non_expanding() const { return non_expanding_; }
 
   // Whether a student's plug-in replaces the node's own code for this role.
   bool has_plugin(plugin::Role role) const { return plug_ != nullptr && plug_->role == role; }
-
-  // Whether the node keeps records that belong to other nodes, instead of passing them on. Tests of hinted handoff need
-  // this, because passing a record on would hide that a hint was delivered to the wrong node.
-  bool keeps_what_is_not_its_own() const { return planted(Bug::kMisdeliverHints) || has_plugin(plugin::Role::kHints); }
 
  private:
   bool drawn(std::string_view point, uint64_t occasion) const;
