@@ -7,12 +7,14 @@ USUAL_COST gives its seconds of processor time as its property COST. ctest also 
 
 A busy machine can leave a run without a verdict. So a test gets a second try if each failure that it reports is a run
 that ended unknown. A wrong verdict never gets one, and neither does any other failure. The lines that begin with
-`tests:` name what failed, was skipped or was tried again; the last one counts.
+`tests:` name what failed, was skipped or was tried again; the last one counts. Each failed test leaves a file in
+BUILD/failed, with its name and what it printed from its first report of a failure on.
 """
 
 import json
 import os
 import re
+import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -57,12 +59,21 @@ def outcome_of(case: ElementTree.Element) -> str:
     return "skipped" if any(each.get("message", "").startswith("SKIP_") for each in case.iter("skipped")) else "failed"
 
 
-def run(command: list[str], build: Path, numbers: dict[str, int]) -> dict[str, str]:
+def run(command: list[str], build: Path, numbers: dict[str, int], outputs: dict[str, str]) -> dict[str, str]:
+    """Returns the outcomes by name, and adds what the tests printed to `outputs`."""
     results = build / "results.xml"
     results.unlink(missing_ok=True)
     subprocess.run([*command, "-I", "0,0,0," + ",".join(map(str, numbers.values())), "--output-junit", results], cwd=build)
-    outcomes = {case.get("name", ""): outcome_of(case) for case in ElementTree.parse(results).iter("testcase")}
-    return {name: outcomes.get(name, "failed") for name in numbers}
+    cases = {case.get("name", ""): case for case in ElementTree.parse(results).iter("testcase")}
+    outputs |= {name: case.findtext("system-out", "") for name, case in cases.items()}
+    return {name: outcome_of(cases[name]) if name in cases else "failed" for name in numbers}
+
+
+def keep_failure(file: Path, name: str, output: str) -> None:
+    lines = [line for line in output.splitlines() if line.strip()]
+    first = next((at for at, line in enumerate(lines) if FAILURE.search(line)), 0)
+    file.parent.mkdir(exist_ok=True)
+    file.write_text("\n".join([name, *(lines[max(0, first - 2) :] or ["(it printed nothing)"]), ""]))
 
 
 def main(build: Path, turn: str, command: list[str]) -> bool:
@@ -72,12 +83,17 @@ def main(build: Path, turn: str, command: list[str]) -> bool:
     share = shares_of(long)[int(turn) % SHARES]
     chosen = {name: number for number, name in enumerate(tests, 1) if name not in long or name in share}
     print(f"tests: turn {turn} takes {len(share)} of {len(long)} long tests", flush=True)
-    outcomes = run(command, build, chosen)
+    shutil.rmtree(build / "failed", ignore_errors=True)
+    outputs: dict[str, str] = {}
+    outcomes = run(command, build, chosen, outputs)
     if again := {name: chosen[name] for name in chosen if outcomes[name] == "undecided"}:
-        outcomes |= {name: "passed" if outcome == "passed" else "failed" for name, outcome in run(command, build, again).items()}
+        second = run(command, build, again, outputs)
+        outcomes |= {name: "passed" if outcome == "passed" else "failed" for name, outcome in second.items()}
     for name, outcome in outcomes.items():
         if outcome != "passed" or name in again:
             print(f"tests: {outcome}{' at its second try' * (name in again)}: {name}")
+        if outcome == "failed":
+            keep_failure(build / "failed" / f"{chosen[name]}.log", name, outputs.get(name, ""))
     counts = [*outcomes.values()].count
     print(f"tests: {counts('passed')} passed, {counts('failed')} failed, {counts('skipped')} skipped")
     return counts("failed") == 0

@@ -49,7 +49,7 @@ target_compile_definitions(checkers_test PRIVATE HISTORIES_DIR="${CMAKE_CURRENT_
   CORPUS_DIR="${CMAKE_CURRENT_SOURCE_DIR}/corpus")
 target_link_libraries(checkers_test PRIVATE checkers nlohmann_json::nlohmann_json rapidcheck rapidcheck_gtest GTest::gtest_main)
 allocate_by_jemalloc(checkers_test)
-# These tests take minutes under sanitizers. bin/test runs them, and the sanitized run leaves them out.
+# These tests take minutes under sanitizers, so the sanitized run leaves them out.
 string(JOIN ":" soaks Staleness.DeltaIs* Live.*AsAtTheEnd Live.KeysThatNobody* Siblings.AreRejectedExactly*)
 # These tests demand a minimum number of cases of each kind, so they always run all their cases.
 string(JOIN ":" counted GrowingSet.IsStrongExactly* UniqueIds.AreRejectedExactly* CounterFromElsewhere.IsRejectedExactly*
@@ -74,7 +74,7 @@ add_test(NAME Check.ReadsPeoplesFiles
   COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/formats/peoples_files_test.py $<TARGET_FILE:harness>)
 add_test(NAME Edn.IsReadByClojureAsJepsenReadsIt
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/formats/read_by_clojure.sh $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR})
-set_tests_properties(Edn.IsReadByClojureAsJepsenReadsIt PROPERTIES SKIP_RETURN_CODE 77 LABELS slow TIMEOUT 300)
+set_tests_properties(Edn.IsReadByClojureAsJepsenReadsIt PROPERTIES SKIP_RETURN_CODE 77 LABELS soak TIMEOUT 300)
 
 # The same comparisons with brute force on more cases: for `bin/test --long`.
 add_test(NAME checkers_against_brute_force

@@ -16,3 +16,4 @@ endforeach()
 set_tests_properties(Install.FillsAnEmptyFolder PROPERTIES FIXTURES_REQUIRED "" FIXTURES_SETUP installed)
 # This test builds the whole library, unless ccache has it.
 set_tests_properties(Install.ACMakeProjectFetchesTheCheckers PROPERTIES LABELS long TIMEOUT 900 COST 80)
+set_tests_properties(Install.TheStepForGitHubActionsInstallsTheTarball PROPERTIES LABELS long COST 25)

@@ -16,23 +16,21 @@ foreach(points ${exercises})
   list(GET exercise 1 number)
   set(test "Lab.${name}.GetsThePointsThatItDeserves (long)")
   add_test(NAME ${test} COMMAND ${grades} $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab ${number})
-  set_tests_properties(${test} PROPERTIES LABELS long TIMEOUT 1800 COST 100)
+  set_tests_properties(${test} PROPERTIES LABELS long TIMEOUT 1800 COST 45)
   set(test "Lab.${name}.CatchesEachMistake (long)")
   add_test(NAME ${test} COMMAND ${mistakes} $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab ${number})
-  set_tests_properties(${test} PROPERTIES LABELS long TIMEOUT 1800 COST 20)
+  set_tests_properties(${test} PROPERTIES LABELS long TIMEOUT 1800 COST 15)
   if(number IN_LIST always)
     set(test Lab.${name}.GetsThePointsThatItDeserves)
     add_test(NAME ${test} COMMAND ${grades} --one-language $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab ${number})
-    set_tests_properties(${test} PROPERTIES TIMEOUT 900)
+    set_tests_properties(${test} PROPERTIES TIMEOUT 900 COST 25)
   endif()
 endforeach()
-set_tests_properties("Lab.13-moving-house.GetsThePointsThatItDeserves (long)" PROPERTIES COST 400)
-set_tests_properties(Lab.02-unique-names.GetsThePointsThatItDeserves Lab.06-who-keeps-a-key.GetsThePointsThatItDeserves
-  Lab.08-read-repair.GetsThePointsThatItDeserves PROPERTIES LABELS slow COST 200)
+set_tests_properties("Lab.13-moving-house.GetsThePointsThatItDeserves (long)" PROPERTIES COST 200)
 
 add_test(NAME Lab.EachExerciseCatchesItsFirstMistake
   COMMAND ${mistakes} --first $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab 1 2 3 4 5 6 7 8 9 10 11 12 13 14)
-set_tests_properties(Lab.EachExerciseCatchesItsFirstMistake PROPERTIES LABELS slow TIMEOUT 900 COST 100)
+set_tests_properties(Lab.EachExerciseCatchesItsFirstMistake PROPERTIES TIMEOUT 900 COST 30)
 
 add_test(NAME Lab.NodesMayUseTheirOwnTimers
   COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/own_timers_test.sh $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab)
@@ -40,11 +38,11 @@ set_tests_properties(Lab.NodesMayUseTheirOwnTimers PROPERTIES TIMEOUT 900 RUN_SE
 
 add_test(NAME Lab.AsAStudentAndAsATeacher
   COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/lab_test.sh $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab)
-set_tests_properties(Lab.AsAStudentAndAsATeacher PROPERTIES LABELS slow TIMEOUT 900 RUN_SERIAL TRUE)
+set_tests_properties(Lab.AsAStudentAndAsATeacher PROPERTIES TIMEOUT 900 RUN_SERIAL TRUE)
 
 add_test(NAME Lab.NoSubmissionCostsTheGrader
   COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/submissions_test.sh $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab)
-set_tests_properties(Lab.NoSubmissionCostsTheGrader PROPERTIES LABELS slow TIMEOUT 900 RUN_SERIAL TRUE)
+set_tests_properties(Lab.NoSubmissionCostsTheGrader PROPERTIES LABELS long TIMEOUT 900 RUN_SERIAL TRUE COST 80)
 
 # These tests run `lab check`, which has a limit of 20 s of wall time.
 foreach(test PointsComeFromTheWorkAlone:cheats ACheckEndsInTime:time ExportGradesAndAutograder:class)
@@ -53,8 +51,9 @@ foreach(test PointsComeFromTheWorkAlone:cheats ACheckEndsInTime:time ExportGrade
   list(GET test 1 script)
   add_test(NAME Lab.${name}
     COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/${script}_test.sh $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab)
-  set_tests_properties(Lab.${name} PROPERTIES LABELS slow TIMEOUT 900 RUN_SERIAL TRUE)
+  set_tests_properties(Lab.${name} PROPERTIES TIMEOUT 900 RUN_SERIAL TRUE)
 endforeach()
+set_tests_properties(Lab.ACheckEndsInTime PROPERTIES LABELS long COST 40)
 
 # bullseye's Go is older than the 1.18 of Gradescope, which the skeletons need.
 set(only_on_bookworm 4/go)

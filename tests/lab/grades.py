@@ -3,9 +3,11 @@
 
 Each solution must get the points listed in solutions/points.toml. The starter code ("skeleton") must run, but fail
 every check and get no points. Its first failure must contain the text of `skeleton-shows` in points.toml.
+With TEST_SAMPLE in the environment, it grades the first solution and a third of the others and of the skeletons.
 """
 
 import json
+import os
 import pathlib
 import shutil
 import subprocess
@@ -48,6 +50,10 @@ def try_exercise(harness: str, lab: pathlib.Path, number: int, one_language: boo
             shutil.copytree(start, work)
             works.append(work)
             expected[work.name] = 0
+        if "TEST_SAMPLE" in os.environ:
+            works = works[:1] + works[1 + int(os.environ["TEST_SAMPLE"]) % 3 :: 3]
+            expected = {work.name: expected[work.name] for work in works}
+            starts = [start for start in starts if f"start-{start.name}" in expected]
         grades = grade(harness, lab, number, works)
         scores = {seed: grade(harness, lab, number, works[:1], seed)[works[0].name]["score"] for seed in hard_seeds}
     wrong = [f"exercise {number}, seed {seed}: {got} points" for seed, got in scores.items() if got != expected[works[0].name]]

@@ -3,9 +3,10 @@
 
 Puts each mistake of solutions/mistakes.toml into the reference solution, one at a time. Each mistake names a step of
 the exercise, and a text (`shows`). That step must then fail, with that text in its output.
---first tries only each exercise's first mistake.
+--first tries only each exercise's first mistake. Otherwise TEST_SAMPLE in the environment chooses a third of them.
 """
 
+import os
 import pathlib
 import shutil
 import sys
@@ -69,6 +70,8 @@ def main() -> int:
         mistakes = tomllib.loads((exercise / "solutions" / "mistakes.toml").read_text())["mistake"]
         if sum(not each.get("skeleton") for each in mistakes) < FEWEST_FURTHER_MISTAKES:
             sys.exit(f"{exercise.name} lists fewer than {FEWEST_FURTHER_MISTAKES} mistakes beside those of its skeleton")
+        if "TEST_SAMPLE" in os.environ and not only_first:
+            mistakes = mistakes[int(os.environ["TEST_SAMPLE"]) % 3 :: 3]
         results += [is_caught(harness, exercise, each) for each in (mistakes[:1] if only_first else mistakes)]
     print(f"{sum(results)} of {len(results)} mistakes were caught")
     return 0 if all(results) else 1

@@ -10,22 +10,24 @@ execute_process(COMMAND ${liars} --list OUTPUT_VARIABLE rows OUTPUT_STRIP_TRAILI
 string(REPLACE "\n" ";" rows "${rows}")
 foreach(row ${rows})
   add_test(NAME Liars.${row} COMMAND ${liars} $<TARGET_FILE:harness> ${row})
-  set_tests_properties(Liars.${row} PROPERTIES LABELS system TIMEOUT 300)
+  set_tests_properties(Liars.${row} PROPERTIES LABELS long TIMEOUT 600 COST 12)
   foreach(side crossed awkward)
     add_test(NAME Liars.${side}.${row} COMMAND ${liars} $<TARGET_FILE:harness> --${side} ^${row}:)
     set_tests_properties(Liars.${side}.${row} PROPERTIES LABELS long TIMEOUT 3600)
   endforeach()
 endforeach()
-# These rows have a sibling with the same workload, which is tried with the other tests.
-set_tests_properties(Liars.txn-register,snapshot-isolation Liars.append,read-committed Liars.register,eventual
-  Liars.set,linearizable Liars.counter,linearizable Liars.maelstrom,txn-rw-register PROPERTIES LABELS long COST 20)
-# The default suite tries one lie for each of these workloads, and `bin/test --long` all of them.
-set_tests_properties(Liars.log,eventual Liars.log,linearizable Liars.lin-kv,linearizable Liars.g-set,eventual
-  Liars.g-set,linearizable Liars.cart,eventual Liars.cart,quorums Liars.counter,quorums Liars.register,read-after-write
-  Liars.register,siblings Liars.set,dumps Liars.cart,members PROPERTIES LABELS long)
+# CI tries all lies of these rows each time, and a few lies of the other workloads.
+foreach(row register,linearizable counter,eventual append,serializable lock,linearizable maelstrom,lin-kv)
+  set_tests_properties(Liars.${row} PROPERTIES LABELS system)
+endforeach()
 foreach(case log,linearizable:forgets-last lin-kv,linearizable:compares-nothing g-set,eventual:drops-writes
     g-set,linearizable:shows-dirty cart,eventual:drops-removals cart,quorums:miscounts-quorum:never-catches-up
-    register,siblings:drops-siblings:tears-overwrites set,dumps:stale-cache:holds-aside cart,members:takes-data-along)
+    register,siblings:drops-siblings:tears-overwrites set,dumps:stale-cache:holds-aside cart,members:takes-data-along
+    set,eventual:forgets-last txn-register,read-committed:applies-refused bank,serializable:makes-money
+    queue,eventual:applies-twice unique-ids,eventual:forgets-all echo,eventual:garbles maelstrom,broadcast:stale-replica
+    maelstrom,g-set:drops-writes maelstrom,g-counter:applies-refused maelstrom,pn-counter:drops-writes
+    maelstrom,retried-counter:applies-twice maelstrom,quorum-kv:stale-replica maelstrom,txn-list-append:stale-replica
+    maelstrom,unique-ids:drops-writes maelstrom,echo:garbles maelstrom,kafka:drops-writes:commits-unasked)
   string(REPLACE ":" ";" words ${case})
   add_test(NAME Liars.${case} COMMAND ${liars} $<TARGET_FILE:harness> ${words})
   set_tests_properties(Liars.${case} PROPERTIES LABELS system TIMEOUT 300)
@@ -38,13 +40,13 @@ add_test(NAME Liars.awkward.habits COMMAND ${liars} $<TARGET_FILE:harness> --awk
 add_test(NAME Liars.awkward.dynamos COMMAND ${liars} $<TARGET_FILE:harness> --awkward
   "^(cart,quorums|register,siblings|.*exits-on).*:none")
 set_tests_properties(Liars.crossed.sample Liars.awkward.sample Liars.awkward.habits Liars.awkward.dynamos
-  PROPERTIES LABELS slow TIMEOUT 300)
+  PROPERTIES TIMEOUT 300)
 if(CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
   add_test(NAME Liars.simulated.sample COMMAND ${liars} $<TARGET_FILE:harness> --simulated . 6 1)
-  set_tests_properties(Liars.simulated.sample PROPERTIES LABELS slow TIMEOUT 300)
+  set_tests_properties(Liars.simulated.sample PROPERTIES TIMEOUT 300)
   foreach(seed RANGE 2 6)
     add_test(NAME Liars.simulated.${seed} COMMAND ${liars} $<TARGET_FILE:harness> --simulated . 40 ${seed})
-    set_tests_properties(Liars.simulated.${seed} PROPERTIES LABELS long TIMEOUT 1800 COST 120)
+    set_tests_properties(Liars.simulated.${seed} PROPERTIES LABELS long TIMEOUT 1800 COST 40)
   endforeach()
 endif()
 set(declarations ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/declarations.py)
@@ -53,7 +55,7 @@ execute_process(COMMAND ${declarations} --list OUTPUT_VARIABLE names OUTPUT_STRI
 string(REPLACE "\n" ";" names "${names}")
 foreach(name ${names})
   add_test(NAME Declarations.${name} COMMAND ${declarations} $<TARGET_FILE:harness> ${name})
-  set_tests_properties(Declarations.${name} PROPERTIES LABELS slow TIMEOUT 300)
+  set_tests_properties(Declarations.${name} PROPERTIES TIMEOUT 300)
 endforeach()
 add_test(NAME Liars.EveryWorkloadHasARow COMMAND ${liars} $<TARGET_FILE:harness> --every-workload)
 set_tests_properties(Liars.EveryWorkloadHasARow PROPERTIES LABELS system)

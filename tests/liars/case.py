@@ -1,16 +1,23 @@
 """Runs the harness once on the test store."""
 
 import json
+import os
 import subprocess
 import sys
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
+from typing import Any, TypeVar
 
 from table import FEATURES, NEED_A_KILL
 
 HERE = Path(__file__).resolve().parent
 VALID, INVALID, UNKNOWN = 0, 1, 2
+T = TypeVar("T")
+
+
+def sample_of(cases: list[T], parts: int) -> list[T]:
+    """One of so many parts if CI has set TEST_SAMPLE, and otherwise all."""
+    return cases[int(os.environ["TEST_SAMPLE"]) % parts :: parts] if "TEST_SAMPLE" in os.environ else cases
 
 
 @dataclass(frozen=True)

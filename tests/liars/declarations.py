@@ -13,7 +13,7 @@ import tempfile
 from pathlib import Path
 from typing import NamedTuple
 
-from case import HERE, INVALID, VALID
+from case import HERE, INVALID, VALID, sample_of
 
 
 class Store(NamedTuple):
@@ -110,6 +110,6 @@ match sys.argv[1:]:
         print(*DECLARATIONS, sep="\n")
     case [program, name]:
         declared, stores = DECLARATIONS[name]
-        sys.exit(not all([try_store(Path(program).resolve(), declared, each) for each in stores]))
+        sys.exit(not all([try_store(Path(program).resolve(), declared, each) for each in sample_of(stores, 2)]))
     case _:
         sys.exit(__doc__)

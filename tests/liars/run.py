@@ -27,7 +27,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from pathlib import Path
 
-from case import INVALID, UNKNOWN, VALID, Case, Run, run
+from case import INVALID, UNKNOWN, VALID, Case, Run, run, sample_of
 from table import AWKWARD, ELSEWHERE, MAELSTROM, NEMESES, ONLY_REAL, TARGET_FILES, UNDECIDED, Proofs, Row
 
 ROWS: dict[str, Row] = TARGET_FILES | {f"maelstrom,{workload}": row for workload, row in MAELSTROM.items()}
@@ -137,7 +137,7 @@ match sys.argv[1:]:
         sys.exit(not try_cases(program, random.Random(sample[1]).sample(chosen, int(sample[0])) if sample else chosen))
     case [program, "--simulated", wanted, number, seed]:
         sides = [simulated(is_awkward, wanted, int(number), random.Random(seed)) for is_awkward in (False, True)]
-        sys.exit(not try_cases(program, sides[0] + sides[1]))
+        sys.exit(not try_cases(program, sample_of(sides[0] + sides[1], 3)))
     case [program, row_name, *lies]:
         sys.exit(not try_row(program, row_name, lies))
     case _:

@@ -8,6 +8,7 @@ foreach(name IN LISTS names)
   add_test(NAME Setup.${name} COMMAND ${setup_test} ${name})
 endforeach()
 
+add_test(NAME Setup.TestPrintsProgressAndFailures COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/progress_test.py)
 add_test(NAME Setup.CiTakesTurnsAndCountsRightly COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/ci_test.py $<TARGET_FILE:harness>)
 
 # These tests run bin/harness, which always uses build/release. In any other build they would test the wrong programs.
@@ -16,7 +17,7 @@ if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
   set_tests_properties(Readme.EveryCommandWorks PROPERTIES TIMEOUT 300)
   add_test(NAME Lab.EveryTechniqueIsMissedWhereItIsSwitchedOff
            COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/lab_test.sh ${CMAKE_SOURCE_DIR})
-  set_tests_properties(Lab.EveryTechniqueIsMissedWhereItIsSwitchedOff PROPERTIES LABELS slow TIMEOUT 900)
+  set_tests_properties(Lab.EveryTechniqueIsMissedWhereItIsSwitchedOff PROPERTIES LABELS long TIMEOUT 900 COST 55)
   add_test(NAME Setup.TheVersionTellsBuildsApart COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/version_test.sh ${CMAKE_SOURCE_DIR})
   set_tests_properties(Setup.TheVersionTellsBuildsApart PROPERTIES SKIP_RETURN_CODE 77)
   add_test(NAME Setup.WhatIsUpToDateIsNotBuiltAgain
@@ -59,6 +60,6 @@ find_program(VAGRANT vagrant)
 if(VAGRANT)
   add_test(NAME Vagrantfile.IsValid COMMAND ${VAGRANT} validate --ignore-provider
            WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
-  set_tests_properties(Vagrantfile.IsValid PROPERTIES LABELS slow
+  set_tests_properties(Vagrantfile.IsValid PROPERTIES
     ENVIRONMENT "VAGRANT_CWD=${CMAKE_SOURCE_DIR};VAGRANT_HOME=${CMAKE_CURRENT_BINARY_DIR}/home;VAGRANT_DOTFILE_PATH=${CMAKE_CURRENT_BINARY_DIR}/state")
 endif()

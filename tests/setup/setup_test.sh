@@ -16,7 +16,7 @@ make_machine() {
   tree=$machine/tree calls=$machine/calls fakes=$machine/fakes
   mkdir -p "$tree"/{node,checkers,workloads,nemesis,harness,lab/program,tests/bench,cmake} "$fakes" "$machine/home" "$machine/usr/sbin"
   cp -r "$source_root/bin" "$tree/"
-  cp "$source_root"/cmake/{setup.sh,without_services.sh,debian-packages.txt} "$tree/cmake/"
+  cp "$source_root"/cmake/{setup.sh,without_services.sh,progress.py,debian-packages.txt} "$tree/cmake/"
   touch "$tree"/{CMakeLists.txt,CMakePresets.json} "$tree/node/ring.cc" "$calls"
   touch "$machine/missing" # packages that are not installed, one per line
   export machine calls HOME=$machine/home PATH=$fakes:$PATH FAKE_UID=0 FAKE_SUDO=allowed DPKG_ROOT=$machine
@@ -398,7 +398,7 @@ AReaderCannotBuild() {
 TestBuildsEverythingAndLeavesOutTheSlowAndLongTests() {
   run "$tree/bin/test" -R Cart
   expect_call "cmake --build $tree/build/release --target all"
-  grep -q "^ctest --test-dir $tree/build/release .*--label-exclude ^(slow|long)\$ -R Cart\$" "$calls" || fail "ctest call"
+  grep -q "^ctest .*--test-dir $tree/build/release .*--label-exclude ^(slow|long)\$ -R Cart\$" "$calls" || fail "ctest call"
 }
 
 TestSlowLeavesOutOnlyTheLongTests() {

@@ -40,9 +40,8 @@ add_dependencies(system_test harness dynamo-node lin_kv)
 
 # Each test starts a cluster of its own. Those whose name begins with Long are for `bin/test --long`.
 discover_tests(system_test
-  TEST_FILTER "-Long*:*/Long*:Isolation.*"
+  TEST_FILTER "-Long*:*/Long*"
   PROPERTIES LABELS system TIMEOUT 180)
-discover_tests(system_test TEST_FILTER Isolation.* PROPERTIES LABELS slow LABELS system TIMEOUT 180)
 discover_tests(system_test
   TEST_FILTER "Long*:*/Long*"
   TEST_SUFFIX " (long)"
@@ -73,8 +72,7 @@ if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
     add_test(NAME Models.${part}
       COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/models_test.py $<TARGET_FILE:harness> ${part})
   endforeach()
-  set_tests_properties(Models.KeyValue Models.Workloads PROPERTIES LABELS system TIMEOUT 180)
-  set_tests_properties(Models.Programs PROPERTIES LABELS slow TIMEOUT 180)
+  set_tests_properties(Models.KeyValue Models.Programs Models.Workloads PROPERTIES LABELS system TIMEOUT 180)
   set_tests_properties(Models.Long PROPERTIES LABELS long TIMEOUT 900)
   set(explanations_test Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/explanations_test.py $<TARGET_FILE:harness>)
   add_test(NAME Failures.ExplainThemselves COMMAND ${explanations_test} Short)

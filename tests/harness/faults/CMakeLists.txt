@@ -30,7 +30,9 @@ foreach(subject Tcp Disk Limits Runs Real Long)
   set_tests_properties(SimulatedStores.${subject} PROPERTIES LABELS system TIMEOUT 600
     SKIP_REGULAR_EXPRESSION "OK \\(skipped=" ENVIRONMENT HARNESS_FAULTS=$<TARGET_FILE:harness-faults>)
 endforeach()
-set_tests_properties(SimulatedStores.Long PROPERTIES LABELS long TIMEOUT 1800 COST 250)
+# Each system call of a simulated store waits for a processor twice, so a busy machine slows these down many times over.
+set_tests_properties(SimulatedStores.Runs PROPERTIES TIMEOUT 1800 COST 30)
+set_tests_properties(SimulatedStores.Long PROPERTIES LABELS long TIMEOUT 2400 COST 270)
 
 foreach(subject Real Simulated RealAsUser SimulatedAsUser Commands)
   add_test(NAME FileGuard.${subject} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/file_guard_test.py -v ${subject})

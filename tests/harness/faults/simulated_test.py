@@ -103,11 +103,6 @@ class Real(Probing):
         self.needs("disk")
         self.probe("", self.LINUX)
 
-    def test_a_shrunk_finding_shows_on_real_processes(self) -> None:
-        self.needs("disk")
-        search = self.harness(INVALID, "fuzz", "--target", EXAMPLES / "sqlite/sqlite-off.toml", "--first-only", "--json")
-        self.harness(INVALID, "run", "--schedule", json.loads(search)["found"][0]["folder"])
-
 
 class Disk(Simulated):
     def test_each_way_of_syncing_gets_its_verdict_or_says_why_not(self) -> None:
@@ -271,6 +266,11 @@ class Long(Simulated):
 
     def test_a_thread_that_spins_gets_no_verdict(self) -> None:
         self.assertIn("still busy", self.expect(BAD_INPUT, self.store_that("while True: pass")))
+
+    def test_a_shrunk_finding_shows_on_real_processes(self) -> None:
+        self.needs("disk")
+        search = self.harness(INVALID, "fuzz", "--target", EXAMPLES / "sqlite/sqlite-off.toml", "--first-only", "--json")
+        self.harness(INVALID, "run", "--schedule", json.loads(search)["found"][0]["folder"])
 
     def test_databases_repeat(self) -> None:
         for target, program in (

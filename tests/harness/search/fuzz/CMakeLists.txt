@@ -15,7 +15,7 @@ foreach(part Faults Searches)
   add_test(NAME Elections.${part} COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/elections_test.py
     $<TARGET_FILE:harness> $<TARGET_FILE:buggy-node> ${part})
 endforeach()
-set_tests_properties(Elections.Searches PROPERTIES LABELS slow TIMEOUT 900 COST 60)
+set_tests_properties(Elections.Searches PROPERTIES TIMEOUT 900 COST 30)
 
 set(outcomes Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/outcomes_test.py $<TARGET_FILE:harness>)
 set(twins Python3::Interpreter -B ${CMAKE_SOURCE_DIR}/tests/liars/twins.py $<TARGET_FILE:harness>)

@@ -1,6 +1,7 @@
 """Faults of messages, and searches of the nodes in tests/bench/nodes: elections_test.py HARNESS NODE CLASS"""
 
 import json
+import os
 import subprocess
 import sys
 import tempfile
@@ -107,9 +108,9 @@ class Faults(InFolder):
 
 class Searches(InFolder):
     def test_bugs_that_need_an_election_are_found_and_the_right_node_passes_their_schedules(self) -> None:
-        for workload, bug in (("lin-kv", "old-votes-count"), ("kafka", "truncates-to-high-watermark"),
-                              ("lin-kv", "suffix-not-cut"), ("kafka", "unclean-election"),
-                              ("lin-kv", "votes-count-twice"), ("txn-list-append", "old-transactor-reads")):
+        bugs = [("lin-kv", "old-votes-count"), ("kafka", "truncates-to-high-watermark"), ("lin-kv", "suffix-not-cut"),
+                ("kafka", "unclean-election"), ("lin-kv", "votes-count-twice"), ("txn-list-append", "old-transactor-reads")]
+        for workload, bug in bugs[int(os.environ["TEST_SAMPLE"]) % 3 :: 3] if "TEST_SAMPLE" in os.environ else bugs:
             node = f"{NODE} {workload}"
             said = self.harness((INVALID,), "fuzz", "-w", workload, "--bin", f"{node} {bug}", "--runs", 200, "--jobs", 1,
                                 "--first-only", "--shrink-time", "3s", "--store", bug)

@@ -24,3 +24,9 @@ function(add_rows listing)
 endfunction()
 add_rows(--list)
 add_rows(--list-long LABELS long TIMEOUT 1800)
+# These take the longest to find or to shrink, and other rows of their groups search in the same way.
+set(costly Careless.CountsAsText Careless.CountsAsTwoDigits Careless.OneByte Careless.ComparesWithoutCase Careless.ManyKeys
+  Careless.Saturates Careless.Joins Careless.Empty Careless.VeryLong Careless.Prefix Reported.RiakDt99 Reported.RiakDt82
+  Reported.RiakDt54 Reported.RustCrdt35 Reported.Akka22648 Reported.KeyDb83 Reported.RiakKv746)
+list(TRANSFORM costly PREPEND Reconcile.)
+set_tests_properties(${costly} PROPERTIES LABELS long COST 4)
