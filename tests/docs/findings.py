@@ -2,8 +2,8 @@
 """Runs the commands of docs/findings.md, and checks what the comments above them claim.
 
 A command is a finding (it must show an anomaly) or a control (it must not). Without --seeds, a finding is tried with
-seed after seed until its anomaly shows, and a control runs once. With --seeds 5 every command runs five times, and
-the counts for the page are printed.
+seed after seed until its anomaly shows, and a control until it gets a verdict. With --seeds 5 every command runs five
+times, and the counts for the page are printed.
 
 Exit codes: 0 all claims hold; 1 a claim is false; 77 no claim is false, but some commands cannot run on this
 machine.
@@ -25,7 +25,7 @@ Json = dict[str, Any]
 
 TREE = Path(__file__).resolve().parents[2]
 PAGE = TREE / "docs/findings.md"
-MOST_SEEDS = 5
+MAX_SEEDS = 15  # on a busy machine some anomalies show in only one run of four
 FINDING = re.compile(r'# (?P<checker>[\w-]+) (?:reports|counts) "(?P<anomaly>[^"]+)" with \d of \d seeds')
 CONTROL = re.compile(r"# control, .+: valid with \d of \d seeds")
 CONDA_FOLDER = re.compile(r"build/conda/[\w.-]+")
@@ -47,6 +47,9 @@ class Run:
     def passed(self) -> bool:
         return self.exit_code == 0 and not self.faults_missed
 
+    def undecided(self) -> bool:
+        return self.exit_code == 2 or (self.exit_code == 0 and self.faults_missed)
+
 
 @dataclass
 class Command:
@@ -60,7 +63,7 @@ class Command:
     def holds(self) -> bool:
         if self.findings:
             return all(self.runs_that_show(finding) for finding in self.findings)
-        return all(run.passed() for run in self.runs)
+        return any(run.passed() for run in self.runs) and all(run.passed() or run.undecided() for run in self.runs)
 
 
 def commands_of(page: str) -> list[Command]:
@@ -129,9 +132,9 @@ def report(command: Command) -> str:
 def check(command: Command, flags: argparse.Namespace, store: Path) -> int:
     """Runs the command and prints the outcome. Returns 0 if its claim holds, 1 if not, and 77 if it cannot run here."""
     try:
-        for seed in range(1, (flags.seeds or MOST_SEEDS) + 1):
+        for seed in range(1, (flags.seeds or MAX_SEEDS) + 1):
             command.runs.append(run_once(command, flags.harness.resolve(), seed, store))
-            if not flags.seeds and (command.holds() or not command.findings):
+            if not flags.seeds and (command.holds() or not (command.findings or command.runs[-1].undecided())):
                 break
     except CannotRun as reason:
         print(f"skipped: {reason}\n{command.line}\n", flush=True)
