@@ -79,7 +79,7 @@ const char* advice_for(const std::string& line, const Value& parsed) {
 class PacedLoop : public sim::SimLoop {
  public:
   PacedLoop(sim::World& world, Cluster& cluster)
-      : SimLoop(world), world_(world), cluster_(cluster), began_(std::chrono::steady_clock::now()) {}
+      : SimLoop(world.queue()), world_(world), cluster_(cluster), began_(std::chrono::steady_clock::now()) {}
 
   std::chrono::nanoseconds lateness() const override { return lateness_; }
 
@@ -90,9 +90,9 @@ class PacedLoop : public sim::SimLoop {
     const Instant now = clock();
     // Tracks how far the loop lags behind the clock. Lag before the first request is ignored, because the programs are
     // still starting.
-    if (cluster_.has_had_requests()) lateness_ = std::max(lateness_, now - std::min(world_.next(), end));
-    if (world_.advance(std::min(now, end))) return true;
-    if (world_.now() >= end) return false;
+    if (cluster_.has_had_requests()) lateness_ = std::max(lateness_, now - std::min(queue().next(), end));
+    if (queue().advance(std::min(now, end))) return true;
+    if (queue().now() >= end) return false;
     std::vector<pollfd> streams;
     std::vector<int> nodes;
     for (const auto& [number, node] : cluster_.running()) {
@@ -101,15 +101,15 @@ class PacedLoop : public sim::SimLoop {
       streams.push_back({node->process()->output(), POLLIN, 0});
       nodes.push_back(number);
     }
-    const auto wait = std::clamp<node::Duration>(std::min(world_.next(), end) - clock(), node::Duration(0), kTick);
+    const auto wait = std::clamp<node::Duration>(std::min(queue().next(), end) - clock(), node::Duration(0), kTick);
     const timespec time{0, static_cast<long>(wait.count())};
     if (::ppoll(streams.data(), streams.size(), &time, nullptr) <= 0) return true;
-    while (world_.advance(clock())) {  // first run the events that became due during the wait
+    while (queue().advance(clock())) {  // first run the events that became due during the wait
     }
     for (size_t i = 0; i < streams.size(); ++i) {
       const auto node = cluster_.running().find(nodes[i]);
       if (streams[i].revents == 0 || node == cluster_.running().end()) continue;
-      world_.take(nodes[i], node->second->collect(world_.now()));
+      world_.take(nodes[i], node->second->collect(queue().now()));
     }
     return true;
   }

@@ -21,8 +21,8 @@ struct World::Watched : Io::Watch {
   const uint64_t number;
 };
 
-World::World(sim::World& time, const sim::WorldSetup& setup)
-    : SimLoop(time), setup_(setup), epoll_(::epoll_create1(EPOLL_CLOEXEC)), next_event_(*this, [this] {
+World::World(sim::EventQueue& queue, const sim::WorldSetup& setup)
+    : SimLoop(queue), setup_(setup), epoll_(::epoll_create1(EPOLL_CLOEXEC)), next_event_(*this, [this] {
         const auto event = events_.extract(events_.begin());
         if (!events_.empty()) next_event_.arm(events_.begin()->first - this->time());
         event.mapped()();
@@ -62,7 +62,7 @@ Duration World::between(Duration shortest, Duration longest, uint64_t drawn) con
 }
 
 void World::note(const std::string& who, const std::string& whom, std::string_view bytes) {
-  hash_ = sim::draw(hash_, {static_cast<uint64_t>(time().count()), hash_of(who), hash_of(whom), hash_of(bytes)});
+  queue().note("send", {static_cast<uint64_t>(time().count()), hash_of(who), hash_of(whom), hash_of(bytes)});
   if (tracer) tracer(who, whom, bytes);
 }
 

@@ -10,6 +10,7 @@
 
 #include "harness/base/io.h"
 #include "harness/sim/sim_loop.h"
+#include "harness/sim/world_setup.h"
 
 namespace harness::servers {
 
@@ -18,8 +19,7 @@ using sim::Instant;
 
 class World : public sim::SimLoop {
  public:
-  // `time` has no nodes of its own.
-  World(sim::World& time, const sim::WorldSetup& setup);
+  World(sim::EventQueue& queue, const sim::WorldSetup& setup);
 
   Instant time() const { return now().time_since_epoch(); }
   void at(Instant time, Call call);
@@ -31,9 +31,8 @@ class World : public sim::SimLoop {
   Duration latency(uint64_t drawn) const { return between(setup_.network.shortest, setup_.network.longest, drawn); }
   Duration sync_time(uint64_t drawn) const { return between(setup_.shortest_sync, setup_.longest_sync, drawn); }
 
-  // Adds to the trace that `who` has sent `bytes` to `whom`.
+  // Adds to the queue's trace that `who` has sent `bytes` to `whom`.
   void note(const std::string& who, const std::string& whom, std::string_view bytes);
-  uint64_t hash() const { return hash_; }
   std::function<void(const std::string& who, const std::string& whom, std::string_view bytes)> tracer;
 
   // Ends the run without a verdict, because something cannot be simulated. No program runs any more.
@@ -52,7 +51,6 @@ class World : public sim::SimLoop {
   uint64_t watches_ = 0;
   std::multimap<Instant, Call> events_;
   Timer next_event_;
-  uint64_t hash_ = 0;
   std::string refusal_;
 };
 

@@ -31,8 +31,7 @@ class ServerTestbed : public Testbed {
   ServerTestbed(const RunSettings& settings, const System& system, servers::Sandbox sandbox,
                 servers::ServerHosts::Setup setup, std::unique_ptr<Scratch> scratch)
       : scratch_(std::move(scratch)),
-        time_(world_setup(settings), {}),
-        world_(time_, world_setup(settings)),
+        world_(queue_, world_setup(settings)),
         hosts_(world_, std::move(sandbox), std::move(setup)),
         connector_(system.connector(hosts_, hosts_.hosts(), settings.cluster)),
         worker_(hosts_, world_) {
@@ -53,7 +52,7 @@ class ServerTestbed : public Testbed {
   }
   const FileGuard& guard() const override { return hosts_.guard(); }
   std::vector<ProtectedPath> protected_paths() const override { return hosts_.protected_paths(); }
-  std::optional<uint64_t> trace_hash() const override { return world_.hash(); }
+  std::optional<uint64_t> trace_hash() const override { return queue_.hash(); }
   const std::vector<maelstrom::Said>* said() const override { return &said_; }
 
  private:
@@ -69,7 +68,7 @@ class ServerTestbed : public Testbed {
   const std::unique_ptr<Scratch> scratch_;
   std::vector<maelstrom::Said> said_;
   size_t kept_ = 0;
-  sim::World time_;
+  sim::EventQueue queue_;
   servers::World world_;
   servers::ServerHosts hosts_;
   const std::unique_ptr<Connector> connector_;

@@ -20,7 +20,7 @@ tl::expected<std::unique_ptr<SimulatedTestbed>, RunError> SimulatedTestbed::crea
 SimulatedTestbed::SimulatedTestbed(const RunSettings& settings, const System& system,
                                    const std::filesystem::path& directory)
     : settings_(settings), world_(make_simulated(settings, system, directory)) {
-  if (!settings.trace.empty()) world().trace([this](const std::string& line) { trace_ << line << '\n'; });
+  if (!settings.trace.empty()) world().queue().trace([this](const std::string& line) { trace_ << line << '\n'; });
   if (!world_.cluster || directory.empty()) return;
   for (const Host& host : world_.simulation->environment().hosts.hosts())
     logs_[host.name] = directory / (host.name + ".log");

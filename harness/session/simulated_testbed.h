@@ -28,7 +28,7 @@ class SimulatedTestbed : public Testbed {
   std::optional<std::string> last_words(const std::string& node) override;
   bool over_budget() const override { return world_.simulation->over_budget(); }
   std::string_view refusal() const override { return world_.cluster ? world_.cluster->refusal() : std::string_view(); }
-  std::optional<uint64_t> trace_hash() const override { return world().hash(); }
+  std::optional<uint64_t> trace_hash() const override { return world().queue().hash(); }
   const std::vector<maelstrom::Said>* said() const override { return programs() ? &programs()->said() : nullptr; }
   void after_phases() override { world_.simulation->finish_long_exchanges(); }
   std::vector<checkers::NodeExit> broken_rules() const override { return world_.simulation->broken_contracts(); }

@@ -31,6 +31,13 @@ void Disk::crash(size_t survivors) {
   held_ = false;
 }
 
+void Disk::lose_power(uint64_t drawn) {
+  if (!torn_) return crash(drawn % 2 == 0 ? kAll : 0);
+  const size_t survivors = batch() == 0 ? 0 : static_cast<size_t>(drawn >> 8) % batch();
+  count_lost(batch() - survivors);
+  crash(survivors);
+}
+
 void Disk::commit(size_t count, bool synced) {
   count = std::min(count, syncing_.size());
   for (size_t i = 0; i < count; ++i) {

@@ -46,6 +46,8 @@ class Disk {
   // batch.
   void crash(size_t survivors);
   static constexpr size_t kAll = SIZE_MAX;
+  // A crash in which the random number `drawn` decides how many writes survive: all or none, unless the disk is torn.
+  void lose_power(uint64_t drawn);
   // Makes durable the unsynced writes that survived the last crash. A node does this when it starts.
   void sync_found() { unsynced_.clear(); }
   size_t batch() const { return syncing_.size(); }
@@ -59,6 +61,7 @@ class Disk {
   // From now on every sync fails with this reason. An empty reason repairs the disk.
   void breaks(std::string reason) { broken_ = std::move(reason); }
   const std::string& broken() const { return broken_; }
+  void tear(bool torn) { torn_ = torn; }
   void slow_down(int factor) { slowness_ = factor; }
   int slowness() const { return slowness_; }
   // Returns how many writes were disturbed since the last call: held back, slowed down, or lost in a failed or torn
@@ -96,6 +99,7 @@ class Disk {
   std::vector<Persist> waiting_;
   std::vector<Persist> syncing_;
   bool held_ = false;
+  bool torn_ = false;
   int slowness_ = 1;
   std::string broken_;
   uint64_t disturbed_ = 0;

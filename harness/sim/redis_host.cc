@@ -21,17 +21,11 @@ std::string hash_of_table(node::Table table) { return std::string(node::kRedisHa
 }  // namespace
 
 RedisHost::RedisHost(World& world, int node, node::RedisOptions options)
-    : world_(world),
-      node_(node),
-      options_(std::move(options)),
-      timer_(world.make_timer(World::kLastRank, [this] { next_attempt(); })) {
+    : world_(world), node_(node), options_(std::move(options)), timer_(world.queue(), [this] { next_attempt(); }) {
   world_.store_in(node_, this);
 }
 
-RedisHost::~RedisHost() {
-  world_.store_in(node_, nullptr);
-  world_.drop_timer(timer_);
-}
+RedisHost::~RedisHost() { world_.store_in(node_, nullptr); }
 
 // ---- Faults
 
@@ -55,7 +49,7 @@ void RedisHost::node_ends() {
   keeper_.reset();
   stage_ = Stage::kDown;
   due_ = false;
-  world_.disarm(timer_);
+  timer_.disarm();
   copy_redis_to_disk();
 }
 
@@ -147,7 +141,7 @@ void RedisHost::batch_is_due() {
 }
 
 void RedisHost::next_attempt() {
-  if (world_.paused(node_)) return world_.arm(timer_, now() + std::chrono::milliseconds(10));
+  if (world_.paused(node_)) return timer_.arm(std::chrono::milliseconds(10));
   stage_ == Stage::kRunning ? try_commit() : try_start();
 }
 
@@ -161,9 +155,9 @@ void RedisHost::try_start() {
       world_.broke(node_, "does not start, though its Redis is fit: " + tried.error());
     keeper_.reset();
     stage_ = Stage::kOpening;
-    return world_.arm(timer_, now() + RedisKeeper::kSilence);
+    return timer_.arm(RedisKeeper::kSilence);
   }
-  if (const std::optional<Duration> pause = *tried) return world_.arm(timer_, now() + *pause);
+  if (const std::optional<Duration> pause = *tried) return timer_.arm(*pause);
   if (std::exchange(stage_, Stage::kReading) == Stage::kOpening) return try_start();
   std::vector<StoredItem> image;
   for (const node::Table table : node::kTables) {
@@ -172,7 +166,7 @@ void RedisHost::try_start() {
   world_.replace_disk(node_, image, false);
   check_disk({});
   stage_ = Stage::kRunning;
-  world_.arm(timer_, now() + RedisKeeper::kSilence);
+  timer_.arm(RedisKeeper::kSilence);
   world_.start(node_);
 }
 
@@ -194,7 +188,7 @@ void RedisHost::try_commit() {
     if (undisturbed) world_.broke(node_, "has ended, though its Redis is there: " + tried.error());
     return world_.fail_disk(node_, tried.error());
   }
-  world_.arm(timer_, now() + tried->value_or(RedisKeeper::kSilence));
+  timer_.arm(tried->value_or(RedisKeeper::kSilence));
   if (tried->has_value()) return;
   if (needs_check_ || evicts) check_disk(batch);
   needs_check_ = is_unsafe();

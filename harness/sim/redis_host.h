@@ -54,7 +54,7 @@ class RedisHost : private StorageServer, private node::RedisLink {
   void close() override;
   void send(const Command& words) override;
   node::RedisResult<node::RedisReply> next_reply() override;
-  Instant now() const override { return world_.now(); }
+  Instant now() const override { return world_.queue().now(); }
   void log(const std::string& /*text*/) override {}
 
   void next_attempt();
@@ -71,7 +71,7 @@ class RedisHost : private StorageServer, private node::RedisLink {
   World& world_;
   const int node_;
   const node::RedisOptions options_;
-  const World::TimerId timer_;
+  EventQueue::Timer timer_;
   Redis redis_;
   std::unique_ptr<node::RedisKeeper> keeper_;
   Stage stage_ = Stage::kDown;

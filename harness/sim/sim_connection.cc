@@ -27,13 +27,10 @@ class SimConnection : public Connection {
         node_(node),
         greeting_(std::move(greeting)),
         client_(client),
-        arrival_(world.make_timer(World::kLastRank, [this] { arrive(); })),
-        end_(world.make_timer(World::kLastRank, [this] { reach_client(); })),
-        deadline_(world.make_timer(World::kLastRank, [this] { time_out(); })) {}
-  ~SimConnection() override {
-    disconnect();
-    for (const World::TimerId timer : {arrival_, end_, deadline_}) world_.drop_timer(timer);
-  }
+        arrival_(world.queue(), [this] { arrive(); }),
+        end_(world.queue(), [this] { reach_client(); }),
+        deadline_(world.queue(), [this] { time_out(); }) {}
+  ~SimConnection() override { disconnect(); }
   SimConnection(const SimConnection&) = delete;
   SimConnection& operator=(const SimConnection&) = delete;
 
@@ -46,10 +43,9 @@ class SimConnection : public Connection {
     if (behind_ && behind_->sent) behind_.reset();
     // Give the request an id that stays the same when the schedule is replayed: a hash of its client, its node and the
     // time. Requests that are not client operations get the id 0.
-    cause_ =
-        client_ == 0 ? 0 : draw(client_, {static_cast<uint64_t>(node_), static_cast<uint64_t>(world_.now().count())});
-    world_.arm(deadline_, world_.now() + timeout);
-    world_.arm(arrival_, world_.now() + latency(kThere));
+    cause_ = client_ == 0 ? 0 : draw(client_, {static_cast<uint64_t>(node_), moment()});
+    deadline_.arm(timeout);
+    arrival_.arm(latency(kThere));
   }
 
   bool send_behind(const Request& request) override {
@@ -61,7 +57,7 @@ class SimConnection : public Connection {
     timeout_ = timeout;
     done_ = done;
     written_ = true;
-    world_.arm(deadline_, world_.now() + timeout);
+    deadline_.arm(timeout);
     if (!behind_) {
       lose("connection reset");
     } else if (behind_->answered) {
@@ -72,16 +68,17 @@ class SimConnection : public Connection {
   }
 
   void cancel() override {
-    for (const World::TimerId timer : {arrival_, end_, deadline_}) world_.disarm(timer);
+    for (EventQueue::Timer* timer : {&arrival_, &end_, &deadline_}) timer->disarm();
     disconnect();
     done_ = nullptr;
   }
 
  private:
+  uint64_t moment() const { return static_cast<uint64_t>(world_.queue().now().count()); }
+
   Duration latency(ConnectionPurpose purpose) const {
-    const uint64_t drawn =
-        draw(seed_, {purpose, client_, static_cast<uint64_t>(node_), static_cast<uint64_t>(world_.now().count())});
-    if (!world_.network().drawn.has(drawn)) return kShortest;
+    const uint64_t drawn = draw(seed_, {purpose, client_, static_cast<uint64_t>(node_), moment()});
+    if (!world_.network().setup().drawn.has(drawn)) return kShortest;
     return kShortest + Duration(drawn % static_cast<uint64_t>((kLongest - kShortest).count()));
   }
 
@@ -94,7 +91,7 @@ class SimConnection : public Connection {
     if (!world_.running(node_)) return lose("connection refused");
     // Reconnects if the node has restarted, because a restart resets the idle connection.
     if (connected_ == 0 || starts_ != world_.starts(node_)) {
-      if (hosts_.blocks_packet(node_)) return world_.arm(arrival_, world_.now() + kRetransmission);
+      if (hosts_.blocks_packet(node_)) return arrival_.arm(kRetransmission);
       connected_ = ids_++;
       starts_ = world_.starts(node_);
       for (const Request& request : greeting_) world_.submit(node_, request, connected_, [](const std::string*) {});
@@ -149,24 +146,24 @@ class SimConnection : public Connection {
     outcome_ = {true, std::move(*parsed), {}, {}};
     // If another request is pipelined behind this one, deliver the reply without latency. The node starts the next
     // request now, and the client must record its invocation at the same moment.
-    world_.arm(end_, world_.now() + (behind_ ? Duration{0} : latency(kBack)));
+    end_.arm(behind_ ? Duration{0} : latency(kBack));
   }
 
   void lose(const std::string& why) {
     outcome_ = {};
     outcome_.loss = written_ ? Script::Loss::kNoAnswer : Script::Loss::kNotSent;
     outcome_.why = world_.name_of(node_) + ": " + why;
-    world_.arm(end_, world_.now() + latency(kBack));
+    end_.arm(latency(kBack));
   }
 
   void reach_client() {
-    if (hosts_.blocks_packet(node_)) return world_.arm(end_, world_.now() + kRetransmission);
+    if (hosts_.blocks_packet(node_)) return end_.arm(kRetransmission);
     finish();
   }
 
   void time_out() {
-    world_.disarm(arrival_);
-    world_.disarm(end_);
+    arrival_.disarm();
+    end_.disarm();
     disconnect();
     outcome_ = {};
     outcome_.loss = written_ ? Script::Loss::kNoAnswer : Script::Loss::kNotSent;
@@ -177,7 +174,7 @@ class SimConnection : public Connection {
   // The callback `done` may send the next request or destroy this connection, so no member may be used after calling
   // it.
   void finish() {
-    world_.disarm(deadline_);
+    deadline_.disarm();
     const Done done = std::exchange(done_, nullptr);
     if (done) done(std::move(outcome_));
   }
@@ -189,7 +186,7 @@ class SimConnection : public Connection {
   const int node_;
   const std::vector<Request> greeting_;
   const uint64_t client_;
-  const World::TimerId arrival_, end_, deadline_;
+  EventQueue::Timer arrival_, end_, deadline_;
   Request request_;
   std::chrono::milliseconds timeout_{0};
   Done done_;

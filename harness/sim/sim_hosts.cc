@@ -161,7 +161,7 @@ void SimHosts::apply_to_node(const nemesis::FaultEvent& event, int node) {
     case Action::kRestart:
       return restart(node);
     case Action::kCopyDisk:
-      return world_.copy_disk(node);
+      return world_.disk(node).keep_image();
     case Action::kKillStorage:
     case Action::kLoseStorage:
       return kill_storage(node, event.action == Action::kLoseStorage);
@@ -202,22 +202,22 @@ void SimHosts::apply_to_node(const nemesis::FaultEvent& event, int node) {
 }
 
 void SimHosts::set_cuts(const std::vector<nemesis::Cut>& cuts) {
-  world_.heal();
+  world_.network().heal();
   for (const nemesis::Cut& cut : cuts) {
     const int from = number(cut.from);
     const int to = number(cut.to);
-    if (from >= 0 && to >= 0) world_.cut(from, to);
+    if (from >= 0 && to >= 0) world_.network().cut(from, to);
   }
 }
 
 void SimHosts::set_network(const nemesis::FaultEvent& event) {
-  NetworkSetup setup = world_.network();
+  NetworkSetup setup = world_.network().setup();
   setup.lost_percent = event.lost_percent;
   setup.doubled_percent = event.doubled_percent;
   setup.in_order = !event.disordered;
-  world_.set_network(setup);
+  world_.network().set(setup);
   const bool good = event.lost_percent == 0 && event.doubled_percent == 0 && !event.disordered;
-  if (good) measured(checkers::kDisturbedMessages, world_.take_disturbed_messages());
+  if (good) measured(checkers::kDisturbedMessages, world_.network().take_disturbed());
 }
 
 void SimHosts::slow_links(const std::vector<nemesis::Cut>& links, Duration delay) {
@@ -225,13 +225,13 @@ void SimHosts::slow_links(const std::vector<nemesis::Cut>& links, Duration delay
     for (const nemesis::Cut& link : all) {
       const int from = number(link.from);
       const int to = number(link.to);
-      if (from >= 0 && to >= 0) world_.slow(from, to, by);
+      if (from >= 0 && to >= 0) world_.network().slow(from, to, by);
     }
   };
   set(slow_, Duration(0));
   set(links, delay);
   slow_ = links;
-  if (links.empty()) measured(checkers::kDelayedMessages, world_.take_delayed_messages());
+  if (links.empty()) measured(checkers::kDelayedMessages, world_.network().take_delayed());
 }
 
 void SimHosts::intercept(const nemesis::FaultEvent& event) {
@@ -253,7 +253,9 @@ void SimHosts::watch(const std::function<void(const SentMessage&)>& watcher) {
   if (!watcher) return world_.watch(nullptr);
   world_.watch([this, watcher](int from, int to, const node::Packet& packet) {
     if (from != to)
-      watcher({{world_.name_of(from), world_.name_of(to)}, world_.type_of(from, packet), world_.is_cut(from, to)});
+      watcher({{world_.name_of(from), world_.name_of(to)},
+               world_.type_of(from, packet),
+               world_.network().is_cut(from, to)});
   });
 }
 
@@ -312,22 +314,22 @@ void SimHosts::set_clock(int node, const nemesis::FaultEvent& event) {
   const bool changed = std::exchange(clocks_[node], clock) != clock;
   const bool wrong = event.clock_skew.count() != 0 || event.drift_millionths != 0;
   if (wrong) measured(checkers::kChangedClocks, changed ? 1 : 0);
-  world_.set_wall_skew(node, event.clock_skew, event.strobe_period);
-  world_.set_drift(node, event.drift_millionths);
+  world_.clock(node).set_skew(event.clock_skew, event.strobe_period);
+  world_.clock(node).set_drift(world_.queue().now(), event.drift_millionths);
 }
 
 void SimHosts::set_disk(int node, Action action) {
   constexpr int kSlowness = 100;  // a slow sync takes this many times as long: about 10 to 100 ms
   world_.slow_down_disk(node, action == Action::kSlowDisk ? kSlowness : 1);
   const bool fails = action == Action::kFailDisk || action == Action::kFillDisk;
-  world_.break_disk(node, fails ? "No space left on device" : "");
-  world_.tear_disk(node, action == Action::kTearDisk);
+  world_.disk(node).breaks(fails ? "No space left on device" : "");
+  world_.disk(node).tear(action == Action::kTearDisk);
   if (action == Action::kHangDisk) {
-    world_.hold_disk(node);
+    world_.disk(node).hold(true);
   } else {
     world_.release_disk(node);
   }
-  if (action == Action::kGoodDisk) measured(checkers::kDisturbedWrites, world_.take_disturbed_writes(node));
+  if (action == Action::kGoodDisk) measured(checkers::kDisturbedWrites, world_.disk(node).take_disturbed());
 }
 
 bool SimHosts::loses_reply(int node, uint64_t identity) {

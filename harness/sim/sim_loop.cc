@@ -8,45 +8,40 @@ namespace harness::sim {
 namespace {
 
 // Ticks renew the progress line, and virtual time passes so quickly that a few are enough. They are no events of the
-// world: those would let `done` see moments that it does not see in a run which nobody watches.
+// queue: those would let `done` see moments that it does not see in a run which nobody watches.
 constexpr auto kVirtualTick = 5 * Loop::kTick;
 
 class SimAlarm : public Loop::Alarm {
  public:
-  SimAlarm(World& world, Loop::Call call, uint16_t rank)
-      : world_(world), timer_(world.make_timer(rank, std::move(call))) {}
-  ~SimAlarm() override { world_.drop_timer(timer_); }
-  SimAlarm(const SimAlarm&) = delete;
-  SimAlarm& operator=(const SimAlarm&) = delete;
+  SimAlarm(EventQueue& queue, Loop::Call call, uint16_t rank) : timer_(queue, std::move(call), rank) {}
 
-  void arm(std::chrono::nanoseconds delay) override { world_.arm(timer_, world_.now() + delay); }
-  void disarm() override { world_.disarm(timer_); }
+  void arm(std::chrono::nanoseconds delay) override { timer_.arm(delay); }
+  void disarm() override { timer_.disarm(); }
 
  private:
-  World& world_;
-  World::TimerId timer_;
+  EventQueue::Timer timer_;
 };
 
 }  // namespace
 
-SimLoop::SimLoop(World& world) : world_(world) {
+SimLoop::SimLoop(EventQueue& queue) : queue_(queue) {
   post_ = make_alarm(
       [this] {
         std::vector<Call> calls;
         calls.swap(posted_);
         for (Call& call : calls) call();
       },
-      World::kLastRank);
+      Timer::kLastRank);
 }
 
 bool SimLoop::run_until(const std::function<bool()>& done, SteadyClock::time_point deadline) {
-  const Instant limit = world_.now() + kLongestWait;
-  // The deadline may lie in the past. Clamping it keeps virtual time from running backwards.
-  const Instant end = std::clamp(Instant(deadline.time_since_epoch()), world_.now(), limit);
+  const Instant limit = queue_.now() + kLongestWait;
+  // If the deadline has passed, the events that are due now still run.
+  const Instant end = std::clamp(Instant(deadline.time_since_epoch()), queue_.now(), limit);
   bool came = done();
   while (!came && advance(end)) {
-    if (tick_call_ && world_.now() >= next_tick_) {
-      next_tick_ = world_.now() + kVirtualTick;
+    if (tick_call_ && queue_.now() >= next_tick_) {
+      next_tick_ = queue_.now() + kVirtualTick;
       tick_call_();
     }
     came = done();
@@ -62,7 +57,7 @@ void SimLoop::post(Call call) {
 }
 
 std::unique_ptr<Loop::Alarm> SimLoop::make_alarm(Call call, uint16_t rank) {
-  return std::make_unique<SimAlarm>(world_, std::move(call), rank);
+  return std::make_unique<SimAlarm>(queue_, std::move(call), rank);
 }
 
 }  // namespace harness::sim

@@ -1,18 +1,19 @@
-// The event loop of a simulated run. It jumps from one event of the World to the next, on virtual time.
+// The event loop of a simulated run. It jumps from one event of an EventQueue to the next, on virtual time.
 #pragma once
 
+#include <memory>
 #include <vector>
 
 #include "harness/base/loop.h"
-#include "harness/sim/world.h"
+#include "harness/sim/event_queue.h"
 
 namespace harness::sim {
 
 class SimLoop : public Loop {
  public:
-  explicit SimLoop(World& world);
+  explicit SimLoop(EventQueue& queue);
 
-  SteadyClock::time_point now() const override { return SteadyClock::time_point(world_.now()); }
+  SteadyClock::time_point now() const override { return SteadyClock::time_point(queue_.now()); }
   bool run_until(const std::function<bool()>& done,
                  SteadyClock::time_point deadline = SteadyClock::time_point::max()) override;
   void post(Call call) override;
@@ -25,11 +26,12 @@ class SimLoop : public Loop {
   static constexpr std::chrono::hours kLongestWait{24};
 
  protected:
+  EventQueue& queue() const { return queue_; }
   // Runs the next event that is due by `end`. If there is none, advances to `end` and returns false.
-  virtual bool advance(Instant end) { return world_.advance(end); }
+  virtual bool advance(Instant end) { return queue_.advance(end); }
 
  private:
-  World& world_;
+  EventQueue& queue_;
   Call tick_call_;
   Instant next_tick_{0};
   std::vector<Call> posted_;

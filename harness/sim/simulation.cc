@@ -19,7 +19,7 @@ std::vector<node::Options> named_only(int nodes, int first_number) {
 Simulation::Simulation(const WorldSetup& setup, int nodes, const NodePrograms& node_programs)
     : audited_(setup.audited),
       world_(setup, named_only(nodes, setup.first_number)),
-      loop_(node_programs.loop ? node_programs.loop(world_) : std::make_unique<SimLoop>(world_)),
+      loop_(node_programs.loop ? node_programs.loop(world_) : std::make_unique<SimLoop>(world_.queue())),
       hosts_(world_, node_programs.program, node_programs.loop != nullptr,
              [this](const ProcessEnd& end) {
                loop_->post([this, end] {

@@ -1,10 +1,8 @@
 #include "harness/sim/world.h"
 
-#define XXH_INLINE_ALL
-#include <xxhash.h>
-
 #include <algorithm>
 #include <array>
+#include <cassert>
 #include <span>
 
 #include "harness/base/random.h"
@@ -21,14 +19,6 @@ using node::Input;
 namespace {
 
 enum WorldPurpose : uint64_t { kNetwork = 100, kLife, kSync, kCrash, kLinkBreaks, kLinkReturns };
-
-// Events that are due at the same time run in order of rank. The nodes' events have the highest rank, so they run after
-// all timers.
-constexpr uint16_t kNodesRank = 0xffff;
-
-// Hashes the bytes of messages, replies and records for the run's hash. It is quicker than node::hash64,
-// whose values are stored and so cannot change.
-uint64_t fingerprint(std::string_view bytes) { return XXH3_64bits(bytes.data(), bytes.size()); }
 
 uint64_t hash_of(const Words& words) {
   uint64_t hash = words.size();
@@ -106,7 +96,7 @@ void World::configure(int node, node::Options options, MakeProgram program) {
 World::Ticket World::submit(int node, Words words, ClientId client, OnReply reply, uint64_t cause) {
   const Ticket ticket = answered_.size();
   answered_.push_back(false);
-  note("submit", {ticket, static_cast<uint64_t>(node), hash_of(words)});
+  queue_.note("submit", {ticket, static_cast<uint64_t>(node), hash_of(words)});
   if (!running(node)) {
     reply(nullptr);  // connection refused
     return ticket;
@@ -122,13 +112,11 @@ void World::hang_up(int node, ClientId client) {
   if (!running(node)) return;
   // Tell the node in a separate event that its client is gone. A direct call could re-enter the node while the effects
   // of its last step are still being carried out.
-  Event& event = schedule(now_, kNodesRank, Event::Kind::kGone, node);
-  event.starts = machine(node).starts;
-  event.number = client;
+  schedule(now(), Event::Kind::kGone, node).number = client;
 }
 
 void World::answer(int node, const node::Reply& reply) {
-  note("reply", {reply.ticket, fingerprint(reply.resp)});
+  queue_.note("reply", {reply.ticket, fingerprint(reply.resp)});
   if (reply.ticket >= answered_.size()) return broke(node, "answered a request that nobody made");
   if (answered_[reply.ticket]) return broke(node, "answered a request twice");
   answered_[reply.ticket] = true;
@@ -145,15 +133,12 @@ void World::answer(int node, const node::Reply& reply) {
 void World::crash(int node) {
   Machine& m = machine(node);
   if (m.core == nullptr) return;
-  note("crash", {static_cast<uint64_t>(node)});
+  queue_.note("crash", {static_cast<uint64_t>(node)});
   if (m.server != nullptr) m.server->node_ends();
   m.core.reset();
   m.paused = false;
   m.sockets.clear();
-  const uint64_t drawn = draw(setup_.seed, {kCrash, static_cast<uint64_t>(node), m.starts});
-  const size_t part = m.disk.batch() == 0 ? 0 : static_cast<size_t>(drawn >> 8) % m.disk.batch();
-  if (m.torn) m.disk.count_lost(m.disk.batch() - part);
-  m.disk.crash(m.torn ? part : drawn % 2 == 0 ? Disk::kAll : 0);
+  m.disk.lose_power(draw(setup_.seed, {kCrash, static_cast<uint64_t>(node), m.starts}));
   std::vector<OnReply> broken;
   for (auto question = questions_.begin(); question != questions_.end();) {
     if (question->second.node == node) {
@@ -185,7 +170,7 @@ void World::start(int node) {
   const uint64_t birth = m.options.bug == node::Bug::kReuseActor ? 1 : m.starts;
   const auto bits = [&](uint64_t half) { return draw(setup_.seed, {kLife, static_cast<uint64_t>(node), birth, half}); };
   if (m.options.bug != node::Bug::kServeUnsynced) m.disk.sync_found();
-  note("start", {static_cast<uint64_t>(node)});
+  queue_.note("start", {static_cast<uint64_t>(node)});
   const uint64_t high = bits(0);
   const uint64_t low = bits(1);
   quorums_.on_start(m.options);
@@ -243,83 +228,27 @@ void World::fail_disk(int node, std::string reason) {
   input(node, node::PersistFailed{from == 0 ? m.last_persist + 1 : from, std::move(reason)});
 }
 
-// ---- Time
+// ---- Events
 
-World::Event& World::schedule(Instant at, uint16_t rank, Event::Kind kind, int node) {
-  if (free_events_.empty()) free_events_.push_back(&events_.emplace_back());
+World::Event& World::schedule(Instant at, Event::Kind kind, int node) {
+  if (free_events_.empty()) free_events_.push_back(&events_.emplace_back(*this));
   Event& event = *free_events_.back();
   free_events_.pop_back();
-  // Of the events that are due at the same time, the lowest rank comes first, then the one that was scheduled first.
-  queue_.push(now_, {std::max(at, now_), uint64_t{rank} << 48 | scheduled_++, &event});
   event.kind = kind;
   event.node = node;
+  event.starts = machine(node).starts;
+  queue_.schedule(at, event);
   return event;
 }
 
-World::TimerId World::make_timer(uint16_t rank, Call call) {
-  TimerId timer = timers_.size();
-  if (free_timers_.empty()) {
-    timers_.emplace_back();
-  } else {
-    timer = free_timers_.back();
-    free_timers_.pop_back();
-  }
-  timers_[timer].rank = rank;
-  timers_[timer].call = std::move(call);
-  return timer;
+void World::Event::happen() {
+  if (world.budget_ && kind == Kind::kDeliver) world.budget_->on_arrival(packet.size(), depth);
+  world.handle(*this);
+  if (!packet.empty()) node::Packet().swap(packet);  // frees a message that was not delivered
+  world.free_events_.push_back(this);
 }
 
-void World::arm(TimerId timer, Instant at) {
-  Timer& armed = timers_[timer];
-  Event& event = schedule(at, armed.rank, Event::Kind::kCall, 0);
-  event.number = ++armed.armed;
-  event.starts = timer;
-}
-
-void World::drop_timer(TimerId timer) {
-  disarm(timer);
-  timers_[timer].call = nullptr;
-  free_timers_.push_back(timer);
-}
-
-bool World::await(const std::function<bool()>& condition, Duration limit) {
-  const Instant end = now_ + limit;
-  while (!condition()) {
-    if (!advance(end)) return condition();
-  }
-  return true;
-}
-
-bool World::advance(Instant until) {
-  if (queue_.empty() || queue_.first().at > until) {
-    now_ = until;
-    return false;
-  }
-  run_next();
-  return true;
-}
-
-void World::run_for(Duration time) {
-  await([] { return false; }, time);
-}
-
-void World::run_next() {
-  const auto due = queue_.pop();
-  now_ = due.at;
-  Event& event = *due.event;
-  if (budget_ && event.kind == Event::Kind::kDeliver) budget_->on_arrival(event.packet.size(), event.depth);
-  happen(event);
-  if (!event.packet.empty()) node::Packet().swap(event.packet);  // frees a message that was not delivered
-  free_events_.push_back(&event);
-}
-
-void World::happen(Event& event) {
-  if (event.kind == Event::Kind::kCall) {
-    const Timer& timer = timers_[event.starts];
-    if (timer.armed != event.number) return;
-    const Call call = timer.call;  // a copy, because the call may drop its timer
-    return call();
-  }
+void World::handle(Event& event) {
   Machine& m = machine(event.node);
   if (m.core == nullptr || m.starts != event.starts) return;
   switch (event.kind) {
@@ -359,8 +288,6 @@ void World::happen(Event& event) {
       return m.server != nullptr ? m.server->batch_is_due() : batch_is_durable(event.node, event.cause);
     case Event::Kind::kGone:
       return input(event.node, node::ClientGone{event.number});
-    case Event::Kind::kCall:
-      return;
   }
 }
 
@@ -372,7 +299,7 @@ void World::batch_is_durable(int node, uint64_t cause) {
 }
 
 uint64_t World::draw_now(uint64_t purpose, int node) const {
-  return draw(setup_.seed, {purpose, static_cast<uint64_t>(node), static_cast<uint64_t>(now_.count())});
+  return draw(setup_.seed, {purpose, static_cast<uint64_t>(node), static_cast<uint64_t>(now().count())});
 }
 
 // ---- One step of one node
@@ -390,14 +317,14 @@ void World::input(int node, Input&& input, uint64_t cause) {
 void World::step(int node, Input&& input, uint64_t cause) {
   Machine& m = machine(node);
   ++events_done_;
-  const Instant shown = m.clock.monotonic(now_);
+  const Instant shown = m.clock.monotonic(now());
   if (m.core->is_hashed(shown, input)) {
-    note(kKinds[input.index()], {static_cast<uint64_t>(node), static_cast<uint64_t>(now_.count())});
+    queue_.note(kKinds[input.index()], {static_cast<uint64_t>(node), static_cast<uint64_t>(now().count())});
   }
-  if (m.changes) m.changes->before(now_, input);
-  node::Effects effects = m.core->step(shown, m.clock.wall(now_), std::move(input));
+  if (m.changes) m.changes->before(now(), input);
+  node::Effects effects = m.core->step(shown, m.clock.wall(now()), std::move(input));
   if (m.changes) {
-    m.changes->after(now_, effects);
+    m.changes->after(now(), effects);
     if (!m.changes->bytes().empty()) write_changes_(node, m.changes->bytes());
     m.changes->bytes().clear();
   }
@@ -408,9 +335,9 @@ void World::step(int node, Input&& input, uint64_t cause) {
 
 void World::check_budget(int node) {
   if (!budget_ || over_budget_) return;
-  std::string what = budget_->check(now_);
+  std::string what = budget_->check(now());
   if (what.empty()) return;
-  what += ". That was " + std::to_string(now_ / std::chrono::milliseconds(1)) + " ms after the nodes were started";
+  what += ". That was " + std::to_string(now() / std::chrono::milliseconds(1)) + " ms after the nodes were started";
   what += arriving_ == nullptr ? ", in a step of " + name_of(node)
                                : ", when " + name_of(node) + " received a message from " + name_of(arriving_->from);
   over_budget_ = OverBudget{node, std::move(what)};
@@ -434,7 +361,7 @@ void World::carry_out(int node, node::Effects effects) {
       if (m.core == nullptr || m.starts != starts) return;  // the reply's callback has killed the node
     } else if (auto* persist = std::get_if<node::Persist>(&effect)) {
       const uint64_t value_hash = persist->value ? fingerprint(*persist->value) : 0;
-      note("persist", {persist->number, fingerprint(persist->key), value_hash});
+      queue_.note("persist", {persist->number, fingerprint(persist->key), value_hash});
       if (persist->number != ++m.last_persist) broke(node, "numbered its writes to disk with a gap");
       if (setup_.audited) {
         audit_.on_persist(node, *persist, value_hash);
@@ -446,9 +373,7 @@ void World::carry_out(int node, node::Effects effects) {
       m.links = {};
       for (const auto& link : links->to) m.links.add(link.first);
     } else if (auto* alarm = std::get_if<node::SetAlarm>(&effect)) {
-      Event& event = schedule(m.clock.when(alarm->at), kNodesRank, Event::Kind::kAlarm, node);
-      event.starts = starts;
-      event.number = ++m.alarm;
+      schedule(m.clock.when(alarm->at), Event::Kind::kAlarm, node).number = ++m.alarm;
     } else if (auto* end = std::get_if<node::Halt>(&effect)) {
       halt = std::move(*end);
     }
@@ -464,7 +389,7 @@ void World::carry_out(int node, node::Effects effects) {
 
 uint64_t World::identity_of(int from, int to, size_t kind, uint64_t cause) {
   const uint64_t way = static_cast<uint64_t>(from) << 32 | static_cast<uint64_t>(to);
-  const uint64_t moment = cause == 0 ? static_cast<uint64_t>(now_.count()) : 0;
+  const uint64_t moment = cause == 0 ? static_cast<uint64_t>(now().count()) : 0;
   const uint64_t identity = draw(cause, {way, moment, kHashOfKind[kind]});
   if (cause == 0) return draw(identity, {occurrence_now(identity)});
   // The low bits choose the place in the table. Taking them from `cause` keeps an operation's entries close together.
@@ -474,8 +399,8 @@ uint64_t World::identity_of(int from, int to, size_t kind, uint64_t cause) {
 // Counts a message, and returns how many messages with the same `identity` have been sent at the current virtual time,
 // including this one.
 uint32_t World::occurrence_now(uint64_t identity) {
-  if (moment_ != now_) occurrences_now_.clear();
-  moment_ = now_;
+  if (moment_ != now()) occurrences_now_.clear();
+  moment_ = now();
   for (auto& [known, count] : occurrences_now_) {
     if (known == identity) return ++count;
   }
@@ -486,14 +411,12 @@ uint32_t World::occurrence_now(uint64_t identity) {
 void World::link_changes(int node, int peer, bool up) {
   const uint64_t purpose = up ? kLinkReturns : kLinkBreaks;
   const uint64_t drawn = draw(setup_.seed, {purpose, static_cast<uint64_t>(node), static_cast<uint64_t>(peer),
-                                            static_cast<uint64_t>(now_.count())});
+                                            static_cast<uint64_t>(now().count())});
   const NetworkSetup& net = network_.setup();
   const Duration shortest = up ? Duration{1} : net.shortest;
   const Duration longest = up ? kRetryLink : net.longest;
   const Duration takes = shortest + Duration(drawn % static_cast<uint64_t>((longest - shortest).count() + 1));
-  Event& event = schedule(now_ + takes, kNodesRank, up ? Event::Kind::kLinkUp : Event::Kind::kLinkBroken, node);
-  event.starts = machine(node).starts;
-  event.from = peer;
+  schedule(now() + takes, up ? Event::Kind::kLinkUp : Event::Kind::kLinkBroken, node).from = peer;
 }
 
 void World::send(int node, node::Send& send) {
@@ -508,7 +431,7 @@ void World::send(int node, node::Send& send) {
   const bool background = id.find_first_not_of('\0') == std::string_view::npos;
   const uint64_t id_hash = background ? 0 : hash64(id);
   causes_.prefetch(id_hash);
-  note("send", {static_cast<uint64_t>(node), static_cast<uint64_t>(to), fingerprint(send.packet)});
+  queue_.note("send", {static_cast<uint64_t>(node), static_cast<uint64_t>(to), fingerprint(send.packet)});
   ++traffic_[kind].messages;
   traffic_[kind].bytes += send.packet.size();
   if (watcher_) watcher_(node, to, send.packet);
@@ -533,11 +456,10 @@ void World::send(int node, node::Send& send) {
 void World::transmit(Message&& message) {
   const int to = message.to;
   const Network::Arrivals arrivals =
-      network_.send(now_, identity_of(message.from, to, message.kind, message.cause), message.from, to);
+      network_.send(now(), identity_of(message.from, to, message.kind, message.cause), message.from, to);
   if (!running(to)) return;
   for (int copy = 0; copy < arrivals.count; ++copy) {
-    Event& event = schedule(arrivals.at[copy], kNodesRank, Event::Kind::kDeliver, to);
-    event.starts = machine(to).starts;
+    Event& event = schedule(arrivals.at[copy], Event::Kind::kDeliver, to);
     event.from = message.from;
     event.from_starts = message.from_starts;
     event.cause = message.cause;
@@ -588,8 +510,7 @@ void World::await_sync(int node) {
   const auto width = static_cast<uint64_t>((setup_.longest_sync - setup_.shortest_sync).count()) + 1;
   const Duration more(network_.setup().drawn.has(drawn) ? drawn % width : 0);
   const Duration takes = (setup_.shortest_sync + more) * m.disk.slowness();
-  Event& event = schedule(now_ + takes, kNodesRank, Event::Kind::kSynced, node);
-  event.starts = m.starts;
+  Event& event = schedule(now() + takes, Event::Kind::kSynced, node);
   event.number = m.syncs;
   event.cause = cause_;
 }
@@ -605,12 +526,6 @@ std::map<std::string, World::Traffic, std::less<>> World::traffic() const {
 void World::broke(int node, const std::string& rule) {
   std::string violation = name_of(node) + " " + rule;
   if (!node::contains(violations_, violation)) violations_.push_back(std::move(violation));
-}
-
-void World::write_trace(const char* what, std::initializer_list<uint64_t> facts) const {
-  std::string line = std::to_string(now_.count()) + " " + what;
-  for (const uint64_t fact : facts) line += " " + std::to_string(fact);
-  tracer_(line);
 }
 
 }  // namespace harness::sim

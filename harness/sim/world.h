@@ -1,6 +1,6 @@
-// A deterministic simulation of several node cores: one queue of timed events, a network, and a disk and two clocks for
-// each node. Time is virtual, so nothing ever sleeps. The same setup and the same calls give the same events. A rolling
-// hash over all events lets two runs be compared.
+// The host of simulated nodes: it hands each node its inputs, and carries out the node's effects with a network, a disk
+// and two clocks. All of that happens on the virtual time of an EventQueue. The same setup and the same calls give the
+// same events.
 //
 // A crash loses the node's writes that are not yet durable, all messages in flight from or to it, and its connections.
 // Its clients notice at once. Other nodes notice after one network latency, unless a partition separates them from the
@@ -23,7 +23,6 @@
 #include <string>
 #include <vector>
 
-#include "harness/base/random.h"
 #include "harness/sim/audit.h"
 #include "harness/sim/budget.h"
 #include "harness/sim/clock.h"
@@ -34,6 +33,7 @@
 #include "harness/sim/program.h"
 #include "harness/sim/quorums.h"
 #include "harness/sim/remembered.h"
+#include "harness/sim/world_setup.h"
 #include "node/change_log.h"
 #include "node/node.h"
 #include "node/wire/message.h"
@@ -42,16 +42,6 @@ namespace harness::sim {
 
 using node::ClientId;
 using node::Words;
-
-struct WorldSetup {
-  uint64_t seed = 1;
-  NetworkSetup network = {};
-  Duration shortest_sync = std::chrono::microseconds(100);
-  Duration longest_sync = std::chrono::milliseconds(2);
-  bool audited = false;                              // also checks the invariants of audit.h and quorums.h
-  std::optional<BudgetSetup> budget = std::nullopt;  // limits on events and memory; none if not set
-  int first_number = 1;                              // the number in node 0's name: 1 gives "n1"
-};
 
 // A server in which a node stores its data instead of writing to its disk directly (redis_host.h).
 class StorageServer {
@@ -67,7 +57,6 @@ class StorageServer {
 class World {
  public:
   using Ticket = uint64_t;
-  using Call = std::function<void()>;
 
   // Creates nodes 0, 1, … with these options, but starts none. The options must use the names that name_of() gives.
   World(const WorldSetup& setup, std::vector<node::Options> nodes);
@@ -84,9 +73,14 @@ class World {
   static std::string name(int node) { return "n" + std::to_string(node + 1); }
   // The node's name, numbered from first_number.
   std::string name_of(int node) const { return name(node + setup_.first_number - 1); }
-  Instant now() const { return now_; }
-  uint64_t hash() const { return hash_; }
   uint64_t events() const { return events_done_; }  // how many steps the nodes have taken
+
+  // ---- Parts. Faults that concern only one of them are injected there.
+  EventQueue& queue() { return queue_; }
+  Network& network() { return network_; }
+  Disk& disk(int node) { return machine(node).disk; }
+  const Disk& disk(int node) const { return machine(node).disk; }
+  Clock& clock(int node) { return machine(node).clock; }
 
   // ---- Clients
   // submit() sends a request to a node. `reply` is called once, possibly before submit() returns, with the encoded
@@ -98,46 +92,27 @@ class World {
   void hang_up(int node, ClientId client);
 
   // ---- Faults
-  void cut(int from, int to) { network_.cut(from, to); }
-  bool is_cut(int from, int to) const { return network_.is_cut(from, to); }
-  void heal() { network_.heal(); }
-  void slow(int from, int to, Duration by) { network_.slow(from, to, by); }
-  void set_network(const NetworkSetup& setup) { network_.set(setup); }
-  const NetworkSetup& network() const { return network_.setup(); }
   void intercept(Interceptor::Rule rule) { interceptor_.add(std::move(rule)); }
   // Ends all such rules, sends what they have held back, and returns how many messages they have intercepted.
   uint64_t pass_messages();
   uint64_t cut_messages() const { return cut_messages_; }  // how many messages partitions have dropped so far
-  // These functions return how many messages or disk writes faults have affected, and reset the count.
-  uint64_t take_disturbed_messages() { return network_.take_disturbed(); }
-  uint64_t take_delayed_messages() { return network_.take_delayed(); }
-  uint64_t take_disturbed_writes(int node) { return machine(node).disk.take_disturbed(); }
   void crash(int node);
   void start(int node);  // does nothing if the node is running, or if its options name no peers and no cluster to join
   void lose_disk(int node) { replace_disk(node, {}, true); }
   // Replaces the disk of a node that is down. Set `lost` if a fault caused the replacement, so that the invariant
   // checks tolerate missing data.
   void replace_disk(int node, const std::vector<StoredItem>& image, bool lost);
-  // copy_disk() makes a backup of the node's disk. put_back_disk() restores the latest backup while the node is down,
-  // or empties the disk if there is none.
-  void copy_disk(int node) { machine(node).disk.keep_image(); }
+  // Restores the latest backup (Disk::keep_image()) while the node is down, or empties the disk if there is none.
   void put_back_disk(int node);
   void pause(int node);
   void resume(int node);
-  void set_wall_skew(int node, std::chrono::milliseconds skew, std::chrono::milliseconds strobe_period = {}) {
-    machine(node).clock.set_skew(skew, strobe_period);
-  }
-  void set_drift(int node, int64_t ppm) { machine(node).clock.set_drift(now_, ppm); }
-  void hold_disk(int node) { machine(node).disk.hold(true); }
-  void release_disk(int node);
+  void release_disk(int node);                   // ends Disk::hold(), and starts the sync that has waited
   void slow_down_disk(int node, int factor);     // multiplies the duration of each sync by `factor`
   void fail_disk(int node, std::string reason);  // loses pending writes, and reports the failure to the node
-  // From now on every sync fails with this reason. An empty reason repairs the disk.
-  void break_disk(int node, std::string reason) { machine(node).disk.breaks(std::move(reason)); }
-  // While `torn` is set, a crash keeps only some of the writes that were being synced.
-  void tear_disk(int node, bool torn) { machine(node).torn = torn; }
   // Hands a packet to the node as if it had come from the network.
   void deliver(int node, node::Packet packet) { input(node, node::PeerMessage{std::move(packet)}); }
+  // Carries out the effects of a step, or those that a program produced on its own. `cause` is as in submit().
+  void take(int node, node::Effects effects, uint64_t cause = 0);
 
   // How many times the node has been started. A change in this count means that earlier connections to it are broken.
   uint64_t starts(int node) const { return machine(node).starts; }
@@ -150,30 +125,9 @@ class World {
 
   // ---- Storage servers
   void store_in(int node, StorageServer* server) { machine(node).server = server; }
-  const Disk& disk(int node) const { return machine(node).disk; }
   void batch_is_durable(int node, uint64_t cause = 0);
   // A pseudo-random number that depends only on the seed, the purpose, the node and the current time.
   uint64_t draw_now(uint64_t purpose, int node) const;
-
-  // ---- Time
-  // Runs the next event that is due by `until`. If there is none, advances to `until` and returns false.
-  bool advance(Instant until);
-  // The time of the next event, or Instant::max() if there is none.
-  Instant next() const { return queue_.empty() ? Instant::max() : queue_.first().at; }
-  // Carries out the effects of a step, or those that a program produced on its own. `cause` is as in submit().
-  void take(int node, node::Effects effects, uint64_t cause = 0);
-  // Runs events until the condition holds. Returns false if it does not hold within the limit.
-  bool await(const std::function<bool()>& condition, Duration limit);
-  void run_for(Duration time);
-
-  // Timers for clients, faults and other users of the World. A timer fires once each time it is armed. Timers that are
-  // due at the same time fire in ascending order of their `rank`, and before the nodes' messages, syncs and alarms.
-  using TimerId = size_t;
-  TimerId make_timer(uint16_t rank, Call call);
-  void arm(TimerId timer, Instant at);  // cancels any earlier arming
-  void disarm(TimerId timer) { ++timers_[timer].armed; }
-  void drop_timer(TimerId timer);
-  static constexpr uint16_t kLastRank = 0xfffe;
 
   // ---- Limits on events and memory (budget.h)
   // Once a limit is exceeded, nodes get no more input. Time and timers go on, so that the run can finish.
@@ -205,12 +159,9 @@ class World {
   const std::vector<std::string>& violations() const { return violations_; }
   // Records that the node broke a rule. The message is the node's name followed by `rule`.
   void broke(int node, const std::string& rule);
-  // Passes each node's change log (node/change_log.h) to `write`. The log's timestamps are the World's time, not the
+  // Passes each node's change log (node/change_log.h) to `write`. The log's timestamps are the queue's time, not the
   // node's clock. Call this before starting nodes.
   void log_changes(std::function<void(int node, std::string_view bytes)> write) { write_changes_ = std::move(write); }
-  // Calls `tracer` with a line of text for each event that is included in the run's hash. If two runs have different
-  // hashes, compare their lines to find where they diverge.
-  void trace(std::function<void(const std::string& line)> tracer) { tracer_ = std::move(tracer); }
 
  private:
   struct Machine {
@@ -226,22 +177,24 @@ class World {
     std::vector<std::pair<node::Input, uint64_t>> sockets;
     Disk disk;
     StorageServer* server = nullptr;
-    bool torn = false;
     uint64_t syncs = 0;
     uint64_t last_persist = 0;
     uint64_t alarm = 0;  // id of the latest SetAlarm; alarms with older ids are ignored
     Clock clock;
     std::optional<int> exit_code;
   };
-  struct Event {
-    enum class Kind : uint8_t { kDeliver, kLinkBroken, kLinkUp, kAlarm, kSynced, kGone, kCall };
-    Kind kind = Kind::kCall;
+  struct Event final : EventQueue::Event {
+    enum class Kind : uint8_t { kDeliver, kLinkBroken, kLinkUp, kAlarm, kSynced, kGone };
+    explicit Event(World& owner) : world(owner) {}
+    void happen() override;
+
+    World& world;
+    Kind kind = Kind::kDeliver;
     int node = 0;
     // How many times the node had been started when the event was scheduled. The event is dropped if the node has
-    // restarted since. Events of kind kCall use this field for the timer's id instead.
+    // restarted since.
     uint64_t starts = 0;
-    // Depending on `kind`: the id of an alarm, a disk sync or a client, or the value of a timer's counter `armed`.
-    uint64_t number = 0;
+    uint64_t number = 0;  // depending on `kind`: the id of an alarm, a disk sync or a client
     int from = 0;
     uint64_t from_starts = 0;
     uint64_t cause = 0;
@@ -262,17 +215,12 @@ class World {
     OnReply reply;
     Words words;
   };
-  struct Timer {
-    uint16_t rank = 0;
-    uint64_t armed = 0;
-    Call call;
-  };
 
   Machine& machine(int node) { return machines_[static_cast<size_t>(node)]; }
   const Machine& machine(int node) const { return machines_[static_cast<size_t>(node)]; }
-  Event& schedule(Instant at, uint16_t rank, Event::Kind kind, int node);
-  void run_next();
-  void happen(Event& event);
+  Instant now() const { return queue_.now(); }
+  Event& schedule(Instant at, Event::Kind kind, int node);
+  void handle(Event& event);
   void input(int node, node::Input&& input, uint64_t cause = 0);
   void step(int node, node::Input&& input, uint64_t cause);
   void check_budget(int node);
@@ -287,13 +235,8 @@ class World {
   void await_sync(int node);
   Audit::DiskOf disk_of() const;
   Audit::Broke on_broken();
-  // Adds an event to the run's hash, and to its trace.
-  void note(const char* what, std::initializer_list<uint64_t> facts) {
-    hash_ = draw(hash_, facts);
-    if (tracer_) write_trace(what, facts);
-  }
-  void write_trace(const char* what, std::initializer_list<uint64_t> facts) const;
 
+  EventQueue queue_;  // points into events_
   WorldSetup setup_;
   Network network_;
   Interceptor interceptor_;
@@ -306,15 +249,10 @@ class World {
   size_t sent_ = 0;
   std::vector<Machine> machines_;
   std::map<std::string, int, node::Directory::Backwards> node_of_name_;  // keyed by name and by address
-  Instant now_{0};
   uint64_t events_done_ = 0;
 
-  EventQueue<Event> queue_;  // points into events_
-  uint64_t scheduled_ = 0;
   std::deque<Event> events_;
   std::vector<Event*> free_events_;
-  std::vector<Timer> timers_;
-  std::vector<TimerId> free_timers_;
 
   std::vector<bool> answered_;            // whether each client request was answered, indexed by its Ticket
   std::map<Ticket, Question> questions_;  // unanswered requests whose clients are still connected
@@ -330,13 +268,11 @@ class World {
   std::optional<OverBudget> over_budget_;
   const Event* arriving_ = nullptr;  // the message that is being delivered, or null
 
-  uint64_t hash_ = 0;
   uint64_t cut_messages_ = 0;
   std::array<Traffic, node::kUnknownKind + 1> traffic_;  // indexed by node::kind_number()
   std::function<void(int, int, const node::Packet&)> watcher_;
   std::function<void(const node::Persist&)> disk_watcher_;
   std::function<void(int, const node::Halt&)> on_halt_;
-  std::function<void(const std::string&)> tracer_;
   std::function<void(int, std::string_view)> write_changes_;
   std::vector<std::string> violations_;
   Audit audit_;

@@ -22,10 +22,11 @@ class Scene {
   Scene(int members, int spares, const node::Options& common)
       : nodes_(options_of(members, spares, common)), members_(members), world_(steady(), nodes_) {
     restart(nullptr);
-    world_.run_for(3s);
+    world_.queue().run_for(3s);
   }
 
   World& world() { return world_; }
+  sim::EventQueue& time() { return world_.queue(); }
 
   // Restarts all members with the plug-in `part` (null: the built-in code). Spare nodes get it too, but are not
   // started.
@@ -46,7 +47,7 @@ class Scene {
       world_.submit(via, words, ++clients_,
                     [this](const std::string* reply) { good_ += reply != nullptr && !reply->starts_with('-'); });
     }
-    return world_.await([&] { return good_ == requests.size(); }, 2s);
+    return world_.queue().await([&] { return good_ == requests.size(); }, 2s);
   }
 
   bool write(int keys) {
@@ -58,7 +59,7 @@ class Scene {
   void write_without(int node, int keys) {
     world_.crash(node);
     write(keys);
-    world_.run_for(1s);
+    world_.queue().run_for(1s);
   }
 
   static std::string key(int number) { return fmt::format("key:{}", number); }
@@ -79,8 +80,8 @@ class Scene {
 
   void cut_between(int node, std::initializer_list<int> others) {
     for (const int other : others) {
-      world_.cut(node, other);
-      world_.cut(other, node);
+      world_.network().cut(node, other);
+      world_.network().cut(other, node);
     }
   }
 
@@ -154,10 +155,10 @@ Cost::Count repair_time(Scene& scene, int key, int reader) {
   };
   const auto disks = [&] { return scene.held(0, key) + scene.held(1, key) + scene.held(2, key); };
   const std::string before = disks();
-  const node::Instant began = scene.world().now();
+  const node::Instant began = scene.time().now();
   if (!scene.ask({{"GET", Scene::key(key), "R", "3"}}, reader)) return failed("is not answered");
-  if (agree()) return (scene.world().now() - began) / 1ms;
-  scene.world().run_for(1s);
+  if (agree()) return (scene.time().now() - began) / 1ms;
+  scene.time().run_for(1s);
   if (agree()) return failed("is answered before all repairs are on the disks");
   return failed(disks() == before ? "repairs no replica"
                                   : "leaves the replicas different: not every home gets all that the answers knew");
@@ -171,9 +172,9 @@ Cost::Count read_time(const plugin::Plug* part) {
       if (node != writer) scene.world().crash(node);
     }
     for (int key = 0; key < kNodes; ++key) scene.ask({{"SET", Scene::key(key), World::name(writer), "W", "1"}}, writer);
-    scene.world().run_for(1s);
+    scene.time().run_for(1s);
     scene.restart(writer == 0 ? nullptr : part);
-    scene.world().run_for(1s);
+    scene.time().run_for(1s);
   }
   int64_t longest = 0;
   for (int reader = 0; reader < kNodes; ++reader) {
@@ -187,18 +188,18 @@ Cost::Count read_time(const plugin::Plug* part) {
 Cost::Count write_time(const plugin::Plug* part) {
   Scene scene(3, 0, {});
   scene.restart(part);
-  scene.world().run_for(1s);
-  const node::Instant began = scene.world().now();
+  scene.time().run_for(1s);
+  const node::Instant began = scene.time().now();
   if (!scene.write(kSceneKeys))
     return tl::unexpected(fmt::format("Only {} of them are acknowledged.", scene.answered()));
-  return (scene.world().now() - began) / 1ms;
+  return (scene.time().now() - began) / 1ms;
 }
 
 Cost::Count notes_left(const plugin::Plug* part) {
   Scene scene(5, 0, {});
   scene.write_without(4, kSceneKeys);
   scene.restart(part);
-  scene.world().run_for(5s);
+  scene.time().run_for(5s);
   return scene.items(Table::kHints);
 }
 
@@ -207,10 +208,10 @@ Cost::Count notes_left(const plugin::Plug* part) {
 bool finds_all_differences(const plugin::Plug* part) {
   Scene scene(3, 0, without_hints(true));
   scene.write(kSceneKeys);
-  scene.world().run_for(1s);
+  scene.time().run_for(1s);
   scene.write_without(2, kSceneKeys);
   scene.restart(part);
-  scene.world().run_for(5s);
+  scene.time().run_for(5s);
   for (int number = 0; number < kSceneKeys; ++number) {
     if (scene.held(2, number) != scene.held(0, number)) return false;
   }
@@ -220,14 +221,14 @@ bool finds_all_differences(const plugin::Plug* part) {
 Cost::Count sync_bytes(const plugin::Plug* part) {
   Scene scene(3, 0, without_hints(true));
   scene.write(4000);
-  scene.world().run_for(1s);
+  scene.time().run_for(1s);
   scene.write_without(2, 1);
   int64_t bytes = 0;
   scene.world().watch([&bytes](int, int, const node::Packet& packet) {
     if (node::kind_of(packet) == node::PartMessage::kKind) bytes += std::ssize(packet);
   });
   scene.restart(part);
-  scene.world().run_for(5s);
+  scene.time().run_for(5s);
   if (scene.held(2, 0) != scene.held(0, 0)) return tl::unexpected<std::string>("After 5 s n3 still lacks it.");
   if (!finds_all_differences(part)) {
     return tl::unexpected<std::string>(
@@ -242,9 +243,9 @@ Cost::Count tombstones_left(const plugin::Plug* part) {
   for (int number = 0; number < kSceneKeys; ++number) scene.ask({{"DEL", Scene::key(number)}});
   scene.restart(part);
   scene.world().crash(2);
-  scene.world().run_for(30s);
+  scene.time().run_for(30s);
   scene.world().start(2);
-  scene.world().run_for(60s);
+  scene.time().run_for(60s);
   return scene.items(Table::kRecords);
 }
 
@@ -254,11 +255,11 @@ Cost::Count tombstones_left(const plugin::Plug* part) {
 const char* join_that_stalls(const plugin::Plug* part) {
   Scene scene(3, 1, without_hints(false));
   scene.write(kSceneKeys);
-  scene.world().run_for(1s);
+  scene.time().run_for(1s);
   scene.restart(part);
   scene.cut_between(3, {1, 2});
   scene.world().start(3);
-  scene.world().run_for(5s);
+  scene.time().run_for(5s);
   if (scene.lacked_by(0, kSceneKeys).empty()) return nullptr;
   return "Where the join cannot finish, n1 erases records while the change is under way, and it is still their home.";
 }
@@ -266,17 +267,17 @@ const char* join_that_stalls(const plugin::Plug* part) {
 const char* join_that_one_misses(const plugin::Plug* part) {
   Scene scene(3, 1, without_hints(false));
   scene.write(kSceneKeys);
-  scene.world().run_for(1s);
+  scene.time().run_for(1s);
   scene.restart(part);
   // Only messages to n3 are cut. If n3 could not send either, the others would notice its silence and send it the
   // routing table, without any help from the plug-in.
-  for (const int other : {0, 1, 3}) scene.world().cut(other, 2);
+  for (const int other : {0, 1, 3}) scene.world().network().cut(other, 2);
   scene.world().start(3);
-  scene.world().run_for(10s);
-  scene.world().heal();
+  scene.time().run_for(10s);
+  scene.world().network().heal();
   // Keeps n4 from sending the routing table to n3, which does not know n4 and would not answer it.
-  scene.world().cut(3, 2);
-  scene.world().run_for(3s);
+  scene.world().network().cut(3, 2);
+  scene.time().run_for(3s);
   if (scene.ask({{"GET", Scene::key(0)}}, 2)) return nullptr;
   return "Where n3 hears nobody during the join, it cannot read afterwards: nobody sends it the new table.";
 }
@@ -288,12 +289,12 @@ const char* records_left_behind(const plugin::Plug* part) {
   World& world = scene.world();
   scene.write(kSceneKeys);
   world.start(3);
-  world.run_for(10s);
+  world.queue().run_for(10s);
   const std::vector<int> moved = scene.lacked_by(0, kSceneKeys);
   const int only = moved.at(0), old = moved.at(1);
   const std::string only_copy = scene.held(1, only), old_state = scene.held(1, old);
   scene.write(kSceneKeys);
-  world.run_for(1s);
+  world.queue().run_for(1s);
   const std::string new_state = scene.held(1, old);
   for (int node = 0; node < world.size(); ++node) {
     world.crash(node);
@@ -306,13 +307,13 @@ const char* records_left_behind(const plugin::Plug* part) {
   };
   scene.cut_between(0, {1, 2, 3});
   restart_all();
-  world.run_for(1s);
-  world.hold_disk(3);
-  world.heal();
-  world.run_for(3s);
+  world.queue().run_for(1s);
+  world.disk(3).hold(true);
+  world.network().heal();
+  world.queue().run_for(3s);
   restart_all();
   world.release_disk(3);
-  world.run_for(5s);
+  world.queue().run_for(5s);
   for (const int home : {1, 2, 3}) {
     if (scene.held(home, only).empty()) {
       return "Where n1 holds the only copy of a moved record, it erases that before each home has it on its disk.";
@@ -327,7 +328,7 @@ Cost::Count copies_kept(const plugin::Plug* part) {
   scene.write(kSceneKeys);
   scene.restart(part);
   scene.world().start(3);
-  scene.world().run_for(20s);
+  scene.time().run_for(20s);
   bool moved = false;
   for (int number = 0; number < kSceneKeys; ++number) moved = moved || !scene.held(3, number).empty();
   if (!moved) return tl::unexpected<std::string>("After 20 s it holds none of them.");

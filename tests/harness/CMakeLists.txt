@@ -49,6 +49,7 @@ add_executable(harness_test
   session/store_test.cc
   sim/audit_test.cc
   sim/client_driven_test.cc
+  sim/event_queue_test.cc
   sim/redis_host_test.cc
   sim/redis_test.cc
   ../node/runtime/redis_server.cc

@@ -65,8 +65,8 @@ class FaultsTest : public testing::Test {
     return checkers::judge(recorder_->settled(), {.only = {"faults"}}).results.at(0).details;
   }
 
-  sim::World world_{{}, {}};
-  sim::SimLoop loop_{world_};
+  sim::EventQueue queue_;
+  sim::SimLoop loop_{queue_};
   fake::Scratch scratch_;
   fake::FakeHosts hosts_;
   std::unique_ptr<Recorder> recorder_ = fake::make_recorder(scratch_, loop_);

@@ -266,8 +266,8 @@ TEST_F(SimulatedRun, ThroughStrictQuorumsShowsNoStaleRead) {
 }
 
 TEST(SimLoop, ADeadlineThatHasPassedDoesNotTurnTheTimeBack) {
-  sim::World world({}, {});
-  sim::SimLoop loop(world);
+  sim::EventQueue queue;
+  sim::SimLoop loop(queue);
   const auto early = loop.now() + std::chrono::seconds(1), late = loop.now() + std::chrono::seconds(2);
   for (const auto deadline : {late, early}) EXPECT_FALSE(loop.run_until([] { return false; }, deadline));
   EXPECT_EQ(loop.now(), late);
@@ -328,7 +328,7 @@ std::string limit_passed_by(const Chatter& chatter, const sim::BudgetSetup& budg
   }
   world.start(0);
   world.start(1);
-  world.run_for(1min);
+  world.queue().run_for(1min);
   return world.over_budget() ? world.over_budget()->what : "";
 }
 
@@ -387,13 +387,13 @@ TEST_F(SimulatedRun, RecordsEveryRoutingTableOfAChangeAfterARest) {
 TEST(SimulatedLoop, EndsAWaitAtTheSameMomentWhetherOrNotItTicks) {
   int ticks = 0;
   const auto end_of_wait = [](Loop::Call tick) {
-    sim::World world({}, {});
-    sim::SimLoop loop(world);
+    sim::EventQueue queue;
+    sim::SimLoop loop(queue);
     loop.on_tick(std::move(tick));
     Timer only_event(loop, [] {});
     only_event.arm(1s);
-    loop.run_until([&] { return world.now() >= 130ms; });
-    return world.now();
+    loop.run_until([&] { return queue.now() >= 130ms; });
+    return queue.now();
   };
   EXPECT_EQ(end_of_wait([&] { ++ticks; }), end_of_wait(nullptr));
   EXPECT_GT(ticks, 0);

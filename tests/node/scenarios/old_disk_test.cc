@@ -123,7 +123,7 @@ void expect_that_nothing_spreads_before_a_greeting(int old,
   t.start(old);
   t.run_for(150ms);
   t.heal();
-  for (int node = 0; node < t.size(); ++node) t.slow(old, node, 120ms);
+  for (int node = 0; node < t.size(); ++node) t.network().slow(old, node, 120ms);
   ASSERT_TRUE(t.await([&] { return t.up(old, 1) && t.up(old, 2); }, 1s));
   then(t, key);
   t.run_for(3s);

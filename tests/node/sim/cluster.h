@@ -10,6 +10,7 @@
 
 #include <gtest/gtest.h>
 
+#include <functional>
 #include <map>
 #include <string>
 #include <vector>
@@ -133,6 +134,12 @@ class Cluster : public World {
   void join_through(int node, int contact, int replaces = -1) { join_through(node, Nodes{contact}, replaces); }
 
   // ---- Faults
+  void cut(int from, int to) { network().cut(from, to); }
+  void heal() { network().heal(); }
+  void set_network(const NetworkSetup& setup) { network().set(setup); }
+  void set_wall_skew(int node, std::chrono::milliseconds skew) { clock(node).set_skew(skew); }
+  void hold_disk(int node) { disk(node).hold(true); }
+  void copy_disk(int node) { disk(node).keep_image(); }
   void partition(const Nodes& a, const Nodes& b);
   void isolate(int node);
   void crash_all();
@@ -141,6 +148,9 @@ class Cluster : public World {
   void restart_all();
 
   // ---- Time
+  Instant now() { return queue().now(); }
+  void run_for(Duration time) { queue().run_for(time); }
+  bool await(const std::function<bool()>& condition, Duration limit) { return queue().await(condition, limit); }
   // Runs until the cluster is quiet: no request is open, no hint is kept, no membership change is in progress, and all
   // replicas of every key are equal. Stopped nodes are ignored. After `limit`, returns a failure that says what is
   // still unsettled.

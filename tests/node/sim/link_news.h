@@ -11,7 +11,7 @@ namespace node::sim {
 class LinkNews {
  public:
   explicit LinkNews(harness::sim::World& world) {
-    world.trace([this](const std::string& line) { count_ += line.find(" link ") != std::string::npos; });
+    world.queue().trace([this](const std::string& line) { count_ += line.find(" link ") != std::string::npos; });
   }
   LinkNews(const LinkNews&) = delete;
   LinkNews& operator=(const LinkNews&) = delete;

@@ -227,7 +227,7 @@ TEST(SimWorld, AnotherSeedIsAnotherCourseAndTheSameIsTheSame) {
     t.crash(2);
     t.restart(2);
     t.run_for(5s);
-    return t.hash();
+    return t.queue().hash();
   };
   EXPECT_EQ(hash_of(1), hash_of(1));
   EXPECT_NE(hash_of(1), hash_of(2));

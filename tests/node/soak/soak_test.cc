@@ -139,7 +139,7 @@ TEST(Soak, IsTheSameTwiceAlsoAfterAnotherRun) {
   auto hash_of = [](uint64_t seed) {
     Soak soak(seed);
     EXPECT_EQ(soak.run(), std::vector<std::string>{});
-    return soak.t.hash();
+    return soak.t.queue().hash();
   };
   uint64_t first = hash_of(7);
   uint64_t other = hash_of(8);
