@@ -6,6 +6,6 @@ target_sources(harness_lib PRIVATE
   message_log.cc
   rest_detector.cc
   services.cc
-  simulated.cc
+  pace.cc
   own_timers.cc
   message_picture.cc)

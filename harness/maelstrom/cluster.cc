@@ -1,7 +1,6 @@
 #include "harness/maelstrom/cluster.h"
 
 #include <fmt/format.h>
-#include <poll.h>
 
 #include <algorithm>
 #include <fstream>
@@ -10,7 +9,6 @@
 #include "harness/base/random.h"
 #include "harness/settings/topology.h"
 #include "node/wire/message.h"
-#include "node/wire/resp.h"
 
 namespace harness::maelstrom {
 
@@ -21,10 +19,9 @@ using node::Instant;
 
 namespace {
 
-constexpr std::chrono::seconds kLongestStep{10};
 constexpr std::chrono::microseconds kWayToService{500};
 // How long to wait for a node's answer to `topology`. After that the node counts as ready without an answer, unless the
-// setting `strict` is on.
+// dialect requires one.
 constexpr std::chrono::seconds kTopologyTimeout{1};
 constexpr const char* kHarness = "c0";       // the client that initialises nodes
 constexpr int kInitId = 1, kTopologyId = 2;  // the msg_ids of the init and topology requests
@@ -59,10 +56,9 @@ std::string with_id(std::string line, const Value& message, int64_t id) {
   return checkers::to_json(changed);
 }
 
+// A client gets the line that a client program would write (harness/systems/program/json_script.h), or plain words.
 node::Reply reply(node::ClientId client, uint64_t ticket, const Value& outcome) {
-  std::string resp;
-  node::resp::bulk(resp, outcome.is_string() ? outcome.string() : checkers::to_json(outcome));
-  return {client, ticket, std::move(resp)};
+  return {client, ticket, outcome.is_string() ? outcome.string() : checkers::to_json(outcome)};
 }
 
 // Guesses the slip behind a line that is no message.
@@ -75,51 +71,6 @@ const char* advice_for(const std::string& line, const Value& parsed) {
   return "what is not for other nodes or clients belongs on its standard error";
 }
 
-// The event loop for real-time runs: runs each event when it is due, and reads the programs' output in between.
-class PacedLoop : public sim::SimLoop {
- public:
-  PacedLoop(sim::World& world, Cluster& cluster)
-      : SimLoop(world.queue()), world_(world), cluster_(cluster), began_(std::chrono::steady_clock::now()) {}
-
-  std::chrono::nanoseconds lateness() const override { return lateness_; }
-
- private:
-  Instant clock() const { return std::chrono::steady_clock::now() - began_; }
-
-  bool advance(Instant end) override {
-    const Instant now = clock();
-    // Tracks how far the loop lags behind the clock. Lag before the first request is ignored, because the programs are
-    // still starting.
-    if (cluster_.has_had_requests()) lateness_ = std::max(lateness_, now - std::min(queue().next(), end));
-    if (queue().advance(std::min(now, end))) return true;
-    if (queue().now() >= end) return false;
-    std::vector<pollfd> streams;
-    std::vector<int> nodes;
-    for (const auto& [number, node] : cluster_.running()) {
-      if (node->process() == nullptr || world_.paused(number)) continue;
-      node->process()->flush();
-      streams.push_back({node->process()->output(), POLLIN, 0});
-      nodes.push_back(number);
-    }
-    const auto wait = std::clamp<node::Duration>(std::min(queue().next(), end) - clock(), node::Duration(0), kTick);
-    const timespec time{0, static_cast<long>(wait.count())};
-    if (::ppoll(streams.data(), streams.size(), &time, nullptr) <= 0) return true;
-    while (queue().advance(clock())) {  // first run the events that became due during the wait
-    }
-    for (size_t i = 0; i < streams.size(); ++i) {
-      const auto node = cluster_.running().find(nodes[i]);
-      if (streams[i].revents == 0 || node == cluster_.running().end()) continue;
-      world_.take(nodes[i], node->second->collect(queue().now()));
-    }
-    return true;
-  }
-
-  sim::World& world_;
-  Cluster& cluster_;
-  const std::chrono::steady_clock::time_point began_;
-  std::chrono::nanoseconds lateness_{0};
-};
-
 }  // namespace
 
 Cluster::Cluster(Setup setup) : setup_(std::move(setup)) {
@@ -128,8 +79,6 @@ Cluster::Cluster(Setup setup) : setup_(std::move(setup)) {
   services_.emplace("lww-kv", Service::Kind::kLastWriteWins);
   services_.emplace("lin-tso", Service::Kind::kTimestamps);
 }
-
-bool Cluster::supervises() const { return setup_.virtual_time && vtime::why_unavailable().empty(); }
 
 uint64_t Cluster::seed_of_next_life(int number) {
   constexpr uint64_t kPurpose = 0x6c696665;
@@ -152,20 +101,19 @@ bool Cluster::is_node(const std::string& name) const {
 }
 
 void Cluster::hear(Instant now, const std::string& node, const std::string& line) {
-  if (!setup_.virtual_time || said_.size() >= kMostRemembered || said_bytes_ >= kMostRememberedBytes) return;
+  if (!pace().is_repeatable() || said_.size() >= kMostRemembered || said_bytes_ >= kMostRememberedBytes) return;
   said_.push_back({now, node, line});
   said_bytes_ += line.size();
 }
 
-sim::NodePrograms Cluster::node_programs() {
-  sim::NodePrograms all;
-  all.program = [this](int number, const std::vector<std::string>& command) {
+std::unique_ptr<sim::Simulation> Cluster::simulate(sim::WorldSetup world) {
+  sim::NodePrograms programs;
+  programs.program = [this](int number, const std::vector<std::string>& command) {
     return std::make_unique<Node>(*this, number, command);
   };
-  if (!setup_.virtual_time) {
-    all.loop = [this](sim::World& world) { return std::make_unique<PacedLoop>(world, *this); };
-  }
-  return all;
+  programs.read_reply = [](const std::string& line) { return Reply{Reply::Kind::kString, line, 0, {}}; };
+  pace().set_up(*this, world, programs);
+  return std::make_unique<sim::Simulation>(world, static_cast<int>(setup_.names.size()), programs);
 }
 
 Node::Node(Cluster& cluster, int number, std::vector<std::string> command)
@@ -184,6 +132,11 @@ std::filesystem::path Node::log() const {
 
 std::string Node::type_of(const node::Packet& packet) const {
   return checkers::parse_json(line_of(packet)).value_or(Value())["body"]["type"].string();
+}
+
+// Released versions hash the length and line ends too, and a seed must keep its trace hash.
+uint64_t Node::fingerprint_of(const node::Reply& reply) const {
+  return sim::fingerprint(fmt::format("${}\r\n{}\r\n", reply.resp.size(), reply.resp));
 }
 
 void Node::pause(bool paused) {
@@ -206,25 +159,16 @@ Effects Node::step(Instant now, node::WallTime wall, node::Input&& input) {
     forget(gone->client);
   }
   if (process_ == nullptr) return effects;
-  const std::string refusal = cluster_.setup().virtual_time ? run_until_rest(now, wall) : "";
-  if (refusal.empty()) {
+  const auto rest = cluster_.pace().run(*process_, {now, wall + now % node::WallTime(1)}, lines_);
+  own_alarm_ = rest.until;
+  if (rest.refusal.empty()) {
     take_lines(now, effects);
   } else {
     cluster_.refuse(fmt::format("{} {}. Virtual time passes only while a program waits: for input, a timer or a lock",
-                                name(), refusal));
+                                name(), rest.refusal));
     give_up(effects, cluster_.refusal());
   }
   return effects;
-}
-
-std::string Node::run_until_rest(Instant now, node::WallTime wall) {
-  if (!cluster_.supervises()) {
-    if (process_->settle(lines_, kLongestStep)) return "";
-    return fmt::format("is still busy after {} s of work on its last input", kLongestStep.count());
-  }
-  const auto rest = process_->run_until_rest({now, wall + now % node::WallTime(1)}, lines_);
-  own_alarm_ = rest.until;
-  return rest.refusal;
 }
 
 bool Node::is_hashed(Instant now, const node::Input& input) const {
@@ -258,7 +202,7 @@ void Node::start(Effects& effects) {
   NodeProcess::Options options{.environment = {"PYTHONHASHSEED=0", fmt::format("SEED={}", setup.seed)},
                                .log = log(),
                                .memory_mb = setup.memory_mb};
-  if (cluster_.supervises()) options.supervisor_seed = cluster_.seed_of_next_life(number_);
+  if (cluster_.pace().supervises()) options.supervisor_seed = cluster_.seed_of_next_life(number_);
   auto process = NodeProcess::start(command_, options);
   if (!process) {
     give_up(effects, process.error());
@@ -284,7 +228,7 @@ void Node::go_on_starting(const Value& body, Instant now, Effects& effects) {
   const Cluster::Setup& setup = cluster_.setup();
   const bool refused = body["type"].string() != (of_init ? "init_ok" : "topology_ok");
   const std::string flaw = of_init || refused ? "" : setup.dialect.flaw_of(body, "topology");
-  if ((refused && of_init) || (setup.strict && (refused || !flaw.empty()))) {
+  if ((refused && of_init) || (setup.dialect.requires_topology_ok() && (refused || !flaw.empty()))) {
     return give_up(effects, fmt::format("it answered {} with {}{}{}", of_init ? "init" : "topology",
                                         checkers::to_json(body).substr(0, 200), flaw.empty() ? "" : ": ", flaw));
   }
@@ -333,7 +277,8 @@ std::string Node::why_not_ready(Instant now) const {
     }
     return "it waits for the other nodes to start";
   }
-  const bool patient = stage_ == Stage::kInit || cluster_.setup().strict || now - topology_sent_ < kTopologyTimeout;
+  const bool patient = stage_ == Stage::kInit || cluster_.setup().dialect.requires_topology_ok() ||
+                       now - topology_sent_ < kTopologyTimeout;
   return stage_ != Stage::kReady && patient ? why_unanswered() : "";
 }
 
@@ -459,8 +404,7 @@ std::string Node::flaw_of_envelope(const Value& message) const {
     return fmt::format("\"src\" must be its name, \"{}\", as `init` has told it", name());
   }
   for (const auto& [field, value] : message.map()) {
-    const bool known = field == "src" || field == "dest" || field == "body" || (field == "id" && value.is_int());
-    if (cluster_.setup().strict && !known)
+    if (!cluster_.setup().dialect.allows_in_envelope(field, value))
       return fmt::format("Maelstrom allows no such field \"{}\" beside the body", field);
   }
   return "";

@@ -1,6 +1,5 @@
 // Runs nodes that speak Maelstrom's protocol (lines of JSON on standard input and output) inside the simulator. Their
-// messages travel over the simulated network, so all its faults apply. On virtual time a program gets one input at a
-// time, and runs until it is idle. In real time the programs run freely, and the simulated time follows the wall clock.
+// messages travel over the simulated network, so all its faults apply.
 #pragma once
 
 #include <filesystem>
@@ -16,6 +15,7 @@
 #include "harness/maelstrom/answer_book.h"
 #include "harness/maelstrom/dialect.h"
 #include "harness/maelstrom/node_process.h"
+#include "harness/maelstrom/pace.h"
 #include "harness/maelstrom/said.h"
 #include "harness/maelstrom/services.h"
 #include "harness/sim/program.h"
@@ -31,24 +31,21 @@ class Cluster {
     std::vector<std::string> names;
     uint64_t seed = 1;
     std::filesystem::path logs;  // a folder for the nodes' standard error; empty: that output is not kept
-    bool virtual_time = false;
+    std::unique_ptr<Pace> pace;
     Dialect dialect;
     int memory_mb = 0;  // the memory limit of each node; 0: the default
     std::string topology = "total";
     sim::Delay delay = {};  // the delay of messages to and from services
-    bool strict = false;    // if true, extra message fields are errors, and `topology` must be answered
   };
   explicit Cluster(Setup setup);
   Cluster(const Cluster&) = delete;
   Cluster& operator=(const Cluster&) = delete;
 
-  // Returns the hooks with which sim::Simulation starts these nodes and advances time.
-  sim::NodePrograms node_programs();
+  // Returns a world whose nodes are these programs. Destroy it before the cluster.
+  std::unique_ptr<sim::Simulation> simulate(sim::WorldSetup world);
 
   const Setup& setup() const { return setup_; }
-  // Whether the programs run under the supervisor (harness/vtime/supervisor.h), which makes their clocks, thread
-  // scheduling and random numbers deterministic.
-  bool supervises() const;
+  const Pace& pace() const { return *setup_.pace; }
   // The seed for the random numbers of a node that is being started.
   uint64_t seed_of_next_life(int number);
   // The service with this name, or null if there is none.
@@ -119,6 +116,7 @@ class Node : public sim::Program {
   node::Effects step(node::Instant now, node::WallTime wall, node::Input&& input) override;
   bool is_hashed(node::Instant now, const node::Input& input) const override;
   std::string type_of(const node::Packet& packet) const override;
+  uint64_t fingerprint_of(const node::Reply& reply) const override;
   void pause(bool paused) override;
   uint64_t take_unseen_messages() override { return std::exchange(unseen_messages_, 0); }
   // In real time: reads what the program has written since the last call, and returns its effects.
@@ -134,8 +132,6 @@ class Node : public sim::Program {
     uint64_t lines_before = 0;  // lines_written_ at the time of the request
   };
   void start(node::Effects& effects);
-  // Runs the program until it has nothing left to do. Returns why it cannot run on virtual time, or an empty string.
-  std::string run_until_rest(node::Instant now, node::WallTime wall);
   void give_up(node::Effects& effects, const std::string& why, int code = kOfNode);
   void ask(const node::ClientRequest& request, node::Instant now, node::Effects& effects);
   void due(node::Instant now);

@@ -92,6 +92,10 @@ std::string Dialect::flaw_of(const Value& body, const std::string& asked) const 
   return has_field ? "" : fmt::format("it has no field \"{}\"", field.name);
 }
 
+bool Dialect::allows_in_envelope(std::string_view field, const Value& value) const {
+  return !strict_ || field == "src" || field == "dest" || field == "body" || (field == "id" && value.is_int());
+}
+
 Dialect::Dialect(std::string_view workload, bool strict)
     : broadcast_(workload == "broadcast"),
       keyed_(workloads::kind_of(workload) == workloads::Operation::Kind::kRegister),

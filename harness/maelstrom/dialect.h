@@ -11,8 +11,8 @@ namespace harness::maelstrom {
 
 class Dialect {
  public:
-  // `strict` turns on two rules of Maelstrom itself: an answer must have no extra fields, and a transaction's read of 0
-  // counts as a read of null.
+  // `strict` turns on three rules of Maelstrom itself: a message must have no extra fields, `topology` must be
+  // answered, and a transaction's read of 0 counts as a read of null.
   explicit Dialect(std::string_view workload, bool strict = false);
 
   checkers::Value body_of(const checkers::Value& operation) const;
@@ -21,7 +21,9 @@ class Dialect {
   checkers::Value outcome_of(const checkers::Value& body, const std::string& asked) const;
   // Returns why an answer is malformed. Returns "" for a well-formed answer and for an error reply.
   std::string flaw_of(const checkers::Value& body, const std::string& asked) const;
+  bool allows_in_envelope(std::string_view field, const checkers::Value& value) const;  // a field beside the body
   bool has_topology() const { return broadcast_; }  // whether nodes are told their neighbours
+  bool requires_topology_ok() const { return strict_; }
   // Whether nodes may use lin-kv and Maelstrom's other stores. The stores are forbidden in workloads where the nodes
   // must implement replication themselves.
   bool has_stores() const { return stores_; }

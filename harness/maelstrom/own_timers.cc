@@ -29,7 +29,7 @@ bool may_wake_by_itself(pid_t process) {
 }  // namespace
 
 std::optional<Said> written_unasked(Cluster& cluster, std::chrono::milliseconds time) {
-  if (cluster.supervises()) return std::nullopt;
+  if (cluster.pace().supervises()) return std::nullopt;
   std::vector<pid_t> room(kMostDescendants);
   const std::span<const pid_t> processes = list_descendants(::getpid(), room);
   if (std::none_of(processes.begin(), processes.end(), may_wake_by_itself)) return std::nullopt;

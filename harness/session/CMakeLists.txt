@@ -1,5 +1,6 @@
 target_sources(harness_lib PRIVATE
   artifacts.cc
+  maelstrom_testbed.cc
   server_testbed.cc
   session.cc
   simulated_testbed.cc

@@ -9,8 +9,8 @@
 #include "checkers/operations.h"
 #include "harness/base/printable.h"
 #include "harness/base/scratch.h"
-#include "harness/maelstrom/simulated.h"
 #include "harness/servers/server_hosts.h"
+#include "harness/sim/simulation.h"
 
 namespace harness {
 namespace {
@@ -31,7 +31,7 @@ class ServerTestbed : public Testbed {
   ServerTestbed(const RunSettings& settings, const System& system, servers::Sandbox sandbox,
                 servers::ServerHosts::Setup setup, std::unique_ptr<Scratch> scratch)
       : scratch_(std::move(scratch)),
-        world_(queue_, world_setup(settings)),
+        world_(queue_, sim::world_setup(settings)),
         hosts_(world_, std::move(sandbox), std::move(setup)),
         connector_(system.connector(hosts_, hosts_.hosts(), settings.cluster)),
         worker_(hosts_, world_) {

@@ -2,8 +2,10 @@
 // the same inputs and effects. Destroying the object kills the program.
 #pragma once
 
+#include <cstdint>
 #include <string>
 
+#include "harness/sim/event_queue.h"
 #include "node/wire/effects.h"
 
 namespace harness::sim {
@@ -15,6 +17,8 @@ class Program {
   // Returns true if this input is included in the hash of the run's trace. Internal timers of a language runtime are
   // excluded, because they differ between versions of the runtime. Any messages that they cause are still hashed.
   virtual bool is_hashed(node::Instant /*now*/, const node::Input& /*input*/) const { return true; }
+  // What the run's trace records of a reply to a client.
+  virtual uint64_t fingerprint_of(const node::Reply& reply) const { return fingerprint(reply.resp); }
   // Returns the number of messages sent since the last call that bypassed the simulated network, such as messages to
   // Maelstrom's services.
   virtual uint64_t take_unseen_messages() { return 0; }

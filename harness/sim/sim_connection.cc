@@ -18,11 +18,12 @@ constexpr Duration kRetransmission = std::chrono::milliseconds(200);  // TCP's r
 
 class SimConnection : public Connection {
  public:
-  SimConnection(World& world, SimHosts& hosts, uint64_t seed, ClientId& ids, int node, std::vector<Request> greeting,
-                uint64_t client)
+  SimConnection(World& world, SimHosts& hosts, uint64_t seed, const ReadReply& read_reply, ClientId& ids, int node,
+                std::vector<Request> greeting, uint64_t client)
       : world_(world),
         hosts_(hosts),
         seed_(seed),
+        read_reply_(read_reply),
         ids_(ids),
         node_(node),
         greeting_(std::move(greeting)),
@@ -138,10 +139,7 @@ class SimConnection : public Connection {
       disconnect();
       return lose("connection reset");
     }
-    if (!reader_) reader_.emplace();
-    reader_->feed(reply);
-    std::optional<Reply> parsed = reader_->next().value_or(std::nullopt);
-    if (!parsed || reader_->has_rest()) reader_.reset();  // a reply arrives whole, so nothing is kept for the next
+    std::optional<Reply> parsed = read_reply_(reply);
     if (!parsed) return lose("broken reply");
     outcome_ = {true, std::move(*parsed), {}, {}};
     // If another request is pipelined behind this one, deliver the reply without latency. The node starts the next
@@ -182,6 +180,7 @@ class SimConnection : public Connection {
   World& world_;
   SimHosts& hosts_;
   const uint64_t seed_;
+  const ReadReply& read_reply_;
   ClientId& ids_;
   const int node_;
   const std::vector<Request> greeting_;
@@ -204,15 +203,24 @@ class SimConnection : public Connection {
   };
   std::optional<Behind> behind_;
   uint64_t behinds_ = 0;
-  std::optional<ReplyReader> reader_;
   Outcome outcome_;
 };
 
 }  // namespace
 
+ReadReply read_resp() {
+  return [reader = std::make_shared<ReplyReader>()](const std::string& bytes) mutable {
+    reader->feed(bytes);
+    std::optional<Reply> parsed = reader->next().value_or(std::nullopt);
+    if (!parsed || reader->has_rest()) reader = std::make_shared<ReplyReader>();  // nothing is kept for the next reply
+    return parsed;
+  };
+}
+
 std::unique_ptr<Connection> SimConnector::connect(const Host& host, const std::vector<Request>& greeting,
                                                   uint64_t client) {
-  return std::make_unique<SimConnection>(world_, hosts_, seed_, next_, hosts_.number(host.name), greeting, client);
+  return std::make_unique<SimConnection>(world_, hosts_, seed_, read_reply_, next_, hosts_.number(host.name), greeting,
+                                         client);
 }
 
 }  // namespace harness::sim

@@ -16,6 +16,23 @@ std::vector<node::Options> named_only(int nodes, int first_number) {
 
 }  // namespace
 
+WorldSetup world_setup(const RunSettings& settings) {
+  WorldSetup setup;
+  setup.seed = settings.cluster.seed;
+  setup.network.shortest = settings.world.shortest_latency;
+  setup.network.longest = settings.world.longest_latency;
+  setup.shortest_sync = settings.world.shortest_sync;
+  setup.longest_sync = settings.world.longest_sync;
+  setup.network.drawn = settings.world.drawn;
+  using Distribution = Delay::Distribution;
+  const std::string& distribution = settings.programs.latency_dist;
+  setup.network.delay = {settings.programs.latency, distribution == "uniform"       ? Distribution::kUniform
+                                                    : distribution == "exponential" ? Distribution::kExponential
+                                                                                    : Distribution::kConstant};
+  setup.first_number = settings.programs.first_node;
+  return setup;
+}
+
 Simulation::Simulation(const WorldSetup& setup, int nodes, const NodePrograms& node_programs)
     : audited_(setup.audited),
       world_(setup, named_only(nodes, setup.first_number)),
@@ -26,7 +43,7 @@ Simulation::Simulation(const WorldSetup& setup, int nodes, const NodePrograms& n
                  if (on_exit_) on_exit_(end);
                });
              }),
-      connector_(world_, hosts_, setup.seed),
+      connector_(world_, hosts_, setup.seed, node_programs.read_reply),
       worker_(hosts_, *loop_) {}
 
 void Simulation::finish_long_exchanges() {

@@ -7,6 +7,7 @@
 
 #include "checkers/history.h"
 #include "harness/run/environment.h"
+#include "harness/settings/settings.h"
 #include "harness/sim/prompt_worker.h"
 #include "harness/sim/sim_connection.h"
 #include "harness/sim/sim_hosts.h"
@@ -15,9 +16,12 @@
 
 namespace harness::sim {
 
+WorldSetup world_setup(const RunSettings& settings);
+
 // Lets a simulation run programs other than the built-in node, for example Maelstrom nodes.
 struct NodePrograms {
   SimHosts::MakeProgram program = nullptr;
+  ReadReply read_reply = read_resp();
   std::function<std::unique_ptr<SimLoop>(World&)> loop = nullptr;  // null for the usual loop on virtual time
 };
 
