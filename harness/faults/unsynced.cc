@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cassert>
 #include <cerrno>
 #include <filesystem>
 #include <optional>
@@ -126,6 +127,7 @@ void Unsynced::write_back_until(Clock::time_point time) {
     }
   }
   std::erase_if(files_, [](const auto& file) { return file.second.writes.empty(); });
+  assert(files_.empty() == (bytes_ == 0) && "the size of the log counts each write once");
   write_back_names_until(time);
 }
 
@@ -209,12 +211,14 @@ uint64_t Unsynced::cut_power(sim::Random* torn) {
     for (std::vector<Move>& moves = names_[i].moves; !moves.empty(); moves.pop_back()) undo(moves.back());
   }
   write_back();
+  assert(files_.empty() && names_.empty() && "what survives a power cut is durable");
   return lost;
 }
 
 // Keeps the oldest writes of a file, the beginning of the next, and some pages of the others. Returns how many writes
 // are not among the oldest.
 uint64_t Unsynced::tear(const FileLog& log, sim::Random& random) const {
+  assert(!log.writes.empty() && "a file leaves the log with its last unsynced write");
   const bool reorders = rules_ != DiskRules::kMild;
   if (reorders && files_.size() > 1 && random.chance(33)) return 0;  // this file has overtaken the others
   const size_t first_lost = random.below(log.writes.size());

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cassert>
 
 #include "checkers/history_file.h"
 #include "harness/report/wording.h"
@@ -38,6 +39,7 @@ Recorder::~Recorder() {
 }
 
 void Recorder::judge_live() {
+  assert(next_index_ == 0 && "the live checkers see every event");
   std::lock_guard lock(mutex_);
   judge_ = std::make_unique<checkers::LiveJudge>(history_.test);
   live_.checkers = judge_->names();
@@ -50,30 +52,39 @@ Recorder::Live Recorder::live() const {
 
 int64_t Recorder::add(checkers::Event event) {
   event.index = next_index_++;
-  event.time = now();
+  event.time = stamp();
   int64_t index = event.index;
   push(std::move(event));
   return index;
 }
 
-void Recorder::phase(std::string name) { push(checkers::Phase{now(), std::move(name)}); }
+void Recorder::phase(std::string name) { push(checkers::Phase{stamp(), std::move(name)}); }
 
 void Recorder::add(checkers::Poll poll) {
-  poll.time = now();
+  poll.time = stamp();
   push(std::move(poll));
 }
 
 void Recorder::add(checkers::Dump dump) {
-  dump.time = now();
+  dump.time = stamp();
   push(std::move(dump));
 }
 
 void Recorder::add(checkers::NodeExit exit) {
-  exit.time = now();
+  exit.time = stamp();
   push(std::move(exit));
 }
 
-void Recorder::lateness(Nanos lateness, std::string withheld) { push(Lateness{now(), lateness, std::move(withheld)}); }
+void Recorder::lateness(Nanos lateness, std::string withheld) {
+  push(Lateness{stamp(), lateness, std::move(withheld)});
+}
+
+Nanos Recorder::stamp() {
+  const SteadyClock::time_point time = loop_.now();
+  assert(time >= stamped_ && "records are made in the order of time, on which the checkers rely");
+  stamped_ = time;
+  return time - start_;
+}
 
 void Recorder::push(Item item) {
   if (discards_) return;
@@ -91,6 +102,7 @@ void Recorder::push(Item item) {
 const checkers::History& Recorder::settled() {
   if (fd_ < 0) return history_;
   std::unique_lock lock(mutex_);
+  assert(!stop_ && "finish() has handed the history over");
   hurry_ = true;
   wake_.notify_one();
   settled_.wait(lock, [this] { return pending_.empty() && !busy_; });
@@ -99,6 +111,7 @@ const checkers::History& Recorder::settled() {
 }
 
 tl::expected<checkers::History, std::string> Recorder::finish() {
+  discard_records();
   if (fd_ < 0) return std::move(history_);
   {
     std::lock_guard lock(mutex_);
@@ -106,6 +119,7 @@ tl::expected<checkers::History, std::string> Recorder::finish() {
     wake_.notify_one();
   }
   writer_.join();
+  assert(pending_.empty() && "the writer ends only when it has taken every record");
   if (!error_.empty()) return tl::unexpected(error_);
   return std::move(history_);
 }
@@ -155,6 +169,7 @@ void Recorder::take(Item item, std::string* lines) {
     records.push_back(std::move(record));
   };
   if (auto* event = std::get_if<checkers::Event>(&item)) {
+    assert(event->index == std::ssize(history_.events) && "the index of an event is its position in the history");
     if (judge_ != nullptr) judge_->add(*event);
     keep(std::move(*event), history_.events);
   } else if (auto* phase = std::get_if<checkers::Phase>(&item)) {

@@ -72,7 +72,7 @@ class Recorder {
   // Waits until all records are written, and returns the history so far. The reference is valid until the next record
   // is added.
   const checkers::History& settled();
-  // Closes the file. The error says what could not be written.
+  // Closes the file; later records are dropped. Call it once. The error says what could not be written.
   tl::expected<checkers::History, std::string> finish();
   // Not empty once writing failed (a full disk): the run should end.
   std::string error() const;
@@ -92,6 +92,7 @@ class Recorder {
       std::variant<checkers::Event, checkers::Phase, checkers::Poll, checkers::Dump, checkers::NodeExit, Lateness>;
 
   Recorder(int fd, std::filesystem::path file, checkers::TestInfo test, const Loop& loop);
+  checkers::Nanos stamp();
   void push(Item item);
   void write_loop();
   void take(Item item, std::string* lines);
@@ -102,6 +103,7 @@ class Recorder {
   const std::filesystem::path file_;
   const Loop& loop_;
   SteadyClock::time_point start_;
+  SteadyClock::time_point stamped_ = start_;  // when the latest record was made
   int64_t next_index_ = 0;
   bool discards_ = false;
   checkers::History history_;                   // owned by the writer thread while that thread is busy

@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <cassert>
 #include <cerrno>
 #include <utility>
 
@@ -110,6 +111,7 @@ int Tcp::listen(Socket& socket) {
 }
 
 int Tcp::connect(Socket& socket, const Fd& near, Endpoint remote) {
+  assert(socket.state == State::kNew && "a socket connects at most once");
   if (remote.ip == INADDR_ANY) remote.ip = INADDR_LOOPBACK;
   if (!is_loopback(remote.ip) && remote.ip != kClients && !is_node(remote.ip)) return ENETUNREACH;
   bind(socket, {});
@@ -125,6 +127,7 @@ int Tcp::connect(Socket& socket, const Fd& near, Endpoint remote) {
 }
 
 Socket& Tcp::accept(Socket& listener, const Fd& near_of_listener, const Fd& near) {
+  assert(listener.state == State::kListening && !listener.backlog.empty() && "the caller waits for a connection");
   Socket& socket = *listener.backlog.front();
   listener.backlog.pop_front();
   if (listener.backlog.empty()) skip(near_of_listener, sizeof scratch);
@@ -165,6 +168,8 @@ void Tcp::collect(Socket& socket) {
 }
 
 void Tcp::send(Socket& socket, Segment segment) {
+  assert(socket.state == (segment.kind == Kind::kSyn ? State::kConnecting : State::kOpen) &&
+         "only a SYN is sent before the connection is open, and nothing after it is closed");
   constexpr std::string_view kNames[] = {" SYN", "", " FIN", " RST"};
   const Link link = link_of(socket);
   const std::string host = link.second == kClients ? "clients" : fmt::format("n{}", link.second - kFirstNode + 1);
@@ -197,6 +202,7 @@ void Tcp::transmit(Socket& socket) {
     if (!segment.arrived) return fail(socket, connects ? ECONNREFUSED : ECONNRESET);
     socket.retries = 0;
     socket.last_heard = world_.time();
+    assert(socket.in_flight >= segment.bytes.size() && "a segment is acknowledged only once");
     socket.in_flight -= segment.bytes.size();
     socket.unacknowledged.pop_front();
     if (connects) return establish(socket);
@@ -207,6 +213,7 @@ void Tcp::transmit(Socket& socket) {
 // Linux lets the pause grow to two minutes, unless tcp_rto_max_ms is set. A connection would then stay cut long after
 // the last fault, and the store be blamed for that.
 void Tcp::retry(Socket& socket) {
+  assert(!socket.unacknowledged.empty() && "only an unacknowledged segment is sent again");
   const Kind kind = socket.unacknowledged.front().kind;
   if (socket.retries == 0) socket.failing_since = world_.time();
   std::chrono::milliseconds limit(socket.option(IPPROTO_TCP, TCP_USER_TIMEOUT));
@@ -220,6 +227,7 @@ void Tcp::retry(Socket& socket) {
 // Returns false if the other host answers with a reset.
 bool Tcp::arrive(Socket& from, Segment& segment) {
   if (segment.kind == Kind::kSyn) {
+    assert(from.peer == nullptr && "a repeated SYN opens no second connection");
     Socket* listener = listener_at(link_of(from).second, from.remote);
     if (listener == nullptr) return false;
     Socket& made = *listener->backlog.emplace_back(from.peer = &sockets_.emplace_back());
@@ -235,6 +243,7 @@ bool Tcp::arrive(Socket& from, Segment& segment) {
     wake(made);
     return true;
   }
+  assert(from.peer != nullptr && from.peer->peer == &from && "the ends of a connection are each other's peer");
   Socket& to = *from.peer;
   if (segment.kind == Kind::kReset) fail(to, ECONNRESET);
   if (to.state == State::kClosed) return false;
@@ -250,6 +259,7 @@ bool Tcp::arrive(Socket& from, Segment& segment) {
 }
 
 void Tcp::establish(Socket& socket) {
+  assert(socket.state == State::kConnecting && socket.unacknowledged.empty() && "no data overtakes the handshake");
   socket.state = State::kOpen;
   skip(socket.far, kFilling);
   wake(socket);
@@ -292,6 +302,7 @@ void Tcp::keep_alive(Socket& socket) {
 
 // Ends the socket without a word to its peer, who learns of it when it next sends.
 void Tcp::fail(Socket& socket, int error) {
+  assert((socket.backlog.empty() || socket.state == State::kListening) && "only a listener has a backlog");
   if (socket.state == State::kListening) std::erase(listeners_, &socket);
   for (Socket* waiting : std::exchange(socket.backlog, {})) {
     if (waiting->state == State::kOpen) send(*waiting, {Kind::kReset});

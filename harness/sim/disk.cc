@@ -1,6 +1,7 @@
 #include "harness/sim/disk.h"
 
 #include <algorithm>
+#include <cassert>
 
 namespace harness::sim {
 
@@ -12,6 +13,7 @@ bool Disk::begin_sync() {
 }
 
 uint64_t Disk::finish_sync() {
+  assert(!syncing_.empty() && "only a sync that has begun can finish");
   const uint64_t through = syncing_.back().number;
   commit(kAll, true);
   return through;
@@ -36,6 +38,17 @@ void Disk::lose_power(uint64_t drawn) {
   const size_t survivors = batch() == 0 ? 0 : static_cast<size_t>(drawn >> 8) % batch();
   count_lost(batch() - survivors);
   crash(survivors);
+}
+
+void Disk::sync_found() {
+  assert(is_idle() && "no write waits for a node that is down");
+  unsynced_.clear();
+}
+
+void Disk::put_back_image() {
+  assert(is_idle() && "a backup is restored only while its node is down");
+  durable_ = kept_;
+  unsynced_.clear();
 }
 
 void Disk::commit(size_t count, bool synced) {

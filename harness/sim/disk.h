@@ -49,7 +49,7 @@ class Disk {
   // A crash in which the random number `drawn` decides how many writes survive: all or none, unless the disk is torn.
   void lose_power(uint64_t drawn);
   // Makes durable the unsynced writes that survived the last crash. A node does this when it starts.
-  void sync_found() { unsynced_.clear(); }
+  void sync_found();
   size_t batch() const { return syncing_.size(); }
   const std::vector<Persist>& syncing() const { return syncing_; }
 
@@ -73,10 +73,7 @@ class Disk {
   void erase() { replace({}); }
   // Saves a copy of the durable contents, which put_back_image() restores.
   void keep_image() { kept_ = durable_; }
-  void put_back_image() {
-    durable_ = kept_;
-    unsynced_.clear();
-  }
+  void put_back_image();
   // The sequence number of the first write that is not yet durable, or 0 if all are.
   uint64_t first_pending() const;
   std::vector<StoredItem> image() const;  // the durable contents, sorted by table and key
@@ -87,6 +84,7 @@ class Disk {
 
  private:
   using Where = std::pair<node::Table, std::string>;
+  bool is_idle() const { return waiting_.empty() && syncing_.empty(); }
   void commit(size_t count, bool synced);
 
   using Items = std::unordered_map<std::string, std::string>;

@@ -505,6 +505,7 @@ void World::sync(int node) {
 
 void World::await_sync(int node) {
   Machine& m = machine(node);
+  assert(m.core != nullptr && m.disk.batch() > 0 && "only a running node syncs, and never an empty batch");
   ++m.syncs;
   const uint64_t drawn = draw_now(kSync, node);
   const auto width = static_cast<uint64_t>((setup_.longest_sync - setup_.shortest_sync).count()) + 1;

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cassert>
 #include <cerrno>
 #include <climits>
 
@@ -170,7 +171,13 @@ size_t Scheduler::count_threads(const Process& process) const {
 
 // ---- Waiting
 
+void Scheduler::requeue(Thread& thread) {
+  assert(queued() < threads_.size() && "only a new or running thread joins the queue");
+  ready_.push_back(&thread);
+}
+
 void Scheduler::park(Thread& thread, Wait wait) {
+  assert(queued() + 1 == threads_.size() && "exactly one thread runs, and only that one begins to wait");
   if (wait.until > now) {
     thread.vain_calls = 0;
   } else {
@@ -306,11 +313,13 @@ bool Scheduler::wake_for_signal() {
 }
 
 Thread* Scheduler::next(Nanos horizon) {
+  assert(queued() == threads_.size() && "between two turns each thread is either ready or waiting");
   while (true) {
     if (ready_.empty() || ++turns_ % kTurnsPerLook == 0) wake_due();
     const bool signalled = offer_signals_to_main_threads();
     if (ready_.empty() && !wake_for_signal()) {
       const Nanos deadline = next_deadline();
+      assert(deadline > now && "all that is due has been woken, so time moves forward");
       if (deadline > horizon) return nullptr;
       now = deadline;
       continue;

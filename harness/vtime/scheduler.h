@@ -123,7 +123,7 @@ class Scheduler {
   // The running thread gives up its turn, and waits.
   void park(Thread& thread, Wait wait);
   // The running thread gives up its turn, but stays ready to run.
-  void requeue(Thread& thread) { ready_.push_back(&thread); }
+  void requeue(Thread& thread);
   // Returns how many threads were woken.
   int wake_futex(const Process& process, Address futex, bool shared, int most, uint32_t bits);
   // Wakes the threads that wait for one that has exited, in pthread_join() or for a robust mutex. The kernel signals
@@ -142,6 +142,7 @@ class Scheduler {
  private:
   template <typename Condition>
   int wake_if(const Condition& condition);
+  size_t queued() const { return ready_.size() + waiting_.size(); }
   void wake_due();
   void poll_descriptors();
   bool interrupt(Thread& thread);

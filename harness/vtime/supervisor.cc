@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cassert>
 #include <csignal>
 #include <thread>
 
@@ -107,6 +108,8 @@ class PtraceSupervisor final : public Supervisor {
   bool is_alive() override { return scheduler_.find_process(first_) != nullptr; }
 
   Rest run(const Clocks& clocks, const std::function<bool()>& exchange_bytes) override {
+    assert(std::this_thread::get_id() == tracer_ && "the kernel lets only one thread trace a program");
+    assert(clocks.monotonic >= last_run_ && "the monotonic clock never goes back, whatever fault it has");
     if (!refusal_.empty()) return {std::nullopt, refusal_};
     const Nanos uptime = 1h + clock_error_;
     const Nanos now = uptime + clocks.monotonic;
@@ -340,6 +343,7 @@ class PtraceSupervisor final : public Supervisor {
   }
 
   Scheduler scheduler_;
+  const std::thread::id tracer_ = std::this_thread::get_id();
   const pid_t first_;
   Extension* const extension_;
   const Nanos clock_error_;
