@@ -57,12 +57,14 @@ Subprocess::End end_in(const SubreaperReport& report) {
   return {.code = WIFEXITED(report.status) ? WEXITSTATUS(report.status) : 0,
           .signal = signal,
           .killed = killed,
-          .used_mb = killed ? (report.used_bytes + kMebibyte - 1) / kMebibyte : 0};
+          .used_mb = killed ? (report.used_bytes + kMebibyte - 1) / kMebibyte : 0,
+          .limit_mb = report.limit_bytes / kMebibyte};
 }
 
 }  // namespace
 
-std::string memory_limit_text(uint64_t used_mb, uint64_t limit_mb) {
+std::string Subprocess::End::exceeded_limit() const {
+  if (used_mb == 0) return "";
   return fmt::format("{}its processes used {} MB of memory, and the limit is {} MB (memory_mb)", checkers::kPassedLimit,
                      used_mb, limit_mb);
 }

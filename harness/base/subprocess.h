@@ -25,13 +25,13 @@ namespace harness {
 
 struct SubreaperOrders;
 
-// The memory in MiB that all processes of one node may use together, unless the user says otherwise.
-inline constexpr uint64_t kDefaultNodeMemoryMb = 2048;
-inline uint64_t node_memory_mb(int setting) {
-  return setting > 0 ? static_cast<uint64_t>(setting) : kDefaultNodeMemoryMb;
-}
-// Returns the message saying that a node was killed for using too much memory. It goes into the log and the history.
-std::string memory_limit_text(uint64_t used_mb, uint64_t limit_mb);
+// What a program and its descendants may use together. They are measured ten times a second, and killed when they use
+// more.
+struct ProcessLimits {
+  int memory_mb = 0;  // in MiB, as the user gave it; 0: the default. process_tree.h says what counts
+
+  uint64_t max_memory_mb() const { return memory_mb > 0 ? static_cast<uint64_t>(memory_mb) : 2048; }
+};
 
 // Only one thread at a time may use a Subprocess.
 class Subprocess {
@@ -47,9 +47,7 @@ class Subprocess {
     std::vector<std::string> environment = {};  // "NAME=value" is added to our own environment, "NAME" withheld
     bool search_path = false;                   // find and run argv[0] as a shell does; else it is a path
     int network_namespace = -1;                 // the namespace's descriptor; -1: the namespace of this process
-    // The memory limit in MiB for the program and its descendants together (process_tree.h says what counts); 0 means
-    // no limit. The processes are measured ten times a second, and killed when they use more.
-    uint64_t memory_mb = 0;
+    std::optional<ProcessLimits> limits = {};   // nothing: no limits
     // An optional function that runs in the child process, before the sandbox is applied and before exec. To make the
     // start fail, it sets errno and returns false. It must neither allocate memory nor take locks.
     std::function<bool()> before_exec = nullptr;
@@ -63,7 +61,11 @@ class Subprocess {
     int signal = 0;          // the signal that ended the program; 0 if the program exited with `code`
     bool killed = false;     // true if the program was ended by kill(), or for using too much memory
     uint64_t used_mb = 0;    // the memory in use, in MiB, if the program was killed for using too much; otherwise 0
+    uint64_t limit_mb = 0;   // the limit that `used_mb` exceeded
     bool survivors = false;  // true if some process was still alive after waiting kSignalLimit for SIGKILL to act
+
+    // The message, for the log and the history, that the program was killed for exceeding a limit; "" if it was not.
+    std::string exceeded_limit() const;
   };
   // How long to wait for a signal to act. That normally takes microseconds; only a process that is stuck in the kernel
   // takes this long.

@@ -166,7 +166,8 @@ class Subreaper {
 
   // Watches the program's process tree. Returns when the tree is empty, or has to be killed.
   void watch() {
-    const uint64_t limit = orders_.options.memory_mb << 20;
+    const uint64_t limit = orders_.options.limits ? orders_.options.limits->max_memory_mb() << 20 : 0;
+    report_.limit_bytes = limit;
     Clock::time_point next_look = Clock::now() + kMemoryInterval;
     while (reap() && getppid() == orders_.owner) {
       pollfd events[] = {{socket_, POLLIN, 0}, {signals_, POLLIN, 0}, {log_pipe_, POLLIN, 0}};

@@ -32,9 +32,10 @@ struct SubreaperReport {
   pid_t program = 0;
   int32_t error = 0;  // errno of the step that failed; 0: the program has started
   Step step = Step::kFork;
-  int32_t status = 0;       // the status of the ended program, as waitpid(2) reports it
-  uint64_t killed = 0;      // 1 if the subreaper killed the program, or (over the memory limit) its children
-  uint64_t used_bytes = 0;  // the memory in use, if the processes were killed for using too much
+  int32_t status = 0;        // the status of the ended program, as waitpid(2) reports it
+  uint64_t killed = 0;       // 1 if the subreaper killed the program, or (over the memory limit) its children
+  uint64_t used_bytes = 0;   // the memory in use, if the processes were killed for using too much
+  uint64_t limit_bytes = 0;  // 0: no limit
 };
 
 // The arguments for the subreaper. They are prepared before the fork.

@@ -199,9 +199,8 @@ void Node::start(Effects& effects) {
   const Cluster::Setup& setup = cluster_.setup();
   // PYTHONHASHSEED makes Python order its sets the same way in every run. SEED is for programs that seed their own
   // random numbers.
-  NodeProcess::Options options{.environment = {"PYTHONHASHSEED=0", fmt::format("SEED={}", setup.seed)},
-                               .log = log(),
-                               .memory_mb = setup.memory_mb};
+  NodeProcess::Options options{
+      .environment = {"PYTHONHASHSEED=0", fmt::format("SEED={}", setup.seed)}, .log = log(), .limits = setup.limits};
   if (cluster_.pace().supervises()) options.supervisor_seed = cluster_.seed_of_next_life(number_);
   auto process = NodeProcess::start(command_, options);
   if (!process) {

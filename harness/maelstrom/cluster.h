@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/base/subprocess.h"
 #include "harness/maelstrom/answer_book.h"
 #include "harness/maelstrom/dialect.h"
 #include "harness/maelstrom/node_process.h"
@@ -33,7 +34,7 @@ class Cluster {
     std::filesystem::path logs;  // a folder for the nodes' standard error; empty: that output is not kept
     std::unique_ptr<Pace> pace;
     Dialect dialect;
-    int memory_mb = 0;  // the memory limit of each node; 0: the default
+    ProcessLimits limits = {};  // of each node
     std::string topology = "total";
     sim::Delay delay = {};  // the delay of messages to and from services
   };

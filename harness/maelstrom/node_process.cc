@@ -26,20 +26,19 @@ constexpr std::string_view kNotExecuted =
 
 }  // namespace
 
-NodeProcess::NodeProcess(uint64_t memory_mb, Fd errors)
-    : memory_mb_(memory_mb), errors_(std::move(errors)), errors_begin_(::lseek(errors_.get(), 0, SEEK_END)) {}
+NodeProcess::NodeProcess(Fd errors) : errors_(std::move(errors)), errors_begin_(::lseek(errors_.get(), 0, SEEK_END)) {}
 
 tl::expected<std::unique_ptr<NodeProcess>, std::string> NodeProcess::start(const std::vector<std::string>& command,
                                                                            const Options& options) {
   Fd errors = open_errors(options.log);
   if (!errors) return errno_error(options.log.empty() ? "memory for its standard error" : options.log.string());
-  std::unique_ptr<NodeProcess> node(new NodeProcess(node_memory_mb(options.memory_mb), std::move(errors)));
+  std::unique_ptr<NodeProcess> node(new NodeProcess(std::move(errors)));
   auto program = LineProgram::start([&](int input, int output) -> tl::expected<Subprocess, std::string> {
     const Subprocess::Options place{.input = input,
                                     .output = output,
                                     .errors = node->errors_.get(),
                                     .environment = options.environment,
-                                    .memory_mb = node->memory_mb_};
+                                    .limits = options.limits};
     if (!options.supervisor_seed) return Subprocess::start(command, place);
     auto started = vtime::Supervisor::start(command, place, *options.supervisor_seed);
     if (!started) return tl::make_unexpected(started.error());
@@ -62,7 +61,7 @@ NodeProcess::Ending NodeProcess::ending() {
   constexpr int kSignals = 128;
   if (flooded_) return {kSignals + SIGKILL, fmt::format("it wrote more than {} MiB without a pause", kMostOutputMb)};
   if (end.signal == 0) return {end.code, ""};
-  return {kSignals + end.signal, end.used_mb > 0           ? memory_limit_text(end.used_mb, memory_mb_)
+  return {kSignals + end.signal, end.used_mb > 0           ? end.exceeded_limit()
                                  : end.killed || was_alive ? "it closed its standard output"
                                                            : fmt::format("it was ended by signal {}", end.signal)};
 }

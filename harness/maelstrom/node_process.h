@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "harness/base/line_program.h"
+#include "harness/base/subprocess.h"
 #include "harness/maelstrom/rest_detector.h"
 #include "harness/vtime/supervisor.h"
 
@@ -24,7 +25,7 @@ class NodeProcess {
   struct Options {
     std::vector<std::string> environment = {};  // "NAME=value", added to the environment of the harness
     std::filesystem::path log = {};             // the file that standard error is appended to; empty: keep it in memory
-    int memory_mb = 0;                          // the memory limit of all the program's processes; 0: the default
+    ProcessLimits limits = {};
     // If set, the program runs under the virtual-time supervisor with this seed. It then executes only during
     // run_until_rest().
     std::optional<uint64_t> supervisor_seed = {};
@@ -65,12 +66,11 @@ class NodeProcess {
   std::string last_words() const;
 
  private:
-  NodeProcess(uint64_t memory_mb, Fd errors);
+  explicit NodeProcess(Fd errors);
 
   std::unique_ptr<LineProgram> program_;
   std::unique_ptr<vtime::Supervisor> supervisor_;  // null in real time; destroyed before program_
   std::optional<RestDetector> rest_detector_;
-  const uint64_t memory_mb_;
   const Fd errors_;  // a file with the standard error; this program's part begins at errors_begin_
   const off_t errors_begin_;
   size_t bytes_in_lines_ = 0;  // the total size of the output lines that the caller has not consumed yet

@@ -68,13 +68,9 @@ Hosts::Status ServerHosts::start(const std::string& name, const std::vector<std:
   process.program->on_end = [this, name] { report_end(name); };
   const Fd nothing = open_to_read("/dev/null");
   const int output = process.output.writer.get();
-  return process.program->start(argv,
-                                {.input = nothing.get(),
-                                 .output = output,
-                                 .errors = output,
-                                 .search_path = true,
-                                 .memory_mb = node_memory_mb(setup_.memory_mb)},
-                                seed_for(name));
+  return process.program->start(
+      argv, {.input = nothing.get(), .output = output, .errors = output, .search_path = true, .limits = setup_.limits},
+      seed_for(name));
 }
 
 Hosts::Status ServerHosts::open_log(const std::string& name) {
@@ -153,8 +149,7 @@ void ServerHosts::report_end(const std::string& name) {
     world_.refuse(fmt::format("{} ended after it had asked for {}, which the simulated world does not provide", name,
                               last->what));
   }
-  const std::string why =
-      end.used_mb > 0 ? memory_limit_text(end.used_mb, node_memory_mb(setup_.memory_mb)) : program.why_not_executed();
+  const std::string why = end.used_mb > 0 ? end.exceeded_limit() : program.why_not_executed();
   world_.post([this, ended = ProcessEnd{name, end.code, end.signal, end.killed, why}] { setup_.on_exit(ended); });
 }
 

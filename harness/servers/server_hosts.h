@@ -17,6 +17,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/subprocess.h"
 #include "harness/hosts/hosts.h"
 #include "harness/hosts/kind.h"
 #include "harness/servers/program.h"
@@ -29,7 +30,7 @@ class ServerHosts : public Hosts, public Io {
     std::vector<std::string> names;
     std::filesystem::path logs;
     faults::DiskRules disk_rules = faults::DiskRules::kLinux;
-    int memory_mb = 0;
+    ProcessLimits limits = {};  // of each node
     std::function<void(const ProcessEnd&)> on_exit;
   };
   ServerHosts(World& world, Sandbox sandbox, Setup setup);

@@ -17,7 +17,7 @@ maelstrom::Cluster::Setup programs_setup(const RunSettings& settings, const std:
           .logs = logs,
           .pace = settings.sim ? maelstrom::on_virtual_time() : maelstrom::in_real_time(),
           .dialect = maelstrom::Dialect(settings.workload, rules.as_maelstrom),
-          .memory_mb = settings.cluster.memory_mb,
+          .limits = settings.cluster.limits,
           .topology = rules.topology.empty() ? "total" : rules.topology,
           .delay = sim::world_setup(settings).network.delay};
 }

@@ -51,7 +51,7 @@ SshOptions ssh_options(const RunSettings& settings, const std::filesystem::path&
                      .shipped = files_to_ship(settings),
                      // With a dashboard, the user may trigger any fault, including those that need root.
                      .wants_root = settings.dashboard || has_faults_that_need_root(settings),
-                     .memory_mb = settings.cluster.memory_mb};
+                     .limits = settings.cluster.limits};
   const size_t needed = static_cast<size_t>(settings.nodes) + static_cast<size_t>(settings.cluster.spares);
   assert(needed <= settings.ssh.hosts.size() && "the settings are valid");
   options.settings.hosts.resize(needed);
@@ -66,7 +66,7 @@ tl::expected<std::unique_ptr<RealTestbed>, RunError> RealTestbed::create(
   if (settings.ssh.hosts.empty()) {
     auto local = LocalHosts::create({.count = settings.nodes + settings.cluster.spares,
                                      .directory = directory,
-                                     .memory_mb = settings.cluster.memory_mb,
+                                     .limits = settings.cluster.limits,
                                      .guard = plan});
     if (local) guard = &(*local)->guard();
     hosts = std::move(local);

@@ -88,7 +88,7 @@ tl::expected<std::unique_ptr<Testbed>, RunError> make_server_testbed(const RunSe
       .names = node_names(settings.nodes + settings.cluster.spares),
       .logs = scratch ? scratch->path() : directory,
       .disk_rules = faults::kDiskRulesByName.at(settings.disk_rules.empty() ? "linux" : settings.disk_rules),
-      .memory_mb = settings.cluster.memory_mb,
+      .limits = settings.cluster.limits,
       .on_exit = std::move(on_exit)};
   std::error_code ignored;  // a folder that is missing is noticed when its files are opened
   std::filesystem::create_directory(setup.logs, ignored);

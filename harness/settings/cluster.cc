@@ -190,23 +190,24 @@ std::vector<RunFlag> cluster_flags() {
          return drawn == sim::Share{} ? std::nullopt : rows::Written(fmt::format("{}/{}", drawn.part, drawn.of));
        }},
   };
-  rows::append(
-      table,
-      std::vector{
-          rows::duration({"request-timeout", "TIME", kClusterFlags,
-                          "a node answers a request within this time (default 1s, or the target file's)"},
-                         &ClusterSettings::request_timeout),
-          rows::number({"memory-mb", "MIB", kClusterFlags,
-                        "a node whose processes use more memory is killed (default 2048, or the target file's)"},
-                       &ClusterSettings::memory_mb)},
-      &RunSettings::cluster);
+  std::vector cluster = {
+      rows::duration({"request-timeout", "TIME", kClusterFlags,
+                      "a node answers a request within this time (default 1s, or the target file's)"},
+                     &ClusterSettings::request_timeout)};
+  rows::append(cluster,
+               std::vector{rows::number(
+                   {"memory-mb", "MIB", kClusterFlags,
+                    "a node whose processes use more memory is killed (default 2048, or the target file's)"},
+                   &ProcessLimits::memory_mb)},
+               &ClusterSettings::limits);
+  rows::append(table, cluster, &RunSettings::cluster);
   return table;
 }
 
 Checked check_cluster(const RunSettings& s, const System& system) {
   return first_error({check_range("nodes", s.nodes, 1, kMaxNodes), check_quorums(s),
                       check_time("request-timeout", s.cluster.request_timeout, Millis(10), Millis(60'000)),
-                      check_range("memory-mb", s.cluster.memory_mb, 0, 1 << 20), check_world(s, system),
+                      check_range("memory-mb", s.cluster.limits.memory_mb, 0, 1 << 20), check_world(s, system),
                       check_upgrade(s), check_members(s, system), check_hosts(s)});
 }
 

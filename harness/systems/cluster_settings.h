@@ -10,6 +10,7 @@
 
 #include "checkers/guarantees.h"
 #include "harness/base/named_enum.h"
+#include "harness/base/subprocess.h"
 #include "nemesis/nemesis.h"
 #include "workloads/workload.h"
 
@@ -90,7 +91,7 @@ struct ClusterSettings {
 
   std::vector<std::string> program = {};  // the command line of the user's own node program, if the store runs one
   int spares = 0;                         // how many hosts, at the end of the list, join the cluster only later
-  int memory_mb = 0;                      // the memory limit of each node; 0: the default (base/subprocess.h)
+  ProcessLimits limits = {};              // of each node
   uint64_t seed = 0;
   std::chrono::milliseconds request_timeout{1000};
 

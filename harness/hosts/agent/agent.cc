@@ -162,7 +162,7 @@ class Agent {
     if (processes_.pid(name) != 0) return tl::unexpected(fmt::format("{} already runs process {}", name, pid_of(name)));
     const auto argv = command_in(request, 3);
     if (!argv) return tl::unexpected(name + ": " + argv.error());
-    Subprocess::Options options{.network_namespace = place.network_namespace, .memory_mb = setup_.memory_mb};
+    Subprocess::Options options{.network_namespace = place.network_namespace, .limits = setup_.limits};
     if (place.listen_fd >= 0 && name == request[1]) options.inherited_fds = {place.listen_fd};
     if (name == request[1] || name == storage_of(request[1])) options.mount_namespace = place.mount_namespace;
     return processes_.start(name, *argv, fmt::format("{}/{}.log", setup_.folder, name), std::move(options));

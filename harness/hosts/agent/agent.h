@@ -24,6 +24,7 @@
 #include <map>
 #include <string>
 
+#include "harness/base/subprocess.h"
 #include "harness/hosts/agent/channel.h"
 
 namespace harness {
@@ -36,7 +37,7 @@ struct AgentSetup {
   };
   std::map<std::string, Place> machines;  // by name
   std::string folder;                     // for the logs of processes
-  uint64_t memory_mb = 0;                 // the memory limit of each process with its descendants; 0: no limit
+  ProcessLimits limits = {};              // of each process with its descendants
   Channel::Timeout lease = {};            // the harness counts as gone after this much silence
   int stop_fd = -1;                       // the agent stops when this descriptor is readable
   // Translates a process id into the id that the harness sees.

@@ -24,7 +24,7 @@ Status NamedProcesses::start(const std::string& name, const std::vector<std::str
   if (!subprocess) return failed(subprocess.error());
   const auto started = subprocess->started();
   if (!started) return failed(started.error().text);
-  running_.emplace(name, Process{std::move(*subprocess), *started, log, options.memory_mb});
+  running_.emplace(name, Process{std::move(*subprocess), *started, log});
   return {};
 }
 
@@ -92,7 +92,7 @@ Status NamedProcesses::remove(const std::string& name) {
   const auto entry = running_.extract(name);
   Process& process = entry.mapped();
   Subprocess::End end = process.subprocess.kill();
-  const std::string why = end.used_mb > 0 ? memory_limit_text(end.used_mb, process.memory_mb) : "";
+  const std::string why = end.exceeded_limit();
   if (!why.empty()) std::ofstream(process.log, std::ios::app) << why << '\n';
   // Shells and the JVM use this exit code to report that they were ended by SIGTERM.
   if (end.code == 128 + SIGTERM) end.signal = std::exchange(end.code, 0) - 128;

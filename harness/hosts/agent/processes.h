@@ -43,7 +43,6 @@ class NamedProcesses {
     Subprocess subprocess;
     pid_t pid;
     std::string log;
-    uint64_t memory_mb;
     bool told_to_die = false;
     bool told_to_stop = false;
   };

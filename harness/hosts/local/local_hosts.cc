@@ -106,7 +106,7 @@ tl::expected<std::unique_ptr<LocalHosts>, std::string> make_this_way(Way way, st
                                                                      const std::string& refused) {
   if (const Status given = give_addresses(way, hosts); !given) return tl::make_unexpected(given.error());
   const std::string folder = hosts.front().directory.parent_path();
-  auto namespace_host = NamespaceHost::spawn({way, hosts, folder, node_memory_mb(options.memory_mb), options.guard});
+  auto namespace_host = NamespaceHost::spawn({way, hosts, folder, options.limits, options.guard});
   if (!namespace_host) return tl::make_unexpected(namespace_host.error());
   const auto link = std::make_shared<AgentLink>((*namespace_host)->channel(), std::nullopt, [](Channel::Failure) {
     return "the process that owns the hosts is gone, and all nodes with it";

@@ -17,6 +17,7 @@
 #include <memory>
 #include <optional>
 
+#include "harness/base/subprocess.h"
 #include "harness/hosts/guard/file_guard.h"
 #include "harness/hosts/real_hosts.h"
 
@@ -33,10 +34,9 @@ class LocalHosts : public RealHosts {
     // Forces one method of creating hosts. If empty, these are tried in order: root (if we have its rights), rootless,
     // loopback.
     std::optional<Way> way = std::nullopt;
-    // The memory limit in MiB for all processes of a node together; 0 means kDefaultNodeMemoryMb. The node's storage
-    // server has a separate limit of the same size. A node that uses more is killed. The kill counts as an unexpected
+    // For each node, and separately for its storage server. The kill of a node that uses more counts as an unexpected
     // end, which ProcessEnd::why and the node's log explain.
-    int memory_mb = 0;
+    ProcessLimits limits = {};
     std::optional<GuardPlan> guard = std::nullopt;  // protects the machine's files from the nodes, if that is possible
   };
   // The error says why no way worked, and names the remedy.

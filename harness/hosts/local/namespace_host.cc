@@ -105,7 +105,7 @@ class NamespaceHostProcess {
   }
 
   AgentSetup agent_setup() const {
-    AgentSetup agent{.machines = {{kHub, {}}}, .folder = setup_.folder, .memory_mb = setup_.memory_mb};
+    AgentSetup agent{.machines = {{kHub, {}}}, .folder = setup_.folder, .limits = setup_.limits};
     for (size_t i = 0; i < setup_.hosts.size(); ++i) {
       agent.machines[setup_.hosts[i].name] = {.network_namespace = namespaces_.empty() ? -1 : namespaces_[i].get(),
                                               .listen_fd = setup_.hosts[i].listen_fd,

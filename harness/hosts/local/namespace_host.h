@@ -20,6 +20,7 @@
 #include <tl/expected.hpp>
 #include <vector>
 
+#include "harness/base/subprocess.h"
 #include "harness/base/system_calls.h"
 #include "harness/hosts/agent/channel.h"
 #include "harness/hosts/local/local_hosts.h"
@@ -35,8 +36,8 @@ class NamespaceHost {
   struct Setup {
     LocalHosts::Way way;
     const std::vector<Host>& hosts;
-    std::string folder;  // for logs
-    uint64_t memory_mb;  // the memory limit of each node
+    std::string folder;    // for logs
+    ProcessLimits limits;  // of each node
     const std::optional<GuardPlan>& guard;
   };
   // Starts the namespace host, and returns when the network of the hosts is ready. The calling process must have one

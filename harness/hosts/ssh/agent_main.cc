@@ -65,7 +65,7 @@ Status clean_up(const std::string& folder) {
   return {};
 }
 
-Status serve_one_run(const std::string& machine, std::chrono::milliseconds lease, uint64_t memory_mb) {
+Status serve_one_run(const std::string& machine, std::chrono::milliseconds lease, const ProcessLimits& limits) {
   const Fd stop = open_stop_signals();
   signal(SIGPIPE, SIG_IGN);
   const std::string folder = agent_folder(geteuid());
@@ -81,7 +81,7 @@ Status serve_one_run(const std::string& machine, std::chrono::milliseconds lease
   if (channel.send_bytes(fmt::format("\n{} {} {}\n", kAgentMarker, kAgentVersion, geteuid()), lease)) {
     serve_harness(
         channel,
-        {.machines = {{machine, {}}}, .folder = folder, .memory_mb = memory_mb, .lease = lease, .stop_fd = stop.get()});
+        {.machines = {{machine, {}}}, .folder = folder, .limits = limits, .lease = lease, .stop_fd = stop.get()});
   }
   if (Status cleaned = clean_up(folder); !cleaned) return cleaned;
   for (const NfObject& object : absent) {
@@ -101,7 +101,7 @@ int main(int count, char** words) {
   }
   if (std::string_view(words[0]).starts_with(harness::kAgentCopy)) unlink(words[0]);
   const harness::Status served = harness::serve_one_run(words[2], std::chrono::milliseconds(std::atoll(words[3])),
-                                                        std::strtoull(words[4], nullptr, 10));
+                                                        {.memory_mb = std::atoi(words[4])});
   if (!served) fprintf(stderr, "%s\n", served.error().c_str());
   return served ? 0 : 1;
 }

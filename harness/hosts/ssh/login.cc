@@ -46,7 +46,7 @@ std::string login_command(const SshLogin::Options& options) {
       "then sudo=\"sudo -n\"; said=; fi; echo; echo {} $said; "
       "$sudo $copy --serve {} {} {}'",
       kHostMarker, kAgentCopy, Machine::kRunLimit.count(), kNoexec, wants_root, kSudoMarker, options.machine,
-      options.lease.count(), options.memory_mb);
+      options.lease.count(), options.limits.max_memory_mb());
 }
 
 std::vector<std::string> ssh_command(const std::string& ssh, const SshLogin::Options& options) {

@@ -24,7 +24,7 @@ class SshLogin {
     std::filesystem::path agent;   // the program to copy
     bool wants_root = false;       // use sudo, if it works without a password
     std::chrono::milliseconds lease;
-    uint64_t memory_mb = 0;
+    ProcessLimits limits = {};
   };
   // What the host reported about itself during the login.
   struct Facts {

@@ -29,7 +29,7 @@ Status log_in(const SshOptions& options, size_t index, SshSite& made) {
                                .agent = options.agent,
                                .wants_root = options.wants_root,
                                .lease = options.settings.lease,
-                               .memory_mb = node_memory_mb(options.memory_mb)});
+                               .limits = options.limits});
   if (!login) return tl::unexpected(login.error());
   made.facts = (*login)->facts();
   const auto machine = std::make_shared<SshMachine>(

@@ -9,6 +9,7 @@
 #include <tl/expected.hpp>
 #include <vector>
 
+#include "harness/base/subprocess.h"
 #include "harness/hosts/real_hosts.h"
 #include "harness/hosts/ssh/host_list.h"
 
@@ -22,7 +23,7 @@ struct SshOptions {
   std::vector<std::filesystem::path> shipped = {};
   // Ask for root, which some faults need. Without root those faults are refused, but the hosts can still be used.
   bool wants_root = true;
-  int memory_mb = 0;                                       // each node's memory limit in MiB; 0: the default
+  ProcessLimits limits = {};                               // of each node
   std::function<void(const std::string&)> note = nullptr;  // receives warnings about hosts that are still usable
 };
 

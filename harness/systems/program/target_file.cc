@@ -377,7 +377,7 @@ std::string read(const toml::table& table, TargetFile& target) {
   top.one_of("start", {"together", "one-by-one"}, start);
   top.number("start_seconds", 1, 3600, target.start_seconds);
   top.number("stop_seconds", 0, 3600, target.stop_seconds);
-  top.number("memory_mb", 0, kMostMemoryMb, target.settings.memory_mb);
+  top.number("memory_mb", 0, kMostMemoryMb, target.settings.limits.memory_mb);
   top.words("log_findings", target.log_findings);
   if (std::count(target.log_findings.begin(), target.log_findings.end(), "") > 0)
     top.refuse("log_findings", "an empty text is in every line");

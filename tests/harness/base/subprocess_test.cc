@@ -6,6 +6,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <optional>
 #include <thread>
 
 #include "harness/base/line_channel.h"
@@ -34,8 +35,8 @@ class SubprocessTest : public testing::Test {
     return Subprocess::start(argv, options).value();
   }
   Subprocess shell(const std::string& script) { return start({"sh", "-c", script}); }
-  Subprocess python(const std::string& program, uint64_t memory_mb = 0) {
-    return start({"python3", "-u", "-c", program}, {.memory_mb = memory_mb});
+  Subprocess python(const std::string& program, std::optional<ProcessLimits> limits = {}) {
+    return start({"python3", "-u", "-c", program}, {.limits = limits});
   }
 
   bool read_more(int milliseconds = 60'000) {
@@ -189,7 +190,7 @@ for _ in range(3):
         break
 time.sleep(60)
 )";
-  const Subprocess::End end = python(three_children, 100).wait();
+  const Subprocess::End end = python(three_children, ProcessLimits{.memory_mb = 100}).wait();
   EXPECT_TRUE(end.killed);
   EXPECT_GT(end.used_mb, 100U);
   EXPECT_TRUE(all_have_ended());
@@ -207,7 +208,7 @@ for _ in range(3):
         time.sleep(60)
 time.sleep(0.5)  # several measurements
 )";
-  const Subprocess::End end = python(program, 100).wait();
+  const Subprocess::End end = python(program, ProcessLimits{.memory_mb = 100}).wait();
   EXPECT_EQ(end.signal, 0) << end.used_mb;
   EXPECT_EQ(end.code, 0);
 }

@@ -120,7 +120,8 @@ TEST(NodeProcess, IsEndedWhenItWritesWithoutEnd) {
 
 TEST(NodeProcess, IsEndedWhenItPassesItsLimitOfMemory) {
   const auto process =
-      NodeProcess::start({"/bin/sh", "-c", "(head -c 40M /dev/zero; sleep 60) | tail"}, {.memory_mb = 20}).value();
+      NodeProcess::start({"/bin/sh", "-c", "(head -c 40M /dev/zero; sleep 60) | tail"}, {.limits = {.memory_mb = 20}})
+          .value();
   pollfd closed{process->output(), POLLIN, 0};
   ASSERT_EQ(poll(&closed, 1, 60'000), 1);
   const std::string how = process->ending().how;

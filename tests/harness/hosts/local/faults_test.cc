@@ -115,7 +115,7 @@ TEST_P(Faults, ANodeThatPassesItsLimitOfMemoryIsEndedAndToldSo) {
   in_child_process([&] {
     const ScratchDirectory directory;
     const auto hosts =
-        LocalHosts::create({.count = 1, .directory = directory.path(), .way = GetParam(), .memory_mb = 20});
+        LocalHosts::create({.count = 1, .directory = directory.path(), .way = GetParam(), .limits = {.memory_mb = 20}});
     ASSERT_TRUE(hosts) << hosts.error();
     // tail buffers the 40 MB in memory, because they contain no newline.
     ASSERT_TRUE((*hosts)->start("n1", {"/bin/sh", "-c", "(head -c 40M /dev/zero; sleep 100) | setsid tail"}));

@@ -132,8 +132,8 @@ TEST_F(TargetFileTest, LimitsTheTimeOfClientsAndTheMemoryOfNodes) {
     EXPECT_EQ(error_of(kWhole + std::string("timeout_seconds = ") + wrong),
               "line 7: client.timeout_seconds: expected a number of seconds from 0.01 to 60");
   }
-  EXPECT_EQ(system("", "")->traits().settings.memory_mb, 0);
-  EXPECT_EQ(system("memory_mb = 512\n", "")->traits().settings.memory_mb, 512);
+  EXPECT_EQ(system("", "")->traits().settings.limits.memory_mb, 0);
+  EXPECT_EQ(system("memory_mb = 512\n", "")->traits().settings.limits.memory_mb, 512);
   EXPECT_EQ(error_of("memory_mb = -1"), "line 1: memory_mb: expected a whole number from 0 to 1048576");
 }
 
