@@ -1,7 +1,14 @@
 target_sources(harness_lib PRIVATE
   catching_up.cc
   clients.cc
+  context.cc
+  display.cc
   phases.cc
+  startup.cc
+  main_phase.cc
+  node_exits.cc
+  stalled_changes.cc
+  settling.cc
   recovery.cc
   faults.cc
   acker_kills.cc

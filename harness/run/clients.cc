@@ -79,7 +79,6 @@ Clients::Clients(Loop& loop, Connector& connector, const System& system, const s
       options_(std::move(options)),
       mode_(to_string(options_.cluster.mode())),
       greeting_(system.traits().greeting),
-      takes_contexts_(system.can(Capability::kContexts) && !system.can(Capability::kBlackBox)),
       routing_(options_.client_driven ? system.traits().routing : nullptr),
       last_served_(hosts.size()) {
   for (const Host& host : hosts) names_.emplace_back(host.name);
@@ -192,8 +191,7 @@ Map Clients::operation_fields(const workloads::Operation& operation, size_t node
 }
 
 void Clients::begin(Worker& worker, workloads::Operation operation, size_t node, std::optional<uint64_t> epoch) {
-  // Without causal contexts, a removal from a set cannot say which additions its client saw.
-  if (!takes_contexts_ && operation.kind != workloads::Operation::Kind::kCart) operation.has_observed = false;
+  system_.adapt(operation);
   Event event;
   event.type = EventType::kInvoke;
   event.process = worker.process;
@@ -236,8 +234,9 @@ void Clients::send(Worker& worker) {
   if (open.epoch) request = routing_->with_table(std::move(request), *open.epoch);
   const auto done = [this, &worker](const Connection::Outcome& outcome) {
     if (worker.open->stray.empty()) worker.open->stray = outcome.stray;
-    if (outcome.garbled && system_.can(Capability::kBlackBox))
-      return finish(worker, malformed_answer(worker.open->operation.value, outcome.why, outcome.why));
+    if (outcome.garbled) {
+      if (auto end = system_.on_garbled(worker.open->operation, outcome.why)) return finish(worker, *end);
+    }
     if (!may_be_cut(worker, outcome.reply)) return answered(worker, outcome);
     answered(worker, {.reply = {}, .loss = Script::Loss::kNoAnswer, .why = "the node was killed while it answered"});
   };
@@ -343,8 +342,9 @@ void Clients::finish(Worker& worker, const Completion& completion) {
   if (open.attempts.size() > 1) fields.emplace_back("attempts", std::move(open.attempts));
   event.fields = std::move(fields);
   const int64_t index = recorder_.add(std::move(event));
-  if (completion.outcome == EventType::kOk && open.operation.f != "read" && options_.acknowledged) {
-    options_.acknowledged(completion.fields["acks"].list(), index);
+  if (completion.outcome == EventType::kOk && open.operation.f != "read") {
+    ++counts_.acknowledged;
+    if (options_.acknowledged) options_.acknowledged(completion.fields["acks"].list(), index);
   }
 
   workload_.completed(worker.process, open.operation, completion.outcome, completion.value);
@@ -374,8 +374,9 @@ void Clients::finish(Worker& worker, const Completion& completion) {
   if (running_) plan_next(worker, !open.sent);
 }
 
-void Clients::final_reads(const std::vector<std::string>& keys) {
+void Clients::final_reads(const std::vector<std::string>& keys, FinalReads::Observer observer) {
   running_ = false;
+  observer_ = std::move(observer);
   final_nodes_.clear();
   for (size_t node = 0; node < hosts_.size(); ++node) {
     if (takes_part(node)) final_nodes_.push_back(node);
@@ -412,10 +413,7 @@ void Clients::after_final_read(Worker& worker, const Completion& completion, boo
   if (!final_reads_) return;  // the final reads were abandoned
   FinalReads::Read read = *std::exchange(worker.final_read, std::nullopt);
   const bool ok = completion.outcome == EventType::kOk;
-  if (system_.can(Capability::kBlackBox)) {
-    bool& answered = ever_answered_.try_emplace({read.key, read.node}, ok).first->second;
-    comebacks_ += ok && !std::exchange(answered, true);
-  }
+  if (observer_) observer_(read, ok);
   if (!ok) {
     final_reads_->failed(std::move(read), timed_out);
   } else if (workload_.has_more(read.key, completion.value)) {

@@ -8,7 +8,6 @@
 #pragma once
 
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -44,6 +43,7 @@ class Clients {
     int64_t ok = 0;
     int64_t fail = 0;
     int64_t info = 0;
+    int64_t acknowledged = 0;  // the writes among `ok`
     int64_t done() const { return ok + fail + info; }
   };
 
@@ -63,12 +63,11 @@ class Clients {
   bool idle() const { return open_ == 0 && waiting_ == 0; }
 
   // Reads each key through every node (final_reads.h), as fast as possible. idle() is true when all reads are done. A
-  // key is read again if a read returned only a part of its value, as with a queue.
-  void final_reads(const std::vector<std::string>& keys);
+  // key is read again if a read returned only a part of its value, as with a queue. `observer` is called as each read
+  // ends.
+  void final_reads(const std::vector<std::string>& keys, FinalReads::Observer observer = nullptr);
   // Returns the keys whose final read no node answered, except keys that a correct store may refuse to read.
   std::vector<std::string> unanswered() const;
-  // How often a node has answered a final read of a key that it had always refused before.
-  int64_t comebacks() const { return comebacks_; }
   // True if some node has carried out no operation since it was killed.
   bool has_unproven_node() const;
 
@@ -120,15 +119,13 @@ class Clients {
   const checkers::Value mode_;          // all events share this string
   std::vector<checkers::Value> names_;  // likewise, the name of each host
   const std::vector<Request> greeting_;
-  const bool takes_contexts_;
   const Routing* const routing_;    // null unless clients send operations directly to a key's replicas
   std::unique_ptr<Routes> routes_;  // null unless clients send operations directly to a key's replicas
   std::vector<std::unique_ptr<Worker>> workers_;
   // The nodes through which final reads are made: those that are currently in the cluster. Unused spare hosts are left
   // out, so that a replay with fewer spare hosts makes the same final reads.
   std::vector<size_t> final_nodes_;
-  std::map<std::pair<std::string, size_t>, bool> ever_answered_;  // by the key and the node of a final read
-  int64_t comebacks_ = 0;
+  FinalReads::Observer observer_;
   std::vector<SteadyClock::time_point> last_served_;  // by node: when its latest successful operation began
   std::optional<FinalReads> final_reads_;             // empty before the final reads, and when they are abandoned
   bool running_ = false;

@@ -23,10 +23,10 @@ struct ConvergenceOptions {
   std::string stage;  // a label for the dumps that names the stage of the run, such as "before-reads"
   SteadyClock::time_point deadline;
   // For a store whose dumps hide the writes that are under way: until then, agreeing replicas do not end the wait.
-  std::optional<SteadyClock::time_point> not_before;
-  bool record_polls = false;                    // record each round of dumps in the history
-  std::function<bool()> stop;                   // polled; true ends the wait
-  std::function<void(int64_t differing)> look;  // called after each round of dumps
+  std::optional<SteadyClock::time_point> not_before = std::nullopt;
+  bool record_polls = false;                              // record each round of dumps in the history
+  std::function<bool()> stop = nullptr;                   // polled; true ends the wait
+  std::function<void(int64_t differing)> look = nullptr;  // called after each round of dumps
 };
 
 // Dumps all replicas at growing intervals, until the deadline or until two dumps in a row are equal and show agreeing

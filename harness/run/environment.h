@@ -2,6 +2,8 @@
 // the phases of a run (phases.h) are the same in both cases.
 #pragma once
 
+#include <vector>
+
 #include "harness/base/io.h"
 #include "harness/hosts/hosts.h"
 #include "harness/run/hosts_worker.h"
@@ -9,14 +11,16 @@
 
 namespace harness {
 
+struct RunContext;
+
 struct Environment {
   Loop& loop;
   Connector& connector;
   Hosts& hosts;
   HostsWorker& worker;  // while the loop runs, use the hosts only through this worker
-  // Report membership changes that time out as violations; false on real hosts, which may just be slow.
-  bool audited = false;
-  Io* io = nullptr;  // null if the nodes have no sockets
+  Io* io = nullptr;     // null if the nodes have no sockets
+  // Further checks that are sound only in this world. They run when all faults are undone.
+  std::vector<void (*)(RunContext&)> audits = {};
 };
 
 }  // namespace harness

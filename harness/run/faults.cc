@@ -90,6 +90,11 @@ Faults::Faults(Loop& loop, HostsWorker& hosts, Recorder& recorder, nemesis::Sche
 void Faults::start() {
   start_ = loop_.now();
   if (!schedule_.faults.empty()) timer_.arm(schedule_.faults.front().at);
+  for (const auto& handler : handlers_) handler->start_watching();
+}
+
+void Faults::stop_watching() {
+  for (const auto& handler : handlers_) handler->stop_watching();
 }
 
 void Faults::next() {
@@ -126,6 +131,14 @@ bool Faults::changing(const std::string& node) const {
 
 bool Faults::may_exit(const std::string& node) const {
   return std::ranges::any_of(handlers_, [&node](const auto& handler) { return handler->may_exit(node); });
+}
+
+std::vector<std::string> Faults::stalled() const {
+  std::vector<std::string> nodes;
+  for (const auto& handler : handlers_) {
+    for (std::string& node : handler->stalled()) nodes.push_back(std::move(node));
+  }
+  return nodes;
 }
 
 void Faults::apply(const FaultEvent& fault, const Value& more) {

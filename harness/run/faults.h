@@ -32,12 +32,16 @@ class FaultHandler {
   virtual bool take(const nemesis::FaultEvent& fault) = 0;
   // Called when `nodes` have just acknowledged a write. `event` is the index of the acknowledgement in the history.
   virtual void acknowledged(const checkers::List& /*nodes*/, int64_t /*event*/) {}
+  // A handler may watch the nodes from the start of the main phase until stop_watching(), which may be called twice.
+  virtual void start_watching() {}
+  virtual void stop_watching() {}
   // Called when the run's main phase is over. The handler must begin no new fault after that.
   virtual void stop() = 0;
   virtual bool idle() const { return true; }
   virtual bool changing(const std::string& /*node*/) const { return false; }  // true while the node joins or leaves
   virtual bool may_exit(const std::string& /*node*/) const { return false; }  // true once it was told to leave
   virtual std::string current() const { return ""; }                          // describes the handler's active faults
+  virtual std::vector<std::string> stalled() const { return {}; }             // the nodes whose join or leave timed out
 };
 
 class Faults {
@@ -57,6 +61,7 @@ class Faults {
   void begin(const nemesis::FaultEvent& fault);  // begins a fault now, outside the schedule
   void undo_all();                               // undoes every fault that is in force
   void heal();                                   // ends the schedule, and undoes everything
+  void stop_watching();                          // the handlers send the nodes no more requests
   // True if no fault is being applied, and all messages that slow links delayed have arrived.
   bool idle() const;
 
@@ -70,11 +75,13 @@ class Faults {
   std::vector<std::string> undone_by(const std::string& node) const;
   bool changing(const std::string& node) const;  // true while the node joins, leaves or is being removed
   bool may_exit(const std::string& node) const;  // true if it is no crash when the node ends by itself
+  std::vector<std::string> stalled() const;      // the nodes whose join or leave timed out
   // True if a fault may have ended the node's process between `time` and now.
   bool killed_since(const std::string& node, SteadyClock::time_point time) const;
   // Returns the groups into which the current partition splits the nodes. Empty if there is no partition, or if it does
   // not split the nodes into groups.
   std::vector<std::vector<std::string>> sides() const;
+  const std::vector<nemesis::FaultEvent>& scheduled() const { return schedule_.faults; }
   // Returns the scheduled faults that have been started so far.
   std::vector<nemesis::FaultEvent> executed() const {
     return {schedule_.faults.begin(), schedule_.faults.begin() + static_cast<std::ptrdiff_t>(next_)};

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <deque>
+#include <functional>
 #include <optional>
 #include <set>
 #include <string>
@@ -26,6 +27,7 @@ class FinalReads {
     Read read;
     bool pause = false;  // a round of retries begins: wait a moment first
   };
+  using Observer = std::function<void(const Read&, bool answered)>;
 
   FinalReads(const std::vector<std::string>& keys, size_t nodes);
 

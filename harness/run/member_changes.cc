@@ -12,6 +12,26 @@ namespace harness {
 
 using nemesis::FaultEvent;
 
+MemberChanges::MemberChanges(RunContext& run)
+    : faults_(run.faults),
+      hosts_(run.environment.worker),
+      roster_(run.roster),
+      members_(run.loop, run.environment.connector, run.system, run.environment.hosts.hosts(), run.roster),
+      tables_(run.loop, run.environment.connector, run.system, run.environment.hosts.hosts(), run.recorder,
+              [this](const std::string& node) { return changing(node); }) {
+  const std::vector<Host>& hosts = run.environment.hosts.hosts();
+  for (auto i = static_cast<size_t>(run.settings.nodes); i < hosts.size(); ++i) {
+    auto& commands = commands_[hosts[i].name];
+    const Launch launch = run.system.launch(run.settings.cluster, hosts, i);
+    if (!launch.storage.empty()) commands.emplace_back(storage_of(hosts[i].name), launch.storage);
+    commands.emplace_back(hosts[i].name, launch.node);
+  }
+}
+
+void MemberChanges::start_watching() {
+  if (std::ranges::any_of(faults_.scheduled(), nemesis::changes_members, &FaultEvent::action)) tables_.start();
+}
+
 bool MemberChanges::take(const FaultEvent& fault) {
   if (fault.action == FaultEvent::Action::kRestart) {
     restart(fault);
@@ -27,7 +47,7 @@ bool MemberChanges::take(const FaultEvent& fault) {
 
 void MemberChanges::restart(FaultEvent fault) {
   std::erase_if(fault.nodes, [this](const std::string& node) {
-    const bool joins = faults_.changing(node) && !removed_.contains(node);
+    const bool joins = changing(node) && !removed_.contains(node);
     return !roster_.has(node) && !joins;
   });
   if (fault.nodes.empty()) return;

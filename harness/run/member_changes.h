@@ -4,32 +4,36 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "harness/run/context.h"
 #include "harness/run/faults.h"
 #include "harness/run/members.h"
 #include "harness/run/roster.h"
+#include "harness/run/tables.h"
 
 namespace harness {
 
 class MemberChanges : public FaultHandler {
  public:
-  // For each node that may join: the processes to start, each with its command.
-  using Commands = std::map<std::string, std::vector<std::pair<std::string, std::vector<std::string>>>>;
-
-  MemberChanges(Faults& faults, HostsWorker& hosts, Members& members, Roster& roster, Commands commands)
-      : faults_(faults), hosts_(hosts), members_(members), roster_(roster), commands_(std::move(commands)) {}
+  // For a store with the interface Membership.
+  static std::unique_ptr<FaultHandler> create(RunContext& run) { return std::make_unique<MemberChanges>(run); }
+  explicit MemberChanges(RunContext& run);
 
   // This handler also takes restart events, because a node that was removed must not be started again.
   bool take(const nemesis::FaultEvent& fault) override;
   void acknowledged(const checkers::List& nodes, int64_t event) override;
+  void start_watching() override;
+  void stop_watching() override { tables_.stop(); }
   void stop() override;
   bool idle() const override { return under_way_ == 0 && waiting_.empty(); }
   bool changing(const std::string& node) const override { return changing_.contains(node); }
   std::string current() const override;
+  std::vector<std::string> stalled() const override { return members_.stalled(); }
 
  private:
   void restart(nemesis::FaultEvent fault);
@@ -40,9 +44,11 @@ class MemberChanges : public FaultHandler {
 
   Faults& faults_;
   HostsWorker& hosts_;
-  Members& members_;
   Roster& roster_;
-  Commands commands_;
+  Members members_;
+  Tables tables_;
+  // For each node that may join: the processes to start, each with its command.
+  std::map<std::string, std::vector<std::pair<std::string, std::vector<std::string>>>> commands_;
   int under_way_ = 0;
   std::set<std::string> changing_;  // nodes that are joining, leaving or being removed
   std::set<std::string> removed_;

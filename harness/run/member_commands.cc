@@ -11,12 +11,21 @@
 namespace harness {
 
 bool MemberCommands::take(const nemesis::FaultEvent& fault) {
+  if (fault.action == nemesis::FaultEvent::Action::kRestart) {
+    restart(fault);
+    return true;
+  }
   if (!nemesis::changes_members(fault.action)) return false;
   for (const std::string& each : fault.nodes) {
     changes_.push_back(nemesis::event_of(fault.at, fault.action, {each}));
     if (changes_.size() == 1) begin();
   }
   return true;
+}
+
+void MemberCommands::restart(nemesis::FaultEvent fault) {
+  std::erase_if(fault.nodes, [this](const std::string& name) { return !roster_.has(name) && !changing(name); });
+  if (!fault.nodes.empty()) faults_.apply(fault);
 }
 
 void MemberCommands::stop() {

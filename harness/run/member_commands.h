@@ -4,10 +4,12 @@
 #pragma once
 
 #include <deque>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
 
+#include "harness/run/context.h"
 #include "harness/run/environment.h"
 #include "harness/run/faults.h"
 #include "harness/run/repeated_command.h"
@@ -18,10 +20,15 @@ namespace harness {
 
 class MemberCommands : public FaultHandler {
  public:
-  MemberCommands(Faults& faults, const Environment& environment, const System& system, const ClusterSettings& cluster,
-                 Roster& roster)
-      : faults_(faults), environment_(environment), system_(system), cluster_(cluster), roster_(roster) {}
+  static std::unique_ptr<FaultHandler> create(RunContext& run) { return std::make_unique<MemberCommands>(run); }
+  explicit MemberCommands(RunContext& run)
+      : faults_(run.faults),
+        environment_(run.environment),
+        system_(run.system),
+        cluster_(run.settings.cluster),
+        roster_(run.roster) {}
 
+  // This handler also takes restart events, because a node that has left must not be started again.
   bool take(const nemesis::FaultEvent& fault) override;
   // Changes that are due are still made. From now on each has as long as a node has to start.
   void stop() override;
@@ -34,6 +41,7 @@ class MemberCommands : public FaultHandler {
   const std::string& node() const { return changes_.front().nodes.front(); }
   bool joins() const { return changes_.front().action == nemesis::FaultEvent::Action::kJoin; }
   Launch commands_among_members() const;
+  void restart(nemesis::FaultEvent fault);
   void begin();
   void ask();
   void succeed();

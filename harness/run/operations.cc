@@ -6,8 +6,6 @@ namespace harness {
 
 namespace {
 
-using std::chrono::milliseconds;
-
 size_t place(int client) { return static_cast<size_t>(client); }
 
 }  // namespace
@@ -30,8 +28,9 @@ std::optional<SteadyClock::time_point> DrawnOperations::due(int number, SteadyCl
   client.began = true;
   if (first_of_all) return start_;
   client.due = pacer_.next(client.due, now, client.random);
-  if (options_.whole_milliseconds && client.due > now) {
-    client.due = start_ + std::chrono::ceil<milliseconds>(client.due - start_);
+  if (client.due > now) {
+    const auto step = options_.time_step;
+    client.due += (step - (client.due - start_) % step) % step;
   }
   return client.due;
 }

@@ -3,6 +3,7 @@
 // not finished.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <deque>
 #include <optional>
@@ -44,8 +45,7 @@ class DrawnOperations : public Operations {
     size_t nodes = 5;
     double rate = 200;  // operations per second over all clients; 0: unlimited
     uint64_t seed = 0;
-    // Round send times up to whole milliseconds, so that a schedule can record them exactly.
-    bool whole_milliseconds = false;
+    std::chrono::nanoseconds time_step{1};  // send times are rounded up to multiples of this
     int send_ahead = 0;  // percent of the additions that are followed by a pipelined read of their key
   };
   DrawnOperations(workloads::Workload& workload, const Options& options);

@@ -92,12 +92,7 @@ void Replicas::ping(Look& look) {
     // If no node refused before the faults, as followers do, then a node that refuses now is still starting.
     if (refuses && calm_since_ == SteadyClock::time_point()) some_refuse_ = true;
     if (!yes || (refuses && need_ == Need::kReady && !some_refuse_)) {
-      const std::string status =
-          // For a reply over HTTP, `integer` holds the status.
-          outcome.reply.integer == 0 ? "" : std::to_string(outcome.reply.integer) + " ";
-      look.why = outcome.answered ? "its answer was " + status + outcome.reply.text : outcome.why;
-      // The harness answers the pings of Maelstrom's nodes itself, with a sentence.
-      if (outcome.answered && system_.can(Capability::kStandardStreams)) look.why = outcome.reply.text;
+      look.why = outcome.answered ? question.explain(outcome.reply) : outcome.why;
       return ping_again(look);
     }
     if (need_ == Need::kReady && system_.traits().membership != nullptr) return ask_for_epoch(look);

@@ -1,6 +1,7 @@
 target_sources(harness_lib PRIVATE
   artifacts.cc
   maelstrom_testbed.cc
+  run_plan.cc
   server_testbed.cc
   session.cc
   simulated_testbed.cc

@@ -26,7 +26,7 @@ class RealTestbed : public Testbed {
       const std::optional<GuardPlan>& plan, OnExit on_exit, const std::function<void(const std::string&)>& note);
   RealTestbed(std::unique_ptr<Hosts> hosts, const RunSettings& settings, const System& system, OnExit on_exit);
 
-  Environment environment() override { return {loop_, *connector_, *hosts_, worker_, false, &loop_}; }
+  Environment environment() override { return {loop_, *connector_, *hosts_, worker_, &loop_}; }
   void stop_nodes(std::chrono::milliseconds grace, const std::function<void()>& stopping) override;
   const FileGuard& guard() const override { return *guard_; }
 

@@ -39,7 +39,7 @@ class ServerTestbed : public Testbed {
     world_.tracer = std::bind_front(&ServerTestbed::note, this);
   }
 
-  Environment environment() override { return {world_, *connector_, hosts_, worker_, false, &hosts_}; }
+  Environment environment() override { return {world_, *connector_, hosts_, worker_, &hosts_}; }
   std::string_view refusal() const override { return world_.refusal(); }
   std::string withheld(const checkers::History& history) const override {
     for (const servers::ServerHosts::Denial& denial : hosts_.denials()) {

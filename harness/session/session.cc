@@ -12,6 +12,7 @@
 #include "harness/session/possible_faults.h"
 #include "harness/session/protection.h"
 #include "harness/session/real_testbed.h"
+#include "harness/session/run_plan.h"
 #include "harness/session/server_testbed.h"
 #include "harness/session/simulated_testbed.h"
 #include "harness/session/workers.h"
@@ -79,8 +80,9 @@ Session::Status Session::set_up(Options options) {
   if (!recorder) return tl::unexpected(failure(recorder.error()));
   recorder_ = std::move(*recorder);
   if (settings_.live) recorder_->judge_live();
-  phases_ = std::make_unique<Phases>(settings_, system_, environment, *recorder_, std::move(options.schedule),
-                                     settings_.schedule.has_value(), extend(std::move(options.watcher)));
+  phases_ = std::make_unique<Phases>(RunContext::Inputs{settings_, system_, run_plan(settings_, system_), environment,
+                                                        *recorder_, std::move(options.schedule),
+                                                        extend(std::move(options.watcher))});
 
   if (!listener || real_loop == nullptr) return {};
   dashboard_ = std::make_unique<Dashboard>(
@@ -143,8 +145,7 @@ Session::Status Session::run_phases() {
   phases_->heal();
   if (std::string why = phases_->workload_failure(); !why.empty() && !Signals::interrupted())
     return tl::unexpected(RunError{kBadArguments, std::move(why)});
-  phases_->look_and_read();
-  phases_->power_cycle();
+  phases_->settle_and_test_recovery();
   if (!phases_->ended()) testbed_->after_phases();
   complete_ = !phases_->ended() && !phases_->stopped_early();
   if (!testbed_->refusal().empty()) return tl::unexpected(failure(""));

@@ -1,6 +1,7 @@
 #include "harness/sim/simulation.h"
 
 #include "checkers/common/over_budget.h"
+#include "harness/run/stalled_changes.h"
 
 namespace harness::sim {
 
@@ -45,6 +46,12 @@ Simulation::Simulation(const WorldSetup& setup, int nodes, const NodePrograms& n
              }),
       connector_(world_, hosts_, setup.seed, node_programs.read_reply),
       worker_(hosts_, *loop_) {}
+
+Environment Simulation::environment() {
+  Environment environment{*loop_, connector_, hosts_, worker_};
+  if (audited_) environment.audits = {report_stalled_changes};
+  return environment;
+}
 
 void Simulation::finish_long_exchanges() {
   const std::optional<Budget>& budget = world_.budget();

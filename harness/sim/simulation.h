@@ -31,7 +31,7 @@ class Simulation {
 
   // Sets a callback that the loop calls whenever a node exits.
   void on_exit(std::function<void(const ProcessEnd&)> call) { on_exit_ = std::move(call); }
-  Environment environment() { return {*loop_, connector_, hosts_, worker_, audited_}; }
+  Environment environment();
   World& world() { return world_; }
 
   // Whether the run has exceeded its limits on simulated events and memory (budget.h), and must end.

@@ -10,6 +10,11 @@
 
 namespace harness {
 
+std::string quote_answer(const Reply& reply) {
+  // For a reply over HTTP, `integer` holds the status.
+  return "its answer was " + (reply.integer == 0 ? "" : std::to_string(reply.integer) + " ") + reply.text;
+}
+
 bool System::can(Capability capability) const {
   return std::find(traits_.capabilities.begin(), traits_.capabilities.end(), capability) != traits_.capabilities.end();
 }
@@ -34,6 +39,21 @@ Checked System::check_storage(std::string_view name) const {
   std::vector<std::string> names;
   for (const Storage storage : traits_.storages) names.push_back(to_string(storage));
   return names.empty() ? Checked() : check_word("storage", name, names);
+}
+
+Procedure System::procedure(const ClusterSettings& settings) const {
+  Procedure procedure;
+  // The ping may be an ordinary operation.
+  procedure.ping_timeout = std::max(procedure.ping_timeout, settings.request_timeout);
+  return procedure;
+}
+
+void System::adapt(workloads::Operation& operation) const {
+  if (operation.kind != workloads::Operation::Kind::kCart) operation.has_observed = false;
+}
+
+std::optional<Completion> System::on_garbled(const workloads::Operation& operation, const std::string& why) const {
+  return malformed_answer(operation.value, why, why);
 }
 
 std::unique_ptr<Connector> System::connector(Io& io, const std::vector<Host>& /*hosts*/,

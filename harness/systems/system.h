@@ -18,6 +18,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <tl/expected.hpp>
 #include <utility>
@@ -27,6 +28,7 @@
 #include "harness/hosts/hosts.h"
 #include "harness/systems/capabilities.h"
 #include "harness/systems/cluster_settings.h"
+#include "harness/systems/procedure.h"
 #include "harness/systems/script.h"
 #include "nemesis/nemesis.h"
 #include "workloads/workload.h"
@@ -107,11 +109,14 @@ struct Launch {
   std::map<std::string, CustomCommands> faults = {};  // the commands of each custom fault, keyed by its name
 };
 
+std::string quote_answer(const Reply& reply);  // "its answer was …"
+
 // A request that probes a node, and a predicate on its reply.
 struct Question {
   Request request;
   std::function<bool(const Reply&)> is_yes;
   std::function<bool(const Reply&)> is_served = nullptr;  // if a refusal is a yes, too: true if the reply is none
+  std::string (*explain)(const Reply&) = quote_answer;  // says why the node is not ready, given a reply that is no yes
 };
 
 class System {
@@ -132,6 +137,15 @@ class System {
 
   virtual Launch launch(const ClusterSettings& settings, const std::vector<Host>& hosts, size_t index) const = 0;
   virtual std::unique_ptr<Script> script(const workloads::Operation& operation) const = 0;
+
+  // How the store is tested. The default suits a store of which only the guarantees are known.
+  virtual Procedure procedure(const ClusterSettings& settings) const;
+  // Removes from an operation what the store cannot be told, before it is recorded. By default only a removal from a
+  // cart can name the additions that its client saw.
+  virtual void adapt(workloads::Operation& operation) const;
+  // Called if a node answers with bytes that its protocol does not have. By default the operation ends with a malformed
+  // answer. Without a completion, the script treats the answer as lost.
+  virtual std::optional<Completion> on_garbled(const workloads::Operation& operation, const std::string& why) const;
 
   // How clients reach the nodes: by default RESP over TCP.
   virtual std::unique_ptr<Connector> connector(Io& io, const std::vector<Host>& hosts,

@@ -117,6 +117,23 @@ class Dynamo : public System {
     return dynamo_script(operation);
   }
 
+  Procedure procedure(const ClusterSettings& settings) const override {
+    // The nodes must see each other as up before the final reads. Otherwise a sloppy-quorum read could skip healthy
+    // replicas and return stale data.
+    Procedure procedure{.settling = {SettlingStep::kAwaitEqualDumps, SettlingStep::kAwaitReady},
+                        .recovery = {RecoveryStep::kReadAll, RecoveryStep::kDumpAgain, RecoveryStep::kProbeNodes},
+                        .load = {},
+                        // Searches use keys that are seldom or never read on purpose; the dumps still show them.
+                        .simulated_run_length = 0,
+                        .late_restarts = 0};
+    if (settings.survives_kill()) procedure.recovery.push_back(RecoveryStep::kPowerCycle);
+    return procedure;
+  }
+  void adapt(workloads::Operation& /*operation*/) const override {}  // sets have causal contexts too
+  std::optional<Completion> on_garbled(const workloads::Operation&, const std::string&) const override {
+    return std::nullopt;
+  }
+
   // A node is ready once it has heard from every peer since the last fault ended. Until then, its failure detector may
   // still mark a peer as down for being silent during the fault.
   Question ready(std::chrono::milliseconds calm) const override {

@@ -48,8 +48,20 @@ class Maelstrom : public System {
   std::unique_ptr<Script> script(const workloads::Operation& operation) const override {
     return json_script(operation);
   }
-  // Maelstrom has no message that the nodes of every workload understand, so the harness itself answers this ping.
-  Question ping() const override { return {{R"({"f":"ping"})"}, is_alive}; }
+  Procedure procedure(const ClusterSettings& /*settings*/) const override {
+    return {.settling = {SettlingStep::kAwaitReadyUnlessSilent, SettlingStep::kWaitWholeTime},
+            .recovery = {RecoveryStep::kReadAll, RecoveryStep::kProbeWrite},
+            // A node may ignore a member that it knows. Recorded runs keep their traces only with these values.
+            .probe_writes = {.never = {"dequeue"}, .workload_members = 1, .nodes_per_member = 1},
+            .load = {.zeros = true},
+            .late_restarts = 0};
+  }
+  // Maelstrom has no message that the nodes of every workload understand, so the harness itself answers this ping. If
+  // the node is not ready, the answer is a sentence that says why.
+  Question ping() const override {
+    return {
+        .request = {R"({"f":"ping"})"}, .is_yes = is_alive, .explain = [](const Reply& reply) { return reply.text; }};
+  }
 
  private:
   tl::expected<void, std::string> check_settings(const ClusterSettings& settings, DataType /*data*/,

@@ -189,6 +189,12 @@ class ProgramTarget : public System {
     if (target_.requests.protocol == Protocol::kNone) return json_script(operation);
     return template_script(target_.requests, operation.kind, json_script(operation));
   }
+  Procedure procedure(const ClusterSettings& settings) const override {
+    Procedure procedure = System::procedure(settings);
+    // A store of locks is pinged with a release, which every node may refuse.
+    if (first_data() != DataType::kLock) procedure.serves_within = traits_.starts_within;
+    return procedure;
+  }
   // If the harness talks to the node directly, without a client program, any answer shows that the node is running.
   Question ping() const override {
     const Request request = json_ping(first_data());

@@ -6,6 +6,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -56,9 +57,13 @@ class FakeSystem : public System {
   void add(Capability capability) { traits_.capabilities.push_back(capability); }
   // Returns dummy commands for the node and, if the storage is Redis, for its storage server.
   Launch launch(const ClusterSettings& settings, const std::vector<Host>&, size_t) const override {
-    return {.node = {"true"}, .storage = to_string(settings.storage).starts_with("redis") ? Launch::Words{"true"} : Launch::Words{}};
+    return {.node = {"true"},
+            .storage = to_string(settings.storage).starts_with("redis") ? Launch::Words{"true"} : Launch::Words{}};
   }
   std::unique_ptr<Script> script(const workloads::Operation& operation) const override;
+  std::optional<Completion> on_garbled(const workloads::Operation&, const std::string&) const override {
+    return std::nullopt;
+  }
 };
 
 // A workload that always generates the operation `sample`.

@@ -1,0 +1,108 @@
+#include "harness/run/context.h"
+
+#include <algorithm>
+#include <functional>
+#include <memory>
+#include <utility>
+#include <vector>
+
+#include "harness/run/acker_kills.h"
+#include "harness/run/custom_faults.h"
+#include "harness/run/leader_aim.h"
+#include "harness/run/triggers.h"
+#include "harness/systems/model_program.h"
+
+namespace harness {
+namespace {
+
+std::unique_ptr<Operations> operations_of(const RunContext& run, const nemesis::Schedule& schedule) {
+  const RunSettings& settings = run.settings;
+  if (settings.schedule) {
+    return std::make_unique<ListedOperations>(
+        *run.workload, schedule.operations, settings.concurrency,
+        node_names(settings.nodes + settings.cluster.spares, settings.programs.first_node));
+  }
+  return std::make_unique<DrawnOperations>(*run.workload,
+                                           DrawnOperations::Options{.clients = settings.concurrency,
+                                                                    .nodes = static_cast<size_t>(settings.nodes),
+                                                                    .rate = settings.rate,
+                                                                    .seed = settings.cluster.seed,
+                                                                    .time_step = run.plan.time_step,
+                                                                    .send_ahead = settings.send_ahead});
+}
+
+Clients::Options client_options(RunContext& run) {
+  return {.concurrency = run.settings.concurrency,
+          .cluster = run.settings.cluster,
+          .roster = &run.roster,
+          .client_driven = client_driven(run.settings),
+          .acknowledged = std::bind_front(&Faults::acknowledged, &run.faults),
+          .killed_since = std::bind_front(&Faults::killed_since, &run.faults)};
+}
+
+// The handlers are offered each fault in this order.
+void add_fault_handlers(RunContext& run) {
+  Faults& faults = run.faults;
+  const std::vector<Host>& hosts = run.environment.hosts.hosts();
+  LeaderAim::Commands leader_commands;
+  CustomFaults::Commands custom_commands;
+  for (size_t i = 0; i < hosts.size(); ++i) {
+    Launch launch = run.system.launch(run.settings.cluster, hosts, i);
+    leader_commands[hosts[i].name] = std::move(launch.is_leader);
+    custom_commands[hosts[i].name] = std::move(launch.faults);
+  }
+  if (std::ranges::any_of(faults.scheduled(), [](const auto& fault) { return fault.trigger.has_value(); }))
+    faults.add(std::make_unique<Triggers>(faults, run.loop, run.environment.hosts));
+  faults.add(std::make_unique<LeaderAim>(faults, run.environment, std::move(leader_commands)));
+  faults.add(std::make_unique<CustomFaults>(faults, run.environment, std::move(custom_commands),
+                                            run.system.traits().starts_within));
+  faults.add(run.plan.member_handler(run));
+  faults.add(std::make_unique<AckerKills>(faults));
+}
+
+}  // namespace
+
+RunContext::RunContext(Inputs inputs)
+    : settings(inputs.settings),
+      system(inputs.system),
+      plan(std::move(inputs.plan)),
+      environment(std::move(inputs.environment)),
+      loop(environment.loop),
+      recorder(inputs.recorder),
+      watcher(std::move(inputs.watcher)),
+      workload(new_workload()),
+      roster(environment.hosts.hosts(), settings.cluster.spares),
+      replicas(loop, environment.connector, system, environment.hosts.hosts(), roster, plan.ping_timeout,
+               plan.load.layout == workloads::CartLayout::kSegregated),
+      operations(operations_of(*this, inputs.schedule)),
+      faults(loop, environment.worker, recorder, std::move(inputs.schedule),
+             [this](const std::string& text) {
+               plan.at_each_fault(*workload);
+               if (watcher.fault) watcher.fault(text);
+             }),
+      clients(loop, environment.connector, system, environment.hosts.hosts(), *workload, *operations, recorder,
+              client_options(*this)),
+      display(watcher, clients, faults) {
+  add_fault_handlers(*this);
+}
+
+std::unique_ptr<workloads::Workload> RunContext::new_workload() const {
+  workloads::Load load = plan.load;
+  load.draw = start_draws(settings.workload, system.traits().workload_program);
+  return workloads::make_workload(settings.workload, load);
+}
+
+void RunContext::sleep_until(SteadyClock::time_point time) {
+  loop.run_until([this] { return ended(); }, time);
+}
+
+void RunContext::await_clients() {
+  loop.run_until([this] { return clients.idle() || ended(); });
+  if (ended()) clients.abandon("the run was interrupted");
+}
+
+void RunContext::await_nodes(Replicas::Need need) {
+  silent = replicas.wait_for(need, healed, loop.now() + system.traits().starts_within, [this] { return ended(); });
+}
+
+}  // namespace harness

@@ -1,0 +1,67 @@
+// What all phases of a run work with: its clients, faults and replicas, and the few facts that one phase leaves for
+// the next.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "harness/run/clients.h"
+#include "harness/run/display.h"
+#include "harness/run/environment.h"
+#include "harness/run/faults.h"
+#include "harness/run/operations.h"
+#include "harness/run/plan.h"
+#include "harness/run/recorder.h"
+#include "harness/run/replicas.h"
+#include "harness/run/roster.h"
+#include "harness/settings/settings.h"
+#include "harness/systems/system.h"
+#include "nemesis/schedule.h"
+
+namespace harness {
+
+struct RunContext {
+  struct Inputs {
+    const RunSettings& settings;
+    const System& system;
+    RunPlan plan;
+    Environment environment;
+    Recorder& recorder;
+    // The faults. If the settings name a schedule, also the operations; otherwise the workload generates them.
+    nemesis::Schedule schedule;
+    RunWatcher watcher;
+  };
+  explicit RunContext(Inputs inputs);
+
+  // True if the run was interrupted or has failed. Every wait then ends.
+  bool ended() const { return failed || (watcher.interrupted && watcher.interrupted()); }
+  void sleep_until(SteadyClock::time_point time);
+  void await_clients();                   // until no operation is open; they are abandoned if the run ends first
+  void await_nodes(Replicas::Need need);  // for as long as a node has to start; sets `silent`
+  std::unique_ptr<workloads::Workload> new_workload() const;
+
+  const RunSettings& settings;
+  const System& system;
+  const RunPlan plan;
+  const Environment environment;
+  Loop& loop;
+  Recorder& recorder;
+  const RunWatcher watcher;
+
+  // The order matters: each of these members uses the ones declared above it.
+  const std::unique_ptr<workloads::Workload> workload;
+  Roster roster;
+  Replicas replicas;
+  const std::unique_ptr<Operations> operations;
+  Faults faults;
+  Clients clients;
+  Display display;
+
+  SteadyClock::time_point healed{};  // when the last fault ended; zero until then
+  std::vector<std::string> silent;   // the nodes that the latest wait gave up on
+  bool failed = false;               // the history cannot be written, or a node did not start
+  bool stopped_early = false;        // --fail-fast has stopped the run at a violation
+};
+
+}  // namespace harness

@@ -1,0 +1,33 @@
+// The main phase: clients send operations and faults are injected, until the time limit.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <string>
+#include <tl/expected.hpp>
+
+#include "harness/run/context.h"
+
+namespace harness {
+
+class MainPhase {
+ public:
+  explicit MainPhase(RunContext& run) : run_(run) {}
+
+  // Fails if the history cannot be written. The progress display and the live checkers go on after the call.
+  tl::expected<void, std::string> run();
+
+  std::chrono::nanoseconds length() const { return length_; }
+  int64_t operations() const { return operations_; }  // how many were completed within the phase
+
+ private:
+  void tick();
+  void look_for_violation();
+
+  RunContext& run_;
+  std::chrono::nanoseconds length_{0};
+  int64_t operations_ = 0;
+  bool violation_reported_ = false;
+};
+
+}  // namespace harness

@@ -1,0 +1,41 @@
+// The first phase: starts the nodes, joins them into a cluster, and waits until they are ready.
+#pragma once
+
+#include <string>
+#include <tl/expected.hpp>
+#include <vector>
+
+#include "harness/run/context.h"
+
+namespace harness {
+
+class Startup {
+ public:
+  using Status = tl::expected<void, std::string>;
+
+  explicit Startup(RunContext& run) : run_(run) {}
+
+  // After an error, RunContext::silent names the nodes that did not get ready.
+  Status run();
+  // Makes run() return this error. Only the first one counts, because it may have caused the later ones.
+  void fail(std::string why);
+
+  bool done() const { return done_; }
+  bool command_failed() const { return command_failed_; }  // a command such as [ready] of a target file timed out
+
+ private:
+  Status start_node(size_t node);
+  Status start_process(const std::string& name, const std::vector<std::string>& command);
+  std::vector<std::string> first_command(size_t node);
+  Status initialise();
+  Status await_ready();
+  std::vector<std::string> ping_until_ready();
+  Status repeat_until_success(const std::vector<std::string>& argv, const std::string& purpose);
+
+  RunContext& run_;
+  bool done_ = false;
+  bool command_failed_ = false;
+  std::string failure_;
+};
+
+}  // namespace harness

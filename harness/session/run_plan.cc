@@ -1,0 +1,51 @@
+#include "harness/session/run_plan.h"
+
+#include <algorithm>
+#include <chrono>
+
+#include "harness/run/member_changes.h"
+#include "harness/run/member_commands.h"
+#include "harness/run/settling.h"
+
+namespace harness {
+namespace {
+
+int keys_at_once(const RunSettings& settings) {
+  if (settings.keys > 0) return settings.keys;
+  const workloads::WorkloadInfo& workload = *workloads::find_workload(settings.workload);
+  return std::max(workload.least_keys, static_cast<int>(workload.keys_per_client * settings.concurrency));
+}
+
+void complete_load(workloads::Load& load, const RunSettings& settings, const System& system) {
+  load.keys_at_once = keys_at_once(settings);
+  load.registers = registers(settings.cluster);
+  load.layout = settings.cluster.cart_layout;
+  load.shape = settings.shape;
+  load.cas = system.can(Capability::kCas);
+  load.tags = system.can(Capability::kContexts) && !settings.cluster.one_value();
+  load.half_reads = settings.programs.as_maelstrom;
+  load.run_length = static_cast<int64_t>(settings.rate * std::chrono::duration<double>(settings.time_limit).count());
+}
+
+}  // namespace
+
+RunPlan run_plan(const RunSettings& settings, const System& system) {
+  RunPlan plan{system.procedure(settings.cluster)};
+  complete_load(plan.load, settings, system);
+  plan.member_handler = system.traits().membership != nullptr ? MemberChanges::create : MemberCommands::create;
+  plan.pass_time = compares_replicas(settings, system) ? pass_time_dumping : pass_time_idly;
+  if (settings.sim) {
+    plan.time_step = Millis(1);  // so that a schedule can record the times exactly
+    plan.load.run_length = plan.simulated_run_length.value_or(plan.load.run_length);
+  }
+  if (!has_final_reads(settings)) {
+    plan.settling.clear();
+    plan.recovery.clear();
+  } else if (!settings.schedule && !plan.load.tags) {
+    // Later writes would overwrite the evidence of a lost write, unless causal contexts reveal the loss anyway.
+    plan.at_each_fault = &workloads::Workload::leave_recent_keys_alone;
+  }
+  return plan;
+}
+
+}  // namespace harness
