@@ -31,7 +31,7 @@ RunSettings default_settings(const System& system, const std::string& workload) 
   settings.workload = workload.empty() ? first_workload_of(system) : workload;
   settings.cluster = system.settings_for(settings.workload);
   settings.nodes = traits.nodes;
-  if (!system.dumps_everything()) settings.convergence_limit = traits.settles_within;
+  settings.convergence_limit = traits.convergence_limit.value_or(traits.settles_within);
   settings.concurrency = kClientsPerNode * settings.nodes;
   return settings;
 }
@@ -79,8 +79,8 @@ void derive_quorums(const RunSettings& run, ClusterSettings& cluster, ChosenQuor
 }
 
 bool compares_replicas(const RunSettings& settings, const System& system) {
-  return system.dumps_everything() || (system.can(Capability::kDump) && settings.cluster.replicas > 1 &&
-                                       checkers::is_stored(name_of(data_of(settings))));
+  return system.can(Capability::kDump) && settings.cluster.replicas >= system.traits().min_dumped_replicas &&
+         checkers::is_stored(name_of(data_of(settings)));
 }
 
 workloads::Registers registers(const ClusterSettings& cluster) {

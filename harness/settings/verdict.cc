@@ -100,9 +100,8 @@ Checked check_verdict(const RunSettings& s, const System& system) {
   if (s.require_availability && !(*s.require_availability >= 0 && *s.require_availability <= 1)) {
     return tl::unexpected(fmt::format("require-availability {} is not between 0 and 1", *s.require_availability));
   }
-  return first_error(
-      {check_time("convergence-limit", s.convergence_limit, Millis(system.can(Capability::kBlackBox) ? 0 : 100)),
-       check_isolation(s, system)});
+  return first_error({check_time("convergence-limit", s.convergence_limit, system.traits().min_convergence_limit),
+                      check_isolation(s, system)});
 }
 
 }  // namespace harness

@@ -67,6 +67,11 @@ struct Traits {
   std::chrono::milliseconds repairs_within{0};      // replicas whose dumps still differ then get this much longer
   std::vector<Request> greeting = {};               // setup commands, sent first on every connection
 
+  // The default of --convergence-limit, if it is not `settles_within`, and the least value that the flag may have.
+  std::optional<std::chrono::milliseconds> convergence_limit = std::nullopt;
+  std::chrono::milliseconds min_convergence_limit{0};
+  int min_dumped_replicas = 2;  // with fewer replicas of a key, a run takes no dumps
+
   // Those of the flags replicas, read-quorum, write-quorum and merge that a target file passes on to its programs.
   std::vector<std::string> passed_flags = {};
   bool has_leader = false;                     // Launch::is_leader finds a leader, or else Hosts::busiest

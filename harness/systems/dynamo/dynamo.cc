@@ -30,6 +30,9 @@ Traits dynamo_traits() {
           .storages = {Storage::kMemory, Storage::kLmdb, Storage::kRedis, Storage::kRedisEverysec},
           .serves_outside = true,
           .greeting = {{"SESSION", "META", "ON"}},
+          .convergence_limit = std::chrono::seconds(30),
+          .min_convergence_limit = std::chrono::milliseconds(100),
+          .min_dumped_replicas = 1,  // even one replica shows what it has lost
           .dumps = &dynamo_dumps(),
           .membership = &dynamo_membership(),
           .routing = &dynamo_routing(),

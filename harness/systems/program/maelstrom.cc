@@ -20,7 +20,8 @@ Traits maelstrom_traits() {
                 .data = {"counter", "register", "set", "echo", "unique-ids", "append", "txn-register", "kafka"},
                 // A node has no disk, so a kill may lose acknowledged writes.
                 .settings = ClusterSettings::declaring({.survives_kill = false}),
-                .settles_within = std::chrono::seconds(5)};
+                .settles_within = std::chrono::seconds(5),
+                .min_convergence_limit = std::chrono::milliseconds(100)};
   traits.has_leader = true;
   traits.settings.replicas = traits.nodes;
   traits.settings.read_quorum = traits.settings.write_quorum = 1;

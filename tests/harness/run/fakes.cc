@@ -139,6 +139,9 @@ FakeSystem::FakeSystem()
               .capabilities = {Capability::kDump, Capability::kOperationIds, Capability::kRestart},
               .data = {"cart", "counter", "register", "set"},
               .settings = {},
+              .convergence_limit = std::chrono::seconds(30),
+              .min_convergence_limit = std::chrono::milliseconds(100),
+              .min_dumped_replicas = 1,
               .dumps = &kFakeDumps}) {}
 
 workloads::Operation FakeWorkload::final_read(const std::string& key) const {
