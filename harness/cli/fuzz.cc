@@ -54,38 +54,63 @@ struct FuzzFlags {
   std::string shrink_time;  // empty: usual_shrink_time()
   std::string store = "store";
   bool json = false;
-  TypedFlags of_runs;  // the flags of `harness run` that apply to every seed
-  TypedFlags of_test;  // those of kChallengeFlags
+  TypedFlags of_runs;   // the flags of `harness run` that apply to every seed
+  TestFlags challenge;  // the values of kChallengeFlags
+  TypedFlags of_test;   // those of them that the user gave, as they were typed
 };
 
 // The flags that the challenges of Gossip Glomers have beside ours. They mean what they mean to `harness test`.
 constexpr struct ChallengeFlag {
-  const char *name, *of_run, *argument, *help;
+  const char *name, *of_run;
 } kChallengeFlags[] = {
-    {"node-count", "nodes", "COUNT",
-     "so many nodes, called n0, n1, …, under the rules of harness test (default: drawn)"},
-    {"rate", "rate", "RATE", "operations a second of all clients (default: drawn)"},
-    {"concurrency", "concurrency", "COUNT", "clients, or 2n: two for each node (default: drawn)"},
-    {"key-count", "keys", "COUNT", "transactions and kafka: keys in use at a time (default: drawn)"},
-    {"nemesis-interval", "nemesis-interval", "SECONDS",
-     "how long faults and the times between them last (default: drawn)"},
-    {"availability", "require-availability", "SHARE", "as --require-availability, or total"},
-    {"consistency-models", "model", "LIST", "as --model, with the strongest of the list"},
+    {"node-count", "nodes"},
+    {"rate", "rate"},
+    {"concurrency", "concurrency"},
+    {"key-count", "keys"},
+    {"nemesis-interval", "nemesis-interval"},
+    {"availability", "require-availability"},
+    {"consistency-models", "model"},
 };
+
+void add_challenge_flags(CLI::App& app, FuzzFlags& f) {
+  const auto add = [&app](const char* name, auto& into, const char* type, const char* help) {
+    return app.add_option(name, into, help)->type_name(type)->group(std::string(kProgramFlags));
+  };
+  TestFlags& test = f.challenge;
+  add("--node-count", test.node_count, "COUNT",
+      "so many nodes, called n0, n1, …, under the rules of harness test (default: drawn)")
+      ->check(from_one_to(kMaxNodes));
+  add("--rate", test.rate, "RATE", "operations a second of all clients (default: drawn)");
+  add("--concurrency", test.concurrency, "COUNT", "clients, or 2n: two for each node (default: drawn)");
+  add("--key-count", test.key_count, "COUNT", "transactions and kafka: keys in use at a time (default: drawn)")
+      ->check(from_one_to(kMaxKeys));
+  add("--nemesis-interval", test.nemesis_interval, "SECONDS",
+      "how long faults and the times between them last (default: drawn)")
+      ->transform(as_seconds);
+  add("--availability", test.availability, "SHARE", "as --require-availability, or total");
+  add("--consistency-models", test.models, "LIST", "as --model, with the strongest of the list");
+  // The transformation that is added last runs first, so it sees what was typed.
+  for (const ChallengeFlag& flag : kChallengeFlags) {
+    const auto remember = [&f, &flag](const std::string& typed) { return f.of_test[flag.name] = typed; };
+    app.get_option(std::string("--") + flag.name)->transform(remember);
+  }
+}
 
 // Fixes in `frame` what the flags of a challenge say. What they leave open is still drawn.
 tl::expected<void, std::string> add_challenge(const FuzzFlags& flags, SwarmFrame& frame) {
-  TypedFlags typed = flags.of_test;
+  const TypedFlags& typed = flags.of_test;
   if (typed.empty()) return {};
   if (flags.program.empty())
     return tl::unexpected(fmt::format("--{} is for Maelstrom's nodes: it needs --bin", typed.begin()->first));
-  // `test` translates --nemesis-interval only beside a nemesis.
-  typed.insert({{"bin", flags.program}, {"workload", frame.workload}, {"nemesis", "pause"}});
-  if (frame.time_limit) typed["time-limit"] = std::to_string(std::chrono::duration<double>(*frame.time_limit).count());
-  if (frame.flags.contains("latency")) typed["latency"] = frame.flags.at("latency");
-  auto run = run_flags_of_test(typed);
+  TestFlags test = flags.challenge;
+  test.bin = flags.program;
+  test.workload = frame.workload;
+  test.nemesis = "pause";  // --nemesis-interval is translated only beside a nemesis
+  if (frame.time_limit) test.time_limit = std::chrono::duration<double>(*frame.time_limit).count();
+  if (frame.flags.contains("latency")) test.same["latency"] = frame.flags.at("latency");
+  auto run = run_flags_of_test(test);
   if (!run) return tl::unexpected(run.error());
-  if (typed.contains("concurrency")) (*run)["concurrency"] = typed["concurrency"];  // 2n follows the nodes of each seed
+  if (typed.contains("concurrency")) (*run)["concurrency"] = test.concurrency;  // 2n follows the nodes of each seed
   const auto take = [&](const char* name) { frame.flags.insert(run->extract(name)); };
   for (const ChallengeFlag& flag : kChallengeFlags) {
     if (typed.contains(flag.name)) take(flag.of_run);
@@ -210,12 +235,7 @@ void add_seed_flags(CLI::App& app, FuzzFlags& f) {
                  "least share of operations that must be answered in every run, 0 to 1 (default: none)")
       ->type_name("SHARE");
   add_run_flags(app, f.of_runs, is_for_all_seeds);
-  for (const ChallengeFlag& flag : kChallengeFlags) {
-    const auto store = [&f, &flag](const std::string& value) { f.of_test[flag.name] = value; };
-    app.add_option_function<std::string>(std::string("--") + flag.name, store, flag.help)
-        ->type_name(flag.argument)
-        ->group(std::string(kProgramFlags));
-  }
+  add_challenge_flags(app, f);
 }
 
 // Returns the flags of add_seed_flags() that have non-default values, as command-line arguments in a fixed order.

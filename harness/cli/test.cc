@@ -35,28 +35,6 @@ prints the `harness run` that repeats it, which has more flags. What differs
 from Maelstrom: docs/maelstrom.md.
 )";
 
-struct TestFlags {
-  std::string bin;
-  std::vector<std::string> arguments;  // the arguments of the program in `bin`
-  std::string workload = "lin-kv";
-  std::optional<int> node_count;
-  std::vector<std::string> nodes;
-  std::string concurrency = "1n";
-  double time_limit = 60;
-  double rate = 5;
-  std::string nemesis;
-  double nemesis_interval = 10;
-  std::string availability;
-  std::string models = "strict-serializable";
-  std::optional<int> key_count;
-  int max_txn_length = 4;
-  int max_writes_per_key = 16;
-  std::string topology = "grid";
-  Series series{.stop_at_failure = true};
-  std::optional<uint64_t> seed;
-  TypedFlags same;  // flags that mean the same in `harness run`
-};
-
 bool means_the_same(const RunFlag& flag) {
   constexpr std::string_view kOthers[] = {"sim", "store", "json", "verbose"};
   if (flag.group == kProgramFlags)
@@ -138,7 +116,70 @@ tl::expected<void, std::string> add_workload(const TestFlags& flags, int nodes, 
   return {};
 }
 
-tl::expected<TypedFlags, std::string> as_run_flags(const TestFlags& flags) {
+int test_command(const TestFlags& flags, SteadyClock::time_point began) {
+  auto run = run_flags_of_test(flags);
+  if (!run) return complain(kBadArguments, run.error());
+  if (flags.seed) (*run)["seed"] = std::to_string(*flags.seed);
+  return run_series(*run, flags.series, began);
+}
+
+void add_test_flags(CLI::App& app, TestFlags& f) {
+  app.option_defaults()->multi_option_policy(CLI::MultiOptionPolicy::TakeLast);
+  const auto add = [&app](const char* name, auto& into, const char* type, const char* help) {
+    return app.add_option(name, into, help)->type_name(type);
+  };
+  add("--bin", f.bin, "FILE", "the node's program, or a command such as \"python3 node.py\"")->required();
+  add("ARGUMENTS", f.arguments, "", "of that program; after -- if they begin with a dash")
+      ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);
+  add("-w,--workload", f.workload, "NAME", "see docs/maelstrom.md (default lin-kv)");
+  add("--node-count", f.node_count, "COUNT", "so many nodes, called n0, n1, … (default: n1 to n5)")
+      ->check(from_one_to(kMaxNodes));
+  add("-n,--node,--nodes", f.nodes, "LIST", "the nodes by name")
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);
+  add("--concurrency", f.concurrency, "COUNT", "clients, or 2n: two for each node (default 1n)");
+  add("--time-limit", f.time_limit, "SECONDS", "length of the test, without its start and end (default 60)")
+      ->transform(as_seconds);
+  add("--rate", f.rate, "RATE", "operations a second of all clients (default 5)");
+  add_nemesis_flag(app, "partition, or others of harness list nemeses (default: none)", [&f](const std::string& list) {
+    f.nemesis = list;
+  })->type_name("LIST");
+  add("--nemesis-interval", f.nemesis_interval, "SECONDS",
+      "how long faults and the times between them last (default 10)")
+      ->transform(as_seconds);
+  add("--availability", f.availability, "SHARE", "least share of operations that must succeed: 0 to 1, or total");
+  add("--consistency-models", f.models, "LIST",
+      "transactions: how they must be isolated (default strict-serializable)");
+  add("--key-count", f.key_count, "COUNT", "transactions and kafka: keys in use at a time (default 3)")
+      ->check(from_one_to(kMaxKeys));
+  add("--max-txn-length", f.max_txn_length, "COUNT", "transactions: steps of one, at most (default 4)")
+      ->check(from_one_to(100));
+  add("--max-writes-per-key", f.max_writes_per_key, "COUNT", "transactions and kafka: writes to a key (default 16)")
+      ->check(from_one_to(1'000'000));
+  add("--topology", f.topology, "SHAPE", "broadcast: grid, line, total, tree, tree2, tree3 or tree4 (default grid)");
+  add("--test-count", f.series.count, "COUNT", "repeat the test, until one is not valid (default 1)")
+      ->check(from_one_to(1'000'000));
+  add("--seed", f.seed, "NUMBER", "of the first test; the next ones count up (default: drawn, and printed)");
+  add_junit_flag(app, f.series.junit);
+  // Accepts and ignores Jepsen's ssh flags, as Maelstrom does.
+  for (const char* name : {"--username", "--password", "--ssh-private-key"}) app.add_option(name)->group("");
+  for (const char* name : {"--no-ssh", "--strict-host-key-checking", "--leave-db-running", "--logging-json"})
+    app.add_flag(name)->group("");
+  add_run_flags(app, f.same, means_the_same);
+}
+
+}  // namespace
+
+CLI::Validator from_one_to(int max) { return CLI::Range(1, max).description(""); }
+
+std::string as_seconds(std::string text) {
+  if (text.ends_with('s') && !text.ends_with("ms")) text.pop_back();
+  if (const std::string why = CLI::Range(0.1, 86'400.0)(text); !why.empty()) throw CLI::ValidationError(why);
+  return text;
+}
+
+tl::expected<TypedFlags, std::string> run_flags_of_test(const TestFlags& flags) {
   if (flags.rate == 0)
     return tl::unexpected(std::string("--rate 0 sends no operation, so that nothing could be judged"));
   const auto nodes = nodes_of(flags);
@@ -163,77 +204,6 @@ tl::expected<TypedFlags, std::string> as_run_flags(const TestFlags& flags) {
   if (auto added = add_workload(flags, static_cast<int>(nodes->size()), run); !added)
     return tl::unexpected(added.error());
   return run;
-}
-
-int test_command(const TestFlags& flags, SteadyClock::time_point began) {
-  auto run = as_run_flags(flags);
-  if (!run) return complain(kBadArguments, run.error());
-  if (flags.seed) (*run)["seed"] = std::to_string(*flags.seed);
-  return run_series(*run, flags.series, began);
-}
-
-void add_test_flags(CLI::App& app, TestFlags& f) {
-  app.option_defaults()->multi_option_policy(CLI::MultiOptionPolicy::TakeLast);
-  const auto add = [&app](const char* name, auto& into, const char* type, const char* help) {
-    return app.add_option(name, into, help)->type_name(type);
-  };
-  const auto seconds = [](std::string text) {  // also as in harness run: 8s
-    if (text.ends_with('s') && !text.ends_with("ms")) text.pop_back();
-    if (const std::string why = CLI::Range(0.1, 86'400.0)(text); !why.empty()) throw CLI::ValidationError(why);
-    return text;
-  };
-  const auto from_one_to = [](int most) { return CLI::Range(1, most).description(""); };
-  add("--bin", f.bin, "FILE", "the node's program, or a command such as \"python3 node.py\"")->required();
-  add("ARGUMENTS", f.arguments, "", "of that program; after -- if they begin with a dash")
-      ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);
-  add("-w,--workload", f.workload, "NAME", "see docs/maelstrom.md (default lin-kv)");
-  add("--node-count", f.node_count, "COUNT", "so many nodes, called n0, n1, … (default: n1 to n5)")
-      ->check(from_one_to(kMaxNodes));
-  add("-n,--node,--nodes", f.nodes, "LIST", "the nodes by name")
-      ->delimiter(',')
-      ->allow_extra_args(false)
-      ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);
-  add("--concurrency", f.concurrency, "COUNT", "clients, or 2n: two for each node (default 1n)");
-  add("--time-limit", f.time_limit, "SECONDS", "length of the test, without its start and end (default 60)")
-      ->transform(seconds);
-  add("--rate", f.rate, "RATE", "operations a second of all clients (default 5)");
-  add_nemesis_flag(app, "partition, or others of harness list nemeses (default: none)", [&f](const std::string& list) {
-    f.nemesis = list;
-  })->type_name("LIST");
-  add("--nemesis-interval", f.nemesis_interval, "SECONDS",
-      "how long faults and the times between them last (default 10)")
-      ->transform(seconds);
-  add("--availability", f.availability, "SHARE", "least share of operations that must succeed: 0 to 1, or total");
-  add("--consistency-models", f.models, "LIST",
-      "transactions: how they must be isolated (default strict-serializable)");
-  add("--key-count", f.key_count, "COUNT", "transactions and kafka: keys in use at a time (default 3)")
-      ->check(from_one_to(kMaxKeys));
-  add("--max-txn-length", f.max_txn_length, "COUNT", "transactions: steps of one, at most (default 4)")
-      ->check(from_one_to(100));
-  add("--max-writes-per-key", f.max_writes_per_key, "COUNT", "transactions and kafka: writes to a key (default 16)")
-      ->check(from_one_to(1'000'000));
-  add("--topology", f.topology, "SHAPE", "broadcast: grid, line, total, tree, tree2, tree3 or tree4 (default grid)");
-  add("--test-count", f.series.count, "COUNT", "repeat the test, until one is not valid (default 1)")
-      ->check(from_one_to(1'000'000));
-  add("--seed", f.seed, "NUMBER", "of the first test; the next ones count up (default: drawn, and printed)");
-  add_junit_flag(app, f.series.junit);
-  // Accepts and ignores Jepsen's ssh flags, as Maelstrom does.
-  for (const char* name : {"--username", "--password", "--ssh-private-key"}) app.add_option(name)->group("");
-  for (const char* name : {"--no-ssh", "--strict-host-key-checking", "--leave-db-running", "--logging-json"})
-    app.add_flag(name)->group("");
-  add_run_flags(app, f.same, means_the_same);
-}
-
-}  // namespace
-
-tl::expected<TypedFlags, std::string> run_flags_of_test(const TypedFlags& typed) {
-  TestFlags flags;
-  CLI::App app;
-  add_test_flags(app, flags);
-  std::vector<std::string> arguments;
-  for (const auto& [name, value] : typed) arguments.insert(arguments.begin(), {"--" + name, value});
-  if (auto parsed = parse_arguments(app, arguments); !parsed) return tl::unexpected(parsed.error());
-  return as_run_flags(flags);
 }
 
 CarryOut add_test(CLI::App& app, SteadyClock::time_point began) {
