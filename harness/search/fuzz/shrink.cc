@@ -1,6 +1,7 @@
 #include "harness/search/fuzz/shrink.h"
 
 #include <algorithm>
+#include <cassert>
 #include <map>
 #include <set>
 #include <unordered_set>
@@ -52,6 +53,7 @@ class Shrinker {
   Shrinker(const RunSettings& failing, const StillFails& still_fails, const ShrinkOptions& options,
            const std::function<void(const Shrunk&)>& progress)
       : still_fails_(still_fails), options_(options), progress_(progress), original_(failing) {
+    assert(failing.schedule && failing.concurrency > 0 && "the settings are valid, and list their lines");
     lines_ = lines_in(*failing.schedule);
     original_.schedule = schedule_of(lines_);
     settings_ = best_ = original_;
@@ -109,6 +111,7 @@ class Shrinker {
       misled_ = !still_fails_(settings_);
       if (misled_) return;
     }
+    assert(lines_.size() <= lines_of(*best_.schedule) && "the result never grows");
     best_ = settings_;
     if (progress_) progress_(result());
   }
@@ -171,6 +174,8 @@ class Shrinker {
   }
 
   Shrunk result() const {
+    assert(best_.convergence_limit == original_.convergence_limit && "only candidates get the short wait");
+    assert(best_.nodes <= original_.nodes && best_.time_limit <= original_.time_limit);
     Shrunk shrunk{so_far_, best_};
     shrunk.lines_after = lines_of(*best_.schedule);
     shrunk.time = Clock::now() - began_;
@@ -189,6 +194,9 @@ class Shrinker {
 
   // Runs the candidate if it is legal, and keeps it if it still fails.
   bool attempt(RunSettings settings, Lines lines) {
+    assert(lines_.size() == lines_of(*settings_.schedule) && "`lines_` is the schedule of `settings_`");
+    assert(lines.size() <= lines_.size() && "no step adds a line, so shrinking ends");
+    assert(std::ranges::is_sorted(lines, {}, at) && "the runner executes lines in their order");
     if (over()) return false;
     settings.schedule = schedule_of(lines);
     // The same number of spare hosts as `harness run --schedule` would use.
@@ -322,6 +330,7 @@ class Shrinker {
   }
 
   Lines without(size_t begin, size_t end) const {
+    assert(begin < end && end <= lines_.size());
     Lines lines(lines_.begin(), lines_.begin() + static_cast<std::ptrdiff_t>(begin));
     lines.insert(lines.end(), lines_.begin() + static_cast<std::ptrdiff_t>(end), lines_.end());
     return lines;
@@ -380,6 +389,7 @@ class Shrinker {
     try_settings([](RunSettings& s) { s.world.longest_latency = s.world.shortest_latency; });
     try_settings([](RunSettings& s) { s.world.longest_sync = s.world.shortest_sync; });
     const auto leave = [this](uint32_t part, uint32_t of) {
+      assert(part < of);
       return try_settings([&](RunSettings& s) { s.world.drawn = {part, of}; });
     };
     for (uint32_t half = settings_.world.drawn.of; 2 * half <= kMostParts; half *= 2) {  // halves the share each time
@@ -460,6 +470,7 @@ class Shrinker {
   }
 
   bool replace(size_t i, Line line) {
+    assert(line.index() == lines_[i].index() && at(line) == at(lines_[i]) && "a simpler line keeps its kind and time");
     Lines lines = lines_;
     lines[i] = std::move(line);
     return attempt(std::move(lines));
