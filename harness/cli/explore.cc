@@ -4,6 +4,7 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 
+#include "checkers/verdict.h"
 #include "harness/base/duration.h"
 #include "harness/base/signals.h"
 #include "harness/cli/command.h"
@@ -59,7 +60,9 @@ int explore_all(size_t most_states, Terminal& terminal, bool json) {
       settings.bug = bug.bug;
       settings.most_states = most_states;
       explored = explore(settings);
-      if (Signals::interrupted()) return 2;
+      if (Signals::interrupted())
+        return complain(checkers::exit_code(checkers::Verdict::kUnknown),
+                        "interrupted before all bugs were tried; run the command again");
       states += explored.states;
       depth = std::max(depth, explored.depth);
       stopped = stopped || (explored.violation.empty() && !explored.complete);

@@ -227,7 +227,9 @@ int matrix_command(const MatrixFlags& flags) {
       if (terminal.interactive()) terminal.show_status("  " + mode.title() + " …");
       auto cell = cell_of(arguments, flags, **system);
       terminal.clear_status();
-      if (Signals::interrupted()) return checkers::exit_code(checkers::Verdict::kUnknown);
+      if (Signals::interrupted())
+        return complain(checkers::exit_code(checkers::Verdict::kUnknown),
+                        "interrupted before the matrix was complete; run the command again");
       if (!cell) return complain(kHarnessFailed, cell.error());
       broken += !cell->broken.empty();
       judged += cell->judged;

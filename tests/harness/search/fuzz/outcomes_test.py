@@ -106,6 +106,14 @@ class Signals(InFolder):
                     self.assertIn(f"ended by {number.name}", said)
                     self.assertNotIn("✗", said)
 
+    def test_an_interrupted_table_says_so(self) -> None:
+        for command in ("matrix", "--seeds", 1000), ("explore", "--bug", "all"):
+            with self.subTest(command=command):
+                table = self.start(*command)
+                await_value(table.stdout.readline if table.stdout else str)
+                os.killpg(table.pid, signal.SIGINT)
+                self.assertIn("harness: interrupted before", self.finish(table, UNKNOWN))
+
     def interrupt_shrinking(self, *command: object) -> Path:
         """Returns the folder that is left after ctrl-C, once the schedule in it has become shorter."""
 
