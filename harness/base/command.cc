@@ -43,11 +43,12 @@ tl::expected<PipeEnds, std::string> write_only_pipe() {
 
 tl::expected<Command, std::string> Command::start(const Options& options) {
   const std::string name = options.argv.empty() ? "a command" : std::filesystem::path(options.argv.front()).filename();
-  const auto input = input_file(name, options.input);
+  const bool captures = !options.shares_streams;
+  const auto input = captures ? input_file(name, options.input) : Fd();
   if (!input) return tl::make_unexpected(input.error());
-  auto output = write_only_pipe();
+  auto output = captures ? write_only_pipe() : PipeEnds();
   if (!output) return tl::make_unexpected(output.error());
-  auto errors = options.errors_apart ? write_only_pipe() : PipeEnds();
+  auto errors = captures && options.errors_apart ? write_only_pipe() : PipeEnds();
   if (!errors) return tl::make_unexpected(errors.error());
   const Subprocess::Options place{.input = input->get(),
                                   .output = output->writer.get(),

@@ -5,6 +5,7 @@
 // Starting and finishing are separate, so that several commands can run at once. A command's descendants end with it.
 #pragma once
 
+#include <array>
 #include <chrono>
 #include <filesystem>
 #include <functional>
@@ -37,6 +38,7 @@ class Command {
     bool search_path = false;                 // find argv[0] as a shell does; else it is a path
     bool errors_apart = false;                // else standard error is part of the output
     size_t most_bytes = 64 << 20;             // a longer output loses its middle
+    bool shares_streams = false;              // it has the standard streams of this process, and nothing is captured
   };
   static tl::expected<Command, std::string> start(const Options& options);
 
@@ -44,6 +46,8 @@ class Command {
   bool has_ended() { return ends_within({}); }
   bool ends_within(std::chrono::milliseconds limit);
   void kill() { process_.kill(); }
+  // To wait for several commands at once: call has_ended() when one of these is readable. Unused ones are -1.
+  std::array<int, 3> fds() const { return {process_.fd(), output_.pipe.reader.get(), errors_.pipe.reader.get()}; }
 
   // Both wait for the command to end; call one of them, once. finish() returns the output if the command succeeded, and
   // otherwise an error that contains it.

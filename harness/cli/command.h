@@ -17,6 +17,7 @@
 
 #include "harness/base/loop.h"
 #include "harness/base/program.h"
+#include "harness/session/children.h"
 #include "harness/settings/run_flags.h"
 
 namespace CLI {
@@ -62,6 +63,9 @@ tl::expected<std::vector<std::string>, std::string> with_schedule_header(std::ve
 // Carries out one run with these flags, and returns the run's exit code. `json` gets the text of results.json, if the
 // run produced that file.
 int run_command(const TypedFlags& flags, SteadyClock::time_point began, std::string* json = nullptr);
+// The same in a child process, which ctrl-C reaches as it would reach this one. Its results are those of results.json.
+ChildResult run_command_in_child(const TypedFlags& flags, bool captured);
+TypedFlags as_typed(const std::vector<Flag>& flags);
 
 // Creates the store that --target names.
 tl::expected<std::unique_ptr<System>, std::string> system_of(const TypedFlags& flags);

@@ -21,16 +21,14 @@
 #include "harness/report/terminal.h"
 #include "harness/report/text.h"
 #include "harness/search/fuzz/campaign.h"
-#include "harness/search/fuzz/pace.h"
-#include "harness/search/fuzz/repeatable.h"
 #include "harness/search/fuzz/search_file.h"
+#include "harness/search/fuzz/strategy.h"
 #include "harness/session/artifacts.h"
 #include "harness/session/protection.h"
 #include "harness/session/run.h"
 #include "harness/session/store.h"
 #include "harness/settings/run_flags.h"
 #include "harness/systems/all.h"
-#include "harness/systems/dynamo/settings.h"
 
 namespace harness {
 
@@ -51,7 +49,7 @@ struct FuzzFlags {
   int jobs = 0;  // how many seeds run at once; 0: one for each processor
   uint64_t seed = 1;
   bool first_only = false;
-  std::string shrink_time;  // empty: usual_shrink_time()
+  std::string shrink_time;  // empty: SearchStrategy::shrink_time()
   std::string store = "store";
   bool json = false;
   TypedFlags of_runs;   // the flags of `harness run` that apply to every seed
@@ -140,9 +138,34 @@ bool is_for_all_seeds(const RunFlag& flag) {
 
 constexpr std::chrono::milliseconds kDefaultSearchTime{60'000};
 
-tl::expected<CampaignSettings, std::string> campaign_of(const FuzzFlags& flags, const System& system) {
+// Completes `frame` by the flags that it shares with `harness run`, and checks that all of it fits together. Otherwise
+// draw_swarm(), which picks random settings until they are valid, would loop forever.
+Checked complete_frame(SwarmFrame& frame, const FuzzFlags& flags, const SearchStrategy& strategy) {
+  TypedFlags typed{{"sim", ""}, {"seed", "0"}, {"bin", flags.program}};
+  if (!flags.require_availability.empty()) typed["require-availability"] = flags.require_availability;
+  RunSettings given;
+  if (auto read = read_flags(typed, given); !read) return read;
+  frame.program = given.cluster.program;
+  frame.require_availability = given.require_availability;
+  frame.flags = flags.of_runs;
+  if (auto added = add_challenge(flags, frame); !added) return added;
+
+  auto sample = strategy.sample(frame, typed);
+  if (!sample) return tl::unexpected(sample.error());
+  sample->cluster.spares = spares_needed(*sample);
+  if (auto valid = validate(*sample, strategy.system()); !valid) return valid;
+  if (frame.mode == Mode::kLin) frame.workload = "register";
+  sample->nemesis_interval = kShortestInterval;
+  if (auto schedule = nemesis::draw_schedule(nemesis_settings(*sample)); !schedule)
+    return tl::unexpected(schedule.error());
+  if (can_draw_swarm(frame, strategy)) return {};
+  return tl::unexpected(std::string("these flags leave no room for a fault: try a longer --time-limit, or more nodes"));
+}
+
+tl::expected<CampaignSettings, std::string> campaign_of(const FuzzFlags& flags, const SearchStrategy& strategy) {
   CampaignSettings settings;
   SwarmFrame& frame = settings.frame;
+  frame.target = flags.target;
   if (flags.workload != "all") frame.workload = flags.workload;
   if (!flags.nemesis.empty() && flags.nemesis != "all") frame.nemeses = comma_list(flags.nemesis);
   frame.bug = flags.bug;
@@ -154,6 +177,7 @@ tl::expected<CampaignSettings, std::string> campaign_of(const FuzzFlags& flags, 
   }
   settings.runs = flags.runs.value_or(0);
   if (!flags.runs) settings.time = kDefaultSearchTime;
+  settings.shrink_time = strategy.shrink_time();
   const auto take = [](const char* flag, const std::string& text, auto& into) -> Checked {
     if (text.empty()) return {};
     auto duration = parse_duration(text);
@@ -161,55 +185,14 @@ tl::expected<CampaignSettings, std::string> campaign_of(const FuzzFlags& flags, 
     into = *duration;
     return {};
   };
-  const std::string shrink_time = flags.shrink_time.empty() ? usual_shrink_time(system) : flags.shrink_time;
   const Checked taken =
       first_error({take("time-limit", flags.time_limit, frame.time_limit), take("time", flags.time, settings.time),
-                   take("shrink-time", shrink_time, settings.shrink_time)});
+                   take("shrink-time", flags.shrink_time, settings.shrink_time)});
   if (!taken) return tl::unexpected(taken.error());
   settings.jobs = flags.jobs > 0 ? flags.jobs : static_cast<int>(std::max(1u, std::thread::hardware_concurrency()));
   settings.first_seed = flags.seed;
   settings.first_only = settings.first_class_only = flags.first_only;
-
-  // Checks that the flags are compatible. Otherwise draw_swarm(), which picks random settings until they are valid,
-  // would loop forever.
-  TypedFlags typed{{"sim", ""}, {"seed", "0"}};
-  if (!flags.require_availability.empty()) typed["require-availability"] = flags.require_availability;
-  if (!flags.program.empty()) typed["bin"] = flags.program;
-  if (system.can(Capability::kBlackBox) && !frame.workload.empty()) typed["workload"] = frame.workload;
-  auto usual = settings_of(typed, system);
-  if (!usual) return tl::unexpected(usual.error());
-  RunSettings tried = std::move(*usual);
-  frame.program = tried.cluster.program;
-  frame.require_availability = tried.require_availability;
-  if (!frame.program.empty() && frame.workload.empty()) {
-    return tl::unexpected(
-        std::string("--bin needs --workload NAME: the workload that the program serves, for example broadcast"));
-  }
-  if (!system.dumps_everything() && frame.mode) {
-    return tl::unexpected(fmt::format("--mode {} has no effect on a program of your own", flags.mode));
-  }
-  frame.flags = flags.of_runs;
-  if (system.can(Capability::kBlackBox)) frame.flags["target"] = flags.target;
-  if (auto added = add_challenge(flags, frame); !added) return tl::unexpected(added.error());
-  if (!frame.workload.empty()) tried.workload = frame.workload;
-  if (!frame.nemeses.empty()) tried.nemeses = frame.nemeses;
-  provide_storage(tried);
-  if (frame.mode) tried.cluster.set_mode(*frame.mode);
-  if (frame.mode == Mode::kLin) tried.workload = frame.workload.empty() ? "register" : frame.workload;
-  tried.cluster.dynamo.bug = frame.bug;
-  tried.cluster.dynamo.plugin_file = frame.plugin_file;
-  if (frame.time_limit) tried.time_limit = *frame.time_limit;
-  if (auto read = read_flags(frame.flags, tried); !read) return tl::unexpected(read.error());
-  if (!frame.program.empty()) count_replicas(tried);
-  tried.cluster.spares = spares_needed(tried);
-  if (auto valid = validate(tried, system); !valid) return tl::unexpected(valid.error());
-  if (frame.mode == Mode::kLin) frame.workload = "register";
-  tried.nemesis_interval = kShortestInterval;
-  auto schedule = nemesis::draw_schedule(nemesis_settings(tried));
-  if (!schedule) return tl::unexpected(schedule.error());
-  if (!can_draw_swarm(frame, system))
-    return tl::unexpected(
-        std::string("these flags leave no room for a fault: try a longer --time-limit, or more nodes"));
+  if (auto completed = complete_frame(frame, flags, strategy); !completed) return tl::unexpected(completed.error());
   return settings;
 }
 
@@ -266,9 +249,10 @@ tl::expected<FuzzSetup, std::string> setup_of(const FuzzFlags& flags) {
   const std::string usual = flags.program.empty() ? "dynamo" : "maelstrom";
   auto system = make_system(flags.target.empty() ? usual : flags.target, node_program());
   if (!system) return tl::unexpected(system.error());
-  auto settings = campaign_of(flags, **system);
+  auto strategy = search_strategy(**system);
+  auto settings = campaign_of(flags, *strategy);
   if (!settings) return tl::unexpected(settings.error());
-  return FuzzSetup{std::move(*system), std::move(*settings)};
+  return FuzzSetup{std::move(*system), std::move(strategy), std::move(*settings)};
 }
 
 void print_pace(Terminal& terminal, const Pace& pace) {
@@ -294,36 +278,12 @@ void print_speed(Terminal& terminal, const CampaignState& state, const CampaignS
                                   speed < 1 ? fmt::format("{:.2f}", speed) : with_commas(static_cast<int64_t>(speed))));
 }
 
-bool ends_a_node(const nemesis::FaultEvent& fault) {
-  return nemesis::kills(fault.action) || nemesis::wipes(fault.action);
-}
-
-// Shrinking removes the kills that a failure does not need. If it did not get so far, the seed runs again without any.
-bool needs_a_kill(const FoundClass& found, const FuzzSetup& setup) {
-  if (found.smallest) {
-    const auto& faults = found.smallest->schedule.faults;
-    if (std::none_of(faults.begin(), faults.end(), ends_a_node)) return false;
-    if (!found.smallest->interrupted && found.smallest->time < setup.settings.shrink_time) return true;
-  }
-  if (!found.problem.empty()) return false;
-  RunSettings run = draw_swarm(setup.settings.frame, *setup.system, found.first_seed);
-  auto faults = nemesis::draw_schedule(nemesis_settings(run));
-  if (!faults || std::none_of(faults->faults.begin(), faults->faults.end(), ends_a_node)) return false;
-  const auto with = play(run, *setup.system);
-  if (!with) return false;
-  run.schedule = executed_schedule(run, with->history, with->faults);
-  std::erase_if(run.schedule->faults, ends_a_node);
-  const auto without = play(run, *setup.system);
-  return without && std::count(without->failures.begin(), without->failures.end(), found.failure) == 0;
-}
-
-void print_needed_kills(Terminal& terminal, const CampaignState& state, const FuzzSetup& setup) {
-  if (setup.settings.frame.program.empty() || !state.difference.empty()) return;
+void print_remarks(Terminal& terminal, const CampaignState& state, const CampaignSettings& settings,
+                   const SearchStrategy& strategy) {
+  if (!state.difference.empty()) return;
   for (const FoundClass& found : state.found) {
-    if (!needs_a_kill(found, setup)) continue;
-    terminal.print_line(fmt::format("\n  The finding \"{}\" needs a kill.", to_text(found.failure)));
-    terminal.print_line(
-        "  No challenge of Gossip Glomers asks a node to survive one; their fault is --nemesis partition.");
+    const std::vector<std::string> lines = strategy.remarks(found, settings);
+    if (!lines.empty()) terminal.print_line(fmt::format("\n  {}", fmt::join(lines, "\n  ")));
   }
 }
 
@@ -342,18 +302,17 @@ int fuzz_command(const FuzzFlags& flags) {
 
   Signals signals;
   Terminal terminal(flags.json ? stderr : stdout);
-  if (!settings.frame.program.empty() && !supervision_warning().empty()) {
-    terminal.print_line(wrap(supervision_warning(), 0));
-  }
+  const SearchStrategy& strategy = *setup->strategy;
+  if (const std::string warning = strategy.warning(); !warning.empty()) terminal.print_line(wrap(warning, 0));
   if (const std::string warning = unprotected_warning(*setup->system); !warning.empty()) terminal.print_line(warning);
-  settings.frame.pace = measure_pace(settings.frame, *setup->system);
+  settings.frame.pace = strategy.pace(settings.frame);
   print_pace(terminal, settings.frame.pace);
-  const CampaignState state = run_campaign(settings, *setup->system, progress_on(terminal));
+  const CampaignState state = run_campaign(settings, strategy, progress_on(terminal));
   terminal.clear_status();
 
   print_speed(terminal, state, settings);
   print_findings(terminal, state, task.arguments);
-  print_needed_kills(terminal, state, *setup);
+  print_remarks(terminal, state, settings, strategy);
   if (!state.error.empty()) return complain(state.refused ? kBadArguments : kHarnessFailed, state.error);
   const checkers::Verdict verdict = verdict_of_search(state, !state.interrupted);
   if (flags.json) print_results(to_value(state, settings.first_seed, verdict));

@@ -14,6 +14,7 @@ namespace harness {
 // What is needed to run a fuzzing search, which makes one run for each seed.
 struct FuzzSetup {
   std::unique_ptr<System> system;
+  std::unique_ptr<SearchStrategy> strategy;
   CampaignSettings settings;
 };
 

@@ -14,7 +14,7 @@
 #include "harness/cli/results.h"
 #include "harness/report/text.h"
 #include "harness/search/fuzz/merge.h"
-#include "harness/search/fuzz/pace.h"
+#include "harness/search/fuzz/strategy.h"
 #include "harness/session/run.h"
 #include "harness/session/store.h"
 
@@ -29,7 +29,7 @@ struct MergeFlags {
   std::string target;
   std::string program;
   std::string plugin_file;
-  std::string shrink_time;  // empty: usual_shrink_time()
+  std::string shrink_time;  // empty: SearchStrategy::shrink_time()
   std::string store = "store";
   bool json = false;
 };
@@ -80,8 +80,8 @@ tl::expected<void, std::string> shrink_merged(CampaignState& state, const Search
   if (!directory) return tl::unexpected("--store: " + directory.error());
   setup->settings.directory = *directory;
   if (time) setup->settings.shrink_time = *time;
-  setup->settings.frame.pace = measure_pace(setup->settings.frame, *setup->system);
-  shrink_found(state, setup->settings, *setup->system, progress_on(terminal));
+  setup->settings.frame.pace = setup->strategy->pace(setup->settings.frame);
+  shrink_found(state, setup->settings, *setup->strategy, progress_on(terminal));
   terminal.clear_status();
   return {};
 }

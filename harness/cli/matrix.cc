@@ -37,28 +37,29 @@ struct MatrixFlags {
 struct Variant {
   std::string workload;
   std::string name;
-  std::vector<std::string> flags;  // the flags of `harness run` other than the workload
+  std::vector<Flag> flags;  // the flags of `harness run` other than the workload
 
   std::string title() const { return workload + ", " + name; }
 };
 
 // The modes of each workload, from the weakest to the strongest.
 const std::vector<Variant>& modes() {
+  static const Flag strict{"strict", ""}, plain{"plain", ""};
   static const std::vector<Variant> all = {
-      {"cart", "last-write-wins", {"--merge", "last-write-wins"}},
-      {"cart", "union", {"--merge", "union"}},
+      {"cart", "last-write-wins", {{"merge", "last-write-wins"}}},
+      {"cart", "union", {{"merge", "union"}}},
       {"cart", "observed-remove", {}},
-      {"cart", "observed-remove, by item", {"--cart-layout", "segregated"}},
-      {"cart", "observed-remove, strict", {"--strict"}},
-      {"counter", "repeats counted", {"--bug", "double-increment"}},
+      {"cart", "observed-remove, by item", {{"cart-layout", "segregated"}}},
+      {"cart", "observed-remove, strict", {strict}},
+      {"counter", "repeats counted", {{"bug", "double-increment"}}},
       {"counter", "identified", {}},
-      {"counter", "identified, strict", {"--strict"}},
-      {"register", "R=W=1", {"--strict", "--plain", "--read-quorum", "1", "--write-quorum", "1"}},
-      {"register", "sloppy", {"--plain"}},
+      {"counter", "identified, strict", {strict}},
+      {"register", "R=W=1", {strict, plain, {"read-quorum", "1"}, {"write-quorum", "1"}}},
+      {"register", "sloppy", {plain}},
       {"register", "sloppy, siblings", {}},
-      {"register", "R+W>N", {"--strict", "--plain"}},
-      {"register", "R+W>N, siblings", {"--strict"}},
-      {"register", "linearizable", {"--lin"}},
+      {"register", "R+W>N", {strict, plain}},
+      {"register", "R+W>N, siblings", {strict}},
+      {"register", "linearizable", {{"lin", ""}}},
   };
   return all;
 }
@@ -75,27 +76,27 @@ std::vector<Variant> modes_of(const System& system) {
     const ClusterSettings& own = system.settings_for(workload);
     for (const std::string merge : {"last-write-wins", "union", "observed-remove"}) {
       if (workload == "cart" && has(passed, "merge") && merge != to_string(own.merge))
-        all.push_back({workload, merge, {"--merge", merge}});
+        all.push_back({workload, merge, {{"merge", merge}}});
     }
     for (const int quorum : std::set{1, majority(own.replicas)}) {
       if (!has(passed, "read-quorum") || !has(passed, "write-quorum") || own.linearizable()) break;
       const std::string size = std::to_string(quorum);
       if (quorum != own.read_quorum || quorum != own.write_quorum)
-        all.push_back({workload, "R=W=" + size, {"--read-quorum", size, "--write-quorum", size}});
+        all.push_back({workload, "R=W=" + size, {{"read-quorum", size}, {"write-quorum", size}}});
     }
     all.push_back({workload, "as it is", {}});
   }
   return all;
 }
 
-std::vector<std::string> flags_of(const Variant& mode, const std::string& nemesis, const MatrixFlags& flags) {
-  std::vector<std::string> all = {"--workload", mode.workload};
+std::vector<Flag> flags_of(const Variant& mode, const std::string& nemesis, const MatrixFlags& flags) {
+  std::vector<Flag> all = {{"workload", mode.workload}};
   all.insert(all.end(), mode.flags.begin(), mode.flags.end());
-  all.insert(all.end(), {"--nemesis", nemesis});
+  all.push_back({"nemesis", nemesis});
   if (flags.simulated()) {
-    all.insert(all.end(), {"--nemesis-interval", "2s", "--rate", "400", "--time-limit", flags.time_limit, "--sim"});
+    all.insert(all.end(), {{"nemesis-interval", "2s"}, {"rate", "400"}, {"time-limit", flags.time_limit}, {"sim", ""}});
   } else {
-    all.insert(all.end(), {"--target", flags.target, "--rate", "100", "--time-limit", flags.time_limit});
+    all.insert(all.end(), {{"target", flags.target}, {"rate", "100"}, {"time-limit", flags.time_limit}});
   }
   return all;
 }
@@ -107,30 +108,34 @@ struct Cell {
   std::string refused;  // why the mode cannot be run under the nemesis; empty if it can
 };
 
-tl::expected<RunSettings, std::string> settings_with(const std::vector<std::string>& arguments, const System& system) {
-  auto run = parse_run_flags(arguments);
-  if (!run) return tl::unexpected(run.error());
-  auto settings = settings_of(*run, system);
+tl::expected<RunSettings, std::string> settings_with(const TypedFlags& typed, const System& system) {
+  auto settings = settings_of(typed, system);
   if (!settings) return settings;
   auto drawn = nemesis::draw_schedule(nemesis_settings(*settings));
   if (!drawn) return tl::unexpected(drawn.error());
   return settings;
 }
 
+tl::expected<Played, RunError> play_on_real_nodes(TypedFlags typed) {
+  typed["json"] = "";  // all text for people then goes to standard error
+  const ChildResult run = run_command_in_child(typed, /*captured=*/true);
+  if (run.end != ChildResult::End::kVerdict)
+    return tl::unexpected(RunError{kHarnessFailed, "a run failed:" + run.errors});
+  return judge_stored_run(run.results["run"]["directory"].string());
+}
+
 // Runs all seeds of one mode under one nemesis. Returns an error only if the harness itself fails.
-tl::expected<Cell, std::string> cell_of(const std::vector<std::string>& arguments, const MatrixFlags& flags,
-                                        const System& system) {
+tl::expected<Cell, std::string> cell_of(TypedFlags typed, const MatrixFlags& flags, const System& system) {
   Cell cell;
   for (int i = 0; i < flags.seeds; ++i) {
     const uint64_t seed = flags.seed + static_cast<uint64_t>(i);
-    std::vector<std::string> seeded = arguments;
-    seeded.insert(seeded.end(), {"--seed", std::to_string(seed)});
-    auto settings = settings_with(seeded, system);
+    typed["seed"] = std::to_string(seed);
+    auto settings = settings_with(typed, system);
     if (!settings) {
       cell.refused = settings.error();
       return cell;
     }
-    auto played = flags.simulated() ? play(*settings, system) : play_on_real_nodes(seeded);
+    auto played = flags.simulated() ? play(*settings, system) : play_on_real_nodes(typed);
     if (!played) return tl::unexpected(played.error().message);
     cell.judged += played->judgement.verdict != checkers::Verdict::kUnknown;
     cell.counts += count_anomalies(*played, *settings);
@@ -169,8 +174,13 @@ std::string row(const Terminal& terminal, const Variant& mode, const Cell& cell)
   return line;
 }
 
-checkers::Value to_value(const Variant& mode, const std::string& nemesis, const std::vector<std::string>& arguments,
+checkers::Value to_value(const Variant& mode, const std::string& nemesis, const std::vector<Flag>& flags,
                          const Cell& cell) {
+  std::vector<std::string> arguments;
+  for (const Flag& flag : flags) {
+    arguments.push_back("--" + flag.name);
+    if (!flag.value.empty()) arguments.push_back(flag.value);
+  }
   checkers::Value value;
   value.set("mode", mode.title());
   value.set("nemesis", nemesis);
@@ -223,9 +233,9 @@ int matrix_command(const MatrixFlags& flags) {
     terminal.print_line("");
     terminal.print_line(terminal.paint(Colour::kDim, heading(nemesis)));
     for (const Variant& mode : rows) {
-      const std::vector<std::string> arguments = flags_of(mode, nemesis, flags);
+      const std::vector<Flag> of_run = flags_of(mode, nemesis, flags);
       if (terminal.interactive()) terminal.show_status("  " + mode.title() + " …");
-      auto cell = cell_of(arguments, flags, **system);
+      auto cell = cell_of(as_typed(of_run), flags, **system);
       terminal.clear_status();
       if (Signals::interrupted())
         return complain(checkers::exit_code(checkers::Verdict::kUnknown),
@@ -234,7 +244,7 @@ int matrix_command(const MatrixFlags& flags) {
       broken += !cell->broken.empty();
       judged += cell->judged;
       terminal.print_line(row(terminal, mode, *cell));
-      cells.push_back(to_value(mode, nemesis, arguments, *cell));
+      cells.push_back(to_value(mode, nemesis, of_run, *cell));
     }
   }
   terminal.print_line("");

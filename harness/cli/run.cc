@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <iostream>
 
+#include "checkers/formats/json.h"
 #include "harness/base/signals.h"
 #include "harness/cli/command.h"
 #include "harness/cli/series.h"
@@ -152,6 +153,22 @@ int run_command(const TypedFlags& flags, SteadyClock::time_point began, std::str
   } catch (const std::exception& error) {
     return complain(kHarnessFailed, fmt::format("failed: {}", error.what()));
   }
+}
+
+ChildResult run_command_in_child(const TypedFlags& flags, bool captured) {
+  const auto work = [&flags](const Report& report) {
+    std::string json;
+    const int exit_code = run_command(flags, SteadyClock::now(), &json);
+    if (const auto results = checkers::parse_json(json)) report(*results);
+    return exit_code;
+  };
+  return run_in_child(work, {.captured = captured, .interrupted_once = true});
+}
+
+TypedFlags as_typed(const std::vector<Flag>& flags) {
+  TypedFlags typed;
+  for (const auto& [name, value] : flags) typed[name] = value;
+  return typed;
 }
 
 tl::expected<TypedFlags, std::string> parse_run_flags(const std::vector<std::string>& arguments) {

@@ -1,23 +1,18 @@
 #include "harness/cli/series.h"
 
 #include <fmt/format.h>
-#include <poll.h>
-#include <unistd.h>
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
-#include <csignal>
 #include <fstream>
 #include <random>
 #include <sstream>
-#include <utility>
 
 #include "checkers/explain.h"
 #include "checkers/formats/json.h"
 #include "checkers/history_file.h"
-#include "harness/base/scratch.h"
 #include "harness/base/signals.h"
-#include "harness/base/subprocess.h"
+#include "harness/base/system_calls.h"
 #include "harness/report/junit.h"
 #include "harness/report/story/subject.h"
 #include "harness/report/text.h"
@@ -45,33 +40,12 @@ EndedRun run_here(const TypedFlags& flags, SteadyClock::time_point began) {
   return run;
 }
 
-// Runs `harness run` in a child process, because a real run moves its process into the cluster's namespaces
-// permanently.
-//
-// The child must get an interrupt only once, because a second one would end it without a verdict. So it has its own
-// process group, which the terminal does not signal, and this process forwards the first interrupt.
-EndedRun run_in_copy(const TypedFlags& flags) {
-  const Scratch scratch("series");
-  auto copy = Subprocess::start_copy(
-      [&] {
-        setpgid(0, 0);
-        std::string json;
-        const int exit_code = run_command(flags, SteadyClock::now(), &json);
-        const auto written = write_file(scratch.path() / "results.json", json);
-        return written ? exit_code : complain(kHarnessFailed, written.error());
-      },
-      {});
-  if (!copy) return {.exit_code = complain(kHarnessFailed, copy.error())};
-  const auto pid = copy->started();
-  for (bool forwarded = false; pid && !copy->has_ended();) {
-    if (Signals::interrupted() && !std::exchange(forwarded, true)) kill(*pid, SIGINT);
-    pollfd end{copy->fd(), POLLIN, 0};
-    poll(&end, 1, 100);
-  }
-  const Subprocess::End end = copy->wait();
-  if (end.signal != 0)
-    return {.exit_code = complain(kHarnessFailed, fmt::format("a run ended with signal {}", end.signal))};
-  return {.exit_code = end.code, .results = recorded_results(scratch.path())};
+EndedRun run_one_of_many(TypedFlags flags, uint64_t seed) {
+  flags["seed"] = std::to_string(seed);
+  const ChildResult run = run_command_in_child(flags, /*captured=*/false);
+  if (run.signal != 0) return {seed, complain(kHarnessFailed, fmt::format("a run ended with signal {}", run.signal))};
+  if (!run.errors.empty()) return {seed, complain(kHarnessFailed, run.errors)};
+  return {seed, run.exit_code, run.results};
 }
 
 // The first record of the run's history.
@@ -159,13 +133,11 @@ tl::expected<uint64_t, std::string> first_seed(const TypedFlags& flags) {
   return read_flags({{"seed", flags.at("seed")}}, settings).map([&settings] { return settings.cluster.seed; });
 }
 
-std::vector<EndedRun> run_all(TypedFlags flags, const Series& series, uint64_t seed) {
+std::vector<EndedRun> run_all(const TypedFlags& flags, const Series& series, uint64_t seed) {
   const Signals signals;
   std::vector<EndedRun> runs;
   for (bool go_on = true; go_on; ++seed) {
-    flags["seed"] = std::to_string(seed);
-    runs.push_back(run_in_copy(flags));
-    runs.back().seed = seed;
+    runs.push_back(run_one_of_many(flags, seed));
     const int code = runs.back().exit_code;
     const bool failed = code >= kBadArguments || (code != 0 && series.stop_at_failure);
     go_on = std::ssize(runs) < series.count && !failed && !Signals::interrupted();

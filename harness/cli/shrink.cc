@@ -7,12 +7,10 @@
 #include <filesystem>
 #include <fstream>
 #include <map>
-#include <nlohmann/json.hpp>
 #include <set>
 
 #include "checkers/history_file.h"
 #include "checkers/verdict.h"
-#include "harness/base/command.h"
 #include "harness/base/duration.h"
 #include "harness/base/shell.h"
 #include "harness/base/signals.h"
@@ -27,6 +25,7 @@
 #include "harness/search/fuzz/finding.h"
 #include "harness/search/fuzz/repeat.h"
 #include "harness/search/fuzz/repeatable.h"
+#include "harness/search/fuzz/strategy.h"
 #include "harness/session/protection.h"
 #include "harness/session/run.h"
 #include "harness/session/store.h"
@@ -40,11 +39,14 @@ namespace {
 struct ShrinkFlags {
   std::string what;     // a schedule, or the directory of a run
   std::string failure;  // the failure to shrink: CHECKER or CHECKER:ANOMALY; empty: the run's first failure
-  std::string time;     // the time for shrinking; empty: usual_shrink_time(), or 10m for real runs
-  bool real = false;    // run against real processes, not in the simulated world
-  bool sim = false;     // try the simulated world also for a target file that did not run there
-  int repeats = 3;      // real runs of each candidate
-  std::string out;      // the folder for the result; empty: next to the input
+  std::string time;     // the time for shrinking; empty: SearchStrategy::shrink_time(), or 10m for real runs
+  enum class World {
+    kUsual,      // the simulated world first, unless that is not worth trying for this store and run
+    kSimulated,  // the simulated world first
+    kReal,
+  } world = World::kUsual;
+  int repeats = 3;  // real runs of each candidate
+  std::string out;  // the folder for the result; empty: next to the input
   std::string bug;
   bool json = false;
 };
@@ -59,7 +61,7 @@ void print_why_unfinished(Terminal& terminal, const ShrinkCounts& counts, const 
 // The run to shrink, the time allowed for shrinking, and the folder for the result.
 struct Task {
   const ShrinkFlags& flags;
-  const System& system;
+  const SearchStrategy& strategy;
   RunSettings settings;
   std::chrono::milliseconds time;
   fs::path out;
@@ -112,7 +114,7 @@ checkers::Value to_value(const FailureClass& failure, const Smallest& smallest, 
 
 // Returns the exit code, or nothing if the simulated world does not repeat the failure of a real run.
 std::optional<int> shrink_simulated(const Task& task, Terminal& terminal) {
-  auto first = play(task.settings, task.system);
+  auto first = play(task.settings, task.strategy.system());
   if (Signals::interrupted()) return interrupted_too_early();
   const bool was_real = !task.results.is_null();
   if (!first && was_real) return {};
@@ -127,7 +129,7 @@ std::optional<int> shrink_simulated(const Task& task, Terminal& terminal) {
                              "Name a run that is invalid, or try real processes with --real");
   if (!first->said.empty()) {
     const std::string difference =
-        first_difference(task.settings, task.system, first->said, after_real_time(std::chrono::minutes(10)));
+        first_difference(task.settings, task.strategy.system(), first->said, after_real_time(std::chrono::minutes(10)));
     if (!difference.empty()) {
       if (was_real) return {};
       return complain(checkers::exit_code(checkers::Verdict::kUnknown),
@@ -137,7 +139,7 @@ std::optional<int> shrink_simulated(const Task& task, Terminal& terminal) {
     }
   }
   const auto result =
-      shrink_run(task.settings, task.system, *failure, task.time, task.out, [&](const Smallest& so_far) {
+      shrink_run(task.settings, task.strategy, *failure, task.time, task.out, [&](const Smallest& so_far) {
         if (!terminal.interactive()) return;
         terminal.show_status(
             fmt::format("  {} lines of {}, {} runs", so_far.lines_after, so_far.lines_before, so_far.runs));
@@ -165,7 +167,7 @@ nemesis::Schedule with_header(const RunSettings& settings) {
   return schedule;
 }
 
-// Runs schedules against real processes. Each run is a separate `harness run`, which cleans up even if it is killed.
+// Runs schedules against real processes. Each run is a `harness run` in a child process.
 class RealRuns {
  public:
   explicit RealRuns(fs::path folder) : folder_(std::move(folder)) {}
@@ -181,32 +183,28 @@ class RealRuns {
       problem_ = written.error();
       return {};
     }
-    const auto finished = run_program({this_program().string(), "run", "--json", "--schedule", file.string(), "--store",
-                                       (folder_ / "store").string()},
-                                      folder_ / "errors");
-    if (!finished) {
-      problem_ = finished.error();
-      return {};
-    }
-    if (finished->exit_code > checkers::exit_code(checkers::Verdict::kUnknown)) {
-      problem_ =
-          fmt::format("a run ended with exit code {}; see {}", finished->exit_code, (folder_ / "errors").string());
-    }
-    return classes_in(finished->output);
+    TypedFlags flags = as_typed(all_flags(settings));
+    flags.insert({{"schedule", file}, {"store", folder_ / "store"}, {"json", ""}});
+    const ChildResult run = run_command_in_child(flags, /*captured=*/true);
+    if (run.end == ChildResult::End::kVerdict) return classes_in(run.results);
+    const auto written = write_file(folder_ / "errors", run.errors);
+    problem_ = written
+                   ? fmt::format("a run ended with exit code {}; see {}", run.exit_code, (folder_ / "errors").string())
+                   : written.error();
+    return {};
   }
   fs::path folder() const { return folder_; }
   const std::string& problem() const { return problem_; }
 
  private:
-  static std::vector<FailureClass> classes_in(const std::string& results) {
+  static std::vector<FailureClass> classes_in(const checkers::Value& results) {
     std::set<FailureClass> classes;
-    const nlohmann::json json = nlohmann::json::parse(results, nullptr, false);
-    if (!json.is_object() || !json.contains("results")) return {};
-    for (const auto& result : json["results"]) {
-      if (result.value("verdict", "") != "invalid") continue;
+    for (const checkers::Value& result : results["results"].list()) {
+      if (result["verdict"].string() != "invalid") continue;
       std::vector<std::string> anomalies;
-      for (const auto& witness : result["witnesses"]) anomalies.push_back(witness.value("anomaly", ""));
-      add_classes(classes, result.value("checker", ""), anomalies);
+      for (const checkers::Value& witness : result["witnesses"].list())
+        anomalies.push_back(witness["anomaly"].string());
+      add_classes(classes, result["checker"].string(), anomalies);
     }
     return {classes.begin(), classes.end()};
   }
@@ -217,9 +215,8 @@ class RealRuns {
 
 // Real runs are slow, so the operations that the proof of the original run cites are tried first.
 ShrinkOptions options_for_real(const Task& task, const FailureClass& failure) {
-  ShrinkOptions options{.most_time = task.time,
-                        .usual = default_settings(task.system),
-                        .keeps_convergence_limit = task.system.can(Capability::kBlackBox)};
+  ShrinkOptions options = task.strategy.shrink_options(task.settings);
+  options.most_time = task.time;
   const checkers::Value result = real_violation(task, failure.checker);
   for (const checkers::Value& witness : result["witnesses"].list()) {
     if (witness["anomaly"].string() != failure.anomaly) continue;
@@ -272,7 +269,7 @@ int shrink_real(const Task& task, Terminal& terminal) {
   };
   Repeated repeated(*failure, times, play_once);
   const StillFails still_fails = [&](const RunSettings& candidate) {
-    return validate(candidate, task.system).has_value() && repeated.fails(candidate);
+    return validate(candidate, task.strategy.system()).has_value() && repeated.fails(candidate);
   };
   const ShrinkOptions options = options_for_real(task, *failure);
   if (auto written = write_file(task.out / "original.txt", nemesis::to_text(with_header(task.settings))); !written)
@@ -318,14 +315,16 @@ int shrink_real(const Task& task, Terminal& terminal) {
   return checkers::exit_code(checkers::Verdict::kInvalid);
 }
 
-bool was_simulated(const checkers::Value& results) {
-  return (results["run"]["command"].string() + " ").find(" --sim ") != std::string::npos;
+// A real run records its hosts and has no trace. The shrunk run of a finding records neither, and is simulated.
+bool ran_on_real_nodes(const checkers::Value& results) {
+  return !results["run"]["hosts"].is_null() && results["run"]["trace_hash"].is_null();
 }
+
+bool was_simulated(const checkers::Value& results) { return results["run"].is_map() && !ran_on_real_nodes(results); }
 
 checkers::Value results_of_real_failure(const fs::path& run) {
   const checkers::Value results = recorded_results(run);
-  const bool real = !results["run"]["command"].string().empty() && !was_simulated(results);
-  return real && results["verdict"].string() == "invalid" ? results : checkers::Value();
+  return ran_on_real_nodes(results) && results["verdict"].string() == "invalid" ? results : checkers::Value();
 }
 
 // The folder of a run may come from a stranger.
@@ -348,7 +347,8 @@ int shrink_command(const ShrinkFlags& flags) {
   if (!run_flags) return complain(kBadArguments, fmt::format("{}: header: {}", file.string(), run_flags.error()));
   auto system = system_of(*run_flags);
   if (!system) return complain(kBadArguments, system.error());
-  const auto time = parse_duration(flags.time.empty() ? usual_shrink_time(**system) : flags.time);
+  const auto strategy = search_strategy(**system);
+  const auto time = flags.time.empty() ? strategy->shrink_time() : parse_duration(flags.time);
   if (!time) return complain(kBadArguments, "--time: " + time.error());
   const fs::path run = file.parent_path(), out = flags.out.empty() ? run / "shrunk" : fs::path(flags.out);
   if (flags.out.empty() && has_links(out))
@@ -361,10 +361,11 @@ int shrink_command(const ShrinkFlags& flags) {
   if (const std::string warning = unprotected_warning(**system); !warning.empty()) terminal.print_line(warning);
   (*run_flags)["sim"] = "";
   const auto simulated = settings_of(*run_flags, **system);
-  if (!simulated && flags.sim) return complain(kBadArguments, simulated.error());
-  if (simulated && !flags.real &&
-      (flags.sim || !(*system)->can(Capability::kBlackBox) || was_simulated(recorded_results(run)))) {
-    if (const auto code = shrink_simulated({flags, **system, *simulated, *time, out, run, results}, terminal))
+  using enum ShrinkFlags::World;
+  if (!simulated && flags.world == kSimulated) return complain(kBadArguments, simulated.error());
+  const bool worth_trying = strategy->simulates_real_failures() || was_simulated(recorded_results(run));
+  if (simulated && (flags.world == kUsual ? worth_trying : flags.world == kSimulated)) {
+    if (const auto code = shrink_simulated({flags, *strategy, *simulated, *time, out, run, results}, terminal))
       return *code;
     terminal.print_line("  the simulated world does not repeat this failure");
   }
@@ -372,7 +373,7 @@ int shrink_command(const ShrinkFlags& flags) {
   const auto real = settings_of(*run_flags, **system);
   if (!real) return complain(kBadArguments, real.error());
   constexpr std::chrono::minutes kRealTime{10};
-  return shrink_real({flags, **system, *real, flags.time.empty() ? kRealTime : *time, out, run, results}, terminal);
+  return shrink_real({flags, *strategy, *real, flags.time.empty() ? kRealTime : *time, out, run, results}, terminal);
 }
 
 }  // namespace
@@ -399,8 +400,12 @@ times, and k/n says how many failed.
   app.add_option("--bug", f.bug, "plant a bug in every node")->type_name("NAME");
   app.add_option("--time", f.time, "how long to shrink (default: 30s; a target file 3m; against real processes 10m)")
       ->type_name("TIME");
-  app.add_flag("--real", f.real, "use real processes even if the run also fails in the simulated world");
-  app.add_flag("--sim", f.sim, "try the simulated world also for a real run of a target file")->excludes("--real");
+  const auto choose = [&f](ShrinkFlags::World world) { return [&f, world] { f.world = world; }; };
+  app.add_flag_callback("--real", choose(ShrinkFlags::World::kReal),
+                        "use real processes even if the run also fails in the simulated world");
+  app.add_flag_callback("--sim", choose(ShrinkFlags::World::kSimulated),
+                        "try the simulated world also for a real run of a target file")
+      ->excludes("--real");
   app.add_option("--repeats", f.repeats, "real runs of each candidate, of which one must fail")
       ->type_name("COUNT")
       ->capture_default_str()

@@ -249,9 +249,9 @@ class TargetCheck {
     Clients clients;
   };
 
-  // Returns nothing unless the target file says that its client program answers `dump`.
+  // The check tries only what a store declares. Returns nothing unless that includes an answer to `dump`.
   std::vector<checkers::Dump> dump_replicas() {
-    if (!system_.can(Capability::kDump) || system_.dumps_everything()) return {};
+    if (!system_.can(Capability::kDump) || !workloads_.front().cluster.declared) return {};
     ConvergenceOptions options;
     options.stage = "before-reads";
     options.deadline = loop_.now() + system_.traits().repairs_within;
@@ -400,7 +400,8 @@ int check_target(const std::string& file, TypedFlags typed, const std::filesyste
   if (const auto paths = (*session)->testbed().protected_paths(); !paths.empty())
     terminal.print_line("  " + wrap(protection_note(paths), 2, terminal.width()));
   (*session)->testbed().guard().keep_new_files();  // so that the next two runs begin with the same files
-  if (tried && first.sim && !Signals::interrupted()) tried = try_to_repeat(**system, first, terminal);
+  const bool has_trace = (*session)->testbed().trace_hash().has_value();  // which a second run must repeat
+  if (tried && has_trace && !Signals::interrupted()) tried = try_to_repeat(**system, first, terminal);
   if (Signals::interrupted()) return complain(kHarnessFailed, "interrupted");
   if (!(*session)->lost().empty()) tried = trouble(kHarnessFailed, (*session)->lost().front());
   if (json) print_problem(**system, tried);
@@ -413,7 +414,7 @@ int check_target(const std::string& file, TypedFlags typed, const std::filesyste
     terminal.print_line("  [members]     not tried: run with --nemesis membership");
   const std::string_view fault = nodes > 1 ? "partition" : "kill";  // one node cannot be cut off
   terminal.print_line(fmt::format("  {} works. Now with faults: {} run --target {} --nemesis {}{}", (*system)->name(),
-                                  program_name(), shell_quoted(file), fault, first.sim ? " --sim" : hosts));
+                                  program_name(), shell_quoted(file), fault, place_arguments(first)));
   return 0;
 }
 

@@ -10,15 +10,19 @@ target_sources(harness_search PRIVATE
   fuzz/legal.cc
   fuzz/shrink.cc)
 cold_sources(harness_search
+  fuzz/built_in_strategy.cc
   fuzz/campaign.cc
-  fuzz/children.cc
   fuzz/evidence.cc
   fuzz/finding.cc
+  fuzz/maelstrom_strategy.cc
   fuzz/merge.cc
   fuzz/pace.cc
   fuzz/repeat.cc
   fuzz/search_file.cc
+  fuzz/seed_report.cc
   fuzz/seed_set.cc
+  fuzz/server_strategy.cc
+  fuzz/strategy.cc
   fuzz/swarm.cc)
 target_sources(harness_reconcile PRIVATE
   placement/program_placement.cc

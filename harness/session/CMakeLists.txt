@@ -8,6 +8,7 @@ target_sources(harness_lib PRIVATE
   workers.cc)
 cold_sources(harness_lib
   check_flags.cc
+  children.cc
   plan.cc
   report_facts.cc
   run.cc

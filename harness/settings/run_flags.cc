@@ -193,14 +193,17 @@ std::vector<Flag> telling_flags(const RunSettings& settings, const System& syste
   return flags;
 }
 
+std::string place_arguments(const RunSettings& settings) {
+  return settings.sim ? " --sim" : hosts_arguments(settings.ssh);
+}
+
 std::string command_line(const RunSettings& settings, const System& system) {
   std::string line = program_name() + " run";
   for (const Flag& flag : telling_flags(settings, system)) {
     line += " --" + flag.name;
     if (!flag.value.empty()) line += " " + shell_quoted(flag.value);
   }
-  line += hosts_arguments(settings.ssh);
-  if (settings.sim) line += " --sim";
+  line += place_arguments(settings);
   if (settings.schedule) line += " --schedule " + shell_quoted(without_links(settings.schedule_file));
   return line;
 }

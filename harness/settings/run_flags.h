@@ -37,7 +37,9 @@ struct Flag {
 std::vector<Flag> all_flags(const RunSettings& settings);
 // Those that differ from the store's defaults, and always the workload, the nemesis and the seed.
 std::vector<Flag> telling_flags(const RunSettings& settings, const System& system);
-// The command with these, such as "harness run --workload cart … --seed 7".
+// The arguments that say where the nodes run, each after a space: " --sim", " --hosts FILE", or none.
+std::string place_arguments(const RunSettings& settings);
+// The command with all these, such as "harness run --workload cart … --seed 7".
 std::string command_line(const RunSettings& settings, const System& system);
 std::string header_of(const std::vector<Flag>& flags);  // of a schedule: "workload=cart nodes=5 … seed=7"
 inline std::string schedule_header(const RunSettings& settings) { return header_of(all_flags(settings)); }

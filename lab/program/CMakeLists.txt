@@ -9,8 +9,8 @@ add_harness(harness-lab
   grade_formats.cc
   grader.cc
   handout.cc
+  limited_run.cc
   main.cc
-  run_apart.cc
   sandbox.cc
   submission.cc
   work.cc)

@@ -6,8 +6,7 @@
 #include <optional>
 #include <sstream>
 
-#include "harness/session/run.h"
-#include "lab/program/run_apart.h"
+#include "lab/program/limited_run.h"
 
 namespace harness::lab {
 
@@ -41,10 +40,9 @@ std::optional<checkers::List> lost_items(const StepContext& context, const std::
   std::vector<std::string> words{"run",     "--sim",       "--seed", std::to_string(seed_of(context.work.student)),
                                  "--store", context.store, "--json"};
   words.insert(words.end(), flags.begin(), flags.end());
-  const Finished finished = run_apart([&] { return context.harness(words); });
-  if (finished.exit_code >= kBadArguments) return std::nullopt;
-  const Value run = read_json(finished.output);
-  for (const Value& result : run["results"].list()) {
+  const ChildResult finished = run_with_limits([&] { return context.harness(words); });
+  if (finished.end != ChildResult::End::kVerdict) return std::nullopt;
+  for (const Value& result : finished.results["results"].list()) {
     if (result["checker"].string() == "cart") return result["details"]["lost"].list();
   }
   return std::nullopt;
@@ -64,11 +62,10 @@ const Value* last_of(const checkers::List& moments, std::string_view kind) {
 Attempt check_fate(const StepContext& context, const std::string& question, const std::string& answer,
                    const Value& item) {
   const std::string event = std::to_string(item["event"].integer());
-  const Finished story = run_apart([&] {
+  const ChildResult story = run_with_limits([&] {
     return context.harness({"story", context.store / "latest", "--op", event, "--json"});
   });
-  const Value told = read_json(story.output);
-  const checkers::List& moments = told["moments"].list();
+  const checkers::List& moments = story.results["moments"].list();
   const Value* gone = last_of(moments, "lost");
   if (gone == nullptr) return {false, "the story of that item tells of no loss", "", "", ""};
   if (question == "last_on") {

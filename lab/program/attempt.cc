@@ -28,6 +28,8 @@ namespace {
 constexpr size_t kQuoted = 2000;     // how many characters of a program's output are quoted
 constexpr int kPracticeDivisor = 5;  // practice mode does only a fifth of the runs
 
+using End = ChildResult::End;
+using checkers::Verdict;
 using Millis = std::chrono::milliseconds;
 
 // The time limit for shrinking a failing schedule. It is long enough for most schedules. That matters because the
@@ -40,8 +42,12 @@ Millis time_left(const StepContext& context) {
   return std::max(left - kTimeToReport, Millis(2));
 }
 
-Finished run_harness(const StepContext& context, const Words& words) {
-  return run_apart([&] { return context.harness(words); }, context.deadline);
+ChildResult run_harness(const StepContext& context, const Words& words) {
+  return run_with_limits([&] { return context.harness(words); }, context.deadline);
+}
+
+bool has_verdict(const ChildResult& finished, Verdict verdict) {
+  return finished.end == End::kVerdict && finished.verdict == verdict;
 }
 
 Attempt kept() { return {true, "", "", "", ""}; }
@@ -57,16 +63,16 @@ std::string without_last_newline(std::string text) {
 }
 
 // The harness' last error message, or "". It may have several lines, because it may quote the program.
-std::string last_complaint(const Finished& finished) {
+std::string last_complaint(const ChildResult& finished) {
   const std::string errors = without_last_newline(finished.errors), own = "harness: ";
   const size_t at = errors.rfind(own);
   return at == std::string::npos ? "" : errors.substr(at + own.size(), 2 * kQuoted);
 }
 
 // Returns the result for a harness command that ended without a verdict. Such a result earns no points.
-Attempt without_verdict(const Finished& finished) {
-  if (finished.killed) return out_of_time();
-  if (finished.exit_code == checkers::exit_code(checkers::Verdict::kUnknown))
+Attempt without_verdict(const ChildResult& finished) {
+  if (finished.end == End::kOutOfTime) return out_of_time();
+  if (has_verdict(finished, Verdict::kUnknown))
     return undecided(
         without_last_newline("The runs gave no evidence for it or against it.\n" + last_complaint(finished)));
   if (std::string why = last_complaint(finished); !why.empty()) return not_kept(why);
@@ -89,7 +95,7 @@ Words with_flags(Words words, const Step& step, const Words& more) {
 
 void add_story(const StepContext& context, const fs::path& run, Attempt& attempt) {
   const fs::path picture = run / "story.html";
-  const Finished story = run_harness(context, {"story", run, "--html", picture});
+  const ChildResult story = run_harness(context, {"story", run, "--html", picture});
   if (story.exit_code != 0) return;
   attempt.story = story.output;
   attempt.picture = text_of(picture);
@@ -101,7 +107,7 @@ Words nodes_of(const StepContext& context) {
   return {"--target", "maelstrom", "--bin", shell_quoted(context.work.program)};
 }
 
-Finished fuzz(const StepContext& context, const Step& step, const Words& more) {
+ChildResult fuzz(const StepContext& context, const Step& step, const Words& more) {
   Words words = nodes_of(context);
   words.insert(words.begin(), {"fuzz", "--first-only", "--store", context.store, "--json"});
   return run_harness(context, with_flags(words, step, more));
@@ -116,16 +122,16 @@ Attempt shrink_and_explain(const StepContext& context, const Step& step, const c
                                                  static_cast<double>(searched["seeds"].integer() + 1));
   const auto spare = std::chrono::duration_cast<Millis>((time_left(context) - other_runs) * 0.7);
   const std::string shrink_time = to_flag(std::clamp(spare, Millis(1), kMostShrinkTime));
-  const Finished finished =
+  const ChildResult finished =
       fuzz(context, step, {"--seed", seed, "--runs", "1", "--jobs", "1", "--shrink-time", shrink_time});
-  const checkers::Value results = read_json(finished.output);
+  const checkers::Value& results = finished.results;
   const checkers::Value& found = results["found"].list().empty() ? failure : results["found"].list().front();
   Attempt attempt;
   attempt.schedule = found["smallest"]["schedule"].string();
   if (attempt.schedule.empty()) {
     const std::string complaint = last_complaint(finished);  // for example, that the student's plug-in crashed
     const std::string more =
-        finished.killed
+        finished.end == End::kOutOfTime
             ? fmt::format("It ran out of time to make this failure small. This does it: {} fuzz {} --seed {} --runs 1",
                           program_name(), command_of(with_flags(nodes_of(context), step, {})), seed)
             : complaint.substr(0, complaint.find('\n'));
@@ -144,11 +150,11 @@ Attempt shrink_and_explain(const StepContext& context, const Step& step, const c
 // even if shrinking takes too long.
 Attempt search(const StepContext& context, const Step& step, bool first_try = true) {
   const std::string runs = runs_of(context, step);
-  const Finished finished =
+  const ChildResult finished =
       fuzz(context, step,
            {"--seed", std::to_string(context.seed), "--runs", runs, "--jobs", std::to_string(context.jobs), "--time",
             to_flag(time_left(context)), "--shrink-time", "0s"});
-  const checkers::Value results = read_json(finished.output);
+  const checkers::Value& results = finished.results;
   if (const std::string& difference = results["not_repeatable"].string(); !difference.empty()) {
     // On an overloaded machine, a stalled program can be mistaken for an idle one, which makes the run look
     // nondeterministic. That must not cost points, so the search is tried once more.
@@ -159,7 +165,7 @@ Attempt search(const StepContext& context, const Step& step, bool first_try = tr
   if (results.is_map() && results["seeds"].integer() < std::stoll(runs)) {
     return out_of_time(fmt::format(" after {} of {} runs, of which none failed", results["seeds"].integer(), runs));
   }
-  return finished.exit_code == 0 && results.is_map() ? kept() : without_verdict(finished);
+  return has_verdict(finished, Verdict::kValid) && results.is_map() ? kept() : without_verdict(finished);
 }
 
 // Turns a schedule's comment "# tries: X" into the sentence "This run tries X." Returns "" if there is no such comment.
@@ -181,9 +187,9 @@ Attempt try_given(const StepContext& context, const Step& step, const std::strin
   std::vector<Words> commands{play};
   if (!step.checker.empty()) commands.push_back({"check", run, "--checker", step.checker, "--json"});
   for (const Words& command : commands) {
-    const Finished finished = run_harness(context, command);
-    const checkers::Value results = read_json(finished.output);
-    if (finished.exit_code >= kBadArguments || results["results"].list().empty()) return without_verdict(finished);
+    const ChildResult finished = run_harness(context, command);
+    const checkers::Value& results = finished.results;
+    if (finished.end != End::kVerdict || results["results"].list().empty()) return without_verdict(finished);
     for (const checkers::Value& result : results["results"].list()) {
       if (result["verdict"].string() != "invalid") continue;
       const checkers::List& witnesses = result["witnesses"].list();
@@ -220,17 +226,17 @@ std::string to_sentence(const Cost& cost, const Cost::Count& count, int limit) {
 Attempt count_cost(const StepContext& context, const Step& step,
                    const std::function<bool(const Cost::Count&, plugin::Role)>& is_enough) {
   const Cost& cost = *find_cost(step.cost);
-  const Finished finished = run_apart(
+  const ChildResult finished = run_with_limits(
       [&] {
         const plugin::Plug* part =
             load_isolated_part(context.work.program).value();  // build() has checked that it loads
         const Cost::Count count = cost.count(part);
         fmt::print("{}", to_sentence(cost, count, step.at_most));
-        return is_enough(count, part->role) ? 0 : 1;
+        return checkers::exit_code(is_enough(count, part->role) ? Verdict::kValid : Verdict::kInvalid);
       },
       context.deadline);
-  if (finished.exit_code > 1 || finished.output.empty()) return without_verdict(finished);
-  if (finished.exit_code == 1) return not_kept(fmt::format("{}\n{}", cost.scene, finished.output));
+  if (finished.end != End::kVerdict || finished.output.empty()) return without_verdict(finished);
+  if (finished.verdict == Verdict::kInvalid) return not_kept(fmt::format("{}\n{}", cost.scene, finished.output));
   Attempt attempt = kept();
   attempt.cost = finished.output;
   return attempt;
@@ -245,11 +251,11 @@ Attempt try_cost(const StepContext& context, const Step& step) {
 // student use for one test case: "history" or "cluster".
 Attempt try_function(const StepContext& context, const Step& step, const Words& command, const std::string& what) {
   const std::string seconds = fmt::format("{:.3f}", std::chrono::duration<double>(time_left(context)).count());
-  const Finished finished = run_harness(
+  const ChildResult finished = run_harness(
       context,
       with_flags(command, step, {"--seed", std::to_string(context.seed), "--pure", "--time-limit", seconds, "--json"}));
-  if (finished.exit_code == 0) return kept();
-  const checkers::Value results = read_json(finished.output);
+  if (has_verdict(finished, Verdict::kValid)) return kept();
+  const checkers::Value& results = finished.results;
   bool late = false;
   for (const checkers::Value& each : results.list()) {
     late = late || each["out_of_time"].boolean();
@@ -314,13 +320,13 @@ Attempt try_schedule(const StepContext& context, size_t number) {
   const fs::path played = context.store / file;
   std::ofstream(played) << nemesis::to_text(*schedule);
   Words play{"run", "--sim", "--schedule", played, "--store", context.store, "--json"};
-  const Finished right = run_harness(context, play);
-  if (right.exit_code >= kBadArguments) return without_verdict(right);
-  if (right.exit_code == 1) return not_kept("the right node fails it, too: it shows no bug");
+  const ChildResult right = run_harness(context, play);
+  if (right.end != End::kVerdict) return without_verdict(right);
+  if (right.verdict == Verdict::kInvalid) return not_kept("the right node fails it, too: it shows no bug");
   play.insert(play.end(), {"--bug", fmt::format("strange:{}:{}", context.work.student, number)});
-  const Finished strange = run_harness(context, play);
-  if (strange.exit_code >= kBadArguments) return without_verdict(strange);
-  return strange.exit_code == 1 ? kept() : not_kept("your strange node keeps every promise in this run");
+  const ChildResult strange = run_harness(context, play);
+  if (strange.end != End::kVerdict) return without_verdict(strange);
+  return strange.verdict == Verdict::kInvalid ? kept() : not_kept("your strange node keeps every promise in this run");
 }
 
 // Restores a script's execute bit, which archiving may drop, and removes Windows line ends, which break the "#!" line.

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "lab/program/exercise.h"
-#include "lab/program/run_apart.h"
+#include "lab/program/limited_run.h"
 #include "lab/program/work.h"
 
 namespace harness::lab {

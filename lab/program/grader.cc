@@ -14,11 +14,11 @@
 #include "harness/base/duration.h"
 #include "harness/base/scratch.h"
 #include "harness/base/signals.h"
-#include "harness/search/fuzz/children.h"
+#include "harness/session/children.h"
 #include "harness/systems/program/replaced.h"
 #include "harness/vtime/supervisor.h"
 #include "lab/program/cgroups.h"
-#include "lab/program/run_apart.h"
+#include "lab/program/limited_run.h"
 #include "lab/program/sandbox.h"
 #include "lab/program/submission.h"
 
@@ -35,8 +35,8 @@ constexpr std::chrono::milliseconds kTimeToAnswer{500};
 constexpr uint64_t kGibibytes = 2;  // a submission's memory limit per processor, including its files
 constexpr const char* kPartHeader = "part.h";
 
-// Encodes a step's result as JSON, for a child process to send to the grader. The child sends one line per step, or one
-// line with the error that stopped it.
+// Encodes a step's result for a child process to send to the grader. The child sends one report per step, or one
+// with the error that stopped it.
 Value attempt_to_value(const Attempt& attempt) {
   return Map{{"kept", attempt.kept},   {"why", attempt.why},         {"schedule", attempt.schedule},
              {"story", attempt.story}, {"picture", attempt.picture}, {"unfinished", attempt.unfinished},
@@ -89,10 +89,9 @@ class Grader {
   void begin() {
     const size_t number = begun_++;
     ++under_way_;
-    children_.start([&](const ParentPipe& parent) {
-      try_all(number, [&parent](const char* what, Value value) {
-        parent.write_line(checkers::to_json(Map{{what, std::move(value)}}));
-      });
+    children_.start([&](const Report& report) {
+      try_all(number, [&report](const char* what, Value value) { report(Map{{what, std::move(value)}}); });
+      return 0;
     });
   }
 
@@ -166,14 +165,14 @@ class Grader {
 
   // Returns an error message if a child process ended abnormally, and otherwise "".
   std::string problem_at_end(const Children::Event& event) const {
-    const Grade& grade = grades_[event.worker];
-    if (cgroups_.ran_out(std::to_string(event.worker))) {
+    const Grade& grade = grades_[event.child];
+    if (cgroups_.ran_out(std::to_string(event.child))) {
       return fmt::format("its processes wanted more than {} GiB of memory together", gibibytes());
     }
     if (!grade.problem.empty() || grade.steps.size() == exercise_.steps.size()) return grade.problem;
     if (settings_.practice && !grade.steps.empty() && !grade.steps.back().attempt.kept) return "";
-    if (event.signal == SIGALRM) return fmt::format("it was not done after {}", to_flag(settings_.time));
-    if (event.signal != 0) return "it killed the process that tested it, by " + signal_name(event.signal);
+    if (event.ended->signal == SIGALRM) return fmt::format("it was not done after {}", to_flag(settings_.time));
+    if (event.ended->signal != 0) return "it killed the process that tested it, by " + signal_name(event.ended->signal);
     return grade.steps.empty() ? "it ended the process that tested it" : "";
   }
 
@@ -194,14 +193,14 @@ class Grader {
   }
 
   void handle(const Children::Event& event) {
-    Grade& grade = grades_[event.worker];
+    Grade& grade = grades_[event.child];
     if (event.ended) {
       --under_way_;
       grade.problem = problem_at_end(event);
-      if (event.signal == SIGALRM && !grade.problem.empty()) add_late_steps(grade);
+      if (event.ended->signal == SIGALRM && !grade.problem.empty()) add_late_steps(grade);
       return progress_(grade, nullptr);
     }
-    const Value value = read_json(event.line);
+    const Value& value = event.report;
     if (error_.empty()) error_ = value["error"].string();
     grade.problem = value["problem"].string();
     if (const Value& work = value["work"]; work.is_map()) {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "harness/base/shell.h"
-#include "lab/program/run_apart.h"
+#include "lab/program/limited_run.h"
 
 namespace harness::lab {
 

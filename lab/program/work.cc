@@ -12,7 +12,7 @@
 #include "harness/session/store.h"
 #include "harness/systems/program/toml_fields.h"
 #include "lab/program/answers.h"
-#include "lab/program/run_apart.h"
+#include "lab/program/limited_run.h"
 
 namespace harness::lab {
 

@@ -26,7 +26,7 @@ int bench_fuzz(const BenchFlags& flags) {
   for (const int workers : {1, 2}) {
     settings.jobs = workers;
     const double cpu_before = processor_seconds_of_children();
-    const CampaignState state = run_campaign(settings, **system, nullptr);
+    const CampaignState state = run_campaign(settings, *search_strategy(**system), nullptr);
     if (state.interrupted) return checkers::exit_code(checkers::Verdict::kUnknown);
     if (!state.error.empty()) return complain(kHarnessFailed, state.error);
     const auto seeds = static_cast<double>(state.seeds);

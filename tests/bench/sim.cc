@@ -92,7 +92,7 @@ bool bench_bug(const System& system, const std::string& bug, Terminal& terminal)
   settings.jobs = static_cast<int>(std::max(1u, std::thread::hardware_concurrency()));
   settings.first_only = true;
   settings.shrink_time = kShrinkTime;
-  const CampaignState state = run_campaign(settings, system, nullptr);
+  const CampaignState state = run_campaign(settings, *search_strategy(system), nullptr);
   if (state.found.empty()) {
     terminal.print_line(terminal.paint(
         Colour::kRed, line_of(bug, "not found", with_commas(state.seeds), to_text(state.search_time), "", "", "")));

@@ -22,6 +22,7 @@ add_executable(harness_test
   search/fuzz/programs_test.cc
   search/fuzz/repeat_test.cc
   search/fuzz/shrink_test.cc
+  session/children_test.cc
   maelstrom/dialect_test.cc
   maelstrom/message_log_test.cc
   maelstrom/services_test.cc

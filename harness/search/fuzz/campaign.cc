@@ -5,16 +5,14 @@
 #include <algorithm>
 #include <csignal>
 #include <map>
-#include <sstream>
-#include <string_view>
 #include <tuple>
+#include <utility>
 
-#include "harness/base/printable.h"
 #include "harness/base/signals.h"
-#include "harness/search/fuzz/children.h"
 #include "harness/search/fuzz/finding.h"
-#include "harness/search/fuzz/repeatable.h"
+#include "harness/search/fuzz/seed_report.h"
 #include "harness/session/artifacts.h"
+#include "harness/session/children.h"
 #include "harness/session/store.h"
 #include "harness/settings/run_flags.h"
 
@@ -28,129 +26,24 @@ using std::chrono::milliseconds;
 constexpr milliseconds kPollInterval{100};
 constexpr milliseconds kSaveInterval{5'000};
 
-std::vector<std::string> split(const std::string& text, char separator) {
-  std::vector<std::string> parts;
-  std::istringstream in(text);
-  for (std::string part; std::getline(in, part, separator);) parts.push_back(part);
-  return parts;
-}
-
-// A worker process reports to its parent in lines with tab-separated fields:
-//
-//   begin SEED
-//   differs SEED TEXT     a second run of the seed differed from the first
-//   unknown SEED TEXT     the run gave too little evidence to check some guarantee
-//   tested SEED WORKLOAD CHECKER                the run could have refuted this guarantee
-//   lacking SEED WORKLOAD CHECKER TEXT TEXT     it could not; the promise, and the checker's summary
-//   crashed SEED TEXT     a node of a user's program ended by itself; the text has the end of its log
-//   untested SEED TEXT    something that the checkers left out
-//   reached SEED TEXT     a combination (combinations.h)
-//   removes SEED PATH     a protected path (session/protection.h); also: changes SEED PATH
-//   done SEED VIRTUAL_NANOSECONDS [CHECKER=ANOMALY …]
-//   error SEED TEXT       the harness failed
-//   refused SEED TEXT     the nodes cannot be simulated
-//   interrupted SEED      a signal asked the worker to stop, and the seed is not finished
-//
-// Within a TEXT, kNewline stands for a line break.
-constexpr char kField = '\t', kNewline = '\v';
-
-std::string in_one_field(std::string text) {
-  std::replace(text.begin(), text.end(), kField, ' ');
-  std::replace(text.begin(), text.end(), '\n', kNewline);
-  return text;
-}
-
-std::string text_in(std::string field) {
-  std::replace(field.begin(), field.end(), kNewline, '\n');
-  return field;
-}
-
-// Runs a user's program again with the same seed, and describes how the two runs differ. Returns "" if they do not.
-// Only two kinds of seed are rerun: failing seeds, because shrinking needs a repeatable failure, and the first seed, to
-// warn early about a nondeterministic program.
-std::string difference_in(const Played& played, const RunSettings& settings, const System& system, bool first) {
-  if (played.said.empty() || (played.failures.empty() && !first)) return "";
-  return first_difference(settings, system, played.said, after_real_time(std::chrono::hours(1)));
-}
-
-// As in Maelstrom, a program passes if it sends nothing that a partition could drop. The search says so: "not tested".
-bool lacks_evidence(const checkers::Result& result, const RunSettings& settings) {
-  const bool may_be_unhurt =
-      !settings.cluster.program.empty() && settings.nemeses == std::vector<std::string>{"partition"};
-  return result.verdict == checkers::Verdict::kUnknown && !(may_be_unhurt && result.checker == "faults");
-}
-
-// Returns why the verdict is unknown, or "" if the verdict is valid or invalid.
-std::string lacking_evidence(const checkers::Judgement& judgement, const RunSettings& settings) {
-  if (judgement.verdict != checkers::Verdict::kUnknown) return "";
-  for (const checkers::Result& result : judgement.results) {
-    if (lacks_evidence(result, settings)) return result.checker + ": " + result.summary;
-  }
-  const bool unhurt =
-      std::ranges::count(judgement.results, checkers::Verdict::kUnknown, &checkers::Result::verdict) > 0;
-  return unhurt ? "" : "nothing was judged";
-}
-
-// The kinds of what was not tested, without the examples and units of this one run.
-std::set<std::string> left_out_of(const checkers::Judgement& judgement) {
-  std::set<std::string> kinds;
-  for (const checkers::Result& result : judgement.results) {
-    for (const auto& [what, count] : result.left_out)
-      kinds.insert(what.substr(0, std::min({what.find(';'), what.find(" ("), what.find(", such as")})));
-  }
-  for (const std::string& nemesis : judgement.nemeses_left_out) kinds.insert("nemesis " + nemesis);
-  return kinds;
-}
-
 // The work of one worker process: every `settings.jobs`th seed from `first` on.
-void search_seeds(const CampaignSettings& settings, const System& system, uint64_t first, const ParentPipe& parent) {
+int search_seeds(const CampaignSettings& settings, const SearchStrategy& strategy, uint64_t first,
+                 const Report& report) {
   const auto step = static_cast<uint64_t>(settings.jobs), runs = static_cast<uint64_t>(settings.runs);
   for (uint64_t seed = first; runs == 0 || seed - settings.first_seed < runs; seed += step) {
-    const auto report = [&](std::string_view kind, const std::string& rest) {
-      parent.write_line(fmt::format("{1}{0}{2}{0}{3}", kField, kind, seed, rest));
-    };
-    report("begin", "");
-    const RunSettings drawn = draw_swarm(settings.frame, system, seed);
-    const auto played = play(drawn, system);
-    const std::string difference = played ? difference_in(*played, drawn, system, seed == settings.first_seed) : "";
-    if (Signals::interrupted()) return report("interrupted", "");
-    if (!played)
-      return report(played.error().needs_real_time ? "refused" : "error", in_one_field(played.error().message));
-    if (!difference.empty()) report("differs", in_one_field(difference));
-    if (const std::string lack = lacking_evidence(played->judgement, drawn); !lack.empty())
-      report("unknown", in_one_field(lack));
-    for (const checkers::Result* result : results_that_count(played->history.test, played->judgement)) {
-      const std::string guarantee = drawn.workload + kField + result->checker;
-      if (lacks_evidence(*result, drawn)) {
-        const bool has_row =
-            std::ranges::count(played->history.test.promises, result->checker, &checkers::Promise::checker) > 0;
-        report("lacking", guarantee + kField + in_one_field(has_row ? result->promise : "") + kField +
-                              in_one_field(result->summary + ". Next step: " + result->advice));
-      } else if (result->verdict != checkers::Verdict::kUnknown) {
-        report("tested", guarantee);
-      }
-    }
-    for (const std::string& what : left_out_of(played->judgement)) report("untested", in_one_field(what));
-    for (const auto& [path, removed] : played->protected_paths)
-      report(removed ? "removes" : "changes", on_one_line(in_one_field(path)));
-    if (system.dumps_everything()) {
-      for (const std::string& each : combinations_in(played->history, played->background)) report("reached", each);
-    }
-    std::string results = std::to_string(played->virtual_time.count());
-    for (const FailureClass& failure : played->failures) {
-      results += fmt::format("{}{}={}", kField, failure.checker, failure.anomaly);
-      if (failure.checker == "crashes" && !system.dumps_everything())
-        report("crashed", in_one_field(first_witness(failure, played->judgement).explanation));
-    }
-    report("done", results);
+    report(to_value(SeedReport{seed, SeedReport::Stage::kBegun}));
+    const SeedReport ended = run_seed(settings.frame, strategy, seed, seed == settings.first_seed);
+    report(to_value(ended));
+    if (ended.stage != SeedReport::Stage::kDone) break;
   }
+  return 0;
 }
 
 // The parent's side of the search: starts the workers and collects what they report.
 class SeedSearch {
  public:
-  SeedSearch(const CampaignSettings& settings, const System& system, const CampaignProgress& progress)
-      : settings_(settings), system_(system), progress_(progress) {}
+  SeedSearch(const CampaignSettings& settings, const SearchStrategy& strategy, const CampaignProgress& progress)
+      : settings_(settings), strategy_(strategy), progress_(progress) {}
 
   CampaignState run() {
     for (int i = 0; i < settings_.jobs; ++i) start_job(settings_.first_seed + static_cast<uint64_t>(i));
@@ -192,73 +85,63 @@ class SeedSearch {
   }
 
   void start_job(uint64_t seed, const std::string& earlier_crash = "") {
-    children_.start([&](const ParentPipe& parent) { search_seeds(settings_, system_, seed, parent); });
+    children_.start([&](const Report& report) { return search_seeds(settings_, strategy_, seed, report); });
     jobs_.push_back({seed, false, earlier_crash});
   }
 
   void handle(const Children::Event& event) {
-    Job& job = jobs_.at(event.worker);
-    if (event.ended) return worker_exited(std::exchange(job, {}), event.signal);
-    const std::vector<std::string> fields = split(event.line, kField);
-    if (fields.size() < 2) return;
-    const std::string& kind = fields[0];
-    const std::string text = fields.size() > 2 ? text_in(fields[2]) : "";
-    job.seed = std::stoull(fields[1]);
-    job.playing = kind != "done" && kind != "error" && kind != "refused" && kind != "interrupted";
-    if (kind == "differs") {
-      if (state_.difference.empty()) state_.difference = fmt::format("seed {}: {}", job.seed, text);
-    } else if (kind == "unknown") {
-      if (state_.unknown_seeds.empty()) state_.why_unknown = fmt::format("seed {}, {}", job.seed, text);
-      state_.unknown_seeds.add(job.seed);
-    } else if (kind == "tested") {
-      ++state_.evidence[{fields.at(2), fields.at(3)}].tested;
-    } else if (kind == "lacking") {
-      GuaranteeEvidence lack{0, {}, text_in(fields.at(4)), fields.size() > 5 ? text_in(fields[5]) : ""};
-      lack.untested.add(job.seed);
-      state_.evidence[{fields.at(2), fields.at(3)}].add_untested(lack);
-    } else if (kind == "crashed") {
-      if (state_.crash.empty() || job.seed < crashed_seed_)
-        std::tie(state_.crash, crashed_seed_) = std::tie(text, job.seed);
-    } else if (kind == "untested") {
-      ++state_.not_tested[text];
-    } else if (kind == "reached") {
-      ++state_.reached[text];
-    } else if (kind == "removes" || kind == "changes") {
-      ++(kind == "removes" ? state_.protected_from_removal : state_.protected_from_change)[text];
-    } else if (kind == "interrupted") {
+    using enum SeedReport::Stage;
+    Job& job = jobs_.at(event.child);
+    if (event.ended) return worker_exited(std::exchange(job, {}), *event.ended);
+    const SeedReport report = seed_report_in(event.report);
+    job.seed = report.seed;
+    job.playing = report.stage == kBegun;
+    if (report.stage == kInterrupted) {
       state_.interrupted = true;
-    } else if (kind == "error" || kind == "refused") {
-      state_.refused = kind == "refused";
-      state_.error = fmt::format("seed {}: {}", job.seed, text);
-    } else if (kind == "done") {
+    } else if (report.stage == kFailed || report.stage == kRefused) {
+      state_.refused = report.stage == kRefused;
+      state_.error = fmt::format("seed {}: {}", report.seed, report.error);
+    } else if (report.stage == kDone) {
       if (!job.earlier_crash.empty()) return lose_worker(job.earlier_crash, job.seed);
-      seed_done(job.seed, fields);
+      seed_done(report);
     }
   }
 
-  void seed_done(uint64_t seed, const std::vector<std::string>& fields) {
-    constexpr size_t kFirstClass = 3;
-    count_seed(seed, fields.size() > kFirstClass);
-    state_.virtual_time += std::chrono::nanoseconds(std::stoll(fields.at(2)));
-    for (size_t i = kFirstClass; i < fields.size(); ++i) {
-      const size_t equals = fields[i].find('=');
-      count_failure({fields[i].substr(0, equals), fields[i].substr(equals + 1)}, seed, i - kFirstClass, "");
+  void seed_done(const SeedReport& report) {
+    const uint64_t seed = report.seed;
+    count_seed(seed, !report.failures.empty());
+    for (size_t rank = 0; rank < report.failures.size(); ++rank) count_failure(report.failures[rank], seed, rank, "");
+    state_.virtual_time += report.virtual_time;
+    for (const auto& [guarantee, evidence] : report.evidence) {
+      state_.evidence[guarantee].tested += evidence.tested;
+      state_.evidence[guarantee].add_untested(evidence);
     }
+    if (!report.why_unknown.empty()) {
+      if (state_.unknown_seeds.empty()) state_.why_unknown = fmt::format("seed {}, {}", seed, report.why_unknown);
+      state_.unknown_seeds.add(seed);
+    }
+    if (!report.difference.empty() && state_.difference.empty())
+      state_.difference = fmt::format("seed {}: {}", seed, report.difference);
+    if (!report.crash.empty() && (state_.crash.empty() || seed < crashed_seed_))
+      std::tie(state_.crash, crashed_seed_) = std::tie(report.crash, seed);
+    for (const std::string& each : report.not_tested) ++state_.not_tested[each];
+    for (const std::string& each : report.reached) ++state_.reached[each];
+    for (const std::string& path : report.protected_from_removal) ++state_.protected_from_removal[path];
+    for (const std::string& path : report.protected_from_change) ++state_.protected_from_change[path];
   }
 
-  // Handles the exit of a worker. The nodes of the built-in store run inside it, so an exit in the middle of a seed may
-  // be their crash: an assertion failed, or a student's plug-in called exit(). It is if the seed ends a second worker
-  // in the same way. That seed then counts as a failure, and a new worker continues with the seeds after it.
-  void worker_exited(const Job& job, int signal) {
-    if (Signals::interrupted() || (!job.playing && signal == 0)) return;
-    const FailureClass crash{"crashes", signal == 0 ? "exit" : signal_name(signal)};
-    const bool differs = !job.earlier_crash.empty() && job.earlier_crash != crash.anomaly;
-    if (!job.playing || !system_.dumps_everything() || signal == SIGKILL || differs)
-      return lose_worker(crash.anomaly, job.seed);
-    if (job.earlier_crash.empty() && std::ranges::count(state_.found, crash, &FoundClass::failure) == 0)
-      return start_job(job.seed, crash.anomaly);
+  // An exit in the middle of a seed is a failure of the store if the store can cause it, and if the seed ends a second
+  // worker in the same way. A new worker then continues with the seeds after it.
+  void worker_exited(const Job& job, const ChildResult& worker) {
+    if (worker.end == ChildResult::End::kInterrupted || (!job.playing && worker.signal == 0)) return;
+    const std::string how = worker.signal == 0 ? "exit" : signal_name(worker.signal);
+    const std::optional<FailureClass> crash = strategy_.failure_of(worker);
+    const bool differs = !job.earlier_crash.empty() && job.earlier_crash != how;
+    if (!job.playing || !crash || differs) return lose_worker(how, job.seed);
+    if (job.earlier_crash.empty() && std::ranges::count(state_.found, *crash, &FoundClass::failure) == 0)
+      return start_job(job.seed, how);
     count_seed(job.seed, true);
-    count_failure(crash, job.seed, 0, "the seed crashes the process that runs it");
+    count_failure(*crash, job.seed, 0, "the seed crashes the process that runs it");
     start_job(job.seed + static_cast<uint64_t>(settings_.jobs));
   }
 
@@ -285,7 +168,7 @@ class SeedSearch {
   }
 
   const CampaignSettings& settings_;
-  const System& system_;
+  const SearchStrategy& strategy_;
   const CampaignProgress& progress_;
   const Clock::time_point began_ = Clock::now();
   Clock::time_point saved_ = began_;
@@ -296,30 +179,44 @@ class SeedSearch {
   CampaignState state_;
 };
 
-// Runs in a child process, and shrinks one class of failure. Reports "shrunk NUMBERS… TEXT" with the text of each
-// smaller schedule, and may end with "problem TEXT". Every schedule but the last is marked as interrupted, because it
-// is what remains if this process is killed.
-void shrink_and_report(const FoundClass& found, const CampaignSettings& settings, const System& system,
-                       const ParentPipe& parent) {
-  const auto report = [&parent](const Smallest& smallest, bool interrupted) {
-    parent.write_line(fmt::format("shrunk{0}{1}{0}{2}{0}{3}{0}{4}{0}{5:d}{0}{6:d}{0}{7}", kField, smallest.lines_before,
-                                  smallest.lines_after, smallest.runs, smallest.time.count(),
-                                  smallest.unfinished || interrupted, interrupted,
-                                  in_one_field(nemesis::to_text(smallest.schedule))));
-  };
+checkers::Value report_of(const Smallest& smallest, bool interrupted) {
+  return checkers::Map{{"lines_before", static_cast<int64_t>(smallest.lines_before)},
+                       {"lines_after", static_cast<int64_t>(smallest.lines_after)},
+                       {"runs", smallest.runs},
+                       {"nanoseconds", smallest.time.count()},
+                       {"unfinished", smallest.unfinished || interrupted},
+                       {"interrupted", interrupted},
+                       {"schedule", nemesis::to_text(smallest.schedule)}};
+}
+
+Smallest smallest_in(const checkers::Value& report) {
+  return {{.lines_before = static_cast<size_t>(report["lines_before"].integer()),
+           .lines_after = static_cast<size_t>(report["lines_after"].integer()),
+           .runs = static_cast<int>(report["runs"].integer()),
+           .time = std::chrono::nanoseconds(report["nanoseconds"].integer()),
+           .unfinished = report["unfinished"].boolean(),
+           .interrupted = report["interrupted"].boolean()},
+          nemesis::parse_schedule(report["schedule"].string()).value_or(nemesis::Schedule{})};
+}
+
+// Runs in a child process, and shrinks one class of failure. Reports each smaller schedule, and may end with a text
+// that says what went wrong. Every schedule but the last is marked as interrupted, because it is what remains if this
+// process is killed.
+void shrink_and_report(const FoundClass& found, const CampaignSettings& settings, const SearchStrategy& strategy,
+                       const Report& report) {
   const auto result =
-      shrink_run(draw_swarm(settings.frame, system, found.first_seed), system, found.failure, settings.shrink_time,
-                 found.folder, [&](const Smallest& so_far) { report(so_far, true); });
-  if (result) return report(result->smallest, result->smallest.interrupted);
-  if (!Signals::interrupted()) parent.write_line(fmt::format("problem{}{}", kField, in_one_field(result.error())));
+      shrink_run(draw_swarm(settings.frame, strategy, found.first_seed), strategy, found.failure, settings.shrink_time,
+                 found.folder, [&](const Smallest& so_far) { report(report_of(so_far, true)); });
+  if (result) return report(report_of(result->smallest, result->smallest.interrupted));
+  if (!Signals::interrupted()) report(result.error());
 }
 
 // A program that does not repeat itself cannot be shrunk. Keeps a whole run instead, if one of a few fails again.
-void keep_unshrunk(const FoundClass& found, const CampaignSettings& settings, const System& system) {
+void keep_unshrunk(const FoundClass& found, const CampaignSettings& settings, const SearchStrategy& strategy) {
   constexpr int kTries = 3;
   for (int i = 0; i < kTries && !found.folder.empty(); ++i) {
-    const auto played =
-        play_and_keep(draw_swarm(settings.frame, system, found.first_seed), system, found.failure, found.folder);
+    const auto played = play_and_keep(draw_swarm(settings.frame, strategy, found.first_seed), strategy.system(),
+                                      found.failure, found.folder);
     if (played && std::count(played->failures.begin(), played->failures.end(), found.failure) > 0) return;
     std::error_code ignored;
     std::filesystem::remove_all(found.folder, ignored);
@@ -327,28 +224,25 @@ void keep_unshrunk(const FoundClass& found, const CampaignSettings& settings, co
 }
 
 // Shrinking runs in a child process, because a candidate schedule may crash the process that runs it.
-void shrink_class(FoundClass& found, const CampaignSettings& settings, const System& system, bool repeatable,
+void shrink_class(FoundClass& found, const CampaignSettings& settings, const SearchStrategy& strategy, bool repeatable,
                   const std::function<void()>& show_progress) {
   if (!settings.directory.empty()) found.folder = settings.directory / to_folder(found.failure);
   Children children;
-  children.start([&](const ParentPipe& parent) {
-    if (!repeatable) return keep_unshrunk(found, settings, system);
-    shrink_and_report(found, settings, system, parent);
+  children.start([&](const Report& report) {
+    if (repeatable) {
+      shrink_and_report(found, settings, strategy, report);
+    } else {
+      keep_unshrunk(found, settings, strategy);
+    }
+    return 0;
   });
   for (bool last = false; children.any_running() && !last;) {
     last = Signals::interrupted();  // read what the child has reported until then
     for (const Children::Event& event : children.poll(kPollInterval)) {
-      const std::vector<std::string> fields = split(event.line, kField);
-      if (event.ended) {
-        if (event.signal != 0) found.problem = "the process that shrank it was ended by " + signal_name(event.signal);
-      } else if (fields[0] == "shrunk") {
-        const ShrinkCounts counts{std::stoull(fields.at(1)), std::stoull(fields.at(2)),
-                                  std::stoi(fields.at(3)),   std::chrono::nanoseconds(std::stoll(fields.at(4))),
-                                  fields.at(5) == "1",       fields.at(6) == "1"};
-        found.smallest = Smallest{counts, nemesis::parse_schedule(text_in(fields.at(7))).value_or(nemesis::Schedule{})};
-      } else if (fields[0] == "problem" && fields.size() > 1) {
-        found.problem = text_in(fields[1]);
-      }
+      if (event.report.is_map()) found.smallest = smallest_in(event.report);
+      if (event.report.is_string()) found.problem = event.report.string();
+      if (event.ended && event.ended->signal != 0)
+        found.problem = "the process that shrank it was ended by " + signal_name(event.ended->signal);
     }
     show_progress();
   }
@@ -399,29 +293,31 @@ void add_found(std::vector<FoundClass>& all, const FoundClass& found) {
   std::stable_sort(all.begin(), all.end(), before);
 }
 
-CampaignState run_campaign(const CampaignSettings& settings, const System& system, const CampaignProgress& progress) {
-  CampaignState state = SeedSearch(settings, system, progress).run();
+CampaignState run_campaign(const CampaignSettings& settings, const SearchStrategy& strategy,
+                           const CampaignProgress& progress) {
+  CampaignState state = SeedSearch(settings, strategy, progress).run();
   if (settings.first_class_only && !state.found.empty()) state.found.resize(1);
-  shrink_found(state, settings, system, progress);
+  shrink_found(state, settings, strategy, progress);
   return state;
 }
 
-void shrink_found(CampaignState& state, const CampaignSettings& settings, const System& system,
+void shrink_found(CampaignState& state, const CampaignSettings& settings, const SearchStrategy& strategy,
                   const CampaignProgress& progress) {
   const bool wanted = settings.shrink_time.count() > 0 && !state.interrupted;
   for (FoundClass& found : state.found) {
     if (!wanted || !found.problem.empty() || Signals::interrupted()) continue;
-    shrink_class(found, settings, system, state.difference.empty(), [&] {
+    shrink_class(found, settings, strategy, state.difference.empty(), [&] {
       if (progress) progress(state, &found);
     });
   }
   state.interrupted = state.interrupted || Signals::interrupted();
 }
 
-tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, const System& system,
+tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, const SearchStrategy& strategy,
                                                    const FailureClass& failure, Millis most_time,
                                                    const std::filesystem::path& directory,
                                                    const std::function<void(const Smallest&)>& progress) {
+  const System& system = strategy.system();
   auto first = play(failing, system);
   if (!first) return tl::unexpected(first.error().message);
   if (first->failures.empty()) return tl::unexpected(std::string("the run does not fail: there is nothing to shrink"));
@@ -432,11 +328,10 @@ tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, c
 
   const checkers::Witness witness = first_witness(failure, first->judgement);
   const nemesis::Schedule original = executed_schedule(failing, first->history, first->faults);
-  const ShrinkOptions options{.most_time = most_time,
-                              .suspect = witness.key,
-                              .proof = lines_of_events(witness.events, first->history, original),
-                              .usual = default_settings(system),
-                              .keeps_convergence_limit = system.can(Capability::kBlackBox)};
+  ShrinkOptions options = strategy.shrink_options(failing);
+  options.most_time = most_time;
+  options.suspect = witness.key;
+  options.proof = lines_of_events(witness.events, first->history, original);
   RunSettings settings = failing;
   settings.schedule = original;
   // Reset the settings for generating operations, because the schedule now lists every operation. Keep the number of

@@ -16,6 +16,7 @@
 #include "harness/search/fuzz/play.h"
 #include "harness/search/fuzz/seed_set.h"
 #include "harness/search/fuzz/shrink.h"
+#include "harness/search/fuzz/strategy.h"
 #include "harness/search/fuzz/swarm.h"
 
 namespace harness {
@@ -84,10 +85,11 @@ using CampaignProgress = std::function<void(const CampaignState& state, const Fo
 
 // Searches, then shrinks. After ctrl-C it returns what was found until then. The calling process must have only one
 // thread.
-CampaignState run_campaign(const CampaignSettings& settings, const System& system, const CampaignProgress& progress);
+CampaignState run_campaign(const CampaignSettings& settings, const SearchStrategy& strategy,
+                           const CampaignProgress& progress);
 
 // The second half of run_campaign(): for each class of failure in `state.found`, shrinks the run of its lowest seed.
-void shrink_found(CampaignState& state, const CampaignSettings& settings, const System& system,
+void shrink_found(CampaignState& state, const CampaignSettings& settings, const SearchStrategy& strategy,
                   const CampaignProgress& progress);
 
 // The lines of the schedule that caused the given events of the history.
@@ -102,12 +104,9 @@ struct ShrinkResult {
 // Shrinks a failing run while preserving the failure class `failure`. Writes the files of the shrunk run to
 // `directory`, unless that is empty. Until then, and after ctrl-C, it holds the smallest schedule so far, which is also
 // given to `progress`. The error says why the run cannot be shrunk.
-tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, const System& system,
+tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, const SearchStrategy& strategy,
                                                    const FailureClass& failure, Millis most_time,
                                                    const std::filesystem::path& directory,
                                                    const std::function<void(const Smallest&)>& progress);
-
-// Each run of a database takes seconds.
-inline std::string usual_shrink_time(const System& system) { return system.can(Capability::kBlackBox) ? "3m" : "30s"; }
 
 }  // namespace harness

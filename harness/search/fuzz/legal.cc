@@ -8,12 +8,6 @@ namespace harness {
 
 namespace {
 
-// A target file states its guarantees for its own number of nodes. Majorities need three, or no node may fail.
-int fewest_nodes(const RunSettings& original, const RunSettings& usual) {
-  if (!original.cluster.declared) return 1;
-  return std::min(original.nodes, original.cluster.program.empty() ? usual.nodes : by_majorities(original) ? 3 : 1);
-}
-
 // Quorums are derived from the number of nodes, and guarantees from the quorums.
 bool guarantees_more(const RunSettings& candidate, const RunSettings& original) {
   const auto now = declared_guarantees(candidate), before = declared_guarantees(original);
@@ -53,10 +47,10 @@ bool has_performance_limits(const RunSettings& settings) {
          limits.most_latency > Millis(0);
 }
 
-std::string why_illegal(const RunSettings& candidate, const RunSettings& original, const RunSettings& usual) {
+std::string why_illegal(const RunSettings& candidate, const RunSettings& original, int min_nodes) {
   if (candidate.cluster.request_timeout < original.cluster.request_timeout) return "less time for a request";
   if (candidate.convergence_limit < original.convergence_limit) return "less time to converge";
-  if (candidate.nodes < fewest_nodes(original, usual)) return "too few nodes";
+  if (candidate.nodes < std::min(original.nodes, min_nodes)) return "too few nodes";
   if (guarantees_more(candidate, original)) return "stronger guarantees";
 
   const std::vector<nemesis::FaultEvent>&faults = candidate.schedule->faults, &before = original.schedule->faults;

@@ -9,8 +9,8 @@
 namespace harness {
 
 // Returns what `candidate` asks of a store beyond what `original` did, or "" if there is nothing. Both have a schedule.
-// `usual` holds the default settings of the store.
-std::string why_illegal(const RunSettings& candidate, const RunSettings& original, const RunSettings& usual);
+// `min_nodes` is that of ShrinkOptions.
+std::string why_illegal(const RunSettings& candidate, const RunSettings& original, int min_nodes);
 
 // True if the run requires a level of availability, a latency or a number of messages.
 bool has_performance_limits(const RunSettings& settings);

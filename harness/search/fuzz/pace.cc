@@ -20,8 +20,7 @@ using checkers::Nanos;
 // off still reaches Maelstrom's services, and may stay the leader through them.
 RunSettings calm_run(const SwarmFrame& frame, const System& system, Millis unit) {
   constexpr double kOperations = 200;
-  RunSettings s = default_settings(system, frame.workload);
-  s.sim = true;
+  RunSettings s = simulated_run(system, frame.workload);
   s.nodes = 3;
   use_program(s, frame);
   s.nemeses = {s.nodes > 1 ? "pause" : "none"};
@@ -124,7 +123,6 @@ bool read_pace(const Played& played, Millis length, Pace& pace) {
 
 Pace measure_pace(const SwarmFrame& frame, const System& system) {
   Pace pace;
-  if (frame.program.empty()) return pace;
   for (const Millis unit : {Millis(500), Millis(2'000), Millis(8'000)}) {
     const RunSettings settings = calm_run(frame, system, unit);
     if (!validate(settings, system)) break;

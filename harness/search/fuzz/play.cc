@@ -5,10 +5,7 @@
 #include <algorithm>
 #include <fstream>
 
-#include "checkers/formats/json.h"
 #include "checkers/history_file.h"
-#include "harness/base/command.h"
-#include "harness/base/program.h"
 #include "harness/base/signals.h"
 #include "harness/session/possible_faults.h"
 #include "harness/session/program_output.h"
@@ -138,14 +135,8 @@ tl::expected<Played, RunError> play(const RunSettings& settings, const System& s
   return played;
 }
 
-tl::expected<Played, RunError> play_on_real_nodes(std::vector<std::string> arguments) {
-  arguments.insert(arguments.begin(), {this_program().string(), "run", "--json"});
-  const auto finished = run_program(arguments, "/dev/null");
-  if (!finished) return tl::unexpected(RunError{kHarnessFailed, finished.error()});
-  if (finished->exit_code > checkers::exit_code(checkers::Verdict::kUnknown))
-    return tl::unexpected(RunError{kHarnessFailed, "a run failed:" + finished->errors});
-  const checkers::Value results = checkers::parse_json(finished->output).value_or(checkers::Value());
-  const std::string path = results["run"]["directory"].string() + "/history.jsonl";
+tl::expected<Played, RunError> judge_stored_run(const std::filesystem::path& directory) {
+  const std::string path = directory / "history.jsonl";
   std::ifstream file(path);
   auto history = checkers::read_history(file);
   if (!history) return tl::unexpected(RunError{kHarnessFailed, to_string(history.error(), path)});

@@ -70,8 +70,7 @@ struct PlayOptions {
 // the run was ended early, or a program cannot run on virtual time (RunError::needs_real_time).
 tl::expected<Played, RunError> play(const RunSettings& settings, const System& system, const PlayOptions& options = {});
 
-// Executes `harness run` with these arguments on real nodes, in a process of its own, and judges the history that it
-// stores. Fills in `failures`, `judgement` and `history`.
-tl::expected<Played, RunError> play_on_real_nodes(std::vector<std::string> arguments);
+// Reads the history that a real run has stored, and checks it. Fills in `failures`, `judgement` and `history`.
+tl::expected<Played, RunError> judge_stored_run(const std::filesystem::path& directory);
 
 }  // namespace harness

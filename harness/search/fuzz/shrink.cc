@@ -201,7 +201,7 @@ class Shrinker {
     settings.schedule = schedule_of(lines);
     // The same number of spare hosts as `harness run --schedule` would use.
     settings.cluster.spares = spares_needed(settings);
-    if (!why_illegal(settings, original_, options_.usual).empty()) return false;
+    if (!why_illegal(settings, original_, options_.min_nodes).empty()) return false;
     const RunSettings candidate = as_it_is_tried(settings);
     if (!tried_.insert(text_of(candidate)).second) return false;  // this candidate was tried before
     ++so_far_.runs;

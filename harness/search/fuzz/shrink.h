@@ -41,6 +41,7 @@ struct ShrinkOptions {
   RunSettings usual = {};                           // the default settings; the shrinker tries to restore them
   // The store has declared its time to settle. With less it may seem to fail, whatever the schedule.
   bool keeps_convergence_limit = false;
+  int min_nodes = 1;  // the store's guarantees do not hold for fewer nodes
 };
 
 // `failing` has a schedule, and fails. Only legal candidates are run (legal.h). `progress` is called at the start, and

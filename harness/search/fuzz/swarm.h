@@ -2,18 +2,23 @@
 //
 // This is swarm testing (Groce et al., ISSTA 2012): each seed uses only some kinds of faults, because one kind of fault
 // can mask the bugs that another would trigger. The cluster varies too, because some bugs appear only with three nodes,
-// or with a quorum of one.
+// or with a quorum of one. What is chosen depends on the kind of store (strategy.h).
 #pragma once
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "harness/settings/run_flags.h"
 #include "harness/settings/settings.h"
+#include "workloads/workload.h"
 
 namespace harness {
+
+class SearchStrategy;
 
 // How long a user's program leaves its clients unserved (pace.h). A time is 0 if it does not.
 struct Pace {
@@ -26,6 +31,7 @@ struct Pace {
 
 // The settings that are the same for all seeds. Whatever is left empty is picked at random for each seed.
 struct SwarmFrame {
+  std::string target;                // the store as the user named it; empty: by its own name
   std::string workload;              // empty: each seed picks a workload at random
   std::vector<std::string> nemeses;  // each seed uses some of these nemeses; empty: any that can be simulated
   std::string bug;
@@ -42,19 +48,46 @@ struct SwarmFrame {
 inline constexpr Millis kShortestInterval{100};
 
 // Returns random run settings, determined by `seed` and valid for `system`.
-RunSettings draw_swarm(const SwarmFrame& frame, const System& system, uint64_t seed);
+RunSettings draw_swarm(const SwarmFrame& frame, const SearchStrategy& strategy, uint64_t seed);
 
 // Whether draw_swarm() finds settings that fit the frame. Otherwise it would never return.
-bool can_draw_swarm(const SwarmFrame& frame, const System& system);
-
-// Sets the program and the flags of `frame`, and what follows from them, the workload and the number of nodes.
-void use_program(RunSettings& settings, const SwarmFrame& frame);
-
-// Makes the nodes store in Redis if one of the nemeses needs a storage server.
-void provide_storage(RunSettings& settings);
+bool can_draw_swarm(const SwarmFrame& frame, const SearchStrategy& strategy);
 
 // Returns the nemeses for a simulated run of the built-in store. Leaves out those that need a storage server or an
 // older program.
 std::vector<std::string> simulated_nemeses();
+
+// ---- The parts from which the strategies generate their runs
+
+// The store's default settings in the simulated world.
+RunSettings simulated_run(const System& system, const std::string& workload = "");
+// Whether the settings are valid, and leave time for their faults.
+bool is_possible(const RunSettings& settings, const System& system);
+
+// Sets the program and the flags of `frame`, and what follows from them, the workload and the number of nodes.
+void use_program(RunSettings& settings, const SwarmFrame& frame);
+
+template <typename T>
+const T& one_of(const std::vector<T>& choices, workloads::Random& random) {
+  return choices[random.below(choices.size())];
+}
+
+void draw_latencies(RunSettings& settings, workloads::Random& random);
+// For nodes that answer at once: some seconds of many operations, and any faults that the frame and the store allow.
+void draw_load(RunSettings& settings, const SwarmFrame& frame, workloads::Random& random);
+void draw_nemeses(RunSettings& settings, const SwarmFrame& frame, const System& system, workloads::Random& random);
+// Sets the rate at which so many operations fill the main phase.
+void spread_over_the_run(int operations, RunSettings& settings);
+
+// A nemesis, and the percentage of seeds that have it.
+struct Likely {
+  const char* nemesis;
+  int percent;
+};
+bool allows(const SwarmFrame& frame, std::string_view nemesis);
+// Some of those that the frame allows. There may be none.
+std::vector<std::string> some_of(std::span<const Likely> all, const SwarmFrame& frame, workloads::Random& random);
+// Some of the nemeses that the user has named, or else of `usual`. There may be none.
+std::vector<std::string> named_or(std::span<const Likely> usual, const SwarmFrame& frame, workloads::Random& random);
 
 }  // namespace harness

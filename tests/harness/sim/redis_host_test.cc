@@ -80,7 +80,7 @@ TEST(RedisBeneath, HasItsPlantedBugsFoundByASearchThatIsToldNothing) {
     frame.bug = bug.name;
     bool found = false;
     for (uint64_t seed = 1; seed <= 500 && !found; ++seed) {
-      const RunSettings settings = draw_swarm(frame, *dynamo, seed);
+      const RunSettings settings = draw_swarm(frame, *search_strategy(*dynamo), seed);
       found = settings.cluster.storage == Storage::kRedis && !play(settings, *dynamo).value().failures.empty();
     }
     EXPECT_TRUE(found) << bug.name;

@@ -8,6 +8,7 @@
 #include <sstream>
 
 #include "harness/search/fuzz/play.h"
+#include "harness/search/fuzz/strategy.h"
 #include "harness/search/fuzz/swarm.h"
 #include "harness/session/run.h"
 #include "harness/sim/sim_loop.h"
@@ -363,7 +364,7 @@ TEST(Budget, LetsALongExchangeComeToItsEnd) { EXPECT_EQ(limit_passed_by({.timeou
 TEST(Budget, IsHardlyTouchedByTheBuiltInStore) {
   const auto dynamo = make_dynamo("dynamo-node", "");
   for (uint64_t seed = 1; seed <= 10; ++seed) {
-    const auto played = harness::play(draw_swarm({}, *dynamo, seed), *dynamo, {.only = "crashes"});
+    const auto played = harness::play(draw_swarm({}, *search_strategy(*dynamo), seed), *dynamo, {.only = "crashes"});
     ASSERT_TRUE(played) << played.error().message;
     EXPECT_GT(played->budget_used, 0) << "seed " << seed;
     EXPECT_LT(played->budget_used, 0.05) << "seed " << seed;

@@ -1,12 +1,9 @@
 #include "harness/search/fuzz/campaign.h"
 
 #include <gtest/gtest.h>
-#include <stdlib.h>
 
 #include <set>
 
-#include "harness/base/signals.h"
-#include "harness/search/fuzz/children.h"
 #include "harness/settings/run_flags.h"
 #include "harness/systems/dynamo/dynamo.h"
 #include "harness/systems/dynamo/settings.h"
@@ -23,10 +20,10 @@ TEST(Swarm, EverySeedIsARunOfItsOwnAndTheSameEachTime) {
   std::set<std::string> nemeses;
   std::set<std::string> coordinations;
   for (uint64_t seed = 1; seed <= 200; ++seed) {
-    const RunSettings settings = draw_swarm({}, *dynamo, seed);
+    const RunSettings settings = draw_swarm({}, *search_strategy(*dynamo), seed);
     const auto valid = validate(settings, *dynamo);
     ASSERT_TRUE(valid) << valid.error();
-    EXPECT_EQ(schedule_header(settings), schedule_header(draw_swarm({}, *dynamo, seed)));
+    EXPECT_EQ(schedule_header(settings), schedule_header(draw_swarm({}, *search_strategy(*dynamo), seed)));
     headers.insert(schedule_header(settings));
     nemeses.insert(settings.nemeses.begin(), settings.nemeses.end());
     coordinations.insert(to_string(settings.coordination));
@@ -45,7 +42,7 @@ TEST(Swarm, WhatIsFixedIsNotDrawn) {
   frame.bug = "persist-late";
   frame.mode = Mode::kStrict;
   for (uint64_t seed = 1; seed <= 20; ++seed) {
-    const RunSettings settings = draw_swarm(frame, *dynamo, seed);
+    const RunSettings settings = draw_swarm(frame, *search_strategy(*dynamo), seed);
     EXPECT_EQ(settings.workload, "counter");
     EXPECT_EQ(settings.nemeses, std::vector<std::string>{"kill"});
     EXPECT_EQ(settings.cluster.dynamo.bug, "persist-late");
@@ -56,7 +53,8 @@ TEST(Swarm, WhatIsFixedIsNotDrawn) {
 TEST(Swarm, CatchesANodeThatOverlooksAOneWayCut) {
   const auto dynamo = make_dynamo("dynamo-node", "");
   RunSettings run;
-  for (uint64_t seed = 1; seed < 500 && !run.require_availability; ++seed) run = draw_swarm({}, *dynamo, seed);
+  for (uint64_t seed = 1; seed < 500 && !run.require_availability; ++seed)
+    run = draw_swarm({}, *search_strategy(*dynamo), seed);
   ASSERT_TRUE(run.schedule);
   EXPECT_EQ(play(run, *dynamo).value().judgement.verdict, checkers::Verdict::kValid);
   // Its heartbeats pass, so the node goes on using the link.
@@ -95,7 +93,7 @@ TEST(Campaign, FindsAPlantedBugAndMakesItSmallEnoughToRead) {
   settings.jobs = 1;
   settings.first_only = true;
   settings.directory = scratch.path();
-  const CampaignState state = run_campaign(settings, *dynamo, nullptr);
+  const CampaignState state = run_campaign(settings, *search_strategy(*dynamo), nullptr);
   ASSERT_FALSE(state.found.empty());
   const FoundClass& found = state.found.front();
   ASSERT_TRUE(found.smallest) << found.problem;
@@ -113,39 +111,12 @@ TEST(Campaign, FindsNothingInTheCleanNode) {
   CampaignSettings settings;
   settings.runs = 20;
   settings.jobs = 2;
-  const CampaignState state = run_campaign(settings, *dynamo, nullptr);
+  const CampaignState state = run_campaign(settings, *search_strategy(*dynamo), nullptr);
   EXPECT_EQ(state.error, "");
   EXPECT_EQ(state.seeds, 20);
   for (const std::string_view work : kCombinedWork)
     EXPECT_TRUE(state.reached.contains(combination_of(work, "join"))) << work;
   for (const FoundClass& found : state.found) ADD_FAILURE() << to_text(found.failure) << ", seed " << found.first_seed;
-}
-
-TEST(Children, ReportTheirLinesAndTheSignalThatKilledThem) {
-  Children workers;
-  const size_t talker = workers.start([](const ParentPipe& parent) {
-    parent.write_line("one");
-    parent.write_line("two");
-  });
-  const size_t victim = workers.start([](const ParentPipe& parent) {
-    parent.write_line("before");
-    abort();
-  });
-  std::vector<std::string> said[2];
-  int signals[2] = {-1, -1};
-  while (workers.any_running()) {
-    for (const Children::Event& event : workers.poll(1s)) {
-      if (event.ended) {
-        signals[event.worker] = event.signal;
-      } else {
-        said[event.worker].push_back(event.line);
-      }
-    }
-  }
-  EXPECT_EQ(said[talker], (std::vector<std::string>{"one", "two"}));
-  EXPECT_EQ(said[victim], std::vector<std::string>{"before"});
-  EXPECT_EQ(signals[talker], 0);
-  EXPECT_EQ(signal_name(signals[victim]), "SIGABRT");
 }
 
 }  // namespace

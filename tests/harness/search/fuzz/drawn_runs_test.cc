@@ -6,6 +6,7 @@
 #include "checkers/formats/json.h"
 #include "harness/base/shell.h"
 #include "harness/search/fuzz/play.h"
+#include "harness/search/fuzz/strategy.h"
 #include "harness/search/fuzz/swarm.h"
 #include "harness/session/artifacts.h"
 #include "harness/settings/run_flags.h"
@@ -52,7 +53,7 @@ void expect_legal_requests(const std::filesystem::path& messages, const std::str
 
 void expect_seed_to_repeat(const SwarmFrame& frame, const System& system, uint64_t seed) {
   const fake::Scratch scratch;
-  const RunSettings drawn = draw_swarm(frame, system, seed);
+  const RunSettings drawn = draw_swarm(frame, *search_strategy(system), seed);
   SCOPED_TRACE(schedule_header(drawn));
   const auto played = play(drawn, system, {.only = "crashes", .directory = scratch.path()});
   ASSERT_TRUE(played) << played.error().message;

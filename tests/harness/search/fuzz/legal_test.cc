@@ -8,6 +8,7 @@
 
 #include "harness/base/signals.h"
 #include "harness/search/fuzz/shrink.h"
+#include "harness/search/fuzz/strategy.h"
 
 namespace harness {
 namespace {
@@ -33,8 +34,8 @@ StillFails needs_text(const std::string& text) {
   return [text](const RunSettings& run) { return lines_of_run(run).find(text) != std::string::npos; };
 }
 
-RunSettings shrunk_for(const RunSettings& run, const StillFails& fails, const RunSettings& usual = {}) {
-  return shrink(run, fails, {.usual = usual}, nullptr).settings;
+RunSettings shrunk_for(const RunSettings& run, const StillFails& fails, const ShrinkOptions& options = {}) {
+  return shrink(run, fails, options, nullptr).settings;
 }
 
 constexpr const char* kOutage =
@@ -69,10 +70,15 @@ TEST(LegalShrinking, NeverShortensATimeout) {
 }
 
 TEST(LegalShrinking, KeepsTheNodesOfATargetFile) {
-  RunSettings run = run_of_lines(kOutage, 5), usual;
-  run.cluster = ClusterSettings::declaring({});
-  usual.nodes = 4;
-  EXPECT_EQ(shrunk_for(run, needs_text("set:3"), usual).nodes, 4);
+  struct FourServers : System {
+    FourServers() : System({.name = "four", .capabilities = {Capability::kBlackBox}, .data = {"set"}, .nodes = 4}) {}
+    Launch launch(const ClusterSettings&, const std::vector<Host>&, size_t) const override { return {}; }
+    std::unique_ptr<Script> script(const workloads::Operation&) const override { return nullptr; }
+  } store;
+  RunSettings run = default_settings(store);
+  run.nodes = 5;
+  run.schedule = run_of_lines(kOutage).schedule;
+  EXPECT_EQ(shrunk_for(run, needs_text("set:3"), search_strategy(store)->shrink_options(run)).nodes, 4);
 }
 
 TEST(LegalShrinking, LeavesNoFaultWithoutANode) {

@@ -48,7 +48,7 @@ class Programs : public testing::Test {
   void expect_found_and_small(CampaignSettings settings) const {
     settings.first_only = true;
     settings.shrink_time = 5min;  // longer than shrinking takes on a busy machine
-    const CampaignState state = run_campaign(settings, *maelstrom_, nullptr);
+    const CampaignState state = run_campaign(settings, *search_strategy(*maelstrom_), nullptr);
     EXPECT_EQ(state.error + state.difference, "");
     ASSERT_FALSE(state.found.empty());
     const FoundClass& found = state.found.front();
@@ -65,7 +65,7 @@ class Programs : public testing::Test {
 
 TEST_F(Programs, NothingIsFoundInCorrectOnes) {
   for (const auto& [workload, program] : {std::pair("broadcast", broadcast_), std::pair("pn-counter", counter_)}) {
-    const CampaignState state = run_campaign(search(workload, program, 3), *maelstrom_, nullptr);
+    const CampaignState state = run_campaign(search(workload, program, 3), *search_strategy(*maelstrom_), nullptr);
     EXPECT_EQ(state.error + state.difference, "");
     EXPECT_EQ(state.seeds, 3);
     for (const FoundClass& found : state.found)
@@ -94,7 +94,7 @@ TEST_F(Programs, OneThatLooksAtTheRealMachineIsToldWhereItDiffersAndIsNotShrunk)
                                       "{\"type\": \"gossip\", \"at\": open(\"/proc/sys/kernel/random/uuid\").read(),");
   CampaignSettings settings = search("broadcast", stamped, 50);
   settings.first_only = true;
-  const CampaignState state = run_campaign(settings, *maelstrom_, nullptr);
+  const CampaignState state = run_campaign(settings, *search_strategy(*maelstrom_), nullptr);
   EXPECT_NE(state.difference.find(" wrote "), std::string::npos) << state.difference;
   EXPECT_NE(state.difference.find("\"at\": "), std::string::npos) << state.difference;
   ASSERT_FALSE(state.found.empty());
@@ -136,7 +136,7 @@ TEST_F(Programs, OneThatCrashesIsFoundWithItsLastWords) {
     settings.frame.nemeses = {"none"};
     settings.first_only = settings.first_class_only = true;
     settings.shrink_time = 1ms;
-    const CampaignState state = run_campaign(settings, *maelstrom_, nullptr);
+    const CampaignState state = run_campaign(settings, *search_strategy(*maelstrom_), nullptr);
     EXPECT_EQ(state.error + state.difference, "");
     if (state.found.size() != 1) return "classes: " + std::to_string(state.found.size());
     EXPECT_EQ(state.found.front().failure.checker, "crashes");
@@ -152,7 +152,7 @@ TEST_F(Programs, OneThatCrashesIsFoundWithItsLastWords) {
 
 TEST_F(Programs, OneThatDoesNotStartIsSaidWithItsLastWordsLineByLine) {
   const std::string program = changed(counter_, "self.total += body[\"delta\"]", "self.total +=");
-  const CampaignState state = run_campaign(search("pn-counter", program, 1), *maelstrom_, nullptr);
+  const CampaignState state = run_campaign(search("pn-counter", program, 1), *search_strategy(*maelstrom_), nullptr);
   EXPECT_NE(state.error.find("    self.total +=\n"), std::string::npos) << state.error;
   EXPECT_NE(state.error.find("\nSyntaxError: "), std::string::npos) << state.error;
 }

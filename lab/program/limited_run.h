@@ -1,4 +1,4 @@
-// Runs work in a child process, so that a crash or a hang does not take the grader with it.
+// Limits what a submission can take from the grader: time, open files and output.
 #pragma once
 
 #include <chrono>
@@ -6,8 +6,7 @@
 #include <functional>
 #include <string>
 
-#include "checkers/value.h"
-#include "harness/base/command.h"
+#include "harness/session/children.h"
 
 namespace harness::lab {
 
@@ -18,16 +17,13 @@ using Deadline = std::chrono::steady_clock::time_point;
 // Calls `act` in a child process, which is killed at the deadline or after two minutes of processor time. The child
 // inherits no open files, and its standard input is empty. Its descendants are killed when it ends. If a signal ends
 // it, `errors` is a sentence about that.
-Finished run_apart(const std::function<int()>& act, Deadline deadline = Deadline::max());
+ChildResult run_with_limits(const std::function<int()>& act, Deadline deadline = Deadline::max());
 
-// Runs a shell command with run_apart(). The command is confined like a submitted program, but may write inside the
-// sandbox. Returns "" on success, and otherwise the command's output.
+// Runs a shell command with run_with_limits(). The command is confined like a submitted program, but may write inside
+// the sandbox. Returns "" on success, and otherwise the command's output.
 std::string run_in_shell(const std::string& command);
 
 // The beginning of a text file, as UTF-8; empty if it cannot be read, or is a device or a pipe.
 std::string text_of(const std::filesystem::path& file);
-
-// Returns null if the text is not JSON.
-checkers::Value read_json(const std::string& text);
 
 }  // namespace harness::lab

@@ -1,4 +1,4 @@
-#include "lab/program/run_apart.h"
+#include "lab/program/limited_run.h"
 
 #include <fmt/format.h>
 #include <sys/resource.h>
@@ -9,10 +9,10 @@
 #include <cstdio>
 #include <new>
 
-#include "checkers/formats/json.h"
 #include "checkers/formats/text_input.h"
 #include "harness/base/confinement.h"
 #include "harness/base/signals.h"
+#include "harness/base/system_calls.h"
 #include "harness/session/run.h"
 
 namespace harness::lab {
@@ -30,14 +30,12 @@ int act_with_limits(const std::function<int()>& act) {
   const rlimit work{kMostWork, kMostWork + 1};
   ::setrlimit(RLIMIT_CPU, &work);
   ::closefrom(STDERR_FILENO + 1);  // most importantly, this closes the pipe on which grades are reported
-  int code = kHarnessFailed;
   try {
-    code = act();
+    return act();
   } catch (const std::bad_alloc&) {
     std::fputs("there is too little memory\n", stderr);
+    return kHarnessFailed;
   }
-  std::fflush(nullptr);
-  return code;
 }
 
 }  // namespace
@@ -51,18 +49,10 @@ std::string text_of(const fs::path& file) {
   return checkers::as_utf8(text);
 }
 
-Finished run_apart(const std::function<int()>& act, Deadline deadline) {
-  auto child = Command::start(
-      {.function = [&act] { return act_with_limits(act); }, .errors_apart = true, .most_bytes = 2 * kMostText});
-  if (!child) return {kHarnessFailed, "", child.error()};
-  if (const auto started = child->started(); !started) return {kHarnessFailed, "", started.error().text};
-  constexpr std::chrono::milliseconds kLookAtClock{50};
-  while (std::chrono::steady_clock::now() < deadline && !child->ends_within(kLookAtClock)) {
-  }
-  child->kill();
-  Finished finished = child->wait();
+ChildResult run_with_limits(const std::function<int()>& act, Deadline deadline) {
+  ChildResult finished = run_in_child([&act](const Report&) { return act_with_limits(act); },
+                                      {.captured = true, .max_bytes = 2 * kMostText, .deadline = deadline});
   if (finished.signal != 0) {
-    finished.exit_code = kHarnessFailed;
     finished.errors = finished.signal == SIGXCPU ? fmt::format("It ran out of time: {} s of a processor.", kMostWork)
                                                  : fmt::format("it was ended by {}", signal_name(finished.signal));
   }
@@ -70,7 +60,7 @@ Finished run_apart(const std::function<int()>& act, Deadline deadline) {
 }
 
 std::string run_in_shell(const std::string& command) {
-  const Finished finished = run_apart([&]() -> int {
+  const ChildResult finished = run_with_limits([&]() -> int {
     ::dup2(STDERR_FILENO, STDOUT_FILENO);
     Confinement confinement = confinement_of_programs().value_or(Confinement());
     confinement.home = confinement.home.parent_path();  // lets compilers also write in the work folder's parent
@@ -85,7 +75,5 @@ std::string run_in_shell(const std::string& command) {
   if (finished.exit_code == 0) return "";
   return finished.errors.empty() ? fmt::format("it ended with exit code {}", finished.exit_code) : finished.errors;
 }
-
-checkers::Value read_json(const std::string& text) { return checkers::parse_json(text).value_or(checkers::Value()); }
 
 }  // namespace harness::lab

@@ -1,0 +1,187 @@
+// The search of the built-in store. Its settings vary from seed to seed, and its nodes run inside the worker process.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "harness/base/signals.h"
+#include "harness/search/fuzz/combinations.h"
+#include "harness/search/fuzz/seed_report.h"
+#include "harness/search/fuzz/strategy.h"
+#include "harness/session/children.h"
+#include "nemesis/nemesis.h"
+#include "nemesis/track.h"
+
+namespace harness {
+
+namespace {
+
+using nemesis::between;
+using workloads::Random;
+
+std::string any_workload(const System& system, Random& random) {
+  std::vector<std::string> names;
+  for (const auto& info : workloads::all_workloads()) {
+    if (info.name != workloads::name_of(info.data)) continue;  // skip workloads that are variants of another
+    const std::string name(info.name);
+    if (system.check(system.traits().settings, name, system.traits().nodes)) names.push_back(name);
+  }
+  return one_of(names, random);
+}
+
+void draw_cluster(RunSettings& s, const SwarmFrame& frame, Random& random) {
+  ClusterSettings& c = s.cluster;
+  s.nodes = static_cast<int>(3 + random.below(4));
+  const uint64_t most_replicas = std::min<uint64_t>(5, static_cast<uint64_t>(s.nodes));
+  // Favour N=3, the usual setting in practice. Also favour N=1 and N=2, where other replicas are less likely to mask a
+  // node's data loss.
+  const uint64_t copies = random.below(10);
+  c.replicas = copies < 4   ? 3
+               : copies < 7 ? static_cast<int>(1 + copies % 2)
+                            : static_cast<int>(1 + random.below(most_replicas));
+  const auto replicas = static_cast<uint64_t>(c.replicas);
+  c.read_quorum = random.chance(50) ? majority(c.replicas) : static_cast<int>(1 + random.below(replicas));
+  c.write_quorum = random.chance(50) ? majority(c.replicas) : static_cast<int>(1 + random.below(replicas));
+  c.set_mode(frame.mode ? *frame.mode : random.chance(50) ? Mode::kSloppy : Mode::kStrict);
+  const bool linear = !frame.mode && data_of(s) == DataType::kRegister && random.chance(50);
+  if (linear) c.set_mode(Mode::kLin);
+  follow_workload(s);
+  if (by_majorities(s)) c.read_quorum = c.write_quorum = majority(c.replicas);
+  const uint64_t merge = random.below(10);
+  c.merge = merge == 0 ? Merge::kUnion : merge == 1 ? Merge::kLastWriteWins : Merge::kObservedRemove;
+  c.storage = random.chance(80) ? Storage::kLmdb : Storage::kMemory;
+  c.dynamo.hints = !random.chance(20);
+  if (data_of(s) == DataType::kCart && random.chance(20)) c.cart_layout = workloads::CartLayout::kSegregated;
+  if (random.chance(20)) c.dynamo.ring = "equal:256";
+  draw_latencies(s, random);
+  if (random.chance(50)) c.dynamo.rare_paths = 1 + random.below(1'000'000);
+  c.request_timeout = Millis(300 + 100 * static_cast<int64_t>(random.below(8)));
+}
+
+// Makes the nodes store in Redis if one of the nemeses needs a storage server.
+void provide_storage(RunSettings& s) {
+  if (nemesis::any_of(s.nemeses, &nemesis::Nemesis::needs_storage_server)) s.cluster.storage = Storage::kRedis;
+}
+
+// Makes a random share of the clusters store their data in Redis. Those clusters get Redis faults in addition to the
+// other faults.
+void draw_redis(RunSettings& s, const System& system, Random& random) {
+  if (s.cluster.storage != Storage::kLmdb || !random.chance(20)) return;
+  RunSettings on_redis = s;
+  on_redis.cluster.storage = Storage::kRedis;
+  for (const auto& info : nemesis::all_nemeses()) {
+    if (info.needs_storage_server && random.chance(70)) on_redis.nemeses.emplace_back(info.name);
+  }
+  if (is_possible(on_redis, system)) s = std::move(on_redis);
+}
+
+// Changes of members that lost and held messages keep open, while clients retry, read what few homes have, and empty
+// their keys. Among all the other faults such runs are rare: most of those rule out a removal, or excuse a loss.
+void draw_slow_changes(RunSettings& s, Random& random) {
+  ClusterSettings& c = s.cluster;
+  s.nemeses = {random.chance(50) ? "membership" : "change-at-ack", "messages"};
+  if (random.chance(50)) s.nemeses.emplace_back("partition");
+  s.kill_targets.clear();
+  s.message_types = {"FETCH", "FETCHED", "TABLE", "WRITE"};
+  c.storage = Storage::kLmdb;
+  c.spares = spares_needed(s);
+  if (!by_majorities(s)) c.read_quorum = c.replicas + 1 - c.write_quorum;
+  if (has_items(data_of(s))) s.shape.items = 1;
+}
+
+// With sloppy quorums of one, a node that has noticed a cut answers everything. A node that overlooks a one-way cut
+// loses no data, so no other run would show it.
+void draw_one_way_cut(RunSettings& s, const System& system, Random& random) {
+  constexpr int kSecondsToNotice = 2, kKeys = 20;
+  const RunSettings drawn = std::exchange(s, simulated_run(system));
+  s.workload = "register";
+  s.nemeses = {"partition"};
+  s.nodes = 3;  // so each is the home of some of the keys
+  s.cluster.seed = drawn.cluster.seed;
+  s.cluster.replicas = s.cluster.read_quorum = s.cluster.write_quorum = 1;
+  s.cluster.dynamo.bug = drawn.cluster.dynamo.bug;
+  s.require_availability = 1;
+  s.time_limit = std::chrono::seconds(2 * kSecondsToNotice);
+  const std::vector<std::string> nodes = nemesis::shuffled(node_names(s.nodes), random);
+  const int first_key = between(0, 1000, random);
+  std::string lines = fmt::format("@0s partition one-way {}>{}\n", nodes[0], nodes[1]);
+  for (int i = 0; i < 2 * kKeys; ++i) {
+    lines += fmt::format("@{}s p{} register.{} register:{} via {}\n", kSecondsToNotice + i / kKeys, i % s.concurrency,
+                         i < kKeys ? "write" : "read", first_key + i % kKeys, nodes[i < kKeys ? 0 : random.below(2)]);
+  }
+  s.schedule = nemesis::parse_schedule(lines).value();
+}
+
+// Gives some seeds to the combinations that independent draws hardly ever reach.
+void draw_combination(RunSettings& s, const SwarmFrame& frame, const System& system, Random& random) {
+  const bool is_free = frame.workload.empty() && !frame.mode && !frame.time_limit && frame.flags.empty() &&
+                       frame.plugin_file.empty() && !frame.require_availability;
+  RunSettings combined = s;
+  if (random.chance(15)) {
+    draw_slow_changes(combined, random);
+  } else if (is_free && random.chance(2)) {
+    draw_one_way_cut(combined, system, random);
+  }
+  if (is_possible(combined, system)) s = std::move(combined);
+}
+
+class BuiltInStrategy : public SearchStrategy {
+ public:
+  using SearchStrategy::SearchStrategy;
+
+  tl::expected<RunSettings, std::string> sample(const SwarmFrame& frame, TypedFlags typed) const override {
+    auto s = fixed_by(frame, typed);
+    if (!s) return s;
+    provide_storage(*s);
+    if (frame.mode) s->cluster.set_mode(*frame.mode);
+    if (frame.mode == Mode::kLin && frame.workload.empty()) s->workload = "register";
+    return s;
+  }
+
+  RunSettings candidate(const SwarmFrame& frame, uint64_t seed, Random& random) const override {
+    RunSettings s = simulated_run(system_);
+    s.cluster.seed = seed;
+    s.cluster.dynamo.bug = frame.bug;
+    s.cluster.dynamo.plugin_file = frame.plugin_file;
+    s.require_availability = frame.require_availability;
+    s.workload = frame.workload.empty() ? any_workload(system_, random) : frame.workload;
+    // Pick the register workload more often than the others, so that more runs test the linearizable mode (MODE lin).
+    if (frame.workload.empty() && !frame.mode && random.chance(15)) s.workload = "register";
+    draw_cluster(s, frame, random);
+    draw_load(s, frame, random);
+    draw_nemeses(s, frame, system_, random);
+    provide_storage(s);
+    return s;
+  }
+
+  void vary(RunSettings& s, const SwarmFrame& frame, Random& random) const override {
+    if (random.chance(25)) {
+      s.coordination = Coordination::kClient;
+    } else if (random.chance(25)) {
+      s.send_ahead = 50;
+    }
+    if (!frame.nemeses.empty()) return;
+    draw_redis(s, system_, random);
+    if (s.cluster.storage != Storage::kRedis) draw_combination(s, frame, system_, random);
+  }
+
+  void observe(const Played& played, SeedReport& report) const override {
+    const std::set<std::string> reached = combinations_in(played.history, played.background);
+    report.reached.assign(reached.begin(), reached.end());
+  }
+
+  // An assertion of a node has failed, or a student's plug-in has called exit(). No node sends SIGKILL.
+  std::optional<FailureClass> failure_of(const ChildResult& worker) const override {
+    if (worker.end == ChildResult::End::kKilled) return std::nullopt;
+    return FailureClass{"crashes", worker.signal == 0 ? "exit" : signal_name(worker.signal)};
+  }
+};
+
+}  // namespace
+
+std::unique_ptr<SearchStrategy> built_in_strategy(const System& system) {
+  return std::make_unique<BuiltInStrategy>(system);
+}
+
+}  // namespace harness

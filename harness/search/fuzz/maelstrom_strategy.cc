@@ -1,0 +1,181 @@
+// The search of a user's program that speaks Maelstrom's protocol. Its runs are fitted to its pace (pace.h).
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "harness/search/fuzz/campaign.h"
+#include "harness/search/fuzz/pace.h"
+#include "harness/search/fuzz/repeatable.h"
+#include "harness/search/fuzz/strategy.h"
+#include "harness/session/artifacts.h"
+#include "nemesis/nemesis.h"
+#include "nemesis/track.h"
+
+namespace harness {
+
+namespace {
+
+using nemesis::between;
+using workloads::Random;
+
+// For a program that does not elect. Of the cluster only the number of nodes and the latencies vary: the program
+// decides by itself how it replicates.
+void draw_without_elections(RunSettings& s, const SwarmFrame& frame, const System& system, Random& random) {
+  s.nodes = static_cast<int>(2 + random.below(4));
+  use_program(s, frame);
+  draw_latencies(s, random);
+  draw_load(s, frame, random);
+  if (s.workload == "lin-kv") s.shape.keys_a_slot = 0;  // its keys are integers
+  draw_nemeses(s, frame, system, random);
+  if (!frame.time_limit) s.time_limit += frame.pace.start;
+}
+
+// The nemeses for a program that elects.
+constexpr Likely kAtAnyTime[] = {{"partition", 70},   {"messages", 70},  {"kill", 25}, {"pause", 25},
+                                 {"bad-network", 15}, {"slow-links", 5}, {"clock", 5}};
+constexpr Likely kAtTakeovers[] = {{"partition", 60}, {"messages", 20}, {"kill", 25}, {"pause", 30}};
+constexpr Likely kInRounds[] = {{"partition", 100}, {"messages", 40}, {"kill", 40}, {"bad-network", 25}};
+
+Millis some_elections(Millis election, Random& random) {
+  return std::min<Millis>(election * between(3, 6, random), std::chrono::minutes(1));
+}
+
+void draw_light_load(int operations, RunSettings& s, Random& random) {
+  spread_over_the_run(operations, s);
+  // Many clients go on while some wait. But a client of kafka begins by choosing its logs, and would get no further.
+  s.concurrency = s.nodes * (s.workload == "kafka" ? 1 : 7);
+  s.keys = between(1, 2, random);
+  // No later write hides the loss of one that has a key to itself.
+  if (data_of(s) == DataType::kRegister && random.chance(60)) s.shape.key_life = 4;
+}
+
+void draw_faults_at_takeovers(RunSettings& s, const SwarmFrame& frame, Random& random) {
+  s.nodes = random.chance(95) ? 3 : between(4, 5, random);
+  use_program(s, frame);
+  s.takeover = frame.pace.takeover;
+  s.time_limit = frame.time_limit.value_or(frame.pace.start + s.nemesis_interval * between(4, 7, random));
+  draw_light_load(between(15, 30, random), s, random);
+  s.cluster.request_timeout = some_elections(s.nemesis_interval, random);
+  s.nemeses = some_of(kAtTakeovers, frame, random);
+}
+
+void draw_faults_in_rounds(RunSettings& s, const SwarmFrame& frame, Random& random) {
+  s.nodes = random.chance(60) ? 3 : 5;
+  use_program(s, frame);
+  s.in_rounds = true;
+  s.time_limit = frame.time_limit.value_or(frame.pace.start + s.nemesis_interval * between(6, 12, random));
+  draw_light_load(between(40, 80, random), s, random);
+  s.nemeses = some_of(kInRounds, frame, random);
+}
+
+void draw_faults_at_any_time(RunSettings& s, const SwarmFrame& frame, Random& random) {
+  const Millis election = s.nemesis_interval;  // use_program() replaces it if a flag sets the interval
+  s.nodes = random.chance(70) ? 3 : between(4, 5, random);
+  use_program(s, frame);
+  draw_latencies(s, random);
+  s.time_limit = frame.time_limit.value_or(frame.pace.start + election * between(4, 16, random));
+  spread_over_the_run(random.chance(5) ? 400 : between(15, 60, random), s);
+  s.concurrency = s.nodes * between(2, 5, random);
+  s.keys = between(1, 2, random);
+  if (random.chance(50)) s.cluster.request_timeout = some_elections(election, random);
+  s.nemeses = named_or(kAtAnyTime, frame, random);
+}
+
+// For a program that elects. Its bugs need several elections, each at a bad moment, and hardly any load. So the runs
+// are as long as some elections, and most have few operations, which makes them cheap and easy to shrink.
+void draw_for_elections(RunSettings& s, const SwarmFrame& frame, Random& random) {
+  using Tenths = std::chrono::duration<int64_t, std::deci>;
+  const Pace& pace = frame.pace;
+  s.nemesis_interval = std::chrono::ceil<Tenths>(std::max({pace.election, pace.recovery, Millis(300)}));
+  s.restless = !frame.flags.contains("nemesis-interval");
+  s.message_types = pace.message_types;
+  // No program is available while each of its leaders is struck at once.
+  const bool must_answer = frame.require_availability || frame.flags.contains("require-availability");
+  const bool is_free = s.restless && !must_answer;
+  if (is_free && !pace.takeover.empty() && random.chance(70)) return draw_faults_at_takeovers(s, frame, random);
+  if (is_free && allows(frame, "partition") && random.chance(50)) return draw_faults_in_rounds(s, frame, random);
+  draw_faults_at_any_time(s, frame, random);
+}
+
+bool ends_a_node(const nemesis::FaultEvent& fault) {
+  return nemesis::kills(fault.action) || nemesis::wipes(fault.action);
+}
+
+// Shrinking removes the kills that a failure does not need. If it did not get so far, the seed runs again without any.
+bool needs_a_kill(const FoundClass& found, const CampaignSettings& settings, const SearchStrategy& strategy) {
+  if (found.smallest) {
+    const auto& faults = found.smallest->schedule.faults;
+    if (std::none_of(faults.begin(), faults.end(), ends_a_node)) return false;
+    if (!found.smallest->interrupted && found.smallest->time < settings.shrink_time) return true;
+  }
+  if (!found.problem.empty()) return false;
+  RunSettings run = draw_swarm(settings.frame, strategy, found.first_seed);
+  auto faults = nemesis::draw_schedule(nemesis_settings(run));
+  if (!faults || std::none_of(faults->faults.begin(), faults->faults.end(), ends_a_node)) return false;
+  const auto with = play(run, strategy.system());
+  if (!with) return false;
+  run.schedule = executed_schedule(run, with->history, with->faults);
+  std::erase_if(run.schedule->faults, ends_a_node);
+  const auto without = play(run, strategy.system());
+  return without && std::count(without->failures.begin(), without->failures.end(), found.failure) == 0;
+}
+
+class MaelstromStrategy : public SearchStrategy {
+ public:
+  using SearchStrategy::SearchStrategy;
+
+  tl::expected<RunSettings, std::string> sample(const SwarmFrame& frame, TypedFlags typed) const override {
+    auto s = fixed_by(frame, typed);
+    if (!s) return s;
+    if (frame.workload.empty()) {
+      return tl::unexpected(
+          std::string("--bin needs --workload NAME: the workload that the program serves, for example broadcast"));
+    }
+    if (frame.mode) return mode_has_no_effect(frame);
+    count_replicas(*s);
+    return s;
+  }
+
+  std::string warning() const override { return supervision_warning(); }
+  Pace pace(const SwarmFrame& frame) const override { return measure_pace(frame, system_); }
+
+  RunSettings candidate(const SwarmFrame& frame, uint64_t seed, Random& random) const override {
+    RunSettings s = simulated_run(system_);
+    s.cluster.seed = seed;
+    s.require_availability = frame.require_availability;
+    s.workload = frame.workload;
+    if (frame.pace.election > Millis(0)) {
+      draw_for_elections(s, frame, random);
+    } else {
+      draw_without_elections(s, frame, system_, random);
+    }
+    return s;
+  }
+
+  // As in Maelstrom, a program passes if it sends nothing that a partition could drop. The search says so: "not
+  // tested".
+  bool lacks_evidence(const checkers::Result& result, const RunSettings& settings) const override {
+    const bool may_be_unhurt = result.checker == "faults" && settings.nemeses == std::vector<std::string>{"partition"};
+    return !may_be_unhurt && SearchStrategy::lacks_evidence(result, settings);
+  }
+
+  std::vector<std::string> remarks(const FoundClass& found, const CampaignSettings& settings) const override {
+    if (!needs_a_kill(found, settings, *this)) return {};
+    return {fmt::format("The finding \"{}\" needs a kill.", to_text(found.failure)),
+            "No challenge of Gossip Glomers asks a node to survive one; their fault is --nemesis partition."};
+  }
+
+  ShrinkOptions shrink_options(const RunSettings& failing) const override {
+    ShrinkOptions options = SearchStrategy::shrink_options(failing);
+    if (by_majorities(failing)) options.min_nodes = 3;  // with fewer, no node may fail
+    return options;
+  }
+};
+
+}  // namespace
+
+std::unique_ptr<SearchStrategy> maelstrom_strategy(const System& system) {
+  return std::make_unique<MaelstromStrategy>(system);
+}
+
+}  // namespace harness

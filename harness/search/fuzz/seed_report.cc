@@ -1,0 +1,136 @@
+#include "harness/search/fuzz/seed_report.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "harness/base/printable.h"
+#include "harness/base/signals.h"
+#include "harness/search/fuzz/repeatable.h"
+#include "harness/search/fuzz/strategy.h"
+
+namespace harness {
+
+namespace {
+
+// Returns why the verdict is unknown, or "" if the verdict is valid or invalid.
+std::string lacking_evidence(const checkers::Judgement& judgement, const RunSettings& settings,
+                             const SearchStrategy& strategy) {
+  if (judgement.verdict != checkers::Verdict::kUnknown) return "";
+  for (const checkers::Result& result : judgement.results) {
+    if (strategy.lacks_evidence(result, settings)) return result.checker + ": " + result.summary;
+  }
+  const bool unhurt =
+      std::ranges::count(judgement.results, checkers::Verdict::kUnknown, &checkers::Result::verdict) > 0;
+  return unhurt ? "" : "nothing was judged";
+}
+
+SearchEvidence evidence_of_seed(uint64_t seed, const Played& played, const RunSettings& settings,
+                                const SearchStrategy& strategy) {
+  SearchEvidence evidence;
+  const checkers::TestInfo& test = played.history.test;
+  for (const checkers::Result* result : results_that_count(test, played.judgement)) {
+    if (strategy.lacks_evidence(*result, settings)) {
+      const bool has_row = std::ranges::count(test.promises, result->checker, &checkers::Promise::checker) > 0;
+      GuaranteeEvidence lack{0, {}, has_row ? result->promise : "", result->summary + ". Next step: " + result->advice};
+      lack.untested.add(seed);
+      evidence[{settings.workload, result->checker}].add_untested(lack);
+    } else if (result->verdict != checkers::Verdict::kUnknown) {
+      ++evidence[{settings.workload, result->checker}].tested;
+    }
+  }
+  return evidence;
+}
+
+// The kinds of what was not tested, without the examples and units of this one run.
+std::vector<std::string> left_out_of(const checkers::Judgement& judgement) {
+  std::set<std::string> kinds;
+  for (const checkers::Result& result : judgement.results) {
+    for (const auto& [what, count] : result.left_out)
+      kinds.insert(what.substr(0, std::min({what.find(';'), what.find(" ("), what.find(", such as")})));
+  }
+  for (const std::string& nemesis : judgement.nemeses_left_out) kinds.insert("nemesis " + nemesis);
+  return {kinds.begin(), kinds.end()};
+}
+
+// These texts may quote a program, and are printed in columns.
+std::string without_tabs(std::string text) {
+  std::ranges::replace(text, '\t', ' ');
+  return text;
+}
+
+constexpr std::pair<const char*, std::string SeedReport::*> kTextsOfSeed[] = {{"error", &SeedReport::error},
+                                                                              {"why_unknown", &SeedReport::why_unknown},
+                                                                              {"difference", &SeedReport::difference},
+                                                                              {"crash", &SeedReport::crash}};
+constexpr std::pair<const char*, std::vector<std::string> SeedReport::*> kListsOfSeed[] = {
+    {"not_tested", &SeedReport::not_tested},
+    {"reached", &SeedReport::reached},
+    {"removal", &SeedReport::protected_from_removal},
+    {"change", &SeedReport::protected_from_change}};
+
+}  // namespace
+
+SeedReport run_seed(const SwarmFrame& frame, const SearchStrategy& strategy, uint64_t seed, bool is_first) {
+  using enum SeedReport::Stage;
+  const System& system = strategy.system();
+  const RunSettings settings = draw_swarm(frame, strategy, seed);
+  const auto played = play(settings, system);
+  SeedReport report{seed, kDone};
+  if (played && !played->said.empty() && (is_first || !played->failures.empty()))
+    report.difference = first_difference(settings, system, played->said, after_real_time(std::chrono::hours(1)));
+  if (Signals::interrupted()) return {seed, kInterrupted};
+  if (!played) return {seed, played.error().needs_real_time ? kRefused : kFailed, played.error().message};
+
+  report.failures = played->failures;
+  report.virtual_time = played->virtual_time;
+  report.evidence = evidence_of_seed(seed, *played, settings, strategy);
+  report.why_unknown = lacking_evidence(played->judgement, settings, strategy);
+  report.not_tested = left_out_of(played->judgement);
+  for (const auto& [path, removed] : played->protected_paths)
+    (removed ? report.protected_from_removal : report.protected_from_change).push_back(on_one_line(without_tabs(path)));
+  strategy.observe(*played, report);
+  return report;
+}
+
+checkers::Value to_value(const SeedReport& report) {
+  checkers::List failures, evidence;
+  for (const auto& [checker, anomaly] : report.failures)
+    failures.push_back(checkers::Map{{"checker", checker}, {"anomaly", anomaly}});
+  for (const auto& [guarantee, each] : report.evidence) {
+    evidence.push_back(checkers::Map{{"workload", guarantee.workload},
+                                     {"checker", guarantee.checker},
+                                     {"tested", each.tested},
+                                     {"untested", !each.untested.empty()},
+                                     {"promise", each.promise},
+                                     {"why", without_tabs(each.why)}});
+  }
+  checkers::Value value = checkers::Map{{"seed", std::to_string(report.seed)},
+                                        {"stage", static_cast<int>(report.stage)},
+                                        {"failures", std::move(failures)},
+                                        {"nanoseconds", report.virtual_time.count()},
+                                        {"evidence", std::move(evidence)}};
+  for (const auto& [name, text] : kTextsOfSeed) value.set(name, without_tabs(report.*text));
+  for (const auto& [name, list] : kListsOfSeed)
+    value.set(name, checkers::List((report.*list).begin(), (report.*list).end()));
+  return value;
+}
+
+SeedReport seed_report_in(const checkers::Value& value) {
+  SeedReport report{std::stoull(value["seed"].string()), static_cast<SeedReport::Stage>(value["stage"].integer())};
+  for (const checkers::Value& each : value["failures"].list())
+    report.failures.push_back({each["checker"].string(), each["anomaly"].string()});
+  report.virtual_time = std::chrono::nanoseconds(value["nanoseconds"].integer());
+  for (const checkers::Value& each : value["evidence"].list()) {
+    GuaranteeEvidence& evidence = report.evidence[{each["workload"].string(), each["checker"].string()}];
+    evidence = {each["tested"].integer(), {}, each["promise"].string(), each["why"].string()};
+    if (each["untested"].boolean()) evidence.untested.add(report.seed);
+  }
+  for (const auto& [name, text] : kTextsOfSeed) report.*text = value[name].string();
+  for (const auto& [name, list] : kListsOfSeed) {
+    for (const checkers::Value& each : value[name].list()) (report.*list).push_back(each.string());
+  }
+  return report;
+}
+
+}  // namespace harness

@@ -1,0 +1,47 @@
+// What a worker process of a search tells its parent about one seed.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "checkers/value.h"
+#include "harness/search/fuzz/evidence.h"
+#include "harness/search/fuzz/play.h"
+#include "harness/search/fuzz/swarm.h"
+
+namespace harness {
+
+struct SeedReport {
+  enum class Stage {
+    kBegun,
+    kDone,
+    kFailed,       // the harness failed
+    kRefused,      // the nodes cannot be simulated
+    kInterrupted,  // a signal asked the worker to stop, and the seed is not finished
+  };
+  uint64_t seed = 0;
+  Stage stage = Stage::kBegun;
+  std::string error = {};  // why it failed, or was refused
+
+  // The rest is set only for a seed that is done.
+  std::vector<FailureClass> failures = {};  // as in Played
+  std::chrono::nanoseconds virtual_time{0};
+  SearchEvidence evidence = {};
+  std::string why_unknown = {};              // empty unless the run gave too little evidence to check some guarantee
+  std::string difference = {};               // how a second run of the seed differed from the first
+  std::string crash = {};                    // how a node of a user's program ended by itself, with the end of its log
+  std::vector<std::string> not_tested = {};  // what the checkers left out
+  std::vector<std::string> reached = {};     // combinations (combinations.h)
+  std::vector<std::string> protected_from_removal = {}, protected_from_change = {};  // session/protection.h
+};
+
+// Generates and runs one seed. A user's program runs twice if the seed fails, because shrinking needs a repeatable
+// failure, and if it `is_first`, to warn early about a nondeterministic program.
+SeedReport run_seed(const SwarmFrame& frame, const SearchStrategy& strategy, uint64_t seed, bool is_first);
+
+checkers::Value to_value(const SeedReport& report);
+SeedReport seed_report_in(const checkers::Value& value);
+
+}  // namespace harness

@@ -1,0 +1,92 @@
+// The search of an unmodified database, such as that of a target file. Each of its runs takes seconds.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <span>
+
+#include "harness/search/fuzz/strategy.h"
+#include "harness/settings/survivable.h"
+#include "nemesis/nemesis.h"
+#include "nemesis/track.h"
+
+namespace harness {
+
+namespace {
+
+using nemesis::between;
+using workloads::Random;
+
+void leave_out_unsurvivable(std::span<const Likely> usual, RunSettings& s) {
+  for (const Likely& each : usual) {
+    if (!destroys_too_much(*nemesis::find_nemesis(each.nemesis), s)) continue;
+    std::erase(s.nemeses, each.nemesis);
+    s.nemeses_left_out.push_back(fmt::format("{} ({})", each.nemesis, kNotSurvived));
+  }
+}
+
+// A request may take many messages and syncs, and all of them have to fit into the store's own timeout.
+std::chrono::microseconds slowest_step(const RunSettings& s) {
+  return std::clamp<std::chrono::microseconds>(s.cluster.request_timeout / 50, WorldSettings().longest_latency,
+                                               Millis(20));
+}
+
+// The store's settings stay as the file has them, and faults outlast its elections.
+RunSettings draw_for_servers(const SwarmFrame& frame, const System& system, uint64_t seed, Random& random) {
+  constexpr Likely kUsual[] = {{"partition", 60},  {"kill", 25},       {"pause", 25},
+                               {"power-loss", 30}, {"slow-links", 10}, {"reset-connections", 10}};
+  const std::string workload = frame.workload.empty() ? one_of(system.traits().data, random) : frame.workload;
+  RunSettings s = settings_of({{"sim", ""}, {"workload", workload}}, system).value_or(simulated_run(system, workload));
+  s.cluster.seed = seed;
+  s.require_availability = frame.require_availability;
+  s.nemeses = named_or(kUsual, frame, random);
+  if (frame.nemeses.empty()) leave_out_unsurvivable(kUsual, s);
+  const Millis unit = std::max(Millis(500), nemesis::outlasting(s.cluster.faults.elects_within));
+  s.fault_length = unit * between(1, 4, random) / 2;
+  s.nemesis_interval = *s.fault_length + unit;
+  const int rounds = between(2, 3, random) * (changes_members(s) ? 2 : 1);  // nodes have to join before any can leave
+  s.time_limit = frame.time_limit.value_or(s.nemesis_interval * rounds);
+  if (system.traits().has_leader && random.chance(50)) s.aim = nemesis::kLeader;
+  spread_over_the_run(between(30, 120, random), s);
+  s.concurrency = between(3, 6, random);
+  if (workload != "custom") s.keys = std::max(workloads::find_workload(workload)->least_keys, between(1, 3, random));
+  if (random.chance(30)) s.world.longest_latency = slowest_step(s);
+  if (random.chance(30)) s.world.longest_sync = slowest_step(s);
+  if (!frame.target.empty()) s.target = frame.target;
+  return s;
+}
+
+class ServerStrategy : public SearchStrategy {
+ public:
+  using SearchStrategy::SearchStrategy;
+
+  tl::expected<RunSettings, std::string> sample(const SwarmFrame& frame, TypedFlags typed) const override {
+    if (!frame.workload.empty()) typed["workload"] = frame.workload;  // each may have guarantees of its own
+    auto s = fixed_by(frame, typed);
+    if (!s) return s;
+    if (frame.mode) return mode_has_no_effect(frame);
+    if (!frame.target.empty()) s->target = frame.target;
+    return s;
+  }
+
+  RunSettings candidate(const SwarmFrame& frame, uint64_t seed, Random& random) const override {
+    return draw_for_servers(frame, system_, seed, random);
+  }
+
+  // The store states its guarantees for its own number of nodes, and for its own time to settle.
+  ShrinkOptions shrink_options(const RunSettings& failing) const override {
+    ShrinkOptions options = SearchStrategy::shrink_options(failing);
+    options.min_nodes = options.usual.nodes;
+    options.keeps_convergence_limit = true;
+    return options;
+  }
+  Millis shrink_time() const override { return std::chrono::minutes(3); }
+  bool simulates_real_failures() const override { return false; }
+};
+
+}  // namespace
+
+std::unique_ptr<SearchStrategy> server_strategy(const System& system) {
+  return std::make_unique<ServerStrategy>(system);
+}
+
+}  // namespace harness

@@ -1,0 +1,49 @@
+#include "harness/search/fuzz/strategy.h"
+
+#include <fmt/format.h>
+
+#include "harness/search/fuzz/finding.h"
+#include "harness/search/fuzz/seed_report.h"
+
+namespace harness {
+
+std::unique_ptr<SearchStrategy> search_strategy(const System& system) {
+  if (system.can(Capability::kBlackBox)) return server_strategy(system);
+  if (system.can(Capability::kStandardStreams)) return maelstrom_strategy(system);
+  return built_in_strategy(system);
+}
+
+bool SearchStrategy::lacks_evidence(const checkers::Result& result, const RunSettings& /*settings*/) const {
+  return result.verdict == checkers::Verdict::kUnknown;
+}
+
+void SearchStrategy::observe(const Played& played, SeedReport& report) const {
+  for (const FailureClass& failure : played.failures) {
+    if (failure.checker == "crashes" && report.crash.empty())
+      report.crash = first_witness(failure, played.judgement).explanation;
+  }
+}
+
+ShrinkOptions SearchStrategy::shrink_options(const RunSettings& /*failing*/) const {
+  return {.usual = default_settings(system_)};
+}
+
+tl::expected<RunSettings, std::string> SearchStrategy::fixed_by(const SwarmFrame& frame,
+                                                                const TypedFlags& typed) const {
+  auto s = settings_of(typed, system_);
+  if (!s) return s;
+  if (!frame.workload.empty()) s->workload = frame.workload;
+  if (!frame.nemeses.empty()) s->nemeses = frame.nemeses;
+  // validate() refuses these two for other stores.
+  s->cluster.dynamo.bug = frame.bug;
+  s->cluster.dynamo.plugin_file = frame.plugin_file;
+  if (frame.time_limit) s->time_limit = *frame.time_limit;
+  if (auto read = read_flags(frame.flags, *s); !read) return tl::unexpected(read.error());
+  return s;
+}
+
+tl::unexpected<std::string> SearchStrategy::mode_has_no_effect(const SwarmFrame& frame) {
+  return tl::unexpected(fmt::format("--mode {} has no effect on a program of your own", to_string(*frame.mode)));
+}
+
+}  // namespace harness
