@@ -131,8 +131,6 @@ class System {
   const Traits& traits() const { return traits_; }
   std::string_view name() const { return traits_.name; }
   bool can(Capability capability) const;
-  // True if dumps also show hints and writes that are under way, so that equal dumps prove that the store is at rest.
-  bool dumps_everything() const { return can(Capability::kDump) && !can(Capability::kBlackBox); }
   // Returns the default settings for this workload, including the store's consistency guarantees.
   const ClusterSettings& settings_for(const std::string& workload) const;
   // Checks that the store can run this workload with these settings. The error says what the store cannot accept, and
