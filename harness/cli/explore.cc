@@ -97,7 +97,9 @@ int explore_command(const ExploreFlags& flags) {
   Terminal terminal(flags.json ? stderr : stdout);
   if (flags.bug == "all") return explore_all(flags.states.value_or(kFewStates), terminal, flags.json);
   ExploreSettings settings;
-  settings.workload = flags.workload;
+  const auto workload = parse_enum<TinyWorkload>("workload", flags.workload);
+  if (!workload) return complain(kBadArguments, workload.error());
+  settings.workload = *workload;
   settings.nodes = flags.nodes;
   settings.most_states = flags.states.value_or(settings.most_states);
   const auto script = parse_script(flags.script, flags.nodes);

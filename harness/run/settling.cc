@@ -92,7 +92,8 @@ void take_step(SettlingStep step, Aftermath& after) {
 }
 
 bool may_lag(const RunSettings& settings) {
-  return !settings.cluster.linearizable() && settings.convergence_limit > Millis(0) && settings.workload != "lock";
+  return !settings.cluster.linearizable() && settings.convergence_limit > Millis(0) &&
+         data_of(settings) != DataType::kLock;
 }
 
 void pass_time_idly(RunContext& run, Millis time) { run.sleep_until(run.loop.now() + time); }

@@ -93,7 +93,7 @@ std::shared_ptr<checkers::StepModel> start_model(const std::vector<std::string>&
 }
 
 workloads::Draw start_draws(const std::string& workload, const std::vector<std::string>& command) {
-  if (workload != "custom") return nullptr;
+  if (workloads::kind_of(workload) != workloads::Operation::Kind::kCustom) return nullptr;
   return
       [program = start_model(command)](const checkers::List& arguments) -> tl::expected<checkers::Value, std::string> {
         const auto results = program->call("draw", checkers::List(1, arguments));

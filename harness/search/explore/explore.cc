@@ -72,13 +72,12 @@ tl::expected<TinyFault, std::string> parse_fault(const std::string& name) {
 }
 
 tl::expected<void, std::string> validate(const ExploreSettings& settings) {
-  const std::string& workload = settings.workload;
-  if (workload != "counter" && workload != "register" && workload != "set" && workload != "cart") {
-    return tl::unexpected(fmt::format("unknown workload \"{}\": there are counter, register, set, cart", workload));
-  }
+  const TinyWorkload workload = settings.workload;
   for (const TinyStep& step : settings.script) {
-    if (step.kind != TinyStep::Kind::kRetry || workload == "counter" || workload == "cart") continue;
-    return tl::unexpected(fmt::format("a {} is written without an identity here: no write can be repeated", workload));
+    if (step.kind != TinyStep::Kind::kRetry || workload == TinyWorkload::kCounter || workload == TinyWorkload::kCart)
+      continue;
+    return tl::unexpected(
+        fmt::format("a {} is written without an identity here: no write can be repeated", to_string(workload)));
   }
   return {};
 }
@@ -120,14 +119,15 @@ std::string to_text(const std::vector<TinyStep>& script) {
 
 const std::vector<ExploreSettings>& tiny_cases() {
   using enum TinyFault;
-  const auto tiny = [](int nodes, const char* workload, const char* script, TinyFault fault) {
+  using enum TinyWorkload;
+  const auto tiny = [](int nodes, TinyWorkload workload, const char* script, TinyFault fault) {
     return ExploreSettings{workload, nodes, *parse_script(script, nodes), fault};
   };
   static const std::vector<ExploreSettings> cases = {
-      tiny(2, "counter", "w1", kNone),     tiny(2, "register", "w1 r2 r1", kNone), tiny(2, "cart", "w1 =2", kNone),
-      tiny(2, "counter", "w1 =2", kNone),  tiny(2, "counter", "w1", kCrash),       tiny(2, "register", "w1 w2", kClock),
-      tiny(3, "set", "w1 r3", kNone),      tiny(2, "set", "w1 w1", kCrash),        tiny(2, "set", "w1 w1", kLoseDisk),
-      tiny(2, "cart", "w1 =2 r1", kCrash),
+      tiny(2, kCounter, "w1", kNone),     tiny(2, kRegister, "w1 r2 r1", kNone), tiny(2, kCart, "w1 =2", kNone),
+      tiny(2, kCounter, "w1 =2", kNone),  tiny(2, kCounter, "w1", kCrash),       tiny(2, kRegister, "w1 w2", kClock),
+      tiny(3, kSet, "w1 r3", kNone),      tiny(2, kSet, "w1 w1", kCrash),        tiny(2, kSet, "w1 w1", kLoseDisk),
+      tiny(2, kCart, "w1 =2 r1", kCrash),
   };
   return cases;
 }
@@ -181,7 +181,7 @@ std::string_view why_not_shown(node::Bug bug) {
 
 std::string to_text(const ExploreSettings& settings) {
   return fmt::format(
-      "{} nodes, {}, {}{}", settings.nodes, settings.workload, to_text(settings.script),
+      "{} nodes, {}, {}{}", settings.nodes, to_string(settings.workload), to_text(settings.script),
       settings.fault == TinyFault::kNone ? "" : fmt::format(", {}", kFaults[static_cast<size_t>(settings.fault)]));
 }
 

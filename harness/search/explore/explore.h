@@ -14,9 +14,13 @@
 #include <tl/expected.hpp>
 #include <vector>
 
+#include "harness/base/named_enum.h"
 #include "node/options.h"
 
 namespace harness {
+
+enum class TinyWorkload { kCounter, kRegister, kSet, kCart };
+inline std::vector<std::string> enum_names(TinyWorkload) { return {"counter", "register", "set", "cart"}; }
 
 struct TinyStep {
   enum class Kind {
@@ -42,7 +46,7 @@ enum class TinyFault {
 tl::expected<TinyFault, std::string> parse_fault(const std::string& name);
 
 struct ExploreSettings {
-  std::string workload = "counter";   // counter, register, set, cart
+  TinyWorkload workload = TinyWorkload::kCounter;
   int nodes = 3;                      // 2 or 3; every node is a replica of the key, and W = R = 2
   std::vector<TinyStep> script = {};  // 1 to 4 operations, which begin in this order
   TinyFault fault = TinyFault::kCrash;
@@ -59,7 +63,7 @@ struct Explored {
   std::string violation;
 };
 
-// Checks that the workload exists and supports the operations of the script.
+// Checks that the workload supports the operations of the script.
 tl::expected<void, std::string> validate(const ExploreSettings& settings);
 
 // After ctrl-C it returns what was explored until then.

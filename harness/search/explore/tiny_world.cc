@@ -184,14 +184,14 @@ std::string TinyWorld::describe(const Choice& choice) const {
 
 node::Words TinyWorld::words_of(const Operation& operation) const {
   const std::string& update = operation.name;
-  if (settings_.workload == "counter") {
+  if (settings_.workload == TinyWorkload::kCounter) {
     if (operation.reads()) return {"COUNTER.GET", kKey};
     return {"COUNTER.INCR", kKey, "1", "ID", update, "1", "1", "0"};
   }
-  if (settings_.workload == "register") {
+  if (settings_.workload == TinyWorkload::kRegister) {
     return operation.reads() ? node::Words{"GET", kKey} : node::Words{"SET", kKey, update};
   }
-  if (settings_.workload == "set") {
+  if (settings_.workload == TinyWorkload::kSet) {
     return operation.reads() ? node::Words{"SMEMBERS", kKey} : node::Words{"SADD", kKey, update};
   }
   return operation.reads() ? node::Words{"CART.GET", kKey}
@@ -340,7 +340,7 @@ bool TinyWorld::shows(const std::string& text, const std::string& update) {
 
 // Returns true if another write to the register may have replaced `write`.
 bool TinyWorld::may_be_superseded(const Operation& write) const {
-  if (settings_.workload != "register") return false;
+  if (settings_.workload != TinyWorkload::kRegister) return false;
   return std::any_of(operations_.begin(), operations_.end(), [&](const Operation& other) {
     const bool before = other.answered() && other.answered_at < write.sent_at;
     return !other.reads() && other.name != write.name && other.sent() && !before;
@@ -354,7 +354,7 @@ std::string TinyWorld::wrong_read(const Operation& read, const std::vector<std::
   const auto on_disk = [&](const std::string& update) {
     return std::any_of(records.begin(), records.end(), [&](const std::string& r) { return shows(r, update); });
   };
-  if (settings_.workload == "counter") {
+  if (settings_.workload == TinyWorkload::kCounter) {
     const int64_t total = std::atoll(read.reply.c_str() + 1);
     int64_t most = 0;
     std::set<std::string> counted;
@@ -403,7 +403,7 @@ std::string TinyWorld::violation() {
     const int lost = disk_lost_at_ > write.answered_at ? 1 : 0;
     if (holders >= 2 - lost) continue;
     return fmt::format("{} is acknowledged, and {} of {} nodes have it on disk{}; W is 2{}", write.name, holders,
-                       settings_.nodes, settings_.workload == "counter" ? " under its identity" : "",
+                       settings_.nodes, settings_.workload == TinyWorkload::kCounter ? " under its identity" : "",
                        lost > 0 ? ", one disk was lost since" : "");
   }
   return "";

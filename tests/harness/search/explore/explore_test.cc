@@ -15,7 +15,8 @@ namespace {
 using node::Bug;
 
 ExploreSettings tiny(const char* workload, int nodes, const char* script, TinyFault fault, Bug bug = Bug::kNone) {
-  return {workload, nodes, *parse_script(script, nodes), fault, 20'000, bug};
+  return {
+      parse_enum<TinyWorkload>("workload", workload).value(), nodes, *parse_script(script, nodes), fault, 20'000, bug};
 }
 
 std::string story(const Explored& explored) {
