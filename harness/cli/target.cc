@@ -410,7 +410,7 @@ int check_target(const std::string& file, TypedFlags typed, const std::filesyste
                     fmt::format("{}{}\n{}", tried.error().message, log_ends(scratch.path(), check.suspects()),
                                 keep_logs(scratch.path(), store)));
   }
-  if ((*system)->can(Capability::kMembership) && (*system)->can(Capability::kBlackBox))
+  if ((*system)->can(Capability::kMembership) && (*system)->traits().membership == nullptr)  // by commands
     terminal.print_line("  [members]     not tried: run with --nemesis membership");
   const std::string_view fault = nodes > 1 ? "partition" : "kill";  // one node cannot be cut off
   terminal.print_line(fmt::format("  {} works. Now with faults: {} run --target {} --nemesis {}{}", (*system)->name(),

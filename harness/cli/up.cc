@@ -14,6 +14,7 @@
 #include "harness/session/plan.h"
 #include "harness/session/protection.h"
 #include "harness/session/session.h"
+#include "harness/settings/worlds.h"
 
 namespace harness {
 
@@ -78,7 +79,7 @@ int up_command(const TypedFlags& flags, const std::string& listen) {
     return complain(kBadArguments,
                     "up runs its nodes on this machine; for other hosts use run --dashboard --keep-running");
   }
-  if ((*system)->can(Capability::kStandardStreams)) {
+  if (!check_feature(Feature::kDashboard, *settings, **system)) {
     return complain(
         kBadArguments,
         fmt::format("up: nodes of {} talk only through standard input and output; use harness run", (*system)->name()));

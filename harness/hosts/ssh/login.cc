@@ -103,15 +103,14 @@ SshLogin::SshLogin(Options options, Subprocess ssh, Fd socket, Fd errors)
     : options_(std::move(options)), ssh_(std::move(ssh)), socket_(std::move(socket)), errors_(std::move(errors)) {}
 
 tl::expected<std::unique_ptr<SshLogin>, std::string> SshLogin::open(const Options& options) {
-  const std::string program = find_program("ssh");
-  if (program.empty())
-    return tl::unexpected(std::string("ssh is not on PATH here: install the package openssh-client"));
+  const std::string path = find_program("ssh");
+  if (path.empty()) return tl::unexpected(std::string("ssh is not on PATH here: install the package openssh-client"));
   auto ends = open_socket_pair(SOCK_STREAM);
   if (!ends) return tl::unexpected(ends.error());
   auto& [ours, theirs] = *ends;
   Fd errors(memfd_create("ssh", MFD_CLOEXEC));
   if (!errors) return errno_error("memfd_create");
-  auto ssh = Subprocess::start(ssh_command(program, options),
+  auto ssh = Subprocess::start(ssh_command(path, options),
                                {.input = theirs.get(), .output = theirs.get(), .errors = errors.get()});
   if (!ssh) return tl::unexpected(ssh.error());
   theirs.close();
