@@ -172,6 +172,12 @@ struct NodeExit {
   }
 };
 
+// One of the harness's own timers fired late, because the machine was busy.
+struct Stall {
+  Nanos due{0};
+  Nanos lateness{0};
+};
+
 struct History {
   TestInfo test;
   std::vector<Event> events;  // in order of index
@@ -185,9 +191,13 @@ struct History {
   // The original form of keys that are not strings (5, :x), indexed by the text in Event::key.
   std::map<std::string, Value> keys;
   std::vector<std::string> notes;  // warnings of the file reader, as sentences; they do not prevent checking
+  std::vector<Stall> stalls = {};  // when timers were noticeably late; older histories do not say
 
   std::optional<Nanos> phase_time(std::string_view name) const;  // when the first phase of this name began
   std::vector<Nanos> final_read_rounds() const;                  // when each round of final reads began
+  // The lateness of the worst stall that can have had an effect between these times.
+  Nanos lateness_during(Nanos from, Nanos until) const;
+  Nanos lateness_at_end() const;  // the same from the end of the load on, while the store recovers and settles
   // The last dump of this node in this stage, or null.
   const Dump* dump(std::string_view node, std::string_view stage) const;
 };

@@ -59,7 +59,8 @@ std::string to_line(const Phase& phase);
 std::string to_line(const Poll& poll);
 std::string to_line(const Dump& dump);
 std::string to_line(const NodeExit& exit);
-std::string lateness_line(Nanos time, Nanos lateness, const std::string& withheld = "");
+std::string lateness_line(Nanos time, Nanos lateness, const std::string& withheld = "",
+                          const std::vector<Stall>& stalls = {});
 
 // Returns `event` as one line of history.edn. The line has `:value [key value]`, or only the value if the key is empty.
 // Pass History::keys as `keys`.

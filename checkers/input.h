@@ -101,7 +101,8 @@ struct CheckerInput {
   int64_t operations_after(std::optional<Nanos> time) const;
   // True if clocks were so wrong that `earlier` may have got a later timestamp than `later`.
   bool clocks_may_swap(const Operation& earlier, const Operation& later) const;
-  bool starved() const { return history.lateness > kStarved; }
+  // True if the harness was starved while the store had to recover and settle.
+  bool starved() const { return history.lateness > kStarved && history.lateness_at_end() > kStarved; }
 };
 
 // Returns an empty result, whose verdict is unknown.

@@ -22,6 +22,26 @@ bool TestInfo::has(std::string_view capability) const {
   return std::find(capabilities.begin(), capabilities.end(), capability) != capabilities.end();
 }
 
+// Work piles up during a stall, so its effect may last as long again.
+Nanos History::lateness_during(Nanos from, Nanos until) const {
+  if (stalls.empty()) return lateness;
+  Nanos worst{0};
+  for (const Stall& stall : stalls) {
+    if (stall.due <= until && (from - stall.due) / 2 <= stall.lateness) worst = std::max(worst, stall.lateness);
+  }
+  return worst;
+}
+
+Nanos History::lateness_at_end() const {
+  if (stalls.empty()) return lateness;
+  const Nanos heal = phase_time("heal").value_or(Nanos(0));
+  const auto end_of_load = std::make_reverse_iterator(std::ranges::lower_bound(events, heal, {}, &Event::time));
+  const auto last = std::find_if(end_of_load, events.rend(), [](const Event& event) {
+    return event.process != kNemesisProcess && event.type == EventType::kInvoke;
+  });
+  return lateness_during(last == events.rend() ? Nanos(0) : last->time, Nanos::max());
+}
+
 std::optional<Nanos> History::phase_time(std::string_view name) const {
   for (const Phase& phase : phases) {
     if (phase.name == name) return phase.time;

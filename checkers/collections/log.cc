@@ -277,7 +277,7 @@ Result check_log(const CheckerInput& input) {
   const bool in_doubt = tally.on_some_nodes > 0 && input.starved();
   if (in_doubt)
     result.summary +=
-        fmt::format("; the harness was starved: its timers were {} late", duration(input.history.lateness));
+        fmt::format("; the harness was starved: its timers were {} late", duration(input.history.lateness_at_end()));
   result.conclude({"records that had to be there at the end", tally.judged});
   result.leave_out("logs that nodes may have lost with their data", tally.excused_logs);
   result.leave_out("records of unknown outcome that only some final reads show", tally.late);

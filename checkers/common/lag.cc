@@ -141,11 +141,21 @@ bool Lag::share_a_replica(const Operation& first, const Operation& second) const
          input_.lost_disks.beyond(0, first.start()).value_or(Nanos::max()) > second.end();
 }
 
-bool Lag::had_reached_every_node(const Operation& write, const Operation& observer) const {
+bool Lag::keeps_every_key_everywhere() const {
   const int nodes = static_cast<int>(input_.history.test.nodes.size());
-  if (!bounded_ || replaces_nodes_ || input_.history.lateness > kBusyMachine) return false;
+  return bounded_ && !replaces_nodes_ && input_.promises.guarantees.copies.value_or(nodes) >= nodes;
+}
+
+// After a stall, as after a fault, the store has its time to settle.
+bool Lag::was_busy(Nanos from, Nanos until) const {
+  return input_.history.lateness > kBusyMachine &&
+         input_.history.lateness_during(from - patience_, until) > kBusyMachine;
+}
+
+bool Lag::had_reached_every_node(const Operation& write, const Operation& observer) const {
+  if (!keeps_every_key_everywhere()) return false;
   const Nanos settled = write.end() + patience_;
-  return input_.promises.guarantees.copies.value_or(nodes) >= nodes && settled < observer.start() &&
+  return settled < observer.start() && !was_busy(write.start(), settled) &&
          unsettled_fault(write.start(), settled) == nullptr &&
          input_.lost_disks.beyond(0, write.start()).value_or(Nanos::max()) >= latest_effect(observer);
 }
@@ -171,7 +181,7 @@ std::optional<Cause> Lag::behind(const Operation& write, const Operation& observ
     return Cause{Cause::kFault, fault};
   const bool recent = input_.promises.guarantees.copies != 1 && observer.start() - write.end() <= patience_;
   if (!bounded_ || unsettled || recent) return Cause{Cause::kAssumedLag};
-  if (input_.history.lateness > kBusyMachine) return Cause{Cause::kBusyMachine};
+  if (was_busy(observer.start(), until)) return Cause{Cause::kBusyMachine};
   return std::nullopt;
 }
 

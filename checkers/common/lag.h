@@ -19,12 +19,19 @@ class Lag {
 
   // False if the store has one node, so that nothing can be behind.
   bool is_replicated() const { return replicated_; }
+  // False also if each key has one replica, unless another node may stand in for it, or take the key over.
+  bool has_other_copies() const {
+    return replicated_ && (input_.promises.guarantees.copies != 1 || lags_ || replaces_nodes_);
+  }
+  // True if a replica may be behind at any time, because the store declares no bound.
+  bool is_unbounded() const { return lags_ && !bounded_; }
   // Why the replica that served `observer` may have lacked the acknowledged `write`; nullopt if it must have had it.
   std::optional<Cause> behind(const Operation& write, const Operation& observer) const;
   // True if both went through one node, which holds every key, and no node lost its data between them.
   bool share_a_replica(const Operation& first, const Operation& second) const;
-  // True if every node holds every key, `write` had its time to settle before any fault, and nothing has wiped or
-  // replaced a node until `observer` ended.
+  // True if the store has declared that every node holds every key, and no fault wipes or replaces a node.
+  bool keeps_every_key_everywhere() const;
+  // True if, in such a store, `write` had its time to settle before any fault, and no node has forgotten it since.
   bool had_reached_every_node(const Operation& write, const Operation& observer) const;
   // The fault by which so many nodes lost `write` that even a quorum may have lacked it for `observer`, while others
   // kept it.
@@ -43,6 +50,7 @@ class Lag {
   };
   static std::vector<Disturbance> disturbances_in(const std::vector<const Event*>& records);
   void find_when_settled(std::vector<Disturbance>& all) const;
+  bool was_busy(Nanos from, Nanos until) const;
   const Disturbance* longest_begun_by(Nanos time) const;
 
   const CheckerInput& input_;

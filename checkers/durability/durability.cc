@@ -210,7 +210,7 @@ Result check_durability(const CheckerInput& input) {
   if (tally.in_doubt || !tally.unfit.empty()) result.doubt();
   if (tally.in_doubt) {
     result.summary += fmt::format("; some nodes are behind, but the harness was starved: its timers were {} late",
-                                  duration(input.history.lateness));
+                                  duration(input.history.lateness_at_end()));
   }
   if (tally.clocks_may_explain && input.promises.guarantees.order == Guarantees::Order::kEventual)
     result.summary += "; if the store's clocks choose between writes, declare that with --conflicts last-write-wins";

@@ -142,8 +142,9 @@ struct Excuse {
 std::optional<Excuse> excuse_for_silence(const CheckerInput& input, Nanos limit, bool all_silent) {
   if (!input.history.withheld.empty()) return Excuse{input.history.withheld + kNotSimulated, kAdviceForNotSimulated};
   if (input.starved()) {
-    return Excuse{fmt::format("the harness was starved: its timers were {} late", duration(input.history.lateness)),
-                  kAdviceForBusyMachine};
+    return Excuse{
+        fmt::format("the harness was starved: its timers were {} late", duration(input.history.lateness_at_end())),
+        kAdviceForBusyMachine};
   }
   // Damage may show at any later start. But a single node that keeps nothing is as new after a kill, and a store that
   // has served since it last forgot something cannot be waiting for that.

@@ -23,8 +23,8 @@ Value test_with_records(const History& history, bool with_dumps) {
   };
   for (const Phase& phase : history.phases) add(to_line(phase));
   for (const NodeExit& exit : history.exits) add(to_line(exit));
-  add(lateness_line(history.events.empty() ? Nanos(0) : history.events.back().time, history.lateness,
-                    history.withheld));
+  add(lateness_line(history.events.empty() ? Nanos(0) : history.events.back().time, history.lateness, history.withheld,
+                    history.stalls));
   if (with_dumps) {
     for (const Poll& poll : history.polls) add(to_line(poll));
     for (const Dump& dump : history.dumps) add(to_line(dump));

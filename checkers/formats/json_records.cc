@@ -90,6 +90,16 @@ std::vector<Promise> read_promises(Fields& fields, const Value& rows) {
   return promises;
 }
 
+void read_stalls(Fields& fields, const Value& pairs, std::vector<Stall>& stalls) {
+  const auto is_time = [](const Value& each) { return each.is_int() && each.integer() >= 0; };
+  if (!pairs.is_null()) fields.check(pairs, "stalls", &Value::is_list, "a list");
+  for (const Value& pair : pairs.list()) {
+    if (pair.list().size() != 2 || !std::ranges::all_of(pair.list(), is_time))
+      return fields.fail("stalls", "a stall must be a pair of times, found " + to_json(pair));
+    stalls.push_back({Nanos(pair.list()[0].integer()), Nanos(pair.list()[1].integer())});
+  }
+}
+
 Guarantees read_guarantees(Fields& test, const Value& declared) {
   Guarantees guarantees;
   Fields fields(test.check(declared, "guarantees", &Value::is_map, "an object"));
@@ -228,6 +238,7 @@ std::optional<BadRecord> add_record(History& history, const Value& record, bool 
   } else if (type == "harness") {
     history.lateness = std::max(history.lateness, Nanos(fields.integer("lateness_ns")));
     fields.optional_text("withheld", history.withheld);
+    read_stalls(fields, record["stalls"], history.stalls);
   } else {
     fields.fail("type", fmt::format("unknown type \"{}\"", type));
   }

@@ -221,10 +221,16 @@ std::string to_line(const NodeExit& exit) {
   return out;
 }
 
-std::string lateness_line(Nanos time, Nanos lateness, const std::string& withheld) {
+std::string lateness_line(Nanos time, Nanos lateness, const std::string& withheld, const std::vector<Stall>& stalls) {
   std::string out = begin_line("harness", time);
   append_field(out, "lateness_ns", lateness.count());
   if (!withheld.empty()) append_field(out, "withheld", withheld);
+  if (!stalls.empty()) {
+    List pairs;
+    for (const Stall& stall : stalls) pairs.emplace_back(List{stall.due.count(), stall.lateness.count()});
+    append_name(out, "stalls");
+    out += to_json(pairs);
+  }
   out += "}\n";
   return out;
 }

@@ -14,7 +14,7 @@ std::string advice_for(const CheckerInput& input, const Result& result) {
   if (input.history.test.workload.empty())
     return "record a history in which reads follow acknowledged writes, or name its kind with --model or --checker";
   if (input.history.phase_time(kCutShort)) return "let the run reach its end";
-  if (input.starved()) return kAdviceForBusyMachine;
+  if (input.history.lateness > kStarved) return kAdviceForBusyMachine;
   if (std::ranges::none_of(all, [](const Operation& each) { return each.ok() && !each.final(); })) {
     return all.empty() ? "raise --time-limit or --rate"
                        : "no operation succeeded: see their errors in the report, and the logs in the folder nodes";

@@ -421,8 +421,8 @@ void Convergence::judge(const Stage& stage) {
     result_.summary += fmt::format("; {}, as expected: anti-entropy is off", differ);
   } else if (input_.starved()) {
     result_.verdict = Verdict::kUnknown;
-    result_.summary +=
-        fmt::format("; {}, but the harness was starved: its timers were {} late", differ, duration(history_.lateness));
+    result_.summary += fmt::format("; {}, but the harness was starved: its timers were {} late", differ,
+                                   duration(history_.lateness_at_end()));
   } else if (const auto unseen = members_in_doubt(history_); !unseen.empty()) {
     result_.doubt(kAdviceForFailedChange);
     result_.summary +=

@@ -81,7 +81,7 @@ void EventLoop::arm_tick() {
 }
 
 void EventLoop::tick() {
-  lateness_ = std::max<std::chrono::nanoseconds>(lateness_, SteadyClock::now() - tick_due_);
+  note_delay(tick_due_, SteadyClock::now() - tick_due_);
   if (tick_call_) tick_call_();
   arm_tick();
 }

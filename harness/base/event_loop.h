@@ -23,7 +23,6 @@ class EventLoop : public Loop, public Io {
                  SteadyClock::time_point deadline = SteadyClock::time_point::max()) override;
   void post(Call call) override;
   void on_tick(Call call) override { tick_call_ = std::move(call); }
-  std::chrono::nanoseconds lateness() const override { return lateness_; }
   std::unique_ptr<Alarm> make_alarm(Call call, uint16_t rank) override;
 
   Loop& loop() override { return *this; }
@@ -44,7 +43,6 @@ class EventLoop : public Loop, public Io {
   std::unique_ptr<Watch> wake_watch_;
   std::unique_ptr<Alarm> tick_alarm_;
   SteadyClock::time_point tick_due_;
-  std::chrono::nanoseconds lateness_{0};
   Call tick_call_;
   int mount_namespace_ = -1;
   std::mutex mutex_;

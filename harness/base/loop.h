@@ -5,10 +5,12 @@
 // time (harness/sim/sim_loop.h). So code that needs the time must ask the loop, never the system's clock.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <vector>
 
 namespace harness {
 
@@ -33,10 +35,17 @@ class Loop {
   // Sets the one function that is called every kTick while the loop runs; on virtual time, more rarely.
   virtual void on_tick(Call call) = 0;
 
-  // Returns the longest delay of any periodic tick so far. A large value means that this process was starved of CPU.
-  virtual std::chrono::nanoseconds lateness() const = 0;
+  // The longest delay of any periodic tick so far. A large value means that this process was starved of CPU. On virtual
+  // time it is zero, because that stands still during a callback.
+  std::chrono::nanoseconds lateness() const { return lateness_; }
+  // The delays of more than kStall, in order. Those that overlap count as one.
+  struct Stall {
+    SteadyClock::time_point due;
+    std::chrono::nanoseconds lateness;
+  };
+  const std::vector<Stall>& stalls() const { return stalls_; }
 
-  static constexpr std::chrono::milliseconds kTick{20};
+  static constexpr std::chrono::milliseconds kTick{20}, kStall{100};
 
   // The implementation of a Timer.
   class Alarm {
@@ -46,6 +55,18 @@ class Loop {
     virtual void disarm() = 0;
   };
   virtual std::unique_ptr<Alarm> make_alarm(Call call, uint16_t rank) = 0;
+
+ protected:
+  void note_delay(SteadyClock::time_point due, std::chrono::nanoseconds lateness) {
+    lateness_ = std::max(lateness_, lateness);
+    if (lateness <= kStall) return;
+    if (stalls_.empty() || due > stalls_.back().due + stalls_.back().lateness) stalls_.push_back({due, lateness});
+    stalls_.back().lateness = std::max(stalls_.back().lateness, lateness);
+  }
+
+ private:
+  std::chrono::nanoseconds lateness_{0};
+  std::vector<Stall> stalls_;
 };
 
 // A timer on an event loop. The timer fires once each time it is armed.

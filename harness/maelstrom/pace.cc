@@ -20,8 +20,6 @@ class PacedLoop : public sim::SimLoop {
   PacedLoop(sim::World& world, Cluster& cluster)
       : SimLoop(world.queue()), world_(world), cluster_(cluster), began_(std::chrono::steady_clock::now()) {}
 
-  std::chrono::nanoseconds lateness() const override { return lateness_; }
-
  private:
   Instant clock() const { return std::chrono::steady_clock::now() - began_; }
 
@@ -29,7 +27,8 @@ class PacedLoop : public sim::SimLoop {
     const Instant now = clock();
     // Tracks how far the loop lags behind the clock. Lag before the first request is ignored, because the programs are
     // still starting.
-    if (cluster_.has_had_requests()) lateness_ = std::max(lateness_, now - std::min(queue().next(), end));
+    const Instant due = std::min(queue().next(), end);
+    if (cluster_.has_had_requests() && due < now) note_delay(SteadyClock::time_point(due), now - due);
     if (queue().advance(std::min(now, end))) return true;
     if (queue().now() >= end) return false;
     std::vector<pollfd> streams;
@@ -56,7 +55,6 @@ class PacedLoop : public sim::SimLoop {
   sim::World& world_;
   Cluster& cluster_;
   const std::chrono::steady_clock::time_point began_;
-  std::chrono::nanoseconds lateness_{0};
 };
 
 class RealTime : public Pace {

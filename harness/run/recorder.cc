@@ -75,8 +75,10 @@ void Recorder::add(checkers::NodeExit exit) {
   push(std::move(exit));
 }
 
-void Recorder::lateness(Nanos lateness, std::string withheld) {
-  push(Lateness{stamp(), lateness, std::move(withheld)});
+void Recorder::note_hindrances(std::string withheld) {
+  std::vector<checkers::Stall> stalls;
+  for (const auto& [due, lateness] : loop_.stalls()) stalls.push_back({std::max(due - start_, Nanos(0)), lateness});
+  push(Lateness{stamp(), loop_.lateness(), std::move(withheld), std::move(stalls)});
 }
 
 Nanos Recorder::stamp() {
@@ -182,8 +184,9 @@ void Recorder::take(Item item, std::string* lines) {
     if (judge_ != nullptr) judge_->add(*exit);
     keep(std::move(*exit), history_.exits);
   } else if (auto* late = std::get_if<Lateness>(&item)) {
-    if (lines != nullptr) *lines += checkers::lateness_line(late->time, late->lateness, late->withheld);
+    if (lines != nullptr) *lines += checkers::lateness_line(late->time, late->lateness, late->withheld, late->stalls);
     history_.lateness = late->lateness;
+    history_.stalls = late->stalls;
     history_.withheld = late->withheld;
   }
 }

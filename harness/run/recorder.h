@@ -67,7 +67,8 @@ class Recorder {
   void add(checkers::Poll poll);
   void add(checkers::Dump dump);
   void add(checkers::NodeExit exit);
-  void lateness(checkers::Nanos lateness, std::string withheld = "");  // as in History
+  // Records what may have hindered the store: how late the loop has been, and History::withheld.
+  void note_hindrances(std::string withheld = "");
 
   // Waits until all records are written, and returns the history so far. The reference is valid until the next record
   // is added.
@@ -87,6 +88,7 @@ class Recorder {
     checkers::Nanos time;
     checkers::Nanos lateness;
     std::string withheld;
+    std::vector<checkers::Stall> stalls;
   };
   using Item =
       std::variant<checkers::Event, checkers::Phase, checkers::Poll, checkers::Dump, checkers::NodeExit, Lateness>;

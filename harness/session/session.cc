@@ -167,7 +167,7 @@ tl::expected<checkers::History, RunError> Session::finish() {
   for (checkers::Event& event : testbed_->closing_events()) recorder_->add(std::move(event));
   if (phases_->ended() && !complete_) recorder_->phase(std::string(checkers::kCutShort));
   recorder_->phase("end");
-  recorder_->lateness(environment_->loop.lateness(), testbed_->withheld(recorder_->settled()));
+  recorder_->note_hindrances(testbed_->withheld(recorder_->settled()));
   finished_ = true;
   if (testbed_->trace().is_open()) testbed_->trace().close();
   if (!testbed_->trace())

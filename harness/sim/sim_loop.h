@@ -18,8 +18,6 @@ class SimLoop : public Loop {
                  SteadyClock::time_point deadline = SteadyClock::time_point::max()) override;
   void post(Call call) override;
   void on_tick(Call call) override { tick_call_ = std::move(call); }
-  // Virtual time stands still during a callback, so the loop is never late.
-  std::chrono::nanoseconds lateness() const override { return std::chrono::nanoseconds(0); }
   std::unique_ptr<Alarm> make_alarm(Call call, uint16_t rank) override;
 
   // A phase that waits longer than this is assumed to wait forever, which is a bug in the harness.

@@ -23,7 +23,9 @@ checkers::Event invocation(int64_t process) {
 
 TEST(Recorder, TheFileReadsBackAsTheHistoryInMemory) {
   fake::Scratch scratch;
-  EventLoop loop;
+  struct LateLoop : EventLoop {
+    using EventLoop::note_delay;
+  } loop;
   auto recorder = fake::make_recorder(scratch, loop);
   recorder->start_clock();
   recorder->phase("main");
@@ -31,7 +33,10 @@ TEST(Recorder, TheFileReadsBackAsTheHistoryInMemory) {
   EXPECT_EQ(recorder->add(invocation(1)), 1);
   recorder->add(checkers::Poll{{}, 1, {"k"}});
   recorder->add(checkers::NodeExit{{}, "n1", 0, 9, true, ""});
-  recorder->lateness(std::chrono::milliseconds(3));
+  using std::chrono::milliseconds;
+  for (const auto& [due, lateness] : {std::pair(0, 3), {1000, 200}, {1100, 300}, {2000, 150}})
+    loop.note_delay(recorder->clock_zero() + milliseconds(due), milliseconds(lateness));
+  recorder->note_hindrances();
   auto history = recorder->finish();
   ASSERT_TRUE(history);
 
@@ -44,7 +49,10 @@ TEST(Recorder, TheFileReadsBackAsTheHistoryInMemory) {
   EXPECT_EQ(read->phases[0].name, "main");
   EXPECT_EQ(read->polls[0].keys, std::vector<std::string>{"k"});
   EXPECT_EQ(read->exits[0].signal, 9);
-  EXPECT_EQ(read->lateness, std::chrono::milliseconds(3));
+  EXPECT_EQ(read->lateness, milliseconds(300));
+  ASSERT_EQ(read->stalls.size(), 2u) << "a small delay is no stall, and two that overlap are one";
+  EXPECT_EQ(read->stalls[0].due, milliseconds(1000));
+  EXPECT_EQ(read->stalls[0].lateness, milliseconds(300));
 }
 
 TEST(Recorder, WithoutAFileTheHistoryIsInMemoryAlone) {

@@ -22,7 +22,6 @@ class StoppedLoop : public Loop {
   bool run_until(const std::function<bool()>& done, SteadyClock::time_point) override { return done(); }
   void post(Call call) override { call(); }
   void on_tick(Call) override {}
-  std::chrono::nanoseconds lateness() const override { return 0ns; }
   std::unique_ptr<Alarm> make_alarm(Call, uint16_t) override { return nullptr; }
 };
 
