@@ -12,6 +12,7 @@ add_library(checkers STATIC
   collections/growing_set.cc
   collections/merges.cc
   collections/observed_lag.cc
+  collections/sightings.cc
   collections/queue.cc
   collections/removed_members.cc
   collections/set_full.cc
@@ -27,6 +28,7 @@ add_library(checkers STATIC
   counter/counter_pairs.cc
   cluster/crashes.cc
   cluster/disk_exits.cc
+  collections/crash_losses.cc
   collections/echo.cc
   common/conclusions.cc
   common/earlier_names.cc

@@ -219,7 +219,7 @@ void CartChecker::check_lost(const CartHistory& cart, const Addition& addition) 
         "lost addition", {&add, &read},
         fmt::format("Let A = {}, B = {}. Then A happened before B, because {}, and {}; yet {}.{}{}",
                     describe_with_end(add), describe_with_end(read), before("A", add, "B", read), hidden, everywhere,
-                    merges_.no_cause_of_loss("A"), where_held(input_.history, add.key(), addition.tag)));
+                    merges_.no_cause_of_loss(add, read), where_held(input_.history, add.key(), addition.tag)));
   });
 }
 
@@ -242,7 +242,7 @@ void CartChecker::check_returned(const Addition& addition) {
         fmt::format("Let A = {}, B = {}, C = {}. B named A's tag {} as removed, and B happened before C, because {}; "
                     "yet C shows {}.{}",
                     describe_with_end(add), describe_with_end(removal), describe_with_end(read), addition.tag,
-                    before("B", removal, "C", read), addition.tag, merges_.no_cause_of_return("B")));
+                    before("B", removal, "C", read), addition.tag, merges_.no_cause_of_return(add, read)));
   });
 }
 
@@ -290,7 +290,7 @@ void CartChecker::check_removed_members(const KeyOperations& key) {
                       "began{}. Then B happened before C, because {}; yet C shows {}.{}",
                       describe_with_end(add), describe_with_end(remove), describe_with_end(read), entry.first,
                       by_same_node ? ", by B's node " + remove.node() : "", before("B", remove, "C", read), entry.first,
-                      merges_.no_cause_of_return("B")));
+                      merges_.no_cause_of_return(add, read)));
     });
   }
 }

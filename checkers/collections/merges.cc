@@ -15,10 +15,11 @@ constexpr std::string_view kLastWriteWins = "last-write-wins", kUnion = "union";
 }  // namespace
 
 void Merges::turn_to(const KeyOperations& key, const CartHistory& cart) {
+  key_ = &key;
   cart_ = &cart;
   changes_.clear();
   last_rivals_.clear();
-  first_shown_.clear();
+  sightings_.reset();
   if (input_.promises.merge != kLastWriteWins && input_.promises.merge != kUnion) return;
   auto addition = cart.additions().begin();
   for (const Operation* operation : key.operations) {
@@ -30,27 +31,35 @@ void Merges::turn_to(const KeyOperations& key, const CartHistory& cart) {
 }
 
 std::optional<Cause> Merges::why_lost(const Operation& add, const ShownCart& shown) {
-  return input_.promises.merge == kLastWriteWins ? find_rival(add, shown) : std::nullopt;
+  if (input_.promises.merge != kLastWriteWins || crash_losses().crash_that_took(add, shown.read()) != nullptr)
+    return std::nullopt;
+  return find_rival(add, shown, quiet_read(add, true, shown.read()));
 }
 
 std::optional<Cause> Merges::why_returned(const Operation& add, const Operation& removal, const ShownCart& shown) {
   if (input_.promises.merge != kLastWriteWins && input_.promises.merge != kUnion) return std::nullopt;
   if (const std::optional<Cause> forgotten = lag_.forgotten(add, removal)) return forgotten;
-  if (input_.promises.merge == kUnion) return why_a_copy_was_kept(removal);
-  if (const std::optional<Cause> rival = find_rival(removal, shown)) return rival;
+  const Operation* quiet = quiet_read(add, false, shown.read());
+  if (input_.promises.merge == kUnion) return quiet != nullptr ? std::nullopt : why_a_copy_was_kept(removal);
+  if (const std::optional<Cause> rival = find_rival(removal, shown, quiet); rival || quiet != nullptr) return rival;
   return lag_.behind(add, removal);  // the removal found nothing to remove, and so may have written nothing
 }
 
-// Looks first at the changes next to `write`, since a rival that overlaps is the plainest witness.
-std::optional<Cause> Merges::find_rival(const Operation& write, const ShownCart& shown) {
+// Looks first at the changes next to `write`, since a rival that overlaps is the plainest witness. The writes before a
+// quiet read that reflects `write` have not replaced it.
+std::optional<Cause> Merges::find_rival(const Operation& write, const ShownCart& shown, const Operation* quiet_read) {
+  const auto is_refuted = [quiet_read](const Change& change) {
+    return quiet_read != nullptr && change.operation->invoked < quiet_read->invoked;
+  };
   const Change*& last = last_rivals_[&write];
-  if (last != nullptr) {
+  if (last != nullptr && !is_refuted(*last)) {
     if (const std::optional<Cause> cause = as_rival(*last, write, shown)) return cause;
   }
   const auto place =
       std::ranges::lower_bound(changes_, write.invoked, {}, [](const Change& each) { return each.operation->invoked; });
   std::optional<Cause> best;
   const auto consider = [&](const Change& change) {
+    if (is_refuted(change)) return;
     const std::optional<Cause> cause = as_rival(change, write, shown);
     if (cause && (!best || cause->kind < best->kind)) std::tie(best, last) = std::pair(cause, &change);
   };
@@ -84,21 +93,15 @@ std::optional<Cause> Merges::why_concurrent(const Change& change, const Operatio
   if (other.invoked > write.returned) return std::nullopt;
   if (other.completion == nullptr || write.invoked < other.completion->index) return Cause{Cause::kOverlap};
   if (other.ok() && other.attempts() == 1) return std::nullopt;
-  const bool is_over = !lag_.is_replicated() && other.attempts() == 1 && change.addition != nullptr &&
-                       first_shown(*change.addition) < write.invoked;
+  const bool is_over = !lag_.is_replicated() && other.attempts() == 1 && sightings().first_shown(other) < write.invoked;
   return is_over ? std::nullopt : std::optional(Cause{Cause::kUnanswered});
 }
 
-int64_t Merges::first_shown(const Addition& addition) {
-  const auto [known, is_new] = first_shown_.try_emplace(&addition, kNever);
-  if (!is_new) return known->second;
-  const bool is_only_one = std::ranges::count(cart_->additions(), addition.item, &Addition::item) == 1;
-  for (const Operation* read : cart_->reads()) {
-    const ShownCart shown(*read, cart_->collection());
-    if (shown.has_tag(addition.tag) || (is_only_one && shown.has_item(addition.item)))
-      return known->second = read->returned;
-  }
-  return kNever;
+// Only a store that promises fresh reads, or a time to settle, has quiet reads. A union can bring an item back from a
+// replica that fresh reads have not asked.
+const Operation* Merges::quiet_read(const Operation& add, bool shows, const Operation& later) {
+  const bool misses_replicas = input_.promises.merge == kUnion && input_.promises.strict && lag_.has_other_copies();
+  return lag_.is_unbounded() || misses_replicas ? nullptr : sightings().quiet_read(add, shows, later);
 }
 
 // A fault does not take from a replica what had settled before it; that would be a missing sync, not a merge. A node
@@ -126,6 +129,14 @@ std::optional<Cause> Merges::why_earlier_may_win(const Operation& earlier, const
   return is_refuted || lag_.share_a_replica(earlier, write) ? std::nullopt : std::optional(Cause{Cause::kAssumedLag});
 }
 
+const Sightings& Merges::sightings() {
+  return sightings_ ? *sightings_ : sightings_.emplace(input_, lag_, *key_, *cart_);
+}
+
+const CrashLosses& Merges::crash_losses() {
+  return crash_losses_ ? *crash_losses_ : crash_losses_.emplace(input_, lag_);
+}
+
 const ObservedLag& Merges::observed() { return observed_ ? *observed_ : observed_.emplace(input_); }
 
 // A union brings an item back from any version or replica that the removal has not reached.
@@ -142,7 +153,7 @@ std::optional<Cause> Merges::why_a_copy_was_kept(const Operation& removal) {
     return each->invoked < removal.returned && removal.invoked < each->returned;
   });
   if (!found && read != cart_->reads().end()) found = Cause{Cause::kWriteBack, nullptr, *read};
-  if (!lag_.is_replicated()) return found;
+  if (!lag_.has_other_copies()) return found;
   const Nanos spread = removal.end() + Lag::kUnderLoad;
   if (const Event* fault = lag_.fault_during(removal.start(), spread)) return Cause{Cause::kFault, fault};
   if (found) return found;
@@ -152,20 +163,42 @@ std::optional<Cause> Merges::why_a_copy_was_kept(const Operation& removal) {
   return lag_.behind(removal, removal);
 }
 
-std::string Merges::no_cause_of_loss(std::string_view name) const {
-  if (input_.promises.merge != kLastWriteWins) return "";
+std::string Merges::no_rival(std::string_view name, const Operation* quiet_read) const {
+  if (quiet_read != nullptr) {
+    return fmt::format(
+        " Last-write-wins does not explain it: the read at event {0} reflects {1} and cannot have missed an earlier "
+        "write, and no later write can have missed {1}.",
+        quiet_read->invoked, name);
+  }
   return fmt::format(
       " Last-write-wins does not explain it: no write that the read can reflect overlapped {}, {}or was earlier by "
-      "less "
-      "than a clock was wrong.",
+      "less than a clock was wrong.",
       name, lag_.is_replicated() ? "can have missed it on a replica that was behind, " : "");
 }
 
-std::string Merges::no_cause_of_return(std::string_view name) const {
-  if (input_.promises.merge != kUnion) return no_cause_of_loss(name);
-  return fmt::format(" A union does not explain it: no write overlapped {}, and {}.", name,
-                     lag_.is_replicated() ? "neither a fault nor the store's declaration lets a replica be behind"
-                                          : "there is no other replica");
+std::string Merges::no_cause_of_loss(const Operation& add, const Operation& read) {
+  if (input_.promises.merge != kLastWriteWins) return "";
+  const Event* crash = crash_losses().crash_that_took(add, read);
+  if (crash == nullptr) return no_rival("A", quiet_read(add, true, read));
+  return fmt::format(
+      " Last-write-wins does not explain it: the last reads through all nodes before {} show A. In {} of the {} cases "
+      "in "
+      "which a key went through a crash, it lost such an addition. That is far too often for a merge.",
+      describe_fault(*crash), crash_losses().losses(), crash_losses().trials());
+}
+
+std::string Merges::no_cause_of_return(const Operation& add, const Operation& read) {
+  if (input_.promises.merge != kLastWriteWins && input_.promises.merge != kUnion) return "";
+  const Operation* quiet = quiet_read(add, false, read);
+  if (input_.promises.merge == kLastWriteWins) return no_rival("B", quiet);
+  if (quiet != nullptr) {
+    return fmt::format(
+        " A union does not explain it: the read at event {} lacks A, and no replica can have been behind by then.",
+        quiet->invoked);
+  }
+  return fmt::format(" A union does not explain it: no write overlapped B, and {}.",
+                     lag_.has_other_copies() ? "neither a fault nor the store's declaration lets a replica be behind"
+                                             : "there is no other replica");
 }
 
 }  // namespace checkers

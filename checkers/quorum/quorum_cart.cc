@@ -162,7 +162,7 @@ void CartReads::report(const Operation& observer, const Addition& addition, cons
                     "had begun before B returned, and B had to {} it, because {}; yet B does not {} it{}.{}",
                     describe_with_end(add), describe_with_end(observer), before("A", add, "B", observer), addition.tag,
                     observer.f() == "read" ? "show" : "find", why_read_must_see(observer, add, input_),
-                    observer.f() == "read" ? "show" : "name", more, merges_.no_cause_of_loss("A")));
+                    observer.f() == "read" ? "show" : "name", more, merges_.no_cause_of_loss(add, observer)));
   });
 }
 
@@ -189,7 +189,7 @@ void CartReads::judge_shown(const Operation& read, std::string_view tag, Missed&
                     "had to reflect it, because {}; yet C shows {}.{}",
                     describe_with_end(*addition->operation), describe_with_end(removal), describe_with_end(read), tag,
                     before("B", removal, "C", read), why_read_must_see(read, removal, input_), tag,
-                    merges_.no_cause_of_return("B")));
+                    merges_.no_cause_of_return(*addition->operation, read)));
   });
 }
 
@@ -219,7 +219,7 @@ void CartReads::judge_shown_item(const Operation& read, std::string_view item) {
                       "reflect the ones before it, because {}; yet C shows {}.{}",
                       describe_with_end(*last), describe_with_end(*removal), describe_with_end(read), item,
                       before("A", *last, "B", *removal), before("B", *removal, "C", read),
-                      why_read_must_see(read, *removal, input_), item, merges_.no_cause_of_return("B")));
+                      why_read_must_see(read, *removal, input_), item, merges_.no_cause_of_return(*last, read)));
     });
     return;
   }

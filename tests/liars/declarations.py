@@ -26,6 +26,7 @@ class Store(NamedTuple):
 
 ONE, FRESH, ALONE = "nodes = 1", 'promises = "read-after-write"', "--concurrency 1"
 KILL, POWER = "--nemesis kill --kill all", "--nemesis power-loss"
+BUSY = "--rate 400 --keys 9 --time-limit 3s"
 NO_RIVAL, NO_COPY = "lost addition.*Last-write-wins does not explain it", "A union does not explain it"
 
 DECLARATIONS: dict[str, tuple[str, list[Store]]] = {
@@ -40,6 +41,8 @@ DECLARATIONS: dict[str, tuple[str, list[Store]]] = {
         Store("drops-writes", FRESH, "--workload cart", INVALID, NO_RIVAL),
         Store("drops-removals", FRESH, "--workload cart", INVALID, "returned item"),
         Store("forgets-last", ONE, f"--workload cart {POWER}", INVALID, "does not explain it"),
+        Store("forgets-all", "settle_seconds = 5", f"--workload cart {POWER} {BUSY}", INVALID, "too often for a merge"),
+        Store("rewrites-old-carts", "settle_seconds = 2", f"--workload cart {POWER} {BUSY}", VALID, "allowed"),
         Store("rewrites-old-carts", f"{FRESH}; settle_seconds = 2", "--workload cart", INVALID, "stale read"),
     ]),
     "union": ('merge = "union"', [

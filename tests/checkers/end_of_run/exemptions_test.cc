@@ -164,6 +164,44 @@ TEST(LastWriteWins, AClockThatHasDriftedMayStayWrong) {
   EXPECT_WITNESS(ending_with(put_in(put_in(s.wait(seconds(9)), "a"), "b", "n2"), {"a"}), "drift-clock");
 }
 
+TEST(LastWriteWins, AQuietReadThatShowsAnAdditionRefutesItsRivals) {
+  const auto outcome = [](size_t nodes, Nanos rest) {
+    Scenario s = store_of("cart", nodes, {.merge = "last-write-wins"});
+    s.invoke(1, "add", "k", addition("a", 1, "a"), through("n1"));
+    put_in(s, "b").ok(1).wait(rest).read(2, "k", cart_of({"a", "b"}));
+    return ending_with(s, {"b"});
+  };
+  EXPECT_EQ(outcome(1, seconds(0)), "lost addition");
+  EXPECT_EQ(outcome(3, seconds(4)), "lost addition");
+  EXPECT_WITNESS(outcome(3, seconds(1)), "the concurrent addition at event 1 can have replaced it");
+}
+
+TEST(LastWriteWins, DoesNotExplainThatManyCartsLoseAtACrashWhatAllNodesHadShown) {
+  const auto outcome = [](int carts, int losing, size_t readers, const std::string& effect) {
+    Scenario s = store_of("cart", 3, {.merge = "last-write-wins"});
+    for (int number = 0; number < carts; ++number) {
+      const std::string key = std::to_string(number);
+      s.invoke(0, "add", key, addition("a", 1, "a"), through("n1")).ok(0);
+      for (size_t node = 0; node < readers; ++node)
+        s.invoke(1, "read", key, {}, through(s.history.test.nodes[node])).ok(1, cart_of({"a"}));
+    }
+    inject(s, effect == "down" ? "cut-power" : "pause", effect, {"n1", "n2", "n3"});
+    for (int number = 0; number < carts; ++number) {
+      const std::string key = std::to_string(number);
+      s.invoke(0, "add", key, addition("b", 1, "b"), through("n2")).ok(0);
+      s.final_read(9, key, "n1", number < losing ? cart_of({"b"}) : cart_of({"a", "b"}));
+    }
+    return check(s.history, "cart");
+  };
+  const Result forgetful = outcome(6, 5, 3, "down");
+  ASSERT_EQ(forgetful.verdict, Verdict::kInvalid);
+  EXPECT_WITNESS(forgetful.witnesses.front().explanation, "In 5 of the 6 cases");
+  EXPECT_EQ(outcome(6, 3, 3, "down").verdict, Verdict::kReported) << "a few may be chance";
+  EXPECT_EQ(outcome(25, 5, 3, "down").verdict, Verdict::kReported);
+  EXPECT_EQ(outcome(6, 5, 2, "down").verdict, Verdict::kReported) << "n3 may have held another version";
+  EXPECT_EQ(outcome(6, 5, 3, "paused").verdict, Verdict::kReported);
+}
+
 TEST(LastWriteWins, DoesNotExemptAStaleReadOfAStoreThatPromisesFreshOnes) {
   Scenario s = store_of("cart", 3, {.order = kFresh, .merge = "last-write-wins"});
   put_in(s, "a").read(1, "k", cart_of({}));
@@ -191,6 +229,26 @@ TEST(Union, BringsAnItemBackOnlyFromACopyThatTheRemovalHadNotReached) {
   EXPECT_WITNESS(outcome(3, {.order = kFresh}, "partition"), "because of a partition");
   EXPECT_WITNESS(outcome(3, {.order = kFresh, .copies = 3}), "(assumed)");
   EXPECT_WITNESS(outcome(3, {}), "(assumed)");
+}
+
+TEST(Union, BringsNothingBackThatAQuietReadLacks) {
+  const auto outcome = [](Nanos rest, bool shown_meanwhile) {
+    Scenario s = store_of("cart", 3, {.merge = "union"});
+    take_out(put_in(s, "a"), "a").wait(rest / 2);
+    if (shown_meanwhile) s.read(2, "k", cart_of({"a"}));
+    return ending_with(s.wait(rest / 2).read(2, "k", cart_of({})), {"a"});
+  };
+  EXPECT_EQ(outcome(seconds(4), false), "returned item");
+  EXPECT_WITNESS(outcome(seconds(2), false), "(assumed)");
+  EXPECT_WITNESS(outcome(seconds(4), true), "(assumed)") << "that read may have written the item back";
+}
+
+TEST(Union, HasNoOtherCopyInAFreshStoreWithOneReplica) {
+  for (const int copies : {1, 2}) {
+    Scenario s = store_of("cart", 3, {.order = kFresh, .merge = "union", .copies = copies});
+    inject(put_in(s, "a"), "start-partition", "cut");
+    EXPECT_WITNESS(ending_with(take_out(s, "a"), {"a"}), copies == 1 ? "returned item" : "because of a partition");
+  }
 }
 
 TEST(Union, AFaultThatIsLongOverBringsNothingBack) {
@@ -246,6 +304,24 @@ TEST(StaleReads, AreUnknownOnABusyMachine) {
   const Result result = check(s.history, "quorum-reads");
   EXPECT_EQ(result.verdict, Verdict::kUnknown);
   EXPECT_WITNESS(result.advice, "less busy");
+}
+
+TEST(BusyMachine, CastsDoubtOnlyOnWhatHappensDuringAStallOrSoonAfter) {
+  const auto verdict = [](const std::string& checker, Nanos stall) {
+    Scenario s = store_of("counter", 3, {});
+    s.invoke(0, "add", "k", 1).ok(0).wait(seconds(20)).read(1, "k", 0);
+    s.phase("heal").wait(seconds(30)).phase(std::string(kRecoveryLimit));
+    for (const std::string& node : s.history.test.nodes) s.invoke(9, "read", "k", {}, finally_through(node)).fail(9);
+    s.history.lateness = seconds(2);
+    s.history.stalls = {{stall, seconds(2)}};
+    return check(s.history, checker).verdict;
+  };
+  EXPECT_EQ(verdict("quorum-reads", seconds(1)), Verdict::kInvalid);
+  EXPECT_EQ(verdict("quorum-reads", seconds(15)), Verdict::kUnknown);
+  EXPECT_EQ(verdict("quorum-reads", seconds(30)), Verdict::kInvalid);
+  EXPECT_EQ(verdict("recovery", seconds(1)), Verdict::kInvalid);
+  EXPECT_EQ(verdict("recovery", seconds(17)), Verdict::kUnknown);
+  EXPECT_EQ(verdict("recovery", seconds(30)), Verdict::kUnknown);
 }
 
 TEST(LostData, APowerCutCountsOnlyIfTheStoreDoesNotSurviveOne) {
