@@ -38,7 +38,13 @@ add_library(checkers STATIC
   common/lag.cc
   judge/judge.cc
   common/spelling.cc
+  linear/budget.cc
+  linear/container_check.cc
+  linear/container_model.cc
+  linear/container_proofs.cc
+  linear/containers.cc
   linear/fields.cc
+  linear/likely_orders.cc
   linear/key_value.cc
   linear/key_value_call.cc
   linear/step_check.cc
@@ -114,6 +120,7 @@ add_library(checkers STATIC
   judge/advice.cc
   judge/coverage.cc
   judge/doubts.cc
+  judge/unused_answers.cc
   durability/bank_end.cc
   durability/durability.cc
   durability/key_ends.cc

@@ -91,7 +91,7 @@ const std::vector<Checker>& table_of_checkers() {
                 "every operation takes effect at one moment between its call and its return, judged per key"},
        .workloads = {"register", "lock", "custom"},
        .check = check_linearizable,
-       .data_types = {"register", "cas-register", "mutex", "reentrant-mutex", "kv", "program"},
+       .data_types = {"register", "cas-register", "mutex", "reentrant-mutex", "kv", "program", "fifo-queue", "stack"},
        .only_linearizable = true,
        .sweeps = true},
       {{"list-append", "transactions that append to lists and read them are isolated as --model says"},

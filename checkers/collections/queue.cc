@@ -242,12 +242,15 @@ void Queues::summarize() {
                           : Evidence{"elements taken out", taken_});
   result_.leave_out(LostDisks::kExcusedWrites, undone_);
   result_.leave_out("missing elements that unanswered dequeues may have taken", excused_);
-  if (input_.promises.guarantees.linearizable())
+  const bool imported = input_.history.test.workload.empty();
+  if (imported && std::ranges::count(input_.options.only, "linearizable") == 0) {
+    result_.leave_out("the order of the queue (--model queue checks that it is FIFO); elements", put_in_);
+  } else if (!imported && input_.promises.guarantees.linearizable()) {
     result_.leave_out("whether queues are linearizable; elements", put_in_);
+  }
   result_.leave_out("missing elements whose node was not emptied", unreached_);
   if (total_ && unreached_ > 0)
     result_.doubt("let every node answer the final dequeues; see their errors in the report");
-  const bool imported = input_.history.test.workload.empty();
   if (total_ && emptied_ == 0 && !input_.operations.all().empty())
     result_.verdict = imported ? Verdict::kReported : Verdict::kUnknown;
   result_.summary = fmt::format("{} put in, {} taken out: {} unexpected, {} duplicated, {} without an acknowledgement",

@@ -31,6 +31,9 @@ constexpr struct {
     {"several values at once", "A read of {} returned several values, where only one is allowed."},
     {"value replaced twice", "Two operations replaced the same value of {}, which only one can have done."},
     {"no order|values out of each other", "No order of the operations explains what clients saw."},
+    {"not first in, first out", "An element left the queue before an older one."},
+    {"not last in, first out", "An element left the stack while a newer one lay on it."},
+    {"falsely empty", "A client found nothing in {}, although it was not empty."},
     {"reads in no order", "Two reads of {} contradict each other."},
     {"additions out of order", "A read of {} shows a later addition without an earlier one."},
     {"value from nowhere|item from nowhere|element from nowhere|record from nowhere|message from "
@@ -94,6 +97,7 @@ constexpr struct {
     {"G-nonadjacent-item|G2-item",
      "Some transactions each missed a write of another, so that they fit no serial order."},
     {"fractured-read", "A transaction saw only a part of what another wrote."},
+    {"causality-violation", "A transaction saw an effect, but missed its cause."},
     {"dirty-update", "A transaction built on what a failed transaction wrote."},
     {"incompatible-order", "Two reads of {} disagree about the order of its elements."},
     {"lost-update", "Two transactions updated {} from the same state, and neither saw the other."},

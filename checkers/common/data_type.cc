@@ -31,6 +31,7 @@ const Row kRows[] = {
     {"mutex", {"acquire", "release", "lock", "unlock"}},
     {"kv", {"get", "put", "append"}},
     {"queue", {"enqueue", "dequeue", "drain"}},
+    {"stack", {"push", "pop", "peek"}, {"push"}},
     {"unique-ids", {"generate"}},
     {"echo", {"echo"}},
     {"set", {"add", "read"}, {"add"}},  // by_values() decides between set and counter
@@ -357,7 +358,8 @@ DataType data_type_of(const History& history, const std::string& model) {
 }
 
 DataType data_type_of(const History& history, const std::vector<std::string_view>& names, const std::string& model) {
-  if (!model.empty()) return {model, "the option --model says so"};
+  // The data type "queue" promises no order, but the model of that name does.
+  if (!model.empty()) return {model == "queue" ? "fifo-queue" : model, "the option --model says so"};
   if (!history.test.workload.empty()) return {data_type_of_run(history.test.workload), "its test record says so"};
   const Names seen(names.begin(), names.end());
   if (seen.empty()) return {"", "it has no operations"};

@@ -10,6 +10,7 @@
 #include "checkers/judge/coverage.h"
 #include "checkers/judge/doubts.h"
 #include "checkers/judge/overall.h"
+#include "checkers/judge/unused_answers.h"
 
 namespace checkers {
 namespace {
@@ -114,6 +115,7 @@ Judgement run_checkers(const CheckerInput& input) {
     judgement.results.push_back(unexcused ? check_without_excuse(checker, input, *unexcused) : checker.check(input));
     confirm(checker, input, judgement.results.back());
     name_lost_disks(input, judgement.results.back());
+    note_unused_answers(input, judgement.results.back());
     if (input.options.stopped()) cut_short(judgement.results.back());
   }
   const TestInfo& test = input.history.test;

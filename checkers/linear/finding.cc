@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "checkers/explain.h"
+
 namespace checkers::linear {
 
 Letters::Letters(const std::vector<Operation>& operations, std::vector<uint32_t> cast)
@@ -57,6 +59,14 @@ Finding from_the_future(const std::vector<Operation>& operations, uint32_t reade
           {reader},
           fmt::format("A was over at {}, yet it found what cannot have been there before a write that began at {}.",
                       operations[reader].returned, operations[write].called)};
+}
+
+std::string how_far(int64_t keys, const std::string& shortage, const std::string& key, const Undecided& first) {
+  const std::string text = fmt::format("{} undecided: {}", count(keys, "key"), shortage);
+  if (first.explained == 0) return text;
+  return fmt::format("{}; {} is linearizable up to event {} ({} of {} operations)", text,
+                     key.empty() ? "the history" : fmt::format("\"{}\"", excerpt(key)), first.explained_until,
+                     first.explained, first.operations);
 }
 
 }  // namespace checkers::linear

@@ -51,4 +51,8 @@ Finding unwritten(const std::vector<Operation>& operations, std::span<const uint
 // `write` began. Only `reader` is listed among the finding's operations.
 Finding from_the_future(const std::vector<Operation>& operations, uint32_t reader, uint32_t write);
 
+// Says how many keys are undecided, why (Budget::shortage), and how far the search got with `first`, whose name is
+// `key`.
+std::string how_far(int64_t keys, const std::string& shortage, const std::string& key, const Undecided& first);
+
 }  // namespace checkers::linear

@@ -32,7 +32,8 @@ class Translator {
     }
     if (!set_initial()) {
       out_.refused = fmt::format(
-          "{}: the models are register, cas-register, multi-register, list-append, mutex, reentrant-mutex and kv",
+          "{}: the models are register, cas-register, multi-register, list-append, mutex, reentrant-mutex, kv, queue "
+          "and stack",
           model_.empty() ? "it does not show what its keys are (" + input_.data_type.why + ")"
                          : "a " + input_.data_type.name + " cannot be checked for linearizability");
       return std::move(out_);

@@ -252,6 +252,7 @@ Result check_key_value(const CheckerInput& input, linear::StepHistory history) {
     return result;
   }
   history.operations.clear();
+  history.tries_likely_orders = false;  // the model declares what each operation does
   for (int64_t i = 0; i < std::ssize(*calls); ++i) history.operations.push_back(i);
   for (linear::Item& item : history.items) {
     if ((*calls)[static_cast<size_t>(item.needs)].unknown) item.returned = linear::kOpen;

@@ -121,7 +121,7 @@ Judged judge_by_search(const History& history, const Part& part, Model model, Bu
   if (answer.verdict == SearchAnswer::Verdict::kNoOrder) {
     judged.finding = explain_search(history, part.positions, kIsRegister, answer, budget);
   } else if (answer.verdict == SearchAnswer::Verdict::kUndecided) {
-    judged.undecided = {part.key, part.positions.size(), history.operations[answer.stuck].returned};
+    judged.undecided = {part.key, part.positions.size(), history.operations[answer.stuck].returned, answer.passed};
   }
   return judged;
 }
@@ -171,10 +171,8 @@ Answer check(const History& history, const CheckOptions& how) {
     return parts.all()[a].positions.size() > parts.all()[b].positions.size();
   });
 
-  Budget budget(how);
-  const ProgressMeter progress(how, "linearizable", history.operations.size());
+  Budget budget(how, history.operations.size());
   std::vector<Judged> judged(order.size());
-  std::atomic<size_t> done = 0;
   // Hard keys wait for a second round. Otherwise they could use up the budget, and hide a plain violation of the next.
   for (const bool last : {order.size() == 1, true}) {
     constexpr uint64_t kEasy = 20'000, kEasyPerOperation = 64;  // configurations
@@ -186,7 +184,7 @@ Answer check(const History& history, const CheckOptions& how) {
       } else if (!key.undecided) {
         key.undecided = {part.key, part.positions.size(), std::numeric_limits<int64_t>::min()};
       }
-      if (last || !key.undecided) progress.report(done += part.positions.size());
+      if (last || !key.undecided) budget.advance(std::ssize(part.positions));
     });
     std::erase_if(order, [&](uint32_t part) { return !judged[part].undecided; });
     if (last || order.empty()) break;
@@ -205,7 +203,11 @@ Answer check(const History& history, const CheckOptions& how) {
                                  {key.finding->operations.begin(), key.finding->operations.end()},
                                  std::move(key.finding->because)});
   }
-  if (!answer.undecided.empty()) answer.verdict = Answer::Verdict::kUnknown;
+  if (!answer.undecided.empty()) {
+    answer.verdict = Answer::Verdict::kUnknown;
+    answer.shortage = budget.shortage();
+    answer.advice = budget.advice();
+  }
   if (!answer.violations.empty()) answer.verdict = Answer::Verdict::kViolated;
   return answer;
 }

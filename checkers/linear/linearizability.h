@@ -67,6 +67,7 @@ struct Undecided {
   int32_t key = 0;
   size_t operations = 0;
   int64_t explained_until = 0;  // the operations that returned before this time are known to be linearizable
+  size_t explained = 0;         // how many those are
 };
 
 struct Answer {
@@ -76,6 +77,7 @@ struct Answer {
   size_t keys = 0;
   size_t keys_by_zones = 0;     // how many keys were checked in linear time (zones.h), having no value written twice
   uint64_t configurations = 0;  // the total number of states that the depth-first searches tried
+  std::string shortage = {}, advice = {};  // if a key is undecided: which budget ran out, and how to raise it
 };
 
 // Judges each key separately, because a history is linearizable if each of its keys is. The largest keys are judged

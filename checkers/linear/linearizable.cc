@@ -9,7 +9,9 @@
 #include "checkers/formats/edn.h"
 #include "checkers/input.h"
 #include "checkers/linear/checks.h"
+#include "checkers/linear/container_check.h"
 #include "checkers/linear/could_have_held.h"
+#include "checkers/linear/finding.h"
 #include "checkers/linear/first_value.h"
 #include "checkers/linear/from_operations.h"
 #include "checkers/linear/key_value.h"
@@ -114,13 +116,6 @@ std::string describe_violations(const Answer& answer, const Translation& transla
   return join(parts);
 }
 
-std::string how_far(const Answer& answer, const Translation& translation) {
-  const linear::Undecided& first = answer.undecided.front();
-  return fmt::format("{} undecided within the budget; \"{}\" is linearizable up to event {}",
-                     count(static_cast<int64_t>(answer.undecided.size()), "key"),
-                     translation.keys[static_cast<size_t>(first.key)], std::max<int64_t>(0, first.explained_until));
-}
-
 // True if a history that is too much for the plain models may fit the whole model of key-value stores.
 bool may_be_key_value(const CheckerInput& input) {
   const std::string& model = input.data_type.name;
@@ -156,8 +151,10 @@ Result check_linearizable(const CheckerInput& input) {
   const Promise& promise = input.promises.linearizable;
   Result result = result_of("linearizable", promise.text);
   const std::optional<Nanos> end = input.lost_disks.beyond(input.promises.spare_disks);
-  if (input.options.step_model) {
-    result = check_by_steps(input, linear::StepHistory(input, end), *input.options.step_model, input.options.initial);
+  if (input.options.step_model || linear::is_container(input.data_type.name)) {
+    result = input.options.step_model ? check_by_steps(input, linear::StepHistory(input, end),
+                                                       *input.options.step_model, input.options.initial)
+                                      : linear::check_container(input, end);
     result.leave_out(LostDisks::kLateOperations, input.operations_after(end));
     return result;
   }
@@ -196,7 +193,7 @@ Result check_linearizable(const CheckerInput& input) {
   } else {
     result.summary = all + (answer.undecided.empty() ? (operations == 1 ? " is linearizable" : " are linearizable")
                                                      : ": no violation found");
-    if (!answer.undecided.empty()) result.doubt(kAdviceForBudget);
+    if (!answer.undecided.empty()) result.doubt(answer.advice);
     if (input.data_type.name == "reentrant-mutex" && input.options.model.empty()) {
       result.doubt("choose with --model whether the lock is reentrant");  // the lock was only guessed to be reentrant;
                                                                           // the user did not say so
@@ -204,7 +201,11 @@ Result check_linearizable(const CheckerInput& input) {
           " if the holder may acquire the lock again: pass --model reentrant-mutex if it may, --model mutex if not";
     }
   }
-  if (!answer.undecided.empty()) result.summary += "; " + how_far(answer, translation);
+  if (!answer.undecided.empty()) {
+    const linear::Undecided& first = answer.undecided.front();
+    result.summary += "; " + linear::how_far(std::ssize(answer.undecided), answer.shortage,
+                                             translation.keys[static_cast<size_t>(first.key)], first);
+  }
   result.summary += hint_at_initial(answer, translation, input);
   if (end) result.summary += fmt::format("; judged until too many disks were lost, at {}", seconds(*end));
   if (translation.late < input.operations_after(end)) result.summary += ", and keys that were first used later";

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <bit>
 #include <functional>
+#include <list>
 #include <tuple>
+#include <utility>
 
 #include "checkers/linear/table_model.h"
 
@@ -13,16 +15,20 @@ namespace {
 using Words = std::vector<uint64_t>;
 constexpr uint32_t kNobody = ~uint32_t{0};
 
+enum class Turn { kOrder, kNoOrder, kPaused, kOverBudget };  // how a turn of a search ends
+
 template <typename Model>
 class Search {
  public:
-  Search(Model& model, Budget& budget, uint64_t most)
-      : model_(model), budget_(budget), most_(most), items_(model.items()) {}
-  ~Search() { budget_.give_back(taken_); }
-  Search(const Search&) = delete;
-  Search& operator=(const Search&) = delete;
+  // All searches of a model share `of_model`.
+  Search(Model& model, const Ranks& ranks, Budget& budget, Budget::Memory& of_model)
+      : model_(model), ranks_(ranks), budget_(budget), of_model_(of_model), memory_(budget) {}
 
-  SearchAnswer run();
+  // Goes on for at most this many choices.
+  Turn run(uint64_t choices);
+  uint64_t configurations() const { return configurations_; }
+  uint32_t furthest() const { return furthest_; }  // the latest event that the search has reached
+  SearchAnswer answer(SearchAnswer::Verdict verdict) const;
 
  private:
   struct Event {
@@ -87,7 +93,7 @@ class Search {
   bool was_tried();
   bool dominates(const uint64_t* old) const;
   bool afford();
-  SearchAnswer answer(SearchAnswer::Verdict verdict);
+  bool start();
 
   // Calls visit(place) for every set bit.
   template <typename Visit>
@@ -100,8 +106,10 @@ class Search {
   }
 
   Model& model_;
+  const Ranks& ranks_;
   Budget& budget_;
-  const uint64_t most_;
+  Budget::Memory& of_model_;
+  Budget::Memory memory_;
   std::vector<Item> items_;
   std::vector<Event> events_;
   std::vector<Crashed> crashed_;
@@ -125,7 +133,6 @@ class Search {
   std::vector<uint32_t> buckets_;
   uint64_t configurations_ = 0;
   uint32_t furthest_ = 0;
-  size_t taken_ = 0;  // bytes taken from the memory budget
 };
 
 // Sorts calls and returns by time. At equal times calls come first, so that the operations count as concurrent.
@@ -343,7 +350,7 @@ void Search<Model>::ask_ahead([[maybe_unused]] const Item& returning) {
       if (item.nature == Nature::kOther && static_cast<int64_t>(used(crashed)) < crashed.available)
         open.push_back(&item);
     }
-    model_.ask_ahead(state(), open, returning);
+    model_.ask_ahead(state(), open, ranks_.empty() ? &returning : nullptr);
   }
 }
 
@@ -359,6 +366,7 @@ void Search<Model>::push_frame() {
   last_.clear();
   const auto consider = [&](uint32_t number, How how) {
     const Item& item = items_[number];
+    if (!ranks_.empty() && item.nature == Nature::kOther) return tries_.push_back({how, number});
     const int32_t next = model_.apply(state(), item);
     if (next == kRefused) return;
     // Skip an operation of unknown outcome that would leave the state unchanged. It can be used only once, so keep it
@@ -389,6 +397,11 @@ void Search<Model>::push_frame() {
   tries_.insert(tries_.end(), later_.begin(), later_.end());
   tries_.insert(tries_.end(), last_.begin(), last_.end());
   if (may_be_before && !rather_before) tries_.push_back({How::kBefore, x_number});
+  if (!ranks_.empty()) {
+    std::sort(tries_.begin() + static_cast<std::ptrdiff_t>(first), tries_.end(), [this](const Try& a, const Try& b) {
+      return std::tie(ranks_[a.item], a.item, b.how) < std::tie(ranks_[b.item], b.item, a.how);
+    });
+  }
   frames_.push_back({remembered_.size() - 1, event_, first, tries_.size()});
   furthest_ = std::max(furthest_, event_);
 }
@@ -442,20 +455,15 @@ template <typename Model>
 bool Search<Model>::afford() {
   const size_t bytes = store_.capacity() * sizeof(uint64_t) + remembered_.capacity() * sizeof(Remembered) +
                        buckets_.capacity() * sizeof(uint32_t) + frames_.capacity() * sizeof(Frame) +
-                       tries_.capacity() * sizeof(Try) + model_.bytes();
-  if (bytes > taken_) {
-    if (!budget_.take(bytes - taken_)) return false;
-    taken_ = bytes;
-  }
-  return configurations_ < most_ && !budget_.spent();
+                       tries_.capacity() * sizeof(Try);
+  return memory_.grow_to(bytes) && of_model_.grow_to(model_.bytes()) && !budget_.spent();
 }
 
 template <typename Model>
-SearchAnswer Search<Model>::answer(SearchAnswer::Verdict verdict) {
+SearchAnswer Search<Model>::answer(SearchAnswer::Verdict verdict) const {
   SearchAnswer answer;
   answer.verdict = verdict;
-  answer.configurations = configurations_;
-  if (verdict == SearchAnswer::Verdict::kOrder) return answer;
+  if (verdict == SearchAnswer::Verdict::kOrder || events_.empty()) return answer;
   answer.stuck = items_[events_[furthest_].item].position;
   for (size_t i = 0; i < remembered_.size(); ++i) {
     const uint64_t head = store_[size() * i];
@@ -467,50 +475,134 @@ SearchAnswer Search<Model>::answer(SearchAnswer::Verdict verdict) {
   }
   const int64_t moment = events_[furthest_].when;
   for (const Item& item : items_) {
+    answer.passed += item.returned < moment;
     if (!item.crashed() && item.called <= moment && item.returned >= moment) answer.under_way.push_back(item.position);
   }
   return answer;
 }
 
+// Advances to the first branch. Returns false if there is none.
 template <typename Model>
-SearchAnswer Search<Model>::run() {
+bool Search<Model>::start() {
+  items_ = model_.items();
   order_events();
   group_crashed();
   now_.assign(size(), 0);
   set_state(Model::kStart);
-  if (advance()) return answer(SearchAnswer::Verdict::kOrder);
+  if (advance()) return false;
   was_tried();
   push_frame();
-  while (!frames_.empty()) {
-    if (configurations_ % 64 == 0 && !afford()) return answer(SearchAnswer::Verdict::kUndecided);
+  return true;
+}
+
+template <typename Model>
+Turn Search<Model>::run(uint64_t choices) {
+  if (now_.empty() && !start()) return Turn::kOrder;
+  for (uint64_t made = 0; !frames_.empty();) {
     Frame& frame = frames_.back();
     if (frame.next == frame.end) {
       frames_.pop_back();
       tries_.resize(frames_.empty() ? 0 : frames_.back().end);
       continue;
     }
+    if (made == choices) return Turn::kPaused;
+    if (made++ % 64 == 0 && !afford()) return Turn::kOverBudget;
     ++configurations_;
     const Try next = tries_[frame.next++];
     rewind(frame.event);
     now_.assign(store_.begin() + static_cast<std::ptrdiff_t>(size() * frame.configuration),
                 store_.begin() + static_cast<std::ptrdiff_t>(size() * (frame.configuration + 1)));
+    if (!ranks_.empty() && !fits(state(), items_[next.item])) continue;
     take_effect(next);
-    if (advance()) return answer(SearchAnswer::Verdict::kOrder);
+    if (advance()) return Turn::kOrder;
     if (!was_tried()) push_frame();
   }
-  return answer(SearchAnswer::Verdict::kNoOrder);
+  return Turn::kNoOrder;
 }
+
+// Lets the searches of one model take turns, until one of them decides.
+template <typename Model>
+class Turns {
+ public:
+  Turns(Model& model, std::span<const Ranks> orders, Budget& budget, uint64_t most)
+      : budget_(budget), most_(most), of_model_(budget) {
+    for (const Ranks& ranks : orders) searches_.emplace_back(model, ranks, budget, of_model_);
+  }
+
+  SearchAnswer run() {
+    using Verdict = SearchAnswer::Verdict;
+    for (auto search = searches_.begin();; search = search == searches_.end() ? searches_.begin() : search) {
+      const Turn turn = give_turn(*search);
+      if (turn == Turn::kOrder) return answer(*search, Verdict::kOrder);
+      if (turn == Turn::kNoOrder) return answer(*search, Verdict::kNoOrder);
+      if (tried_ >= most_ || budget_.spent() || (turn == Turn::kOverBudget && searches_.size() == 1))
+        return answer(leader(), Verdict::kUndecided);
+      if (turn == Turn::kOverBudget) {  // leave the memory to the others
+        searches_.remove_if([last = straggler()](const Search<Model>& each) { return &each == last; });
+        search = searches_.begin();
+      } else {
+        ++search;
+      }
+    }
+  }
+
+ private:
+  static constexpr uint64_t kChoices = 1024;  // between two looks at the progress
+  static constexpr uint32_t kGoodProgress = 64, kLeadersShare = 16;
+
+  // Of several that are equally far, the last. If there is no order, all get stuck at the same return.
+  const Search<Model>& leader() const {
+    return *std::ranges::max_element(searches_.rbegin(), searches_.rend(), {}, &Search<Model>::furthest);
+  }
+  const Search<Model>* straggler() const { return &*std::ranges::min_element(searches_, {}, &Search<Model>::furthest); }
+
+  // A search keeps its turn while it makes good progress. From the second round on, the leader keeps it longer.
+  Turn give_turn(Search<Model>& search) {
+    uint32_t patience = search.configurations() > 0 && &search == &leader() ? kLeadersShare : 1;
+    Turn turn = Turn::kPaused;
+    while (turn == Turn::kPaused && patience > 0 && tried_ < most_) {
+      const uint32_t from = search.furthest();
+      const uint64_t before = search.configurations();
+      turn = search.run(std::min(kChoices, most_ - tried_));
+      tried_ += search.configurations() - before;
+      patience -= search.furthest() - from < kGoodProgress;
+      if (turn == Turn::kPaused || turn == Turn::kOverBudget) report(leader().furthest() / 2);
+    }
+    return turn;
+  }
+
+  void report(int64_t operations) {
+    budget_.advance(operations - std::exchange(reported_operations_, operations),
+                    tried_ - std::exchange(reported_states_, tried_));
+  }
+
+  SearchAnswer answer(const Search<Model>& search, SearchAnswer::Verdict verdict) {
+    if (reported_states_ > 0) report(0);  // the caller counts the operations of a key that is finished
+    SearchAnswer answer = search.answer(verdict);
+    answer.configurations = tried_;
+    return answer;
+  }
+
+  Budget& budget_;
+  const uint64_t most_;
+  Budget::Memory of_model_;
+  std::list<Search<Model>> searches_;
+  uint64_t tried_ = 0, reported_states_ = 0;
+  int64_t reported_operations_ = 0;
+};
+
+const Ranks kOwnOrder[1];
 
 }  // namespace
 
 SearchAnswer search(RegisterModel& model, Budget& budget, uint64_t most) {
-  return Search<RegisterModel>(model, budget, most).run();
+  return Turns<RegisterModel>(model, kOwnOrder, budget, most).run();
 }
 SearchAnswer search(GeneralModel& model, Budget& budget, uint64_t most) {
-  return Search<GeneralModel>(model, budget, most).run();
+  return Turns<GeneralModel>(model, kOwnOrder, budget, most).run();
 }
-SearchAnswer search(TableModel& model, Budget& budget, uint64_t most) {
-  return Search<TableModel>(model, budget, most).run();
+SearchAnswer search(TableModel& model, std::span<const Ranks> orders, Budget& budget, uint64_t most) {
+  return Turns<TableModel>(model, orders, budget, most).run();
 }
 
 }  // namespace checkers::linear

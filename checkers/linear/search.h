@@ -20,6 +20,8 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
+#include <tuple>
 #include <vector>
 
 #include "checkers/linear/budget.h"
@@ -35,6 +37,7 @@ struct SearchAnswer {
   // `stuck` is the operation whose return the search could not get past. `under_way` lists all operations that were
   // open at that moment. Neither is set if the search found a linearization (kOrder).
   uint32_t stuck = 0;
+  size_t passed = 0;  // how many operations returned before `stuck`
   std::vector<uint32_t> under_way;
   std::vector<int32_t> states;  // a few of the states that the search reached at the return of `stuck`
 
@@ -47,6 +50,11 @@ inline constexpr uint64_t kNoLimit = ~uint64_t{0};
 // `most` limits the number of configurations to try.
 SearchAnswer search(RegisterModel& model, Budget& budget, uint64_t most = kNoLimit);
 SearchAnswer search(GeneralModel& model, Budget& budget, uint64_t most = kNoLimit);
-SearchAnswer search(TableModel& model, Budget& budget, uint64_t most = kNoLimit);
+
+// A rank for each item of the model. At a branch, the search tries the item with the lowest rank first, and asks the
+// model for no step that it does not take. Without ranks, it tries first what lets the returning operation take effect.
+using Ranks = std::vector<std::tuple<int, int64_t, int64_t>>;
+// One search for each of `orders`. They take turns, because a wrong early choice can cost one of them exponential time.
+SearchAnswer search(TableModel& model, std::span<const Ranks> orders, Budget& budget, uint64_t most = kNoLimit);
 
 }  // namespace checkers::linear

@@ -3,12 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <numeric>
+#include <set>
 #include <utility>
 
 #include "checkers/common/spelling.h"
 #include "checkers/explain.h"
 #include "checkers/linear/fields.h"
+#include "checkers/linear/finding.h"
+#include "checkers/linear/likely_orders.h"
 #include "checkers/linear/search.h"
 #include "checkers/linear/table_model.h"
 
@@ -31,10 +33,26 @@ struct Distinct {
   List values;
 };
 
+// The results of the model's function `key`, if it has one.
+std::optional<List> keys_of(const List& operations, StepModel& model, const CheckOptions& options) {
+  constexpr size_t kPart = 10'000;
+  const ProgressMeter progress(options, "linearizable: keys", operations.size());
+  List keys;
+  while (keys.size() < operations.size()) {
+    const checkers::Value* from = operations.begin() + keys.size();
+    const std::optional<List> part =
+        model.call("key", each_alone(List(from, from + std::min(kPart, operations.size() - keys.size()))));
+    if (!part || part->empty()) return std::nullopt;
+    for (const checkers::Value& key : *part) keys.push_back(key);
+    progress.report(keys.size());
+  }
+  return keys;
+}
+
 // A history, split by the model's function `key`.
 struct SplitHistory {
-  SplitHistory(const StepHistory& history, StepModel& model) {
-    const std::optional<List> named = model.call("key", each_alone(history.operations));
+  SplitHistory(const StepHistory& history, StepModel& model, const CheckOptions& options) {
+    const std::optional<List> named = keys_of(history.operations, model, options);
     std::vector<std::pair<int32_t, int32_t>> numbers;  // of each operation: its key, and itself without the key
     for (size_t i = 0; i < history.operations.size(); ++i) {
       checkers::Value operation = history.operations[i];
@@ -70,13 +88,16 @@ checkers::Value altered(const checkers::Value& value, bool numbers) {
 class StepCheck {
  public:
   StepCheck(const CheckerInput& input, const StepHistory& history, StepModel& model,
-            const std::optional<checkers::Value>& initial)
+            const std::optional<checkers::Value>& initial, Budget& budget, CheckedKeys others)
       : input_(input),
         model_(model),
-        size_(std::ssize(history.items)),
-        split_(history, model),
+        size_(std::ssize(history.items) + others.operations),
+        tries_likely_orders_(history.tries_likely_orders),
+        split_(history, model, input.options),
         table_(model, split_.operations.values, initial),
-        budget_(input.options) {}
+        likely_(table_, split_.operations.values),
+        budget_(budget),
+        others_(std::move(others)) {}
 
   Result check() {
     search_keys();
@@ -95,10 +116,17 @@ class StepCheck {
   // violation of the next.
   void search_keys() {
     constexpr uint64_t kFirstEffort = 16, kGrowth = 4, kLeastItems = 256;  // configurations for each item
-    ProgressMeter progress(input_.options, "linearizable", static_cast<size_t>(size_));
-    std::vector<size_t> open(split_.parts.size());
-    std::iota(open.begin(), open.end(), 0);
-    for (uint64_t effort = kFirstEffort; !open.empty() && findings_.count() == 0; effort *= kGrowth) {
+    std::vector<size_t> open;
+    for (size_t key = 0; key < split_.parts.size(); ++key) {
+      if (likely_.fit_a_register(split_.parts[key], budget_)) {
+        budget_.advance(std::ssize(split_.parts[key]));
+        registers_.insert(key);
+      } else {
+        open.push_back(key);
+      }
+    }
+    for (uint64_t effort = kFirstEffort; !open.empty() && (effort == kFirstEffort || findings_.count() == 0);
+         effort *= kGrowth) {
       const bool alone = open.size() == 1;
       for (const size_t key : std::exchange(open, {})) {
         const size_t items = split_.parts[key].size();
@@ -108,11 +136,20 @@ class StepCheck {
           open.push_back(key);
           continue;
         }
-        undecided_ += answer.verdict == SearchAnswer::Verdict::kUndecided;
-        progress.advance(items);
+        if (answer.verdict == SearchAnswer::Verdict::kUndecided && undecided_++ == 0 && answer.passed > 0) {
+          first_undecided_ = {static_cast<int32_t>(key), items, input_.sweep.at(answer.stuck).returned, answer.passed};
+          const checkers::Value& name = split_.keys.values[key];
+          its_name_ = name.is_null() || name.is_string() ? name.string() : to_json(name);
+        }
+        budget_.advance(static_cast<int64_t>(items));
       }
     }
-    undecided_ += std::ssize(open);
+    put_off_ = std::ssize(open);
+  }
+
+  // With few states, the table shows what each operation does, and the search's own order is the best.
+  std::vector<Ranks> orders_for(const TableModel& model) const {
+    return tries_likely_orders_ && !model.knows_all_steps() ? likely_.for_search(model.items()) : std::vector<Ranks>(1);
   }
 
   SearchAnswer search_key(size_t key, uint64_t most) {
@@ -121,7 +158,7 @@ class StepCheck {
     if (budget_.spent() || !model_.failure().empty()) return answer;
     TableModel model(table_, split_.parts[key]);
     const bool had_sets = table_.has_sets();
-    answer = search(model, budget_, most);
+    answer = search(model, orders_for(model), budget_, most);
     if (table_.has_sets() != had_sets) return search_key(key, most);  // reads were taken for less than they are
     configurations_ += static_cast<int64_t>(answer.configurations);
     if (answer.verdict == SearchAnswer::Verdict::kNoOrder) findings_.add([&] { return prove(key, model, answer); });
@@ -147,7 +184,8 @@ class StepCheck {
   std::string possible_states(TableModel& model, const SearchAnswer& answer) {
     constexpr size_t kMostNamed = 7;
     model.forget_writes();
-    const SearchAnswer again = search(model, budget_, 4 * answer.configurations + 100'000);
+    const std::vector<Ranks> orders = orders_for(model);
+    const SearchAnswer again = search(model, std::span(orders).first(1), budget_, 4 * answer.configurations + 100'000);
     const bool complete = again.verdict == SearchAnswer::Verdict::kNoOrder && again.stuck == answer.stuck;
     const std::vector<int32_t>& numbers = (complete ? again : answer).states;
     Distinct states;
@@ -209,13 +247,21 @@ class StepCheck {
     return found;
   }
 
+  // The answers that the model refused in some state. Of a register's reads, only the first were tried in a wrong one.
+  int64_t telling_answers(size_t key) const {
+    const std::vector<Item>& items = split_.parts[key];
+    const int64_t refused = std::ranges::count_if(
+        items, [this](const Item& item) { return !item.crashed() && table_.was_refused(item.needs); });
+    if (refused == 0 || !registers_.contains(key)) return refused;
+    return std::ranges::count_if(items,
+                                 [this](const Item& item) { return !item.crashed() && !likely_.has_input(item); });
+  }
+
   void summarize(Result& result) {
     int64_t telling = 0;
-    for (const std::vector<Item>& part : split_.parts) {
-      for (const Item& item : part) telling += !item.crashed() && table_.was_refused(item.needs);
-    }
-    if (telling == 0) telling = answers_that_matter();
-    const int64_t keys = std::ssize(split_.parts), wrong = findings_.count();
+    for (size_t key = 0; key < split_.parts.size(); ++key) telling += telling_answers(key);
+    telling = others_.telling + (telling > 0 ? telling : answers_that_matter());
+    const int64_t keys = std::ssize(split_.parts) + others_.keys, wrong = findings_.count();
     result.conclude({"answers that could have contradicted", telling});
     result.evidence = {{"operations", size_}, {"keys", keys}, result.examined};
     result.details =
@@ -227,9 +273,10 @@ class StepCheck {
         : telling == 0   ? all + ", none of which the model refused in any state"
                          : all + (size_ == 1 ? " is linearizable" : " are linearizable");
     if (undecided_ > 0) {
-      result.summary +=
-          fmt::format("; {} undecided{}", count(undecided_, "key"), wrong > 0 ? "" : " within the budget");
-      result.doubt(kAdviceForBudget);
+      result.summary += "; " + how_far(undecided_ + put_off_, budget_.shortage(), its_name_, first_undecided_);
+      result.doubt(budget_.advice());
+    } else if (put_off_ > 0) {
+      result.summary += fmt::format("; {} undecided", count(put_off_, "key"));
     }
     if (split_.mixes_keys) result.summary += "; all keys share one state, because the model has no function key";
     findings_.move_into(result);
@@ -238,11 +285,19 @@ class StepCheck {
   const CheckerInput& input_;
   StepModel& model_;
   const int64_t size_;
+  const bool tries_likely_orders_;
   const SplitHistory split_;
   StepTable table_;
-  Budget budget_;
-  Findings findings_;
-  int64_t undecided_ = 0, configurations_ = 0;
+  LikelyOrders likely_;
+  Budget& budget_;
+  const CheckedKeys others_;
+  Findings findings_ = others_.findings;
+  int64_t undecided_ = others_.undecided;  // keys for which a budget ran out
+  int64_t put_off_ = 0;                    // hard keys that were left when another was found wrong
+  std::set<size_t> registers_;             // the keys that needed no search
+  Undecided first_undecided_;
+  std::string its_name_;
+  int64_t configurations_ = 0;
 };
 
 }  // namespace
@@ -282,8 +337,16 @@ StepHistory::StepHistory(const CheckerInput& input, std::optional<Nanos> end) {
 }
 
 Result check_by_steps(const CheckerInput& input, const StepHistory& history, StepModel& model,
+                      const std::optional<checkers::Value>& initial, Budget& budget, CheckedKeys others) {
+  return StepCheck(input, history, model, initial, budget, std::move(others)).check();
+}
+
+Result check_by_steps(const CheckerInput& input, const StepHistory& history, StepModel& model,
                       const std::optional<checkers::Value>& initial) {
-  return StepCheck(input, history, model, initial).check();
+  Budget budget(input.options, history.items.size());
+  StepCheck check(input, history, model, initial, budget, {});
+  budget.restart_clock();
+  return check.check();
 }
 
 }  // namespace checkers::linear

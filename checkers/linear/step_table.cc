@@ -39,7 +39,8 @@ void StepTable::ask_for_effects() {
 int32_t StepTable::number_of(const checkers::Value& state) {
   const auto [found, fresh] = numbers_.try_emplace(canonical_text(state), static_cast<int32_t>(states_.size()));
   if (fresh) {
-    states_.push_back({state, {found->second}});
+    constexpr size_t kLargeText = 100;
+    states_.push_back({state, {found->second}, found->first.size() > kLargeText});
     bytes_ += 8 * found->first.size() + 160;
   }
   return found->second;

@@ -33,6 +33,8 @@ class StepTable {
   Nature declared(int32_t operation) const { return facts_[static_cast<size_t>(operation)].declared; }
   bool was_refused(int32_t operation) const { return facts_[static_cast<size_t>(operation)].refused; }
   bool has_sets() const { return !sets_.empty(); }
+  // True if sending the state to the model costs more than waiting for an answer.
+  bool is_large(int32_t state) const { return states_[static_cast<size_t>(state)].large; }
   List values_of(int32_t state) const;
   size_t asked() const { return asked_.size(); }
   size_t bytes() const { return bytes_ + 64 * known_.size(); }
@@ -41,6 +43,7 @@ class StepTable {
   struct State {
     checkers::Value value;         // null for a set
     std::vector<int32_t> members;  // the state itself, unless it is a set
+    bool large = false;
   };
   struct Facts {
     Nature declared = Nature::kOther;

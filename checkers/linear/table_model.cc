@@ -58,15 +58,17 @@ Nature TableModel::nature_of(int32_t operation, const std::vector<int32_t>& stat
   return sees ? Nature::kSee : blind ? Nature::kBlind : Nature::kOther;
 }
 
-void TableModel::ask_ahead(int32_t state, std::span<const Item* const> open, const Item& returning) {
+void TableModel::ask_ahead(int32_t state, std::span<const Item* const> open, const Item* returning) {
+  if (returning == nullptr && table_.is_large(state)) return;
   std::vector<StepTable::Question> questions;
   for (const Item* item : open) questions.emplace_back(state, item->needs);
   table_.ask(questions);
+  if (returning == nullptr) return;
   questions.clear();
   for (const Item* item : open) {
     const int32_t next = apply(state, *item);
-    if (next != kRefused && item != &returning && returning.nature != Nature::kBlind)
-      questions.emplace_back(next, returning.needs);
+    if (next != kRefused && item != returning && returning->nature != Nature::kBlind)
+      questions.emplace_back(next, returning->needs);
   }
   table_.ask(questions);
 }

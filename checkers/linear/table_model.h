@@ -27,7 +27,8 @@ class TableModel {
 
   bool knows_all_steps() const { return knows_all_; }
   // Asks in two batches for what the search needs at a branch: each of `open` in `state`, and `returning` after each.
-  void ask_ahead(int32_t state, std::span<const Item* const> open, const Item& returning);
+  // Without `returning`, the search may need only one of them, and a batch pays only if the state is small.
+  void ask_ahead(int32_t state, std::span<const Item* const> open, const Item* returning);
   // The search skips states that nobody sees. After this call it reaches them all.
   void forget_writes();
 

@@ -51,10 +51,10 @@ constexpr const char* kCheckExamples = R"(Examples
       Transactions, and what their store promises: docs/transactions.md.
 
 Models of keys: register, cas-register, multi-register, list-append, mutex,
-reentrant-mutex, kv. Of transactions: strict-serializable, serializable,
-snapshot-isolation, repeatable-read, consistent-view, read-committed,
-read-uncommitted; strong-session- and strong- before some of them; and Elle's
-other names: docs/transactions.md.
+reentrant-mutex, kv, queue, stack. Of transactions: strict-serializable,
+serializable, snapshot-isolation, repeatable-read, consistent-view, causal,
+read-committed, read-uncommitted; strong-session- and strong- before some of
+them; and Elle's other names: docs/transactions.md.
 
 What a file may be: docs/jepsen-formats.md. A line that is not understood ends
 it with FILE:LINE:COLUMN: REASON and exit code 254. Ctrl-C ends a long check

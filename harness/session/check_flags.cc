@@ -32,8 +32,8 @@ namespace {
 using checkers::CheckOptions;
 using checkers::Value;
 
-constexpr std::string_view kModels[] = {
-    "register", "cas-register", "multi-register", "list-append", "mutex", "reentrant-mutex", "kv"};
+constexpr std::string_view kModels[] = {"register",        "cas-register", "multi-register", "list-append", "mutex",
+                                        "reentrant-mutex", "kv",           "queue",          "fifo-queue",  "stack"};
 
 tl::expected<void, std::string> take_model(const std::string& name, CheckOptions& how) {
   const bool of_keys = std::find(std::begin(kModels), std::end(kModels), name) != std::end(kModels);
