@@ -97,6 +97,7 @@ add_library(checkers STATIC
   common/data_type.cc
   common/sweep.cc
   transactions/account.cc
+  transactions/causality.cc
   transactions/chains.cc
   transactions/check.cc
   transactions/cycles.cc

@@ -121,7 +121,10 @@ void Account::add(const Model& model, Decision decision) {
   if (decision.refutations.empty() && decision.cut_short.empty() && standing_.is_open(model))
     standing_.establish(model);
   const bool stands_in = !can_be_decided(asked_) && model.order <= asked_.order;
-  if (!decision.cut_short.empty() && (model == asked_ || stands_in)) cut_short_ = decision.cut_short;
+  if (!decision.cut_short.empty() && (model == asked_ || stands_in)) {
+    cut_short_ = decision.cut_short;
+    if (!decision.advice.empty()) advice_ = decision.advice;
+  }
   for (Refutation& refutation : decision.refutations) add(std::move(refutation), true);
 }
 
@@ -195,7 +198,7 @@ void Account::move_into(Result& result) {
   result.details.set("strongest_that_holds", list_of(standing_.strongest()));
   result.details.set("undecided", list_of(standing_.open()));
   result.summary += summary();
-  if (!standing_.holds(asked_)) result.doubt(result.examined.count > 0 ? kAdviceForBudget : "");
+  if (!standing_.holds(asked_)) result.doubt(result.examined.count > 0 ? advice_ : "");
   findings_.move_into(result);  // makes the result invalid if an anomaly rules out the requested model
 }
 

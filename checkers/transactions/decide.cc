@@ -4,6 +4,7 @@
 #include <optional>
 #include <set>
 
+#include "checkers/transactions/causality.h"
 #include "checkers/transactions/order_search.h"
 #include "checkers/transactions/weak_levels.h"
 
@@ -23,6 +24,8 @@ std::optional<Level> searched_as(Level level) {
     case Level::kReadCommitted:
     case Level::kMonotonicAtomicView:
     case Level::kReadAtomic:
+    case Level::kCausalCerone:
+    case Level::kCausal:
       return Level::kReadCommitted;
     case Level::kConsistentView:
     case Level::kParallelSnapshotIsolation:
@@ -48,6 +51,8 @@ Decision decide_as_told(const Steps& steps, const Facts& facts, const Model& mod
   for (Refutation& refutation : decision.refutations) refutation.model = model;
   if (!decision.refutations.empty() || !decision.cut_short.empty() || anomaly_against(facts, model) != nullptr)
     return decision;
+  if (model.level == Level::kCausal || model.level == Level::kCausalCerone)
+    return decide_causality(steps, facts.graph, model, budget);
   if (model.level == Level::kCursorStability) decision.refutations = overtaken_updates(steps, model);
   if (model.level == Level::kReadAtomic || model.level == Level::kMonotonicAtomicView)
     decision.refutations = fractured_reads(steps, facts.graph, model);
@@ -142,7 +147,9 @@ bool can_be_decided(const Model& model) { return searched_as(model.level).has_va
 Decision decide(const Steps& steps, const Facts& facts, const Model& model, Budget& budget) {
   Decision decision = decide_as_told(steps, facts, model, kMostRefutations, budget);
   const bool holds = decision.refutations.empty() && decision.cut_short.empty() && !anomaly_against(facts, model);
-  return holds && !steps.ambiguous.empty() ? Sources(steps, model, budget).find() : decision;
+  if (holds && !steps.ambiguous.empty()) decision = Sources(steps, model, budget).find();
+  decision.advice = budget.advice();
+  return decision;
 }
 
 }  // namespace checkers::transactions

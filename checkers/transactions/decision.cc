@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "checkers/explain.h"
+#include "checkers/common/budget_words.h"
 
 namespace checkers::transactions {
 namespace {
@@ -27,11 +27,13 @@ bool Budget::spend(size_t work, size_t bytes) {
   if (progress_.stopped()) {
     why_ = "the search was interrupted";
   } else if (bytes > options_.memory_budget_bytes) {
-    why_ = fmt::format("the search needs more than its memory budget of {} MB", options_.memory_budget_bytes >> 20);
+    why_ = fmt::format("the search needs more than its {}, after {} steps", memory_budget_of(options_), work_);
+    advice_ = more_memory(options_);
   } else if (work_ > allowance_ && !promised_) {
     why_ = "the search was given up";
   } else if (work_ > allowance_ && options_.now() - began_ > options_.time_budget) {
-    why_ = fmt::format("the search has spent its time budget of {}", seconds(options_.time_budget));
+    why_ = fmt::format("the search has spent its {}, after {} steps", time_budget_of(options_), work_);
+    advice_ = more_time(options_);
   }
   return !is_spent();
 }

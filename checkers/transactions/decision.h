@@ -35,7 +35,8 @@ struct Refutation {
 // The outcome of checking one isolation model. The model holds if `refutations` and `cut_short` are both empty.
 struct Decision {
   std::vector<Refutation> refutations;
-  std::string cut_short;  // why the search ended early, or empty
+  std::string cut_short;    // why the search ended early, or empty
+  std::string advice = {};  // the flag that would let it go on
 };
 
 // Limits the work of a search. The limit is a number of steps, proportional to the size of the history, so that
@@ -49,6 +50,7 @@ class Budget {
   bool spend(size_t work, size_t bytes = 0);
   bool is_spent() const { return !why_.empty(); }
   const std::string& why() const { return why_; }
+  const std::string& advice() const { return advice_; }
   // Declares that the verdict is known. From now on the search ends at the step limit, even if there is time left.
   void settle() { promised_ = false; }
 
@@ -59,7 +61,7 @@ class Budget {
   const size_t allowance_;
   bool promised_;
   size_t work_ = 0, next_look_ = 0;
-  std::string why_;
+  std::string why_, advice_;
 };
 
 }  // namespace checkers::transactions

@@ -28,6 +28,7 @@ constexpr Named kTable[] = {
     {"forward-consistent-view", {Level::kForwardConsistentView, Order::kFree}},
     {"consistent-view", {Level::kConsistentView, Order::kFree}, true},
     {"prefix", {Level::kPrefix, Order::kFree}},
+    {"causal", {Level::kCausal, Order::kProcess}},
     {"causal-cerone", {Level::kCausalCerone, Order::kFree}},
     {"update-atomic", {Level::kUpdateAtomic, Order::kFree}},
     {"read-atomic", {Level::kReadAtomic, Order::kFree}},
@@ -43,7 +44,6 @@ constexpr Named kTable[] = {
     {"read-uncommitted", {Level::kReadUncommitted, Order::kFree}, true},
     {"linearizable", {Level::kSequential, Order::kTime}},
     {"sequential", {Level::kSequential, Order::kProcess}},
-    {"causal", {Level::kCausal, Order::kProcess}},
     {"PRAM", {Level::kPram, Order::kProcess}},
     {"writes-follow-reads", {Level::kWritesFollowReads, Order::kProcess}},
     {"monotonic-writes", {Level::kMonotonicWrites, Order::kProcess}},
@@ -111,9 +111,9 @@ std::vector<Level> below(Level level) {
     case L::kReadCommitted:
       return {L::kReadUncommitted};
     case L::kSequential:
-      return {L::kCausal};
-    case L::kCausal:
       return {L::kPram, L::kWritesFollowReads};
+    case L::kCausal:
+      return {L::kCausalCerone, L::kPram, L::kWritesFollowReads};
     case L::kPram:
       return {L::kMonotonicReads, L::kMonotonicWrites, L::kReadYourWrites};
     default:
@@ -154,6 +154,8 @@ std::vector<Level> forbidding(AnomalyKind anomaly) {
     case AnomalyKind::kInternal:
     case AnomalyKind::kFracturedRead:
       return {L::kReadAtomic};
+    case AnomalyKind::kCausalityViolation:
+      return {L::kCausalCerone};
     case AnomalyKind::kGSingle:
       return {L::kConsistentView, L::kRepeatableRead};
     case AnomalyKind::kGNonadjacent:
@@ -202,6 +204,8 @@ std::string_view plain_name(AnomalyKind anomaly) {
       return "G2-item";
     case AnomalyKind::kFracturedRead:
       return "fractured-read";
+    case AnomalyKind::kCausalityViolation:
+      return "causality-violation";
     case AnomalyKind::kNoOrder:
       return "no order";
   }

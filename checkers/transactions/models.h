@@ -26,6 +26,7 @@ enum class AnomalyKind : uint8_t {
   kGNonadjacent,
   kG2,
   kFracturedRead,
+  kCausalityViolation,
   // The isolation model is violated, but no single cycle shows it. Some reads could have seen either the initial state
   // or a write of the same value (Ambiguous in steps.h). Every way to resolve these reads leads to some anomaly.
   kNoOrder,
@@ -45,6 +46,7 @@ enum class Level : uint8_t {
   kReadAtomic,
   kUpdateAtomic,
   kCausalCerone,
+  kCausal,  // the same, with the order of each process
   kPrefix,
   kConsistentView,
   kForwardConsistentView,
@@ -59,7 +61,6 @@ enum class Level : uint8_t {
   kMonotonicWrites,
   kWritesFollowReads,
   kPram,
-  kCausal,
   kSequential,
 };
 

@@ -186,8 +186,22 @@ class Reason {
       }
       return version != kNone && steps_.versions[version].writer == writer;
     });
-    if (read == steps.size()) return "of what was read";
+    if (read == steps.size()) return shown_within(writer, reader);
     return fmt::format("{} shows {}", proof_.read(reader, read), proof_.write(version));
+  }
+
+  // For causality, an element in the middle of a list counts as well.
+  std::string shown_within(uint32_t writer, uint32_t reader) {
+    const auto steps = steps_.of(reader);
+    for (const Step& write : steps_.of(writer)) {
+      const uint32_t place = write.write ? steps_.versions[write.what].place : 0;
+      const uint32_t read = find(steps, [&](const Step& step) {
+        return !step.write && step.key == write.key && step.what < kOdd && step.what >= place;
+      });
+      if (place > 0 && read < steps.size())
+        return fmt::format("{} shows {}", proof_.read(reader, read), proof_.write(write.what));
+    }
+    return "of what was read";
   }
 
   // Describes a read by `reader` that certainly missed a write by `writer`. Such a read saw a register's initial state,

@@ -159,6 +159,17 @@ TEST(TransactionModels, ComeBeforeThoseThatTheyImply) {
   }
 }
 
+TEST(TransactionModels, CausalAllowsALostUpdateButNoEffectWithoutItsCause) {
+  EXPECT_EQ(verdict_as(serially({"r x nil, w x 1", "r x nil, w x 2"}), "causal"), "valid");
+  EXPECT_EQ(verdict_as(serially({"w x 1", "r x 1, w y 1", "r y 1, r x nil"}), "causal"), "invalid");
+  Scenario disagreement("");
+  for (const int64_t process : {0, 1}) commit(disagreement, process, process == 0 ? "w x 1" : "w x 2");
+  for (const int64_t process : {0, 1}) commit(disagreement, process, process == 0 ? "r x 2" : "r x 1");
+  EXPECT_EQ(verdict_as(disagreement, "causal-cerone"), "valid") << "it knows no sessions";
+  const Result result = judged_as(disagreement.history, "causal");
+  EXPECT_EQ(result.witnesses.at(0).anomaly, "causality-violation-process");
+}
+
 TEST(TransactionModels, WithoutACheckOfTheirOwnAreUnknownBetweenStrongerAndWeakerOnes) {
   const Scenario long_fork = serially({"w x 1", "w y 1", "r x 1, r y nil", "r x nil, r y 1"});
   EXPECT_EQ(verdict_as(long_fork, "causal-cerone"), "valid") << "parallel snapshot isolation holds";

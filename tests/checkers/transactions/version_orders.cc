@@ -50,6 +50,7 @@ using VersionOrder = std::map<int, std::vector<Written>>;  // by key
 
 struct Dependencies {
   Relation ww, wr, rw;
+  Relation shows;          // wr, and also from the writers of the earlier elements of a list that was read
   bool possible = true;    // each list that was read is a prefix of the order of its key's versions
   bool overtaken = false;  // some transaction T read a key and then wrote it, but another write came in between
   // True if a transaction saw one write of a transaction T, and in a later read missed a write of T.
@@ -73,12 +74,14 @@ void add_reads(const Tried& transaction, size_t reader, bool on_lists, VersionOr
       out.rw.add(reader, versions[i].writer);
       out.misses_later = out.misses_later || out.wr.has(versions[i].writer, reader);
     }
-    if (seen > 0) out.wr.add(versions[seen - 1].writer, reader);
+    if (seen == 0) continue;
+    out.wr.add(versions[seen - 1].writer, reader);
+    for (size_t i = on_lists ? 0 : seen - 1; i < seen; ++i) out.shows.add(versions[i].writer, reader);
   }
 }
 
 Dependencies dependencies(const std::vector<Tried>& all, bool on_lists, VersionOrder& order) {
-  Dependencies out{{all.size()}, {all.size()}, {all.size()}};
+  Dependencies out{{all.size()}, {all.size()}, {all.size()}, {all.size()}};
   for (const auto& [key, versions] : order) {
     for (size_t i = 1; i < versions.size(); ++i) out.ww.add(versions[i - 1].writer, versions[i].writer);
   }
@@ -110,6 +113,9 @@ bool fits(const Dependencies& d, const Relation& before, Level level) {
       return !d.misses_later;
     case Level::kReadAtomic:
       return !d.wr.then(d.rw).has_loop();
+    case Level::kCausalCerone:
+    case Level::kCausal:
+      return !(d.shows | before).paths().then(d.rw).has_loop();
     case Level::kConsistentView:
     case Level::kParallelSnapshotIsolation:
       return !depends.paths().then(d.rw).has_loop();
