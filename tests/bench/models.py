@@ -4,6 +4,7 @@ import argparse
 import itertools
 import json
 import random
+import resource
 import statistics
 import subprocess
 import sys
@@ -18,7 +19,7 @@ HARNESS = ROOT / "build/release/bin/harness"
 parser = argparse.ArgumentParser(description=__doc__)
 parser.add_argument("--porcupine", metavar="PROGRAM", help="as for bin/bench checkers (docs/performance.md)")
 parser.add_argument("--only", choices=["registers", "containers", "million"], help="one of the three tables")
-parser.add_argument("--limit", type=int, default=10, metavar="SECONDS", help="for each check of a container (default 10)")
+parser.add_argument("--limit", type=int, default=20, metavar="SECONDS", help="for each check of a container (default 20)")
 flags = parser.parse_args()
 porcupine = flags.porcupine
 
@@ -95,19 +96,20 @@ def write(file: Path, events: Events) -> None:
 
 
 def time_to_accept(command: list[Any], limit: int) -> str:
-    """One run on a correct history."""
-    began = time.monotonic()
+    """The processor time of one run on a correct history."""
+    began = sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
     try:
         done = subprocess.run(command, capture_output=True, text=True, timeout=limit)
     except subprocess.TimeoutExpired:
         return "undecided"
     assert done.returncode != 1 and not done.stdout.startswith("invalid"), f"{command} refutes a correct history"
     decided = done.returncode == 0 and not done.stdout.startswith("unknown")
-    return f"{1000 * (time.monotonic() - began):.0f} ms" if decided else "undecided"
+    spent = sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - began
+    return f"{1000 * spent:.0f} ms" if decided else "undecided"
 
 
 def print_containers(file: Path) -> None:
-    print(f"{'four clients, one run':44}   built in     Python  Porcupine")
+    print(f"{'four clients; processor time of one run':44}   built in     Python  Porcupine")
     check = [HARNESS, "check", file, "--checker=linearizable", "--model"]
     for kind, names, values in (("queue", ["enqueue", "dequeue"], 0), ("stack", ["push", "pop"], 0),
                                 ("queue", ["enqueue", "dequeue"], 5), ("stack", ["push", "pop"], 5),

@@ -187,7 +187,7 @@ class LongCheck : public Check {
     Background check({workshop_.harness().string(), "check", "history.jsonl", "--checker", "linearizable,stats",
                       "--threads", "2", "--time-budget", "1h", "--memory-budget", "64GB"},
                      workshop_.path());
-    EXPECT_NE(check.await_output("  linearizable  0 %, after ", std::chrono::seconds(60)), "");
+    EXPECT_NE(check.await_output(" states tried)  ", std::chrono::seconds(60)), "");
     check.signal(SIGINT);
     std::string text =
         check.await_output("interrupted by SIGINT: this is what was known by then", std::chrono::seconds(60));

@@ -49,10 +49,11 @@ TEST(CheckFlags, WhatIsWrongIsNamedWithWhatThereIs) {
   flags.checkers = {"stats", "carts"};
   EXPECT_EQ(error_of(flags).substr(0, 36), "unknown checker \"carts\": there are c") << error_of(flags);
   flags.checkers = {"stats"};
-  flags.model = "stack";
+  flags.model = "heap";
   EXPECT_EQ(error_of(flags),
-            "unknown model \"stack\": there are register, cas-register, multi-register, list-append, mutex, "
-            "reentrant-mutex, kv; for transactions strict-serializable, strong-session-serializable, serializable, "
+            "unknown model \"heap\": there are register, cas-register, multi-register, list-append, mutex, "
+            "reentrant-mutex, kv, queue, fifo-queue, stack; for transactions strict-serializable, "
+            "strong-session-serializable, serializable, "
             "strong-snapshot-isolation, strong-session-snapshot-isolation, snapshot-isolation, repeatable-read, "
             "consistent-view, strong-read-committed, strong-session-read-committed, read-committed, "
             "strong-read-uncommitted, strong-session-read-uncommitted, read-uncommitted; or a program, as ./model.py");
