@@ -62,7 +62,7 @@ Finding from_the_future(const std::vector<Operation>& operations, uint32_t reade
 }
 
 std::string how_far(int64_t keys, const std::string& shortage, const std::string& key, const Undecided& first) {
-  const std::string text = fmt::format("{} undecided: {}", count(keys, "key"), shortage);
+  std::string text = fmt::format("{} undecided: {}", count(keys, "key"), shortage);
   if (first.explained == 0) return text;
   return fmt::format("{}; {} is linearizable up to event {} ({} of {} operations)", text,
                      key.empty() ? "the history" : fmt::format("\"{}\"", excerpt(key)), first.explained_until,

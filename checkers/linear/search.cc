@@ -577,7 +577,8 @@ class Turns {
   }
 
   SearchAnswer answer(const Search<Model>& search, SearchAnswer::Verdict verdict) {
-    if (reported_states_ > 0 || reported_operations_ > 0) report(0);  // the caller counts the operations of a key that is finished
+    if (reported_states_ > 0 || reported_operations_ > 0)
+      report(0);  // the caller counts the operations of a key that is finished
     SearchAnswer answer = search.answer(verdict);
     answer.configurations = tried_;
     return answer;

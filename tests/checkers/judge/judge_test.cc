@@ -93,7 +93,7 @@ const std::vector<Foreign>& foreign_histories() {
        {"set", "set-full", "strong-set"}},
       {"a queue",
        [](Scenario& s) { s.invoke(0, "enqueue", "", 1).ok(0).invoke(0, "dequeue", "").ok(0, 1); },
-       {"queue", "total-queue"}},
+       {"queue", "total-queue", "linearizable"}},
       {"ids", [](Scenario& s) { s.invoke(0, "generate", "").ok(0, 1); }, {"unique-ids"}},
       {"what nobody knows here",
        [](Scenario& s) {
