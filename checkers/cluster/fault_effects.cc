@@ -212,7 +212,8 @@ Result check_fault_effects(const CheckerInput& input) {
     result.evidence.push_back({std::string(measure->words), total});
     result.details.set(std::string(measure->field), total);
     if (measure->field == kMappedFiles)
-      result.leave_out("writes through mmap, which a simulated power cut cannot undo; files", total);
+      result.leave_out("writes through mmap to files above 64 MB, which a simulated power cut cannot undo; files",
+                       total);
     if (input.promises.black_box && measure->field == kUnsyncedChanges && total == 0 && !disks_were_used)
       result.leave_out("files outside {data}: in it, power cuts found nothing unsynced; nodes",
                        std::ssize(input.history.test.nodes));

@@ -122,14 +122,14 @@ bool Disk::refuses_growth() {
 }
 
 void Disk::sync(const Mount& mount, fuse_req* request, ino_t inode) {
-  if (!delays_syncs()) return finish(request, inode);
+  if (!delays_syncs()) return finish(request, inode, Unsynced::kAll);
   ++disturbed_;
-  held_.push_back({&mount, request, inode, Clock::now()});
+  held_.push_back({&mount, request, inode, unsynced_.next_number(), Clock::now()});
 }
 
-void Disk::finish(fuse_req* request, ino_t inode) {
+void Disk::finish(fuse_req* request, ino_t inode, Unsynced::Number before) {
   if (behaviour_.sync_error == 0) {
-    unsynced_.sync(inode);
+    unsynced_.sync(inode, before);
   } else {
     ++disturbed_;
   }
@@ -149,7 +149,7 @@ bool Disk::try_to_finish(const HeldSync& sync) {
     return true;
   }
   const bool due = has_waited(sync.since) || (interrupted && is_pending(SIGSTOP, thread));
-  if (due) finish(sync.request, sync.inode);
+  if (due) finish(sync.request, sync.inode, sync.before);
   return due;
 }
 

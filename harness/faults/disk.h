@@ -63,6 +63,7 @@ class Disk {
     const Mount* mount;
     fuse_req* request;
     ino_t inode;
+    Unsynced::Number before;
     Clock::time_point since;
   };
   struct HeldCall {
@@ -73,7 +74,7 @@ class Disk {
   bool has_waited(Clock::time_point since) const;
   void serve_sync_calls();
   bool try_to_finish(const HeldCall& held);
-  void finish(fuse_req* request, ino_t inode);
+  void finish(fuse_req* request, ino_t inode, Unsynced::Number before);
   bool try_to_finish(const HeldSync& sync);
   void detach(const Mount& mount);
 

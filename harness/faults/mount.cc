@@ -150,6 +150,7 @@ class FuseMount final : public Mount {
   fuse_entry_param entry_for(Fd path) {
     fuse_entry_param entry = {};
     fstat(path.get(), &entry.attr);
+    disk_.unsynced().hide_links_in_trash(entry.attr);
     entry.ino = entry.attr.st_ino + FUSE_ROOT_ID + 1;
     entry.attr_timeout = entry.entry_timeout = kCacheSeconds;
     Known& known = known_[entry.ino];
@@ -231,7 +232,8 @@ class FuseMount final : public Mount {
   // ---- Attributes
 
   void get_attributes(fuse_req_t request, fuse_ino_t id, fuse_file_info*) {
-    const struct stat status = file_status(*file(id));
+    struct stat status = file_status(*file(id));
+    disk_.unsynced().hide_links_in_trash(status);
     fuse_reply_attr(request, &status, kCacheSeconds);
   }
 

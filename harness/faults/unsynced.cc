@@ -52,22 +52,31 @@ void Unsynced::before_change(const SharedFile& file, off_t offset, off_t length,
   const auto overwritten = static_cast<size_t>(std::clamp<off_t>(status.st_size - offset, 0, length));
   if (overwritten > kMaxBytes) return write_back_file(file->inode);
 
-  Write write{now_(), offset, length, status.st_size, std::string(overwritten, '\0'), truncates};
+  Write write{next_moment(), offset, length, status.st_size, std::string(overwritten, '\0'), truncates};
   if (overwritten > 0) (void)!pread(file->fd.get(), write.old_bytes.data(), overwritten, offset);
-  bytes_ += sizeof(Write) + overwritten;
+  add(file, std::move(write));
+}
+
+void Unsynced::after_overwrite(const SharedFile& file, off_t offset, std::string old_bytes) {
+  const off_t length = std::ssize(old_bytes), size = lseek(file->fd.get(), 0, SEEK_END);
+  add(file, {next_moment(), offset, length, size, std::move(old_bytes)});
+}
+
+void Unsynced::add(const SharedFile& file, Write write) {
+  bytes_ += sizeof(Write) + write.old_bytes.size();
   FileLog& log = files_[file->inode];
   log.file = file;
   log.writes.push_back(std::move(write));
 
   while (bytes_ > kMaxBytes) {
     Clock::time_point oldest = Clock::time_point::max();
-    for (const auto& [inode, other] : files_) oldest = std::min(oldest, other.writes.front().time);
-    write_back_until(oldest);
+    for (const auto& [inode, other] : files_) oldest = std::min(oldest, other.writes.front().made.time);
+    write_back_until({oldest, kAll});
   }
 }
 
 void Unsynced::created(const Name& name) {
-  if (const auto status = status_of(name)) names_.push_back({now_(), {Move{{}, name, status->st_ino}}});
+  if (const auto status = status_of(name)) names_.push_back({next_moment(), {Move{{}, name, status->st_ino}}});
 }
 
 int Unsynced::remove(const Name& name, bool is_folder) {
@@ -95,7 +104,7 @@ int Unsynced::move(const Name& from, const Name& to) {
   const auto status = status_of(from);
   if (!status) return errno;
   if (renameat(from.folder->fd.get(), from.name.c_str(), to.folder->fd.get(), to.name.c_str()) != 0) return errno;
-  names_.push_back({now_(), {Move{from, to, status->st_ino}}});
+  names_.push_back({next_moment(), {Move{from, to, status->st_ino}}});
   return 0;
 }
 
@@ -107,41 +116,50 @@ int Unsynced::move_to_trash(const Name& name) {
     if (!folder) return errno;
     trash_ = std::make_shared<OpenFile>(OpenFile{0, std::move(folder)});
   }
-  return move(name, {trash_, std::to_string(++trash_names_)});
+  const int error = move(name, {trash_, std::to_string(++trash_names_)});
+  if (error == 0) in_trash_.insert(names_.back().moves.front().inode);
+  return error;
 }
 
-void Unsynced::sync(ino_t inode) {
-  write_back_file(inode);
-  if (rules_ == DiskRules::kMild) return write_back_names_until(Clock::time_point::max());
-  write_back_names_of(inode);
+void Unsynced::hide_links_in_trash(struct stat& status) const {
+  const size_t hidden = in_trash_.count(status.st_ino);
+  if (hidden > 0)
+    status.st_nlink -= S_ISDIR(status.st_mode) ? status.st_nlink : std::min<nlink_t>(hidden, status.st_nlink);
 }
 
-void Unsynced::write_back() { write_back_until(Clock::time_point::max()); }
+void Unsynced::sync(ino_t inode, Number before) {
+  write_back_file(inode, before);
+  const Moment limit{Clock::time_point::max(), before};
+  rules_ == DiskRules::kMild ? write_back_names_until(limit) : write_back_names_of(inode, limit);
+}
 
-void Unsynced::write_back_old() { write_back_until(now_() - kWriteBackAge); }
+void Unsynced::write_back(Number before) { write_back_until({Clock::time_point::max(), before}); }
 
-void Unsynced::write_back_until(Clock::time_point time) {
-  for (auto& [inode, log] : files_) {
-    for (; !log.writes.empty() && log.writes.front().time <= time; log.writes.pop_front()) {
-      bytes_ -= sizeof(Write) + log.writes.front().old_bytes.size();
-    }
-  }
+void Unsynced::write_back_old() { write_back_until({now_() - kWriteBackAge, kAll}); }
+
+void Unsynced::write_back_until(Moment limit) {
+  for (auto& [inode, log] : files_) write_back_writes(log, limit);
   std::erase_if(files_, [](const auto& file) { return file.second.writes.empty(); });
   assert(files_.empty() == (bytes_ == 0) && "the size of the log counts each write once");
-  write_back_names_until(time);
+  write_back_names_until(limit);
 }
 
-void Unsynced::write_back_names_until(Clock::time_point time) {
-  if (names_.empty() || names_.front().time > time) return;
+void Unsynced::write_back_writes(FileLog& log, Moment limit) {
+  for (; !log.writes.empty() && log.writes.front().made.is_by(limit); log.writes.pop_front())
+    bytes_ -= sizeof(Write) + log.writes.front().old_bytes.size();
+}
+
+void Unsynced::write_back_names_until(Moment limit) {
+  if (names_.empty() || !names_.front().made.is_by(limit)) return;
   for (NameChange& change : names_) {
-    if (change.time <= time) make_durable(change);
+    if (change.made.is_by(limit)) make_durable(change);
   }
   drop_durable_names();
 }
 
 // Makes the changes durable that a sync of this file or folder covers, and the earlier ones that they build on. So the
 // remaining changes can still be undone.
-void Unsynced::write_back_names_of(ino_t synced) {
+void Unsynced::write_back_names_of(ino_t synced, Moment limit) {
   const bool is_strict = rules_ == DiskRules::kStrict;
   std::set<ino_t> folders = {synced};               // changes in these are durable,
   std::set<ino_t> files;                            // and changes of the names of these files and folders,
@@ -166,7 +184,7 @@ void Unsynced::write_back_names_of(ino_t synced) {
     }
   };
   for (size_t i = names_.size(); i-- > 0;) {
-    if (std::ranges::none_of(names_[i].moves, is_covered)) continue;
+    if (!names_[i].made.is_by(limit) || std::ranges::none_of(names_[i].moves, is_covered)) continue;
     std::ranges::for_each(names_[i].moves, cover_causes);
     make_durable(names_[i]);
   }
@@ -175,7 +193,9 @@ void Unsynced::write_back_names_of(ino_t synced) {
 
 void Unsynced::make_durable(NameChange& change) {
   for (const Move& move : std::exchange(change.moves, {})) {
-    if (move.to.folder == trash_) remove_tree(path_of(move.to));
+    if (move.to.folder != trash_) continue;
+    remove_tree(path_of(move.to));
+    in_trash_.extract(move.inode);
   }
 }
 
@@ -186,18 +206,18 @@ void Unsynced::drop_durable_names() {
   trash_.reset();
 }
 
-void Unsynced::write_back_file(ino_t inode) {
+void Unsynced::write_back_file(ino_t inode, Number before) {
   const auto log = files_.find(inode);
   if (log == files_.end()) return;
-  for (const Write& write : log->second.writes) bytes_ -= sizeof(Write) + write.old_bytes.size();
-  files_.erase(log);
+  write_back_writes(log->second, {Clock::time_point::max(), before});
+  if (log->second.writes.empty()) files_.erase(log);
 }
 
 uint64_t Unsynced::cut_power(sim::Random* torn) {
   // A journal commits names in order. Often it has them all, so that new files are there to be torn.
   if (torn != nullptr && !names_.empty()) {
     const size_t kept = !files_.empty() && torn->chance(50) ? names_.size() : torn->below(names_.size());
-    if (kept > 0) write_back_names_until(names_[kept - 1].time);
+    if (kept > 0) write_back_names_until({names_[kept - 1].made.time, kAll});
   }
   uint64_t lost = names_.size();
   for (const auto& [inode, log] : files_) {
@@ -210,6 +230,7 @@ uint64_t Unsynced::cut_power(sim::Random* torn) {
   for (size_t i = names_.size(); i-- > 0;) {
     for (std::vector<Move>& moves = names_[i].moves; !moves.empty(); moves.pop_back()) undo(moves.back());
   }
+  in_trash_.clear();
   write_back();
   assert(files_.empty() && names_.empty() && "what survives a power cut is durable");
   return lost;

@@ -2,6 +2,7 @@
 // page cache. A simulated power cut undoes the logged writes, so that only durable data remains.
 #pragma once
 
+#include <sys/stat.h>
 #include <sys/types.h>
 
 #include <chrono>
@@ -10,6 +11,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -62,13 +64,23 @@ class Unsynced {
 
   // Call before changing this range of a file.
   void before_change(const SharedFile& file, off_t offset, off_t length, bool truncates = false);
+  // For a change that was noticed only afterwards, and has left the size of the file as it was.
+  void after_overwrite(const SharedFile& file, off_t offset, std::string old_bytes);
   // Call after making a file, folder or link.
   void created(const Name& name);
   int remove(const Name& name, bool is_folder);
   int rename(const Name& from, const Name& to, bool may_replace);
 
-  void sync(ino_t inode);
-  void write_back();      // makes all changes durable
+  // The node does not see the trash, so a name in it is no link.
+  void hide_links_in_trash(struct stat& status) const;
+
+  // Changes are numbered in order. A sync covers those before the number that was next when it began.
+  using Number = uint64_t;
+  static constexpr Number kAll = UINT64_MAX;
+  Number next_number() const { return next_number_; }
+  void sync(ino_t inode, Number before = kAll);
+  void write_back_file(ino_t inode, Number before = kAll);  // its contents, but no names
+  void write_back(Number before = kAll);                    // of all files
   void write_back_old();  // makes changes older than kWriteBackAge durable; call it about once a second
 
   // Undoes all changes that are not durable, and returns their number. If `torn` is given, a random part of them has
@@ -76,8 +88,14 @@ class Unsynced {
   uint64_t cut_power(sim::Random* torn);
 
  private:
-  struct Write {
+  struct Moment {
     Clock::time_point time;
+    Number number = 0;
+
+    bool is_by(const Moment& limit) const { return time <= limit.time && number < limit.number; }
+  };
+  struct Write {
+    Moment made;
     off_t offset = 0;
     off_t length = 0;
     off_t old_size = 0;
@@ -97,19 +115,21 @@ class Unsynced {
   };
   // The moves of one system call, which are durable together or not at all.
   struct NameChange {
-    Clock::time_point time;
+    Moment made;
     std::vector<Move> moves;
   };
   using Pages = std::map<off_t, std::string>;  // contents by offset
 
   int move(const Name& from, const Name& to);
   int move_to_trash(const Name& name);
-  void write_back_until(Clock::time_point time);
-  void write_back_names_until(Clock::time_point time);
-  void write_back_names_of(ino_t synced);
+  Moment next_moment() { return {now_(), next_number_++}; }
+  void add(const SharedFile& file, Write write);
+  void write_back_until(Moment limit);
+  void write_back_writes(FileLog& log, Moment limit);
+  void write_back_names_until(Moment limit);
+  void write_back_names_of(ino_t synced, Moment limit);
   void make_durable(NameChange& change);
   void drop_durable_names();
-  void write_back_file(ino_t inode);
   uint64_t tear(const FileLog& log, sim::Random& random) const;
   static void draw_early_pages(const OpenFile& file, const Write& write, sim::Random& random, Pages& early);
   static void undo(const OpenFile& file, const Write& write, off_t bytes_kept);
@@ -120,6 +140,8 @@ class Unsynced {
   const std::string trash_path_;
   SharedFile trash_;  // the open trash folder; null while the trash is empty
   uint64_t trash_names_ = 0;
+  std::multiset<ino_t> in_trash_;
+  Number next_number_ = 0;
   std::map<ino_t, FileLog> files_;
   std::deque<NameChange> names_;
   size_t bytes_ = 0;

@@ -30,6 +30,11 @@ Contents contents_of(const fs::path& folder) {
   return contents;
 }
 
+bool is_removed(const faults::OpenFile& file) {
+  struct stat status {};
+  return ::fstat(file.fd.get(), &status) == 0 && status.st_nlink == 0;
+}
+
 }  // namespace
 
 Disk::Disk(World& world, const fs::path& root, faults::DiskRules rules)
@@ -44,10 +49,44 @@ Disk::Disk(World& world, const fs::path& root, faults::DiskRules rules)
 faults::Unsynced& Disk::unsynced() {
   if (world_.time() >= next_write_back_) {
     next_write_back_ = world_.time() + std::chrono::seconds(1);
+    std::erase_if(mappable_, [](const auto& each) { return is_removed(*each.second); });
+    std::erase_if(mapped_, [this](const auto& each) { return !mappable_.contains(each.first); });
+    log_mapped_writes();
     unsynced_.write_back_old();
     std::erase_if(open_, [](const auto& file) { return file.second.expired(); });
   }
   return unsynced_;
+}
+
+void Disk::begin_to_log() {
+  logs_ = true;
+  log_mapped_writes();
+}
+
+void Disk::before_change(const faults::SharedFile& file, off_t offset, off_t length, bool truncates) {
+  faults::Unsynced& log = unsynced();
+  if (const auto mapped = mapped_.find(file->inode); mapped != mapped_.end())
+    mapped->second.before_call(log, {offset, offset + length}, truncates);
+  log.before_change(file, offset, length, truncates);
+}
+
+void Disk::note_mapping(const faults::SharedFile& file, bool writable) {
+  mappable_.emplace(file->inode, file);
+  if (writable) note_writable(file->inode);
+}
+
+void Disk::note_writable(ino_t mapped) {
+  const auto file = mappable_.find(mapped);
+  if (file != mappable_.end() && mapped_.try_emplace(mapped, file->second).second) log_mapped_writes(mapped, {0, 0});
+}
+
+void Disk::log_mapped_writes(ino_t inode, FileRange range) {
+  if (const auto mapped = mapped_.find(inode); logs_ && mapped != mapped_.end())
+    mapped->second.log_changes(unsynced_, range);
+}
+
+void Disk::log_mapped_writes() {
+  for (const auto& [inode, file] : mapped_) log_mapped_writes(inode);
 }
 
 // The owner of a file may always make it readable and writable.
@@ -82,13 +121,15 @@ std::optional<ino_t> Disk::inode_of(const Fd& descriptor) const {
                                                                              : std::nullopt;
 }
 
-std::optional<timespec> Disk::time_of(const Fd& descriptor) {
+std::optional<struct stat> Disk::status_of(const Fd& descriptor) {
   constexpr time_t kDay = 86'400;  // the real clock may be set back
   constexpr timespec kAtFirst{sim::Clock::kEpoch / std::chrono::seconds(1), 0};
   struct stat status {};
   if (::fstat(descriptor.get(), &status) != 0 || status.st_dev != device_) return std::nullopt;
   const bool set_by_program = status.st_mtime < made_ - kDay;
-  return set_by_program ? status.st_mtim : changed_.try_emplace(status.st_ino, kAtFirst).first->second;
+  if (!set_by_program) status.st_mtim = changed_.try_emplace(status.st_ino, kAtFirst).first->second;
+  unsynced_.hide_links_in_trash(status);
+  return status;
 }
 
 uint64_t Disk::set(Condition condition) {
@@ -110,11 +151,13 @@ Duration Disk::next_sync_time() {
 
 void Disk::cut_power(nemesis::Measurements& measured) {
   measured[std::string(checkers::kExposedFiles)] += contents_of(data_).files;
-  for (const auto& [inode, writable] : std::exchange(mapped_, {})) {
-    if (!writable) continue;
-    unsynced_.sync(inode);
+  log_mapped_writes();
+  for (const auto& [inode, file] : std::exchange(mapped_, {})) {
+    if (!file.is_too_large()) continue;
+    unsynced_.write_back_file(inode);
     ++measured[std::string(checkers::kMappedFiles)];
   }
+  mappable_.clear();
   for (const auto& [inode, logged] : open_) {
     if (const faults::SharedFile file = logged.lock()) file->fd = reopen(file->fd, O_RDWR);
   }
@@ -129,6 +172,7 @@ uint64_t Disk::wipe() {
   const uint64_t bytes = contents_of(data_).bytes;
   unsynced_.write_back();
   mapped_.clear();
+  mappable_.clear();
   std::error_code error;
   fs::remove_all(data_, error);
   if (error) world_.refuse("the harness cannot wipe a disk: " + error.message());

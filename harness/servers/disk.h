@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "harness/faults/unsynced.h"
+#include "harness/servers/mapped_file.h"
 #include "harness/servers/world.h"
 #include "nemesis/fault_target.h"
 
@@ -21,9 +22,11 @@ class Disk {
   Disk(World& world, const std::filesystem::path& root, faults::DiskRules rules);
 
   // Until then all is durable at once, as on real hosts before the first fault.
-  void begin_to_log() { logs_ = true; }
+  void begin_to_log();
   bool logs() const { return logs_; }
   faults::Unsynced& unsynced();
+  // As in Unsynced, but also right for a file that is mapped.
+  void before_change(const faults::SharedFile& file, off_t offset, off_t length, bool truncates = false);
   // The file or folder behind a descriptor, opened for the log. Null if it is elsewhere.
   faults::SharedFile file_of(const Fd& descriptor);
   std::optional<ino_t> inode_of(const Fd& descriptor) const;
@@ -31,16 +34,20 @@ class Disk {
 
   // The kernel gives real times to files, so the virtual time of each change is kept here.
   void touch(ino_t inode, timespec now) { changed_[inode] = now; }
-  std::optional<timespec> time_of(const Fd& descriptor);
+  // With the time and the number of links that the node must see. Nothing if the file is elsewhere.
+  std::optional<struct stat> status_of(const Fd& descriptor);
 
   Condition condition() const { return condition_; }
   uint64_t set(Condition condition);  // returns how many calls were disturbed since the last change
   bool disturbs_by(Condition fault);
   Duration next_sync_time();
 
-  // Writes through a mapping are not seen. So a file that was mapped for writing keeps all its contents.
-  void note_mapping(ino_t inode, bool writable) { mapped_[inode] |= writable; }
-  bool has_mappings() const { return !mapped_.empty(); }
+  void note_mapping(const faults::SharedFile& file, bool writable);
+  void note_writable(ino_t mapped);
+  bool has_mappings() const { return !mappable_.empty(); }
+  // Logs what was written through mappings, of one file or of all.
+  void log_mapped_writes(ino_t inode, FileRange range = {});
+  void log_mapped_writes();
 
   void cut_power(nemesis::Measurements& measured);
   uint64_t wipe();  // returns the bytes that are lost
@@ -56,7 +63,8 @@ class Disk {
   faults::Unsynced unsynced_;
   Instant next_write_back_{0};
   std::map<ino_t, std::weak_ptr<faults::OpenFile>> open_;
-  std::map<ino_t, bool> mapped_;  // true if for writing
+  std::map<ino_t, faults::SharedFile> mappable_;  // files with a shared mapping, which mprotect(2) can make writable
+  std::map<ino_t, MappedFile> mapped_;            // those that were mapped for writing
   std::map<ino_t, timespec> changed_;
   bool logs_ = false;
   Condition condition_ = Condition::kGoodDisk;

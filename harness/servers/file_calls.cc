@@ -1,19 +1,18 @@
-// The calls that change or sync files on a host's disk. Each change is logged before the kernel makes it.
+// The calls that change files on a host's disk. Each change is logged before the kernel makes it.
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <linux/openat2.h>
-#include <sys/mman.h>
 #include <sys/stat.h>
+#include <sys/statfs.h>
 #include <sys/syscall.h>
-#include <sys/sysmacros.h>
 #include <sys/uio.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <climits>
-#include <cstdio>
-#include <fstream>
+#include <limits>
+#include <string_view>
 
 #include "harness/servers/kernel.h"
 #include "harness/vtime/calls.h"
@@ -36,71 +35,6 @@ void touch(Disk& disk, const Call& call, std::optional<ino_t> inode) {
   if (inode) disk.touch(*inode, vtime::to_timespec(call.scheduler.read_clock(CLOCK_REALTIME)));
 }
 
-// ---- Syncs
-
-// The thread waits, and then makes its call again. So what it syncs is durable only at the end.
-Handled await_disk(Kernel& kernel, const Call& call) {
-  Disk& disk = *kernel.disk;
-  if (!disk.logs()) return {};
-  const auto [until, is_new] = kernel.waiting_until.try_emplace(call.tracee.id());
-  if (is_new) until->second = call.scheduler.now + disk.next_sync_time();
-  if (is_new) disk.disturbs_by(Condition::kHangDisk);
-  if (disk.condition() == Condition::kHangDisk) until->second = call.after(std::chrono::milliseconds(50));
-  if (until->second > call.scheduler.now) return call.repeat_after({.until = until->second});
-  kernel.waiting_until.erase(until);
-  // sync(2) cannot report an error.
-  return call.tracee.call() != SYS_sync && disk.disturbs_by(Condition::kFailDisk) ? Handled(call.answer(-EIO))
-                                                                                  : Handled();
-}
-
-Handled on_fsync(Kernel& kernel, const Call& call) {
-  const faults::SharedFile file = kernel.disk->file_of(call.descriptor(0));
-  if (!file) return {};
-  if (const Handled waits = await_disk(kernel, call)) return waits;
-  call.tracee.call() == SYS_syncfs ? kernel.disk->unsynced().write_back() : kernel.disk->unsynced().sync(file->inode);
-  return call.answer(0);
-}
-
-Handled on_sync(Kernel& kernel, const Call& call) {
-  if (const Handled waits = await_disk(kernel, call)) return waits;
-  kernel.disk->unsynced().write_back();
-  return call.answer(0);
-}
-
-Handled on_mmap(Kernel& kernel, const Call& call) {
-  if (const faults::SharedFile file = kernel.disk->file_of(call.descriptor(4)))
-    kernel.disk->note_mapping(file->inode, (call.tracee.int_argument(2) & PROT_WRITE) != 0);
-  return {};
-}
-
-// The files of the disk that are shared in the memory which the first two arguments name.
-std::vector<ino_t> mapped_files(const Disk& disk, const Call& call) {
-  std::vector<ino_t> inodes;
-  if (!disk.has_mappings()) return inodes;
-  std::ifstream maps(fmt::format("/proc/{}/maps", call.tracee.id()));
-  for (std::string line; std::getline(maps, line);) {
-    uint64_t begin = 0, end = 0, inode = 0;
-    unsigned major = 0, minor = 0;
-    if (std::sscanf(line.c_str(), "%lx-%lx %*3cs %*x %x:%x %lu", &begin, &end, &major, &minor, &inode) == 5 &&
-        makedev(major, minor) == disk.device() && end > call.tracee.argument(0) &&
-        begin < call.tracee.argument(0) + call.tracee.argument(1))
-      inodes.push_back(inode);
-  }
-  return inodes;
-}
-
-Handled on_mprotect(Kernel& kernel, const Call& call) {
-  for (const ino_t inode : mapped_files(*kernel.disk, call)) kernel.disk->note_mapping(inode, true);
-  return {};
-}
-
-Handled on_msync(Kernel& kernel, const Call& call) {
-  if ((call.tracee.int_argument(2) & MS_SYNC) == 0) return {};
-  if (const Handled waits = await_disk(kernel, call)) return waits;
-  for (const ino_t inode : mapped_files(*kernel.disk, call)) kernel.disk->unsynced().sync(inode);
-  return {};
-}
-
 // ---- Contents
 
 // `offset` is negative for the descriptor's own position. `flags` are those of pwritev2(2).
@@ -116,10 +50,13 @@ Handled log_write(Kernel& kernel, const Call& call, int argument, off_t offset, 
   if ((mode & O_APPEND) != 0 || (flags & RWF_APPEND) != 0) offset = size_of(file);
   if (offset < 0) offset = ::lseek(descriptor.get(), 0, SEEK_CUR);
   const bool syncs = (mode & O_DSYNC) != 0 || (flags & (RWF_DSYNC | RWF_SYNC)) != 0;
-  if (const Handled waits = syncs ? await_disk(kernel, call) : Handled()) return waits;
   if (offset > size_of(file) - length && disk.disturbs_by(Condition::kFillDisk)) return call.answer(-ENOSPC);
-  syncs ? disk.unsynced().sync(file->inode) : disk.unsynced().before_change(file, offset, length);
-  return {};
+  if (offset > std::numeric_limits<off_t>::max() - length) return {};  // the kernel rejects it
+  disk.before_change(file, offset, length);
+  if (!syncs) return {};
+  if (call.tracee.call() == SYS_splice) return kernel.refuse("splices into a file that is open with O_DSYNC");
+  const long written = call.tracee.run_instead(call.tracee);
+  return written <= 0 ? Outcome::kAnswered : begin_sync(kernel, call, {.files = {file->inode}, .result = written});
 }
 
 template <int kSize, int kOffset>
@@ -147,7 +84,7 @@ Handled log_new_size(Disk& disk, const Call& call, const faults::SharedFile& fil
   if (!file || !disk.logs() || size < 0 || size == size_of(file)) return {};
   const off_t before = size_of(file);
   if (size > before && disk.disturbs_by(Condition::kFillDisk)) return call.answer(-ENOSPC);
-  disk.unsynced().before_change(file, size, std::max<off_t>(0, before - size), true);
+  disk.before_change(file, size, std::max<off_t>(0, before - size), true);
   return {};
 }
 
@@ -164,24 +101,40 @@ Handled on_fallocate(Kernel& kernel, const Call& call) {
              end = static_cast<off_t>(tracee.argument(2) + tracee.argument(3));
   if (!file || offset < 0 || end <= offset) return {};
   if ((tracee.int_argument(1) & ~FALLOC_FL_KEEP_SIZE) != 0) {
-    if (kernel.disk->logs()) kernel.disk->unsynced().before_change(file, offset, end - offset);
+    if (kernel.disk->logs()) kernel.disk->before_change(file, offset, end - offset);
     return {};
   }
-  if (tracee.int_argument(1) != 0 || end <= size_of(file)) return call.answer(0);
+  if (end <= size_of(file)) return call.answer(0);
+  if (tracee.int_argument(1) != 0) return call.answer(kernel.disk->disturbs_by(Condition::kFillDisk) ? -ENOSPC : 0);
   if (const Handled full = log_new_size(*kernel.disk, call, file, end)) return full;
   return call.answer(::ftruncate(call.descriptor(0).get(), end) == 0 ? 0 : -errno);
 }
 
 // ---- Names
 
-// Opens a path as the program would. A link such as `current -> /dev/shm/n1/data/v2` leads elsewhere for the harness.
-Fd open_as(const Call& call, int folder_argument, std::filesystem::path path, bool follows = true) {
-  const auto from = static_cast<int>(argument_or(call, folder_argument, static_cast<uint64_t>(AT_FDCWD)));
-  if (path.empty() && from != AT_FDCWD) return call.descriptor(folder_argument);
-  const std::filesystem::path own = fmt::format("/proc/{}", call.tracee.id());
+// The path from the root of the program, which may have called chroot(2). Links of /proc are followed here, because
+// openat2(2) does not follow them.
+std::filesystem::path absolute_path(const std::filesystem::path& own, int from, std::filesystem::path path) {
+  std::filesystem::path link = from == AT_FDCWD ? "cwd" : fmt::format("fd/{}", from);
+  if (path.is_absolute()) {
+    constexpr std::string_view kFolders[] = {"/proc/self/fd/", "/proc/thread-self/fd/", "/dev/fd/"};
+    const std::string text = path;
+    const auto* folder = std::ranges::find_if(kFolders, [&text](auto each) { return text.starts_with(each); });
+    if (folder == std::end(kFolders)) return path;
+    const size_t end = std::min(text.find('/', folder->size()), text.size());
+    link = "fd/" + text.substr(folder->size(), end - folder->size());
+    path = std::filesystem::path(text.substr(end)).relative_path();
+  }
   std::error_code ignored;
-  if (path.is_relative())
-    path = read_symlink(own / (from == AT_FDCWD ? "cwd" : fmt::format("fd/{}", from)), ignored) / path;
+  const auto start = read_symlink(own / link, ignored).lexically_relative(read_symlink(own / "root", ignored));
+  return path.empty() ? start : start / path;
+}
+
+// Opens a path as the program would. A link such as `current -> /dev/shm/n1/data/v2` leads elsewhere for the harness.
+Fd open_as(const Call& call, int folder_argument, const std::filesystem::path& given, bool follows = true) {
+  const auto from = static_cast<int>(argument_or(call, folder_argument, static_cast<uint64_t>(AT_FDCWD)));
+  if (given.empty() && from != AT_FDCWD) return call.descriptor(folder_argument);
+  const std::filesystem::path own = fmt::format("/proc/{}", call.tracee.id()), path = absolute_path(own, from, given);
   const Fd root(::open((own / "root").c_str(), O_PATH | O_CLOEXEC));
   const open_how how{O_PATH | O_CLOEXEC | (follows ? 0U : O_NOFOLLOW), 0, RESOLVE_IN_ROOT};
   long opened = 0;
@@ -279,7 +232,7 @@ Handled on_rename(Kernel& kernel, const Call& call) {
   return call.answer(-kernel.disk->unsynced().rename(from, to, flags == 0));
 }
 
-// ---- Times
+// ---- Times, links and free space
 
 Handled on_utimensat(Kernel& kernel, const Call& call) {
   touch(*kernel.disk, call, kernel.disk->inode_of(open_as(call, 0, path_in(call, 1))));
@@ -289,14 +242,27 @@ Handled on_utimensat(Kernel& kernel, const Call& call) {
 template <int kFolder, int kPath, int kResult, int kFlags = kNone>
 Handled on_stat(Kernel& kernel, const Call& call) {
   const bool follows = call.tracee.call() != SYS_lstat && (argument_or(call, kFlags, 0) & AT_SYMLINK_NOFOLLOW) == 0;
-  const auto time = kernel.disk->time_of(open_as(call, kFolder, path_in(call, kPath), follows));
-  if (!time) return {};
+  const auto status = kernel.disk->status_of(open_as(call, kFolder, path_in(call, kPath), follows));
+  if (!status) return {};
   if (call.tracee.run_instead(call.tracee) != 0) return Outcome::kAnswered;
   const bool extended = call.tracee.call() == SYS_statx;
   static_assert(sizeof(statx_timestamp) == sizeof(timespec));
-  const std::vector<timespec> times(extended ? 4 : 3, *time);
+  const std::vector<timespec> times(extended ? 4 : 3, status->st_mtim);
   const size_t first = extended ? offsetof(struct statx, stx_atime) : offsetof(struct stat, st_atim);
   call.tracee.write(call.tracee.argument(kResult) + first, times.data(), times.size() * sizeof(timespec));
+  const size_t links = extended ? offsetof(struct statx, stx_nlink) : offsetof(struct stat, st_nlink);
+  call.tracee.put(call.tracee.argument(kResult) + links, static_cast<uint32_t>(status->st_nlink));
+  return Outcome::kAnswered;
+}
+
+template <int kFolder, int kPath>
+Handled on_statfs(Kernel& kernel, const Call& call) {
+  if (kernel.disk->condition() != Condition::kFillDisk) return {};
+  if (!kernel.disk->inode_of(open_as(call, kFolder, path_in(call, kPath)))) return {};
+  if (call.tracee.run_instead(call.tracee) != 0) return Outcome::kAnswered;
+  auto space = call.tracee.get<struct statfs>(call.tracee.argument(1));
+  space.f_bfree = space.f_bavail = 0;
+  call.tracee.put(call.tracee.argument(1), space);
   return Outcome::kAnswered;
 }
 
@@ -318,19 +284,16 @@ constexpr KernelHandler kFileHandlers[] = {
     {SYS_ftruncate, on_ftruncate},
     {SYS_truncate, on_truncate},
     {SYS_fallocate, on_fallocate},
-    {SYS_fsync, on_fsync},
-    {SYS_fdatasync, on_fsync},
-    {SYS_syncfs, on_fsync},
-    {SYS_sync, on_sync},
-    {SYS_mmap, on_mmap},
-    {SYS_mprotect, on_mprotect},
-    {SYS_msync, on_msync},
+    {SYS_statfs, on_statfs<kNone, 0>},
+    {SYS_fstatfs, on_statfs<0, kNone>},
     {SYS_creat, on_open<kNone, 0, kNone>},
     {SYS_open, on_open<kNone, 0, 1>},
     {SYS_openat, on_open<0, 1, 2>},
     {SYS_openat2, on_open<0, 1, 2>},
     {SYS_mkdir, on_create<kNone, 0>},
     {SYS_mkdirat, on_create<0, 1>},
+    {SYS_mknod, on_create<kNone, 0>},
+    {SYS_mknodat, on_create<0, 1>},
     {SYS_link, on_create<kNone, 1>},
     {SYS_linkat, on_create<2, 3>},
     {SYS_symlink, on_create<kNone, 1>},

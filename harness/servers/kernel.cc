@@ -132,14 +132,17 @@ std::vector<CallRule> rules_for(std::initializer_list<std::span<const KernelHand
 
 const std::vector<CallRule>& Kernel::rules() const {
   static const auto kOfClients = rules_for({kMachineHandlers, socket_handlers()});
-  static const auto kOfNodes = rules_for({kMachineHandlers, socket_handlers(), file_handlers()});
+  static const auto kOfNodes = rules_for({kMachineHandlers, socket_handlers(), file_handlers(), sync_handlers()});
   return disk == nullptr ? kOfClients : kOfNodes;
 }
 
 Handled Kernel::handle(const Call& call) {
   using Table = std::span<const KernelHandler>;
   ++calls;
-  for (const Table table : {Table(kMachineHandlers), socket_handlers(), disk == nullptr ? Table() : file_handlers()}) {
+  if (const Handled syncs_on = continue_sync(*this, call)) return syncs_on;
+  const auto on_disk = [this](Table table) { return disk == nullptr ? Table() : table; };
+  for (const Table table :
+       {Table(kMachineHandlers), socket_handlers(), on_disk(file_handlers()), on_disk(sync_handlers())}) {
     const auto handler = std::ranges::find(table, call.tracee.call(), &KernelHandler::number);
     if (handler == table.end()) continue;
     if (const Handled handled = handler->handle(*this, call)) return handled;

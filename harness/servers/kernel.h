@@ -7,6 +7,8 @@
 #include <memory>
 #include <optional>
 #include <span>
+#include <utility>
+#include <vector>
 
 #include "harness/servers/disk.h"
 #include "harness/servers/tcp.h"
@@ -16,6 +18,15 @@ namespace harness::servers {
 
 // Nothing leaves the call to the next handler, and at last to harness/vtime.
 using Handled = std::optional<vtime::Outcome>;
+
+// A sync that is under way.
+struct Sync {
+  std::vector<ino_t> files = {};  // none for the whole disk
+  long result = 0;                // of the call, if the disk does not fail
+  long call = 0;
+  faults::Unsynced::Number before = 0;
+  Duration until{0};  // on the program's clock
+};
 
 struct Kernel : vtime::Extension {
   Kernel(World& its_world, const Sandbox& its_sandbox, Tcp& its_tcp, Disk* its_disk)
@@ -44,6 +55,8 @@ struct Kernel : vtime::Extension {
   uint64_t calls = 0;
   bool listens_on_unix = false, connects_to_unix = false;
   std::map<pid_t, Duration> waiting_until;  // by thread that will repeat its call; on the program's clock
+  // By thread and stack pointer, since a signal handler may make calls while its thread waits.
+  std::map<std::pair<pid_t, uint64_t>, Sync> syncs;
   struct SignalDescriptor {
     uint64_t signals;
     Fd far;
@@ -57,6 +70,11 @@ struct KernelHandler {
 };
 std::span<const KernelHandler> socket_handlers();  // socket_calls.cc
 std::span<const KernelHandler> file_handlers();    // file_calls.cc; only for a program with a disk
+std::span<const KernelHandler> sync_handlers();    // sync_calls.cc; the same
+
+// The thread waits for the disk by making its call again and again, and continue_sync() answers the last one.
+vtime::Outcome begin_sync(Kernel& kernel, const vtime::Call& call, Sync sync);
+Handled continue_sync(Kernel& kernel, const vtime::Call& call);
 
 // Makes the call return a new Unix socket, and returns a copy of that. `flags` are those of accept4(2).
 Fd return_unix_socket(const vtime::Call& call, int flags);

@@ -49,6 +49,7 @@ std::string Program::why_not_executed() {
 
 bool Program::set_paused(bool paused) {
   wake();
+  if (paused_ && !paused && !has_ended()) started_->supervisor->continue_after_stop();
   return std::exchange(paused_, paused) != paused && !has_ended();
 }
 

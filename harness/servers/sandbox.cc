@@ -2,7 +2,10 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <net/if.h>
+#include <netinet/in.h>
 #include <sched.h>
+#include <sys/ioctl.h>
 #include <sys/mount.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
@@ -13,8 +16,10 @@
 #include <algorithm>
 #include <cerrno>
 #include <climits>
+#include <cstring>
 #include <fstream>
 #include <map>
+#include <string_view>
 
 #include "harness/base/privileges.h"
 #include "harness/base/subprocess.h"
@@ -55,6 +60,16 @@ void make_files_up(const std::vector<std::string>& hosts) {
   }
 }
 
+// getaddrinfo() with AI_ADDRCONFIG finds nothing unless the machine has an IPv4 address besides 127.0.0.1. All hosts
+// share this namespace, so the address must be one that no program takes for that of a host.
+void give_an_address() {
+  ifreq request{};
+  std::string_view("lo").copy(request.ifr_name, IFNAMSIZ);
+  const sockaddr_in address{AF_INET, 0, {htonl(INADDR_LOOPBACK + 1)}, {}};
+  std::memcpy(&request.ifr_addr, &address, sizeof address);
+  ::ioctl(Fd(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0)).get(), SIOCSIFADDR, &request);
+}
+
 using Told = tl::expected<std::string, std::string>;
 
 void tell(const Fd& socket, const Told& told) { send_parcel(socket.get(), told ? "+" + *told : "-" + told.error()); }
@@ -89,6 +104,7 @@ int make_namespaces(const Fd& harness, bool rootless, const std::vector<std::str
   if (!made || !hear(harness)) return 1;
   const Status is_root = rootless ? become_root_inside(user, group) : Status();
   tell(harness, is_root ? Told() : tl::unexpected(is_root.error()));
+  give_an_address();
   return is_root ? make_mounts(harness, hosts, plan) : 1;
 }
 

@@ -4,9 +4,12 @@
 #include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
+#include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
+#include <string>
 #include <utility>
 
 #include "harness/servers/kernel.h"
@@ -29,15 +32,19 @@ struct SocketCall {
 
   bool blocks() const { return (::fcntl(near.get(), F_GETFL) & O_NONBLOCK) == 0; }
   // Waits as long as the option `timeout` allows, and then fails with `error`.
-  Outcome repeat_when(short events, int timeout, int error) const {
+  Outcome repeat_when(short events, int timeout, int error, int argument = 0) const {
     const std::chrono::milliseconds limit(socket.option(SOL_SOCKET, timeout));
     vtime::Wait wait{.what = vtime::Wait::For::kDescriptors};
     if (limit.count() > 0) wait.until = kernel.waiting_until.try_emplace(tracee.id(), call.after(limit)).first->second;
     if (wait.until <= call.scheduler.now) return call.answer(-error);
-    wait.add_descriptor(call.process, tracee.int_argument(0), events);
+    wait.add_descriptor(call.process, tracee.int_argument(argument), events);
     wait.signals_end_call = limit.count() == 0;
     call.run_instead(SYS_getpid, {});  // takes the thread to the exit of its call
     return call.repeat_after(std::move(wait));
+  }
+  Outcome ends(Outcome outcome) const {
+    if (outcome != Outcome::kLeft) kernel.waiting_until.erase(tracee.id());
+    return outcome;
   }
   // Fills the buffer that an argument names. The next argument names its size.
   template <typename T>
@@ -92,9 +99,8 @@ Handled on_tcp(Kernel& kernel, const Call& call) {
   const Fd near = call.descriptor(0);
   Socket* socket = kernel.tcp.find(near);
   if (socket == nullptr) return on_other_socket(kernel, call);
-  const Outcome outcome = kHandle({kernel, call, near, *socket});
-  if (outcome != Outcome::kLeft) kernel.waiting_until.erase(call.tracee.id());
-  return outcome;
+  const SocketCall it{kernel, call, near, *socket};
+  return it.ends(kHandle(it));
 }
 
 Handled on_socket(Kernel& kernel, const Call& call) {
@@ -193,11 +199,60 @@ Handled on_ioctl(Kernel& kernel, const Call& call) {
   return call.answer(0);
 }
 
+// The kernel would pass whole pages to the Unix socket. The one byte that the far end keeps would then pin so much of
+// the buffer that the socket is never writable again. So the harness copies the bytes, as far as the window allows.
+long copy_to_socket(Tcp& tcp, Socket& socket, const Fd& near, const Fd& source, off_t* offset, uint64_t size) {
+  uint64_t copied = 0;
+  std::string piece(64 << 10, '\0');  // a writable socket has room for so much
+  std::array<pollfd, 2> ends = {{{near.get(), POLLOUT, 0}, {source.get(), POLLIN, 0}}};
+  while (copied < size && ::poll(ends.data(), ends.size(), 0) == 2 && ends[0].revents == POLLOUT) {
+    const size_t most = std::min(piece.size(), size - copied);
+    const ssize_t got = offset == nullptr ? ::read(source.get(), piece.data(), most)
+                                          : ::pread(source.get(), piece.data(), most, *offset);
+    if (got < 0 && copied == 0) return -errno;
+    if (got <= 0) break;
+    if (::send(near.get(), piece.data(), static_cast<size_t>(got), MSG_DONTWAIT | MSG_NOSIGNAL) < 0) return -errno;
+    copied += static_cast<size_t>(got);
+    if (offset != nullptr) *offset += got;
+    tcp.collect(socket);
+  }
+  return static_cast<long>(copied);
+}
+
+// sendfile(2) and splice(2), by the places of their arguments.
+template <int kSocket, int kSource, int kOffset, int kSize>
+Handled on_transfer(Kernel& kernel, const Call& call) {
+  const Fd near = call.descriptor(kSocket), source = call.descriptor(kSource);
+  Socket* socket = kernel.tcp.find(near);
+  if (socket == nullptr || !source) return {};
+  const SocketCall it{kernel, call, near, *socket};
+  pollfd room{near.get(), POLLOUT, 0}, input{source.get(), POLLIN, 0};
+  if (::poll(&input, 1, 0) == 0) {
+    const bool hurries = call.tracee.call() == SYS_splice && (call.tracee.argument(5) & SPLICE_F_NONBLOCK) != 0;
+    if (hurries || (::fcntl(source.get(), F_GETFL) & O_NONBLOCK) != 0) return call.answer_in_vain(-EAGAIN);
+    return it.repeat_when(POLLIN, 0, EAGAIN, kSource);
+  }
+  kernel.tcp.collect(*socket);
+  if (::poll(&room, 1, 0) == 0) {
+    return it.ends(it.blocks() ? it.repeat_when(POLLOUT, SO_SNDTIMEO, EAGAIN, kSocket) : call.answer_in_vain(-EAGAIN));
+  }
+  kernel.waiting_until.erase(call.tracee.id());
+  if (room.revents != POLLOUT) return Outcome::kPassed;  // the kernel reports the error
+  const vtime::Address place = call.tracee.argument(kOffset);
+  auto offset = call.tracee.get<off_t>(place);
+  const long copied =
+      copy_to_socket(kernel.tcp, *socket, near, source, place == 0 ? nullptr : &offset, call.tracee.argument(kSize));
+  call.tracee.put(place, offset);
+  return call.answer(copied);
+}
+
 constexpr KernelHandler kSocketHandlers[] = {
     {SYS_socket, on_socket},
     {SYS_sendto, on_sendto},
     {SYS_sendmsg, on_sendmsg},
     {SYS_sendmmsg, on_sendmsg},
+    {SYS_sendfile, on_transfer<0, 1, 2, 3>},
+    {SYS_splice, on_transfer<2, 0, 1, 4>},
     {SYS_ioctl, on_ioctl},
     {SYS_bind, on_tcp<on_bind>},
     {SYS_listen, on_tcp<on_listen>},

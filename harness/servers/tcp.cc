@@ -39,6 +39,18 @@ ino_t inode_of_socket(const Fd& near) {
 
 void skip(const Fd& socket, size_t bytes) { ::recv(socket.get(), scratch, bytes, MSG_DONTWAIT); }
 
+bool is_bound_to(const Socket& socket, uint32_t host, Endpoint address) {
+  const Endpoint& own = socket.local;
+  return socket.user->host == host && own.port == address.port &&
+         (own.ip == address.ip || own.ip == INADDR_ANY || address.ip == INADDR_ANY);
+}
+
+// The running program may have closed the near end just now.
+bool is_held(const Socket& socket) {
+  pollfd closed{socket.far.get(), 0, 0};
+  return socket.far && ::poll(&closed, 1, 0) <= 0;
+}
+
 void close_far_end(Socket& socket) {
   socket.watch.reset();
   socket.room.reset();
@@ -82,13 +94,22 @@ Socket* Tcp::find(const Fd& near) {
 }
 
 Socket* Tcp::listener_at(uint32_t host, Endpoint address) {
-  for (Socket* each : listeners_) {
-    if (each->user->host != host || each->local.port != address.port) continue;
-    if (each->local.ip != address.ip && each->local.ip != INADDR_ANY && address.ip != INADDR_ANY) continue;
-    // The running program may have closed it just now.
-    if (pollfd closed{each->far.get(), 0, 0}; ::poll(&closed, 1, 0) <= 0) return each;
-  }
-  return nullptr;
+  const auto found = std::ranges::find_if(
+      listeners_, [&](const Socket* each) { return is_bound_to(*each, host, address) && is_held(*each); });
+  return found == listeners_.end() ? nullptr : *found;
+}
+
+// Two sockets share an address only if both allow it. With SO_REUSEADDR that must not be one that listens.
+bool Tcp::is_in_use(const Socket& by, Endpoint address) {
+  return std::ranges::any_of(sockets_, [&](const Socket& other) {
+    if (&other == &by || other.state == State::kClosed || !is_bound_to(other, by.user->host, address)) return false;
+    const auto both_set = [&](int name) {
+      return by.option(SOL_SOCKET, name) != 0 && other.option(SOL_SOCKET, name) != 0;
+    };
+    if (both_set(SO_REUSEPORT) || (both_set(SO_REUSEADDR) && other.state != State::kListening)) return false;
+    const bool closes_first = other.far && other.state == State::kOpen && !other.got_fin;
+    return closes_first || is_held(other) || world_.time() < other.time_wait_until;
+  });
 }
 
 int Tcp::bind(Socket& socket, Endpoint local) {
@@ -96,7 +117,7 @@ int Tcp::bind(Socket& socket, Endpoint local) {
   const uint32_t host = socket.user->host;
   if (socket.local.port != 0) return EINVAL;
   if (local.ip != INADDR_ANY && local.ip != host && !is_loopback(local.ip)) return EADDRNOTAVAIL;
-  if (listener_at(host, local) != nullptr && socket.option(SOL_SOCKET, SO_REUSEPORT) == 0) return EADDRINUSE;
+  if (local.port != 0 && is_in_use(socket, local)) return EADDRINUSE;
   if (local.port == 0) local.port = static_cast<uint16_t>(kFirstPort + ports_used_[host]++ % kPorts);
   socket.local = local;
   return 0;
@@ -105,6 +126,8 @@ int Tcp::bind(Socket& socket, Endpoint local) {
 int Tcp::listen(Socket& socket) {
   if (socket.state != State::kNew) return socket.state == State::kListening ? 0 : EINVAL;
   bind(socket, {});
+  if (listener_at(socket.user->host, socket.local) != nullptr && socket.option(SOL_SOCKET, SO_REUSEPORT) == 0)
+    return EADDRINUSE;
   socket.state = State::kListening;
   listeners_.push_back(&socket);
   return 0;
@@ -144,7 +167,6 @@ void Tcp::set_option(Socket& socket, int level, int name, int value) {
 
 // ---- From one near end to the other
 
-// Takes what the near end has written, and notices that it was closed.
 void Tcp::collect(Socket& socket) {
   if (!socket.far) return;
   const bool closed = (socket.events & EPOLLHUP) != 0;
@@ -160,6 +182,7 @@ void Tcp::collect(Socket& socket) {
   const bool aborts = closed && ((socket.events & EPOLLERR) != 0 || !socket.received.empty() ||
                                  socket.option(SOL_SOCKET, SO_LINGER, -1) == 0);
   if (aborts && socket.retries > 0) return fail(socket, ECONNABORTED);
+  if (!aborts && !socket.sent_fin && !socket.got_fin) socket.time_wait_until = world_.time() + 60s;
   if (aborts || !std::exchange(socket.sent_fin, true)) send(socket, {aborts ? Kind::kReset : Kind::kFin});
   if (!closed) return;
   skip(socket.far, 1);

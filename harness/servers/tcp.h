@@ -61,7 +61,8 @@ struct Socket {
   size_t in_flight = 0;  // their bytes
   int retries = 0;
   Instant failing_since{0}, last_heard{0};
-  std::string received;  // what the near end had no room for
+  Instant time_wait_until{0};  // the side that closes first keeps its port for a minute
+  std::string received;        // what the near end had no room for
   bool sent_fin = false, got_fin = false, is_stalled = false, is_kept_alive = false;
 
   int option(int level, int name, int otherwise = 0) const;
@@ -84,6 +85,8 @@ class Tcp {
   int connect(Socket& socket, const Fd& near, Endpoint remote);
   Socket& accept(Socket& listener, const Fd& near_of_listener, const Fd& near);
   void set_option(Socket& socket, int level, int name, int value);
+  // Takes what the near end has written, and notices that it was closed. Between turns that happens by itself.
+  void collect(Socket& socket);
 
   // ---- Faults, and the segments that they have met
   std::set<Link> cut, slow;
@@ -101,7 +104,7 @@ class Tcp {
 
   void attach(Socket& socket, const Fd& near);
   Socket* listener_at(uint32_t host, Endpoint address);
-  void collect(Socket& socket);
+  bool is_in_use(const Socket& by, Endpoint address);
   void send(Socket& socket, Segment segment);
   void transmit(Socket& socket);
   void retry(Socket& socket);

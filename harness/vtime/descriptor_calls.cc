@@ -12,6 +12,7 @@
 #include <cerrno>
 
 #include "harness/vtime/calls.h"
+#include "harness/vtime/transfers.h"
 
 namespace harness::vtime {
 namespace {
@@ -46,17 +47,28 @@ bool is_random_device(const struct stat& file) {
   return S_ISCHR(file.st_mode) && (file.st_rdev == makedev(1, 8) || file.st_rdev == makedev(1, 9));
 }
 
+// MSG_WAITALL matters only to a stream that blocks.
+bool waits_for_all(int descriptor, int flags) {
+  int type = 0;
+  socklen_t size = sizeof type;
+  return (flags & (MSG_WAITALL | MSG_DONTWAIT)) == MSG_WAITALL && (::fcntl(descriptor, F_GETFL) & O_NONBLOCK) == 0 &&
+         ::getsockopt(descriptor, SOL_SOCKET, SO_TYPE, &type, &size) == 0 && type == SOCK_STREAM;
+}
+
 Outcome on_read(const Call& call) {
   const Tracee& tracee = call.tracee;
   const int flags = tracee.call() == SYS_recvfrom  ? tracee.int_argument(3)
                     : tracee.call() == SYS_recvmsg ? tracee.int_argument(2)
                                                    : 0;
-  if ((flags & MSG_WAITALL) != 0) return Outcome::kUnsupported;
   if ((flags & (MSG_OOB | MSG_ERRQUEUE)) != 0) return Outcome::kPassed;  // these never wait
   Wait wait{.what = Wait::For::kDescriptors};
   if (!wait.add_descriptor(call.process, tracee.int_argument(0), POLLIN)) return Outcome::kPassed;
   const int descriptor = wait.borrowed.front().get();
-  if (wait.has_ready_descriptor()) {
+  if (waits_for_all(descriptor, flags)) {
+    if (tracee.call() != SYS_recvfrom || (flags & MSG_PEEK) != 0) return Outcome::kUnsupported;
+    if (read_rest(call.tracee, wait)) return Outcome::kPassed;
+    wait.move_rest = read_rest;
+  } else if (wait.has_ready_descriptor()) {
     struct stat file {};
     ::fstat(descriptor, &file);
     if (tracee.call() == SYS_read && is_random_device(file)) {
@@ -73,7 +85,8 @@ Outcome on_read(const Call& call) {
   socklen_t size = sizeof limit;
   if (::getsockopt(descriptor, SOL_SOCKET, SO_RCVTIMEO, &limit, &size) == 0 && timerisset(&limit)) {
     wait.until = call.after(to_nanos({limit.tv_sec, limit.tv_usec * 1000}));
-    wait.on_timeout = [](Tracee& late) { late.answer(-EAGAIN); };
+    wait.on_timeout = time_transfer_out;
+    wait.ends_after_stop = wait.move_rest == nullptr;
   }
   return call.park(std::move(wait));
 }
@@ -101,7 +114,8 @@ Outcome on_epoll_wait(const Call& call) {
   const Tracee& tracee = call.tracee;
   Wait wait{.until = tracee.call() == SYS_epoll_pwait2 ? call.after_timespec(tracee.argument(3))
                                                        : after_milliseconds(call, tracee.int_argument(3)),
-            .on_timeout = [](Tracee& late) { late.answer(0); }};
+            .on_timeout = [](Tracee& late) { late.answer(0); },
+            .ends_after_stop = true};
   if (tracee.call() != SYS_epoll_wait) wait.blocked_signals = signal_set_at(call, tracee.argument(4));
   if (!wait.add_descriptor(call.process, tracee.int_argument(0), POLLIN)) return Outcome::kPassed;
   return pass_or_park(call, std::move(wait));

@@ -29,23 +29,6 @@ bool any_ready(std::vector<pollfd>& descriptors) {
   return !descriptors.empty() && TEMP_FAILURE_RETRY(::poll(descriptors.data(), descriptors.size(), 0)) > 0;
 }
 
-// Continues a write that was stopped at a full pipe, because Linux returns only when all is written. Returns false if
-// the pipe is full again.
-bool write_rest(Thread& thread) {
-  Tracee& tracee = thread.tracee;
-  const pollfd& pipe = thread.wait.descriptors.front();
-  for (auto& written = tracee.registers.rax; written < tracee.argument(2); tracee.store_registers()) {
-    if (!thread.wait.has_ready_descriptor()) return false;
-    char bytes[PIPE_BUF];  // so many never block
-    const size_t size = std::min<size_t>(sizeof bytes, tracee.argument(2) - written);
-    if (pipe.revents != POLLOUT || !tracee.read(tracee.argument(1) + written, bytes, size)) break;
-    const ssize_t more = ::write(pipe.fd, bytes, size);
-    if (more <= 0) break;
-    written += static_cast<size_t>(more);
-  }
-  return true;
-}
-
 }  // namespace
 
 bool Wait::add_descriptor(const Process& process, int descriptor, short events) {
@@ -229,6 +212,15 @@ void Scheduler::wake_joiners() {
   });
 }
 
+void Scheduler::continue_after_stop() {
+  wake_if([](Thread& thread) {
+    if (!thread.wait.ends_after_stop) return false;
+    thread.tracee.answer(-EINTR);
+    thread.wait = {};
+    return true;
+  });
+}
+
 void Scheduler::report_time_left(const Thread& thread) const {
   const Wait& wait = thread.wait;
   if (wait.time_left == 0 || wait.until == kNever) return;
@@ -332,7 +324,7 @@ Thread* Scheduler::next(Nanos horizon) {
         waiting_.push_back(thread);  // another thread has used the descriptor, so it is no longer ready
         continue;
       }
-      if (thread->wait.writes_rest && !write_rest(*thread)) {
+      if (thread->wait.move_rest != nullptr && !thread->wait.move_rest(thread->tracee, thread->wait)) {
         waiting_.push_back(thread);
         note_changed_descriptors();
         continue;

@@ -57,7 +57,9 @@ struct Wait {
 
   std::vector<Fd> borrowed = {};
   std::vector<pollfd> descriptors = {};  // the supervisor's copies of the descriptors waited for
-  bool writes_rest = false;  // the thread was stopped in the middle of a write, which the supervisor completes
+  // For a call that returns only when all bytes are moved: moves more, and returns false if the thread must wait again.
+  bool (*move_rest)(Tracee&, Wait&) = nullptr;
+  bool ends_after_stop = false;  // with EINTR, when the process was stopped and continues
 
   std::optional<uint64_t> blocked_signals = {};  // the signal mask during the system call, if the call sets one
   uint64_t awaited_signals = 0;
@@ -129,6 +131,7 @@ class Scheduler {
   // Wakes the threads that wait for one that has exited, in pthread_join() or for a robust mutex. The kernel signals
   // that exit by changing their futex.
   void wake_joiners();
+  void continue_after_stop();
   void note_signal() { signals_may_be_pending_ = signal_is_new_ = true; }
   void note_changed_descriptors() { ++changes_; }
 

@@ -18,6 +18,7 @@
 #include "harness/vtime/injection.h"
 #include "harness/vtime/launch.h"
 #include "harness/vtime/thread_state.h"
+#include "harness/vtime/transfers.h"
 #include "harness/vtime/watchdog.h"
 
 namespace harness::vtime {
@@ -39,6 +40,7 @@ constexpr uint64_t kRunsPerCheck = 64;
 // calls take a few seconds.
 constexpr uint64_t kMostStopsWithoutRest = 250'000;
 // Servers make databases, or load thousands of classes, before they first wait.
+constexpr uint64_t kServersMostStops = 2'500'000;
 constexpr std::chrono::seconds kServersTimeout{20};
 // How often the supervisor checks on a thread that runs without reaching a ptrace stop. kTickForFullPipes replaces
 // kTick once a write has blocked on a full pipe.
@@ -105,6 +107,7 @@ class PtraceSupervisor final : public Supervisor {
   }
 
   bool has_ticker() const { return static_cast<bool>(ticker_); }
+  void continue_after_stop() override { scheduler_.continue_after_stop(); }
   bool is_alive() override { return scheduler_.find_process(first_) != nullptr; }
 
   Rest run(const Clocks& clocks, const std::function<bool()>& exchange_bytes) override {
@@ -155,8 +158,9 @@ class PtraceSupervisor final : public Supervisor {
   void take_turn(Thread& thread) {
     signal_to_deliver_ = 0;
     for (int answers = 0; answers < kAnswersPerTurn;) {
-      if (++stops_without_rest_ > kMostStopsWithoutRest) {
-        refuse("is still busy after " + std::to_string(kMostStopsWithoutRest) + " system calls without a rest");
+      if (const uint64_t most = extension_ == nullptr ? kMostStopsWithoutRest : kServersMostStops;
+          ++stops_without_rest_ > most) {
+        refuse("is still busy after " + std::to_string(most) + " system calls without a rest");
         return;
       }
       if (thread.exits && thread.tracee.id() == thread.process->id) return end_first_thread(thread);
@@ -253,9 +257,8 @@ class PtraceSupervisor final : public Supervisor {
     const bool writes = is_writing_call(thread.tracee.call());
     if (!writes || !wait.add_descriptor(*thread.process, thread.tracee.int_argument(0), POLLOUT))
       return Outcome::kPassed;
-    const long call = thread.tracee.call();
-    wait.writes_rest = static_cast<long>(thread.tracee.registers.rax) > 0 && call != SYS_sendfile;
-    if (wait.writes_rest && call != SYS_write && call != SYS_sendto) return Outcome::kUnsupported;
+    const bool has_begun = static_cast<long>(thread.tracee.registers.rax) > 0;
+    if (has_begun && thread.tracee.call() != SYS_sendfile) wait.move_rest = write_rest;
     if (extension_ != nullptr) time_full_stream(wait);
     scheduler_.park(thread, std::move(wait));
     return Outcome::kLeft;
@@ -265,9 +268,7 @@ class PtraceSupervisor final : public Supervisor {
     scheduler_.now += 1ms;  // or endless output would stop the clock
     const Nanos limit = extension_->send_timeout(wait.borrowed.front());
     if (limit > 0ms) wait.until = scheduler_.now + limit;
-    wait.on_timeout = [](Tracee& late) {
-      if (static_cast<long>(late.registers.rax) <= 0) late.answer(-EAGAIN);
-    };
+    wait.on_timeout = time_transfer_out;
   }
 
   Outcome on_exec(Thread& thread) {

@@ -72,6 +72,9 @@ class Supervisor {
   // `exchange` must write to and read from the program's pipes without blocking, and return whether any bytes moved.
   virtual Rest run(const Clocks& clocks, const std::function<bool()>& exchange) = 0;
 
+  // Call it when a pause is over. As after SIGSTOP and SIGCONT, threads that wait in epoll_wait(2) get EINTR.
+  virtual void continue_after_stop() = 0;
+
   // Whether the process that start() launched still exists.
   virtual bool is_alive() = 0;
 };

@@ -63,6 +63,12 @@ class Probing(Simulated):
         "unacknowledged bytes": "(0,)",
         "closed port": "ECONNREFUSED",
         "port in use": "EADDRINUSE",
+        "port that is only bound": "EADDRINUSE",
+        "port in TIME_WAIT": "EADDRINUSE",
+        "port in TIME_WAIT with SO_REUSEADDR": "None",
+        "AI_ADDRCONFIG": "True",
+        "sendfile": "True",
+        "blocking sendfile": "True",
         "foreign address": "EADDRNOTAVAIL",
         "closed by the peer": "b''",
         "closed with unread data": "ECONNRESET",
@@ -105,6 +111,16 @@ class Real(Probing):
 
 
 class Disk(Simulated):
+    def after_a_cut(self, steps: str, file: str, faults: str = "") -> str:
+        """What a file holds if the steps begin at about 0.5 s, on the files of BEFORE, and the power fails at 0.8 s."""
+        helpers = NODE[: NODE.index("for line")] + "import ctypes, threading"
+        look = f"print('found', os.path.exists({file!r}) and open({file!r}, 'rb').read(99), flush=True)"
+        later = f"threading.Timer(0.5, exec, [{steps!r}, globals()]).start()"
+        target = self.store_that("pass", f"{helpers}\nif os.path.exists('e'): {look}\nelse: {BEFORE}; {later}")
+        self.carry_out(target, f"@0s p0 register.read register:1; {faults}@0.8s cut-power n1; @0.9s restart n1")
+        self.assertNotIn("Traceback", self.log("n1"))
+        return str(re.findall("found (.*)", self.log("n1"))[0])
+
     def test_each_way_of_syncing_gets_its_verdict_or_says_why_not(self) -> None:
         for way in HONEST | LIARS:
             with self.subTest(way):
@@ -115,24 +131,55 @@ class Disk(Simulated):
                     self.assertIn("calls io_setup", self.expect(BAD_INPUT, flags, Syncing.SCHEDULE))
                 elif "io_uring" in way:
                     self.assertIn("io_uring", self.expect(BAD_INPUT, flags, Syncing.SCHEDULE))
-                elif way in ("mmap", "sync-too-early"):
-                    self.assertRegex(self.expect(VALID, flags, Syncing.SCHEDULE), "not tested +writes through mmap")
                 else:
                     self.expect(VALID if way in HONEST else INVALID, flags, Syncing.SCHEDULE)
 
     def test_names_survive_as_on_real_hosts(self) -> None:
-        helpers = NODE[: NODE.index("for line")]
         for steps, file, new, survives in (
             *CASES,
             ("os.symlink(os.path.abspath('d'), 'link'); os.rename('link/a', 'link/b')", "d/b", b"a", ""),
             ("put('other', b'x'); m = mmap.mmap(os.open('other', 0), 0, prot=1); mmap.mmap(-1, 1).flush()", "other", b"ox", ""),
+            ("os.rename('d/a', 'd/b'); assert ctypes.CDLL(None).fsync(os.open('d', os.O_PATH)) < 0", "d/b", b"a", ""),
+            ("os.rename('d/a', 'd/b'); put('d/new', b'n'); m = mmap.mmap(os.open('d/new', os.O_RDWR), 0)", "d/b", b"a", ""),
+            ("d = f'/proc/self/fd/{os.open(\"d\", 0)}'; os.rename(d + '/a', d + '/b')", "d/b", b"a", ""),
+            ("os.chroot('d'); os.chdir('/'); os.rename('a', 'b')", "d/b", b"a", ""),
+            ("os.mknod('d/new')", "d/new", b"", ""),
         ):
-            look = f"print('found', os.path.exists({file!r}) and open({file!r}, 'rb').read(), flush=True)"
-            later = f"import threading; threading.Timer(0.5, exec, [{steps!r}, globals()]).start()"
-            flags = self.store_that("pass", f"{helpers}\nif os.path.exists('e'): {look}\nelse: {BEFORE}; {later}")
-            self.carry_out(flags, "@0s p0 register.read register:1; @0.8s cut-power n1; @0.9s restart n1")
-            found = re.findall("found (.*)", self.log("n1"))[0]
+            found = self.after_a_cut(steps, file)
             self.assertEqual(found == repr(False if new is None else new), "linux" in survives, steps)
+
+    def test_a_sync_covers_only_what_was_written_before_it_began(self) -> None:
+        meanwhile = "threading.Timer(0.05, put, ['other', b'2']).start(); put('other', b'1'); "
+        for sync in "sync('other')", "os.sync()":
+            self.assertEqual(self.after_a_cut(meanwhile + sync, "other", "@0s slow-disk n1; "), "b'o1'", sync)
+
+    def test_a_synchronous_write_is_durable_only_when_it_returns(self) -> None:
+        write = "os.write(os.open('other', os.O_WRONLY | os.O_APPEND | os.O_DSYNC), b'1'); "
+        look = "threading.Timer(0.05, lambda: print('saw', open('other').read(), flush=True)).start(); "
+        self.assertEqual(self.after_a_cut(f"{write}time.sleep(0.13); {look}{write}", "other", "@0s slow-disk n1; "), "b'o1'")
+        self.assertIn("saw o11", self.log("n1"), "the second write was under way, where a power cut can tear it")
+
+    def test_writes_through_a_mapping_are_lost_unless_their_page_is_synced(self) -> None:
+        mapped = "f = os.open('other', os.O_RDWR); os.ftruncate(f, %d); os.fsync(f); m = mmap.mmap(f, 0); m[0] = ord('x'); "
+        for size, steps, begins in (
+            (8192, "m.flush(0, 1)", "x\\x00"),
+            (8192, "m.flush(4096, 1)", "o\\x00"),
+            (8192, "os.pwrite(f, b'y', 1)", "o\\x00"),
+            (8192, "os.pwrite(f, b'y', 1); os.fsync(f); m[1] = 0; os.ftruncate(f, 0)", "xy"),
+            (65 << 20, "pass", "x"),
+        ):
+            self.assertEqual(self.after_a_cut(mapped % size + steps, "other")[2:][: len(begins)], begins, steps)
+        self.assertEqual(self.measured("mapped_files"), 1, "the verdict says that it has not tested the large file")
+
+    def test_a_removed_name_is_no_link(self) -> None:
+        steps = "f = os.open('other', 0); os.link('d/a', 'e/a'); os.remove('d/a'); os.remove('other'); "
+        self.after_a_cut(steps + "print('links', os.fstat(f).st_nlink, os.stat('e/a').st_nlink, flush=True)", "other")
+        self.assertIn("links 0 1", self.log("n1"))
+
+    def test_a_full_disk_has_no_free_space(self) -> None:
+        reserve = "ctypes.CDLL(None).fallocate(os.open('other', os.O_RDWR), 1, ctypes.c_long(0), ctypes.c_long(9))"
+        self.after_a_cut(f"print('space', os.statvfs('.').f_bavail, {reserve}, flush=True)", "other", "@0.3s fill-disk n1; ")
+        self.assertIn("space 0 -1", self.log("n1"))
 
     def test_files_have_virtual_times(self) -> None:
         make = "os.symlink('x', 'c'); os.mkdir('a'); open('b', 'w').close(); time.sleep(2); "
@@ -225,6 +272,12 @@ class Runs(Simulated):
         for node in "n2", "n1":  # n1 has not accepted it
             self.carry_out(flags, f"@0.2s reset-connections {node}; @0.5s {WRITE}")
             self.assertRegex((self.folder / "store/latest/nodes/timeline.txt").read_text(), r"0\.2\d\d +n2 +ConnectionResetError")
+
+    def test_a_pause_interrupts_epoll_wait(self) -> None:
+        wait = "print('result', ctypes.CDLL(None).epoll_wait(poller.fileno(), bytes(64), 1, 5000), flush=True)"
+        begin = f"import ctypes, select, threading; poller = select.epoll(); threading.Timer(0, exec, [{wait!r}, globals()]).start()"
+        self.carry_out(self.store_that("pass", begin), f"@0.2s pause n1; @0.3s resume n1; @0.5s {WRITE}")
+        self.assertIn("result -1", self.log("n1"))
 
     def test_a_wrong_clock_shows(self) -> None:
         flags = self.store_that("print('hour', time.gmtime().tm_hour, flush=True)")

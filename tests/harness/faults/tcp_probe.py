@@ -4,6 +4,7 @@ a client starts the next round of probes. simulated_test.py has the faults betwe
 import errno
 import fcntl
 import http.server
+import os
 import select
 import socket
 import socketserver
@@ -55,6 +56,29 @@ def count(connection: socket.socket) -> int:
     return sent == int(connection.recv(100)) == MUCH
 
 
+def send_file(connection: socket.socket, timeout: float | None) -> bool:
+    connection.settimeout(timeout)
+    with open(os.memfd_create("snapshot"), "w+b") as file:
+        file.truncate(MUCH)
+        connection.sendfile(file)
+    connection.shutdown(socket.SHUT_WR)
+    return int(connection.recv(100)) == MUCH
+
+
+def bind_again(port: int, reuses: bool) -> None:
+    """Binds a port on which one connection has just ended."""
+    with socket.create_server((ip, port)) as listener, call(ip, b"", port) as caller:
+        listener.accept()[0].close()
+        caller.recv(1)
+    socket.create_server((ip, port)) if reuses else socket.socket().bind((ip, port))
+
+
+def bind_twice() -> None:
+    with socket.socket() as first:
+        first.bind((ip, 0))
+        socket.socket().bind(first.getsockname())
+
+
 def write_on(connection: socket.socket) -> None:
     assert connection.recv(1) == b""
     while connection.send(b"x"):
@@ -87,6 +111,12 @@ def calm() -> dict[str, Callable[[], object]]:
             "ll", impatient(socket.socket()).getsockopt(socket.SOL_SOCKET, socket.SO_SNDTIMEO, 16)),
         "closed port": lambda: call(CUT, at=CLOSED),
         "port in use": lambda: socket.create_server((ip, OPEN)),
+        "port that is only bound": bind_twice,
+        "port in TIME_WAIT": lambda: bind_again(9002, reuses=False),
+        "port in TIME_WAIT with SO_REUSEADDR": lambda: bind_again(9003, reuses=True),
+        "AI_ADDRCONFIG": lambda: socket.getaddrinfo(CUT, OPEN, socket.AF_INET, flags=socket.AI_ADDRCONFIG)[0][4] == (CUT, OPEN),
+        "sendfile": lambda: send_file(call(CUT, b"c"), 10),
+        "blocking sendfile": lambda: send_file(call(CUT, b"c"), None),
         "foreign address": lambda: socket.create_server((CUT, CLOSED)),
         "closed by the peer": lambda: call(CUT, b"q").recv(1),
         "closed with unread data": lambda: call(CUT, b"qq").recv(1),

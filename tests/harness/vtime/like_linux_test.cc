@@ -90,6 +90,13 @@ signal(SIGALRM, lambda *_: os.write(w, b"x")); later(lambda: time.sleep(600)); t
 setitimer(ITIMER_REAL, T, T); print(os.read(r, 1)); alarm(0)
 signal(SIGUSR1, lambda *_: b.send(b"y"))
 later(lambda: [(os.kill(me, SIGUSR1), time.sleep(T)) for _ in range(999)]); print(a.recv(1)); signal(SIGUSR1, SIG_IGN))"},
+    {"WholeTransfers", R"(
+much = [b"head", bytes(range(256)) * 2000, b"", b"tail"]; whole = b"".join(much)
+for send in (lambda: os.writev(b.fileno(), much), lambda: b.sendmsg(much)):
+    made = child(lambda: os.write(w, b"%d" % send())); print(a.recv(len(whole), MSG_WAITALL) == whole, os.read(r, 99)); os.wait()
+b.send(b"ab"); print(a.recv(3, MSG_WAITALL | MSG_DONTWAIT))
+a.setsockopt(SOL_SOCKET, SO_RCVTIMEO, longs(0, 10_000)); b.send(b"c"); print(a.recv(3, MSG_WAITALL), call(45, a.fileno(), room, 3, MSG_WAITALL, 0, 0))
+a.setsockopt(SOL_SOCKET, SO_RCVTIMEO, longs(0, 0)); b.send(b"d"); later(b.close); print(a.recv(3, MSG_WAITALL), a.recv(3, MSG_WAITALL)))"},
     {"IdsOfChildren", R"(
 made = child(lambda: os.write(w, b"%d %d" % (os.getpid(), os.getppid())))
 print(os.read(r, 99) == b"%d %d" % (made, me), os.waitid(os.P_PID, made, os.WEXITED | os.WNOWAIT).si_pid == made, os.wait()[0] == made)
@@ -131,9 +138,8 @@ TEST_F(OnVirtualTime, WhatWouldDifferFromLinuxIsRefused) {
   constexpr Probe kRefused[] = {
       {"setsockopt", "a.setsockopt(SOL_SOCKET, SO_SNDTIMEO, longs(1, 0))"},
       {"getsockopt", "a.getsockopt(SOL_SOCKET, SO_PEERCRED, 12)"},
-      {"recvfrom", "a.recv(2, MSG_WAITALL)"},
+      {"recvmsg", "a.recvmsg(2, 0, MSG_WAITALL)"},
       {"recvmmsg", "libc.recvmmsg(a.fileno(), room, 1, 0, soon())"},
-      {"writev", "os.writev(w, [bytes(2_000_000)])"},
       {"select", "os.close(w); call(23, r + 1, 0, 0, longs(1 << r), 0)"},
       {"semget", "libc.semget(1, 1, 0)"},
       {"msgget", "libc.msgget(1, 0)"},
