@@ -1,8 +1,8 @@
 # Unmodified servers in the simulated world (server_hosts.h).
-add_library(harness_servers STATIC disk.cc mapped_file.cc program.cc sandbox.cc server_hosts.cc tcp.cc world.cc
-  ../faults/unsynced.cc)
+add_library(harness_servers STATIC disk.cc mapped_file.cc network.cc program.cc sandbox.cc server_hosts.cc tcp.cc udp.cc
+  world.cc ../faults/unsynced.cc)
 if(COMMAND add_vdso_image)
-  target_sources(harness_servers PRIVATE file_calls.cc kernel.cc socket_calls.cc sync_calls.cc)
+  target_sources(harness_servers PRIVATE datagram_calls.cc file_calls.cc kernel.cc socket_calls.cc sync_calls.cc)
 else()
   target_sources(harness_servers PRIVATE unavailable.cc)
 endif()

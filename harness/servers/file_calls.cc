@@ -16,6 +16,7 @@
 
 #include "harness/servers/kernel.h"
 #include "harness/vtime/calls.h"
+#include "harness/vtime/transfers.h"
 
 namespace harness::servers {
 namespace {
@@ -66,10 +67,9 @@ Handled on_write(Kernel& kernel, const Call& call) {
 
 template <int kOffset, int kFlags>
 Handled on_writev(Kernel& kernel, const Call& call) {
-  std::vector<iovec> parts(std::min<size_t>(call.tracee.argument(2), IOV_MAX));
-  call.tracee.read(call.tracee.argument(1), parts.data(), parts.size() * sizeof(iovec));
   uint64_t size = 0;
-  for (const iovec& part : parts) size += part.iov_len;
+  for (const vtime::Buffer& part : vtime::buffers_in(call.tracee, {call.tracee.argument(1), call.tracee.argument(2)}))
+    size += part.size;
   return log_write(kernel, call, 0, static_cast<off_t>(argument_or(call, kOffset, ~0ul)), size,
                    argument_or(call, kFlags, 0));
 }

@@ -131,8 +131,9 @@ std::vector<CallRule> rules_for(std::initializer_list<std::span<const KernelHand
 }  // namespace
 
 const std::vector<CallRule>& Kernel::rules() const {
-  static const auto kOfClients = rules_for({kMachineHandlers, socket_handlers()});
-  static const auto kOfNodes = rules_for({kMachineHandlers, socket_handlers(), file_handlers(), sync_handlers()});
+  static const auto kOfClients = rules_for({kMachineHandlers, datagram_handlers(), socket_handlers()});
+  static const auto kOfNodes =
+      rules_for({kMachineHandlers, datagram_handlers(), socket_handlers(), file_handlers(), sync_handlers()});
   return disk == nullptr ? kOfClients : kOfNodes;
 }
 
@@ -141,8 +142,8 @@ Handled Kernel::handle(const Call& call) {
   ++calls;
   if (const Handled syncs_on = continue_sync(*this, call)) return syncs_on;
   const auto on_disk = [this](Table table) { return disk == nullptr ? Table() : table; };
-  for (const Table table :
-       {Table(kMachineHandlers), socket_handlers(), on_disk(file_handlers()), on_disk(sync_handlers())}) {
+  for (const Table table : {Table(kMachineHandlers), datagram_handlers(), socket_handlers(), on_disk(file_handlers()),
+                            on_disk(sync_handlers())}) {
     const auto handler = std::ranges::find(table, call.tracee.call(), &KernelHandler::number);
     if (handler == table.end()) continue;
     if (const Handled handled = handler->handle(*this, call)) return handled;

@@ -2,6 +2,8 @@
 // There is one for each program.
 #pragma once
 
+#include <sys/socket.h>
+
 #include <functional>
 #include <map>
 #include <memory>
@@ -12,6 +14,7 @@
 
 #include "harness/servers/disk.h"
 #include "harness/servers/tcp.h"
+#include "harness/servers/udp.h"
 #include "harness/vtime/supervisor.h"
 
 namespace harness::servers {
@@ -29,8 +32,8 @@ struct Sync {
 };
 
 struct Kernel : vtime::Extension {
-  Kernel(World& its_world, const Sandbox& its_sandbox, Tcp& its_tcp, Disk* its_disk)
-      : world(its_world), sandbox(its_sandbox), tcp(its_tcp), disk(its_disk) {}
+  Kernel(World& its_world, const Sandbox& its_sandbox, Tcp& its_tcp, Udp& its_udp, Disk* its_disk)
+      : world(its_world), sandbox(its_sandbox), tcp(its_tcp), udp(its_udp), disk(its_disk) {}
 
   const std::vector<CallRule>& rules() const override;
   Handled handle(const vtime::Call& call) override;
@@ -39,7 +42,7 @@ struct Kernel : vtime::Extension {
     return std::chrono::milliseconds(socket == nullptr ? 0 : socket->option(SOL_SOCKET, SO_SNDTIMEO));
   }
 
-  vtime::Outcome refuse(const std::string& what) const;  // "uses UDP"
+  vtime::Outcome refuse(const std::string& what) const;  // "uses io_uring"
   // Notes on the time line what a node was denied. Returns true the first time.
   std::function<bool(const std::string&)> withhold = [](const std::string&) { return false; };
   // Notes that a node tried to remove the folder above its {data}, or something on another node's disk.
@@ -48,12 +51,13 @@ struct Kernel : vtime::Extension {
   World& world;
   const Sandbox& sandbox;
   Tcp& tcp;
+  Udp& udp;
   Disk* const disk;            // null for clients and commands
   std::optional<size_t> host;  // its index; nothing for clients and commands
   const std::shared_ptr<SocketUser> user = std::make_shared<SocketUser>();
 
   uint64_t calls = 0;
-  bool listens_on_unix = false, connects_to_unix = false;
+  bool listens_on_unix = false, connects_to_unix = false, uses_udp = false;
   std::map<pid_t, Duration> waiting_until;  // by thread that will repeat its call; on the program's clock
   // By thread and stack pointer, since a signal handler may make calls while its thread waits.
   std::map<std::pair<pid_t, uint64_t>, Sync> syncs;
@@ -68,15 +72,16 @@ struct KernelHandler {
   long number;
   Handled (*handle)(Kernel&, const vtime::Call&);
 };
-std::span<const KernelHandler> socket_handlers();  // socket_calls.cc
-std::span<const KernelHandler> file_handlers();    // file_calls.cc; only for a program with a disk
-std::span<const KernelHandler> sync_handlers();    // sync_calls.cc; the same
+std::span<const KernelHandler> datagram_handlers();  // datagram_calls.cc
+std::span<const KernelHandler> socket_handlers();    // socket_calls.cc
+std::span<const KernelHandler> file_handlers();      // file_calls.cc; only for a program with a disk
+std::span<const KernelHandler> sync_handlers();      // sync_calls.cc; the same
 
 // The thread waits for the disk by making its call again and again, and continue_sync() answers the last one.
 vtime::Outcome begin_sync(Kernel& kernel, const vtime::Call& call, Sync sync);
 Handled continue_sync(Kernel& kernel, const vtime::Call& call);
 
 // Makes the call return a new Unix socket, and returns a copy of that. `flags` are those of accept4(2).
-Fd return_unix_socket(const vtime::Call& call, int flags);
+Fd return_unix_socket(const vtime::Call& call, int flags, int type = SOCK_STREAM);
 
 }  // namespace harness::servers

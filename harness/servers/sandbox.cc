@@ -143,12 +143,15 @@ tl::expected<Sandbox, std::string> Sandbox::create(const std::vector<std::string
   }
   sandbox.working_directory_ = std::filesystem::current_path();
   sandbox.folder_ = open_to_read(fmt::format("/proc/{}/root{}", id, kFolder).c_str());
-  sandbox.door_ = Fd(::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-  const sockaddr_un door = address_of(fmt::format("/proc/self/fd/{}/.door", sandbox.folder_.get()));
-  if (::bind(sandbox.door_.get(), reinterpret_cast<const sockaddr*>(&door), sizeof door) != 0 ||
-      ::listen(sandbox.door_.get(), 1) != 0)
-    return errno_error("making a socket in the namespaces");
-  sandbox.door_file_ = Fd(::open(door.sun_path, O_PATH | O_CLOEXEC));
+  for (const int type : {SOCK_STREAM, SOCK_SEQPACKET}) {
+    Door& door = sandbox.doors_[type];
+    door.listener = Fd(::socket(AF_UNIX, type | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+    const sockaddr_un name = address_of(fmt::format("/proc/self/fd/{}/.door{}", sandbox.folder_.get(), type));
+    if (::bind(door.listener.get(), reinterpret_cast<const sockaddr*>(&name), sizeof name) != 0 ||
+        ::listen(door.listener.get(), 1) != 0)
+      return errno_error("making a socket in the namespaces");
+    door.file = Fd(::open(name.sun_path, O_PATH | O_CLOEXEC));
+  }
   return sandbox;
 }
 
@@ -170,9 +173,13 @@ std::filesystem::path Sandbox::disk_of(size_t host, const std::string& name) con
 }
 
 Fd Sandbox::far_end_of(const Fd& socket) const {
-  const sockaddr_un door = address_of(fmt::format("/proc/self/fd/{}", door_file_.get()));
-  if (::connect(socket.get(), reinterpret_cast<const sockaddr*>(&door), sizeof door) != 0) return {};
-  return Fd(::accept4(door_.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC));
+  int type = SOCK_STREAM;
+  socklen_t size = sizeof type;
+  ::getsockopt(socket.get(), SOL_SOCKET, SO_TYPE, &type, &size);
+  const Door& door = doors_.at(type);
+  const sockaddr_un name = address_of(fmt::format("/proc/self/fd/{}", door.file.get()));
+  if (::connect(socket.get(), reinterpret_cast<const sockaddr*>(&name), sizeof name) != 0) return {};
+  return Fd(::accept4(door.listener.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC));
 }
 
 }  // namespace harness::servers

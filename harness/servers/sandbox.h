@@ -4,6 +4,7 @@
 #pragma once
 
 #include <filesystem>
+#include <map>
 #include <optional>
 #include <string>
 #include <tl/expected.hpp>
@@ -35,8 +36,12 @@ class Sandbox {
  private:
   std::vector<Fd> namespaces_;
   FileGuard guard_;
-  Fd folder_, door_;
-  Fd door_file_;  // still leads to the door after a node has removed its name
+  Fd folder_;
+  struct Door {
+    Fd listener;
+    Fd file;  // still leads to the door after a node has removed its name
+  };
+  std::map<int, Door> doors_;  // by the type of socket
   std::string working_directory_;
 };
 

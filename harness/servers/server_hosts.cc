@@ -19,12 +19,14 @@ ServerHosts::ServerHosts(World& world, Sandbox sandbox, Setup setup)
     : world_(world),
       sandbox_(std::move(sandbox)),
       setup_(std::move(setup)),
-      tcp_(world, sandbox_, setup_.names.size()),
-      harness_(std::make_shared<SocketUser>(SocketUser{"harness", Tcp::kClients})),
+      network_(world, setup_.names.size()),
+      tcp_(world, sandbox_, network_),
+      udp_(world, sandbox_, network_),
+      harness_(std::make_shared<SocketUser>(SocketUser{"harness", Network::kClients})),
       timeline_(setup_.logs / "timeline.txt") {
   allow_descriptors(65'536);
   for (const std::string& name : setup_.names) {
-    machines_.push_back({Tcp::kFirstNode + static_cast<uint32_t>(hosts_.size()),
+    machines_.push_back({Network::kFirstNode + static_cast<uint32_t>(hosts_.size()),
                          std::make_unique<Disk>(world, sandbox_.disk_of(hosts_.size(), name), setup_.disk_rules)});
     processes_[name].machine = processes_[storage_of(name)].machine = &machines_.back();
     Host& host = hosts_.emplace_back();
@@ -40,10 +42,10 @@ ServerHosts::ServerHosts(World& world, Sandbox sandbox, Setup setup)
 // ---- Programs
 
 std::unique_ptr<servers::Program> ServerHosts::make_program(const std::string& name, Machine& machine) {
-  Kernel kernel(world_, sandbox_, tcp_, machine.disk.get());
+  Kernel kernel(world_, sandbox_, tcp_, udp_, machine.disk.get());
   *kernel.user = {name, machine.ip};
   if (machine.disk) {
-    kernel.host = machine.ip - Tcp::kFirstNode;
+    kernel.host = machine.ip - Network::kFirstNode;
     kernel.withhold = std::bind_front(&ServerHosts::note_withheld, this, name);
     kernel.note_removal = std::bind_front(&ServerHosts::note_removal, this);
   }
@@ -62,7 +64,7 @@ Io::Started ServerHosts::start(const std::vector<std::string>& argv, const Subpr
 Hosts::Status ServerHosts::start(const std::string& name, const std::vector<std::string>& argv) {
   Process& process = processes_.at(name);
   if (Status opened = process.log ? Status() : open_log(name); !opened) return opened;
-  tcp_.without_power.erase(process.machine->ip);
+  network_.without_power.erase(process.machine->ip);
   process.argv = argv;
   process.program = make_program(name, *process.machine);
   process.program->on_end = [this, name] { report_end(name); };
@@ -185,8 +187,8 @@ Hosts::Status ServerHosts::cut_power() {
   return {};
 }
 
-std::set<Tcp::Link> ServerHosts::links_of(const nemesis::FaultEvent& event) const {
-  std::set<Tcp::Link> links;
+std::set<Network::Link> ServerHosts::links_of(const nemesis::FaultEvent& event) const {
+  std::set<Network::Link> links;
   for (const nemesis::Cut& cut : event.cuts)
     links.emplace(processes_.at(cut.from).machine->ip, processes_.at(cut.to).machine->ip);
   return links;
@@ -199,20 +201,20 @@ nemesis::Applied ServerHosts::apply(const nemesis::FaultEvent& event) {
   const auto report_at = [&](Action end, std::string_view name, uint64_t& count) {
     if (event.action == end) measured[std::string(name)] = std::exchange(count, 0);
   };
-  report_at(Action::kHeal, checkers::kDroppedPackets, tcp_.dropped);
-  report_at(Action::kFastLinks, checkers::kDelayedMessages, tcp_.delayed);
-  report_at(Action::kGoodNetwork, checkers::kDisturbedMessages, tcp_.lost);
-  report_at(Action::kAdmitClients, checkers::kBlockedPackets, tcp_.blocked);
+  report_at(Action::kHeal, checkers::kDroppedPackets, network_.dropped);
+  report_at(Action::kFastLinks, checkers::kDelayedMessages, network_.delayed);
+  report_at(Action::kGoodNetwork, checkers::kDisturbedMessages, network_.lost);
+  report_at(Action::kAdmitClients, checkers::kBlockedPackets, network_.blocked);
   switch (nemesis::info(event.action).undo) {
     case Action::kHeal:
-      tcp_.cut = links_of(event);
+      network_.cut = links_of(event);
       return measured;
     case Action::kFastLinks:
-      tcp_.slow = links_of(event);
-      tcp_.slowness = event.delay;
+      network_.slow = links_of(event);
+      network_.slowness = event.delay;
       return measured;
     case Action::kGoodNetwork:  // TCP hides doubled and overtaken segments
-      tcp_.lost_percent = event.lost_percent;
+      network_.lost_percent = event.lost_percent;
       return measured;
     default:
       for (const std::string& node : event.nodes) {
@@ -250,10 +252,10 @@ Hosts::Status ServerHosts::apply_to_node(const nemesis::FaultEvent& event, const
     case Action::kUpgrade:  // prepare_upgrade() has done it
       return {};
     case Action::kCutClients:
-      tcp_.without_clients.insert(machine.ip);
+      network_.without_clients.insert(machine.ip);
       return {};
     case Action::kAdmitClients:
-      tcp_.without_clients.erase(machine.ip);
+      network_.without_clients.erase(machine.ip);
       return {};
     case Action::kResetConnections:
       count(checkers::kResetConnections, tcp_.reset_connections(machine.ip));

@@ -4,7 +4,7 @@
 //   world.h     the loop, and the trace
 //   sandbox.h   the namespaces
 //   program.h   one program under harness/vtime, to whose system calls kernel.h adds
-//   tcp.h       the network
+//   network.h   the links, under tcp.h and udp.h
 //   disk.h      the disk of a host
 #pragma once
 
@@ -98,15 +98,17 @@ class ServerHosts : public Hosts, public Io {
   void report_end(const std::string& name);
   uint64_t kill(const std::string& name);
   Status apply_to_node(const nemesis::FaultEvent& event, const std::string& node, nemesis::Measurements& measured);
-  std::set<Tcp::Link> links_of(const nemesis::FaultEvent& event) const;
+  std::set<Network::Link> links_of(const nemesis::FaultEvent& event) const;
 
   World& world_;
   const Sandbox sandbox_;
   const Setup setup_;
+  Network network_;
   Tcp tcp_;
+  Udp udp_;
   std::vector<Host> hosts_;
   std::deque<Machine> machines_;
-  Machine clients_{Tcp::kClients};
+  Machine clients_{Network::kClients};
   const std::shared_ptr<SocketUser> harness_;
   std::ofstream timeline_;                  // the logs of all nodes, and the faults
   std::map<std::string, uint64_t> starts_;  // by the name of the program

@@ -1,4 +1,4 @@
-// The calls by which a program could tell that its TCP sockets are Unix sockets (tcp.h).
+// The calls by which a program could tell that its sockets are Unix sockets (tcp.h).
 #include <fcntl.h>
 #include <linux/sockios.h>
 #include <sys/ioctl.h>
@@ -12,8 +12,7 @@
 #include <string>
 #include <utility>
 
-#include "harness/servers/kernel.h"
-#include "harness/vtime/calls.h"
+#include "harness/servers/socket_call.h"
 #include "harness/vtime/injection.h"
 
 namespace harness::servers {
@@ -22,82 +21,20 @@ namespace {
 using vtime::Call;
 using vtime::Outcome;
 
-// A call whose first argument is a TCP socket.
-struct SocketCall {
-  Kernel& kernel;
-  const Call& call;
-  const Fd& near;
-  Socket& socket;
-  const vtime::Tracee& tracee = call.tracee;
-
-  bool blocks() const { return (::fcntl(near.get(), F_GETFL) & O_NONBLOCK) == 0; }
-  // Waits as long as the option `timeout` allows, and then fails with `error`.
-  Outcome repeat_when(short events, int timeout, int error, int argument = 0) const {
-    const std::chrono::milliseconds limit(socket.option(SOL_SOCKET, timeout));
-    vtime::Wait wait{.what = vtime::Wait::For::kDescriptors};
-    if (limit.count() > 0) wait.until = kernel.waiting_until.try_emplace(tracee.id(), call.after(limit)).first->second;
-    if (wait.until <= call.scheduler.now) return call.answer(-error);
-    wait.add_descriptor(call.process, tracee.int_argument(argument), events);
-    wait.signals_end_call = limit.count() == 0;
-    call.run_instead(SYS_getpid, {});  // takes the thread to the exit of its call
-    return call.repeat_after(std::move(wait));
-  }
-  Outcome ends(Outcome outcome) const {
-    if (outcome != Outcome::kLeft) kernel.waiting_until.erase(tracee.id());
-    return outcome;
-  }
-  // Fills the buffer that an argument names. The next argument names its size.
-  template <typename T>
-  void report(int argument, const T& value) const {
-    if (tracee.argument(argument) == 0) return;
-    const auto size = std::min<socklen_t>(sizeof value, tracee.get<socklen_t>(tracee.argument(argument + 1)));
-    tracee.write(tracee.argument(argument), &value, size);
-    tracee.put(tracee.argument(argument + 1), size);
-  }
-  void report(Endpoint end) const { report(1, sockaddr_in{AF_INET, htons(end.port), {htonl(end.ip)}, {}}); }
-};
-
-sockaddr_in address_in(const Call& call) { return call.tracee.get<sockaddr_in>(call.tracee.argument(1)); }
-
-// What a program sends to a node by UDP may matter. To others it fails.
-Handled on_datagram(Kernel& kernel, const Call& call, uint64_t address) {
-  const auto to = call.tracee.get<sockaddr_in>(address);
-  if (to.sin_family != AF_INET) return Outcome::kPassed;
-  if (kernel.tcp.is_node(Endpoint::of(to).ip)) return kernel.refuse("uses UDP");
-  kernel.withhold("UDP");
+// Other sockets, such as Unix sockets, are real.
+Handled on_other_socket(Kernel& kernel, const Call& call) {
+  kernel.listens_on_unix |= call.tracee.call() == SYS_listen;
+  if (call.tracee.call() != SYS_connect) return {};
+  kernel.connects_to_unix = true;
   return Outcome::kPassed;
 }
 
-Handled on_sendto(Kernel& kernel, const Call& call) { return on_datagram(kernel, call, call.tracee.argument(4)); }
-
-Handled on_sendmsg(Kernel& kernel, const Call& call) {
-  const auto name = call.tracee.get<uint64_t>(call.tracee.argument(1) + offsetof(msghdr, msg_name));
-  return name == 0 ? Outcome::kPassed : on_datagram(kernel, call, name);
-}
-
-// Other sockets are real. The sandbox has no network for them, so a query to a name server fails at once.
-Handled on_other_socket(Kernel& kernel, const Call& call) {
-  switch (call.tracee.call()) {
-    case SYS_bind: {
-      const sockaddr_in address = address_in(call);
-      if (address.sin_family != AF_INET || (address.sin_port == 0 && address.sin_addr.s_addr == INADDR_ANY)) return {};
-      return kernel.refuse("uses UDP");
-    }
-    case SYS_listen:
-      kernel.listens_on_unix = true;
-      return {};
-    case SYS_connect:
-      kernel.connects_to_unix |= address_in(call).sin_family != AF_INET;
-      return on_datagram(kernel, call, call.tracee.argument(1));
-    default:
-      return {};
-  }
-}
-
+// It serves UDP sockets too, in the calls that datagram_calls.cc leaves to it.
 template <Outcome (*kHandle)(const SocketCall&)>
 Handled on_tcp(Kernel& kernel, const Call& call) {
   const Fd near = call.descriptor(0);
   Socket* socket = kernel.tcp.find(near);
+  if (socket == nullptr) socket = kernel.udp.find(near);
   if (socket == nullptr) return on_other_socket(kernel, call);
   const SocketCall it{kernel, call, near, *socket};
   return it.ends(kHandle(it));
@@ -111,6 +48,11 @@ Handled on_socket(Kernel& kernel, const Call& call) {
     kernel.withhold("IPv6");
     return call.answer(-EAFNOSUPPORT);
   }
+  if (family == AF_INET && (type & ~kFlags) == SOCK_DGRAM && (protocol == 0 || protocol == IPPROTO_UDP)) {
+    kernel.uses_udp = true;
+    if (const Fd near = return_unix_socket(call, type & kFlags, SOCK_SEQPACKET)) kernel.udp.open(near, kernel.user);
+    return Outcome::kAnswered;
+  }
   if (family != AF_INET || (type & ~kFlags) != SOCK_STREAM) return {};
   if (protocol != 0 && protocol != IPPROTO_TCP) return call.answer(-EPROTONOSUPPORT);
   if (const Fd near = return_unix_socket(call, type & kFlags)) kernel.tcp.open(near, kernel.user);
@@ -118,7 +60,7 @@ Handled on_socket(Kernel& kernel, const Call& call) {
 }
 
 Outcome on_bind(const SocketCall& it) {
-  return it.call.answer(-it.kernel.tcp.bind(it.socket, Endpoint::of(address_in(it.call))));
+  return it.call.answer(-it.kernel.tcp.bind(it.socket, Endpoint::of(it.address())));
 }
 
 Outcome on_listen(const SocketCall& it) { return it.call.answer(-it.kernel.tcp.listen(it.socket)); }
@@ -127,7 +69,7 @@ Outcome on_connect(const SocketCall& it) {
   Socket& socket = it.socket;
   const bool is_new = socket.state == Socket::State::kNew;
   if (is_new || socket.state == Socket::State::kConnecting) {
-    const int error = is_new ? it.kernel.tcp.connect(socket, it.near, Endpoint::of(address_in(it.call))) : EALREADY;
+    const int error = is_new ? it.kernel.tcp.connect(socket, it.near, Endpoint::of(it.address())) : EALREADY;
     return socket.state == Socket::State::kConnecting && it.blocks() ? it.repeat_when(POLLOUT, SO_SNDTIMEO, EINPROGRESS)
                                                                      : it.call.answer(-error);
   }
@@ -248,9 +190,6 @@ Handled on_transfer(Kernel& kernel, const Call& call) {
 
 constexpr KernelHandler kSocketHandlers[] = {
     {SYS_socket, on_socket},
-    {SYS_sendto, on_sendto},
-    {SYS_sendmsg, on_sendmsg},
-    {SYS_sendmmsg, on_sendmsg},
     {SYS_sendfile, on_transfer<0, 1, 2, 3>},
     {SYS_splice, on_transfer<2, 0, 1, 4>},
     {SYS_ioctl, on_ioctl},
@@ -269,8 +208,8 @@ constexpr KernelHandler kSocketHandlers[] = {
 
 std::span<const KernelHandler> socket_handlers() { return kSocketHandlers; }
 
-Fd return_unix_socket(const Call& call, int flags) {
-  const long made = call.run_instead(SYS_socket, {AF_UNIX, static_cast<uint64_t>(SOCK_STREAM | flags), 0});
+Fd return_unix_socket(const Call& call, int flags, int type) {
+  const long made = call.run_instead(SYS_socket, {AF_UNIX, static_cast<uint64_t>(type | flags), 0});
   return made < 0 ? Fd() : vtime::borrow_descriptor(call.process.pidfd, static_cast<int>(made));
 }
 

@@ -23,33 +23,12 @@ using Kind = Socket::Segment::Kind;
 constexpr int kSendBuffer = 100'000;
 constexpr size_t kFilling = 51'000;
 constexpr size_t kWindow = 2 << 20;
-constexpr uint64_t kNeverLost = 0;  // in place of a random number
+constexpr uint64_t kNeverLost = Network::kNeverLost;
 char scratch[8 * kSendBuffer];
 
-bool is_loopback(uint32_t ip) { return ip >> 24 == IN_LOOPBACKNET; }
-
-Tcp::Link link_of(const Socket& socket) {
-  return {socket.user->host, is_loopback(socket.remote.ip) ? socket.user->host : socket.remote.ip};
-}
-
-ino_t inode_of_socket(const Fd& near) {
-  struct stat status {};
-  return ::fstat(near.get(), &status) == 0 && S_ISSOCK(status.st_mode) ? status.st_ino : 0;
-}
+Network::Link link_of(const Socket& socket) { return Network::link_to(socket.remote, socket.user->host); }
 
 void skip(const Fd& socket, size_t bytes) { ::recv(socket.get(), scratch, bytes, MSG_DONTWAIT); }
-
-bool is_bound_to(const Socket& socket, uint32_t host, Endpoint address) {
-  const Endpoint& own = socket.local;
-  return socket.user->host == host && own.port == address.port &&
-         (own.ip == address.ip || own.ip == INADDR_ANY || address.ip == INADDR_ANY);
-}
-
-// The running program may have closed the near end just now.
-bool is_held(const Socket& socket) {
-  pollfd closed{socket.far.get(), 0, 0};
-  return socket.far && ::poll(&closed, 1, 0) <= 0;
-}
 
 void close_far_end(Socket& socket) {
   socket.watch.reset();
@@ -63,6 +42,21 @@ void close_far_end(Socket& socket) {
 int Socket::option(int level, int name, int otherwise) const {
   const auto found = options.find({level, name});
   return found == options.end() ? otherwise : found->second;
+}
+
+bool Socket::is_held() const {
+  pollfd closed{far.get(), 0, 0};
+  return far && ::poll(&closed, 1, 0) <= 0;
+}
+
+int Socket::why_not_bound_to(Endpoint address) const {
+  if (local.port != 0) return EINVAL;
+  return address.ip == INADDR_ANY || address.ip == user->host || address.is_loopback() ? 0 : EADDRNOTAVAIL;
+}
+
+ino_t inode_of_socket(const Fd& near) {
+  struct stat status {};
+  return ::fstat(near.get(), &status) == 0 && S_ISSOCK(status.st_mode) ? status.st_ino : 0;
 }
 
 // ---- The calls of programs
@@ -95,30 +89,27 @@ Socket* Tcp::find(const Fd& near) {
 
 Socket* Tcp::listener_at(uint32_t host, Endpoint address) {
   const auto found = std::ranges::find_if(
-      listeners_, [&](const Socket* each) { return is_bound_to(*each, host, address) && is_held(*each); });
+      listeners_, [&](const Socket* each) { return each->is_bound_to(host, address) && each->is_held(); });
   return found == listeners_.end() ? nullptr : *found;
 }
 
 // Two sockets share an address only if both allow it. With SO_REUSEADDR that must not be one that listens.
 bool Tcp::is_in_use(const Socket& by, Endpoint address) {
   return std::ranges::any_of(sockets_, [&](const Socket& other) {
-    if (&other == &by || other.state == State::kClosed || !is_bound_to(other, by.user->host, address)) return false;
+    if (&other == &by || other.state == State::kClosed || !other.is_bound_to(by.user->host, address)) return false;
     const auto both_set = [&](int name) {
       return by.option(SOL_SOCKET, name) != 0 && other.option(SOL_SOCKET, name) != 0;
     };
     if (both_set(SO_REUSEPORT) || (both_set(SO_REUSEADDR) && other.state != State::kListening)) return false;
     const bool closes_first = other.far && other.state == State::kOpen && !other.got_fin;
-    return closes_first || is_held(other) || world_.time() < other.time_wait_until;
+    return closes_first || other.is_held() || world_.time() < other.time_wait_until;
   });
 }
 
 int Tcp::bind(Socket& socket, Endpoint local) {
-  constexpr uint32_t kFirstPort = 32'768, kPorts = 28'232;
-  const uint32_t host = socket.user->host;
-  if (socket.local.port != 0) return EINVAL;
-  if (local.ip != INADDR_ANY && local.ip != host && !is_loopback(local.ip)) return EADDRNOTAVAIL;
+  if (const int error = socket.why_not_bound_to(local)) return error;
   if (local.port != 0 && is_in_use(socket, local)) return EADDRINUSE;
-  if (local.port == 0) local.port = static_cast<uint16_t>(kFirstPort + ports_used_[host]++ % kPorts);
+  if (local.port == 0) local.port = ephemeral_port(ports_used_[socket.user->host]++);
   socket.local = local;
   return 0;
 }
@@ -136,9 +127,9 @@ int Tcp::listen(Socket& socket) {
 int Tcp::connect(Socket& socket, const Fd& near, Endpoint remote) {
   assert(socket.state == State::kNew && "a socket connects at most once");
   if (remote.ip == INADDR_ANY) remote.ip = INADDR_LOOPBACK;
-  if (!is_loopback(remote.ip) && remote.ip != kClients && !is_node(remote.ip)) return ENETUNREACH;
+  if (!network_.reaches(remote)) return ENETUNREACH;
   bind(socket, {});
-  if (socket.local.ip == INADDR_ANY) socket.local.ip = is_loopback(remote.ip) ? INADDR_LOOPBACK : socket.user->host;
+  if (socket.local.ip == INADDR_ANY) socket.local.ip = remote.is_loopback() ? INADDR_LOOPBACK : socket.user->host;
   socket.remote = remote;
   socket.state = State::kConnecting;
   socket.owes_result = true;
@@ -195,12 +186,12 @@ void Tcp::send(Socket& socket, Segment segment) {
          "only a SYN is sent before the connection is open, and nothing after it is closed");
   constexpr std::string_view kNames[] = {" SYN", "", " FIN", " RST"};
   const Link link = link_of(socket);
-  const std::string host = link.second == kClients ? "clients" : fmt::format("n{}", link.second - kFirstNode + 1);
+  const std::string host = Network::name_of(link.second);
   world_.note(socket.user->name,
               fmt::format("{}:{}{}", host, socket.remote.port, kNames[static_cast<int>(segment.kind)]), segment.bytes);
   const uint64_t drawn = sim::mix(socket.identity + socket.segments++);
-  segment.due = std::max(world_.time(), socket.user->busy_until) + latency(link, drawn);
-  if (segment.kind == Kind::kSyn) segment.due += latency({link.second, link.first}, sim::mix(drawn));
+  segment.due = std::max(world_.time(), socket.user->busy_until) + network_.latency(link, drawn);
+  if (segment.kind == Kind::kSyn) segment.due += network_.latency({link.second, link.first}, sim::mix(drawn));
   if (socket.unacknowledged.empty()) world_.at(segment.due, [this, &socket] { transmit(socket); });
   socket.user->has_sent = true;
   socket.in_flight += segment.bytes.size();
@@ -218,8 +209,9 @@ void Tcp::transmit(Socket& socket) {
     }
     const uint64_t drawn =
         sim::draw(socket.identity, {static_cast<uint64_t>(segment.due.count()), static_cast<uint64_t>(socket.retries)});
-    if (!passes(there, drawn)) return retry(socket);
-    const bool answered = passes({there.second, there.first}, kNeverLost), connects = segment.kind == Kind::kSyn;
+    if (!network_.passes(there, drawn)) return retry(socket);
+    const bool answered = network_.passes({there.second, there.first}, kNeverLost),
+               connects = segment.kind == Kind::kSyn;
     if (answered || !connects) segment.arrived = segment.arrived || arrive(socket, segment);
     if (!answered) return retry(socket);
     if (!segment.arrived) return fail(socket, connects ? ECONNREFUSED : ECONNRESET);
@@ -307,7 +299,9 @@ void Tcp::hand_over(Socket& socket) {
 
 // Looks at an idle connection once a second.
 void Tcp::keep_alive(Socket& socket) {
-  if (socket.state != State::kOpen || !socket.far || socket.option(SOL_SOCKET, SO_KEEPALIVE) == 0) return;
+  if (socket.state != State::kOpen || socket.peer == nullptr || !socket.far ||
+      socket.option(SOL_SOCKET, SO_KEEPALIVE) == 0)
+    return;
   if (std::exchange(socket.is_kept_alive, true)) return;
   world_.at(world_.time() + 1s, [this, &socket] {
     socket.is_kept_alive = false;
@@ -317,7 +311,7 @@ void Tcp::keep_alive(Socket& socket) {
     if (!socket.is_kept_alive || !socket.unacknowledged.empty() || overdue < 0 || overdue % interval != 0) return;
     if (overdue / interval >= socket.option(IPPROTO_TCP, TCP_KEEPCNT, 9)) return fail(socket, ETIMEDOUT);
     const Link link = link_of(socket);
-    if (!passes(link, kNeverLost) || !passes({link.second, link.first}, kNeverLost)) return;
+    if (!network_.passes(link, kNeverLost) || !network_.passes({link.second, link.first}, kNeverLost)) return;
     if (socket.peer->state == State::kClosed) return fail(socket, ECONNRESET);
     socket.last_heard = world_.time();
   });
@@ -345,26 +339,8 @@ void Tcp::wake(const Socket& socket, Duration within) const {
 
 // ---- Faults
 
-bool Tcp::passes(Link link, uint64_t drawn) {
-  const auto [from, to] = link;
-  if (without_power.contains(to)) return false;
-  const bool between_nodes = from != to && from != kClients && to != kClients;
-  uint64_t* fault = cut.contains(link)                                                                 ? &dropped
-                    : to == kClients && without_clients.contains(from)                                 ? &blocked
-                    : between_nodes && drawn != kNeverLost && std::cmp_less(drawn % 100, lost_percent) ? &lost
-                                                                                                       : nullptr;
-  if (fault != nullptr) ++*fault;
-  return fault == nullptr;
-}
-
-Duration Tcp::latency(Link link, uint64_t drawn) {
-  if (link.first == link.second) return 20us;
-  delayed += slow.count(link);
-  return world_.latency(drawn) + (slow.contains(link) ? slowness : 0ms);
-}
-
 void Tcp::cut_power(uint32_t host) {
-  without_power.insert(host);
+  network_.without_power.insert(host);
   for (Socket& socket : sockets_) {
     if (socket.user->host == host) fail(socket, ECONNABORTED);
   }
@@ -375,9 +351,9 @@ uint64_t Tcp::reset_connections(uint32_t host) {
   for (Socket& socket : sockets_) {
     const auto [from, to] = link_of(socket);
     const bool is_open = socket.state == State::kOpen && (socket.events & EPOLLHUP) == 0;  // also if not yet accepted
-    if (from != host || to == host || to == kClients || !is_open) continue;
+    if (from != host || to == host || to == Network::kClients || !is_open) continue;
     fail(socket, ECONNRESET);
-    if (passes({from, to}, kNeverLost)) fail(*socket.peer, ECONNRESET);
+    if (network_.passes({from, to}, kNeverLost)) fail(*socket.peer, ECONNRESET);
     ++count;
   }
   return count;

@@ -5,26 +5,18 @@
 // time-outs and keep-alive. Not modelled: bandwidth, congestion, and limits of the backlog.
 #pragma once
 
-#include <netinet/in.h>
-
 #include <deque>
 #include <list>
 #include <map>
 #include <memory>
-#include <set>
 #include <string>
 #include <vector>
 
+#include "harness/servers/network.h"
 #include "harness/servers/sandbox.h"
 #include "harness/servers/world.h"
 
 namespace harness::servers {
-
-struct Endpoint {
-  uint32_t ip = 0;  // in the order of the host, as the port is
-  uint16_t port = 0;
-  static Endpoint of(const sockaddr_in& address) { return {ntohl(address.sin_addr.s_addr), ntohs(address.sin_port)}; }
-};
 
 // Whoever holds near ends: a program, or the harness.
 struct SocketUser {
@@ -66,19 +58,21 @@ struct Socket {
   bool sent_fin = false, got_fin = false, is_stalled = false, is_kept_alive = false;
 
   int option(int level, int name, int otherwise = 0) const;
+  bool is_held() const;  // false once the near end is closed, which the running program may have done just now
+  bool is_bound_to(uint32_t host, Endpoint address) const { return user->host == host && local.overlaps(address); }
+  int why_not_bound_to(Endpoint address) const;  // an errno or 0, whatever other sockets there are
 };
+
+ino_t inode_of_socket(const Fd& near);  // 0 if it is no socket
+inline uint16_t ephemeral_port(uint32_t number) { return static_cast<uint16_t>(32'768 + number % 28'232); }
 
 class Tcp {
  public:
-  static constexpr uint32_t kFirstNode = 0x0a000001, kClients = 0x0a0000fe;  // 10.0.0.1, 10.0.0.254
-  using Link = std::pair<uint32_t, uint32_t>;                                // from, to
-
-  Tcp(World& world, const Sandbox& sandbox, size_t nodes) : world_(world), sandbox_(sandbox), nodes_(nodes) {}
+  Tcp(World& world, const Sandbox& sandbox, Network& network) : world_(world), sandbox_(sandbox), network_(network) {}
 
   // ---- The calls of programs. An int is 0 or an errno.
   Socket& open(const Fd& near, std::shared_ptr<SocketUser> user);
   Socket* find(const Fd& near);  // null if it is no socket of this network
-  bool is_node(uint32_t ip) const { return ip - kFirstNode < nodes_; }
   int bind(Socket& socket, Endpoint local);
   int listen(Socket& socket);
   // The socket gets writable when it is connected, or has an error.
@@ -88,12 +82,7 @@ class Tcp {
   // Takes what the near end has written, and notices that it was closed. Between turns that happens by itself.
   void collect(Socket& socket);
 
-  // ---- Faults, and the segments that they have met
-  std::set<Link> cut, slow;
-  std::set<uint32_t> without_clients, without_power;
-  Duration slowness{0};
-  int lost_percent = 0;
-  uint64_t dropped = 0, blocked = 0, delayed = 0, lost = 0;
+  // ---- Faults
   // Call it before the host's programs are killed: their peers then hear nothing of that.
   void cut_power(uint32_t host);
   uint64_t reset_connections(uint32_t host);
@@ -101,6 +90,7 @@ class Tcp {
  private:
   using Segment = Socket::Segment;
   using State = Socket::State;
+  using Link = Network::Link;
 
   void attach(Socket& socket, const Fd& near);
   Socket* listener_at(uint32_t host, Endpoint address);
@@ -113,13 +103,11 @@ class Tcp {
   void hand_over(Socket& socket);
   void keep_alive(Socket& socket);
   void fail(Socket& socket, int error);
-  bool passes(Link link, uint64_t drawn);
-  Duration latency(Link link, uint64_t drawn);
   void wake(const Socket& socket, Duration within = {}) const;
 
   World& world_;
   const Sandbox& sandbox_;
-  const size_t nodes_;
+  Network& network_;
   std::deque<Socket> sockets_;         // closed ones too, since nothing tells when a near end is gone
   std::map<ino_t, Socket*> by_inode_;  // of the near end; their order differs between runs
   std::vector<Socket*> listeners_;

@@ -16,18 +16,11 @@
 namespace harness::vtime {
 namespace {
 
-struct Buffer {  // an iovec of the tracee
-  Address begin = 0;
-  size_t size = 0;
-};
-
 std::vector<Buffer> buffers_of(const Tracee& tracee) {
   Buffer given{tracee.argument(1), tracee.argument(2)};
   if (tracee.call() == SYS_write || tracee.call() == SYS_sendto) return {given};
   if (tracee.call() == SYS_sendmsg) given = tracee.get<Buffer>(given.begin + offsetof(msghdr, msg_iov));
-  std::vector<Buffer> buffers(std::min<size_t>(given.size, IOV_MAX));
-  tracee.read(given.begin, buffers.data(), buffers.size() * sizeof(Buffer));
-  return buffers;
+  return buffers_in(tracee, given);
 }
 
 size_t moved_by(const Tracee& tracee) {
@@ -35,6 +28,12 @@ size_t moved_by(const Tracee& tracee) {
 }
 
 }  // namespace
+
+std::vector<Buffer> buffers_in(const Tracee& tracee, Buffer array) {
+  std::vector<Buffer> buffers(std::min<size_t>(array.size, IOV_MAX));
+  tracee.read(array.begin, buffers.data(), buffers.size() * sizeof(Buffer));
+  return buffers;
+}
 
 bool write_rest(Tracee& tracee, Wait& wait) {
   const pollfd& stream = wait.descriptors.front();

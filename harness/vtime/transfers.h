@@ -3,9 +3,19 @@
 // that a signal or a time-out ends the call with that number, as on Linux.
 #pragma once
 
+#include <vector>
+
 #include "harness/vtime/scheduler.h"
 
 namespace harness::vtime {
+
+struct Buffer {  // an iovec of the tracee
+  Address begin = 0;
+  size_t size = 0;
+};
+
+// The buffers of an array, whose `size` counts them.
+std::vector<Buffer> buffers_in(const Tracee& tracee, Buffer array);
 
 // For a thread that was interrupted in a write to a full pipe or socket, and is at the exit of its call.
 bool write_rest(Tracee& tracee, Wait& wait);

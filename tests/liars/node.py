@@ -150,19 +150,11 @@ def keep_busy(data: str, peers: str) -> None:
     """Uses the network and the disk, so that their faults have something to strike."""
     beats = socket.socket(type=socket.SOCK_DGRAM)
     links: dict[str, socket.socket] = {}
-    knocks: dict[str, socket.socket] = {}
-
-    def beat(peer: str) -> None:
-        if data != f"/dev/shm/{name}/data":
-            beats.sendto(bytes(1000), (peer, int(port)))
-        else:  # the simulated world has no UDP
-            knocks[peer] = socket.socket(type=socket.SOCK_STREAM | socket.SOCK_NONBLOCK)
-            knocks[peer].connect_ex((peer, 9))
 
     while True:
         try:
             for peer in peers.split(","):
-                beat(peer)
+                beats.sendto(bytes(1000), (peer, int(port)))
             with open(f"{data}/beats", "ab", buffering=0) as file:
                 os.fsync(file)
                 file.write(b"beat\n")

@@ -50,6 +50,11 @@ std::string difference_between(const Said* first, const Said* again) {
   if (again == nullptr) return before + ", and the second time nothing more";
   const std::string after = excerpt(again->line, first->line);
   if (first->node == again->node && first->at == again->at) return before + ", and the second time " + after;
+  const std::chrono::duration<double, std::micro> later = again->at - first->at;
+  if (first->node == again->node && first->line == again->line && std::chrono::abs(later).count() < 1000) {
+    return before + fmt::format(", and the second time the same, but {:.3f} µs {}", std::chrono::abs(later).count(),
+                                later.count() > 0 ? "later" : "earlier");
+  }
   return before + fmt::format("; the second time, what came next was from {} at {:.3f} s: {}", again->node,
                               seconds(*again), after);
 }

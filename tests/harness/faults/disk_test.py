@@ -95,6 +95,10 @@ class Disk(NodeTest):
         self.assertEqual(self.files(), {"d/a": b"a", "b": b"b", "c": b"c"})
         self.assertEqual(sorted(os.listdir(self.folder)), ["b", "c", "d"])
 
+    def test_a_removed_name_is_no_link(self) -> None:
+        self.do("put('a', b'x'); put('b', b'x'); f = os.open('a', 0); os.remove('a'); os.link('b', 'c'); os.remove('b')")
+        self.assertEqual(self.ask("result = os.fstat(f).st_nlink, os.stat('c').st_nlink"), "(0, 1)")
+
     def test_a_disk_that_was_wiped_in_between_works(self) -> None:
         self.do("put('old', b'x'); os.remove('old')")
         self.kill()

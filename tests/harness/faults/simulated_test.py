@@ -75,6 +75,15 @@ class Probing(Simulated):
         "closed without lingering": "ECONNRESET",
         "writing to a closed peer": "EPIPE",
         "much, and half closed": "True",
+        "datagram": "(b'x', True)",
+        "datagram that is too long for the buffer": "(b'xy', True)",
+        "connected datagrams": "[b'a', b'bc']",
+        "datagram to a closed port": "ECONNREFUSED",
+        "datagram of 64 kB": "EMSGSIZE",
+        "own address by UDP": "True",
+        "UDP port in use": "EADDRINUSE",
+        "datagram through a cut": "silence",
+        "datagram after the cut": "b'x'",
         "connecting through a cut": "silence",
         "sending through a cut": "silence",
         "TCP_USER_TIMEOUT": "ETIMEDOUT",
@@ -207,11 +216,8 @@ class Disk(Simulated):
 class Limits(Simulated):
     def test_what_cannot_be_simulated_gets_no_verdict(self) -> None:
         for does, said in (
-            ("socket.socket(type=socket.SOCK_DGRAM).bind(('', 9))", "n1 uses UDP"),
-            ("socket.socket(type=socket.SOCK_DGRAM).sendto(b'x', ('n1', 9))", "n1 uses UDP"),
             ("os.system('cat /proc/loadavg') and os._exit(1)", "asked for /proc/loadavg"),
             ("os.system('cat /proc/loadavg') and os.abort()", "asked for /proc/loadavg"),
-            ("socket.socket(type=socket.SOCK_DGRAM).sendmsg([b'x'], [], 0, ('n1', 9))", "n1 uses UDP"),
             ("import ctypes; [ctypes.CDLL(None).signalfd(-1, bytes(128), 0) for _ in 'ab']", "second signalfd"),
             ("import ctypes; ctypes.CDLL(None).msgget(0, 0)", "n1 calls msgget"),
         ):

@@ -1,4 +1,4 @@
-"""A node that tries TCP out, and logs what it finds: tcp_probe.py IP PORT FOLDER PEERS. Each of the first three writes of
+"""A node that tries TCP and UDP out, and logs what it finds: tcp_probe.py IP PORT FOLDER PEERS. Each of the first three writes of
 a client starts the next round of probes. simulated_test.py has the faults between the rounds."""
 
 import errno
@@ -35,6 +35,19 @@ def serve(connection: socket.socket) -> None:
 def accept(listener: socket.socket) -> None:
     while True:
         threading.Thread(target=serve, args=listener.accept()[:1]).start()
+
+
+def datagrams(to: str = "", at: int = OPEN) -> socket.socket:
+    made = socket.socket(type=socket.SOCK_DGRAM)
+    made.settimeout(1)
+    if to:
+        made.connect((to, at))
+    return made
+
+
+def echo_datagrams(bound: socket.socket) -> None:
+    while True:
+        bound.sendto(*bound.recvfrom(100))
 
 
 def call(host: str, order: bytes = b"e", at: int = OPEN, timeout: float = 10) -> socket.socket:
@@ -123,6 +136,14 @@ def calm() -> dict[str, Callable[[], object]]:
         "closed without lingering": lambda: call(CUT, b"r").recv(1),
         "writing to a closed peer": lambda: write_on(call(CUT, b"q")),
         "much, and half closed": lambda: count(call(CUT, b"c")),
+        "datagram": lambda: (it := datagrams()).sendto(b"x", (CUT, OPEN)) and ((got := it.recvfrom(9))[0], got[1] == (CUT, OPEN)),
+        "datagram that is too long for the buffer": lambda: (it := datagrams(CUT)).sendmsg([b"x", b"yz"]) and (
+            (got := it.recvmsg(2))[0], got[2] == socket.MSG_TRUNC),
+        "connected datagrams": lambda: (it := datagrams(CUT)).send(b"a") and it.send(b"bc") and sorted([it.recv(9), it.recv(9)]),
+        "datagram to a closed port": lambda: echo(datagrams(CUT, CLOSED)),
+        "datagram of 64 kB": lambda: datagrams().sendto(bytes(1 << 16), (CUT, OPEN)),
+        "own address by UDP": lambda: datagrams(CUT).getsockname()[0] == ip,
+        "UDP port in use": lambda: datagrams().bind(("", OPEN)),
     }
 
 
@@ -131,6 +152,7 @@ def during_faults() -> dict[str, Callable[[], object]]:
     keep_alive = {socket.TCP_KEEPIDLE: 1, socket.TCP_KEEPINTVL: 1, socket.TCP_KEEPCNT: 1}
     return {
         "connecting through a cut": lambda: call(CUT, timeout=1),
+        "datagram through a cut": lambda: echo(datagrams(CUT), 1),
         "sending through a cut": lambda: echo(old[CUT][0], 1),
         "TCP_USER_TIMEOUT": lambda: is_given_up(old[CUT][1], {TCP_USER_TIMEOUT: 500}, b"x"),
         "keep-alive": lambda: is_given_up(old[CUT][2], keep_alive),
@@ -148,6 +170,7 @@ def afterwards() -> dict[str, Callable[[], object]]:
     return {
         "what was sent through the cut": lambda: select.select([old[CUT][0]], [], [], 10) and old[CUT][0].recv(1),
         "it came within a second": lambda: bool(select.select([old[CUT][3]], [], [], 0.5)[0]),
+        "datagram after the cut": lambda: echo(datagrams(CUT)),
         "peer whose power is back": lambda: echo(old[POWERLESS][1]),
         "name": lambda: echo(call("n2")) if folder == "/dev/shm/n1/data" else None,
     }
@@ -174,5 +197,8 @@ class Node(http.server.BaseHTTPRequestHandler):
 old: dict[str, list[socket.socket]] = {}
 rounds = iter((calm, during_faults, afterwards))
 threading.Thread(target=accept, args=[socket.create_server((ip, OPEN))]).start()
+udp = socket.socket(type=socket.SOCK_DGRAM)
+udp.bind((ip, OPEN))
+threading.Thread(target=echo_datagrams, args=[udp]).start()
 socketserver.TCPServer.allow_reuse_address = True
 socketserver.TCPServer((ip, int(port)), Node).serve_forever()
