@@ -11,6 +11,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <csignal>
 #include <string_view>
 
 #include "harness/vtime/calls.h"
@@ -46,11 +47,15 @@ Handled on_io_uring(Kernel& kernel, const Call& call) {
   return kernel.withhold("io_uring") && kernel.disk->logs() ? kernel.refuse("uses io_uring") : call.answer(-ENOSYS);
 }
 
+constexpr char kSignalNotByKill[] = "reads a signal from a signalfd that is not sent to it by kill";
+
 // Only its owner can poll a signalfd. So it becomes a socket, and kill() writes to that.
 Handled on_signalfd(Kernel& kernel, const Call& call) {
   const auto signals = call.tracee.get<uint64_t>(call.tracee.argument(1));
   constexpr uint64_t kNotByKill = vtime::signal_bit(SIGCHLD) | vtime::signal_bit(SIGALRM);
   if (call.tracee.int_argument(0) >= 0 || (signals & kNotByKill) != 0) return Outcome::kUnsupported;
+  if ((signals & (kernel.signals_of_timers | vtime::signal_state_of(call.tracee.id()).pending)) != 0)
+    return kernel.refuse(kSignalNotByKill);
   std::erase_if(kernel.signal_descriptors, [](const auto& each) {
     pollfd closed{each.second.far.get(), 0, 0};
     return ::poll(&closed, 1, 0) > 0;
@@ -61,13 +66,32 @@ Handled on_signalfd(Kernel& kernel, const Call& call) {
   return Outcome::kAnswered;
 }
 
+uint64_t bit_or_nothing(int signal) { return signal < 1 || signal > 64 ? 0 : vtime::signal_bit(signal); }
+
+// For a signal that would reach the kernel, where no signalfd of ours shows it.
+Handled refuse_if_awaited(const Kernel& kernel, int signal) {
+  const auto awaits = [signal](const auto& each) { return (each.second.signals & bit_or_nothing(signal)) != 0; };
+  return std::ranges::any_of(kernel.signal_descriptors, awaits) ? Handled(kernel.refuse(kSignalNotByKill)) : Handled();
+}
+
+template <int kSignal>
+Handled on_other_signal(Kernel& kernel, const Call& call) {
+  return refuse_if_awaited(kernel, call.tracee.int_argument(kSignal));
+}
+
+Handled on_timer_create(Kernel& kernel, const Call& call) {
+  const auto event = call.tracee.get<sigevent>(call.tracee.argument(1));
+  if (event.sigev_notify == SIGEV_NONE) return {};
+  kernel.signals_of_timers |= bit_or_nothing(event.sigev_signo);
+  return refuse_if_awaited(kernel, event.sigev_signo);
+}
+
 template <int kSignal>
 Handled on_signal(Kernel& kernel, const Call& call) {
+  if (call.tracee.int_argument(0) <= 0) return on_other_signal<kSignal>(kernel, call);  // to a group
   const auto found = kernel.signal_descriptors.find(call.scheduler.real_id(call.tracee.int_argument(0)));
   const int signal = call.tracee.int_argument(kSignal);
-  if (found == kernel.signal_descriptors.end() || signal < 1 || signal > 64 ||
-      (found->second.signals & vtime::signal_bit(signal)) == 0)
-    return {};
+  if (found == kernel.signal_descriptors.end() || (found->second.signals & bit_or_nothing(signal)) == 0) return {};
   signalfd_siginfo info{};
   info.ssi_signo = static_cast<uint32_t>(signal);
   info.ssi_pid = static_cast<uint32_t>(call.scheduler.shown_id(call.process.id));
@@ -105,6 +129,11 @@ constexpr KernelHandler kMachineHandlers[] = {
     {SYS_signalfd4, on_signalfd},
     {SYS_kill, on_signal<1>},
     {SYS_tgkill, on_signal<2>},
+    {SYS_tkill, on_other_signal<1>},
+    {SYS_pidfd_send_signal, on_other_signal<1>},
+    {SYS_rt_sigqueueinfo, on_other_signal<1>},
+    {SYS_rt_tgsigqueueinfo, on_other_signal<2>},
+    {SYS_timer_create, on_timer_create},
     {SYS_nanosleep, on_nap},
     {SYS_shmget, [](Kernel&, const Call&) -> Handled { return Outcome::kPassed; }},  // the sandbox has its own
 };

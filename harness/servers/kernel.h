@@ -66,6 +66,7 @@ struct Kernel : vtime::Extension {
     Fd far;
   };
   std::map<pid_t, SignalDescriptor> signal_descriptors;  // by process
+  uint64_t signals_of_timers = 0;
 };
 
 struct KernelHandler {

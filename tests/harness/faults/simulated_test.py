@@ -219,6 +219,8 @@ class Limits(Simulated):
             ("os.system('cat /proc/loadavg') and os._exit(1)", "asked for /proc/loadavg"),
             ("os.system('cat /proc/loadavg') and os.abort()", "asked for /proc/loadavg"),
             ("import ctypes; [ctypes.CDLL(None).signalfd(-1, bytes(128), 0) for _ in 'ab']", "second signalfd"),
+            *((f"import ctypes; c = ctypes.CDLL(None); c.signalfd(-1, b'\\1' + bytes(127), 0); {sends}", "not sent to it by kill")
+              for sends in ("os.killpg(0, 1)", "c.sigqueue(os.getpid(), 1, 0)", "c.timer_create(1, bytes(8) + b'\\1' + bytes(55), bytes(8))")),
             ("import ctypes; ctypes.CDLL(None).msgget(0, 0)", "n1 calls msgget"),
         ):
             self.assertIn(said, self.expect(BAD_INPUT, self.store_that(does)))
