@@ -8,6 +8,7 @@
 #include "harness/base/random.h"
 #include "node/base/contains.h"
 #include "node/base/hash.h"
+#include "node/testing/runtime_hooks.h"
 #include "node/wire/message.h"
 
 namespace harness::sim {
@@ -165,11 +166,11 @@ void World::start(int node) {
   m.exit_code.reset();
   m.core = m.make ? m.make() : std::make_unique<Core>(m.options);
   if (write_changes_) m.changes.emplace(m.options);
-  // `birth` seeds the node's actor id (its id in version vectors). With the planted bug kReuseActor, every restart gets
-  // the id of the first start.
-  const uint64_t birth = m.options.bug == node::Bug::kReuseActor ? 1 : m.starts;
+  const node::RuntimeHooks hooks(m.options.bug);
+  uint64_t birth = m.starts;  // seeds the node's actor id, its id in version vectors
+  hooks.reuse_actor(birth);
   const auto bits = [&](uint64_t half) { return draw(setup_.seed, {kLife, static_cast<uint64_t>(node), birth, half}); };
-  if (m.options.bug != node::Bug::kServeUnsynced) m.disk.sync_found();
+  if (!hooks.skips_sync_at_start()) m.disk.sync_found();
   queue_.note("start", {static_cast<uint64_t>(node)});
   const uint64_t high = bits(0);
   const uint64_t low = bits(1);

@@ -119,8 +119,8 @@ RedisResult<void> RedisImage::scan(Table table, const std::function<void(std::st
 // Restores Redis from this node's in-memory copy of the data. Normally writes only the items that differ, because a
 // full rewrite briefly doubles Redis's memory. If most items differ, rewrites everything.
 RedisResult<void> RedisImage::write_back() {
-  if (hooks_.skips_write_back()) return {};
-  if (hooks_.writes_second_image()) return write_image();
+  RedisResult<void> result;
+  if (hooks_.takes_over_write_back(*this, result)) return result;
   const auto differences = find_differences();
   if (!differences) return tl::unexpected(differences.error());
   const auto [records, hints, state] = sizes();

@@ -35,6 +35,7 @@ class RedisImage {
   const Items& items(Table table) const { return image_[static_cast<size_t>(table)]; }
 
  private:
+  friend class RuntimeHooks;
   using Sizes = std::array<size_t, kTables.size()>;
   // An item that differs between Redis and the node's in-memory copy. `value` is null if only Redis has the key.
   struct Difference {

@@ -151,7 +151,8 @@ RedisResult<void> RedisKeeper::find_no_other_node(Instant since) {
 // Rejects settings with which Redis could lose acknowledged writes unnoticed. Returns a description of what Redis keeps
 // after a crash.
 RedisResult<std::string> RedisKeeper::read_settings() {
-  if (hooks_.trusts_any_redis()) return "whatever its settings are";
+  std::string durability;
+  if (hooks_.takes_over_settings(durability)) return durability;
   const auto info = link_.ask({"INFO"});
   if (!info) return tl::unexpected(info.error());
   const std::string policy(after(info->text, "maxmemory_policy:", "\r\n"));

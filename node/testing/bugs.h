@@ -30,7 +30,7 @@ enum class Bug {
   kDigestsCancel,
   kBuildOnDisk,
   kTrustOldDisk,
-  kServeUnsynced,  // implemented by the simulated disk of the harness
+  kServeUnsynced,  // only simulated nodes have this bug
   kSkipSync,       // affects runtime/write_ahead_log.cc, so only real nodes have this bug
   // Bugs of the Redis storage (runtime/redis_keeper.h).
   kTrustAnyRedis,

@@ -10,6 +10,7 @@
 #include "node/antientropy/recovery.h"
 #include "node/base/hash.h"
 #include "node/replica/journal.h"
+#include "node/testing/runtime_hooks.h"
 #include "node/wire/message.h"
 
 namespace harness {
@@ -109,7 +110,8 @@ void TinyWorld::start(int node) {
   Member& m = member(node);
   ++m.lives;
   m.core = std::make_unique<node::Node>(options_of(node));
-  const uint64_t birth = settings_.bug == node::Bug::kReuseActor ? 1 : m.lives;
+  uint64_t birth = m.lives;
+  node::RuntimeHooks(settings_.bug).reuse_actor(birth);
   const uint64_t life = draw(static_cast<uint64_t>(node), {birth});
   std::vector<node::StoredItem> image = m.disk.image();
   for (const auto& [key, value] : m.aside) image.push_back({node::Table::kState, key, value});
