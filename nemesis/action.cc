@@ -258,6 +258,8 @@ bool kills(Id action) { return info(action).effect == Effect::kDown || action ==
 
 bool loses_unsynced(Id action) { return action == Id::kCutPower || action == Id::kTearDisk; }
 
+bool sets_clock_wrong(Id action) { return info(action).effect == Effect::kClockOff; }
+
 bool wipes(Id action) {
   const Effect effect = info(action).effect;
   return effect == Effect::kDiskLost || effect == Effect::kStorageLost || effect == Effect::kRemoved;

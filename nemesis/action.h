@@ -190,6 +190,7 @@ void take_aim(FaultEvent& event, std::string_view placeholder, const std::string
 bool changes_members(FaultEvent::Action action);
 bool kills(FaultEvent::Action action);           // whether the action kills nodes but leaves their disks alone
 bool loses_unsynced(FaultEvent::Action action);  // whether it may undo writes that were not synced
-bool wipes(FaultEvent::Action action);           // whether the action may destroy stored data
+bool sets_clock_wrong(FaultEvent::Action action);
+bool wipes(FaultEvent::Action action);  // whether the action may destroy stored data
 
 }  // namespace nemesis

@@ -49,7 +49,7 @@ struct Settings {
   int max_lost_disks = 0;
   std::vector<std::string> spares = {};  // nodes that start later, when a nemesis has them join
   size_t least_members = 3;              // N; the cluster never shrinks below this
-  int write_quorum = 2;                  // W; the nemeses kill-ackers and lose-disk hit at most W-1 nodes
+  int spare_copies = 1;                  // an acknowledged write outlives the loss of this many of its copies
   // The least time from the end of a fault to the next of its kind. draw_schedule() sets it, to make room for others.
   Millis least_rest{0};
   bool same_disks = false;  // the same nodes lose their disks each time, because nothing shows when a loss is repaired
@@ -93,7 +93,6 @@ struct Nemesis {
   bool loses_disks = false;
   bool loses_too_many = false;  // loses W or more disks at once, so acknowledged writes may be lost
   bool changes_members = false;
-  bool spoils_clocks = false;
   bool strikes_alone = false;  // no other fault may overlap this nemesis's faults (ScheduleBuilder::reserve)
 
   // What the nemesis needs from the store.

@@ -39,7 +39,7 @@ Millis ScheduleBuilder::repair_time() const {
 }
 
 size_t ScheduleBuilder::most_lost_disks() const {
-  const auto spare = static_cast<size_t>(std::max(0, settings.write_quorum - 1));
+  const auto spare = static_cast<size_t>(std::max(0, settings.spare_copies));
   return settings.spares.empty() || !settings.removes_members ? spare
                                                               : std::min(spare, (settings.least_members - 1) / 2);
 }

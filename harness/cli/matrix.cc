@@ -15,6 +15,7 @@
 #include "harness/report/terminal.h"
 #include "harness/search/fuzz/anomalies.h"
 #include "harness/session/run.h"
+#include "harness/settings/worlds.h"
 #include "harness/systems/all.h"
 #include "harness/systems/dynamo/settings.h"
 
@@ -30,8 +31,6 @@ struct MatrixFlags {
   uint64_t seed = 1;
   std::string time_limit = "20s";
   bool json = false;
-
-  bool simulated() const { return target == "dynamo"; }
 };
 
 struct Variant {
@@ -89,15 +88,40 @@ std::vector<Variant> modes_of(const System& system) {
   return all;
 }
 
-std::vector<Flag> flags_of(const Variant& mode, const std::string& nemesis, const MatrixFlags& flags) {
+tl::expected<Played, RunError> play_on_real_nodes(const TypedFlags& flags, const RunSettings& /*settings*/,
+                                                  const System& /*system*/) {
+  TypedFlags typed = flags;
+  typed["json"] = "";  // all text for people then goes to standard error
+  const ChildResult run = run_command_in_child(typed, /*captured=*/true);
+  if (run.end != ChildResult::End::kVerdict)
+    return tl::unexpected(RunError{kHarnessFailed, "a run failed:" + run.errors});
+  return judge_stored_run(run.results["run"]["directory"].string());
+}
+
+// Which runs the matrix of a store has, and where they take place.
+struct MatrixPlan {
+  std::vector<Variant> rows;
+  std::vector<Flag> flags;  // of every run
+  std::string_view place;
+  tl::expected<Played, RunError> (*play)(const TypedFlags&, const RunSettings&, const System&);
+};
+
+MatrixPlan plan_of_matrix(const MatrixFlags& flags, const System& system) {
+  const Flag time_limit{"time-limit", flags.time_limit};
+  if (flags.target != "dynamo")
+    return {
+        modes_of(system), {{"target", flags.target}, {"rate", "100"}, time_limit}, "on real nodes", play_on_real_nodes};
+  return {modes(),
+          {{"nemesis-interval", "2s"}, {"rate", "400"}, time_limit, {"sim", ""}},
+          "in the simulated world",
+          [](const TypedFlags&, const RunSettings& settings, const System& store) { return play(settings, store); }};
+}
+
+std::vector<Flag> flags_of(const Variant& mode, const std::string& nemesis, const MatrixPlan& plan) {
   std::vector<Flag> all = {{"workload", mode.workload}};
   all.insert(all.end(), mode.flags.begin(), mode.flags.end());
   all.push_back({"nemesis", nemesis});
-  if (flags.simulated()) {
-    all.insert(all.end(), {{"nemesis-interval", "2s"}, {"rate", "400"}, {"time-limit", flags.time_limit}, {"sim", ""}});
-  } else {
-    all.insert(all.end(), {{"target", flags.target}, {"rate", "100"}, {"time-limit", flags.time_limit}});
-  }
+  all.insert(all.end(), plan.flags.begin(), plan.flags.end());
   return all;
 }
 
@@ -116,16 +140,9 @@ tl::expected<RunSettings, std::string> settings_with(const TypedFlags& typed, co
   return settings;
 }
 
-tl::expected<Played, RunError> play_on_real_nodes(TypedFlags typed) {
-  typed["json"] = "";  // all text for people then goes to standard error
-  const ChildResult run = run_command_in_child(typed, /*captured=*/true);
-  if (run.end != ChildResult::End::kVerdict)
-    return tl::unexpected(RunError{kHarnessFailed, "a run failed:" + run.errors});
-  return judge_stored_run(run.results["run"]["directory"].string());
-}
-
 // Runs all seeds of one mode under one nemesis. Returns an error only if the harness itself fails.
-tl::expected<Cell, std::string> cell_of(TypedFlags typed, const MatrixFlags& flags, const System& system) {
+tl::expected<Cell, std::string> cell_of(TypedFlags typed, const MatrixFlags& flags, const MatrixPlan& plan,
+                                        const System& system) {
   Cell cell;
   for (int i = 0; i < flags.seeds; ++i) {
     const uint64_t seed = flags.seed + static_cast<uint64_t>(i);
@@ -135,7 +152,7 @@ tl::expected<Cell, std::string> cell_of(TypedFlags typed, const MatrixFlags& fla
       cell.refused = settings.error();
       return cell;
     }
-    auto played = flags.simulated() ? play(*settings, system) : play_on_real_nodes(typed);
+    auto played = plan.play(typed, *settings, system);
     if (!played) return tl::unexpected(played.error().message);
     cell.judged += played->judgement.verdict != checkers::Verdict::kUnknown;
     cell.counts += count_anomalies(*played, *settings);
@@ -202,8 +219,9 @@ checkers::Value to_value(const Variant& mode, const std::string& nemesis, const 
 int matrix_command(const MatrixFlags& flags) {
   auto system = make_system(flags.target, node_program());
   if (!system) return complain(kBadArguments, system.error());
-  std::vector<Variant> rows = flags.simulated() ? modes() : modes_of(**system);
-  if (rows.empty() || (*system)->can(Capability::kStandardStreams))
+  const MatrixPlan plan = plan_of_matrix(flags, **system);
+  std::vector<Variant> rows = plan.rows;
+  if (rows.empty() || !check_feature(Feature::kTargetCheck, world_of(**system, /*simulated=*/false), flags.target))
     return complain(
         kBadArguments,
         fmt::format("--target {}: matrix needs a target file with carts, counters, registers or sets", flags.target));
@@ -228,14 +246,14 @@ int matrix_command(const MatrixFlags& flags) {
   checkers::List cells;
   int64_t broken = 0, judged = 0;
   terminal.print_line(fmt::format("  {} runs of {} per line {}, from seed {} on", flags.seeds, flags.time_limit,
-                                  flags.simulated() ? "in the simulated world" : "on real nodes", flags.seed));
+                                  plan.place, flags.seed));
   for (const std::string& nemesis : nemeses) {
     terminal.print_line("");
     terminal.print_line(terminal.paint(Colour::kDim, heading(nemesis)));
     for (const Variant& mode : rows) {
-      const std::vector<Flag> of_run = flags_of(mode, nemesis, flags);
+      const std::vector<Flag> of_run = flags_of(mode, nemesis, plan);
       if (terminal.interactive()) terminal.show_status("  " + mode.title() + " …");
-      auto cell = cell_of(as_typed(of_run), flags, **system);
+      auto cell = cell_of(as_typed(of_run), flags, plan, **system);
       terminal.clear_status();
       if (Signals::interrupted())
         return complain(checkers::exit_code(checkers::Verdict::kUnknown),

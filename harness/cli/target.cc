@@ -23,6 +23,7 @@
 #include "harness/session/session.h"
 #include "harness/session/store.h"
 #include "harness/settings/subjects.h"
+#include "harness/settings/worlds.h"
 #include "harness/systems/all.h"
 #include "harness/systems/client.h"
 #include "harness/systems/model_program.h"
@@ -251,7 +252,7 @@ class TargetCheck {
 
   // The check tries only what a store declares. Returns nothing unless that includes an answer to `dump`.
   std::vector<checkers::Dump> dump_replicas() {
-    if (!system_.can(Capability::kDump) || !workloads_.front().cluster.declared) return {};
+    if (!system_.can(Capability::kDump) || !declared_guarantees(workloads_.front())) return {};
     ConvergenceOptions options;
     options.stage = "before-reads";
     options.deadline = loop_.now() + system_.traits().repairs_within;
@@ -367,11 +368,8 @@ void print_problem(const System& system, const Tried& tried) {
 int check_target(const std::string& file, TypedFlags typed, const std::filesystem::path& store, bool json) {
   const auto system = make_system(file, node_program());
   if (!system) return complain(kBadArguments, system.error());
-  if ((*system)->can(Capability::kStandardStreams)) {
-    return complain(kBadArguments, fmt::format("{} is no target file: it needs harness run --bin", file));
-  }
-  if (typed.contains("sim") && !(*system)->can(Capability::kBlackBox))
-    return complain(kBadArguments, fmt::format("--sim: {} is no target file", file));
+  if (auto possible = check_feature(Feature::kTargetCheck, world_of(**system, typed.contains("sim")), file); !possible)
+    return complain(kBadArguments, possible.error());
   typed["target"] = file;
   auto workloads = all_settings(**system, std::move(typed));
   if (!workloads) return complain(kBadArguments, workloads.error());

@@ -40,9 +40,7 @@ constexpr std::string_view kUpFlags[] = {
 
 // Runs a cluster until ctrl-C. Without `with_load`, a button on the dashboard starts the clients.
 Session::Status keep_up(RunSettings settings, const System& system, bool with_load) {
-  constexpr int kSpareHosts = 3;  // for adding nodes
-  if (system.traits().membership != nullptr)
-    settings.cluster.spares = std::clamp(kMaxNodes - settings.nodes, 0, kSpareHosts);
+  settings.cluster.spares = std::clamp(kMaxNodes - settings.nodes, 0, system.traits().spare_hosts);
 
   const Scratch scratch("up");
   const auto made = Session::create(settings, system,

@@ -45,7 +45,7 @@ std::string why_not_for_servers(nemesis::FaultEvent::Action action) {
 
 }  // namespace
 
-const HostsKind kSimulatedHosts = {why_not_simulated};
+const HostsKind kSimulatedHosts = {why_not_simulated, nemesis::Nemesis::InAll::kAlways};
 const HostsKind kServerHosts = {why_not_for_servers};
 const HostsKind kRealHosts = {why_not_real};
 

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "nemesis/action.h"
+#include "nemesis/nemesis.h"
 
 namespace harness {
 
@@ -11,6 +11,8 @@ struct HostsKind {
   // Returns why this kind of hosts never supports the action, or "" if it does. Particular hosts may still refuse a
   // supported action, for example for lack of a firewall (Hosts::why_not).
   std::string (*why_not)(nemesis::FaultEvent::Action);
+  // --nemesis all considers the nemeses of this level, and of those before it.
+  nemesis::Nemesis::InAll in_all = nemesis::Nemesis::InAll::kOnRealHosts;
 };
 
 extern const HostsKind kSimulatedHosts;  // harness/sim/sim_hosts.h

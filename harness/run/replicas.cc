@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "harness/systems/dumps.h"
-#include "harness/systems/membership.h"
 #include "harness/systems/segregated_cart.h"
 
 namespace harness {
@@ -85,7 +84,10 @@ int Replicas::refusing() const {
 
 void Replicas::ping(Look& look) {
   const auto calm = std::chrono::floor<std::chrono::milliseconds>(loop_.now() - calm_since_);
-  const Question question = need_ == Need::kReady ? system_.ready(calm) : system_.ping();
+  ask(look, need_ == Need::kReady ? system_.ready(calm) : system_.ping());
+}
+
+void Replicas::ask(Look& look, const Question& question) {
   look.client->send(question.request, ping_timeout_, [this, question, &look](const Connection::Outcome& outcome) {
     const bool yes = outcome.answered && question.is_yes(outcome.reply);
     const bool refuses = look.refuses = yes && question.is_served && !question.is_served(outcome.reply);
@@ -95,8 +97,10 @@ void Replicas::ping(Look& look) {
       look.why = outcome.answered ? question.explain(outcome.reply) : outcome.why;
       return ping_again(look);
     }
-    if (need_ == Need::kReady && system_.traits().membership != nullptr) return ask_for_epoch(look);
+    if (question.next != nullptr) return ask(look, *question.next);
+    look.epoch = question.epoch(outcome.reply);
     look.done = true;
+    reopen_outdated();
   });
 }
 
@@ -105,22 +109,15 @@ void Replicas::ping_again(Look& look) {
   look.again.arm(std::max<std::chrono::nanoseconds>(kPingInterval, waited / kPartOfWait));
 }
 
-// Asks the node for the epoch of its routing table. Any node whose table is older than another node's is then polled
-// again, because it would send requests to former members.
-void Replicas::ask_for_epoch(Look& look) {
-  look.client->send(system_.traits().membership->status_request(), ping_timeout_,
-                    [this, &look](const Connection::Outcome& outcome) {
-                      if (!outcome.answered) return ping_again(look);
-                      look.epoch = system_.traits().membership->epoch(outcome.reply);
-                      look.done = true;
-                      uint64_t newest = 0;
-                      for (const auto& other : looks_) newest = std::max(newest, other->epoch);
-                      for (const auto& other : looks_) {
-                        if (!roster_.has(other->name) || !other->done || other->epoch == newest) continue;
-                        other->done = false;
-                        ping_again(*other);
-                      }
-                    });
+// Asks again every node whose routing table is older than another node's.
+void Replicas::reopen_outdated() {
+  uint64_t newest = 0;
+  for (const auto& look : looks_) newest = std::max(newest, look->epoch);
+  for (const auto& look : looks_) {
+    if (!roster_.has(look->name) || !look->done || look->epoch == newest) continue;
+    look->done = false;
+    ping_again(*look);
+  }
 }
 
 std::vector<checkers::Dump> Replicas::dump(const std::string& stage, const std::function<bool()>& stop) {

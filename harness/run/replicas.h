@@ -49,7 +49,8 @@ class Replicas {
   struct Look;  // the state kept for one node
   void ping(Look& look);
   void ping_again(Look& look);
-  void ask_for_epoch(Look& look);
+  void ask(Look& look, const Question& question);
+  void reopen_outdated();
   void next_page(Look& look, const std::string& cursor);
 
   Loop& loop_;

@@ -5,6 +5,7 @@
 
 #include "checkers/cluster/messages.h"
 #include "checkers/common/over_budget.h"
+#include "harness/maelstrom/cluster.h"
 #include "harness/run/recorder.h"
 
 namespace harness {
@@ -50,6 +51,12 @@ class MaelstromTestbed : public SimulatedTestbed {
   const std::vector<maelstrom::Said>* said() const override { return &cluster_.said(); }
   std::vector<checkers::Event> closing_events() override { return {messages_record(cluster_, settings_)}; }
   maelstrom::Cluster* programs() override { return &cluster_; }
+  std::string malformed_answer() const override { return cluster_.answers.malformed(); }
+  Work work() const override {
+    Work work = SimulatedTestbed::work();
+    work.messages = cluster_.messages();
+    return work;
+  }
   std::string runaway() const override {
     const auto& over = world().over_budget();
     return over ? std::string(checkers::kOverBudget) + over->what : cluster_.flood();

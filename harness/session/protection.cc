@@ -27,7 +27,8 @@ std::string protected_clause(const std::vector<ProtectedPath>& paths, bool remov
 }  // namespace
 
 std::optional<GuardPlan> guard_plan(const System& system, const std::filesystem::path& results) {
-  if (!system.can(Capability::kBlackBox)) return std::nullopt;
+  // Returns early because making a plan reads the file system, and a search makes thousands of runs.
+  if (std::ranges::count(system.traits().may_change, "/") > 0) return std::nullopt;
   GuardPlan plan = GuardPlan::of(system.traits().may_change, results, {system.traits().folder});
   if (std::ranges::count(plan.may_change, "/") > 0) return std::nullopt;
   return plan;

@@ -12,7 +12,7 @@
 
 namespace harness {
 
-// Returns nothing for the built-in store, for Maelstrom's nodes, and for a store that may change everything.
+// Returns nothing for a store that may change everything, as the built-in store and Maelstrom's nodes may.
 std::optional<GuardPlan> guard_plan(const System& system, const std::filesystem::path& results);
 
 // Returns the line that warns of an unprotected run, or "" if `guard` works or is not wanted.

@@ -27,7 +27,6 @@
 #include "harness/session/protection.h"
 #include "harness/session/report_facts.h"
 #include "harness/session/session.h"
-#include "harness/session/simulated_testbed.h"
 #include "harness/session/store.h"
 #include "harness/settings/run_flags.h"
 
@@ -70,7 +69,6 @@ class Run {
 
   const RunSettings& settings() const { return session_->settings(); }
   Phases& phases() const { return session_->phases(); }
-  maelstrom::Cluster* programs() const { return session_->simulated() ? session_->simulated()->programs() : nullptr; }
   std::string trace_hash() const {
     const std::optional<uint64_t> hash = session_->testbed().trace_hash();
     return hash ? fmt::format("{:016x}", *hash) : "";
@@ -91,8 +89,8 @@ tl::expected<RunResult, RunError> Run::execute(const RunSettings& asked, const F
   if (auto done = prepare(asked); !done) return tl::unexpected(done.error());
   Session::Status done = start_nodes();
   if (done) done = session_->run_phases();
-  if (fallback.possible && programs() && !Signals::interrupted()) {
-    const std::string why = session_->simulated()->runaway();
+  if (fallback.possible && !Signals::interrupted()) {
+    const std::string why = session_->testbed().runaway();
     if (!why.empty()) return tl::unexpected(RunError{kBadArguments, why, true});
   }
   if (!done) {
@@ -123,8 +121,8 @@ Session::Status Run::prepare(const RunSettings& asked) {
   if (!session) return tl::unexpected(session.error());
   session_ = std::move(*session);
   if (session_->testbed().trace_hash()) began_ = session_->environment().loop.now();
-  if (programs())
-    program_output_.emplace(*session_, *programs(), directory_,
+  if (maelstrom::Cluster* programs = session_->testbed().programs())
+    program_output_.emplace(*session_, *programs, directory_,
                             [this](const std::string& line) { progress_.note(line); });
 
   print_plan(terminal_, settings(), system_, session_->environment().hosts, directory_);
@@ -181,8 +179,8 @@ tl::expected<RunResult, RunError> Run::conclude(const Fallback& fallback) {
   auto exported =
       std::async([&] { return write_exports(directory_, settings(), *history, phases().faults().executed()); });
   checkers::Judgement judgement = judge(*history);
-  if (fallback.objection && programs() && !session_->testbed().over_budget()) {
-    const std::string why = fallback.objection(programs()->said(), judgement.verdict);
+  if (fallback.objection && !session_->testbed().over_budget()) {
+    const std::string why = fallback.objection(*session_->testbed().said(), judgement.verdict);
     if (!why.empty()) return tl::unexpected(RunError{kBadArguments, why, true});
   }
   const std::vector<WitnessStory> stories =
@@ -259,7 +257,8 @@ Value Run::facts(const checkers::History& history) const {
   value.set("operations_per_second", seconds > 0 ? static_cast<double>(operations) / seconds : 0);
   value.set("events", static_cast<int64_t>(history.events.size()));
   if (!trace_hash().empty()) value.set("trace_hash", trace_hash());
-  if (programs() && programs()->messages() > 0) value.set("messages", static_cast<int64_t>(programs()->messages()));
+  if (const uint64_t sent = session_->testbed().work().messages; sent > 0)
+    value.set("messages", static_cast<int64_t>(sent));
   value.set("lateness_ms", Milliseconds(history.lateness).count());
   return value;
 }
@@ -275,7 +274,7 @@ std::vector<std::string> Run::notes() const {
   if (session_->testbed().over_budget()) {
     notes.emplace_back("The run used up its budget (docs/fuzzing.md), and is judged only up to that point.");
   }
-  if (programs() && !programs()->answers.malformed().empty()) notes.push_back(programs()->answers.malformed());
+  if (std::string why = session_->testbed().malformed_answer(); !why.empty()) notes.push_back(std::move(why));
   if (settings().live) notes.push_back(live_note(session_->recorder().live(), phases().stopped_early()));
   for (const std::string& failed : phases().faults().failures())
     notes.push_back("A fault could not be carried out: " + failed);

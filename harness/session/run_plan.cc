@@ -6,6 +6,7 @@
 #include "harness/run/member_changes.h"
 #include "harness/run/member_commands.h"
 #include "harness/run/settling.h"
+#include "harness/settings/worlds.h"
 
 namespace harness {
 namespace {
@@ -34,10 +35,9 @@ RunPlan run_plan(const RunSettings& settings, const System& system) {
   complete_load(plan.load, settings, system);
   plan.member_handler = system.traits().membership != nullptr ? MemberChanges::create : MemberCommands::create;
   plan.pass_time = compares_replicas(settings, system) ? pass_time_dumping : pass_time_idly;
-  if (settings.sim) {
-    plan.time_step = Millis(1);  // so that a schedule can record the times exactly
-    plan.load.run_length = plan.simulated_run_length.value_or(plan.load.run_length);
-  }
+  const WorldKind& world = world_of(settings, system);
+  plan.time_step = world.time_step;
+  plan.load.run_length = world.run_length.value_or(plan.load.run_length);
   if (!has_final_reads(settings)) {
     plan.settling.clear();
     plan.recovery.clear();

@@ -2,12 +2,14 @@
 
 #include <fmt/format.h>
 
+#include <cassert>
 #include <utility>
 
 #include "checkers/durability/recovery.h"
 #include "harness/base/signals.h"
 #include "harness/browser/dashboard/dashboard.h"
 #include "harness/run/node_log.h"
+#include "harness/session/maelstrom_testbed.h"
 #include "harness/session/plan.h"
 #include "harness/session/possible_faults.h"
 #include "harness/session/protection.h"
@@ -32,9 +34,31 @@ Session::Session(RunSettings settings, const System& system) : settings_(std::mo
 
 Session::~Session() = default;
 
+Session::Status Session::make_testbed(const Options& options) {
+  const auto on_exit = [this](const ProcessEnd& end) { node_ended(end); };
+  const auto keep = [this](std::unique_ptr<Testbed> made) { testbed_ = std::move(made); };
+  const auto attach = [&](std::unique_ptr<SimulatedTestbed> made) {
+    return made->attach(settings_, options.nodes, on_exit).map([&] { keep(std::move(made)); });
+  };
+  const std::optional<GuardPlan> plan =
+      guard_plan(system_, options.history.empty() ? options.nodes : options.history.parent_path());
+  switch (world_of(settings_, system_).testbed) {
+    case TestbedKind::kBuiltIn:
+      return attach(make_built_in_testbed(settings_));
+    case TestbedKind::kMaelstrom:
+      return attach(make_maelstrom_testbed(settings_, options.nodes));
+    case TestbedKind::kServers:
+      return make_server_testbed(settings_, system_, options.nodes, plan, on_exit).map(keep);
+    case TestbedKind::kReal:
+      break;
+  }
+  auto real = RealTestbed::create(settings_, system_, options.nodes, plan, on_exit, note_);
+  if (real) real_loop_ = &(*real)->loop();
+  return std::move(real).map(keep);
+}
+
 Session::Status Session::set_up(Options options) {
   note_ = options.watcher.note ? options.watcher.note : [](const std::string&) {};
-  const auto on_exit = [this](const ProcessEnd& end) { node_ended(end); };
 
   std::optional<http::Listener> listener;
   if (settings_.dashboard) {  // open the dashboard's port before switching to another network namespace
@@ -45,25 +69,7 @@ Session::Status Session::set_up(Options options) {
     listener.emplace(std::move(*opened));
   }
 
-  const std::optional<GuardPlan> plan =
-      guard_plan(system_, options.history.empty() ? options.nodes : options.history.parent_path());
-  EventLoop* real_loop = nullptr;
-  const HostsKind* hosts = &world_of(settings_, system_).hosts;
-  if (hosts == &kServerHosts) {
-    auto made = make_server_testbed(settings_, system_, options.nodes, plan, on_exit);
-    if (!made) return tl::unexpected(made.error());
-    testbed_ = std::move(*made);
-  } else if (hosts == &kSimulatedHosts) {
-    auto made = SimulatedTestbed::create(settings_, system_, options.nodes, on_exit);
-    if (!made) return tl::unexpected(made.error());
-    simulated_ = made->get();
-    testbed_ = std::move(*made);
-  } else {
-    auto made = RealTestbed::create(settings_, system_, options.nodes, plan, on_exit, note_);
-    if (!made) return tl::unexpected(made.error());
-    real_loop = &(*made)->loop();
-    testbed_ = std::move(*made);
-  }
+  if (Status made = make_testbed(options); !made) return made;
   if (const std::string warning = unprotected_warning(testbed_->guard()); !warning.empty()) note_(warning);
   if (!settings_.trace.empty()) testbed_->trace().open(settings_.trace);
   if (!testbed_->trace())
@@ -84,9 +90,10 @@ Session::Status Session::set_up(Options options) {
                                                         *recorder_, std::move(options.schedule),
                                                         extend(std::move(options.watcher))});
 
-  if (!listener || real_loop == nullptr) return {};
+  if (!listener) return {};
+  assert(real_loop_ != nullptr && "the other worlds lack Feature::kDashboard");
   dashboard_ = std::make_unique<Dashboard>(
-      Dashboard::Cluster{.loop = *real_loop,
+      Dashboard::Cluster{.loop = *real_loop_,
                          .connector = environment.connector,
                          .system = system_,
                          .worker = environment.worker,

@@ -21,7 +21,7 @@
 namespace harness {
 
 class Dashboard;
-class SimulatedTestbed;
+class EventLoop;
 
 class Session {
  public:
@@ -58,7 +58,6 @@ class Session {
   const RunSettings& settings() const { return settings_; }
   const Environment& environment() const { return *environment_; }
   Testbed& testbed() const { return *testbed_; }
-  SimulatedTestbed* simulated() const { return simulated_; }  // null if the nodes have sockets
   Phases& phases() const { return *phases_; }
   Recorder& recorder() const { return *recorder_; }
   Dashboard* dashboard() const { return dashboard_.get(); }            // null if there is none
@@ -69,6 +68,7 @@ class Session {
 
  private:
   Status set_up(Options options);
+  Status make_testbed(const Options& options);
   Phases::Watcher extend(Phases::Watcher watcher);
   RunError failure(std::string message) const;
   void node_ended(const ProcessEnd& end);
@@ -80,7 +80,7 @@ class Session {
 
   // The order matters: each of these members uses the ones declared above it.
   std::unique_ptr<Testbed> testbed_;
-  SimulatedTestbed* simulated_ = nullptr;
+  EventLoop* real_loop_ = nullptr;  // that of a RealTestbed, which is the only one that can have a dashboard
   std::optional<Environment> environment_;
   std::unique_ptr<Recorder> recorder_;
   std::unique_ptr<Phases> phases_;

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "harness/base/system_calls.h"
-#include "harness/session/maelstrom_testbed.h"
 #include "harness/systems/dynamo/settings.h"
 
 namespace harness {
@@ -24,6 +23,7 @@ class DynamoTestbed : public SimulatedTestbed {
     for (std::ofstream& log : changes_) log.flush();  // the report reads these logs next
     return {};
   }
+  void watch_disks(const std::function<void(const node::Persist&)>& watcher) override { world().watch_disks(watcher); }
 
  private:
   sim::Simulation& simulation() const override { return *simulation_; }
@@ -46,19 +46,23 @@ class DynamoTestbed : public SimulatedTestbed {
 
 }  // namespace
 
-tl::expected<std::unique_ptr<SimulatedTestbed>, RunError> SimulatedTestbed::create(
-    const RunSettings& settings, const System& system, const std::filesystem::path& directory, OnExit on_exit) {
-  std::unique_ptr<SimulatedTestbed> testbed = system.can(Capability::kStandardStreams)
-                                                  ? make_maelstrom_testbed(settings, directory)
-                                                  : std::make_unique<DynamoTestbed>(settings);
-  testbed->simulation().on_exit(std::move(on_exit));
-  if (!settings.trace.empty())
-    testbed->world().queue().trace([&file = testbed->trace()](const std::string& line) { file << line << '\n'; });
-  if (directory.empty()) return testbed;
+std::unique_ptr<SimulatedTestbed> make_built_in_testbed(const RunSettings& settings) {
+  return std::make_unique<DynamoTestbed>(settings);
+}
+
+tl::expected<void, RunError> SimulatedTestbed::attach(const RunSettings& settings,
+                                                      const std::filesystem::path& directory, OnExit on_exit) {
+  simulation().on_exit(std::move(on_exit));
+  if (!settings.trace.empty()) world().queue().trace([this](const std::string& line) { trace_ << line << '\n'; });
+  if (directory.empty()) return {};
   std::error_code ignored;  // a folder that is missing is noticed when its files are opened
   std::filesystem::create_directory(directory, ignored);
-  if (auto opened = testbed->log_to(directory); !opened) return tl::unexpected(opened.error());
-  return testbed;
+  return log_to(directory);
+}
+
+Testbed::Work SimulatedTestbed::work() const {
+  const auto& budget = world().budget();
+  return {.events = world().events(), .budget_used = budget ? budget->most_used() : 0};
 }
 
 }  // namespace harness

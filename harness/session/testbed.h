@@ -3,6 +3,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <filesystem>
 #include <fstream>
 #include <functional>
@@ -17,7 +18,15 @@
 #include "harness/run/environment.h"
 #include "harness/session/run_error.h"
 
+namespace node {
+struct Persist;
+}
+
 namespace harness {
+
+namespace maelstrom {
+class Cluster;
+}
 
 class Testbed {
  public:
@@ -40,6 +49,22 @@ class Testbed {
   virtual std::string withheld(const checkers::History& /*history*/) const { return ""; }
   // A line to append to the error if the nodes do not start, with its line break before it. Or "".
   virtual std::string advice_for_failed_start() const { return ""; }
+
+  // Which limit on their messages the programs have exceeded: that for the whole run, or that for one step. Or "".
+  virtual std::string runaway() const { return ""; }
+  // Why an answer of a program could not be understood, or "".
+  virtual std::string malformed_answer() const { return ""; }
+
+  // The work of the run, as far as the testbed counts it.
+  struct Work {
+    uint64_t events = 0;     // how many steps the nodes took
+    uint64_t messages = 0;   // how many messages programs sent through the harness
+    double budget_used = 0;  // the highest fraction of any limit of the work budget
+  };
+  virtual Work work() const { return {}; }
+  // Reports each write of a built-in node to its simulated disk.
+  virtual void watch_disks(const std::function<void(const node::Persist&)>& /*watcher*/) {}
+  virtual maelstrom::Cluster* programs() { return nullptr; }  // null unless the harness carries the nodes' messages
 
   // What protects the machine's files from the nodes, and the paths that it has protected so far.
   virtual const FileGuard& guard() const { return no_guard_; }

@@ -1,7 +1,6 @@
 cold_sources(harness_lib
   cluster.cc
   faults.cc
-  guarantees.cc
   idle_flags.cc
   load.cc
   output.cc

@@ -106,13 +106,11 @@ Checked check_hosts(const RunSettings& s) {
   return check_time("ssh-lease", ssh.lease, Millis(1'000), Millis(3'600'000));
 }
 
-// Reads the --hosts file, and sets the number of nodes to the number of hosts. A store whose quorums the user does not
-// choose gets no more than its default number of nodes.
+// Reads the --hosts file, from which the number of nodes follows.
 Checked read_hosts(RunSettings& s, const std::string& file) {
   auto hosts = read_hosts_file(file);
   if (!hosts) return tl::unexpected(fmt::format("--hosts {}: {}", file, hosts.error()));
-  const int count = static_cast<int>(hosts->size());
-  s.nodes = s.cluster.quorums == Quorums::kChosen ? count : std::min(s.nodes, count);
+  s.nodes = s.cluster.rules->nodes_on(static_cast<int>(hosts->size()), s.nodes);
   s.ssh.hosts = std::move(*hosts);
   s.ssh.hosts_file = file;
   return {};

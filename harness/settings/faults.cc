@@ -22,19 +22,17 @@ Checked check_needs(const nemesis::Nemesis& nemesis, const RunSettings& s, const
   const ClusterSettings& cluster = s.cluster;
   if (nemesis.needs_disk && !cluster.survives_kill()) {
     return tl::unexpected(fmt::format("nemesis {} has nothing to hurt: {} keeps nothing on a disk", nemesis.name,
-                                      system.traits().storages.empty() ? "this store" : "storage memory"));
+                                      system.traits().diskless));
   }
-  if (nemesis.loses_disks && !nemesis.loses_too_many && cluster.declared) {
-    if (s.nodes < 2) return tl::unexpected(fmt::format("nemesis {} needs 2 nodes, and there is 1", nemesis.name));
-    if (!cluster.survives_kill() && cluster.write_quorum < 2)
-      return tl::unexpected(
-          fmt::format("nemesis {} has nothing to hurt: nodes of {} keep nothing on a disk", nemesis.name, s.target));
+  if (nemesis.loses_disks && !nemesis.loses_too_many) {
+    if (auto possible = cluster.rules->check_lost_disks(cluster, s.nodes, nemesis.name, s.target); !possible)
+      return possible;
   }
   if (nemesis.needs_storage_server && storage_server(s, system).empty()) {
     return tl::unexpected(fmt::format("nemesis {} needs a storage server under each node, and storage {} has none",
                                       nemesis.name, to_string(cluster.storage)));
   }
-  if (nemesis.spoils_clocks && !s.schedule) {
+  if (std::ranges::any_of(nemesis.actions, nemesis::sets_clock_wrong) && !s.schedule) {
     if (const Checked possible = check_feature(Feature::kWrongClocks, s, system); !possible)
       return tl::unexpected(fmt::format("nemesis {} {}", nemesis.name, possible.error()));
   }
@@ -117,7 +115,7 @@ Checked check_nemeses(const RunSettings& s, const System& system) {
 Checked check_disk_rules(const RunSettings& s, const System& system) {
   if (s.disk_rules.empty()) return {};
   const bool may_cut = s.all_nemeses || s.schedule || has_nemesis(s, "power-loss") || has_nemesis(s, "disk");
-  if (!may_cut || &world_of(s, system).hosts == &kSimulatedHosts) {
+  if (!may_cut || !check_feature(Feature::kDiskRules, s, system)) {
     return tl::unexpected(
         fmt::format("--disk-rules {} has no effect without power-loss or disk on real nodes", s.disk_rules));
   }
@@ -187,9 +185,8 @@ Checked check_schedule(const RunSettings& s, const System& system) {
     if (const std::string why = hosts.why_not(fault.action); !why.empty()) return refuse(fault, ": " + why);
     if (fault.action == nemesis::FaultEvent::Action::kUpgrade && s.upgrade_from.empty())
       return refuse(fault, " needs --upgrade-from PROGRAM");
-    if (!s.cluster.faults.removes_members && nemesis::changes_members(fault.action) &&
-        (!system.can(Capability::kMembership) || fault.at_ack ||
-         fault.action == nemesis::FaultEvent::Action::kRemove)) {
+    if (nemesis::changes_members(fault.action) &&
+        !(system.can(Capability::kMembership) && s.cluster.rules->can_change_members(fault))) {
       return refuse(fault, fmt::format(": {} has no command for that", s.target));
     }
     if (fault.trigger) {
@@ -221,10 +218,9 @@ Checked check_schedule(const RunSettings& s, const System& system) {
 }
 
 bool destroys_too_much(const nemesis::Nemesis& nemesis, const RunSettings& s) {
-  const std::optional<checkers::Guarantees> declared = declared_guarantees(s);
-  if (!s.cluster.survives_power_loss() && std::ranges::any_of(nemesis.actions, nemesis::loses_unsynced)) return true;
-  if (!declared || declared->survives_lost_disks.value_or(0) > 0) return nemesis.loses_too_many;
-  return nemesis.loses_disks || (nemesis.kills && !declared->survives_kill);
+  if (!s.cluster.declared.survives_power_loss && std::ranges::any_of(nemesis.actions, nemesis::loses_unsynced))
+    return true;
+  return s.cluster.rules->loses_too_much(s.cluster, conditions_of(s), nemesis);
 }
 
 std::vector<std::string> possible_nemeses(const RunSettings& settings, const System& system,
@@ -232,9 +228,7 @@ std::vector<std::string> possible_nemeses(const RunSettings& settings, const Sys
   std::vector<std::string> possible;
   std::map<std::string_view, std::vector<std::string_view>> by_reason;
   for (const nemesis::Nemesis& info : nemesis::all_nemeses()) {
-    using InAll = nemesis::Nemesis::InAll;
-    const bool real = &world_of(settings, system).hosts != &kSimulatedHosts;
-    if (info.name == "none" || info.in_all == InAll::kNever || (info.in_all == InAll::kOnRealHosts && !real)) continue;
+    if (info.name == "none" || info.in_all > world_of(settings, system).hosts.in_all) continue;
     RunSettings tried = settings;
     tried.nemeses = possible;
     tried.nemeses.emplace_back(info.name);
@@ -277,8 +271,7 @@ nemesis::Settings nemesis_settings(const RunSettings& settings) {
   out.nemeses = settings.nemeses;
   out.nodes = node_names(settings.nodes, settings.programs.first_node);
   for (int i = 1; i <= settings.cluster.spares; ++i) out.spares.push_back(fmt::format("n{}", settings.nodes + i));
-  out.least_members = std::max(static_cast<size_t>(settings.cluster.replicas), settings.cluster.faults.min_members);
-  out.removes_members = settings.cluster.faults.removes_members;
+  out.least_members = static_cast<size_t>(settings.cluster.replicas);
   out.seed = settings.cluster.seed;
   out.time_limit = settings.time_limit;
   out.interval = settings.nemesis_interval;
@@ -302,20 +295,9 @@ nemesis::Settings nemesis_settings(const RunSettings& settings) {
   // With in-memory storage, killing a node loses its data. Allow at most W-1 such losses, the most that an acknowledged
   // write survives. If the user chooses which nodes to kill there is no limit, because losing more may be intended.
   const ClusterSettings& cluster = settings.cluster;
-  const bool loses_disks = !cluster.survives_kill();
-  out.write_quorum = cluster.write_quorum;
-  if (loses_disks && settings.kill_targets.empty()) out.max_lost_disks = cluster.write_quorum - 1;
-  // Membership changes need a majority with intact disks, even in a cluster of only N nodes.
-  if (loses_disks && changes_members(settings) && out.removes_members) {
-    out.max_lost_disks = std::max(1, std::min(cluster.write_quorum - 1, (cluster.replicas - 1) / 2));
-  }
-  // Another store loses the disks that it can spare, or one if it can spare none.
-  if (cluster.declared && (!loses_disks || cluster.declared->survives_lost_disks)) {
-    const int spare = declared_guarantees(settings).value().spare_disks(settings.nodes);
-    out.write_quorum = std::max(1, spare) + 1;
-    if (loses_disks && settings.kill_targets.empty()) out.max_lost_disks = spare;
-    out.same_disks = spare > 0;
-  }
+  out.spare_copies = cluster.write_quorum - 1;
+  if (!cluster.survives_kill() && settings.kill_targets.empty()) out.max_lost_disks = out.spare_copies;
+  cluster.rules->limit_faults(cluster, conditions_of(settings), out);
   return out;
 }
 

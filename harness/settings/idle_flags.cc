@@ -12,28 +12,10 @@ namespace {
 
 // Completes "the target is NAME, which …" if the flag does nothing for such a store. Otherwise returns "".
 std::string_view why_idle(std::string_view flag, const RunSettings& s, const System& system) {
-  const auto is = [flag](auto... names) { return ((flag == names) || ...); };
-  const Order order = order_of(s.cluster);
-  const HostsKind* hosts = &world_of(s, system).hosts;
-  if (is("merge") && !has_items(data_of(s))) return "has no carts or sets in this workload";
-  if (std::ranges::count(system.traits().passed_flags, flag) > 0) return "";
-  if (is("merge") || (is("replicas", "read-quorum", "write-quorum") && s.cluster.quorums != Quorums::kByMode))
-    return "takes it through no placeholder";
-  if (is("no-hints", "no-anti-entropy", "background-repair", "rare-paths", "cart-layout", "unidentified"))
-    return "is not the built-in store";
-  if (is("sim-latency", "sim-sync", "sim-drawn") && hosts == &kRealHosts) return "is not simulated without --sim";
-  if (is("send-ahead") && hosts != &kSimulatedHosts) return "gets one request at a time";
-  if (is("storage") && system.traits().storages.empty()) return "chooses its own storage";
-  if (is("keys", "keys-a-slot", "key-life", "items") && data_of(s) == DataType::kCustom)
-    return "draws its own operations";
-  if (is("plain") && data_of(s) != DataType::kRegister) return "has no registers in this workload";
-  if (is("write-quorum") &&
-      declared_guarantees(s).value_or(checkers::Guarantees{}).spare_disks(s.nodes) != s.cluster.write_quorum - 1)
-    return "has its own survives_lost_disks";
-  const bool idle_quorum = (is("replicas", "read-quorum") && order != Order::kReadAfterWrite) ||
-                           (is("strict") && order == Order::kEventual) ||
-                           (is("sloppy") && s.cluster.mode() != Mode::kSloppy);
-  return idle_quorum ? "chooses its own quorums" : "";
+  const auto& in_world = world_of(s, system).idle_flags;
+  if (const auto idle = in_world.find(flag); idle != in_world.end()) return idle->second;
+  const bool passed = std::ranges::count(system.traits().passed_flags, flag) > 0;
+  return s.cluster.rules->why_idle(flag, passed, s.cluster, conditions_of(s));
 }
 
 // Headers of schedules list Dynamo's settings for every store.
@@ -54,19 +36,20 @@ Checked check_flags_of_other_stores(const RunSettings& settings, const System& s
 }
 
 Checked check_typed_flags(const TypedFlags& typed, const RunSettings& s, const System& system) {
+  const checkers::Guarantees held = declared_guarantees(s).value_or(checkers::Guarantees{});
   for (const auto& [flag, value] : typed) {
     if (is_in_header(flag, value, s)) continue;
-    if (flag == "key-life" && s.shape.key_life == 1 && s.cluster.declared && order_of(s.cluster) != Order::kEventual)
+    if (flag == "key-life" && s.shape.key_life == 1 && held.order != Order::kEventual)
       return tl::unexpected(std::string("--key-life 1 lets no read meet a write: take 2 or more"));
     if (flag == "fault-length" && s.nemeses == std::vector<std::string>{"none"})
       return tl::unexpected(std::string("--fault-length has no effect without a --nemesis"));
     if (flag == "conflicts") {
       const bool registers = data_of(s) == DataType::kRegister || data_of(s) == DataType::kTxnRegister;
-      if (registers && declared_guarantees(s).value_or(checkers::Guarantees{}).last_write_wins) continue;
+      if (registers && held.last_write_wins) continue;
       return tl::unexpected(
           std::string("--conflicts has no effect: it is for the registers of another store whose reads may be stale"));
     }
-    if (const std::string_view why = s.cluster.declared ? why_idle(flag, s, system) : ""; !why.empty())
+    if (const std::string_view why = why_idle(flag, s, system); !why.empty())
       return tl::unexpected(fmt::format("--{} has no effect: the target is {}, which {}", flag, s.target, why));
   }
   return {};

@@ -5,6 +5,7 @@
 
 #include "harness/settings/subjects.h"
 #include "harness/settings/topology.h"
+#include "harness/settings/worlds.h"
 
 namespace harness {
 namespace {
@@ -68,9 +69,7 @@ std::vector<RunFlag> program_flags() {
 Checked check_programs(const RunSettings& s, const System& system) {
   const ProgramSettings& p = s.programs;
   if (p == ProgramSettings{}) return {};
-  if (!system.can(Capability::kStandardStreams)) {
-    return tl::unexpected(fmt::format("the flags for Maelstrom's nodes have no effect: the target is {}", s.target));
-  }
+  if (auto possible = check_feature(Feature::kMaelstromFlags, s, system); !possible) return possible;
   const bool has_latencies = s.workload == "broadcast" || s.workload == "g-set";
   if (!has_latencies && std::max(p.most_median_latency, p.most_latency) > Millis(0)) {
     return tl::unexpected(

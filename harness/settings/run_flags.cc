@@ -135,18 +135,13 @@ tl::expected<void, std::string> read_flags(const TypedFlags& typed, RunSettings&
 tl::expected<RunSettings, std::string> settings_of(const TypedFlags& typed, const System& system) {
   const auto is_typed = [&typed](std::string_view name) { return typed.find(name) != typed.end(); };
   RunSettings s = default_settings(system, is_typed("workload") ? typed.at("workload") : "");
-  if (is_typed("storage")) {  // so that the error lists this store's storages, not those of all stores
-    if (auto known = system.check_storage(typed.at("storage")); !known) return tl::unexpected(known.error());
-  }
   if (auto read = read_flags(typed, s); !read) return tl::unexpected(read.error());
   // The remaining settings are derived from what the user typed.
   follow_workload(s);
-  if (system.can(Capability::kOneCopy) && s.cluster.mode() == Mode::kStrict) {
-    s.cluster.set_mode(Mode::kLin);
-    s.cluster.plain = false;
-  }
-  derive_quorums(s, s.cluster, {is_typed("replicas"), is_typed("read-quorum"), is_typed("write-quorum")});
-  if (is_typed("lin") && !is_typed("workload") && by_majorities(s)) s.workload = "register";
+  system.adjust(s.cluster);
+  s.cluster.rules->derive_quorums(s.cluster, conditions_of(s),
+                                  {is_typed("replicas"), is_typed("read-quorum"), is_typed("write-quorum")});
+  if (is_typed("lin") && !is_typed("workload")) s.workload = "register";
   if (!is_typed("concurrency")) s.concurrency = kClientsPerNode * s.nodes;
   if (!is_typed("seed")) s.cluster.seed = std::random_device()() % 1'000'000;  // short enough to be typed
   s.live = s.live || s.fail_fast;
@@ -177,8 +172,7 @@ std::vector<Flag> all_flags(const RunSettings& settings) {
 std::vector<Flag> telling_flags(const RunSettings& settings, const System& system) {
   RunSettings defaults = default_settings(system, settings.workload);
   defaults.concurrency = kClientsPerNode * settings.nodes;
-  if (settings.cluster.quorums != Quorums::kChosen)
-    derive_quorums(settings, defaults.cluster);  // omit derived quorums from the command
+  defaults.cluster.rules->follow_nodes(defaults.cluster, conditions_of(settings));  // derived quorums are left out
   const std::vector<Flag> usual = all_flags(defaults);
   std::vector<Flag> flags;
   for (const Flag& flag : all_flags(settings)) {

@@ -57,25 +57,27 @@ std::optional<Mode> mode_of_workload(const RunSettings& settings) {
 }
 
 void follow_workload(RunSettings& settings) {
-  if (const auto mode = mode_of_workload(settings)) settings.cluster.set_mode(*mode);
-  // Mode lin implies `plain`, and a schedule's header that has both flags would be rejected.
-  if (settings.cluster.linearizable()) settings.cluster.plain = false;
+  settings.cluster.set_final_mode(mode_of_workload(settings).value_or(settings.cluster.mode()));
 }
 
 bool by_majorities(const RunSettings& settings) {
-  return settings.cluster.linearizable() || settings.cluster.quorums == Quorums::kMajorities ||
-         mode_of_workload(settings);
+  return settings.cluster.linearizable() || mode_of_workload(settings);
 }
 
-void derive_quorums(const RunSettings& run, ClusterSettings& cluster, ChosenQuorums chosen) {
-  const bool on_all_nodes = cluster.quorums == Quorums::kByMode || cluster.quorums == Quorums::kMajorities;
-  if (on_all_nodes && !chosen.replicas) cluster.replicas = run.nodes;
-  const auto derived = [&](int usual) {
-    if (by_majorities(run)) return majority(cluster.replicas);
-    return cluster.quorums == Quorums::kChosen ? usual : std::min(usual, cluster.replicas);
+RunConditions conditions_of(const RunSettings& s) {
+  const auto may_happen = [&s](bool (*is_meant)(nemesis::FaultEvent::Action)) {
+    const auto has_action = [is_meant](const std::string& name) {
+      const nemesis::Nemesis* found = nemesis::find_nemesis(name);
+      return found != nullptr && std::ranges::any_of(found->actions, is_meant);
+    };
+    return std::ranges::any_of(s.nemeses, has_action) ||
+           (s.schedule && std::ranges::any_of(s.schedule->faults, is_meant, &nemesis::FaultEvent::action));
   };
-  if (!chosen.read) cluster.read_quorum = derived(cluster.read_quorum);
-  if (!chosen.write) cluster.write_quorum = derived(cluster.write_quorum);
+  return {.nodes = s.nodes,
+          .data = data_of(s),
+          .by_majorities = by_majorities(s),
+          .wrong_clocks = may_happen(nemesis::sets_clock_wrong),
+          .power_cuts = may_happen(nemesis::loses_unsynced)};
 }
 
 bool compares_replicas(const RunSettings& settings, const System& system) {

@@ -11,6 +11,7 @@
 #include "checkers/history.h"
 #include "harness/base/random.h"
 #include "harness/hosts/ssh/host_list.h"
+#include "harness/systems/store_rules.h"
 #include "harness/systems/system.h"
 #include "nemesis/nemesis.h"
 
@@ -128,18 +129,11 @@ bool changes_members(const RunSettings& settings);  // true if a nemesis adds or
 // choose their own consistency mode.
 bool by_majorities(const RunSettings& settings);
 
-// Which of N, R and W the user has chosen.
-struct ChosenQuorums {
-  bool replicas = false;
-  bool read = false;
-  bool write = false;
-};
-// Derives N, R and W in `cluster` from the number of nodes, the mode and the workload of `run`. Values that the user
-// has chosen stay unchanged.
-void derive_quorums(const RunSettings& run, ClusterSettings& cluster, ChosenQuorums chosen = {});
+// What the store's rules need to know about the run.
+RunConditions conditions_of(const RunSettings& settings);
 // Adjusts derived quorums to the number of nodes. Call this function after changing that number.
 inline void count_replicas(RunSettings& settings) {
-  if (settings.cluster.quorums != Quorums::kChosen) derive_quorums(settings, settings.cluster);
+  settings.cluster.rules->follow_nodes(settings.cluster, conditions_of(settings));
 }
 
 // How many extra nodes the nemesis `membership` or the schedule needs. The extra nodes get the last numbers, and join
@@ -163,11 +157,9 @@ nemesis::Settings nemesis_settings(const RunSettings& settings);
 
 // The declared guarantees that hold in this run. Empty for the built-in Dynamo, whose guarantees follow from its
 // settings.
-std::optional<checkers::Guarantees> declared_guarantees(const RunSettings& settings);
-// True if the run sets a clock wrong.
-bool spoils_clocks(const RunSettings& settings);
-// True if the run cuts the power although the store does not promise to survive that.
-bool loses_power_unprepared(const RunSettings& settings);
+inline std::optional<checkers::Guarantees> declared_guarantees(const RunSettings& settings) {
+  return settings.cluster.rules->guarantees(settings.cluster, conditions_of(settings));
+}
 
 // Builds the first record of the history, which describes the test and the guarantees to check.
 checkers::TestInfo test_info(const RunSettings& settings, const System& system);

@@ -29,9 +29,11 @@ std::vector<std::string> effects_of(const RunSettings& s) {
   using checkers::Effect;
   using nemesis::Nemesis;
   const auto drawn = [&s](bool Nemesis::*kind) { return nemesis::any_of(s.nemeses, kind); };
+  const RunConditions run = conditions_of(s);
   bool kills = drawn(&Nemesis::kills);
-  bool wipes = drawn(&Nemesis::loses_disks) || (drawn(&Nemesis::changes_members) && s.cluster.faults.removes_members) ||
-               drawn(&Nemesis::needs_storage_server) || loses_power_unprepared(s);
+  bool wipes = drawn(&Nemesis::loses_disks) ||
+               (drawn(&Nemesis::changes_members) && nemesis_settings(s).removes_members) ||
+               drawn(&Nemesis::needs_storage_server) || (run.power_cuts && !s.cluster.declared.survives_power_loss);
   if (s.schedule) {
     for (const nemesis::FaultEvent& fault : s.schedule->faults) {
       kills = kills || nemesis::kills(fault.action);
@@ -41,7 +43,7 @@ std::vector<std::string> effects_of(const RunSettings& s) {
   std::vector<std::string> effects;
   if (kills) effects.emplace_back(checkers::to_string(Effect::kDown));
   if (wipes) effects.emplace_back(checkers::to_string(Effect::kDiskLost));
-  if (spoils_clocks(s)) effects.emplace_back(checkers::to_string(Effect::kClockOff));
+  if (run.wrong_clocks) effects.emplace_back(checkers::to_string(Effect::kClockOff));
   return effects;
 }
 

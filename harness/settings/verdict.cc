@@ -28,12 +28,12 @@ FlagRow<ClusterSettings> conflicts_flag() {
           .help = "last-write-wins: wrong clocks may cost a register its later write (default: as the target declares)",
           .read =
               [](ClusterSettings& cluster, const std::string& typed) {
-                if (cluster.declared) cluster.declared->last_write_wins = true;
+                cluster.declared.last_write_wins = true;
                 return check_word("way to resolve conflicts", typed, {kRule});
               },
           .write =
               [](const ClusterSettings& cluster) {
-                return cluster.declared && cluster.declared->last_write_wins ? rows::Written(kRule) : std::nullopt;
+                return cluster.declared.last_write_wins ? rows::Written(kRule) : std::nullopt;
               }};
 }
 

@@ -12,83 +12,99 @@ namespace {
 
 using Lacks = std::map<Feature, std::string_view>;
 
-// Where both lists name a feature, the first gives the message.
-Lacks joined(Lacks first, Lacks second) {
-  first.merge(second);
-  return first;
+Checked check_real_redis(Storage storage, const std::string& program) {
+  if (!program.empty()) return {};
+  return tl::unexpected(
+      fmt::format("storage {}: redis-server not found on PATH; Debian's package is redis-server", to_string(storage)));
 }
 
-Lacks lacks_of_real_time() {
+Checked check_simulated_redis(Storage storage, const std::string& /*program*/) {
+  if (storage == Storage::kRedis) return {};
+  return tl::unexpected(
+      fmt::format("--sim: storage {} is not simulated: take redis, lmdb or memory", to_string(storage)));
+}
+
+// Where `lacks` names one of the features below, its message is kept.
+WorldKind real_time_world(TestbedKind testbed, const HostsKind& hosts, Lacks lacks) {
   // A pipelined request counts as invoked when the node starts on it, which the harness cannot see on a real node.
-  return {{Feature::kSendAhead, "--send-ahead needs --sim"},
-          {Feature::kTrace, "--trace writes the events of a simulated run: it needs --sim"}};
+  lacks.insert({{Feature::kSendAhead, "--send-ahead needs --sim"},
+                {Feature::kTrace, "--trace writes the events of a simulated run: it needs --sim"}});
+  return {testbed, hosts, check_real_redis, std::move(lacks)};
 }
 
-Lacks lacks_of_virtual_time() {
-  return {{Feature::kUpgrade, "--upgrade-from: simulated nodes run no program of their own"},
-          {Feature::kLiveCheckers, "--live: a simulated run takes seconds, and is judged at its end"},
-          {Feature::kDashboard, "--dashboard: a simulated run takes seconds, and has no nodes to look at"},
-          {Feature::kKeepRunning, "--keep-running: a simulated cluster is gone when it is judged"},
-          {Feature::kSshHosts, "simulated nodes run inside the harness, and on no other hosts"}};
+WorldKind virtual_time_world(TestbedKind testbed, const HostsKind& hosts, Lacks lacks) {
+  lacks.insert({{Feature::kUpgrade, "--upgrade-from: simulated nodes run no program of their own"},
+                {Feature::kLiveCheckers, "--live: a simulated run takes seconds, and is judged at its end"},
+                {Feature::kDashboard, "--dashboard: a simulated run takes seconds, and has no nodes to look at"},
+                {Feature::kKeepRunning, "--keep-running: a simulated cluster is gone when it is judged"},
+                {Feature::kSshHosts, "simulated nodes run inside the harness, and on no other hosts"}});
+  // A schedule records whole milliseconds, and must record the times exactly.
+  return {testbed, hosts, check_simulated_redis, std::move(lacks), {}, Millis(1)};
 }
+
+constexpr Lacks::value_type kNoDiskRules = {Feature::kDiskRules, "the disks of {} are simulated"};
+constexpr Lacks::value_type kNoMaelstromFlags = {Feature::kMaelstromFlags,
+                                                 "the flags for Maelstrom's nodes have no effect: the target is {}"};
 
 struct Worlds {
   WorldKind real, simulated;
 };
 
 Worlds worlds_of_dynamo() {
-  return {{kRealHosts,
-           joined({{Feature::kTriggers, "only simulated hosts show their messages: add --sim"}}, lacks_of_real_time())},
-          {kSimulatedHosts, lacks_of_virtual_time()}};
+  const Lacks real = {kNoMaelstromFlags, {Feature::kTriggers, "only simulated hosts show their messages: add --sim"}};
+  const Lacks simulated = {kNoMaelstromFlags, kNoDiskRules, {Feature::kTargetCheck, "--sim: {} is no target file"}};
+  Worlds worlds{real_time_world(TestbedKind::kReal, kRealHosts, real),
+                virtual_time_world(TestbedKind::kBuiltIn, kSimulatedHosts, simulated)};
+  // Searches use keys that are seldom or never read on purpose; the dumps still show them.
+  worlds.simulated.run_length = 0;
+  return worlds;
 }
 
 Worlds worlds_of_servers() {
-  const Lacks own = {{Feature::kTriggers, "the messages of {} have no types"}};
-  return {{kRealHosts, joined(own, lacks_of_real_time())}, {kServerHosts, joined(own, lacks_of_virtual_time())}};
+  const Lacks own = {kNoMaelstromFlags, {Feature::kTriggers, "the messages of {} have no types"}};
+  Worlds worlds{real_time_world(TestbedKind::kReal, kRealHosts, own),
+                virtual_time_world(TestbedKind::kServers, kServerHosts, own)};
+  worlds.real.idle_flags = worlds.simulated.idle_flags = {{"send-ahead", "gets one request at a time"}};
+  for (const char* flag : {"sim-latency", "sim-sync", "sim-drawn"})
+    worlds.real.idle_flags[flag] = "is not simulated without --sim";
+  return worlds;
 }
 
 // The harness delivers the messages of these nodes, so their hosts are simulated even in real time.
 Worlds worlds_of_maelstrom_nodes() {
-  const Lacks own = {{Feature::kDashboard, "--dashboard: nodes of {} are asked through their standard input alone"},
+  const Lacks own = {kNoDiskRules,
+                     {Feature::kTargetCheck, "{} is no target file: it needs harness run --bin"},
+                     {Feature::kDashboard, "--dashboard: nodes of {} are asked through their standard input alone"},
                      {Feature::kSshHosts, "nodes of {} talk through the harness, and run on no other hosts"}};
-  Lacks in_real_time = joined(own, lacks_of_real_time());
-  in_real_time[Feature::kWrongClocks] = "needs --sim: only there do nodes of {} read wrong clocks";
-  return {{kSimulatedHosts, std::move(in_real_time)}, {kSimulatedHosts, joined(own, lacks_of_virtual_time())}};
-}
-
-Checked check_storage_server(const RunSettings& s, const System& system) {
-  const std::vector<std::string> server = storage_server(s, system);
-  if (server.empty()) return {};
-  const std::string storage = to_string(s.cluster.storage);
-  if (&world_of(s, system).hosts == &kRealHosts) {
-    if (!server.front().empty()) return {};
-    return tl::unexpected(
-        fmt::format("storage {}: redis-server not found on PATH; Debian's package is redis-server", storage));
-  }
-  if (s.cluster.storage == Storage::kRedis) return {};
-  return tl::unexpected(fmt::format("--sim: storage {} is not simulated: take redis, lmdb or memory", storage));
+  Worlds worlds{real_time_world(TestbedKind::kMaelstrom, kSimulatedHosts, own),
+                virtual_time_world(TestbedKind::kMaelstrom, kSimulatedHosts, own)};
+  worlds.real.lacks[Feature::kWrongClocks] = "needs --sim: only there do nodes of {} read wrong clocks";
+  return worlds;
 }
 
 }  // namespace
 
-const WorldKind& world_of(const RunSettings& settings, const System& system) {
+const WorldKind& world_of(const System& system, bool simulated) {
   static const Worlds kDynamo = worlds_of_dynamo(), kServers = worlds_of_servers(),
                       kMaelstrom = worlds_of_maelstrom_nodes();
   const Worlds& worlds = system.can(Capability::kBlackBox)          ? kServers
                          : system.can(Capability::kStandardStreams) ? kMaelstrom
                                                                     : kDynamo;
-  return settings.sim ? worlds.simulated : worlds.real;
+  return simulated ? worlds.simulated : worlds.real;
+}
+
+Checked check_feature(Feature feature, const WorldKind& world, std::string_view store) {
+  const auto lack = world.lacks.find(feature);
+  if (lack == world.lacks.end()) return {};
+  return tl::unexpected(fmt::format(fmt::runtime(lack->second), store));
 }
 
 Checked check_feature(Feature feature, const RunSettings& settings, const System& system) {
-  const Lacks& lacks = world_of(settings, system).lacks;
-  const auto lack = lacks.find(feature);
-  if (lack == lacks.end()) return {};
-  return tl::unexpected(fmt::format(fmt::runtime(lack->second), settings.target));
+  return check_feature(feature, world_of(settings, system), settings.target);
 }
 
 Checked check_world(const RunSettings& s, const System& system) {
-  if (&world_of(s, system).hosts != &kRealHosts && !system.can(Capability::kSimulation))
+  if (s.sim && !system.can(Capability::kSimulation))
     return tl::unexpected(fmt::format("--sim: the target is {}, whose nodes cannot be simulated", s.target));
   const std::pair<Feature, bool> wanted[] = {{Feature::kUpgrade, !s.upgrade_from.empty()},
                                              {Feature::kLiveCheckers, s.live},
@@ -101,7 +117,8 @@ Checked check_world(const RunSettings& s, const System& system) {
     if (!is_wanted) continue;
     if (Checked possible = check_feature(feature, s, system); !possible) return possible;
   }
-  return check_storage_server(s, system);
+  const std::vector<std::string> server = storage_server(s, system);
+  return server.empty() ? Checked() : world_of(s, system).check_storage_server(s.cluster.storage, server.front());
 }
 
 }  // namespace harness

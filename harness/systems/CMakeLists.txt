@@ -24,7 +24,6 @@ add_library(harness_systems STATIC
   segregated_cart.cc
   definite_errors.cc
   reply.cc
-  capabilities.cc
   system.cc
   dynamo/dynamo_admin.cc)
 cold_sources(harness_systems
@@ -35,7 +34,8 @@ cold_sources(harness_systems
   program/json_dumps.cc
   program/program_target.cc
   program/target_file.cc
-  program/toml_fields.cc)
+  program/toml_fields.cc
+  store_rules.cc)
 target_link_libraries(harness_systems
   PUBLIC workloads checkers
   PRIVATE harness_hosts nemesis node_core

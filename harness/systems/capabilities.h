@@ -1,7 +1,10 @@
 // The features and guarantees that a store can declare. The runner and the checkers assume only the declared ones.
 #pragma once
 
-#include <string_view>
+#include <string>
+#include <vector>
+
+#include "harness/base/named_enum.h"
 
 namespace harness {
 
@@ -25,7 +28,11 @@ enum class Capability {
   kStandardStreams,  // the nodes talk on standard input and output, and the harness carries their messages
 };
 
-// The capability's name in histories (docs/files.md).
-std::string_view to_string(Capability capability);
+// The names in histories (docs/files.md).
+inline std::vector<std::string> enum_names(Capability) {
+  return {"dump",           "siblings",     "contexts",  "sloppy",   "operation-ids",   "request-ids",
+          "ordered-writes", "cas",          "restart",   "acks",     "repair",          "membership",
+          "simulation",     "mended-parts", "black-box", "one-copy", "standard-streams"};
+}
 
 }  // namespace harness

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "harness/systems/store_rules.h"
+
 namespace harness {
 namespace {
 
@@ -17,29 +19,33 @@ Mode mode_for(Order order) {
 }
 
 ClusterSettings ClusterSettings::declaring(checkers::Guarantees guarantees) {
-  ClusterSettings settings;
-  settings.storage = guarantees.survives_kill ? Storage::kDisk : Storage::kMemory;
+  using enum Storage;
+  // Old headers name the built-in store's storage for every store.
+  static constexpr Storage kAny[] = {kMemory, kLmdb, kRedis, kRedisEverysec, kAof, kDisk};
+  ClusterSettings settings{.rules = &default_rules(), .read_quorum = 1, .write_quorum = 1, .storages = kAny};
+  settings.storage = guarantees.survives_kill ? kDisk : kMemory;
   settings.declared = std::move(guarantees);
-  settings.quorums = Quorums::kByMode;
-  settings.faults = {.min_members = 2, .removes_members = false};  // it takes two nodes to compare their answers
   return settings;
 }
 
-void ClusterSettings::set_mode(Mode mode) {
-  if (declared) {
-    declared->order = order_for(mode);
-  } else {
-    dynamo.mode = mode;
-  }
+void ClusterSettings::set_mode(Mode mode) { declared.order = order_for(mode); }
+
+void ClusterSettings::set_final_mode(Mode mode) {
+  set_mode(mode);
+  if (linearizable()) plain = false;
 }
 
-void ClusterSettings::set_storage(Storage chosen) {
-  storage = chosen;
-  if (declared) declared->survives_kill = chosen != Storage::kMemory;
+Checked ClusterSettings::choose_storage(std::string_view name) {
+  std::vector<std::string> names;
+  for (const Storage each : storages) {
+    names.push_back(to_string(each));
+    if (names.back() == name) storage = each;
+  }
+  return check_word("storage", name, names);
 }
 
 Order order_of(const ClusterSettings& settings) {
-  const Order order = order_for(settings.mode());
+  const Order order = settings.declared.order;
   const bool overlap = settings.read_quorum + settings.write_quorum > settings.replicas;
   return order == Order::kReadAfterWrite && !overlap ? Order::kEventual : order;
 }

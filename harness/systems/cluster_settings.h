@@ -4,8 +4,9 @@
 
 #include <chrono>
 #include <cstdint>
-#include <optional>
+#include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "checkers/guarantees.h"
@@ -36,17 +37,14 @@ inline std::vector<std::string> enum_names(Storage) {
   return {"memory", "lmdb", "redis", "redis-everysec", "aof", "disk"};
 }
 
-// Where N, R and W come from.
-enum class Quorums {
-  kChosen,      // the user chooses them, as for the built-in store
-  kNamed,       // a target file names them
-  kByMode,      // N is the number of nodes; R and W are majorities if the mode or the workload needs that
-  kMajorities,  // N is the number of nodes; R and W are majorities
-};
+inline constexpr Storage kBuiltInStorages[] = {Storage::kMemory, Storage::kLmdb, Storage::kRedis,
+                                               Storage::kRedisEverysec};
+
+class StoreRules;  // store_rules.h
+const StoreRules& built_in_rules();
 
 // The settings that only the built-in store has. dynamo/settings.h has their flags.
 struct DynamoSettings {
-  Mode mode = Mode::kSloppy;
   std::string ring;  // tokens[:count] or equal[:partitions]; empty: the node's default
   bool hints = true;
   bool anti_entropy = true;
@@ -62,30 +60,27 @@ struct DynamoSettings {
 struct StoreFaults {
   std::vector<nemesis::CustomFault> custom = {};  // the faults that a target file defines
   std::chrono::milliseconds elects_within{0};     // from the loss of a leader until there is a new one; 0: unknown
-  size_t min_members = 1;                         // this many members stay, even if N is smaller
-  // The store has the built-in store's further ways to change members: it removes a dead one, whose data is then lost,
-  // and begins a change at an acknowledgement.
-  bool removes_members = true;
 };
 
 struct ClusterSettings {
   // The defaults of a store that declares its guarantees. The plain constructor gives those of the built-in store.
   static ClusterSettings declaring(checkers::Guarantees guarantees);
 
-  // What the store declares; declared_guarantees() says how much of that holds in a run. The built-in store declares
-  // nothing, because the checkers derive its guarantees from its settings.
-  std::optional<checkers::Guarantees> declared = {};
+  const StoreRules* rules = &built_in_rules();
+  // What the store declares; StoreRules::guarantees says how much of that holds in a run, and takes `survives_kill`
+  // from `storage`. The built-in store has only an order here, which is its mode.
+  checkers::Guarantees declared = {};
   std::string isolation = {};  // the isolation level that transactions must meet; empty: strict-serializable
 
   int replicas = 3;
   int read_quorum = 2;
   int write_quorum = 2;
-  Quorums quorums = Quorums::kChosen;
   bool plain = false;  // a register has one value instead of siblings, as it always has in mode lin
   Merge merge = Merge::kObservedRemove;
   bool declares_merge = false;  // `merge` is part of the declared guarantees
   workloads::CartLayout cart_layout = workloads::CartLayout::kObject;
   Storage storage = Storage::kLmdb;
+  std::span<const Storage> storages = kBuiltInStorages;  // what --storage, or the header of a schedule, may name
   DynamoSettings dynamo = {};
   StoreFaults faults = {};
 
@@ -95,16 +90,16 @@ struct ClusterSettings {
   uint64_t seed = 0;
   std::chrono::milliseconds request_timeout{1000};
 
-  // Flags, schedules and histories have a mode and a storage for every store. If the store declares its guarantees,
-  // the mode is another name for their order, and choosing a storage says whether they survive a kill.
-  Mode mode() const { return declared ? mode_for(declared->order) : dynamo.mode; }
+  // Flags, schedules and histories have a mode for every store. It is another name for the order of operations.
+  Mode mode() const { return mode_for(declared.order); }
   void set_mode(Mode mode);
-  void set_storage(Storage chosen);
+  // Sets the mode that the run will have. Mode lin implies `plain`, and a header with both flags would be rejected.
+  void set_final_mode(Mode mode);
+  Checked choose_storage(std::string_view name);
 
   bool linearizable() const { return mode() == Mode::kLin; }
   bool one_value() const { return plain || linearizable(); }
-  bool survives_kill() const { return declared ? declared->survives_kill : storage != Storage::kMemory; }
-  bool survives_power_loss() const { return !declared || declared->survives_power_loss; }
+  bool survives_kill() const { return storage != Storage::kMemory; }
 };
 
 // The order of operations that holds with these quorums: reads may be stale unless R + W exceeds N.

@@ -4,9 +4,7 @@
 #pragma once
 
 #include <chrono>
-#include <cstdint>
 #include <limits>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -50,7 +48,6 @@ struct Procedure {
   ProbeWrites probe_writes = {};
 
   workloads::Load load = {.many_sets = true};  // the store's part; the settings of the run fill in the rest
-  std::optional<int64_t> simulated_run_length = std::nullopt;  // overrides Load::run_length in the simulated world
 
   std::chrono::milliseconds ping_timeout{1'000};
   // While every node refuses the ping, the time to settle does not begin, for at most this long after the heal.

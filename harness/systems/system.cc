@@ -7,6 +7,7 @@
 
 #include "harness/base/checks.h"
 #include "harness/systems/client.h"
+#include "harness/systems/store_rules.h"
 
 namespace harness {
 
@@ -32,13 +33,7 @@ Checked System::check(const ClusterSettings& settings, const std::string& worklo
   const auto fits = [&](const std::string& taken) { return taken == workload || taken == name_of(data); };
   if (std::none_of(traits_.data.begin(), traits_.data.end(), fits))
     return tl::unexpected(fmt::format("workload {}: {} takes {}", workload, name(), fmt::join(traits_.data, ", ")));
-  return first_error({check_storage(to_string(settings.storage)), check_settings(settings, data, nodes)});
-}
-
-Checked System::check_storage(std::string_view name) const {
-  std::vector<std::string> names;
-  for (const Storage storage : traits_.storages) names.push_back(to_string(storage));
-  return names.empty() ? Checked() : check_word("storage", name, names);
+  return check_settings(settings, data, nodes);
 }
 
 Procedure System::procedure(const ClusterSettings& settings) const {
@@ -80,8 +75,8 @@ System::Description System::describe(const ClusterSettings& settings, DataType d
   std::string_view promise = kOrders[static_cast<size_t>(order_of(settings))];
   const bool transactions = is_transactional(data) || data == DataType::kBank;
   if (transactions && !settings.isolation.empty()) promise = settings.isolation;
-  return {
-      {"cluster", fmt::format("promises: {}, survives: {}", promise, settings.survives_kill() ? "kill" : "nothing")}};
+  return {{"cluster", fmt::format("{}promises: {}, survives: {}", settings.rules->describe(settings), promise,
+                                  settings.survives_kill() ? "kill" : "nothing")}};
 }
 
 void System::record(const ClusterSettings& /*settings*/, checkers::TestInfo& /*test*/) const {}

@@ -14,6 +14,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <filesystem>
 #include <functional>
 #include <map>
@@ -57,7 +58,8 @@ struct Traits {
   // `data`.
   std::map<std::string, ClusterSettings> settings_by_workload = {};
   int nodes = 5;
-  std::vector<Storage> storages = {};  // what --storage may choose; empty if the store chooses by itself
+  int spare_hosts = 0;                       // for the nodes that a user adds in the dashboard of `harness up`
+  std::string_view diskless = "this store";  // how errors name the store when it keeps nothing on a disk
 
   bool starts_one_by_one = false;                   // each node starts when the one before it is ready
   bool serves_outside = false;                      // redis-cli reaches a node at Host::outside_port
@@ -72,7 +74,8 @@ struct Traits {
   std::chrono::milliseconds min_convergence_limit{0};
   int min_dumped_replicas = 2;  // with fewer replicas of a key, a run takes no dumps
 
-  // Those of the flags replicas, read-quorum, write-quorum and merge that a target file passes on to its programs.
+  // Those of the flags replicas, read-quorum, write-quorum, merge and storage that reach the programs of an external
+  // store.
   std::vector<std::string> passed_flags = {};
   bool has_leader = false;                     // Launch::is_leader finds a leader, or else Hosts::busiest
   std::vector<std::string> log_findings = {};  // a node's log line that contains one of these texts is a violation
@@ -122,6 +125,9 @@ struct Question {
   std::function<bool(const Reply&)> is_yes;
   std::function<bool(const Reply&)> is_served = nullptr;  // if a refusal is a yes, too: true if the reply is none
   std::string (*explain)(const Reply&) = quote_answer;  // says why the node is not ready, given a reply that is no yes
+  const Question* next = nullptr;                       // is asked after a yes, and needs a yes too
+  // The epoch of the node's routing table, given the last yes. A node is not ready while another has a newer table.
+  uint64_t (*epoch)(const Reply&) = [](const Reply&) { return uint64_t{0}; };
 };
 
 class System {
@@ -136,7 +142,8 @@ class System {
   // Checks that the store can run this workload with these settings. The error says what the store cannot accept, and
   // what it would accept.
   tl::expected<void, std::string> check(const ClusterSettings& settings, const std::string& workload, int nodes) const;
-  tl::expected<void, std::string> check_storage(std::string_view name) const;
+  // Corrects settings that flags have asked for, and that mean something else for this store.
+  virtual void adjust(ClusterSettings& /*settings*/) const {}
 
   virtual Launch launch(const ClusterSettings& settings, const std::vector<Host>& hosts, size_t index) const = 0;
   virtual std::unique_ptr<Script> script(const workloads::Operation& operation) const = 0;

@@ -48,8 +48,7 @@ Nemesis clock() {
           .what = "wall clocks jump, clocks run fast or slow, each node's by itself",
           .draw = draw_clocks,
           .actions = {Id::kSkewClock, Id::kDriftClock},
-          .takes_aim = true,
-          .spoils_clocks = true};
+          .takes_aim = true};
 }
 
 Nemesis strobe_clock() {
@@ -58,8 +57,7 @@ Nemesis strobe_clock() {
           .draw = draw_strobes,
           .actions = {Id::kStrobeClock},
           .takes_aim = true,
-          .in_all = Nemesis::InAll::kOnRealHosts,
-          .spoils_clocks = true};
+          .in_all = Nemesis::InAll::kOnRealHosts};
 }
 
 }  // namespace nemesis::faults

@@ -15,7 +15,7 @@ void draw_kills_of_ackers(ScheduleBuilder& builder) {
   Random random = random_of("kill-ackers", settings.seed);
   Track track(settings, settings.interval / 2, settings.interval / 4, builder.no_kills(), random);
   const size_t most =
-      builder.kills_lose_disks() ? builder.most_lost_disks() : static_cast<size_t>(settings.write_quorum - 1);
+      builder.kills_lose_disks() ? builder.most_lost_disks() : static_cast<size_t>(settings.spare_copies);
   std::vector<Strike> kills;
   while (const std::optional<Span> span = track.next()) {
     kills.push_back({*span, {}});

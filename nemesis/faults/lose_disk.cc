@@ -60,14 +60,14 @@ void draw_old_disks(ScheduleBuilder& builder) {
 // one.
 void draw_many_losses(ScheduleBuilder& builder) {
   const Nodes& nodes = builder.settings.nodes;
-  const size_t least = std::min(static_cast<size_t>(builder.settings.write_quorum), nodes.size());
+  const size_t least = std::min(static_cast<size_t>(builder.settings.spare_copies) + 1, nodes.size());
   draw_losses(builder, kLoseMany, nodes, least, std::max(nodes.size() - 1, least));
 }
 
 template <const char* name>
 std::string why_no_losses(const Settings& settings) {
-  if (settings.write_quorum >= 2) return "";
-  return fmt::format("a write quorum of {} allows for no lost disk: {} needs 2", settings.write_quorum, name);
+  if (settings.spare_copies > 0) return "";
+  return fmt::format("a write quorum of 1 allows for no lost disk: {} needs 2", name);
 }
 
 std::string why_no_old_disks(const Settings& settings) {

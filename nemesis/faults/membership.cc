@@ -14,7 +14,7 @@ int most_removals(const ScheduleBuilder& builder) {
   const std::vector<std::string>& others = builder.settings.nemeses;
   const bool disks_are_lost = builder.kills_lose_disks() || any_of(others, &Nemesis::loses_disks) ||
                               any_of(others, &Nemesis::needs_storage_server);
-  return disks_are_lost || !builder.settings.removes_members ? 0 : builder.settings.write_quorum - 1;
+  return disks_are_lost || !builder.settings.removes_members ? 0 : builder.settings.spare_copies;
 }
 
 // Schedules membership changes: nodes join (one or two at once), leave, or die for good and are removed. Each change

@@ -262,7 +262,7 @@ TEST(Draw, WhereMembersComeAndGoTheDisksOfAMajorityAreNeverWiped) {
       Settings settings = settings_for({"membership", in_memory ? "kill" : "lose-disk"}, seed, 5);
       settings.spares = {"n6", "n7"};
       settings.least_members = 3 + 2 * (seed % 2);
-      settings.write_quorum = 3;
+      settings.spare_copies = 2;
       settings.time_limit = Millis(60'000);
       if (in_memory) settings.max_lost_disks = 1;
       std::set<std::string> wiped;
@@ -282,7 +282,7 @@ TEST(Draw, WipedDisksAreFewAndRepairedInTimeWithoutFaults) {
   for (uint64_t seed = 0; seed < kSeeds; ++seed) {
     Settings settings = settings_for(kAll, seed, 3 + seed % 4);
     settings.time_limit = Millis(60'000);
-    settings.write_quorum = 2 + static_cast<int>(seed % 2);
+    settings.spare_copies = 1 + static_cast<int>(seed % 2);
     Millis faultless_until{0};
     std::set<std::string> wiped;
     size_t losses = 0;
@@ -292,7 +292,7 @@ TEST(Draw, WipedDisksAreFewAndRepairedInTimeWithoutFaults) {
       if (event.action == Action::kLoseDisk || event.action == Action::kOldDisk) {
         ++losses;
         wiped.insert(event.nodes.begin(), event.nodes.end());
-        EXPECT_LT(event.nodes.size(), static_cast<size_t>(settings.write_quorum));
+        EXPECT_LE(event.nodes.size(), static_cast<size_t>(settings.spare_copies));
         EXPECT_TRUE(!cluster.ackers_dead && cluster.dead == wiped) << "only these are dead, seed " << seed;
       }
       if (event.action != Action::kRestart || wiped.empty()) return;
@@ -356,11 +356,11 @@ TEST(Draw, EveryNodeIsUpgradedOnceWhileTheOthersRun) {
 }
 
 TEST(Draw, SoManyAckersAreKilledAsAWriteCanSpare) {
-  for (const int write_quorum : {1, 2, 3}) {
+  for (const int spare : {0, 1, 2}) {
     Settings settings = settings_for({"kill-ackers"}, 1);
-    settings.write_quorum = write_quorum;
+    settings.spare_copies = spare;
     for (const FaultEvent& event : only(drawn(settings), {Action::kKillAckers})) {
-      EXPECT_EQ(event.victims, std::max(1, write_quorum - 1));
+      EXPECT_EQ(event.victims, std::max(1, spare));
     }
   }
 }
@@ -429,7 +429,7 @@ TEST(Draw, ErrorsNameWhatDoesNotFit) {
   settings.max_lost_disks = 1;
   EXPECT_EQ(error_of(settings), "killing all would lose the disks of 5 nodes at once, and at most 1 may be lost");
   settings = settings_for({"lose-disk"}, 1);
-  settings.write_quorum = 1;
+  settings.spare_copies = 0;
   EXPECT_EQ(error_of(settings), "a write quorum of 1 allows for no lost disk: lose-disk needs 2");
   settings = settings_for({"pause"}, 1);
   settings.time_limit = Millis(900);

@@ -81,7 +81,7 @@ std::string why_not_on_this_machine(nemesis::FaultEvent::Action action) {
   if (nemesis::info(action).effect == checkers::Effect::kSlow) what = "queue";
   if (action == Id::kPartition || action == Id::kDropAcks || action == Id::kCutClients) what = "cuts";
   if (action == Id::kResetConnections) what = "resets";
-  if (nemesis::info(action).effect == checkers::Effect::kClockOff) what = "clock";
+  if (nemesis::sets_clock_wrong(action)) what = "clock";
   if (what.empty()) return "";
   const auto probed = run_command({.argv = {injector_here(), "probe", what}});
   return probed ? "" : reason_in(probed.error());

@@ -10,9 +10,9 @@ namespace {
 
 // Quorums are derived from the number of nodes, and guarantees from the quorums.
 bool guarantees_more(const RunSettings& candidate, const RunSettings& original) {
-  const auto now = declared_guarantees(candidate), before = declared_guarantees(original);
-  return now && before &&
-         (now->order > before->order || now->spare_disks(candidate.nodes) > before->spare_disks(original.nodes));
+  const checkers::Guarantees none, now = declared_guarantees(candidate).value_or(none),
+                                   before = declared_guarantees(original).value_or(none);
+  return now.order > before.order || now.spare_disks(candidate.nodes) > before.spare_disks(original.nodes);
 }
 
 std::vector<Millis> times_of_operations(const RunSettings& settings) {

@@ -10,7 +10,6 @@
 #include "harness/session/possible_faults.h"
 #include "harness/session/program_output.h"
 #include "harness/session/session.h"
-#include "harness/session/simulated_testbed.h"
 #include "node/antientropy/reaper.h"
 
 namespace harness {
@@ -51,7 +50,7 @@ std::vector<FailureClass> classes_of(const checkers::Judgement& judgement, bool 
 }
 
 void watch_background(Session& session, BackgroundWork& background) {
-  session.simulated()->world().watch_disks([&](const node::Persist& write) {
+  session.testbed().watch_disks([&](const node::Persist& write) {
     if (write.cause.kind == node::Cause::Kind::kHandoff) background.handoffs.push_back(session.recorder().now());
     if (write.cause.kind == node::Cause::Kind::kReap ||
         (write.table == node::Table::kRecords && write.value && node::is_tombstone(*write.value)))
@@ -95,7 +94,7 @@ tl::expected<Played, RunError> play(const RunSettings& settings, const System& s
   if (!made) return tl::unexpected(made.error());
   Session& session = **made;
   said = session.testbed().said();
-  maelstrom::Cluster* programs = session.simulated() ? session.simulated()->programs() : nullptr;
+  maelstrom::Cluster* programs = session.testbed().programs();
   std::optional<ProgramOutput> output;
   if (programs != nullptr && !options.directory.empty())
     output.emplace(session, *programs, options.directory, [](const std::string&) {});
@@ -104,7 +103,7 @@ tl::expected<Played, RunError> play(const RunSettings& settings, const System& s
     return tl::unexpected(RunError{kHarnessFailed, std::move(why), !session.testbed().refusal().empty()});
   };
   if (auto done = session.start_nodes(); !done) return failed(done.error().message);
-  if (said == nullptr && options.only.empty()) watch_background(session, played.background);
+  if (options.only.empty()) watch_background(session, played.background);
   if (auto done = session.run_phases(); !done) return failed(done.error().message);
   if (programs != nullptr && options.at_the_end) options.at_the_end(*programs);
   const Testbed& testbed = session.testbed();
@@ -128,10 +127,8 @@ tl::expected<Played, RunError> play(const RunSettings& settings, const System& s
   played.trace_hash = *testbed.trace_hash();
   played.virtual_time = session.environment().loop.now().time_since_epoch();
   if (said != nullptr) played.said = *said;
-  if (const SimulatedTestbed* simulated = session.simulated()) {
-    played.events = simulated->world().events();
-    if (const auto& budget = simulated->world().budget()) played.budget_used = budget->most_used();
-  }
+  played.events = testbed.work().events;
+  played.budget_used = testbed.work().budget_used;
   return played;
 }
 

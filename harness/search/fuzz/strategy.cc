@@ -4,13 +4,19 @@
 
 #include "harness/search/fuzz/finding.h"
 #include "harness/search/fuzz/seed_report.h"
+#include "harness/settings/worlds.h"
 
 namespace harness {
 
 std::unique_ptr<SearchStrategy> search_strategy(const System& system) {
-  if (system.can(Capability::kBlackBox)) return server_strategy(system);
-  if (system.can(Capability::kStandardStreams)) return maelstrom_strategy(system);
-  return built_in_strategy(system);
+  switch (world_of(system, /*simulated=*/true).testbed) {
+    case TestbedKind::kServers:
+      return server_strategy(system);
+    case TestbedKind::kMaelstrom:
+      return maelstrom_strategy(system);
+    default:
+      return built_in_strategy(system);
+  }
 }
 
 bool SearchStrategy::lacks_evidence(const checkers::Result& result, const RunSettings& /*settings*/) const {

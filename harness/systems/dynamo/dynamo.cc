@@ -27,12 +27,14 @@ Traits dynamo_traits() {
                            kSimulation, kPlugins},
           .data = {"cart", "counter", "register", "set"},
           .settings = {},
-          .storages = {Storage::kMemory, Storage::kLmdb, Storage::kRedis, Storage::kRedisEverysec},
+          .spare_hosts = 3,
+          .diskless = "storage memory",
           .serves_outside = true,
           .greeting = {{"SESSION", "META", "ON"}},
           .convergence_limit = std::chrono::seconds(30),
           .min_convergence_limit = std::chrono::milliseconds(100),
           .min_dumped_replicas = 1,  // even one replica shows what it has lost
+          .may_change = {"/"},       // the nodes are the project's own, so no files are protected from them
           .dumps = &dynamo_dumps(),
           .membership = &dynamo_membership(),
           .routing = &dynamo_routing(),
@@ -126,19 +128,20 @@ class Dynamo : public System {
     Procedure procedure{.settling = {SettlingStep::kAwaitEqualDumps, SettlingStep::kAwaitReady},
                         .recovery = {RecoveryStep::kReadAll, RecoveryStep::kDumpAgain, RecoveryStep::kProbeNodes},
                         .load = {},
-                        // Searches use keys that are seldom or never read on purpose; the dumps still show them.
-                        .simulated_run_length = 0,
                         .late_restarts = 0};
     if (settings.survives_kill()) procedure.recovery.push_back(RecoveryStep::kPowerCycle);
     return procedure;
   }
+  // --conflicts may come from the header of another store's schedule.
+  void adjust(ClusterSettings& settings) const override { settings.declared.last_write_wins = false; }
   void adapt(workloads::Operation& /*operation*/) const override {}  // sets have causal contexts too
   std::optional<Completion> on_garbled(const workloads::Operation&, const std::string&) const override {
     return std::nullopt;
   }
 
   // A node is ready once it has heard from every peer since the last fault ended. Until then, its failure detector may
-  // still mark a peer as down for being silent during the fault.
+  // still mark a peer as down for being silent during the fault. With an old routing table, it would send requests to
+  // former members.
   Question ready(std::chrono::milliseconds calm) const override {
     const auto in_touch = [calm](const Reply& node) {
       // Column indices in the reply to RING. The columns are: node, address, up or down, virtual nodes, share of the
@@ -147,9 +150,13 @@ class Dynamo : public System {
       return node.elements.size() > kSilence && node.elements[kState].text == "up" &&
              std::strtoll(node.elements[kSilence].text.c_str(), nullptr, 10) <= calm.count();
     };
-    return {{"RING"}, [in_touch](const Reply& ring) {
-              return !ring.elements.empty() && std::all_of(ring.elements.begin(), ring.elements.end(), in_touch);
-            }};
+    const auto knows_all = [in_touch](const Reply& ring) {
+      return !ring.elements.empty() && std::ranges::all_of(ring.elements, in_touch);
+    };
+    static const Question kTable{.request = dynamo_membership().status_request(),
+                                 .is_yes = [](const Reply&) { return true; },
+                                 .epoch = [](const Reply& status) { return dynamo_membership().epoch(status); }};
+    return {.request = {"RING"}, .is_yes = knows_all, .next = &kTable};
   }
 
   // These requests get a longer timeout than ordinary client requests, because the disks may be slow.

@@ -75,9 +75,7 @@ FlagRow<ClusterSettings> storage_flag() {
       .argument = "NAME",
       .group = kDynamoGroup,
       .help = "lmdb; redis or redis-everysec, a Redis under each node; memory, lost with the process (default lmdb)",
-      .read = [](ClusterSettings& cluster, const std::string& typed) -> Checked {
-        return parse_enum<Storage>("storage", typed).map([&](Storage chosen) { cluster.set_storage(chosen); });
-      },
+      .read = [](ClusterSettings& cluster, const std::string& typed) { return cluster.choose_storage(typed); },
       .write = [](const ClusterSettings& cluster) { return rows::Written(to_string(cluster.storage)); }};
 }
 

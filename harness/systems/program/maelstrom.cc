@@ -9,11 +9,23 @@
 
 #include "harness/base/system_calls.h"
 #include "harness/systems/program/json_script.h"
+#include "harness/systems/store_rules.h"
 
 namespace harness {
 namespace {
 
+// The workload says what the nodes must keep. Its transactions need not converge.
+class MaelstromRules : public StoreRules {
+  std::optional<checkers::Guarantees> guarantees(const Cluster& cluster, const RunConditions& run) const override {
+    checkers::Guarantees held = StoreRules::guarantees(cluster, run).value();
+    held.survives_lost_disks = cluster.write_quorum - 1;
+    held.converges = !is_transactional(run.data);
+    return held;
+  }
+};
+
 Traits maelstrom_traits() {
+  static const MaelstromRules kRules;
   using enum Capability;
   Traits traits{.name = "maelstrom",
                 .capabilities = {kSimulation, kStandardStreams, kSloppy, kRequestIds, kOrderedWrites, kCas},
@@ -23,8 +35,9 @@ Traits maelstrom_traits() {
                 .settles_within = std::chrono::seconds(5),
                 .min_convergence_limit = std::chrono::milliseconds(100)};
   traits.has_leader = true;
+  traits.may_change = {"/"};  // as in Maelstrom, no files are protected from the nodes
   traits.settings.replicas = traits.nodes;
-  traits.settings.read_quorum = traits.settings.write_quorum = 1;
+  traits.settings.rules = &kRules;
   traits.settings.plain = true;
   return traits;
 }

@@ -14,6 +14,7 @@
 #include "harness/systems/program/program_client.h"
 #include "harness/systems/program/replaced.h"
 #include "harness/systems/program/target_file.h"
+#include "harness/systems/store_rules.h"
 
 namespace harness {
 namespace {
@@ -47,11 +48,7 @@ tl::expected<Words, std::string> become_user(const std::string& user) {
 
 // Adds what nodes and clients have in common to their own placeholders. Nodes that have yet to join are no peers.
 Placeholders with_shared(Placeholders known, const ClusterSettings& settings, const std::vector<Host>& hosts) {
-  if (settings.quorums == Quorums::kNamed) {
-    known.values.insert(known.values.end(), {{"replicas", std::to_string(settings.replicas)},
-                                             {"read_quorum", std::to_string(settings.read_quorum)},
-                                             {"write_quorum", std::to_string(settings.write_quorum)}});
-  }
+  for (auto& quorum : settings.rules->placeholders(settings)) known.values.push_back(std::move(quorum));
   if (settings.declares_merge) known.values.emplace_back("merge", to_string(settings.merge));
   for (size_t i = 0; i + static_cast<size_t>(settings.spares) < hosts.size(); ++i)
     known.peers.push_back({hosts[i].name, hosts[i].ip, std::to_string(hosts[i].port)});
@@ -99,15 +96,12 @@ ClusterSettings settings_for_workload(const std::string& workload, const TargetF
   const TargetPromise& promise = target.promises.at(workload);
   const DataType data = workloads::data_of(workload);
   ClusterSettings settings = target.settings;
-  checkers::Guarantees& declared = settings.declared.value();
+  checkers::Guarantees& declared = settings.declared;
   // No checker judges a cart as one linearizable object.
   declared.order = data == DataType::kCart ? std::min(promise.order, Order::kReadAfterWrite) : promise.order;
   if (promise.linearizable()) declared.last_write_wins = false;
-  if (settings.quorums != Quorums::kNamed) {
-    if (declared.order == Order::kReadAfterWrite) settings.quorums = Quorums::kMajorities;
-    settings.replicas = target.nodes;
-    settings.read_quorum = settings.write_quorum = declared.order == Order::kEventual ? 1 : majority(target.nodes);
-  }
+  settings.rules = &settings.rules->promising(declared.order);
+  settings.rules->derive_quorums(settings, {.nodes = target.nodes, .by_majorities = declared.linearizable()}, {});
   settings.plain = !has_contexts(target, data);
   settings.isolation = promise.isolation;
   return settings;
@@ -210,16 +204,14 @@ class ProgramTarget : public System {
 
   Description describe(const ClusterSettings& settings, DataType data) const override {
     Description description = System::describe(settings, data);
-    std::string& text = description.front().second;
-    if (settings.quorums == Quorums::kNamed)
-      text.insert(0, fmt::format("N={} R={} W={}, ", settings.replicas, settings.read_quorum, settings.write_quorum));
-    if (settings.declares_merge && has_items(data)) text += ", merge: " + to_string(settings.merge);
+    if (settings.declares_merge && has_items(data))
+      description.front().second += ", merge: " + to_string(settings.merge);
     return description;
   }
 
  private:
   Status check_settings(const ClusterSettings& settings, DataType data, int /*nodes*/) const override {
-    const bool picks_one = data == DataType::kRegister && settings.declared && settings.declared->last_write_wins;
+    const bool picks_one = data == DataType::kRegister && settings.declared.last_write_wins;
     if (!has_contexts(target_, data) || !(settings.one_value() || picks_one)) return {};
     return tl::unexpected(fmt::format(
         "{} keeps concurrent writes of a {} side by side: it cannot be judged as linearizable, or as one value", name(),

@@ -12,6 +12,7 @@
 #include "harness/systems/definite_errors.h"
 #include "harness/systems/program/replaced.h"
 #include "harness/systems/program/toml_fields.h"
+#include "harness/systems/store_rules.h"
 
 namespace harness {
 namespace {
@@ -299,7 +300,7 @@ void read_quorums(Fields& top, const checkers::Guarantees& guarantees, TargetFil
       top.refuse(name, fmt::format("linearizable takes majorities, {} of {}", majority(c.replicas), c.replicas));
   }
   if (!named) return;
-  c.quorums = Quorums::kNamed;
+  c.rules = &rules_of_named_quorums();
   if (promises(Order::kReadAfterWrite) && c.read_quorum + c.write_quorum <= c.replicas) {
     top.refuse("promises", fmt::format("read-after-write needs R+W = {}+{} to exceed replicas = {}", c.read_quorum,
                                        c.write_quorum, c.replicas));

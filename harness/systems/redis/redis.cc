@@ -16,9 +16,12 @@ Traits redis_traits() {
       .data = {"register", "counter", "set"},
       .settings = ClusterSettings::declaring({.order = Order::kLinearizable}),
       .nodes = 1,
-      .storages = {Storage::kAof, Storage::kMemory}};
-  traits.settings.replicas = traits.settings.read_quorum = traits.settings.write_quorum = 1;
+      .diskless = "storage memory",
+      .passed_flags = {"storage"}};
+  static constexpr Storage kStorages[] = {Storage::kAof, Storage::kMemory};
+  traits.settings.replicas = 1;
   traits.settings.storage = Storage::kAof;
+  traits.settings.storages = kStorages;
   return traits;
 }
 
@@ -36,6 +39,11 @@ class Redis : public System {
 
   std::unique_ptr<Script> script(const workloads::Operation& operation) const override {
     return redis_script(operation);
+  }
+
+  // With one copy of the data, strict quorums are linearizable.
+  void adjust(ClusterSettings& settings) const override {
+    if (settings.mode() == Mode::kStrict) settings.set_final_mode(Mode::kLin);
   }
 
  private:

@@ -363,6 +363,15 @@ TEST_F(SettingsTest, AllNodesOfAProgramAreReplicas) {
   EXPECT_EQ(settings->cluster.read_quorum, 3);
 }
 
+// The shrinker changes the storage of finished settings.
+TEST_F(SettingsTest, WhetherAStoreSurvivesAKillFollowsFromItsStorage) {
+  auto settings = settings_of({{"storage", "memory"}}, *make_redis("redis-server"));
+  ASSERT_TRUE(settings) << settings.error();
+  EXPECT_FALSE(declared_guarantees(*settings).value().survives_kill);
+  settings->cluster.storage = Storage::kAof;
+  EXPECT_TRUE(declared_guarantees(*settings).value().survives_kill);
+}
+
 TEST_F(SettingsTest, AWorkloadMayBeAboutMajorities) {
   const auto maelstrom = make_maelstrom();
   auto settings = settings_of({{"bin", "/bin/true"}, {"nodes", "3"}, {"workload", "quorum-kv"}}, *maelstrom);

@@ -78,8 +78,7 @@ TEST(Dynamo, ASettingThatDoesNotFitIsNamedWithItsLimit) {
   EXPECT_EQ(refusal(*dynamo_system(), good, "cart", 5), "accepted");
   EXPECT_EQ(refusal(*dynamo_system(), good, "queue", 5), "workload queue: dynamo takes cart, counter, register, set");
   ClusterSettings bad = good;
-  bad.storage = Storage::kAof;
-  EXPECT_EQ(refusal(*dynamo_system(), bad, "cart", 5),
+  EXPECT_EQ(bad.choose_storage("aof").error(),
             "unknown storage \"aof\": there are memory, lmdb, redis, redis-everysec");
   bad = good;
   bad.dynamo.ring = "round:5";
@@ -129,8 +128,7 @@ TEST(Redis, WhatOneServerCannotDoIsRefusedWithTheReason) {
   bad.set_mode(Mode::kSloppy);
   EXPECT_EQ(refusal(*redis(), bad, "register", 1), "--sloppy has no effect: one redis-server is linearizable");
   bad = good;
-  bad.storage = Storage::kLmdb;
-  EXPECT_EQ(refusal(*redis(), bad, "register", 1), "unknown storage \"lmdb\": there are aof, memory");
+  EXPECT_EQ(bad.choose_storage("lmdb").error(), "unknown storage \"lmdb\": there are aof, memory");
 }
 
 TEST(Systems, EveryListedOneCanBeMadeAndAcceptsItsOwnDefaults) {

@@ -165,10 +165,10 @@ TEST_F(TargetFileTest, EachWorkloadMayHaveAPromiseOfItsOwn) {
   std::ofstream(file_) << rest << "register = 'linearizable'\nappend = 'snapshot-isolation'";
   const auto system = make_system(file_.string(), "");
   ASSERT_TRUE(system) << system.error();
-  EXPECT_EQ((*system)->settings_for("register").declared->order, Order::kLinearizable);
+  EXPECT_EQ((*system)->settings_for("register").declared.order, Order::kLinearizable);
   EXPECT_EQ((*system)->settings_for("append").isolation, "snapshot-isolation");
   EXPECT_EQ((*system)->settings_for("txn-list-append").isolation, "snapshot-isolation");
-  EXPECT_EQ((*system)->settings_for("g-set").declared->order, Order::kEventual);
+  EXPECT_EQ((*system)->settings_for("g-set").declared.order, Order::kEventual);
   EXPECT_TRUE((*system)->check({}, "g-set", 3));
   EXPECT_EQ((*system)->check({}, "set", 3).error(),
             "workload set: " + file_.stem().string() + " takes register, append, g-set");
