@@ -37,7 +37,6 @@ add_library(checkers STATIC
   common/explain.cc
   common/lag.cc
   judge/judge.cc
-  common/spelling.cc
   linear/budget.cc
   linear/container_check.cc
   linear/container_model.cc
@@ -134,7 +133,8 @@ add_library(checkers STATIC
   collections/kafka_logs.cc
   collections/log.cc
   collections/log_offsets.cc
-  cluster/messages.cc)
+  cluster/messages.cc
+  judge/other_readings.cc)
 target_link_libraries(checkers PUBLIC history_formats)
 # all.cc holds the table of checkers. It is an object file of its own, so that a program can link a different table.
 set_source_files_properties(all.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

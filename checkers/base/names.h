@@ -26,6 +26,13 @@ inline bool is_word_of(const std::string& word, std::string_view list) {
 // Fields in which people record whether an operation succeeded.
 inline constexpr std::string_view kOutcomeFields = " ok success succeeded status statuscode httpstatus ";
 
+// Words in the names of fields that say by whom, where or when an operation was made.
+inline constexpr std::string_view kBookkeepingWords =
+    " acks addr address ahead attempt attempts blind client comment conn connection coordinator debug description "
+    "duration elapsed endpoint error exception final goroutine hints host hostname index ip latency leader level line "
+    "logger metadata mode node note notes parents peer phase pid port process r region replica request req retries "
+    "retry seq server session span step test thread tid time timestamp trace ts unnamed uuid w worker zone ";
+
 // True for a folded error by which a store says that it has no such key.
 inline bool says_not_found(const std::string& error) {
   return is_word_of(error,

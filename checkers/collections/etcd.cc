@@ -54,6 +54,51 @@ const std::string& key_written(const Value& step) {
   return step[put_in(step) != nullptr ? "Put" : "Delete"]["Key"].string();
 }
 
+// A step of a transaction, or a range, in words.
+std::string step_in_words(const Value& step) {
+  if (const Value* put = put_in(step)) {
+    const Value& value = (*put)["Value"];
+    const bool hashed = value["Value"].string().empty() && value["Hash"].integer() != 0;
+    return fmt::format("put of {} to {}", hashed ? "a large value" : excerpt(to_json(value["Value"])),
+                       to_json((*put)["Key"]));
+  }
+  const Value& range = step["Range"];
+  if (!is_range(step) && step["Type"].string() != "range") return "delete of " + to_json(step["Delete"]["Key"]);
+  return fmt::format("read of {}{}{}", to_json(range["Start"]),
+                     range["End"].string().empty() ? "" : " up to " + to_json(range["End"]),
+                     range["Revision"].integer() > 0 ? " at revision " + to_json(range["Revision"]) : "");
+}
+
+// As describe(), but without the structs in which etcd records a request.
+std::string describe_request(const Operation& operation) {
+  const Value &request = operation.argument(), &txn = request["Txn"];
+  const auto steps = [&txn](std::string_view branch) {
+    std::vector<std::string> words;
+    for (const Value& step : txn[branch].list()) words.push_back(step_in_words(step));
+    return words.empty() ? "nothing" : join(words, " and ");
+  };
+  std::vector<std::string> conditions;
+  for (const Value& condition : txn["Conditions"].list()) {
+    const bool version = condition["ExpectedVersion"].integer() > 0;
+    conditions.push_back(fmt::format("{} has {} {}", to_json(condition["Key"]), version ? "version" : "revision",
+                                     condition[version ? "ExpectedVersion" : "ExpectedRevision"].integer()));
+  }
+  Event call = *operation.invocation;
+  call.value = Value();
+  if (call.f == "range") {
+    call.f = step_in_words(Map{{"Type", "range"}, {"Range", request["Range"]}});
+  } else if (call.f == "leaseRevoke") {
+    call.f = "revocation of lease " + to_json(request["LeaseRevoke"]["LeaseID"]);
+  } else if (call.f == "txn") {
+    call.f = steps("OperationsOnSuccess");
+    if (!conditions.empty())
+      call.f += fmt::format(" if {}, else {}", join(conditions, " and "), steps("OperationsOnFailure"));
+  }
+  Operation in_words = operation;
+  in_words.invocation = &call;
+  return describe(in_words);
+}
+
 class EtcdJudge {
  public:
   explicit EtcdJudge(const std::vector<Operation>& operations) {
@@ -290,9 +335,9 @@ class EtcdJudge {
 
   void report(const char* anomaly, const EtcdCall& a, const Operation* b, const std::string& text) {
     findings.add([&] {
-      return make_witness(
-          anomaly, {a.operation, b != nullptr ? b : a.operation},
-          fmt::format("Let A = {}{}. {}.", describe(*a.operation), b != nullptr ? ", B = " + describe(*b) : "", text));
+      return make_witness(anomaly, {a.operation, b != nullptr ? b : a.operation},
+                          fmt::format("Let A = {}{}. {}.", describe_request(*a.operation),
+                                      b != nullptr ? ", B = " + describe_request(*b) : "", text));
     });
   }
 

@@ -8,7 +8,7 @@
 #include <span>
 #include <utility>
 
-#include "checkers/common/spelling.h"
+#include "checkers/base/spelling.h"
 #include "checkers/explain.h"
 #include "checkers/formats/intervals.h"
 #include "checkers/formats/value_ids.h"

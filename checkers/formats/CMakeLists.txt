@@ -3,6 +3,7 @@
 add_library(history_formats STATIC
   ../base/history.cc
   ../base/packed_history.cc
+  ../base/spelling.cc
   ../base/utf8.cc
   ../base/value.cc
   value_ids.cc
@@ -19,10 +20,19 @@ add_library(history_formats STATIC
   json_lines.cc
   json_operation.cc
   json_records.cc
+  json_rows.cc
   line_order.cc
   log.cc
   read.cc
   repeats.cc
+  row_fields.cc
+  row_names.cc
+  row_outcomes.cc
+  row_places.cc
+  row_reading.cc
+  row_table.cc
+  row_times.cc
+  row_values.cc
   rows.cc
   sessions.cc
   text_input.cc

@@ -2,6 +2,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <charconv>
+#include <utility>
 
 #include "checkers/base/names.h"
 #include "checkers/base/utf8.h"
@@ -68,11 +70,26 @@ struct CsvCursor {
 struct CsvHeader {
   CsvCursor below;  // its cells are those of the header
   Map row = {};
-  RowLayout layout = {};
+  std::vector<FieldRole> roles = {};  // as far as the names tell; they decide what type a cell has
+
+  size_t place(FieldRole role) const { return static_cast<size_t>(std::ranges::find(roles, role) - roles.begin()); }
+  bool has(FieldRole role) const { return place(role) < roles.size(); }
 };
 
-// The header is the first line that names a start and what was done. A title may stand above it.
-std::optional<CsvHeader> csv_header(std::string_view text) {
+void find_roles(CsvHeader& header, const RowReading& given) {
+  std::vector<std::string> names;
+  for (const auto& column : header.row) names.push_back(column.first);
+  const RowFields fields = guess_fields(names, given);
+  header.roles.assign(names.size(), FieldRole::kIgnored);
+  for (size_t role = 0; role < kRoleCount; ++role) {
+    for (const uint32_t column : fields[static_cast<FieldRole>(role)])
+      header.roles[column] = static_cast<FieldRole>(role);
+  }
+}
+
+// The header is the first line that names a time and what was done. A title may stand above it.
+std::optional<CsvHeader> csv_header(std::string_view text, const RowReading& given) {
+  using enum FieldRole;
   constexpr int64_t kMostLines = 20;
   for (int64_t line = 1; line <= kMostLines; ++line) {
     const std::string_view first = text.substr(0, text.find('\n'));
@@ -83,9 +100,9 @@ std::optional<CsvHeader> csv_header(std::string_view text) {
       if (!header.below.next()) continue;
       for (const std::string& name : header.below.cells)
         header.row.emplace_back(name.empty() ? fmt::format("unnamed {}", header.row.size() + 1) : name, Value());
-      header.layout.fit(header.row);
-      const RowLayout& layout = header.layout;
-      if (layout.has(RowLayout::kStart) && (layout.has(RowLayout::kF) || layout.has(RowLayout::kInput))) return header;
+      find_roles(header, given);
+      const bool timed = header.has(kStart) || header.has(kTime) || header.has(kDuration) || header.has(kEvent);
+      if (timed && (header.has(kOperation) || header.has(kInput))) return header;
     }
     text.remove_prefix(std::min(first.size() + 1, text.size()));
   }
@@ -155,7 +172,9 @@ bool is_spoilt(const std::string& cell, bool appends) {
 
 // What is appended to is text, even if it consists of digits.
 bool has_appends(const CsvHeader& header) {
-  const size_t f = header.layout.place(RowLayout::kF);
+  const std::string_view text = header.below.text;
+  if (text.find("ppend") == std::string_view::npos && text.find("PPEND") == std::string_view::npos) return false;
+  const size_t f = header.place(FieldRole::kOperation);
   for (CsvCursor csv = header.below; !csv.text.empty() && csv.next();) {
     if (f < csv.cells.size() && folded(csv.cells[f]) == "append") return true;
   }
@@ -163,11 +182,10 @@ bool has_appends(const CsvHeader& header) {
 }
 
 // Puts the values of the cells into header.row. Returns why the row is refused, or "".
-std::string fill_row(CsvHeader& header, CsvCursor& csv, bool appends) {
-  using enum RowLayout::Role;
+std::string fill_row(CsvHeader& header, CsvCursor& csv, bool appends, Repeats& repeats) {
+  using enum FieldRole;
   const auto is_data = [&](size_t i) {
-    const RowLayout::Role role = header.layout.role_at(i);
-    return role == kInput || role == kOutput || role == kValue;
+    return i < header.roles.size() && header.roles[i] >= kInput && header.roles[i] <= kNew;
   };
   // Spaces belong to a value, unless the header or the other cells show that they are layout.
   bool padded = std::ranges::any_of(header.below.spaced, [](std::string_view cell) { return !cell.empty(); });
@@ -177,14 +195,20 @@ std::string fill_row(CsvHeader& header, CsvCursor& csv, bool appends) {
     if (!csv.spaced[i].empty()) cells[i] = csv.spaced[i];
   }
   while (cells.size() > header.row.size() && cells.back().empty()) cells.pop_back();
-  if (cells.size() == header.layout.place(kEnd)) cells.resize(header.row.size());  // the operation never ended
+  if (cells.size() == header.place(kEnd)) cells.resize(header.row.size());  // the operation never ended
   if (cells.size() != header.row.size())
     return fmt::format("the row has {} cells, but the header has {}", cells.size(), header.row.size());
   for (size_t i = 0; i < cells.size(); ++i) {
     std::string& cell = cells[i];
     Value& value = header.row[i].second;
-    const RowLayout::Role role = header.layout.role_at(i);
-    if (role == kStart || role == kEnd) {
+    const FieldRole role = header.roles[i];
+    int64_t integer = 0;
+    const bool may_be_integer = role != kKey && role != kOperation && !(appends && is_data(i)) &&
+                                !cell.starts_with('0') && !cell.starts_with('-');
+    const auto parsed = std::from_chars(cell.data(), cell.data() + cell.size(), integer);
+    if (may_be_integer && parsed.ec == std::errc() && parsed.ptr == cell.data() + cell.size()) {
+      value = integer;  // as most cells are
+    } else if (role <= kTime) {
       if (cell.find("E+") != std::string::npos)
         return fmt::format("a spreadsheet has rounded the time {}: save it with all its digits", cell);
       if (header.below.separator != ',') std::replace(cell.begin(), cell.end(), ',', '.');
@@ -192,13 +216,17 @@ std::string fill_row(CsvHeader& header, CsvCursor& csv, bool appends) {
       value = number                                       ? std::move(*number)
               : is_word_of(folded(cell), " inf infinity ") ? Value()
                                                            : cell_value(cell, true);
-    } else if (role == kKey || role == kF) {
-      value = cell;
+    } else if (role == kKey || role == kOperation) {
+      value = repeats.text(cell);
     } else {
       if (is_data(i) && is_spoilt(cell, appends))
         return fmt::format("a spreadsheet or a data frame has turned a value into {}: save that column as text", cell);
+      if (const size_t comma = cell.size() - 2; !appends && header.below.separator != ',' && cell.ends_with(",0") &&
+                                                cell.find_first_not_of("-0123456789") == comma && comma > 0)
+        cell.resize(comma);  // as 1.0 below, with a decimal comma
       value = cell_value(cell, appends && is_data(i) && cell.find(',') == std::string::npos);
       if (!appends && (value.is_list() || value.is_map())) value = with_plain_integers(value);
+      if (value.is_string() && !is_data(i)) value = repeats.text(value.string());
     }
   }
   return "";
@@ -206,32 +234,34 @@ std::string fill_row(CsvHeader& header, CsvCursor& csv, bool appends) {
 
 }  // namespace
 
-bool looks_like_csv(std::string_view head) { return csv_header(head).has_value(); }
+bool looks_like_csv(std::string_view head) { return csv_header(head, {}).has_value(); }
 
-tl::expected<PackedHistory, ReadError> read_csv(TextInput& in, const Reading& how) {
-  const std::string text = in.all();
+std::optional<ReadError> add_csv_rows(RowTable& table, std::string_view text, const RowReading& given,
+                                      const Reading& how) {
   if (const size_t bad = find_no_utf8(text); bad != std::string::npos)
-    return tl::unexpected(error_in(text, bad, "this is not UTF-8: save the file as CSV UTF-8"));
-  auto header = csv_header(text);
-  if (!header) return tl::unexpected(ReadError{1, 1, "expected a header with the columns f and start"});
+    return error_in(text, bad, "this is not UTF-8: save the file as CSV UTF-8");
+  auto header = csv_header(text, given);
+  if (!header)
+    return ReadError{1, 1, "expected a header with the columns f and start, or with those that --field names for them"};
   if (const std::string_view twice = name_twice(header->row); twice.data() != nullptr)
-    return tl::unexpected(
-        ReadError{std::max<int64_t>(1, header->below.line - 1), 1, fmt::format("column \"{}\" appears twice", twice)});
+    return ReadError{std::max<int64_t>(1, header->below.line - 1), 1,
+                     fmt::format("column \"{}\" appears twice", twice)};
   const bool appends = has_appends(*header);
-  RowHistory rows(how);
+  Repeats repeats;
   ProgressMeter progress(how, "bytes read", text.size());
   for (CsvCursor csv = header->below; !csv.text.empty();) {
     const int64_t line = csv.line;
     const size_t left = csv.text.size();
-    const auto refuse = [line](std::string why) { return tl::unexpected(ReadError{line, 1, std::move(why)}); };
+    const auto refuse = [line](std::string why) { return ReadError{line, 1, std::move(why)}; };
     if (!csv.next()) return refuse("a cell that begins with a quote must end with one, and double those inside");
     if (!progress.advance(left - csv.text.size())) return refuse("interrupted while it was read");
     const bool blank = std::ranges::all_of(csv.cells, [](const std::string& cell) { return cell.empty(); });
     if (blank || csv.cells == header->below.cells) continue;
-    if (std::string why = fill_row(*header, csv, appends); !why.empty()) return refuse(std::move(why));
-    if (auto error = rows.add(header->row, line)) return tl::unexpected(std::move(*error));
+    if (std::string why = fill_row(*header, csv, appends, repeats); !why.empty()) return refuse(std::move(why));
+    for (auto& [name, value] : header->row) table.add(name, std::exchange(value, Value()));
+    table.end_row(line);
   }
-  return rows.finish();
+  return std::nullopt;
 }
 
 }  // namespace checkers

@@ -84,6 +84,39 @@ class SpareProcesses {
   const Value none_ = "none";
 };
 
+// At equal times, starts come before ends. Each are sorted alone, because most files are in the order of one of them.
+std::vector<EventOrigin> in_order_of_time(const std::deque<Interval>& intervals) {
+  // Two parts hold all bits of a time, and compare much faster than a long double.
+  struct Moment {
+    double coarse;
+    float rest;
+    uint32_t interval;
+
+    bool operator<(const Moment& other) const { return std::tie(coarse, rest) < std::tie(other.coarse, other.rest); }
+  };
+  std::vector<Moment> starts, ends;
+  const auto add = [&starts](std::vector<Moment>& moments, long double at) {
+    const auto coarse = static_cast<double>(at);
+    moments.push_back({coarse, static_cast<float>(at - coarse), static_cast<uint32_t>(starts.size())});
+  };
+  for (const Interval& interval : intervals) {
+    if (interval.invocation.process != kNemesisProcess) add(ends, interval.end);
+    add(starts, interval.start);
+  }
+  for (std::vector<Moment>* moments : {&starts, &ends}) {
+    if (!std::is_sorted(moments->begin(), moments->end())) std::stable_sort(moments->begin(), moments->end());
+  }
+  std::vector<EventOrigin> order;
+  order.reserve(starts.size() + ends.size());
+  auto start = starts.begin();
+  for (const Moment& end : ends) {
+    for (; start != starts.end() && !(end < *start); ++start) order.push_back({start->interval, false});
+    order.push_back({end.interval, true});
+  }
+  for (; start != starts.end(); ++start) order.push_back({start->interval, false});
+  return order;
+}
+
 }  // namespace
 
 std::optional<Stamp> stamp_of(const Value& written) {
@@ -97,22 +130,19 @@ std::optional<Stamp> stamp_of(const Value& written) {
 }
 
 tl::expected<PackedHistory, ReadError> history_of(std::deque<Interval> intervals, long double unit,
-                                                  HistoryBuilder& builder, const Reading& how) {
-  std::vector<std::tuple<long double, bool, size_t>> moments;  // the time, whether it is an end, and the interval
-  moments.reserve(2 * intervals.size());
-  for (size_t i = 0; i < intervals.size(); ++i) {
-    moments.emplace_back(intervals[i].start, false, i);
-    if (intervals[i].invocation.process != kNemesisProcess) moments.emplace_back(intervals[i].end, true, i);
-  }
-  std::stable_sort(moments.begin(), moments.end());
+                                                  HistoryBuilder& builder, const Reading& how,
+                                                  std::vector<EventOrigin>* origins) {
+  std::vector<EventOrigin> moments = in_order_of_time(intervals);
   // Reports show the time since the test began, so a clock that has run for more than a day is set back.
-  const long double first = moments.empty() ? 0 : std::get<0>(moments[0]);
+  const long double first = moments.empty() ? 0 : intervals[moments[0].interval].start;
   const long double zero = first < 0 || first * unit > 86'400e9L ? first : 0;
   SpareProcesses spare(intervals);
   ProgressMeter progress(how, "events ordered", moments.size());
-  for (const auto& [at, ends, i] : moments) {
+  for (const auto& [i, ends] : moments) {
     Interval& interval = intervals[i];
+    const long double at = ends ? interval.end : interval.start;
     if (!progress.advance()) return tl::unexpected(ReadError{interval.line, 1, "interrupted while it was read"});
+
     Event event;
     if (ends) {
       spare.end(event.process = interval.invocation.process);
@@ -129,6 +159,7 @@ tl::expected<PackedHistory, ReadError> history_of(std::deque<Interval> intervals
     if (auto reason = builder.add(std::move(event), interval.line))
       return tl::unexpected(ReadError{interval.line, 1, std::move(*reason)});
   }
+  if (origins != nullptr) *origins = std::move(moments);
   if (spare.overlaps > 0) {
     builder.history.notes.push_back(
         fmt::format("operations that touch or overlap another of their process count as concurrent with it, and are "

@@ -4,6 +4,7 @@
 #include <deque>
 #include <optional>
 #include <string_view>
+#include <vector>
 
 #include "checkers/formats/history_builder.h"
 
@@ -31,9 +32,16 @@ struct Interval {
 // process. This field of its invocation then has its own process, or "none".
 inline constexpr std::string_view kOwnProcess = "own_process";
 
+// The interval that an event was made from, by its position.
+struct EventOrigin {
+  uint32_t interval = 0;
+  bool ends = false;
+};
+
 // Adds the events to `builder` in order of time, and finishes it. Operations that touch are concurrent. `unit` is the
-// nanoseconds in a unit of time, and matters only for reports.
+// nanoseconds in a unit of time, and matters only for reports. `origins` gets an entry for each event.
 tl::expected<PackedHistory, ReadError> history_of(std::deque<Interval> intervals, long double unit,
-                                                  HistoryBuilder& builder, const Reading& how);
+                                                  HistoryBuilder& builder, const Reading& how,
+                                                  std::vector<EventOrigin>* origins = nullptr);
 
 }  // namespace checkers

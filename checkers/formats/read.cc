@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <memory>
 
 #include "checkers/formats/characters.h"
 #include "checkers/formats/history_builder.h"
@@ -23,6 +24,7 @@ constexpr Packed kPacked[] = {{"\x1F\x8B", "gzip", "zcat"},          {"\x28\xB5\
 constexpr std::string_view kJepsenStore = "JEPSEN";
 
 using Reader = tl::expected<PackedHistory, ReadError> (*)(TextInput&, const Reading&);
+using RowParser = std::optional<ReadError> (*)(RowTable&, std::string_view, const RowReading&, const Reading&);
 
 // True if `head` starts with a JSON object, possibly inside an array. After the opening brace, JSON has a quoted name,
 // whereas EDN has a keyword.
@@ -59,7 +61,8 @@ struct Known {
   HistoryFormat format;
   bool (*looks_like)(std::string_view head);  // detects the format; null if another format's detector also matches it
   Reader read;
-  std::string_view example;  // a good line
+  std::string_view example;      // a good line
+  RowParser add_rows = nullptr;  // in place of `read`
 };
 
 constexpr std::string_view kGoodRow =
@@ -77,12 +80,14 @@ const Known kKnown[] = {
      "w(7,1,0,12)"},
     {{"operations", "a JSON object for each operation, with its start and end"},
      looks_like_json_rows,
-     read_json_rows,
-     kGoodRow},
+     nullptr,
+     kGoodRow,
+     add_json_rows},
     {{"csv", "a row for each operation, with its start and end"},
      looks_like_csv,
-     read_csv,
-     "0,put,k,a,,12,15 below the header process,f,key,input,output,start,end"},
+     nullptr,
+     "0,put,k,a,,12,15 below the header process,f,key,input,output,start,end",
+     add_csv_rows},
     {{"jsonl", "history.jsonl of this harness, or any JSON objects with type, process, f and value"},
      looks_like_json,
      read_json_lines,
@@ -118,7 +123,27 @@ const Known* format_for(const std::string& format, std::string_view head) {
   return nullptr;
 }
 
-tl::expected<PackedHistory, ReadError> parse_as(const Known* known, TextInput& text, const Reading& how) {
+// Flags that correct a reading are about rows, whatever the file looks like without them.
+const Known* format_for(const Reading& how, const RowReading& given, std::string_view head) {
+  if (!given.has_flags || !how.format.empty()) return format_for(how.format, head);
+  if (looks_like_json(head)) return format_for("operations", head);
+  const Known* known = format_for("", head);
+  return known != nullptr ? known : format_for("csv", head);
+}
+
+tl::expected<PackedHistory, ReadError> read_table(RowParser add_rows, TextInput& text, const Reading& how,
+                                                  RowAccount& rows) {
+  const auto table = std::make_shared<RowTable>();
+  if (auto error = add_rows(*table, text.all(), rows.given, how)) return tl::unexpected(std::move(*error));
+  if (table->rows().empty()) return tl::unexpected(ReadError{1, 1, "expected operations, found none"});
+  rows.table = table;
+  return read_rows(rows, how).map_error([&](const RowError& error) {
+    return ReadError{table->rows()[error.row].line, 1, error.reason};
+  });
+}
+
+tl::expected<PackedHistory, ReadError> parse_as(const Known* known, TextInput& text, const Reading& how,
+                                                RowAccount& rows) {
   const std::string_view head = text.head();
   if (head.find_first_not_of(kWhitespace) == std::string_view::npos)
     return tl::unexpected(ReadError{1, 1, "expected a history, found nothing"});
@@ -133,7 +158,11 @@ tl::expected<PackedHistory, ReadError> parse_as(const Known* known, TextInput& t
   if (known == nullptr && head.starts_with('S') && head.find('\0') != std::string_view::npos)
     return tl::unexpected(ReadError{1, 1, "this looks like the log of one client of Cobra: give its folder"});
   if (known == nullptr && !how.format.empty()) return tl::unexpected(ReadError{1, 1, "unknown format " + how.format});
-  auto history = (known != nullptr ? known->read : read_late_log)(text, how);
+  const RowParser add_rows = known != nullptr ? known->add_rows : nullptr;
+  if (add_rows == nullptr && rows.given.has_flags)
+    return tl::unexpected(ReadError{1, 1, "flags that correct a reading apply only to the formats operations and csv"});
+  auto history = add_rows != nullptr ? read_table(add_rows, text, how, rows)
+                                     : (known != nullptr ? known->read : read_late_log)(text, how);
   if (history) {
     for (std::string& note : history->rest.notes) note = clipped(std::move(note));
   } else {
@@ -143,8 +172,9 @@ tl::expected<PackedHistory, ReadError> parse_as(const Known* known, TextInput& t
 }
 
 // To a parser, a stream that has failed looks like a shorter file.
-tl::expected<PackedHistory, ReadError> read_as(const Known* known, TextInput& text, const Reading& how) {
-  auto history = parse_as(known, text, how);
+tl::expected<PackedHistory, ReadError> read_as(const Known* known, TextInput& text, const Reading& how,
+                                               RowAccount& rows) {
+  auto history = parse_as(known, text, how, rows);
   if (text.failure().empty()) return history;
   return tl::unexpected(ReadError{1, 1, "cannot read it to its end: " + text.failure()});
 }
@@ -183,27 +213,42 @@ const std::vector<HistoryFormat>& history_formats() {
 
 tl::expected<PackedHistory, ReadError> read_packed_history(std::istream& in, const Reading& how) {
   TextInput text(in);
-  return read_as(format_for(how.format, telling_head(text)), text, how);
+  RowAccount rows;
+  return read_as(format_for(how.format, telling_head(text)), text, how, rows);
 }
 
-tl::expected<PackedHistory, std::string> read_named(std::istream& in, const std::string& name, const Reading& how) {
+tl::expected<PackedHistory, std::string> read_named(std::istream& in, const std::string& name, const Reading& how,
+                                                    RowAccount& rows) {
   TextInput text(in);
-  const Known* known = format_for(how.format, telling_head(text));
+  const Known* known = format_for(how, rows.given, telling_head(text));
   // JSON without an invocation was probably meant to have a line for each operation.
-  const bool rows =
+  const bool unrecognized =
       known == nullptr || (known->read == read_json_lines && text.head().find("\"invoke\"") == std::string_view::npos);
-  return read_as(known, text, how).map_error([&](const ReadError& error) {
-    return fmt::format("{}\na good line: {}", to_string(error, name), rows ? kGoodRow : known->example);
+  return read_as(known, text, how, rows).map_error([&](const ReadError& error) {
+    return fmt::format(
+        "{}\na good line: {}{}", to_string(error, name), unrecognized ? kGoodRow : known->example,
+        unrecognized ? "\nif the fields have other names: --field start=NAME --field end=NAME --field operation=NAME"
+                     : "");
   });
 }
 
-tl::expected<PackedHistory, std::string> read_etcd_report(const std::vector<ClientFile>& files, const Reading& how) {
-  RowHistory rows(how);
+tl::expected<PackedHistory, std::string> read_etcd_report(const std::vector<ClientFile>& files, const Reading& how,
+                                                          RowAccount& rows) {
+  const auto table = std::make_shared<RowTable>();
   for (const ClientFile& file : files) {
-    if (const auto error = rows.add_json(file.bytes)) return tl::unexpected(clipped(to_string(*error, file.name)));
+    const size_t folder = file.name.rfind("client-");
+    table->begin_file(file.name.substr(folder != std::string::npos ? folder : 0));
+    if (const auto error = add_json_rows(*table, file.bytes, rows.given, how))
+      return tl::unexpected(clipped(to_string(*error, file.name)));
   }
-  auto history = rows.finish();
-  if (!history) return tl::unexpected(to_string(history.error(), files.at(0).name));
+  if (table->rows().empty())
+    return tl::unexpected(to_string({1, 1, "expected operations, found none"}, files.at(0).name));
+  rows.table = table;
+  auto history = read_rows(rows, how);
+  if (!history) {
+    const auto& [row, reason] = history.error();
+    return tl::unexpected(clipped(to_string({table->rows()[row].line, 1, reason}, table->file_of(row))));
+  }
   history->rest.notes.emplace_back("only the clients' operations are judged: not their watches, nor the servers' data");
   return std::move(*history);
 }

@@ -9,19 +9,23 @@
 #include <string>
 #include <vector>
 
+#include "checkers/formats/rows.h"
 #include "checkers/history_file.h"
 #include "checkers/packed_history.h"
 
 namespace checkers {
 
-tl::expected<PackedHistory, std::string> read_named(std::istream& in, const std::string& name, const Reading& how);
+// `rows` comes with what the user has said about the reading. If the file has rows, it gets a table and the rest.
+tl::expected<PackedHistory, std::string> read_named(std::istream& in, const std::string& name, const Reading& how,
+                                                    RowAccount& rows);
 
 // Histories that have a file for each client.
 struct ClientFile {
   std::string name;
   std::string bytes;
 };
-tl::expected<PackedHistory, std::string> read_etcd_report(const std::vector<ClientFile>& files, const Reading& how);
+tl::expected<PackedHistory, std::string> read_etcd_report(const std::vector<ClientFile>& files, const Reading& how,
+                                                          RowAccount& rows);
 tl::expected<PackedHistory, std::string> read_cobra_logs(const std::vector<ClientFile>& files, const Reading& how);
 
 }  // namespace checkers

@@ -4,312 +4,382 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <cmath>
+#include <set>
+#include <unordered_map>
 
-#include "checkers/base/names.h"
 #include "checkers/formats/jepsen_operation.h"
-#include "checkers/formats/json.h"
+#include "checkers/formats/row_outcomes.h"
 
 namespace checkers {
 namespace {
 
-// By role. Of two columns that fit a role, the one with the earlier name gets it.
-constexpr std::string_view kColumnNames[] = {
-    " start started begin began call called invoke invoked invocation t0 tstart ",
-    " end ended finish finished stop complete completed completion t1 tend return returned ret response ",
-    " process processid client clientid thread threadid worker workerid proc pid tid session sessionid ",
-    " f op operation optype opname method function action command cmd kind type call ",
-    " key ",
-    " input in argument arguments arg args ",
-    " output out result response reply return returned ret returnvalue ",
-    " value val ",
-    " outcome status type ",
-    " error err exception errormessage errormsg errmsg errorcode errcode errortype iserror haserror "};
+// Finds the return of each call, by its id or else by its process.
+class EventPairs {
+ public:
+  explicit EventPairs(RowAccount& account) : account_(account), fields_(account.fields), rows_(account.table->rows()) {}
 
-// What may follow the name of a time, from the end, and the unit that it stands for.
-constexpr std::pair<std::string_view, int64_t> kTimeEndings[] = {{"ns", 1},
-                                                                 {"nanos", 1},
-                                                                 {"us", 1'000},
-                                                                 {"µs", 1'000},
-                                                                 {"μs", 1'000},
-                                                                 {"micros", 1'000},
-                                                                 {"ms", 1'000'000},
-                                                                 {"millis", 1'000'000},
-                                                                 {"ts", 0},
-                                                                 {"seconds", 1'000'000'000},
-                                                                 {"s", 1'000'000'000},
-                                                                 {"stamp", 0},
-                                                                 {"time", 0},
-                                                                 {"at", 0}};
-
-std::pair<std::string, int64_t> stem_and_unit(std::string name) {
-  int64_t unit = 0;
-  for (const auto& [ending, nanos] : kTimeEndings) {
-    if (!name.ends_with(ending) || name == "starts") continue;  // "start_s" does not end in "_ts"
-    name.resize(name.size() - ending.size());
-    unit = std::max(unit, nanos);
+  // Returns why the row is refused, or "".
+  std::string add(uint32_t number) {
+    const RowTable::Row& row = rows_[number];
+    const bool by_id = fields_.has(FieldRole::kId);
+    const std::string id = text_of_cell(fields_.value(row, by_id ? FieldRole::kId : FieldRole::kProcess));
+    std::vector<size_t>& open = open_[id];
+    const Value& process = fields_.value(row, FieldRole::kProcess);
+    auto own = std::ranges::find(open, process, [this](size_t pair) {
+      return fields_.value(rows_[account_.pairs[pair].call], FieldRole::kProcess);
+    });
+    const std::string_view name = by_id ? "id" : "process";
+    if (is_call(fields_.value(row, FieldRole::kEvent))) {
+      if (own != open.end())
+        return fmt::format("a second call with the {} \"{}\" is open; {}", name, id, kPairingAdvice);
+      open.push_back(account_.pairs.size());
+      account_.pairs.push_back({number, RowPair::kNoReturn});
+      return "";
+    }
+    if (own == open.end() && open.size() == 1) own = open.begin();
+    if (own == open.end())
+      return fmt::format("the return with the {} \"{}\" has no call; {}", name, id, kPairingAdvice);
+    account_.pairs[*own].answer = number;
+    open.erase(own);
+    if (open.empty()) open_.erase(id);
+    return "";
   }
-  return name == "starts" ? std::pair<std::string, int64_t>("start", 1'000'000'000) : std::pair(name, unit);
-}
 
-bool says_nothing(const Value& value) { return value.is_null() || (value.is_string() && value.string().empty()); }
-std::string as_name(const Value& value) {
-  return value.is_string() || value.is_null() ? value.string() : to_json(value);
-}
+ private:
+  static constexpr std::string_view kPairingAdvice =
+      "--field id=NAME names the field that pairs them, --call TEXT the word for a call";
 
-std::optional<EventType> outcome_named(const Value& written) {
-  const std::string word = folded(written.string());
-  if (is_word_of(word, " ok success succeeded done completed committed ")) return EventType::kOk;
-  if (is_word_of(word, " fail failed failure aborted ")) return EventType::kFail;
-  if (is_word_of(word, " info unknown timeout timedout error pending maybe indeterminate ")) return EventType::kInfo;
-  return std::nullopt;
-}
+  bool is_call(const Value& event) const {
+    bool named = false;
+    for (const auto& [text, meaning] : account_.given.rules) {
+      named |= meaning == Meaning::kCall;
+      if (meaning == Meaning::kCall && matches(text, text_of_cell(event))) return true;
+    }
+    return !named && is_call_word(event);
+  }
 
-bool is_lost_answer(const Value& error) {
-  constexpr std::string_view kSigns[] = {"timeout", "timedout", "deadline", "reset", "closed", "eof", "cancel", "pipe"};
-  const std::string text = folded(as_name(error));
-  return std::ranges::any_of(kSigns, [&](std::string_view sign) { return text.find(sign) != std::string::npos; });
-}
+  RowAccount& account_;
+  const RowFields& fields_;
+  const std::deque<RowTable::Row>& rows_;
+  std::unordered_map<std::string, std::vector<size_t>> open_;
+};
 
-// A data frame turns a column with gaps into doubles, which rounds nanoseconds since 1970 by at most this much.
-long double rounding_of(const Value& time) {
-  return time.is_double() && time.number() > 0x1p53 ? time.number() * 0x1p-52 : 0;
-}
+// Hands out the cells of one row, and knows which are left.
+class RowCells {
+ public:
+  RowCells(const RowTable& table, const RowFields& fields, const std::vector<uint32_t>& of_outcomes)
+      : table_(table),
+        columns_(table.columns()),
+        fields_(fields),
+        used_(columns_.size()),
+        opened_(columns_.size()),
+        left_(columns_.size()) {
+    using enum FieldRole;
+    for (size_t role = 0; role < kRoleCount; ++role) {
+      const bool is_data = static_cast<FieldRole>(role) >= kInput && static_cast<FieldRole>(role) <= kNew;
+      for (const uint32_t column : fields[static_cast<FieldRole>(role)]) note(column, !is_data);
+    }
+    for (const uint32_t column : of_outcomes) note(column, true);
+  }
+
+  void begin(const RowTable::Row& row) {
+    row_ = &row;
+    taken_.assign(row.cells.size(), false);
+  }
+
+  // A struct comes without those of its fields that have a role of their own.
+  Value take(FieldRole role) {
+    const RowTable::Cell* cell = fields_.cell(*row_, role);
+    if (cell == nullptr) return {};
+    const auto place = static_cast<size_t>(cell - row_->cells.data());
+    Value rest;
+    const bool in_parts = opened_[cell->column] && cell->value.is_map() && cell->nested > 0;
+    for (size_t i = place + 1; in_parts && i <= place + cell->nested; i += 1 + row_->cells[i].nested) {
+      const RowTable::Cell& part = row_->cells[i];
+      if (!used_[part.column] && !taken_[i] && !opened_[part.column])
+        rest.set(columns_[part.column].name, table_.whole(part));
+    }
+    std::fill_n(taken_.begin() + static_cast<ptrdiff_t>(place), 1 + cell->nested, true);
+    return in_parts ? rest : table_.whole(*cell);
+  }
+
+  // Keeps what has no role as fields of the events, for the checkers to decide whether it matters.
+  void keep_rest(Value& of_call, Value& of_answer) {
+    for (size_t i = 0, answer_until = 0; i < row_->cells.size(); ++i) {
+      const auto& [column, nested, value] = row_->cells[i];
+      if (opened_[column] && nested > 0) {
+        if (std::ranges::count(fields_[FieldRole::kOutput], column) > 0)
+          answer_until = std::max(answer_until, i + nested + 1);
+        continue;
+      }
+      if (!taken_[i] && !used_[column] && !value.is_null()) {
+        const std::string& name = columns_[column].name;
+        ++left_[column];
+        (i < answer_until ? of_answer : of_call)
+            .set(is_word_of(name, " type index time process f key value test ") ? "other_" + name : name,
+                 table_.whole(row_->cells[i]));
+      }
+      i += nested;
+    }
+  }
+
+  const std::vector<int64_t>& left() const { return left_; }  // for each column, the rows in which it had no role
+
+ private:
+  void note(uint32_t column, bool always_used) {
+    used_[column] = used_[column] || always_used;
+    for (uint32_t around = columns_[column].parent; around != RowTable::kTop; around = columns_[around].parent)
+      opened_[around] = true;
+  }
+
+  const RowTable& table_;
+  const std::vector<RowTable::Column>& columns_;
+  const RowFields& fields_;
+  std::vector<bool> used_, opened_, taken_;
+  std::vector<int64_t> left_;
+  const RowTable::Row* row_ = nullptr;
+};
+
+class RowInterpreter {
+ public:
+  RowInterpreter(RowAccount& account, const Reading& how)
+      : account_(account),
+        table_(*account.table),
+        fields_(account.fields),
+        how_(how),
+        builder_(HistoryBuilder::Clock::kOne, how) {}
+
+  tl::expected<PackedHistory, RowError> read() {
+    if (auto error = find_pairs()) return tl::unexpected(std::move(*error));
+    name_operations(account_);
+    if (auto error = read_operations()) return tl::unexpected(std::move(*error));
+    if (!named_.empty()) number_names();
+    long double unit = 1;
+    if (auto error = read_times(account_, intervals_, unit)) return tl::unexpected(std::move(*error));
+    read_values(account_, intervals_);
+    account_.meanings[Meaning::kOk][""] = std::ranges::count(intervals_, EventType::kOk, &Interval::outcome);
+    return history_of(std::move(intervals_), unit, builder_, how_, &account_.origins)
+        .map_error([](const ReadError& error) {
+          return RowError{static_cast<size_t>(error.line), error.reason};
+        });
+  }
+
+ private:
+  using enum FieldRole;
+  struct Name {
+    std::string f;
+    std::optional<KeyValueVerb> verb;
+    bool value_is_output = false;
+  };
+
+  std::optional<RowError> find_pairs() {
+    if (!fields_.has(kStart) && !fields_.has(kEvent) &&
+        !(fields_.has(kDuration) && (fields_.has(kTime) || fields_.has(kEnd))))
+      return RowError{0, "the operation has no start: name its field with --field start=NAME, and others likewise"};
+    const RowOutcomes rules(account_);
+    EventPairs events(account_);
+    for (uint32_t i = 0; i < table_.rows().size(); ++i) {
+      const RowTable::Row& row = table_.rows()[i];
+      const auto is_filled = [&](FieldRole role) { return !says_nothing(fields_.value(row, role)); };
+      const bool is_title =
+          i == 0 && std::ranges::none_of(std::array{kStart, kEnd, kEvent, kOperation, kInput, kValue}, is_filled);
+      if (is_title || rules.is_skipped(row)) {
+        ++account_.meanings[Meaning::kSkipped][is_title ? "a title" : ""];
+      } else if (!fields_.has(kEvent)) {
+        account_.pairs.push_back({i, i});
+      } else if (std::string why = events.add(i); !why.empty()) {
+        return RowError{i, std::move(why)};
+      }
+    }
+    if (account_.pairs.empty()) return RowError{0, "expected operations, found none"};
+    return why_outcomes_are_unreadable();
+  }
+
+  std::optional<RowError> why_outcomes_are_unreadable() const {
+    for (const uint32_t i : fields_[kOutcome]) {
+      const RowTable::Column& column = table_.columns()[i];
+      const auto is_known = [](const Value& word) { return outcome_named(word).has_value(); };
+      if (column.samples.empty() || is_flag(column) || !account_.given.rules.empty() ||
+          std::ranges::any_of(column.samples, is_known))
+        continue;
+      const auto row =
+          std::ranges::find(table_.rows(), column.samples[0], [i](const RowTable::Row& one) { return one[i]; });
+      return RowError{
+          static_cast<size_t>(row - table_.rows().begin()),
+          fmt::format(
+              "the outcome must be ok, fail or info, found {}: say what it means with {}, --failed or --unknown",
+              to_json(column.samples[0]), as_typed({{"ok", text_of_cell(column.samples[0])}}))};
+    }
+    return std::nullopt;
+  }
+
+  std::optional<RowError> read_operations() {
+    RowOutcomes outcomes(account_);
+    RowCells cells(table_, fields_, outcomes.columns());
+    ProgressMeter progress(how_, "rows read", account_.pairs.size());
+    for (const RowPair& pair : account_.pairs) {
+      if (!progress.advance()) return RowError{pair.call, "interrupted while it was read"};
+      Interval& interval = intervals_.emplace_back();
+      interval.line = pair.call;  // so that an error of the builder names the row
+      const Name& name = read_call(table_.rows()[pair.call], interval);
+      read_data(pair, name, cells, interval);
+      if (pair.answer == RowPair::kNoReturn) {
+        ++account_.meanings[Meaning::kUnknown]["no return"];
+      } else {
+        apply(outcomes.of(table_.rows()[pair.answer], name.verb, interval.invocation.key), interval);
+      }
+    }
+    outcomes.add_doubts();
+    for (uint32_t column = 0; column < table_.columns().size(); ++column) {
+      if (cells.left()[column] > 0) note_ignored(table_.columns()[column], cells.left()[column]);
+    }
+    return std::nullopt;
+  }
+
+  const Name& read_call(const RowTable::Row& row, Interval& interval) {
+    Event& call = interval.invocation;
+    const auto [entry, fresh] = names_.try_emplace(fields_.operation(row));
+    Name& name = entry->second;
+    if (fresh) {
+      const auto renamed = account_.renamed.find(entry->first);
+      name.f = renamed != account_.renamed.end() ? renamed->second : entry->first.empty() ? "call" : entry->first;
+      name.verb = key_value_verb(name.f);
+      name.value_is_output = is_word_of(folded(name.f), " get read dequeue pop drain generate ");
+    }
+    call.f = name.f;
+    for (const uint32_t column : fields_[kKey]) {
+      if (!says_nothing(row[column]))
+        call.key += (call.key.empty() ? "" : "/") + text_of_cell(table_.whole(*row.find(column)));
+    }
+    const Value& written = fields_.value(row, kProcess);
+    const bool plain = written.is_int() && written.integer() >= 0;
+    const std::string process = plain ? "" : text_of_cell(written);
+    const auto number = plain ? std::optional(written.integer()) : process_number(process);
+    call.process = number.value_or(Interval::kNoProcess);
+    if (number == kNemesisProcess) call.type = EventType::kInfo;
+    if (!number && !process.empty()) named_[process].push_back(intervals_.size() - 1);
+    return name;
+  }
+
+  void read_data(const RowPair& pair, const Name& name, RowCells& cells, Interval& interval) const {
+    Event& call = interval.invocation;
+    const RowTable::Row& row = table_.rows()[pair.call];
+    const bool apart = pair.answer != pair.call;
+    cells.begin(row);
+    const bool is_cas = name.verb == KeyValueVerb::kCas && fields_.has(kExpected);
+    const auto take_if = [&](FieldRole role) {
+      const Value& value = fields_.value(row, role);
+      return is_cas || says_nothing(value) || value == Value(0) || value == fields_.value(row, kInput)
+                 ? cells.take(role)
+                 : Value();
+    };
+    const Value expected = fields_.has(kExpected) ? take_if(kExpected) : Value();
+    const Value replacement = fields_.has(kNew) ? take_if(kNew) : Value();
+    const bool has_input = fields_.cell(row, kInput) != nullptr,
+               has_output = !apart && fields_.cell(row, kOutput) != nullptr;
+    call.value = cells.take(kInput);
+    if (!apart) interval.output = cells.take(kOutput);
+    if (fields_.cell(row, kValue) != nullptr && !(has_input && has_output)) {
+      const bool answers = !apart && !has_output && (has_input || name.value_is_output);
+      (answers ? interval.output : call.value) = cells.take(kValue);
+    }
+    if (is_cas && !call.value.is_list())
+      call.value = List{expected, fields_.cell(row, kNew) != nullptr ? replacement : call.value};
+    cells.keep_rest(call.fields, apart ? call.fields : interval.fields);
+    if (apart && pair.answer != RowPair::kNoReturn) {
+      const RowTable::Row& answer = table_.rows()[pair.answer];
+      cells.begin(answer);
+      interval.output = cells.take(fields_.cell(answer, kOutput) != nullptr ? kOutput : kValue);
+      if (name.value_is_output && call.value == interval.output && !is_list_of_steps(call.value)) call.value = Value();
+      for (const FieldRole repeated : {kInput, kValue, kExpected, kNew}) cells.take(repeated);
+      cells.keep_rest(interval.fields, interval.fields);
+    } else if (!has_output && interval.output.is_null() && is_list_of_steps(call.value)) {
+      interval.output = call.value;
+    }
+  }
+
+  void apply(RowOutcomes::Outcome outcome, Interval& interval) {
+    using enum Meaning;
+    interval.outcome = outcome.meaning == kFailed    ? EventType::kFail
+                       : outcome.meaning == kUnknown ? EventType::kInfo
+                                                     : EventType::kOk;
+    if (outcome.error_is_answer) {
+      interval.output = std::move(outcome.error);
+    } else if (!outcome.error.is_null()) {
+      interval.fields.set("error", std::move(outcome.error));
+    }
+    if (outcome.meaning == kAbsent) interval.output = Value();
+    if (outcome.meaning == kRefused) interval.output = false;
+    if (outcome.says_yes && interval.output.is_null()) interval.output = true;
+    if (outcome.meaning != kOk) ++account_.meanings[outcome.meaning][outcome.said];
+  }
+
+  // A field without a role may be the key, or tell of the outcome, unless its name says otherwise.
+  void note_ignored(const RowTable::Column& column, int64_t rows) {
+    constexpr size_t kMaxOutcomes = 4;
+    const std::string& path = column.path;
+    account_.ignored[path] = rows;
+    const auto named_by = [&](std::string_view others) {
+      return std::ranges::all_of(words_in_name(column.name), [&](const std::string& word) {
+        return !is_word_of(word, others) &&
+               (is_word_of(word, kBookkeepingWords) || word == "id" || word == "is" || nanos_in(word) != 0);
+      });
+    };
+    // The model of key-value stores uses a version itself.
+    if (account_.given.for_program || column.maps + column.lists > 0 || folded(column.name) == "version") return;
+    const auto doubt = [&](std::string_view role, ReadingFlag other) {
+      account_.doubts.push_back({ReadingDoubt::Effect::kRescue,
+                                 fmt::format("the field \"{}\" may be {}", path, role),
+                                 {{"ignore", path}},
+                                 {std::move(other)}});
+    };
+    const bool in_all = std::cmp_greater_equal(rows, account_.pairs.size()), varies = column.samples.size() > 1;
+    const bool may_be_key = fields_.has(kKey)
+                                ? !named_by("")
+                                : folded(column.name) == "id" || !named_by(" address addr index region zone ");
+    if (in_all && varies && column.repeats && may_be_key)
+      doubt(fields_.has(kKey) ? "a part of the key" : "the key",
+            {"field", "key=" + path + (fields_.has(kKey) ? "," + account_.paths(kKey) : "")});
+    if (named_by(" error exception ") || column.samples.size() > kMaxOutcomes || (in_all && !varies)) return;
+    for (const Value& value : column.samples) doubt("the outcome", {"unknown", path + "=" + text_of_cell(value)});
+  }
+
+  void number_names() {
+    std::set<int64_t> taken;
+    for (const Interval& interval : intervals_) taken.insert(interval.invocation.process);
+    std::vector<std::string> told;
+    int64_t number = 0;
+    for (const auto& [name, places] : named_) {
+      while (!taken.insert(number).second) ++number;
+      for (const size_t place : places) intervals_[place].invocation.process = number;
+      told.push_back(fmt::format("{} is {}", name, number));
+    }
+    builder_.history.notes.push_back(fmt::format("named processes are shown as numbers: {}", fmt::join(told, ", ")));
+  }
+
+  RowAccount& account_;
+  const RowTable& table_;
+  const RowFields& fields_;
+  const Reading& how_;
+  HistoryBuilder builder_;
+  std::deque<Interval> intervals_;
+  std::map<std::string, Name> names_;                 // by the name in the file
+  std::map<std::string, std::vector<size_t>> named_;  // the intervals of each process that has no number
+};
 
 }  // namespace
 
-void RowLayout::fit(const Map& row) {
-  if (std::ranges::equal(names_, row, {}, {}, &Map::value_type::first)) return;
-  names_.clear();
-  std::vector<std::string> bare;
-  for (const auto& column : row) bare.push_back(folded(names_.emplace_back(column.first)));
-  places_.fill(row.size());
-  for (size_t role = 0; role < kRoles; ++role) {
-    // Beside `call`, `return` is a time. Beside `start`, it is what was returned.
-    const bool after_start = role == kEnd && has(kStart) && bare[place(kStart)].starts_with("start");
-    for (size_t i = 0, best = std::string_view::npos; i < row.size(); ++i) {
-      const size_t rank = find_word(role <= kEnd ? stem_and_unit(bare[i]).first : bare[i], kColumnNames[role]);
-      if (rank >= best || role_at(i) != kRoles || (after_start && is_word_of(bare[i], kColumnNames[kOutput]))) continue;
-      best = rank;
-      places_[role] = i;
-    }
-  }
-  // Beside a value, `request` is more likely a number than the input.
-  if (!has(kInput) && !has(kValue))
-    places_[kInput] = static_cast<size_t>(std::ranges::find(bare, "request") - bare.begin());
-  unit_ = has(kStart) ? stem_and_unit(bare[place(kStart)]).second : 0;
-  end_unit_ = has(kEnd) ? stem_and_unit(bare[place(kEnd)]).second : 0;
+std::string RowAccount::paths(FieldRole role) const {
+  std::string list;
+  for (const uint32_t column : fields[role]) list += (list.empty() ? "" : ",") + table->columns()[column].path;
+  return list;
 }
 
-RowLayout::Role RowLayout::role_at(size_t place) const {
-  return static_cast<Role>(std::find(places_.begin(), places_.end(), place) - places_.begin());
-}
-
-std::optional<ReadError> RowHistory::add(const Map& row, int64_t line) {
-  layout_.fit(row);
-  Interval& interval = intervals_.emplace_back();
-  interval.line = line;
-  interval.outcome = EventType::kOk;
-  read_call(row, interval);
-  for (const std::string& why : {read_outcome(row, interval), read_times(row, interval)}) {
-    if (!why.empty()) return ReadError{line, 1, why};
-  }
-  const std::string process = as_name(layout_.of(row, RowLayout::kProcess));
-  const auto number = process_number(process);
-  interval.invocation.process = number.value_or(Interval::kNoProcess);
-  if (number == kNemesisProcess) interval.invocation.type = EventType::kInfo;
-  if (!number && !process.empty()) named_[process].push_back(intervals_.size() - 1);
-  for (size_t i = 0; i < row.size(); ++i) {
-    if (layout_.role_at(i) == RowLayout::kRoles) keep(interval.invocation.fields, row[i].first, row[i].second);
-  }
-  return std::nullopt;
-}
-
-void RowHistory::keep(Value& fields, const std::string& name, const Value& value) {
-  if (value.is_null()) return;
-  others_.insert(name);
-  fields.set(is_word_of(name, " type index time process f key value test ") ? "other_" + name : name, value);
-}
-
-void RowHistory::read_call(const Map& row, Interval& interval) {
-  using enum RowLayout::Role;
-  Event& call = interval.invocation;
-  call.f = as_name(layout_.of(row, kF));
-  call.key = as_name(layout_.of(row, kKey));
-  call.value = layout_.of(row, kInput);
-  interval.output = layout_.of(row, kOutput);
-  if (layout_.has(kValue)) {  // it stands for the one of input and output that the row lacks
-    const Value& value = layout_.of(row, kValue);
-    const bool answers = layout_.has(kInput) || is_word_of(folded(call.f), " get read dequeue drain generate ");
-    if (layout_.has(kInput) && layout_.has(kOutput)) {
-      keep(call.fields, "value", value);
-    } else {
-      (answers && !layout_.has(kOutput) ? interval.output : call.value) = value;
-    }
-  }
-  if (call.f.empty()) open_structs(interval);
-  if (!layout_.has(kOutput) && interval.output.is_null() && is_list_of_steps(call.value)) interval.output = call.value;
-  if (call.f.empty()) call.f = "call";
-}
-
-// In Porcupine's operations, input and output are structs. They are taken apart if the input names the operation.
-void RowHistory::open_structs(Interval& interval) {
-  using enum RowLayout::Role;
-  Event& call = interval.invocation;
-  input_layout_.fit(call.value.map());
-  call.f = input_layout_.of(call.value.map(), kF).string();
-  if (call.f.empty()) return;
-  const auto open = [this](Value& whole, Value& fields, const RowLayout& layout, std::array<RowLayout::Role, 2> used) {
-    Value rest;
-    for (size_t i = 0; i < whole.map().size(); ++i) {
-      const auto& [name, part] = whole.map()[i];
-      if (const auto role = layout.role_at(i); role == used[0] || role == used[1] || role == kValue) continue;
-      if (layout.has(kValue)) {
-        keep(fields, name, part);
-      } else {
-        rest.set(name, part);
-      }
-    }
-    whole = layout.has(kValue) ? Value(layout.of(whole.map(), kValue)) : std::move(rest);
-  };
-  const bool has_key = !call.key.empty();
-  if (!has_key) call.key = as_name(input_layout_.of(call.value.map(), kKey));
-  open(call.value, call.fields, input_layout_, {kF, has_key ? kF : kKey});
-  if (!interval.output.is_map()) return;
-  output_layout_.fit(interval.output.map());
-  const Value error = output_layout_.of(interval.output.map(), kError);
-  open(interval.output, interval.fields, output_layout_, {kError, kError});
-  note_error(error, interval);
-}
-
-// An error does not say whether the operation took effect, except for those that are answers of a key-value store.
-void RowHistory::note_error(const Value& error, Interval& interval) {
-  if (says_nothing(error)) return;
-  const std::string word = folded(as_name(error)), f = folded(interval.invocation.f);
-  if (is_word_of(word, " ok nil none false 0 ") || (is_word_of(f, " get read ") && says_not_found(word))) return;
-  if (f == "put" && is_word_of(word, " errversion errnokey errmaybe ")) {
-    interval.output = error;
-    return;
-  }
-  interval.fields.set("error", error);
-  interval.outcome = EventType::kInfo;
-}
-
-std::string RowHistory::read_outcome(const Map& row, Interval& interval) {
-  note_error(layout_.of(row, RowLayout::kError), interval);
-  const Value& written = layout_.of(row, RowLayout::kOutcome);
-  if (const auto outcome = written.is_null() ? std::nullopt : outcome_named(written)) {
-    // Programs call every exception a failure. Only a column `outcome` is taken at its word.
-    const bool may_have_arrived = *outcome == EventType::kFail && is_lost_answer(interval.fields["error"]) &&
-                                  folded(row[layout_.place(RowLayout::kOutcome)].first) != "outcome";
-    interval.outcome = may_have_arrived ? EventType::kInfo : *outcome;
-    errors_ += may_have_arrived;
-    return "";
-  }
-  errors_ += interval.outcome == EventType::kInfo;
-  if (says_nothing(written)) return "";
-  const std::string& name = row[layout_.place(RowLayout::kOutcome)].first;
-  if (folded(name) == "outcome") return "the outcome must be ok, fail or info, found " + to_json(written);
-  keep(interval.fields, name, written);
-  return "";
-}
-
-std::string RowHistory::read_times(const Map& row, Interval& interval) {
-  const Value &from = layout_.of(row, RowLayout::kStart), &to = layout_.of(row, RowLayout::kEnd);
-  if (says_nothing(from)) return "the operation has no start";
-  if (layout_.mixes_units()) return "the start and the end must have the same unit";
-  const auto start = stamp_of(from), end = says_nothing(to) ? start : stamp_of(to);
-  if (!start || !end)
-    return "a time must be a number or like 2026-01-31T12:00:00.250Z, found " + to_json(start ? to : from);
-  // A language without null marks a missing end by 0, -1, the year 1 or its largest integer.
-  const bool ended = !says_nothing(to) && (end->at > 0 || end->at >= start->at || start->at < 0) && end->at < 9.2e18L;
-  if (!clock_) clock_ = start->kind;
-  if (start->kind != clock_ || (ended && end->kind != clock_))
-    return "the times must be all numbers, all dates with a zone, or all dates without one";
-  interval.start = start->at - rounding_of(from);
-  interval.end = ended ? end->at + rounding_of(to) : interval.start;
-  if (interval.end < interval.start)
-    return fmt::format("the operation ends at {}, before its start at {}", to_json(to), to_json(from));
-  fractions_ = fractions_ || (!from.is_int() && start->at != std::floor(start->at));
-  if (!ended && interval.outcome == EventType::kOk) {
-    interval.outcome = EventType::kInfo;
-    ++unended_;
-  }
-  return "";
-}
-
-std::optional<ReadError> RowHistory::add_json(std::string_view text) {
-  JsonReader json(text);
-  ProgressMeter progress(how_, "bytes read", text.size());
-  const auto error = [&](std::string reason) { return error_in(text, json.offset(), std::move(reason)); };
-  int64_t line = 1;
-  bool in_array = false;
-  for (size_t counted = 0; json.peek() != '\0' || !json.at_end();) {
-    if (json.skip(',')) continue;
-    if (json.skip(in_array ? ']' : '[')) {
-      in_array = !in_array;
-      continue;
-    }
-    const std::string_view passed = text.substr(counted, json.offset() - counted);
-    line += std::count(passed.begin(), passed.end(), '\n');
-    counted = json.offset();
-    if (!progress.advance(passed.size())) return error("interrupted while it was read");
-    if (json.peek() != '{') return error("expected a JSON object");
-    // A row that broke off is not left out as a last event is: others may have seen what its operation did.
-    Value row;
-    if (!json.read_data(row)) return error(json.reason());
-    if (auto bad = add(row.map(), line)) return error_in(text, counted, std::move(bad->reason));
-  }
-  return in_array ? std::optional(error("expected ']', found the end of the file")) : std::nullopt;
-}
-
-void RowHistory::number_names() {
-  std::set<int64_t> taken;
-  for (const Interval& interval : intervals_) taken.insert(interval.invocation.process);
-  std::vector<std::string> told;
-  int64_t number = 0;
-  for (const auto& [name, places] : named_) {
-    while (!taken.insert(number).second) ++number;
-    for (const size_t place : places) intervals_[place].invocation.process = number;
-    told.push_back(fmt::format("{} is {}", name, number));
-  }
-  builder_.history.notes.push_back(fmt::format("named processes are shown as numbers: {}", fmt::join(told, ", ")));
-}
-
-tl::expected<PackedHistory, ReadError> RowHistory::finish() {
-  if (intervals_.empty()) return tl::unexpected(ReadError{1, 1, "expected operations, found none"});
-  if (!named_.empty()) number_names();
-  std::vector<std::string>& notes = builder_.history.notes;
-  if (unended_ > 0) notes.push_back(fmt::format("operations without an end, whose outcome is unknown: {}", unended_));
-  if (errors_ > 0) notes.push_back(fmt::format("operations with an error, whose outcome is unknown: {}", errors_));
-  if (!others_.empty())
-    notes.push_back(fmt::format("neither input nor output, and kept as fields: {}", fmt::join(others_, ", ")));
-  const int64_t unit = layout_.unit() != 0 ? layout_.unit() : fractions_ ? 1'000'000'000 : 1;
-  return history_of(std::move(intervals_), clock_ == Stamp::Kind::kNumber ? unit : 1, builder_, how_);
-}
-
-// Looks at as many fields of the first object as `head` holds. An event may have a field `start`, too.
-bool looks_like_json_rows(std::string_view head) {
-  JsonReader json(head);
-  json.skip('[');
-  Value row;
-  for (bool more = json.skip('{'); more; more = json.skip(',')) {
-    Value name, value;
-    if (!json.read(name) || !json.skip(':') || !json.read_data(value)) break;
-    row.set(name.string(), std::move(value));
-  }
-  RowLayout layout;
-  layout.fit(row.map());
-  const std::string& type = row["type"].string();
-  const bool is_event = type == "invoke" || type == "test" ||
-                        (event_type(type) && !layout.has(RowLayout::kEnd) && !row["time"].is_null());
-  return !is_event && (layout.has(RowLayout::kStart) || (layout.has(RowLayout::kEnd) && !event_type(type)));
-}
-
-tl::expected<PackedHistory, ReadError> read_json_rows(TextInput& in, const Reading& how) {
-  RowHistory rows(how);
-  if (auto error = rows.add_json(in.all())) return tl::unexpected(std::move(*error));
-  return rows.finish();
+tl::expected<PackedHistory, RowError> read_rows(RowAccount& account, const Reading& how) {
+  auto fields = guess_fields(*account.table, account.given);
+  if (!fields) return tl::unexpected(RowError{0, std::move(fields.error())});
+  account.fields = std::move(*fields);
+  return RowInterpreter(account, how).read();
 }
 
 }  // namespace checkers

@@ -1,67 +1,63 @@
-// Histories with one row for each operation: a JSON object or a line of CSV (docs/jepsen-formats.md).
+// Histories in JSON or CSV with a row for each operation, or for each call and each return
+// (docs/reading-histories.md). The text becomes a RowTable, and a reading turns that into a history.
 #pragma once
 
-#include <array>
-#include <set>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
 
 #include "checkers/formats/intervals.h"
+#include "checkers/formats/row_fields.h"
 
 namespace checkers {
 
-// Finds out by their names what the columns of a row mean.
-class RowLayout {
- public:
-  enum Role { kStart, kEnd, kProcess, kF, kKey, kInput, kOutput, kValue, kOutcome, kError, kRoles };
-
-  void fit(const Map& row);  // is quick if the row has the names of the previous one
-  bool has(Role role) const { return places_[role] < names_.size(); }
-  size_t place(Role role) const { return places_[role]; }
-  const Value& of(const Map& row, Role role) const { return has(role) ? row[places_[role]].second : null_; }
-  Role role_at(size_t place) const;       // kRoles if the column has none
-  int64_t unit() const { return unit_; }  // in nanoseconds, from a name such as start_ms; or 0
-  bool mixes_units() const { return unit_ != 0 && end_unit_ != 0 && unit_ != end_unit_; }
-
- private:
-  std::vector<std::string> names_;
-  std::array<size_t, kRoles> places_ = {};
-  int64_t unit_ = 0, end_unit_ = 0;
-  Value null_;
+// The rows of one operation. They are the same unless calls and returns are apart.
+struct RowPair {
+  static constexpr uint32_t kNoReturn = UINT32_MAX;
+  uint32_t call = 0, answer = 0;
 };
 
-class RowHistory {
- public:
-  explicit RowHistory(const Reading& how) : how_(how), builder_(HistoryBuilder::Clock::kOne, how) {}
+// How a table was read.
+struct RowAccount {
+  std::shared_ptr<const RowTable> table;
+  RowReading given;
+  RowFields fields;
+  std::vector<RowPair> pairs;        // by interval
+  std::vector<EventOrigin> origins;  // by the index of the event
 
-  std::optional<ReadError> add(const Map& row, int64_t line);
-  // Adds objects that follow one another or stand in arrays.
-  std::optional<ReadError> add_json(std::string_view text);
-  tl::expected<PackedHistory, ReadError> finish();
+  // The rows, by what they say.
+  std::map<Meaning, std::map<std::string, int64_t>> meanings;
+  std::map<std::string, std::string> renamed;  // operations
+  std::map<std::string, int64_t> ignored;      // fields, with the number of rows that have them
+  std::vector<std::string> conventions;        // such as "values are compared as text"
+  std::vector<ReadingDoubt> doubts;
+  ReadingFlags suggested;  // for operations whose names mean nothing to the checkers
 
- private:
-  // Each returns why the row is refused, or "".
-  std::string read_outcome(const Map& row, Interval& interval);
-  std::string read_times(const Map& row, Interval& interval);
-
-  void read_call(const Map& row, Interval& interval);
-  void open_structs(Interval& interval);
-  void note_error(const Value& error, Interval& interval);
-  void keep(Value& fields, const std::string& name, const Value& value);
-  void number_names();
-
-  const Reading& how_;
-  HistoryBuilder builder_;
-  RowLayout layout_, input_layout_, output_layout_;
-  std::deque<Interval> intervals_;
-  std::map<std::string, std::vector<size_t>> named_;  // the intervals of each process that has no number
-  std::set<std::string> others_;                      // the names of columns without a role
-  std::optional<Stamp::Kind> clock_;
-  bool fractions_ = false;
-  int64_t unended_ = 0, errors_ = 0;
+  std::string paths(FieldRole role) const;  // as --field takes them
 };
+
+// A row that is refused.
+struct RowError {
+  size_t row = 0;
+  std::string reason;
+};
+
+// `account` comes with its table and the user's part of the reading, and gets the rest.
+tl::expected<PackedHistory, RowError> read_rows(RowAccount& account, const Reading& how);
 
 bool looks_like_json_rows(std::string_view head);
-tl::expected<PackedHistory, ReadError> read_json_rows(TextInput& in, const Reading& how);
+// Adds objects that follow one another or stand in arrays, or in one array inside an object.
+std::optional<ReadError> add_json_rows(RowTable& table, std::string_view text, const RowReading& given,
+                                       const Reading& how);
 bool looks_like_csv(std::string_view head);
-tl::expected<PackedHistory, ReadError> read_csv(TextInput& in, const Reading& how);
+std::optional<ReadError> add_csv_rows(RowTable& table, std::string_view text, const RowReading& given,
+                                      const Reading& how);
+
+// The steps of read_rows(), in its order. intervals[i] belongs to account.pairs[i].
+void name_operations(RowAccount& account);  // row_names.cc
+std::optional<RowError> read_times(RowAccount& account, std::deque<Interval>& intervals,
+                                   long double& unit);                   // row_times.cc
+void read_values(RowAccount& account, std::deque<Interval>& intervals);  // row_values.cc
 
 }  // namespace checkers

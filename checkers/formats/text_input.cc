@@ -129,6 +129,7 @@ bool TextInput::next(std::string& block) {
 
 std::string TextInput::all() {
   std::string text;
+  text.reserve(held_.size() + std::min(size(), size_t{1} << 30));  // a special file may claim any size
   for (std::string block; next(block);) text += block;
   return text;
 }

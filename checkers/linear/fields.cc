@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "checkers/common/spelling.h"
+#include "checkers/base/spelling.h"
 
 namespace checkers::linear {
 namespace {
@@ -12,13 +12,6 @@ constexpr std::string_view kConditionWords =
     " version ver rev revision etag expect expected if prev previous old ttl live match lease expire expires expiry "
     "fence token "
     "nx xx found exists swapped applied result output ";
-constexpr std::string_view kBookkeepingWords =
-    " acks addr address ahead attempt attempts blind client comment conn connection coordinator debug description "
-    "duration elapsed "
-    "endpoint error exception final goroutine hints host hostname index ip latency leader level line logger metadata "
-    "mode node note notes parents peer phase pid port process r region replica request req retries retry seq server "
-    "session "
-    "span step test thread tid time timestamp trace ts unnamed uuid w worker zone ";
 
 // Mostly bookkeeping too, but a user's model may need them.
 constexpr std::string_view kAmbiguousNames =

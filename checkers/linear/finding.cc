@@ -23,8 +23,8 @@ std::string Letters::of(uint32_t position) const {
 }
 
 std::string Letters::before(uint32_t first, uint32_t second) const {
-  return fmt::format("{} was over at {}, before {} began at {}", of(first), operations_[first].returned, of(second),
-                     operations_[second].called);
+  return fmt::format("{} was over at event {}, before {} began at event {}", of(first), operations_[first].returned,
+                     of(second), operations_[second].called);
 }
 
 std::string Letters::list(const std::vector<uint32_t>& positions) const {
@@ -57,8 +57,9 @@ Finding unwritten(const std::vector<Operation>& operations, std::span<const uint
 Finding from_the_future(const std::vector<Operation>& operations, uint32_t reader, uint32_t write) {
   return {"value from the future",
           {reader},
-          fmt::format("A was over at {}, yet it found what cannot have been there before a write that began at {}.",
-                      operations[reader].returned, operations[write].called)};
+          fmt::format(
+              "A was over at event {}, yet it found what cannot have been there before a write that began at event {}.",
+              operations[reader].returned, operations[write].called)};
 }
 
 std::string how_far(int64_t keys, const std::string& shortage, const std::string& key, const Undecided& first) {

@@ -5,7 +5,7 @@
 #include <string>
 #include <tl/expected.hpp>
 
-#include "checkers/common/spelling.h"
+#include "checkers/base/spelling.h"
 #include "checkers/value.h"
 
 namespace checkers {

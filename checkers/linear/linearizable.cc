@@ -82,6 +82,19 @@ Witness witness_of(const linear::Violation& violation, const Translation& transl
   return make_witness(violation.anomaly, operations, conclusion + cast + ". " + violation.because);
 }
 
+// Only the first few violations are shown, and the earliest is nearest to the cause.
+std::vector<const linear::Violation*> earliest_first(const Answer& answer, const Translation& translation) {
+  std::vector<const linear::Violation*> violations;
+  for (const linear::Violation& violation : answer.violations) violations.push_back(&violation);
+  std::ranges::stable_sort(violations, {}, [&translation](const linear::Violation* violation) {
+    int64_t last_call = 0;
+    for (const size_t position : violation->operations)
+      last_call = std::max(last_call, translation.history.operations[position].called);
+    return last_call;
+  });
+  return violations;
+}
+
 Witness siblings_witness(const Operation& read) {
   return make_witness(
       "several values at once", {&read},
@@ -168,8 +181,8 @@ Result check_linearizable(const CheckerInput& input) {
     result.promise = "transactions are serializable: some serial order explains all that they read";
   const Answer answer = linear::check(translation.history, input.options);
   Findings findings;
-  for (const linear::Violation& violation : answer.violations) {
-    findings.add([&] { return witness_of(violation, translation, input); });
+  for (const linear::Violation* violation : earliest_first(answer, translation)) {
+    findings.add([&] { return witness_of(*violation, translation, input); });
   }
   for (const uint32_t read : translation.siblings) {
     findings.add([&] { return siblings_witness(input.sweep.at(read)); });

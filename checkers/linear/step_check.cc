@@ -6,7 +6,7 @@
 #include <set>
 #include <utility>
 
-#include "checkers/common/spelling.h"
+#include "checkers/base/spelling.h"
 #include "checkers/explain.h"
 #include "checkers/linear/fields.h"
 #include "checkers/linear/finding.h"

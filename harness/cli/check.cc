@@ -8,6 +8,8 @@
 #include <string_view>
 
 #include "checkers/formats/jepsen_operation.h"
+#include "checkers/formats/row_places.h"
+#include "checkers/judge/other_readings.h"
 #include "checkers/step_model.h"
 #include "checkers/verdict.h"
 #include "harness/base/duration.h"
@@ -21,6 +23,7 @@
 #include "harness/report/page/html_report.h"
 #include "harness/report/proofs.h"
 #include "harness/report/text.h"
+#include "harness/report/wording.h"
 #include "harness/session/check_flags.h"
 #include "harness/session/report_facts.h"
 #include "harness/session/run.h"
@@ -49,6 +52,9 @@ constexpr const char* kCheckExamples = R"(Examples
       Linearizability by a model of your own, in any language: docs/models.md.
   harness check history.jsonl --model snapshot-isolation
       Transactions, and what their store promises: docs/transactions.md.
+  harness check ops.csv --field key=Account --absent 'redis: nil'
+      A file of your own recorder, with two corrections of how it is read:
+      docs/reading-histories.md.
 
 Models of keys: register, cas-register, multi-register, list-append, mutex,
 reentrant-mutex, kv, queue, stack. Of transactions: strict-serializable,
@@ -68,13 +74,15 @@ std::string extent_of(const Source& source) {
   const size_t supplied = checkers::is_supplied(first.invocation) ? source.packed.operations.size() : 0;
   // Transactions and logs have their keys within their values, and their checkers count those.
   const bool has_keys = keys != 1 || !first.invocation.key.empty();
-  return fmt::format("{}, {} lines of operations{}", source.name,
-                     with_commas(static_cast<int64_t>(source.packed.events - supplied)),
+  const auto& table = source.rows.table;
+  return fmt::format("{}, {} {}{}", source.name,
+                     with_commas(static_cast<int64_t>(table ? table->rows().size() : source.packed.events - supplied)),
+                     table ? "rows" : "lines of operations",
                      has_keys ? fmt::format(", {} key{}", with_commas(keys), keys == 1 ? "" : "s") : "");
 }
 
-JudgedHistory judge_for(const CheckFlags& flags, Source source, const checkers::CheckOptions& how) {
-  checkers::PackedHistory& packed = source.packed;
+JudgedHistory judge_for(const CheckFlags& flags, Source& source, const checkers::CheckOptions& how) {
+  checkers::PackedHistory packed = std::move(source.packed);
   const bool whole = flags.report || source.lacks != checkers::Lacks::kNothing;
   auto judgement = whole ? std::nullopt : checkers::judge_packed(packed, how);
   if (!judgement) {
@@ -102,14 +110,52 @@ void hide_supplied_invocations(checkers::History& history, checkers::Judgement& 
   }
 }
 
+// Makes the verdict on a file of rows independent of guesses, and its proofs point into the file.
+void relate_to_file(const Source& source, const checkers::CheckOptions& how, checkers::Judgement& judgement) {
+  checkers::confirm_reading(source.rows, source.how, how, judgement);
+  for (checkers::Result& result : judgement.results) {
+    if (result.checker != checkers::kReadingResult) result.summary = pointing_into_file(source.rows, result.summary);
+    for (checkers::Witness& witness : result.witnesses)
+      witness.explanation = pointing_into_file(source.rows, witness.explanation);
+  }
+}
+
+// The results for --json. For a file of rows they have the reading, and each witness has the places of its rows.
+checkers::Value results_of(const checkers::Judgement& judgement, const checkers::RowAccount& rows) {
+  checkers::Value all = checkers::to_value(judgement);
+  if (!rows.table) return all;
+  checkers::List results = all["results"].list();
+  for (size_t i = 0; i < results.size(); ++i) {
+    checkers::List witnesses = results[i]["witnesses"].list();
+    for (size_t j = 0; j < witnesses.size(); ++j) {
+      checkers::List places;
+      for (const size_t row : rows_of(rows, judgement.results[i].witnesses[j].events))
+        places.emplace_back(place_of_row(*rows.table, row));
+      witnesses[j].set("places", std::move(places));
+    }
+    results[i].set("witnesses", std::move(witnesses));
+  }
+  all.set("results", std::move(results));
+  all.set("reading", reading_as_value(rows));
+  return all;
+}
+
+std::vector<Fact> facts_of(const Source& source) {
+  std::vector<Fact> facts = {{"history", extent_of(source)}};
+  if (!source.rows.table) return facts;
+  for (const auto& [name, text] : reading_in_words(source.rows)) facts.push_back({name, on_one_line(text)});
+  return facts;
+}
+
 // Prints a summary of the check: the size of the history, its data type, and the checkers that ran.
-void print_subject(Terminal& terminal, const std::string& extent, const checkers::History& history,
+void print_subject(Terminal& terminal, std::vector<Fact> facts, const checkers::History& history,
                    const checkers::Judgement& judgement, const CheckFlags& flags, std::chrono::nanoseconds reading,
                    std::chrono::nanoseconds judging) {
-  std::vector<Fact> facts = {{"history", extent}};
   facts.push_back({"took", fmt::format("{} to read it, {} to judge it", to_text(reading), to_text(judging))});
   std::vector<std::string_view> ran;
-  for (const checkers::Result& result : judgement.results) ran.push_back(result.checker);
+  for (const checkers::Result& result : judgement.results) {
+    if (result.checker != checkers::kReadingResult) ran.push_back(result.checker);
+  }
   if (history.test.workload.empty()) {
     const checkers::DataType& data_type = judgement.data_type;
     facts.push_back({"judged as", data_type.name.empty() ? fmt::format("no known kind of data: {}", data_type.why)
@@ -157,8 +203,7 @@ int check_command(const CheckFlags& flags, const std::string& junit) {
   CheckProgress progress(progress_terminal);
   how->progress = [&progress](std::string_view what, size_t done, size_t of) { progress.update(what, done, of); };
   const auto began = SteadyClock::now();
-  auto source = read_source(flags.history, flags.format.value_or(""), flags.per_key, workers, how->progress,
-                            export_asked_for(*how), how->step_model == nullptr);
+  auto source = read_source(flags, workers, how->progress, export_asked_for(*how), how->step_model != nullptr);
   if (!source) {
     progress.clear();
     return complain(source.error().exit_code, source.error().message);
@@ -174,9 +219,11 @@ int check_command(const CheckFlags& flags, const std::string& junit) {
 
   if (how->initial) how->initial = initial_for(*source, *how->initial);
   const auto read = SteadyClock::now();
-  const std::string extent = extent_of(*source);
+  const std::vector<Fact> facts = facts_of(*source);
   const std::string name = std::filesystem::path(source->name).filename().string();
-  auto [judgement, history] = judge_for(flags, std::move(*source), *how);
+  auto [judgement, history] = judge_for(flags, *source, *how);
+  const checkers::RowAccount& rows = source->rows;
+  if (rows.table) relate_to_file(*source, *how, judgement);
   const auto judged = SteadyClock::now();
   progress.clear();
 
@@ -192,7 +239,7 @@ int check_command(const CheckFlags& flags, const std::string& junit) {
     if (judgement.verdict != checkers::Verdict::kInvalid) exit_code = kUnknown;
   }
   Terminal terminal(flags.json ? stderr : stdout);
-  print_subject(terminal, extent, history, judgement, flags, read - began, judged - read);
+  print_subject(terminal, facts, history, judgement, flags, read - began, judged - read);
   // The verdict of a whole run is as brief as the run printed it.
   const bool is_run = !history.test.promises.empty();
   const Detail detail = is_run && flags.checkers.empty() && !flags.verbose ? Detail::kBrief : Detail::kFull;
@@ -205,16 +252,21 @@ int check_command(const CheckFlags& flags, const std::string& junit) {
     if (!written) exit_code = complain(kHarnessFailed, "--report: " + written.error());
     print_facts(terminal, {{"report", written ? *flags.report : ""}});
   }
-  if (flags.json) print_results(checkers::to_value(judgement));
+  if (flags.json) print_results(results_of(judgement, rows));
   if (!junit.empty()) {
     const auto written = write_file(junit, junit_xml({{name, checkers::to_value(judgement), history.test}}));
     if (!written) exit_code = complain(kHarnessFailed, "--junit: " + written.error());
   }
   if (flags.explain) {
     hide_supplied_invocations(history, judgement);
-    print_proofs(terminal, judgement, history);
+    print_proofs(terminal, judgement, history, rows.table ? &rows : nullptr);
     // The example violations (witnesses) were printed above, so do not print them again.
     for (checkers::Result& result : judgement.results) result.witnesses.clear();
+  }
+  for (checkers::Result& result : judgement.results) {
+    for (checkers::Witness& witness : result.witnesses) {
+      if (rows.table) witness.events.clear();  // the file has no such numbers
+    }
   }
   print_judgement(terminal, judgement, notes, history.test, detail);
   // Shrinking uses the run's own checkers, so the run itself must have failed.
@@ -234,11 +286,20 @@ std::string format_help() {
 
 }  // namespace
 
-void add_source(CLI::App& app, std::string& history, std::optional<std::string>& format, bool& per_key) {
-  app.add_option("HISTORY", history, kHistory)->required()->type_name("");
-  app.add_option("--format", format, format_help())->type_name("NAME");
-  app.add_flag("--per-key", per_key,
+void add_source(CLI::App& app, SourceFlags& flags) {
+  app.add_option("HISTORY", flags.history, kHistory)->required()->type_name("");
+  app.add_option("--format", flags.format, format_help())->type_name("NAME");
+  app.add_flag("--per-key", flags.per_key,
                "values are [key value], and each key an object of its own (default: if all look like that)");
+  for (const auto& [name, argument, meaning] : checkers::reading_flags()) {
+    const auto add = [&flags, flag = std::string(name)](const std::string& text) {
+      flags.reading.push_back({flag, text});
+    };
+    app.add_option_function<std::string>(fmt::format("--{}", name), add, std::string(meaning))
+        ->trigger_on_parse()
+        ->type_name(std::string(argument))
+        ->group("how to read rows");
+  }
 }
 
 CarryOut add_check(CLI::App& app) {
@@ -246,7 +307,7 @@ CarryOut add_check(CLI::App& app) {
   CheckFlags& f = *flags;
   app.footer(kCheckExamples);
   app.option_defaults()->multi_option_policy(CLI::MultiOptionPolicy::TakeLast);
-  add_source(app, f.history, f.format, f.per_key);
+  add_source(app, f);
   app.add_option("--checker", f.checkers,
                  "only these; see harness list checkers (default: those that fit the operations)")
       ->delimiter(',')

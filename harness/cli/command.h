@@ -50,7 +50,8 @@ CarryOut add_reconcile(CLI::App& app);  // a subcommand of `harness fuzz`
 CarryOut add_placement(CLI::App& app);  // a subcommand of `harness fuzz`
 
 // Adds the arguments that `check` and `convert` share: the history's file, and how to read that file.
-void add_source(CLI::App& app, std::string& history, std::optional<std::string>& format, bool& per_key);
+struct SourceFlags;
+void add_source(CLI::App& app, SourceFlags& flags);
 
 // Adds the flags of `harness run`, or only those for which `wanted` is true.
 void add_run_flags(CLI::App& app, TypedFlags& typed, const std::function<bool(const RunFlag&)>& wanted = nullptr);

@@ -12,6 +12,7 @@
 #include "harness/base/system_calls.h"
 #include "harness/cli/command.h"
 #include "harness/report/check_progress.h"
+#include "harness/report/wording.h"
 #include "harness/session/check_flags.h"
 #include "harness/session/run.h"
 
@@ -25,11 +26,8 @@ constexpr const char* kConvertExamples = R"(Examples
   harness convert jepsen.log --to jsonl --output history.jsonl
 )";
 
-struct ConvertFlags {
-  std::string history;  // the history to convert: a file, the directory of a run, or "-"
+struct ConvertFlags : SourceFlags {
   std::string to = "edn";
-  std::optional<std::string> format;
-  bool per_key = false;
   std::optional<std::string> output;  // the file to write; none: write to standard output
 };
 
@@ -80,9 +78,8 @@ int convert_command(const ConvertFlags& flags) {
   Workers workers(0);
   Terminal terminal(stderr);
   CheckProgress progress(terminal);
-  auto source =
-      read_source(flags.history, flags.format.value_or(""), flags.per_key, workers,
-                  [&progress](std::string_view what, size_t done, size_t of) { progress.update(what, done, of); });
+  auto source = read_source(
+      flags, workers, [&progress](std::string_view what, size_t done, size_t of) { progress.update(what, done, of); });
   progress.clear();
   if (!source) return complain(source.error().exit_code, source.error().message);
   std::ofstream file;
@@ -95,6 +92,10 @@ int convert_command(const ConvertFlags& flags) {
   flags.to == "edn" ? write_edn(out, history) : write_json_lines(out, history);
   if (!out.flush())
     return complain(kHarnessFailed, errno_text("cannot write " + flags.output.value_or("to standard output")));
+  for (const checkers::ReadingDoubt& doubt : source->rows.doubts) {
+    if (doubt.effect != checkers::ReadingDoubt::Effect::kRescue)
+      terminal.print_line(on_one_line(fmt::format("note: {}; if so, pass {}", doubt.why, as_typed(doubt.other))));
+  }
   for (const std::string& note : left_behind(history, flags.to)) terminal.print_line("note: " + note);
   return 0;
 }
@@ -106,7 +107,7 @@ CarryOut add_convert(CLI::App& app) {
   ConvertFlags& f = *flags;
   app.footer(kConvertExamples);
   app.option_defaults()->multi_option_policy(CLI::MultiOptionPolicy::TakeLast);
-  add_source(app, f.history, f.format, f.per_key);
+  add_source(app, f);
   app.add_option("--to", f.to, "edn, as Jepsen writes it, or jsonl")->type_name("NAME")->capture_default_str();
   app.add_option("--output", f.output, "file to write (default: standard output)")->type_name("FILE");
   return [flags] { return convert_command(*flags); };

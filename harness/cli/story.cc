@@ -88,7 +88,7 @@ tl::expected<Subject, std::string> subject_of(const StoryFlags& flags, const che
 int story_command(const StoryFlags& flags) {
   const Signals signals;
   Workers workers(0);
-  auto source = read_source(flags.run, "", false, workers, {});
+  auto source = read_source({flags.run}, workers, {});
   if (!source) return complain(kBadArguments, source.error().message);
   const checkers::History history = unpack(std::move(source->packed));
   checkers::Value results = recorded_results(flags.run);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "checkers/formats/row_places.h"
 #include "checkers/history_file.h"
 #include "harness/base/duration.h"
 #include "harness/report/wording.h"
@@ -28,9 +29,27 @@ void print_event(Terminal& terminal, const Event& event) {
   terminal.print_line("     " + terminal.paint(Colour::kDim, wrap(on_one_line(line), 35, terminal.width())));
 }
 
+void print_lines_of(Terminal& terminal, const checkers::Witness& witness, const checkers::History& history,
+                    const checkers::RowAccount* rows) {
+  if (rows != nullptr) {
+    for (const size_t row : rows_of(*rows, witness.events)) {
+      const std::string line = fmt::format("{:>9}  {}", place_of_row(*rows->table, row),
+                                           checkers::clipped(to_json(rows->table->as_written(row))));
+      terminal.print_line("     " + terminal.paint(Colour::kDim, on_one_line(line)));
+    }
+    return;
+  }
+  std::vector<int64_t> indices = witness.events;
+  std::sort(indices.begin(), indices.end());
+  for (const int64_t index : indices) {
+    if (const Event* event = event_at(history, index)) print_event(terminal, *event);
+  }
+}
+
 }  // namespace
 
-void print_proofs(Terminal& terminal, const checkers::Judgement& judgement, const checkers::History& history) {
+void print_proofs(Terminal& terminal, const checkers::Judgement& judgement, const checkers::History& history,
+                  const checkers::RowAccount* rows) {
   for (const checkers::Result& result : judgement.results) {
     const std::string name = shown_name(result.checker, history.test);
     int64_t number = 0;
@@ -42,11 +61,7 @@ void print_proofs(Terminal& terminal, const checkers::Judgement& judgement, cons
                       name, witness.anomaly)));
       if (!witness.key.empty()) terminal.print_line("     key " + wrap(on_one_line(witness.key), 9, terminal.width()));
       terminal.print_line("     " + wrap(witness.explanation, 5, terminal.width()));
-      std::vector<int64_t> indices = witness.events;
-      std::sort(indices.begin(), indices.end());
-      for (const int64_t index : indices) {
-        if (const Event* event = event_at(history, index)) print_event(terminal, *event);
-      }
+      print_lines_of(terminal, witness, history, rows);
     }
     if (const int64_t more = result.violations - static_cast<int64_t>(result.witnesses.size());
         more > 0 && !result.witnesses.empty())

@@ -77,6 +77,7 @@ bool is_of_etcd_client(const std::filesystem::path& file) {
 // neither, the error is `otherwise`.
 tl::expected<checkers::PackedHistory, std::string> read_clients(const std::filesystem::path& folder,
                                                                 const checkers::Reading& how,
+                                                                checkers::RowAccount& rows,
                                                                 const std::string& otherwise) {
   std::vector<checkers::ClientFile> etcd, cobra;
   std::error_code error;
@@ -98,15 +99,18 @@ tl::expected<checkers::PackedHistory, std::string> read_clients(const std::files
     if (!bytes) return tl::unexpected(bytes.error());
     file.bytes = std::move(*bytes);
   }
-  return etcd.empty() ? checkers::read_cobra_logs(files, how) : checkers::read_etcd_report(files, how);
+  if (!etcd.empty()) return checkers::read_etcd_report(files, how, rows);
+  if (rows.given.has_flags)
+    return tl::unexpected(std::string("flags that correct a reading do not apply to logs of Cobra"));
+  return checkers::read_cobra_logs(files, how);
 }
 
 // Reads a file or a folder. If the history is one file in a folder, `path` becomes that file.
-tl::expected<checkers::PackedHistory, std::string> read_path(std::filesystem::path& path,
-                                                             const checkers::Reading& how) {
+tl::expected<checkers::PackedHistory, std::string> read_path(std::filesystem::path& path, const checkers::Reading& how,
+                                                             checkers::RowAccount& rows) {
   if (std::error_code ignored; std::filesystem::is_directory(path, ignored)) {
     auto found = history_in(path);
-    if (!found) return read_clients(path, how, found.error());
+    if (!found) return read_clients(path, how, rows, found.error());
     path = std::move(*found);
   }
   std::ifstream stream(path, std::ios::binary);
@@ -114,7 +118,7 @@ tl::expected<checkers::PackedHistory, std::string> read_path(std::filesystem::pa
   if (is_of_etcd_client(path) && how.format.empty())
     return tl::unexpected(path.string() +
                           " has the operations of only one client: give the folder of the whole report");
-  return checkers::read_named(stream, path.string(), how);
+  return checkers::read_named(stream, path.string(), how, rows);
 }
 
 }  // namespace
@@ -232,23 +236,28 @@ tl::expected<CheckOptions, std::string> check_options_of(const CheckFlags& flags
   return how;
 }
 
-tl::expected<Source, RunError> read_source(const std::string& from, const std::string& format, bool keyed,
-                                           Workers& workers, checkers::ProgressMeter::Progress progress, Export as,
-                                           bool detects_keys) {
+tl::expected<Source, RunError> read_source(const SourceFlags& flags, Workers& workers,
+                                           checkers::ProgressMeter::Progress progress, Export as, bool for_program) {
+  const std::string &from = flags.history, format = flags.format.value_or("");
   const auto bad = [](std::string reason) { return tl::unexpected(RunError{kBadArguments, std::move(reason)}); };
   if (auto known = check_name("format", format, checkers::history_formats()); !known && !format.empty())
     return bad(known.error());
   const bool standard_input = from == "-";
   Source source;
   std::filesystem::path file = from;
-  checkers::Reading how;
+  for (const checkers::ReadingFlag& flag : flags.reading) {
+    if (std::string why = source.rows.given.set(flag); !why.empty()) return bad(std::move(why));
+  }
+  source.rows.given.for_program = for_program;
+  checkers::Reading& how = source.how;
   how.format = format;
-  how.keyed = keyed;
-  how.detects_keys = detects_keys;
+  how.keyed = flags.per_key;
+  how.detects_keys = !for_program;
   how.for_each = [&workers](size_t count, const CheckOptions::Work& work) { workers.for_each(count, work); };
   how.stop = [] { return Signals::interrupted(); };
   how.progress = std::move(progress);
-  auto history = standard_input ? checkers::read_named(std::cin, "standard input", how) : read_path(file, how);
+  auto history = standard_input ? checkers::read_named(std::cin, "standard input", how, source.rows)
+                                : read_path(file, how, source.rows);
   source.name = standard_input ? "standard input" : file.string();
   if (!history) {
     if (Signals::interrupted())

@@ -10,6 +10,7 @@
 
 #include "checkers/check_options.h"
 #include "checkers/formats/exported_run.h"
+#include "checkers/formats/rows.h"
 #include "checkers/history_file.h"
 #include "checkers/packed_history.h"
 #include "harness/session/run_error.h"
@@ -17,15 +18,20 @@
 
 namespace harness {
 
-struct CheckFlags {
+// A history, and how to read it.
+struct SourceFlags {
   std::string history;  // a file, the directory of a run, or "-"
+  std::optional<std::string> format = {};
+  bool per_key = false;
+  checkers::ReadingFlags reading = {};
+};
+
+struct CheckFlags : SourceFlags {
   std::vector<std::string> checkers;
-  std::optional<std::string> format;
   std::optional<std::string> model;
   std::optional<std::string> initial;
   std::optional<std::string> quorums;
   bool negative_balances = false;
-  bool per_key = false;
   std::optional<int> threads;
   std::optional<std::string> time_budget;
   std::optional<std::string> memory_budget;
@@ -54,6 +60,8 @@ struct Source {
   std::string name;  // the name of the source in messages
   checkers::PackedHistory packed;
   checkers::Lacks lacks = checkers::Lacks::kNothing;  // the information that an EDN export lacks
+  checkers::Reading how;
+  checkers::RowAccount rows;  // has a table only if the file has rows
 };
 // The readers of JSON and CSV take 1.0 for 1, and that of EDN does not. Returns --initial as the history would hold it.
 checkers::Value initial_for(const Source& source, const checkers::Value& initial);
@@ -61,8 +69,8 @@ checkers::Value initial_for(const Source& source, const checkers::Value& initial
 // like any Jepsen history.
 enum class Export { kAsRun, kAsJepsens };
 // After ctrl-C the error has the exit code of an unknown verdict.
-tl::expected<Source, RunError> read_source(const std::string& from, const std::string& format, bool keyed,
-                                           Workers& workers, checkers::ProgressMeter::Progress progress,
-                                           Export as = Export::kAsRun, bool detects_keys = true);
+tl::expected<Source, RunError> read_source(const SourceFlags& flags, Workers& workers,
+                                           checkers::ProgressMeter::Progress progress, Export as = Export::kAsRun,
+                                           bool for_program = false);
 
 }  // namespace harness

@@ -6,6 +6,7 @@ import itertools
 import json
 import random
 import resource
+import shlex
 import struct
 import subprocess
 import sys
@@ -40,7 +41,7 @@ def table(rows: list[Row], **dialect: Any) -> str:
 
 
 class Case(unittest.TestCase):
-    def expect(self, code: int, history: str | bytes | dict[str, bytes], says: str = "", *flags: str) -> None:
+    def expect(self, code: int, history: str | bytes | dict[str, bytes], says: str = "", *flags: str) -> str:
         with tempfile.TemporaryDirectory() as folder:
             files = history if isinstance(history, dict) else {"": history.encode() if isinstance(history, str) else history}
             for name, content in files.items():
@@ -50,6 +51,7 @@ class Case(unittest.TestCase):
         told = " ".join((ended.stdout + ended.stderr).split())
         self.assertEqual(ended.returncode, code, f"{str(history)[:2000]}\n{told}")
         self.assertIn(says, told)
+        return ended.stdout
 
 
 class Operations(Case):
@@ -159,6 +161,154 @@ class Operations(Case):
                            ("1.7E+18,1.7E+18", "rounded"), ("1/2/2026,", "a time must be"), ('"1,2', "quote"),
                            ("1,2026-01-31T12:00:00", "all numbers")):
             self.expect(REFUSED, f"f,start,end\nread,{cells}\n", why)
+
+
+def calls(*each: Row) -> list[Row]:
+    """One after another, on the key x."""
+    return [{"key": "x", "start": 10 * at + 1, "end": 10 * at + 5} | one for at, one in enumerate(each)]
+
+
+def put(value: Any, **more: Any) -> Row:
+    return {"op": "put", "value": value} | more
+
+
+def get(value: Any = None, **more: Any) -> Row:
+    return {"op": "get", "value": value} | more
+
+
+class Readings(Case):
+    def test_the_shapes_of_recorders_need_no_flag(self) -> None:
+        def times(one: Row) -> Row:
+            return {"Call": one["start"], "Return": one["end"]}
+
+        def asked(one: Row, name: Any) -> Row:
+            return {"Op": name, "Key": "x", "Value": one["value"] if one["op"] == "put" else ""}
+
+        def seen(one: Row) -> Row:
+            return {"Value": one["value"] if one["op"] == "get" else "", "Found": one["op"] == "get"}
+
+        for code, last in ((VALID, "b"), (INVALID, "a")):
+            rows = calls(put("a"), put("b"), get(last))
+            shapes: list[Any] = [
+                {"start": 0, "end": 99, "faults": [{"node": "n1"}], "run": {"ops": rows}},
+                [one | {"result": "ok"} for one in rows],
+                [one | {"outcome": "ok"} for one in rows] + [rows[0] | {"value": "z", "outcome": "rejected"}],
+                [{"Input": asked(one, int(one["op"] == "put")), "Output": seen(one)} | times(one) for one in rows],
+                [{"op": one["op"], "args": ["x"] + [one["value"]] * (one["op"] == "put"), "result": seen(one)["Value"]}
+                 | times(one) for one in rows],
+                [{"op": {one["op"].title(): {"key": "x"} | ({"value": one["value"]} if one["op"] == "put" else {})},
+                  "result": seen(one)["Value"]} | times(one) for one in rows],
+                [{"Kind": kind, "Id": i, "Value": seen(one) if kind else asked(one, one["op"])}
+                 for i, one in enumerate(rows) for kind in (False, True)],
+                [{"type": kind, "client": 1, "op": one["op"], "key": "x", "value": one["value"], "ts": one[at]}
+                 for one in rows for kind, at in (("invoke", "start"), ("return", "end"))],
+                [{"op": one["op"], "value": one["value"], "ts_start": one["start"], "latency": 4} for one in rows]]
+            for shape in shapes:
+                self.expect(code, json.dumps(shape))
+            self.expect(code, lines([{"seed": 7}, *rows]), "1 skipped")
+
+    def test_spellings_of_a_correct_store(self) -> None:
+        for rows in (calls(get("NotFound"), put("a"), get("a")), calls(put(1), get("1"), put(2), get("b'2'")),
+                     calls(put("a"), put("b", client_timeout=True), get("a")),
+                     calls(put("a"), get("a", found=True), get("", key="y", found=False)),
+                     calls(put("a"), {"op": "cas", "old": "z", "value": "b"}, get("a"),
+                           {"op": "cas", "old": "a", "value": "c", "swapped": True}, get("c"))):
+            self.expect(VALID, lines(rows))
+        self.expect(INVALID, lines(calls(put(1), put(2), get("1"))), "compared as text")
+        self.expect(INVALID, lines(calls(put("a"), get("NotFound"))), "1 of them absent")
+        self.expect(VALID, lines(calls(put("NotFound"), get("NotFound"))), "0 of them absent")
+        for code, existed in ((VALID, False), (INVALID, True)):
+            self.expect(code, lines(calls(put("a"), {"op": "delete", "found": True}, {"op": "delete", "found": existed},
+                                          {"op": "delete", "found": False})))
+        self.expect(VALID, "op;input;output;start;end\nput;1;;1;2\nget;;1,0;3;4\n")
+
+    def test_a_verdict_that_depends_on_a_guess_names_both_readings(self) -> None:
+        counter = [{"op": "add", "value": 1, "shard": 1}, {"op": "add", "value": 1, "shard": 2},
+                   {"op": "read", "value": 1, "shard": 1}]
+        timed = [{"op": f, "value": value, "ts": ts, "latency": latency}
+                 for f, value, ts, latency in (("put", "a", 1, 1), ("put", "b", 10, 5), ("get", "a", 12, 1))]
+        for rows in (calls(put("a"), get("a"), get(error="redis: nil")),
+                     calls(put("a"), get("a"), get(error="no entry x in shard 12"), get(error="timeout")),
+                     calls(put("a"), get("a"), get(ok=False)),
+                     calls(put("a"), put("b", status="stored"), get("a", status="ok")),
+                     calls(put("a", status="failed"), get("a")),
+                     calls(get(-1), put(1), get(1)),
+                     calls(put(1), get(1), get("1")),
+                     calls(get(-1), put(1), get(1), get("1")),
+                     calls(*(one | {"key": None} for one in counter)),
+                     timed):
+            results = json.loads(self.expect(UNKNOWN, lines(rows), "say which reading is right", "--json"))["results"]
+            readings = results[-1]["details"]["readings"]
+            self.assertEqual({one["verdict"] for one in readings}, {"valid", "invalid"})
+            for one in readings:
+                self.expect(VALID if one["verdict"] == "valid" else INVALID, lines(rows), "", *shlex.split(one["flags"]))
+
+    def test_a_guess_that_changes_nothing_is_no_obstacle(self) -> None:
+        self.expect(VALID, lines(calls(get(error="redis: nil"), put("a"), get("a"))))
+        self.expect(VALID, lines(calls(put("a"), get("a"), get(error="oops"), put("b", error="oops"))))
+        self.expect(INVALID, lines(calls(get(-1), put(1), put(2), get(1))), "found 1 at 35 (line 4)")
+        self.expect(INVALID, lines(calls(put("a", node="n1"), get(node="n2"), get("a", node="n1"))))
+        self.expect(INVALID, lines(calls(put("a"), get(error="leveldb: not found"))))
+
+    def test_flags_correct_the_reading(self) -> None:
+        flags = shlex.split("--rows log --field start=at.a --field duration=at.b --field operation=do --field key=db,row"
+                            " --field value=data --field outcome=how --operation store=put --operation load=get --absent gone"
+                            " --ok fine --failed 'no *' --skip do=kill --ignore colour --unit start=s --unit duration=ms")
+        for code, db in ((VALID, 2), (INVALID, 1)):
+            rows = [("store", 1, 1, "fine"), ("store", 1, 2, "no room"), ("kill", 1, 0, ""),
+                    ("load", 1, 1, "fine"), ("load", db, 0, "gone")]
+            history = json.dumps({"log": [{"at": {"a": 5 * at, "b": 9}, "do": do, "db": of, "row": "r",
+                                           "data": data, "how": how, "colour": at}
+                                          for at, (do, of, data, how) in enumerate(rows)]})
+            self.expect(code, history, "", *flags)
+        plain = lines(calls(put("a"), get("a")))
+        for says, flag in (("no row has the field", "--field=key=k"), ("the roles are", "--field=keys=key"),
+                           ("no such array", "--rows=a"), ("exact or text", "--values=7"), ("ns, us, ms, s", "--unit=start=days")):
+            self.expect(REFUSED, plain, says, flag)
+        self.expect(REFUSED, "{:process 0 :type :invoke :f :read}\n", "apply only to", "--absent=0")
+        self.expect(REFUSED, json.dumps({"a": calls(put("a")), "b": calls(get("a"))}), "--rows a, --rows b")
+        self.expect(UNKNOWN, lines({"op": f, "input": asked, "output": got, "start": at, "end": at}
+                                   for f, asked, got, at in (("store", 1, None, 1), ("load", None, 1, 2))),
+                    "--operation load=get --operation store=put")
+
+    def test_the_reading_is_shown(self) -> None:
+        history = lines(calls(put("a", node="n1"), put("b", error="EOF"), get("a"), get(key="y", error="key not found")))
+        self.expect(VALID, history, "start=start end=end operation=op key=key value=value error=error")
+        reading = json.loads(self.expect(VALID, history, '1 unknown ("EOF" in 1) ignored "node" in 1', "--json"))["reading"]
+        self.assertEqual((reading["fields"]["operation"], reading["outcomes"]["absent"], reading["ignored"]),
+                         (["op"], {"rows": 1, "by": {"key not found": 1}}, {"node": 1}))
+        self.expect(VALID, lines(calls({"op": "add", "input": 1, "output": 7}, {"op": "read", "output": 1})),
+                    "what add returned")
+
+    def test_dates_and_durations_of_spreadsheets_and_data_frames(self) -> None:
+        forms = [("12/31/2026 11:59:5{} PM", "1/1/2027 12:00:0{} AM"), ("12/1/2026 23:59:5{}", "13/1/2026 0:00:0{}"),
+                 ("31.01.2026 23:59:5{},5", "01.02.2026 00:00:0{}"), ("0 days 23:59:5{}.500000", "1 days 00:00:0{}"),
+                 ("9:59:5{}", "10:00:0{}"), ("P0DT0H0M5{}S", "P0DT0H1M{}.5S"), ("99{}.5ms", "1.{}s")]
+        for early, late in forms:
+            rows = [row(0, "read", None, late.format(1), late.format(2)), row(1, "write", 1, early.format(1), early.format(2))]
+            self.expect(INVALID, table(rows, delimiter=";"))
+        self.expect(REFUSED, table([row(0, "write", 1, "1/2/2026 1:00:00", "2/1/2026 1:00:00")]), "day or the month first")
+        for code, took in ((VALID, "0 days 00:00:09"), (INVALID, "1.5ms")):
+            self.expect(code, f"op,value,start,duration\nput,1,2026-01-31 12:00:00.25,{took}\nget,,2026-01-31 12:00:05.5,1ms\n")
+        self.expect(REFUSED, "op,value,start,duration\nput,1,1767100000250,3\n", "--unit duration=ms")
+
+    def test_times_that_have_lost_their_order_are_refused(self) -> None:
+        stale = [put("a"), put("b"), get("a")]
+        rounded = lines(one | {"start": 1767100000700000000 + 2 * 10**7 * at, "end": 1.767100001e18}
+                        for at, one in enumerate(stale))
+        self.expect(REFUSED, rounded, "rounded to multiples")
+        instants: list[Row] = [{"start": 1.7671e9, "end": 1.7671e9}, {"client": 1, "start": 3, "end": 3}]
+        for same in instants:
+            self.expect(REFUSED, table([one | same for one in stale]), "too coarse")
+            self.expect(VALID, table([one | same for one in stale]), "", "--times=exact")
+
+    def test_proofs_point_into_the_file(self) -> None:
+        rows = calls(put("a", key="late"), put("event 1", client="c7"), put("b"), get("event 1"), get(key="late"))
+        self.expect(INVALID, "\n" + lines(rows), 'process c7\'s put of "event 1" to "x" (line 3, start 11, end 15)')
+        self.expect(INVALID, lines(rows), 'line 4 {"key":"x","start":31,"end":35,"op":"get"', "--explain")
+        self.expect(INVALID, table(calls(put("a"), get())), "was over at 5 (line 2), before")
+        first = json.loads(self.expect(INVALID, json.dumps(rows), "", "--json"))["results"][0]["witnesses"][0]
+        self.assertEqual((first["key"], first["places"]), ("x", ["row 2", "row 3", "row 4"]))
 
 
 def session_forms(sessions: list[list[list[tuple[str, int, int]]]]) -> list[str | bytes | dict[str, bytes]]:
@@ -292,6 +442,7 @@ class Etcd(Case):
                 (INVALID, "revision goes back", [etcd_range(1)]),
                 (INVALID, "from the future", [etcd_range(3, "a", 2)]),
                 (INVALID, "two writes", [etcd_txn(b, 2)]),
+                (INVALID, 'put of "b" to "k" (client-1/operations.json:1, Call 2, Return 3)', [etcd_txn(b, 2)]),
                 (INVALID, "wrong state", [etcd_range(2)]),
                 (INVALID, "wrong state", [etcd_range(2, "b", 2)]),
                 (INVALID, "wrong state", [etcd_txn(b, 0, 0), etcd_range(3, "b", 3)]),

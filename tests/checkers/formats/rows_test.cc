@@ -35,8 +35,8 @@ TEST(Rows, ThatTellOfAFailureInAnotherColumnProveNoLoss) {
   const auto counter = [](const std::string& column, const std::string& cell, const std::string& shown) {
     return verdict_on_rows("f,value,start,end," + column + "\nadd,1,1,2," + cell + "\nread," + shown + ",3,4,\n");
   };
-  EXPECT_EQ(counter("status", "503", "0"), Verdict::kUnknown);
-  EXPECT_EQ(counter("Success", "false", "0"), Verdict::kUnknown);
+  EXPECT_EQ(counter("status", "503", "0"), Verdict::kValid);
+  EXPECT_EQ(counter("Success", "false", "0"), Verdict::kValid);
   EXPECT_EQ(counter("status", "200", "0"), Verdict::kInvalid);
   EXPECT_EQ(counter("latency", "503", "0"), Verdict::kInvalid);
   EXPECT_EQ(counter("status", "503", "2"), Verdict::kInvalid);

@@ -1,4 +1,4 @@
-#include "checkers/common/spelling.h"
+#include "checkers/base/spelling.h"
 
 namespace checkers {
 

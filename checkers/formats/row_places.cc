@@ -1,0 +1,260 @@
+#include "checkers/formats/row_places.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <charconv>
+#include <set>
+
+namespace checkers {
+namespace {
+
+using RowCounts = std::map<std::string, int64_t>;
+
+int64_t total_of(const RowCounts& counts) {
+  int64_t total = 0;
+  for (const auto& entry : counts) total += entry.second;
+  return total;
+}
+
+// The most frequent first, as in "timeout: 12, EOF: 3".
+std::vector<std::pair<std::string, int64_t>> most_frequent(const RowCounts& counts, size_t at_most) {
+  std::vector<std::pair<std::string, int64_t>> all(counts.begin(), counts.end());
+  std::erase_if(all, [](const auto& entry) { return entry.first.empty(); });
+  std::ranges::stable_sort(all, std::ranges::greater(), [](const auto& entry) { return entry.second; });
+  all.resize(std::min(all.size(), at_most));
+  return all;
+}
+
+std::string counts_in_words(const RowCounts& counts, size_t at_most) {
+  std::vector<std::string> parts;
+  for (const auto& [text, rows] : most_frequent(counts, at_most))
+    parts.push_back(fmt::format("{} in {}", clipped(to_json(Value(text))), rows));
+  if (counts.size() > at_most) parts.push_back(fmt::format("{} more", counts.size() - at_most));
+  return fmt::format("{}", fmt::join(parts, ", "));
+}
+
+Value counts_as_value(const RowCounts& counts) {
+  constexpr size_t kMaxEntries = 100;
+  Map entries;
+  for (auto& [text, rows] : most_frequent(counts, kMaxEntries)) entries.emplace_back(std::move(text), rows);
+  return entries;
+}
+
+constexpr Meaning kShownMeanings[] = {Meaning::kOk,     Meaning::kAbsent,  Meaning::kRefused,
+                                      Meaning::kFailed, Meaning::kUnknown, Meaning::kSkipped};
+
+const RowCounts& counts_of(const RowAccount& account, Meaning meaning) {
+  static const RowCounts none;
+  const auto found = account.meanings.find(meaning);
+  return found != account.meanings.end() ? found->second : none;
+}
+
+class ProofText {
+ public:
+  ProofText(const RowAccount& account, std::string_view text)
+      : account_(account), rows_(account.table->rows()), text_(text) {}
+
+  std::string rewritten() {
+    std::string out;
+    while (!text_.empty()) {
+      const std::string_view before = text_;
+      const bool word_begins = out.empty() || out.back() == ' ' || out.back() == '(';
+      const std::optional<std::string> replaced = word_begins ? replacement() : std::nullopt;
+      if (replaced) {
+        out += *replaced;
+        continue;
+      }
+      text_ = before;
+      out += text_.substr(0, token_length());
+      text_.remove_prefix(token_length());
+    }
+    return out;
+  }
+
+ private:
+  size_t token_length() const {
+    if (text_[0] != '"') return 1;
+    size_t end = 1;
+    while (end < text_.size() && text_[end] != '"') end += text_[end] == '\\' ? 2 : 1;
+    return end < text_.size() ? end + 1 : 1;  // an excerpt may have lost its closing quote
+  }
+
+  bool skip(std::string_view word) {
+    const bool found = text_.starts_with(word);
+    text_.remove_prefix(found ? word.size() : 0);
+    return found;
+  }
+  std::optional<size_t> number() {
+    size_t value = 0;
+    const auto [rest, error] = std::from_chars(text_.data(), text_.data() + text_.size(), value);
+    if (error != std::errc()) return std::nullopt;
+    text_.remove_prefix(static_cast<size_t>(rest - text_.data()));
+    return value;
+  }
+  const EventOrigin* event() {
+    const auto index = number();
+    return index && *index < account_.origins.size() ? &account_.origins[*index] : nullptr;
+  }
+  void skip_seconds(std::string_view lead) {
+    const std::string_view before = text_;
+    if (!(skip(lead) && number() && skip(".") && number() && skip(" s"))) text_ = before;
+  }
+
+  std::optional<std::string> replacement() {
+    if (skip("events ")) {
+      const EventOrigin* first = event();
+      const EventOrigin* second = first != nullptr && skip(" and ") ? event() : nullptr;
+      if (second == nullptr) return std::nullopt;
+      skip_seconds(", ");
+      skip_seconds(" to ");
+      return first->interval == second->interval ? operation(account_.pairs[first->interval])
+                                                 : moment(*first) + " and " + moment(*second);
+    }
+    if (skip("event ")) {
+      const EventOrigin* origin = event();
+      skip_seconds(", from ");
+      return origin != nullptr ? std::optional(moment(*origin)) : std::nullopt;
+    }
+    const bool capital = text_.starts_with('P');
+    if (!(skip("process ") || skip("Process ")) || !number() || !skip("'s ")) return std::nullopt;
+    return owner(capital);
+  }
+
+  // Whose operation it is that the next event in the text belongs to.
+  std::optional<std::string> owner(bool capital) const {
+    ProofText ahead(account_, text_);
+    while (!ahead.text_.empty() && !ahead.skip("events ") && !ahead.skip("event "))
+      ahead.text_.remove_prefix(ahead.token_length());
+    const EventOrigin* origin = ahead.event();
+    if (origin == nullptr) return std::nullopt;
+    const Value& process = account_.fields.value(rows_[account_.pairs[origin->interval].call], FieldRole::kProcess);
+    if (says_nothing(process)) return capital ? "The " : "the ";
+    return fmt::format("{}rocess {}'s ", capital ? 'P' : 'p', clipped(text_of_cell(process)));
+  }
+
+  // As in ", start 770053".
+  std::string times(uint32_t row, std::initializer_list<FieldRole> roles) const {
+    std::string text;
+    for (const FieldRole role : roles) {
+      const RowTable::Cell* cell = account_.fields.cell(rows_[row], role);
+      if (cell != nullptr && !says_nothing(cell->value))
+        text += fmt::format(", {} {}", account_.table->columns()[cell->column].path, text_of_cell(cell->value));
+    }
+    return text;
+  }
+
+  std::string operation(const RowPair& pair) const {
+    std::string call = place_of_row(*account_.table, pair.call) +
+                       times(pair.call, {FieldRole::kTime, FieldRole::kStart, FieldRole::kEnd, FieldRole::kDuration});
+    if (pair.answer == pair.call || pair.answer == RowPair::kNoReturn) return call;
+    return call + " to " + place_of_row(*account_.table, pair.answer) + times(pair.answer, {FieldRole::kTime});
+  }
+
+  std::string moment(const EventOrigin& origin) const {
+    const RowPair& pair = account_.pairs[origin.interval];
+    const uint32_t row = origin.ends && pair.answer != RowPair::kNoReturn ? pair.answer : pair.call;
+    const FieldRole role = account_.fields.has(FieldRole::kEvent) ? FieldRole::kTime
+                           : origin.ends                          ? FieldRole::kEnd
+                                                                  : FieldRole::kStart;
+    const std::string time = text_of_cell(account_.fields.value(rows_[row], role)),
+                      place = place_of_row(*account_.table, row);
+    if (!time.empty()) return fmt::format("{} ({})", time, place);
+    return role == FieldRole::kTime ? place : fmt::format("the {} of {}", name_of(role), place);
+  }
+
+  const RowAccount& account_;
+  const std::deque<RowTable::Row>& rows_;
+  std::string_view text_;
+};
+
+}  // namespace
+
+std::vector<std::pair<std::string, std::string>> reading_in_words(const RowAccount& account) {
+  std::vector<std::string> how = {account.fields.has(FieldRole::kEvent) ? "a row for each call and each return"
+                                                                        : "a row for each operation"};
+  if (!account.table->rows_path.empty()) how[0] += ", in " + to_json(Value(account.table->rows_path));
+  if (account.fields.has(FieldRole::kEvent) && !account.fields.has(FieldRole::kTime))
+    how.emplace_back("the order of the rows is that of time");
+  how.insert(how.end(), account.conventions.begin(), account.conventions.end());
+  std::vector<std::string> fields, names, outcomes;
+  for (size_t i = 0; i + 1 < kRoleCount; ++i) {
+    const auto role = static_cast<FieldRole>(i);
+    if (account.fields.has(role) || role == FieldRole::kKey)
+      fields.push_back(fmt::format("{}={}", name_of(role), account.fields.has(role) ? account.paths(role) : "(none)"));
+  }
+  for (const auto& [name, f] : account.renamed) names.push_back(name + "=" + f);
+  for (const Meaning meaning : kShownMeanings) {
+    const RowCounts& counts = counts_of(account, meaning);
+    if (counts.empty() && (meaning == Meaning::kRefused || meaning == Meaning::kSkipped)) continue;
+    const std::string said = counts_in_words(counts, 3);
+    outcomes.push_back(fmt::format(
+        "{} {}{}{}", total_of(counts), meaning == Meaning::kAbsent || meaning == Meaning::kRefused ? "of them " : "",
+        meaning == Meaning::kSkipped ? "skipped" : name_of(meaning), said.empty() ? "" : " (" + said + ")"));
+  }
+  std::vector<std::string> ignored = {counts_in_words(account.ignored, 12)};
+  if (account.fields.has(FieldRole::kIgnored)) ignored.push_back("as asked: " + account.paths(FieldRole::kIgnored));
+  if (!account.table->beside.empty())
+    ignored.push_back(clipped(fmt::format("beside the rows: {}", fmt::join(account.table->beside, ", "))));
+  std::erase(ignored, "");
+  const auto joined = [](const std::vector<std::string>& parts, std::string_view between) {
+    return fmt::format("{}", fmt::join(parts, between));
+  };
+  return {{"read as", joined(how, "; ")},
+          {"fields", clipped(joined(fields, " "))},
+          {"operations", clipped(joined(names, " "))},
+          {"outcomes", joined(outcomes, ", ")},
+          {account.given.for_program ? "other fields" : "ignored", joined(ignored, "; ")}};
+}
+
+Value reading_as_value(const RowAccount& account) {
+  Map fields, names, outcomes;
+  for (size_t i = 0; i < kRoleCount; ++i) {
+    List paths;
+    for (const uint32_t column : account.fields[static_cast<FieldRole>(i)])
+      paths.emplace_back(account.table->columns()[column].path);
+    if (!paths.empty()) fields.emplace_back(name_of(static_cast<FieldRole>(i)), std::move(paths));
+  }
+  for (const auto& [name, f] : account.renamed) names.emplace_back(name, f);
+  for (const Meaning meaning : kShownMeanings) {
+    const RowCounts& counts = counts_of(account, meaning);
+    outcomes.emplace_back(name_of(meaning), Map{{"rows", total_of(counts)}, {"by", counts_as_value(counts)}});
+  }
+  const auto list_of = [](const std::vector<std::string>& texts) { return List(texts.begin(), texts.end()); };
+  return Map{{"rows", static_cast<int64_t>(account.table->rows().size())},
+             {"array", account.table->rows_path},
+             {"fields", std::move(fields)},
+             {"operations", std::move(names)},
+             {"outcomes", std::move(outcomes)},
+             {"conventions", list_of(account.conventions)},
+             {"ignored", counts_as_value(account.ignored)},
+             {"beside", list_of(account.table->beside)}};
+}
+
+std::vector<size_t> rows_of(const RowAccount& account, std::vector<int64_t> events) {
+  std::ranges::sort(events);
+  std::vector<size_t> rows;
+  std::set<size_t> seen;
+  for (const int64_t index : events) {
+    if (index < 0 || index >= std::ssize(account.origins)) continue;
+    const auto [interval, ends] = account.origins[static_cast<size_t>(index)];
+    const uint32_t row = ends ? account.pairs[interval].answer : account.pairs[interval].call;
+    if (row != RowPair::kNoReturn && seen.insert(row).second) rows.push_back(row);
+  }
+  return rows;
+}
+
+std::string place_of_row(const RowTable& table, size_t row) {
+  const auto& rows = table.rows();
+  if (const std::string file = table.file_of(row); !file.empty()) return fmt::format("{}:{}", file, rows[row].line);
+  const bool shared = (row > 0 && rows[row - 1].line == rows[row].line) ||
+                      (row + 1 < rows.size() && rows[row + 1].line == rows[row].line);
+  return shared ? fmt::format("row {}", row + 1) : fmt::format("line {}", rows[row].line);
+}
+
+std::string pointing_into_file(const RowAccount& account, std::string_view proof) {
+  return ProofText(account, proof).rewritten();
+}
+
+}  // namespace checkers

@@ -1,0 +1,92 @@
+// A reading of a file of rows: which field is what, and what its words mean (docs/reading-histories.md).
+//
+// Flags fill in a part of it, and the rest is guessed from the file. Where a guess could be wrong, a ReadingDoubt has
+// the flags for the other choice, and judge/other_readings.h tries them.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace checkers {
+
+// What a field is for. A guess hands out the roles in this order.
+enum class FieldRole {
+  kStart,
+  kEnd,
+  kDuration,
+  kTime,   // of an event, if calls and returns have rows of their own
+  kEvent,  // tells a call from a return
+  kId,     // pairs a call with its return
+  kProcess,
+  kOperation,
+  kKey,
+  kInput,
+  kOutput,
+  kValue,     // the one of input and output that the row lacks
+  kExpected,  // by a compare-and-set
+  kNew,       // likewise
+  kOutcome,
+  kError,
+  kFound,
+  kIgnored,
+};
+inline constexpr size_t kRoleCount = static_cast<size_t>(FieldRole::kIgnored) + 1;
+std::string_view name_of(FieldRole role);
+
+// What a word or a value says about its row.
+enum class Meaning { kOk, kAbsent, kRefused, kFailed, kUnknown, kSkipped, kCall };
+std::string_view name_of(Meaning meaning);  // also the name of its flag
+
+struct ReadingFlag {
+  std::string name;  // without dashes
+  std::string argument;
+};
+using ReadingFlags = std::vector<ReadingFlag>;
+std::string as_typed(const ReadingFlags& flags);  // quoted for a shell
+
+struct ReadingFlagHelp {
+  std::string_view name, argument, meaning;
+};
+std::span<const ReadingFlagHelp> reading_flags();
+
+struct RowReading {
+  struct Rule {
+    std::string text;  // TEXT or FIELD=TEXT, in which * stands for anything
+    Meaning meaning = Meaning::kOk;
+  };
+  enum class Times { kExact, kRounded };
+
+  std::optional<std::string> rows;                       // the path of the array that holds the rows
+  std::map<FieldRole, std::vector<std::string>> fields;  // paths such as "Input.Key"; none if no field has the role
+  std::map<std::string, std::string> operations;         // from the name in the file to the name for the checkers
+  std::vector<Rule> rules;                               // the first that matches counts
+  std::map<FieldRole, int64_t> units;                    // of kStart and kDuration, in nanoseconds
+  std::optional<Times> times;
+  std::optional<bool> values_as_text;
+  bool has_flags = false;
+  bool for_program = false;  // the user's own model interprets names and values, so they stay as they are
+
+  // Returns why the flag is refused, or "".
+  std::string set(const ReadingFlag& flag);
+};
+
+bool matches(std::string_view pattern, std::string_view text);
+int64_t nanos_in(std::string_view unit);  // of "ms", "micros" and the like; 0 for any other word
+
+struct ReadingDoubt {
+  enum class Effect {
+    kStricter,  // the other reading can only show more violations
+    kLaxer,     // it can only show fewer
+    kRescue,    // nothing speaks for it, unless it makes an invalid history valid
+    kEither,
+  };
+  Effect effect = Effect::kEither;
+  std::string why;
+  ReadingFlags as_read, other;
+};
+
+}  // namespace checkers

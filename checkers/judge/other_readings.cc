@@ -1,0 +1,187 @@
+#include "checkers/judge/other_readings.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "checkers/explain.h"
+#include "checkers/input.h"
+#include "checkers/packed_history.h"
+
+namespace checkers {
+namespace {
+
+using ReadingDoubts = std::vector<const ReadingDoubt*>;
+constexpr const char* kReadingPromise = "the verdict is the same for every plausible reading of the file";
+constexpr size_t kMaxTries = 12;  // of each sort
+
+ReadingFlags flags_of(const ReadingDoubts& doubts, ReadingFlags ReadingDoubt::*side) {
+  ReadingFlags flags;
+  for (const ReadingDoubt* doubt : doubts) flags.insert(flags.end(), (doubt->*side).begin(), (doubt->*side).end());
+  return flags;
+}
+
+class OtherReadings {
+ public:
+  struct Other {
+    ReadingDoubts doubts;
+    Judgement judgement = {};
+  };
+
+  OtherReadings(const RowAccount& account, const Reading& reading, const CheckOptions& how, Verdict verdict)
+      : account_(account), reading_(reading), how_(how), verdict_(verdict), deadline_(how.now() + how.time_budget) {}
+
+  // Returns a reading with another verdict. Doubts that all push the verdict the same way are tried at once: if that
+  // changes nothing, no part of them does.
+  std::optional<Other> find() {
+    using enum ReadingDoubt::Effect;
+    const bool valid = verdict_ == Verdict::kValid;
+    ReadingDoubts together, alone;
+    for (const ReadingDoubt& doubt : account_.doubts) {
+      if (doubt.effect == (valid ? kStricter : kLaxer) && !is_initial(doubt)) together.push_back(&doubt);
+      if (doubt.effect == kEither) alone.insert(alone.begin(), &doubt);
+      if (doubt.effect == kRescue && !valid) alone.push_back(&doubt);
+    }
+    if (!together.empty()) extreme = judged(together);
+    if (extreme && extreme->judgement.verdict != verdict_) {
+      for (size_t i = 0; together.size() > 1 && i < std::min(together.size(), kMaxTries); ++i) {
+        if (auto one = judged({together[i]}); one && one->judgement.verdict == extreme->judgement.verdict) return one;
+      }
+      return extreme;
+    }
+    for (size_t i = 0; i < std::min(alone.size(), kMaxTries); ++i) {
+      ReadingDoubts doubts = together;
+      doubts.push_back(alone[i]);
+      auto one = judged(doubts);
+      if (one && (alone[i]->effect == kRescue ? one->judgement.verdict == Verdict::kValid
+                                              : one->judgement.verdict != verdict_))
+        return one;
+    }
+    return std::nullopt;
+  }
+
+  std::optional<Other> extreme;  // the strictest reading of a valid history, or the laxest of an invalid one
+
+ private:
+  // With --initial, the user has said what a key shows before its first write.
+  bool is_initial(const ReadingDoubt& doubt) const {
+    return how_.initial && doubt.other[0].name == "absent" && doubt.as_read[0].name == "ok";
+  }
+
+  // A reading that makes no history, or none that a checker understands, is not plausible.
+  std::optional<Other> judged(const ReadingDoubts& doubts) const {
+    RowAccount other;
+    other.table = account_.table;
+    other.given = account_.given;
+    for (const ReadingFlag& flag : flags_of(doubts, &ReadingDoubt::other)) other.given.set(flag);
+    auto packed = read_rows(other, reading_);
+    if (how_.stopped()) return Other{doubts};
+    if (!packed) return std::nullopt;
+    CheckOptions how = how_;
+    how.time_budget = std::max(deadline_ - how_.now(), how_.time_budget / 100);
+    std::optional<Judgement> judgement = judge_packed(*packed, how);
+    if (!judgement) judgement = judge(unpack(std::move(*packed)), how);
+    const auto refuses = [](const Result& result) { return result.summary.starts_with("not judged"); };
+    if (verdict_ == Verdict::kValid && judgement->verdict == Verdict::kUnknown &&
+        std::ranges::any_of(judgement->results, refuses))
+      return std::nullopt;
+    return Other{doubts, std::move(*judgement)};
+  }
+
+  const RowAccount& account_;
+  const Reading& reading_;
+  const CheckOptions& how_;
+  const Verdict verdict_;
+  const Nanos deadline_;
+};
+
+// For a verdict that is unknown anyway: the flags that may help, or "".
+std::string advice_on_reading(const RowAccount& account, const Judgement& judgement) {
+  if (judgement.data_type.name.empty() && !account.suggested.empty())
+    return "say what the operations are, perhaps with " + as_typed(account.suggested);
+  for (const auto& [path, rows] : account.ignored) {
+    const std::string name = path.substr(path.rfind('.') + 1) + "\"";
+    const auto names_it = [&](const Result& result) {
+      return result.summary.find("field \"" + name) != std::string::npos ||
+             result.summary.find("_" + name) != std::string::npos;
+    };
+    if (std::ranges::any_of(judgement.results, names_it))
+      return fmt::format("pass {} if that field does not matter, or give it a role, as in {}",
+                         as_typed({{"ignore", path}}),
+                         as_typed({{"field", (account.fields.has(FieldRole::kKey) ? "output=" : "key=") + path}}));
+  }
+  if (judgement.data_type.name.empty() && !account.ignored.empty())
+    return "if an ignored field holds what is written or read, name it with --field input=PATH or --field output=PATH";
+  const auto stricter = std::ranges::find(account.doubts, ReadingDoubt::Effect::kStricter, &ReadingDoubt::effect);
+  return stricter == account.doubts.end() ? ""
+                                          : fmt::format("{}: if so, pass {}", stricter->why, as_typed(stricter->other));
+}
+
+void advise(const RowAccount& account, Judgement& judgement) {
+  const std::string advice = advice_on_reading(account, judgement);
+  if (advice.empty()) return;
+  const auto unknown = std::ranges::find(judgement.results, Verdict::kUnknown, &Result::verdict);
+  if (unknown != judgement.results.end()) {
+    unknown->advice = advice + (unknown->advice.empty() ? "" : "; or " + unknown->advice);
+    return;
+  }
+  Result& result = judgement.results.emplace_back(result_of(kReadingResult, kReadingPromise));
+  result.summary = "the file may mean more than was understood";
+  result.advice = advice;
+}
+
+void withhold_verdict(const OtherReadings::Other& other, Judgement& judgement) {
+  std::vector<std::string> reasons;
+  for (const ReadingDoubt* doubt : other.doubts) reasons.push_back(doubt->why);
+  const std::string flags = as_typed(flags_of(other.doubts, &ReadingDoubt::as_read));
+  const std::string other_flags = as_typed(flags_of(other.doubts, &ReadingDoubt::other));
+  const std::string_view verdict = to_string(judgement.verdict), other_verdict = to_string(other.judgement.verdict);
+  for (Result& each : judgement.results) {
+    if (each.verdict != Verdict::kValid && each.verdict != Verdict::kInvalid) continue;
+    each.verdict = Verdict::kUnknown;
+    each.violations = 0;
+    each.summary = "in one reading, " + each.summary;
+  }
+  judgement.verdict = Verdict::kUnknown;
+  Result& result = judgement.results.emplace_back(result_of(kReadingResult, kReadingPromise));
+  result.summary = fmt::format("{}: the history is {} with {}, and {} with {}", excerpt(join(reasons, "; ")), verdict,
+                               flags, other_verdict, other_flags);
+  result.advice = fmt::format("say which reading is right: {}, or {}", other_flags, flags);
+  result.details = Map{{"readings", List{Map{{"flags", flags}, {"verdict", verdict}},
+                                         Map{{"flags", other_flags}, {"verdict", other_verdict}}}}};
+}
+
+std::vector<int64_t> ends_of_proofs(const Judgement& judgement) {
+  std::vector<int64_t> events;
+  for (const Result& result : judgement.results) {
+    for (const Witness& witness : result.witnesses)
+      events.push_back(witness.events.empty() ? 0 : witness.events.back());
+  }
+  return events;
+}
+
+// A proof must not rest on a guess either. Those of the laxest reading hold in all, and number their events alike
+// unless it has other times.
+void prefer_proofs_of(OtherReadings::Other laxest, Judgement& judgement) {
+  const ReadingFlags flags = flags_of(laxest.doubts, &ReadingDoubt::other);
+  if (std::ranges::count(flags, "times", &ReadingFlag::name) > 0 ||
+      ends_of_proofs(laxest.judgement) == ends_of_proofs(judgement))
+    return;
+  judgement = std::move(laxest.judgement);
+  for (Result& result : judgement.results) {
+    if (result.verdict == Verdict::kInvalid) result.summary += ", even with " + as_typed(flags);
+  }
+}
+
+}  // namespace
+
+void confirm_reading(const RowAccount& account, const Reading& reading, const CheckOptions& how, Judgement& judgement) {
+  if (judgement.verdict == Verdict::kUnknown) return advise(account, judgement);
+  OtherReadings others(account, reading, how, judgement.verdict);
+  if (const auto other = others.find()) return withhold_verdict(*other, judgement);
+  if (others.extreme && judgement.verdict == Verdict::kInvalid) prefer_proofs_of(std::move(*others.extreme), judgement);
+}
+
+}  // namespace checkers

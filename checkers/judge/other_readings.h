@@ -1,0 +1,16 @@
+// A verdict on a file of rows must not rest on a guess about what the file means (formats/row_reading.h).
+#pragma once
+
+#include "checkers/formats/rows.h"
+#include "checkers/verdict.h"
+
+namespace checkers {
+
+// In Result::checker, for the result that confirm_reading() may add.
+inline constexpr const char* kReadingResult = "reading";
+
+// Judges the other readings that could change the verdict. If one does, `judgement` becomes unknown, and names the
+// flags for both. They share one more time budget. Without doubts about the reading, this costs nothing.
+void confirm_reading(const RowAccount& account, const Reading& reading, const CheckOptions& how, Judgement& judgement);
+
+}  // namespace checkers
