@@ -248,14 +248,14 @@ std::string log_summary(const LogTally& tally) {
 }  // namespace
 
 std::vector<Promise> log_promises(const Guarantees& guarantees, const std::string& limit) {
-  using Status = Promise::Status;
+  using enum Promise::Status;
   const bool linearizable = guarantees.linearizable();
-  return {{"log", Status::kPromised,
+  return {{"log", kPromised,
            "a record that was acknowledged or read stays at its offset, once; reads show the log in order and without "
            "holes" +
                limit},
-          {"log", Status::kPromised, "reads show only records whose append had begun, and did not fail"},
-          {"log", linearizable ? Status::kPromised : Status::kExpected,
+          {"log", kPromised, "reads show only records whose append had begun, and did not fail"},
+          {"log", linearizable ? kPromised : kExpected,
            linearizable
                ? "reads and appends come after all records that were acknowledged or read before they began" + limit
                : "stale reads are counted: a replica may be behind until it has had its time to settle"}};

@@ -145,27 +145,27 @@ void DurabilityTally::add_phantom(const std::string& key, const Operation* write
 }
 
 std::vector<Promise> durability_promises(const TestInfo& test, const Promises& promises) {
-  using Status = Promise::Status;
+  using enum Promise::Status;
   const std::string rule(durability_rule(test.workload, promises));
   if (rule.empty()) return {};
   if (!promises.finals_complete) {
-    return {{"durability", Status::kExpected,
+    return {{"durability", kExpected,
              "final reads may miss acknowledged writes: replicas that missed them stay behind; they are counted"}};
   }
-  std::vector<Promise> rows = {{"durability", Status::kPromised, rule}};
+  std::vector<Promise> rows = {{"durability", kPromised, rule}};
   if (promises.kill_loses_disk && expects(test, Effect::kDown)) {
-    rows.push_back({"durability", Status::kNotJudged, "writes that a kill may have taken: nodes keep nothing on disk"});
+    rows.push_back({"durability", kNotJudged, "writes that a kill may have taken: nodes keep nothing on disk"});
   } else if (expects(test, Effect::kDiskLost)) {
-    rows.push_back({"durability", Status::kNotJudged,
+    rows.push_back({"durability", kNotJudged,
                     promises.guarantees.survives_power_loss ? "writes that lost disks may have taken"
                                                             : "writes that a power cut or lost disks may have taken"});
   }
   if (!promises.guarantees.converges) {
-    rows.push_back({"durability", Status::kExpected,
+    rows.push_back({"durability", kExpected,
                     "some nodes may miss a write that another one shows: Maelstrom's transactions need not converge"});
   }
   if (test.workload != "append" && test.workload != "bank" && promises.by_clock && expects(test, Effect::kClockOff)) {
-    rows.push_back({"durability", Status::kExpected,
+    rows.push_back({"durability", kExpected,
                     "wrong clocks may choose an earlier write over a later one; such writes are counted"});
   }
   return rows;

@@ -113,6 +113,7 @@ void RowOutcomes::survey_flags() {
   };
   const auto conditional = [&](const std::string& name) { return is_conditional(verb_named(name)); };
   const auto deletes = [&](const std::string& name) { return verb_named(name) == KeyValueVerb::kDelete; };
+  const auto reads = [&](const std::string& name) { return verb_named(name) == KeyValueVerb::kGet; };
   for (const uint32_t column : account_.fields[FieldRole::kFound]) {
     if (std::ranges::any_of(use_of(column).true_for, deletes)) found_by_deletes_ = column;
   }
@@ -120,9 +121,9 @@ void RowOutcomes::survey_flags() {
     if (!is_flag(table_.columns()[column])) continue;
     FlagUse& use = flags_[column] = use_of(column);
     const auto tells_of_condition = [](const std::string& word) { return is_word_of(word, kConditionHeldWords); };
-    use.conditions_only = std::ranges::all_of(use.true_for, conditional) &&
-                          (!use.true_for.empty() ||
-                           std::ranges::any_of(words_in_name(table_.columns()[column].name), tells_of_condition));
+    const bool is_named_so = std::ranges::any_of(words_in_name(table_.columns()[column].name), tells_of_condition);
+    use.conditions_only = std::ranges::all_of(use.true_for, conditional) && (!use.true_for.empty() || is_named_so);
+    use.writes_only = is_named_so && std::ranges::none_of(use.true_for, reads);
   }
 }
 
@@ -164,8 +165,10 @@ RowOutcomes::Outcome RowOutcomes::by_status(uint32_t column, const RowTable::Row
     const bool left_out = status.is_null() && use.never_false &&
                           (use.conditions_only || use.true_for.contains(account_.fields.operation(row)));
     if (is_set(status) || (status.is_null() && !left_out) || (use.conditions_only && !is_conditional(verb))) return {};
+    if (use.writes_only && verb == KeyValueVerb::kGet) return {};
     const std::string said = about.path + "=" + text_of_cell(status);
-    if (use.conditions_only) return {.meaning = kRefused, .said = said, .other = kUnknown};
+    if (use.conditions_only || (use.writes_only && is_conditional(verb)))
+      return {.meaning = kRefused, .said = said, .other = kUnknown};
     const bool has_own_flag = verb == KeyValueVerb::kGet && account_.fields.has(FieldRole::kFound);
     return {.meaning = kUnknown, .said = said, .other = has_own_flag ? std::nullopt : negative_answer(verb)};
   }

@@ -49,6 +49,7 @@ class RowOutcomes {
   struct FlagUse {
     bool never_false = true;      // a recorder in Go may leave out false
     bool conditions_only = true;  // it is true only for conditional writes; the others have it because of a struct
+    bool writes_only = false;     // its name says that a write took effect, and no read has it set
     std::set<std::string> true_for;
   };
 

@@ -244,7 +244,7 @@ class RowInterpreter {
       const auto renamed = account_.renamed.find(entry->first);
       name.f = renamed != account_.renamed.end() ? renamed->second : entry->first.empty() ? "call" : entry->first;
       name.verb = key_value_verb(name.f);
-      name.value_is_output = is_word_of(folded(name.f), " get read dequeue pop drain generate ");
+      name.value_is_output = is_word_of(folded(name.f), " get read dequeue deq pop poll peek take drain generate ");
     }
     call.f = name.f;
     for (const uint32_t column : fields_[kKey]) {

@@ -300,7 +300,7 @@ Result check_as(Container container, const CheckerInput& input, const ContainerC
   const std::string word = excerpt(to_json(*calls.values[*nothing]));
   return under_two_readings(std::move(result),
                             fmt::format("no violation is found if {} is no element, and means empty", word),
-                            fmt::format("if {} means empty, record it as null", word));
+                            fmt::format("if {0} means empty, pass --absent={0}, or record it as null", word));
 }
 
 }  // namespace

@@ -207,6 +207,17 @@ class Readings(Case):
                 self.expect(code, json.dumps(shape))
             self.expect(code, lines([{"seed": 7}, *rows]), "1 skipped")
 
+    def test_a_flag_of_writes_says_nothing_of_reads(self) -> None:
+        swap = {"op": "cas", "key": "x", "expected": "z", "value": "c", "applied": False, "outcome": "ok"}
+        for code, last in ((VALID, "b"), (INVALID, "a"), (INVALID, "c")):
+            writes = [put(value, applied=True, outcome="ok") for value in "ab"]
+            self.expect(code, lines(calls(*writes, swap, get(last, applied=False, outcome="ok"))))
+
+    def test_a_queue_may_have_a_word_for_empty(self) -> None:
+        history = lines(calls(*({"op": f, "value": value} for f, value in (("enqueue", 1), ("poll", 1), ("poll", -1)))))
+        self.expect(UNKNOWN, history, "--absent=-1", "--model", "queue")
+        self.expect(VALID, history, "", "--model", "queue", "--absent=-1")
+
     def test_spellings_of_a_correct_store(self) -> None:
         for rows in (calls(get("NotFound"), put("a"), get("a")), calls(put(1), get("1"), put(2), get("b'2'")),
                      calls(put("a"), put("b", client_timeout=True), get("a")),
