@@ -112,6 +112,12 @@ std::string advice_on_reading(const RowAccount& account, const Judgement& judgem
                          as_typed({{"ignore", path}}),
                          as_typed({{"field", (account.fields.has(FieldRole::kKey) ? "output=" : "key=") + path}}));
   }
+  const auto lacks_meaning = [](const Result& result) {
+    return result.summary.find("would ignore the answer") != std::string::npos;
+  };
+  if (std::ranges::any_of(judgement.results, lacks_meaning))
+    return "say what that answer means: --refused TEXT if the store said no, --failed TEXT or --unknown TEXT for an "
+           "error";
   if (judgement.data_type.name.empty() && !account.ignored.empty())
     return "if an ignored field holds what is written or read, name it with --field input=PATH or --field output=PATH";
   const auto stricter = std::ranges::find(account.doubts, ReadingDoubt::Effect::kStricter, &ReadingDoubt::effect);

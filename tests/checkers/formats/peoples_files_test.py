@@ -213,6 +213,11 @@ class Readings(Case):
             writes = [put(value, applied=True, outcome="ok") for value in "ab"]
             self.expect(code, lines(calls(*writes, swap, get(last, applied=False, outcome="ok"))))
 
+    def test_an_answer_without_a_meaning_gets_advice(self) -> None:
+        history = lines(calls(put("a"), {"op": "cas", "expected": "z", "new": "c", "output": "mismatch"}, get("a")))
+        self.expect(UNKNOWN, history, "--refused TEXT")
+        self.expect(VALID, history, "", "--refused", "mismatch")
+
     def test_a_queue_may_have_a_word_for_empty(self) -> None:
         history = lines(calls(*({"op": f, "value": value} for f, value in (("enqueue", 1), ("poll", 1), ("poll", -1)))))
         self.expect(UNKNOWN, history, "--absent=-1", "--model", "queue")
