@@ -67,6 +67,23 @@ std::string wrong_answer_of(const linear::Violation& violation, const Translatio
                      reader.returned, it, possible.front() == "nothing" ? "" : "only ", either);
 }
 
+// Returns a write that was reported as failed, although the last operation of `proof` read its value, or null. Only a
+// write that began after the proof's other operations had begun can explain the read.
+const Operation* failed_write_behind(const std::vector<const Operation*>& proof, const OperationSweep& sweep) {
+  if (proof.empty()) return nullptr;
+  const Operation& read = **std::ranges::max_element(proof, {}, &Operation::invoked);
+  if (read.f() != "read" || !read.ok()) return nullptr;
+  int64_t since = 0;
+  for (const Operation* other : proof) since = other == &read ? since : std::max<int64_t>(since, other->invoked);
+  std::optional<uint32_t> found;
+  sweep.each("looking for failed writes", [&](uint32_t position, const Operation& each) {
+    const bool of_value = each.failed() && each.f() == "write" && each.argument() == read.result();
+    if (of_value && each.key() == read.key() && each.invoked > since) found = position;
+    return each.invoked < read.returned;
+  });
+  return found && sweep.at(*found).invoked < read.returned ? &sweep.at(*found) : nullptr;
+}
+
 Witness witness_of(const linear::Violation& violation, const Translation& translation, const CheckerInput& input) {
   const std::string conclusion = wrong_answer_of(violation, translation, input);
   std::vector<const Operation*> operations;
@@ -79,7 +96,13 @@ Witness witness_of(const linear::Violation& violation, const Translation& transl
                         source != nullptr ? describe_with_end(*source) : "the initial value");
     if (source != nullptr) operations.push_back(source);
   }
-  return make_witness(violation.anomaly, operations, conclusion + cast + ". " + violation.because);
+  std::string because = violation.because;
+  if (const Operation* failed = failed_write_behind(operations, input.sweep)) {
+    operations.push_back(failed);
+    because += fmt::format(" The value may come from {}, which must then have taken effect although it failed.",
+                           describe(*failed));
+  }
+  return make_witness(violation.anomaly, operations, conclusion + cast + ". " + because);
 }
 
 // Only the first few violations are shown, and the earliest is nearest to the cause.

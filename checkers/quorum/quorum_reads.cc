@@ -106,7 +106,7 @@ Result check_quorum_reads(const CheckerInput& input) {
     result.summary = fmt::format("{} answered", count(tally.reads, "read"));
   }
   if (tally.stale == 0) {
-    result.summary += ", none stale";
+    if (tally.findings.count() == 0) result.summary += ", none stale";  // `stale` does not count final reads
   } else {
     result.summary += fmt::format(
         ", {} stale of {} ({}): behind by {} at the median, {} at most; by {} at the median, {} at most", tally.stale,
