@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 
 #include "harness/report/story/origin.h"
 #include "harness/report/story/trace.h"
@@ -63,6 +64,34 @@ std::vector<Rival> rivals_in(const std::vector<const Operation*>& reads, const s
   return rivals_among(last, writes, [](const Trace& trace, const Operation* read) {
     return !trace.removal() && (trace.in(*read) || value_written(trace.write()) == read->result());
   });
+}
+
+const Change* birth_of_winner(const KeyLife& life, const Operation& add, const Change& loss) {
+  const Trace trace(add);
+  const auto first =
+      std::ranges::find_if(life.changes, [&](const Change& each) { return trace.in(each.record, each.versions); });
+  if (trace.removal() || first == life.changes.end()) return nullptr;
+  const auto with_it = std::ranges::find_if(first->versions, [&](const checkers::Value& version) {
+    return trace.in(first->record, checkers::List(1, version));
+  });
+  const node::Dot first_version = node::Dot::parse((*with_it)["id"].string());
+  const auto replaces = [](const Change& change, const node::Dot& version) {
+    return change.record.context.contains(version) && change.record.find(version) == nullptr;
+  };
+  const Change* birth = nullptr;
+  std::optional<int64_t> latest;
+  for (const Change& change : life.changes) {
+    if (&change == &loss) break;
+    if (change.record.context.contains(first_version)) continue;
+    for (const node::Sibling& version : change.record.siblings) {
+      const auto* cart = std::get_if<node::WholeCart>(&version.content);
+      if (cart == nullptr || cart->wall_ms <= latest || replaces(*first, version.dot)) continue;
+      if (!loss.record.context.contains(version.dot)) continue;
+      birth = &change;
+      latest = cart->wall_ms;
+    }
+  }
+  return birth;
 }
 
 }  // namespace harness

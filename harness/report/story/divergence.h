@@ -23,4 +23,9 @@ std::vector<Rival> rivals_on(const std::vector<std::string>& homes, const KeyLif
 std::vector<Rival> rivals_in(const std::vector<const checkers::Operation*>& reads,
                              const std::vector<const checkers::Operation*>& writes);
 
+// `loss` is a change by which a node lost the addition `add` to a whole cart. Of the carts that this change knows of
+// and that were written without knowledge of `add`, returns the change that made the latest one. Returns null if there
+// is none.
+const Change* birth_of_winner(const KeyLife& life, const checkers::Operation& add, const Change& loss);
+
 }  // namespace harness

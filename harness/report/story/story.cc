@@ -7,10 +7,12 @@
 #include <map>
 #include <set>
 
+#include "checkers/common/register_writes.h"
 #include "checkers/explain.h"
 #include "harness/base/printable.h"
 #include "harness/report/story/causes.h"
 #include "harness/report/story/counts.h"
+#include "harness/report/story/divergence.h"
 #include "harness/report/story/phrases.h"
 #include "harness/report/story/selection.h"
 #include "harness/report/story/trace.h"
@@ -146,7 +148,7 @@ class Teller {
     if (!operation.ok()) return;
     const Value& result = operation.result();
     std::vector<std::string> there, missing;
-    bool is_back = false;
+    bool is_back = false, replaced = false;
     for (const Operation* write : selection_.chosen) {
       const Trace trace(*write);
       if (is_read(*write) || !result.is_list()) continue;
@@ -156,10 +158,15 @@ class Teller {
       // A write is not reported as missing from a read if a later write may have replaced it.
       if (!shown && trace.replaceable() && subject_.events.empty()) continue;
       (shown ? there : missing).push_back(trace.name());
+      replaced = replaced || (!shown && checkers::writes_register(*write));
       if (!shown && write->ok() && write->returned < operation.invoked) missed_ = write;
     }
     std::string what = "finds " + text_of(result);
-    if (there.size() + missing.size() > 0) {
+    if (replaced) {  // a register has no missing values; what matters is the value that it had instead
+      std::vector<std::string> found;
+      for (const Value& value : result.list()) found.push_back(text_of(value));
+      what = fmt::format("finds {}, not {}", found.empty() ? "nothing" : all_of(found), all_of(missing));
+    } else if (there.size() + missing.size() > 0) {
       what = missing.empty() ? "finds " + all_of(there)
                              : fmt::format("{} {} missing", all_of(missing), missing.size() == 1 ? "is" : "are");
     }
@@ -171,7 +178,7 @@ class Teller {
         fmt::format("{} reads{}{}{}, and {}", who, subject_.key.empty() ? "" : " ", subject_.key, through, what);
     if (story_.among_clients) {  // the picture shows each operation from its start to its end
       add(operation.start(), Moment::Kind::kAsked, place, "", who + " reads", operation.invocation->index);
-      text = fmt::format("{}{}{}", who, missing.empty() ? " " : ": ", what);
+      text = fmt::format("{}{}{}", who, missing.empty() || replaced ? " " : ": ", what);
     }
     add(operation.end(), wrong && !subject_.found.empty() ? Moment::Kind::kFound : Moment::Kind::kAnswered, place, "",
         std::move(text), operation.completion->index);
@@ -243,6 +250,7 @@ class Teller {
         if (now) {
           gained(trace, change, first);
         } else {
+          if (replacer_ == nullptr) tell_the_winner(trace, change);
           lost(trace, change, earlier, has);
           suspect_an_outage(write, change);
           story_.moments.back().of_hint = !change.home.empty();
@@ -254,7 +262,9 @@ class Teller {
     if (has.empty()) {
       if (write.argument().is_int() && !write.failed()) uncounted_.push_back(&write);
       if (write.argument().is_int()) return;
-      if (write.ok() && trace.readable()) {
+      // A whole cart shows that an item is gone, but not which removal took it.
+      const bool whole_carts = history_.test.merge == "union" || history_.test.merge == "last-write-wins";
+      if (write.ok() && trace.readable() && !(trace.removal() && whole_carts)) {
         story_.conclusions.push_back(
             fmt::format("{} was acknowledged, but no node ever stored it.", capital(whose(trace))));
         suspect_the_ackers(write);
@@ -263,6 +273,24 @@ class Teller {
     }
     if (!last_loss.empty()) blame_the_merge(trace);
     conclude(trace, has, last_loss);
+  }
+
+  // If `loss` is the work of last-write-wins, tells where the winning cart came from. That may have been long before,
+  // because both carts stay on disk until the next write.
+  void tell_the_winner(const Trace& loser, const Change& loss) {
+    if (history_.test.merge != "last-write-wins" || !subject_.found.starts_with("lost")) return;
+    const Change* birth = birth_of_winner(*life_, loser.write(), loss);
+    if (birth == nullptr) return;
+    const auto makes_it = [birth](const Operation* each) {
+      return each->start() <= birth->time && birth->time <= each->end() && !each->failed() &&
+             (Trace(*each).removal() || Trace(*each).in(birth->record, birth->versions));
+    };
+    const auto write = std::find_if(selection_.writes.rbegin(), selection_.writes.rend(), makes_it);
+    if (write != selection_.writes.rend()) selection_.rivals.insert(replacer_ = *write);
+    const std::string hint = birth->home.empty() ? "" : fmt::format(", as a hint for {}", birth->home);
+    add(birth->time, birth->home.empty() ? Moment::Kind::kTaken : Moment::Kind::kKept, birth->node, "",
+        fmt::format("{} has never seen {}, and stores a second version of {} without it{}", birth->node, loser.name(),
+                    subject_.key, hint));
   }
 
   // Notes the outage behind the loss that was just told. A hint that the first restart took stays on disk until another
@@ -362,9 +390,11 @@ class Teller {
     if (!change.home.empty()) {
       const auto home = has.find({change.home, ""});
       const bool there = home != has.end() && home->second;
-      return add(change.time, there ? Moment::Kind::kDropped : Moment::Kind::kLost, node, "",
-                 there ? fmt::format("{} drops its hint, because {} now has {}", node, change.home, it)
-                       : fmt::format("{} loses its hint for {}: {}", node, change.home, it));
+      const std::string text = !change.record.empty()
+                                   ? fmt::format("{} stores a newer hint for {}, without {}", node, change.home, it)
+                               : there ? fmt::format("{} drops its hint, because {} now has {}", node, change.home, it)
+                                       : fmt::format("{} loses its hint for {}: {}", node, change.home, it);
+      return add(change.time, there ? Moment::Kind::kDropped : Moment::Kind::kLost, node, "", text);
     }
     if (change.cause.kind == node::Cause::Kind::kReap) {
       return add(change.time, Moment::Kind::kDropped, node, "",
