@@ -18,6 +18,7 @@ target_sources(harness_cli PRIVATE
   reconcile.cc
   reconcile_report.cc
   run.cc
+  run_argument.cc
   schedule_header.cc
   series.cc
   serve.cc

@@ -17,6 +17,7 @@
 #include "harness/cli/command.h"
 #include "harness/cli/exports.h"
 #include "harness/cli/results.h"
+#include "harness/cli/run_argument.h"
 #include "harness/cli/series.h"
 #include "harness/report/check_progress.h"
 #include "harness/report/junit.h"
@@ -192,7 +193,10 @@ std::string why_flags_are_idle(const checkers::CheckOptions& how, const checkers
   return fmt::format("--model {} has no effect on the checkers of this run: add --checker linearizable", how.model);
 }
 
-int check_command(const CheckFlags& flags, const std::string& junit) {
+int check_command(CheckFlags flags, const std::string& junit) {
+  const auto meant = run_meant_by(flags.history);
+  if (!meant) return complain(kBadArguments, meant.error());
+  flags.history = *meant;
   if (const std::string why = why_no_output("--junit", junit, flags.history); !junit.empty() && !why.empty())
     return complain(kBadArguments, why);
   const Signals signals;
@@ -308,6 +312,13 @@ CarryOut add_check(CLI::App& app) {
   app.footer(kCheckExamples);
   app.option_defaults()->multi_option_policy(CLI::MultiOptionPolicy::TakeLast);
   add_source(app, f);
+  app.get_option("HISTORY")
+      ->required(false)
+      ->check(why_no_name)
+      ->description(
+          "a file in any of the formats, the folder of a run or a search, or - for standard input (default: the newest "
+          "in "
+          "store/)");
   app.add_option("--checker", f.checkers,
                  "only these; see harness list checkers (default: those that fit the operations)")
       ->delimiter(',')
@@ -344,7 +355,7 @@ CarryOut add_check(CLI::App& app) {
 
 CarryOut add_analyze(CLI::App& app) {
   CarryOut check = add_check(app);
-  app.get_option("HISTORY")->required(false)->default_val("store/latest");
+  app.get_option("HISTORY")->default_val("store/latest");
   return check;
 }
 

@@ -18,6 +18,7 @@
 #include "harness/cli/fuzz_report.h"
 #include "harness/cli/print_schedule.h"
 #include "harness/cli/results.h"
+#include "harness/cli/run_argument.h"
 #include "harness/report/story/subject.h"
 #include "harness/report/terminal.h"
 #include "harness/report/text.h"
@@ -337,7 +338,9 @@ bool has_links(const fs::path& folder) {
 }
 
 int shrink_command(const ShrinkFlags& flags) {
-  const fs::path file = schedule_file(flags.what);
+  const auto what = run_meant_by(flags.what);
+  if (!what) return complain(kBadArguments, what.error());
+  const fs::path file = schedule_file(*what);
   std::vector<std::string> arguments = {"run", "--schedule", file.string()};
   if (!flags.bug.empty()) arguments.insert(arguments.end(), {"--bug", flags.bug});
   auto expanded = with_schedule_header(arguments);
@@ -394,7 +397,9 @@ there each candidate runs up to --repeats times, and counts as failing as soon
 as one run fails in that class. At the end the smallest schedule runs --repeats
 times, and k/n says how many failed.
 )");
-  app.add_option("RUN", f.what, "a schedule, or the directory of a run that left one")->required()->type_name("");
+  app.add_option("RUN", f.what, "a schedule, or the folder of a run or a search (default: the newest in store/)")
+      ->check(why_no_name)
+      ->type_name("");
   app.add_option("--failure", f.failure, "CHECKER or CHECKER:ANOMALY to keep (default: the first that is found)")
       ->type_name("CLASS");
   app.add_option("--bug", f.bug, "plant a bug in every node")->type_name("NAME");

@@ -6,6 +6,7 @@
 #include "harness/base/signals.h"
 #include "harness/cli/command.h"
 #include "harness/cli/results.h"
+#include "harness/cli/run_argument.h"
 #include "harness/report/story/subject.h"
 #include "harness/report/terminal.h"
 #include "harness/session/check_flags.h"
@@ -19,7 +20,7 @@ namespace {
 
 constexpr const char* kStoryExamples = R"(Examples
   harness story
-      what went wrong in the latest run: its first violation
+      what went wrong in the newest run or finding: its first violation
   harness story --witness 2
       the second one
   harness story store/latest --key cart:17 --item milk
@@ -33,7 +34,7 @@ nodes their messages, and for other histories what the clients saw.
 )";
 
 struct StoryFlags {
-  std::string run = "store/latest";
+  std::string run;
   std::string key;
   std::string item;
   std::optional<int64_t> operation;
@@ -85,7 +86,10 @@ tl::expected<Subject, std::string> subject_of(const StoryFlags& flags, const che
   return subjects[static_cast<size_t>(number - 1)];
 }
 
-int story_command(const StoryFlags& flags) {
+int story_command(StoryFlags flags) {
+  const auto run = run_meant_by(flags.run);
+  if (!run) return complain(kBadArguments, run.error());
+  flags.run = *run;
   const Signals signals;
   Workers workers(0);
   auto source = read_source({flags.run}, workers, {});
@@ -119,7 +123,9 @@ CarryOut add_story(CLI::App& app) {
   StoryFlags& f = *flags;
   app.footer(kStoryExamples);
   app.option_defaults()->multi_option_policy(CLI::MultiOptionPolicy::TakeLast);
-  app.add_option("RUN", f.run, "the folder of a run, or a history (default: store/latest)")->type_name("");
+  app.add_option("RUN", f.run, "the folder of a run or a search, or a history (default: the newest in store/)")
+      ->check(why_no_name)
+      ->type_name("");
   app.add_option("--key", f.key, "what happened to this key")->type_name("KEY");
   app.add_option("--item", f.item, "only to this item of it")->type_name("ITEM");
   app.add_option("--op", f.operation, "to what the operation of this event wrote")->type_name("EVENT");

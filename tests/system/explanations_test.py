@@ -85,6 +85,40 @@ class Short(Case):
         said = self.harness("check stale.jsonl --model register")
         self.assertIn("found 7 at event 602, when the key could have held only 299 or 300.", said)
 
+    def test_a_proof_shows_the_failed_write_whose_value_was_read(self) -> None:
+        events = [(0, kind, "write", value) for value in (3, 0, 3, 0) for kind in ("invoke", "ok")]
+        events += [(77, "invoke", "write", 3), (1, "invoke", "read", None), (1, "ok", "read", 3), (77, "fail", "write", 3)]
+        lines = [json.dumps(dict(zip(("process", "type", "f", "value"), event))) + "\n" for event in events]
+        (self.folder / "failed.jsonl").write_text("".join(lines))
+        self.assertRegex(self.harness("check failed.jsonl --explain"), "may come from process 77's write.* process 77 fail write 3")
+
+    def test_a_cart_that_wins_by_its_clock_is_traced_to_the_cut_that_made_it(self) -> None:
+        flags = "--workload cart --merge last-write-wins --concurrency 1 --nodes 4 --replicas 2 --keys 20 --rate 50"
+        for seed in (7, 11, 222, 707, 3333):
+            self.harness(f"run --sim {flags} --time-limit 12s --nemesis partition --partition halves --seed", seed)
+            self.assertRegex(self.harness("story"), "the network is cut.* has never seen .* Last-write-wins dropped", seed)
+
+    def test_a_hint_that_is_overwritten_is_not_told_as_handed_off(self) -> None:
+        (self.folder / "given.txt").write_text(
+            "# workload=cart nodes=4 replicas=2 merge=last-write-wins time-limit=2s seed=1\n@0.1s partition some n1>n3 n3>n1 n3>n4 n4>n3 n2>n4\n"
+            "@1.0s p0 cart.add cart:1 milk 1 via n1\n@1.5s p0 cart.remove cart:1 milk via n1\n"
+        )
+        self.harness("run --sim --schedule given.txt")
+        story = self.harness("story --key cart:1")
+        self.assertIn("n1 stores a newer hint for n3, without 1 x milk", story)
+        self.assertNotIn("no node ever stored it", story)
+
+    def test_story_shrink_and_check_take_the_finding_of_a_search(self) -> None:
+        self.harness("run --sim --time-limit 1s --seed 1")
+        self.harness("fuzz --bug double-increment -w counter --first-only --jobs 1 --shrink-time 1s")
+        for named in ("", "store/latest-fuzz"):
+            self.assertRegex(self.harness(f"story {named}"), "^The story of .*counter")
+            self.assertEqual(json.loads(self.harness(f"check {named} --json"))["verdict"], "invalid")
+        self.harness("shrink --time 1s --out small")
+        self.assertIn("counter.add", (self.folder / "small/schedule.txt").read_text())
+        self.harness("run --sim --time-limit 1s --seed 1")
+        self.assertEqual(json.loads(self.harness("check --json"))["verdict"], "valid")
+
     def test_a_divergence_shows_both_rivals_and_only_the_cut_between_them(self) -> None:
         story = self.story(
             "# workload=set nodes=2 replicas=2 read-quorum=1 write-quorum=1 strict no-hints bug=no-anti-entropy "
