@@ -13,6 +13,7 @@ import { data, h, withCommas } from "dom";
  * @property {string} bug
  * @property {number} nodes
  * @property {string | null} verdict null: there is none yet
+ * @property {string} broke the checkers that found a violation, each with its first anomaly
  * @property {string} operations
  * @property {boolean} report
  */
@@ -72,6 +73,7 @@ function row(run) {
     h("td", {}, `${run.nodes} × ${run.system}${run.bug ? `, bug ${run.bug}` : ""}`),
     h("td", {}, run.mode),
     h("td", {}, run.world),
+    h("td", { class: "bad" }, run.broke),
     h("td", { class: "number" }, run.operations && withCommas(Number(run.operations))),
     h("td", { class: "number" }, run.seed),
     h("td", {}, files(run)),
@@ -92,8 +94,9 @@ const filter = /** @type {HTMLInputElement} */ (
 const more = h("button", { type: "button", onclick: () => show((most += PAGE)) }, "Show more");
 
 /** @param {Run} run */
-function wordsOf({ run, verdict, workload, nemesis, system, mode, world, bug, seed }) {
-  return ["", verdict ?? "unfinished", run, when(run), workload, nemesis, system, mode, world, bug, seed].join(" ").toLowerCase();
+function wordsOf({ run, verdict, broke, workload, nemesis, system, mode, world, bug, seed }) {
+  const words = [verdict ?? "unfinished", broke, run, when(run), workload, nemesis, system, mode, world, bug, seed];
+  return ` ${words.join(" ").toLowerCase()}`;
 }
 
 function search() {
@@ -120,7 +123,7 @@ function add(batch) {
   show();
 }
 
-const heads = ["verdict", "time (UTC)", "workload", "faults", "store", "mode", "world", "operations", "seed", "files"];
+const heads = ["verdict", "time (UTC)", "workload", "faults", "store", "mode", "world", "what broke", "operations", "seed", "files"];
 const numbers = ["operations", "seed"];
 document
   .querySelector("main")

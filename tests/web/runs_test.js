@@ -1,7 +1,8 @@
 // Tests the web page that lists all saved runs.
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { execFileSync, spawnSync } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { after, before, test } from "node:test";
 import { accessible, close, open } from "./browser.js";
 import { storeOf } from "./many_runs.js";
@@ -40,6 +41,19 @@ test("runs are found by their words, and their files are there", async () => {
     const file = await (await download).path();
     assert.equal(JSON.parse(readFileSync(file, "utf8")).verdict, "invalid");
   });
+});
+
+test("a search is listed by its findings, with what broke", async () => {
+  const searched = mkdtempSync(`${tmpdir()}/searched-`);
+  const search = "fuzz --bug double-increment -w counter --first-only --jobs 1 --shrink-time 1s --store";
+  assert.equal(spawnSync(process.env.HARNESS ?? "harness", [...search.split(" "), searched]).status, 1);
+  const site = await start(["serve", "--store", searched, "--listen", "127.0.0.1:0"]);
+  await open(site.url, async (page) => {
+    await page.getByText("1 of 1 runs").waitFor();
+    assert.match((await page.locator("tbody tr").textContent()) ?? "", /✗ invalid.*counter: impossible sum/);
+  });
+  assert.equal(await site.stop(), 0);
+  rmSync(searched, { recursive: true });
 });
 
 test("the scripts of a stored page run, but cannot read other runs", async () => {

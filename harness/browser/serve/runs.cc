@@ -9,6 +9,7 @@
 #include <fstream>
 #include <system_error>
 
+#include "checkers/explain.h"
 #include "checkers/formats/json.h"
 #include "harness/base/system_calls.h"
 #include "harness/report/story/subject.h"
@@ -72,12 +73,32 @@ std::string world_of(const Value& run) {
   return hosts.empty() ? "" : hosts.find("virtual time") != std::string::npos ? "simulated" : "real";
 }
 
+// Names each checker that found a violation, with its first anomaly: "cart: lost addition".
+std::string what_broke(const Value& results) {
+  std::vector<std::string> broken;
+  for (const Value& result : results["results"].list()) {
+    const List& witnesses = result["witnesses"].list();
+    if (result["verdict"].string() != "invalid") continue;
+    broken.push_back(text_of(result, "checker") + (witnesses.empty() ? "" : ": " + text_of(witnesses[0], "anomaly")));
+  }
+  return checkers::join(broken, "; ");
+}
+
 }  // namespace
 
 std::vector<std::string> Runs::list() const {
   std::vector<std::string> runs;
   for (const auto& kind : folders(store_)) {
-    for (const auto& run : folders(kind)) runs.push_back(kind.path().filename() / run.path().filename());
+    std::error_code ignored;  // only searches and other things that are no runs have a link of their own
+    const bool of_searches = fs::is_symlink(store_ / ("latest-" + kind.path().filename().string()), ignored);
+    for (const auto& run : folders(kind)) {
+      const fs::path name = kind.path().filename() / run.path().filename();
+      if (!of_searches) {
+        runs.push_back(name);
+        continue;
+      }
+      for (const fs::path& finding : findings_in(run)) runs.push_back(name / finding.filename());
+    }
   }
   std::sort(runs.begin(), runs.end(), [](const std::string& a, const std::string& b) {
     return std::pair(time_of(a), a) > std::pair(time_of(b), b);
@@ -103,6 +124,7 @@ const Value& Runs::about(const std::string& run) {
                            {"bug", text_of(test, "bug")},
                            {"nodes", static_cast<int64_t>(test["nodes"].list().size())},
                            {"verdict", verdict.empty() ? Value() : Value(verdict)},
+                           {"broke", what_broke(results)},
                            {"operations", text_of(of_run, "operations")},
                            {"report", fs::is_regular_file(store_ / run / "report.html", error)}};
 }

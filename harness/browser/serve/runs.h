@@ -17,9 +17,10 @@ class Runs {
   explicit Runs(std::filesystem::path store) : store_(std::move(store)) {}
 
   // Returns the folders of the saved runs, newest first. An example is "cart-partition/20261122T151033.042Z".
+  // A search is listed by the runs of its findings, such as "fuzz/20261122T151033.042Z/cart-lost-addition".
   std::vector<std::string> list() const;
-  // Describes a run as a map {run, workload, nemesis, seed, system, mode, world, nodes, bug, verdict, operations,
-  // report}. `verdict` is null until the run has ended; `report` says whether there is a report.html.
+  // Describes a run as a map {run, workload, nemesis, seed, system, mode, world, nodes, bug, verdict, broke,
+  // operations, report}. `verdict` is null until the run has ended; `report` says whether there is a report.html.
   const checkers::Value& about(const std::string& run);
   // Lists the run's files as [{name, bytes}], sorted by name. The nodes' data is left out.
   checkers::List files(const std::string& run) const;

@@ -46,7 +46,7 @@ TEST_F(RunsTest, AreListedNewestFirstWithWhatCameOfThem) {
             R"({"run":"cart-kill/20261122T151033.042Z","workload":"cart","nemesis":"kill, pause",)"
             R"("seed":"9223372036854775808","system":"dynamo","mode":"","world":"",)"
             R"("bug":"","nodes":2,"verdict":"invalid",)"
-            R"("operations":"12","report":false})");
+            R"("broke":"","operations":"12","report":false})");
 }
 
 TEST_F(RunsTest, ARunThatHadNoVerdictIsLookedAtAgain) {
