@@ -170,7 +170,7 @@ changes.
       ->capture_default_str();
   app.add_option("--states", f.states, "states to try at most (default: 200,000; with --bug all 3,000 per case)")
       ->type_name("COUNT")
-      ->check(CLI::PositiveNumber);
+      ->check(CLI::Range(1, 1'000'000'000).description(""));
   app.add_flag("--json", f.json, "results on standard output, everything else on standard error");
   return [flags] { return explore_command(*flags); };
 }

@@ -369,7 +369,7 @@ To search on several machines, give each its own --seed and --runs, and join the
 results with harness fuzz merge.
 )");
   add_seed_flags(app, f);
-  app.add_option("--runs", f.runs, "number of seeds to try")->type_name("COUNT")->check(CLI::PositiveNumber);
+  app.add_option("--runs", f.runs, "number of seeds to try")->type_name("COUNT")->check(from_one_to(1'000'000'000));
   app.add_option("--time", f.time, "how long to search (default 1m)")->type_name("TIME");
   app.add_option("--jobs", f.jobs, "processes (default: one for each processor)")
       ->type_name("COUNT")

@@ -10,6 +10,8 @@
 #include "harness/base/comma_list.h"
 #include "harness/base/nearest.h"
 #include "harness/cli/grammar.h"
+#include "nemesis/nemesis.h"
+#include "workloads/workload.h"
 
 namespace harness {
 
@@ -56,6 +58,18 @@ std::vector<std::string> flag_names(const CLI::App& command) {
   return names;
 }
 
+// Advice for a workload or a fault that stands without its flag, or "".
+std::string missing_flag(const CLI::App& command, const std::string& word) {
+  const auto is_among = [&](const auto& all, const char* flag) {
+    return command.get_option_no_throw(flag) != nullptr &&
+           std::ranges::any_of(all, [&](const auto& each) { return each.name == word; });
+  };
+  if (is_among(workloads::all_workloads(), "--workload")) return fmt::format("; did you mean --workload {}?", word);
+  if (!is_among(nemesis::all_nemeses(), "--nemesis")) return "";
+  const std::vector<std::string>& named = command.get_option("--nemesis")->results();
+  return fmt::format("; did you mean --nemesis {}{}?", named.empty() ? "" : named.back() + ",", word);
+}
+
 }  // namespace
 
 std::vector<std::string> in_our_words(std::vector<std::string> arguments) {
@@ -100,7 +114,10 @@ std::string unknown_command(const CLI::App& harness, const std::string& word) {
 
 std::string unknown_argument(const CLI::App& command, const std::string& word) {
   const std::string name = word.substr(0, word.find('='));
-  std::string meant = word.starts_with('-') ? "" : suggestion(name, command_names(command));
+  if (command.get_option_no_throw(name) != nullptr && word.starts_with('-'))
+    return fmt::format("the command comes before its flags, as in {} {}", full_name(command), word);
+  std::string meant = missing_flag(command, word);
+  if (meant.empty() && !word.starts_with('-')) meant = suggestion(name, command_names(command));
   if (meant.empty()) meant = suggestion(name, flag_names(command));
   return fmt::format("unknown argument \"{}\"{} ({} --help shows the flags)", word, meant, full_name(command));
 }

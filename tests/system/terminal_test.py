@@ -129,6 +129,17 @@ class Terminal(unittest.TestCase):
         for typed, meant in {**slips, "run --workload countr": "counter", "run --nemesis partion": "partition"}.items():
             self.assertIn(f"did you mean {meant}?", self.harness(typed, 254).text)
 
+    def test_a_word_in_the_wrong_place_is_shown_where_it_belongs(self) -> None:
+        for typed, advice in {
+            "run cart": "did you mean --workload cart?",
+            "run --nemesis partition kill": "did you mean --nemesis partition,kill?",
+            "--sim run": "as in harness run --sim",
+            "fuzz --runs 0": "not in range 1 to 1000000000 (",
+            "story": "there is no run in store/ yet",
+            "check ''": "the name is empty",
+        }.items():
+            self.assertIn(advice, self.harness(typed, 254).text)
+
     def test_habits_work(self) -> None:
         self.assertEqual(self.harness("--version").text, self.harness("version").text)
         self.assertEqual(self.harness("help check").text, self.harness("check --help").text)
