@@ -14,6 +14,7 @@ namespace {
 constexpr int kSignals[] = {SIGINT, SIGTERM, SIGHUP};
 
 std::atomic<int> first_signal{0};
+std::atomic<bool> set_aside{false};
 static_assert(std::atomic<int>::is_always_lock_free, "it is set in a signal handler");
 
 struct sigaction actions_before[std::size(kSignals)];
@@ -49,7 +50,10 @@ Signals::~Signals() {
   sigaction(SIGPIPE, &before_pipe, nullptr);
 }
 
-bool Signals::interrupted() { return first_signal != 0; }
+Signals::LastWork::LastWork() { set_aside = first_signal != 0; }
+Signals::LastWork::~LastWork() { set_aside = false; }
+
+bool Signals::interrupted() { return first_signal != 0 && !set_aside; }
 
 std::string Signals::name() { return interrupted() ? signal_name(first_signal) : ""; }
 

@@ -16,6 +16,15 @@ class Signals {
   Signals(const Signals&) = delete;
   Signals& operator=(const Signals&) = delete;
 
+  // While such an object exists, a signal that has come already is set aside, so that short last work can be done. A
+  // second signal still ends the process.
+  struct LastWork {
+    LastWork();
+    ~LastWork();
+    LastWork(const LastWork&) = delete;
+    LastWork& operator=(const LastWork&) = delete;
+  };
+
   static bool interrupted();
   static std::string name();  // the name of the first signal that came, such as "SIGINT"; empty if none came
 };

@@ -368,6 +368,7 @@ tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, c
   });
 
   ShrinkResult result{with_short_header(shrunk), ""};
+  const Signals::LastWork last_work;  // an interrupted shrink also leaves a complete run
   const auto small = play_and_keep(shrunk.settings, system, failure, directory);
   if (small) {
     result.explanation = first_witness(failure, small->judgement).explanation;

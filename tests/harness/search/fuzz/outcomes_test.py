@@ -134,6 +134,7 @@ class Signals(InFolder):
                      "--time-limit", "4s", "--nemesis-interval", "1s")
         folder = self.interrupt_shrinking("shrink", "store/latest", "--out", "small")
         self.assertNotIn("convergence-limit", (folder / "schedule.txt").read_text())
+        self.harness(INVALID, "check", folder)
 
     def test_a_search_that_is_interrupted_while_it_shrinks_keeps_its_best_schedule(self) -> None:
         self.interrupt_shrinking(*self.ENDLESS, "--bug", "persist-late", "--nemesis", "kill", "--first-only")
