@@ -83,6 +83,8 @@ if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/commands.py $<TARGET_FILE:harness>
             ${CMAKE_SOURCE_DIR}/docs/commands.md)
   set_tests_properties(Documents.CommandsAreThoseOfTheHelp PROPERTIES SKIP_RETURN_CODE 77)
+  add_test(NAME Documents.NameEveryNemesisWorkloadAndChecker
+    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/listed.py $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/docs)
   add_test(NAME Documents.LinesAreShortAndLinksLeadSomewhere
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/pages.py ${CMAKE_SOURCE_DIR})
   add_test(NAME Documents.TheMinimalNodeReadsWithoutItsTestHooks

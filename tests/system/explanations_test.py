@@ -86,7 +86,7 @@ class Short(Case):
         self.assertIn("found 7 at event 602, when the key could have held only 299 or 300.", said)
 
     def test_a_proof_shows_the_failed_write_whose_value_was_read(self) -> None:
-        events = [(0, kind, "write", value) for value in (3, 0, 3, 0) for kind in ("invoke", "ok")]
+        events: list[tuple[object, ...]] = [(0, kind, "write", value) for value in (3, 0, 3, 0) for kind in ("invoke", "ok")]
         events += [(77, "invoke", "write", 3), (1, "invoke", "read", None), (1, "ok", "read", 3), (77, "fail", "write", 3)]
         lines = [json.dumps(dict(zip(("process", "type", "f", "value"), event))) + "\n" for event in events]
         (self.folder / "failed.jsonl").write_text("".join(lines))
