@@ -182,8 +182,7 @@ std::string Merges::no_cause_of_loss(const Operation& add, const Operation& read
   if (crash == nullptr) return no_rival("A", quiet_read(add, true, read));
   return fmt::format(
       " Last-write-wins does not explain it: the last reads through all nodes before {} show A. In {} of the {} cases "
-      "in "
-      "which a key went through a crash, it lost such an addition. That is far too often for a merge.",
+      "in which a key went through a crash, it lost such an addition. That is far too often for a merge.",
       describe_fault(*crash), crash_losses().losses(), crash_losses().trials());
 }
 

@@ -77,11 +77,12 @@ const Operation* failed_write_behind(const std::vector<const Operation*>& proof,
   for (const Operation* other : proof) since = other == &read ? since : std::max<int64_t>(since, other->invoked);
   std::optional<uint32_t> found;
   sweep.each("looking for failed writes", [&](uint32_t position, const Operation& each) {
+    if (each.invoked >= read.returned) return false;
     const bool of_value = each.failed() && each.f() == "write" && each.argument() == read.result();
     if (of_value && each.key() == read.key() && each.invoked > since) found = position;
-    return each.invoked < read.returned;
+    return true;
   });
-  return found && sweep.at(*found).invoked < read.returned ? &sweep.at(*found) : nullptr;
+  return found ? &sweep.at(*found) : nullptr;
 }
 
 Witness witness_of(const linear::Violation& violation, const Translation& translation, const CheckerInput& input) {

@@ -317,8 +317,7 @@ CarryOut add_check(CLI::App& app) {
       ->check(why_no_name)
       ->description(
           "a file in any of the formats, the folder of a run or a search, or - for standard input (default: the newest "
-          "in "
-          "store/)");
+          "in store/)");
   app.add_option("--checker", f.checkers,
                  "only these; see harness list checkers (default: those that fit the operations)")
       ->delimiter(',')

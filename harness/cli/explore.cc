@@ -9,6 +9,7 @@
 #include "harness/base/signals.h"
 #include "harness/cli/command.h"
 #include "harness/cli/results.h"
+#include "harness/cli/test.h"
 #include "harness/report/terminal.h"
 #include "harness/search/explore/explore.h"
 #include "harness/session/run.h"
@@ -170,7 +171,7 @@ changes.
       ->capture_default_str();
   app.add_option("--states", f.states, "states to try at most (default: 200,000; with --bug all 3,000 per case)")
       ->type_name("COUNT")
-      ->check(CLI::Range(1, 1'000'000'000).description(""));
+      ->check(from_one_to(1'000'000'000));
   app.add_flag("--json", f.json, "results on standard output, everything else on standard error");
   return [flags] { return explore_command(*flags); };
 }

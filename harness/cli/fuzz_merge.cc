@@ -12,6 +12,7 @@
 #include "harness/cli/fuzz.h"
 #include "harness/cli/fuzz_report.h"
 #include "harness/cli/results.h"
+#include "harness/cli/test.h"
 #include "harness/report/text.h"
 #include "harness/search/fuzz/merge.h"
 #include "harness/search/fuzz/strategy.h"
@@ -202,7 +203,7 @@ Exit codes
       app.add_option("--runs", f.runs,
                      "how many seeds were to be searched in all (default: from the lowest range to the highest)")
           ->type_name("COUNT")
-          ->check(CLI::Range(1, 1'000'000'000).description(""));
+          ->check(from_one_to(1'000'000'000));
   app.add_option("--seed", f.seed, "the first of these seeds")->type_name("NUMBER")->capture_default_str()->needs(runs);
   app.add_option("--target", f.target, "if the searches had a target file: that file on this machine, for shrinking")
       ->type_name("FILE");

@@ -11,6 +11,7 @@
 #include "harness/cli/command.h"
 #include "harness/cli/series.h"
 #include "harness/cli/slips.h"
+#include "harness/cli/test.h"
 #include "harness/search/fuzz/repeatable.h"
 #include "harness/systems/all.h"
 
@@ -190,7 +191,7 @@ CarryOut add_run(CLI::App& app, SteadyClock::time_point began) {
   app.add_option("--test-count", series->count,
                  "repeat the run with the next seeds, and sum up; --fail-fast stops at a failure (default 1)")
       ->type_name("COUNT")
-      ->check(CLI::Range(1, 1'000'000).description(""));
+      ->check(from_one_to(1'000'000));
   add_junit_flag(app, series->junit);
   return [flags, series, began] {
     series->stop_at_failure = flags->contains("fail-fast");

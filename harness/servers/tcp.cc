@@ -44,6 +44,10 @@ int Socket::option(int level, int name, int otherwise) const {
   return found == options.end() ? otherwise : found->second;
 }
 
+bool Socket::shares_flag(const Socket& other, int name) const {
+  return option(SOL_SOCKET, name) != 0 && other.option(SOL_SOCKET, name) != 0;
+}
+
 bool Socket::is_held() const {
   pollfd closed{far.get(), 0, 0};
   return far && ::poll(&closed, 1, 0) <= 0;
@@ -97,10 +101,9 @@ Socket* Tcp::listener_at(uint32_t host, Endpoint address) {
 bool Tcp::is_in_use(const Socket& by, Endpoint address) {
   return std::ranges::any_of(sockets_, [&](const Socket& other) {
     if (&other == &by || other.state == State::kClosed || !other.is_bound_to(by.user->host, address)) return false;
-    const auto both_set = [&](int name) {
-      return by.option(SOL_SOCKET, name) != 0 && other.option(SOL_SOCKET, name) != 0;
-    };
-    if (both_set(SO_REUSEPORT) || (both_set(SO_REUSEADDR) && other.state != State::kListening)) return false;
+    if (by.shares_flag(other, SO_REUSEPORT) ||
+        (by.shares_flag(other, SO_REUSEADDR) && other.state != State::kListening))
+      return false;
     const bool closes_first = other.far && other.state == State::kOpen && !other.got_fin;
     return closes_first || other.is_held() || world_.time() < other.time_wait_until;
   });

@@ -58,6 +58,7 @@ struct Socket {
   bool sent_fin = false, got_fin = false, is_stalled = false, is_kept_alive = false;
 
   int option(int level, int name, int otherwise = 0) const;
+  bool shares_flag(const Socket& other, int name) const;  // both have set this option of SOL_SOCKET
   bool is_held() const;  // false once the near end is closed, which the running program may have done just now
   bool is_bound_to(uint32_t host, Endpoint address) const { return user->host == host && local.overlaps(address); }
   int why_not_bound_to(Endpoint address) const;  // an errno or 0, whatever other sockets there are

@@ -45,11 +45,8 @@ UdpSocket* Udp::find(const Fd& near) {
 int Udp::bind(UdpSocket& socket, Endpoint local) {
   if (const int error = socket.why_not_bound_to(local)) return error;
   const auto collides = [&](const Shared& other) {
-    const auto both_set = [&](int name) {
-      return socket.option(SOL_SOCKET, name) != 0 && other->option(SOL_SOCKET, name) != 0;
-    };
-    return other->is_bound_to(socket.user->host, local) && other->is_held() && !both_set(SO_REUSEADDR) &&
-           !both_set(SO_REUSEPORT);
+    return other->is_bound_to(socket.user->host, local) && other->is_held() &&
+           !socket.shares_flag(*other, SO_REUSEADDR) && !socket.shares_flag(*other, SO_REUSEPORT);
   };
   if (local.port != 0 && std::ranges::any_of(sockets_, collides)) return EADDRINUSE;
   if (local.port == 0) local.port = ephemeral_port(ports_used_[socket.user->host]++);
