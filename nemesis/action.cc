@@ -20,7 +20,7 @@ Action spoils_clock(Id id, std::string_view name, Operands operands) {
           .name = name,
           .operands = operands,
           .effect = Effect::kClockOff,
-          .in_force = "clocks of {} wrong",
+          .in_force = "clock skew on {}",
           .undo = Id::kTrueClock};
 }
 
@@ -29,7 +29,7 @@ Action spoils_storage(Id id, std::string_view name) {
           .name = name,
           .operands = Operands::kNodes,
           .effect = Effect::kDiskBad,
-          .in_force = "storage of {} bad",
+          .in_force = "storage faults on {}",
           .undo = Id::kGoodStorage};
 }
 
@@ -38,7 +38,7 @@ Action spoils_disk(Id id, std::string_view name) {
           .name = name,
           .operands = Operands::kNodes,
           .effect = Effect::kDiskBad,
-          .in_force = "disks of {} bad",
+          .in_force = "disk faults on {}",
           .undo = Id::kGoodDisk};
 }
 
@@ -78,14 +78,14 @@ std::vector<Action> make_actions() {
        .name = "drop-acks",
        .operands = Operands::kNodes,
        .effect = Effect::kRepliesLost,
-       .in_force = "replies of {} get lost",
+       .in_force = "replies from {} are dropped",
        .undo = Id::kPassAcks,
        .in_history = "start-drop-acks"},
       {.id = Id::kPassAcks,
        .name = "pass-acks",
        .effect = Effect::kRepliesHeard,
        .in_history = "stop-drop-acks",
-       .said = "replies get through again"},
+       .said = "replies are delivered again"},
       {.id = Id::kCutClients,
        .name = "cut-clients",
        .operands = Operands::kNodes,

@@ -23,7 +23,7 @@ std::string unknown_name(const char* what, const std::string& name, const Infos&
     if (info.name == name) return "";
     names.push_back(info.name);
   }
-  return fmt::format("unknown {} \"{}\": there are {}", what, name, fmt::join(names, ", "));
+  return fmt::format("unknown {} \"{}\": choose from {}", what, name, fmt::join(names, ", "));
 }
 
 // Sorts the nemeses into the order in which they add their faults: first those that lose disks, then those that kill,
@@ -57,10 +57,10 @@ tl::expected<Schedule, std::string> draw_with_rest(Settings settings, Millis res
     settings.least_rest = keeps_others_away(*nemesis) ? rest : Millis(0);
     nemesis->draw(builder);
     if (builder.faults().size() > before) continue;
-    return tl::make_unexpected(
-        fmt::format("a time limit of {} ms leaves no time for the nemesis {} at an interval of {} ms{}",
-                    settings.time_limit.count(), nemesis->name, settings.interval.count(),
-                    before == 0 ? "" : ": it must keep away from the faults of the other nemeses, and from repairs"));
+    return tl::make_unexpected(fmt::format(
+        "a time limit of {} ms is too short for the nemesis {} at an interval of {} ms{}", settings.time_limit.count(),
+        nemesis->name, settings.interval.count(),
+        before == 0 ? "" : ": its faults must not overlap those of other nemeses, or the repairs after them"));
   }
   Schedule schedule;
   schedule.faults = builder.faults();
@@ -99,10 +99,10 @@ const std::vector<std::string>& all_aims() {
 const std::vector<PartitionShape>& partition_shapes() {
   static const std::vector<PartitionShape> shapes = {
       {"isolate-one", "one node cut off from all others"},
-      {"halves", "a minority and a majority that cannot talk"},
-      {"majorities-ring", "every node sees a majority, no two the same (from 4 nodes on)"},
-      {"bridge", "two halves that cannot talk, and one node that talks with both (from 3 nodes on)"},
-      {"one-way", "what some nodes send never reaches the others, which they still hear"},
+      {"halves", "a minority and a majority that cannot reach each other"},
+      {"majorities-ring", "every node reaches a majority, but no two nodes reach the same one (needs 4 nodes)"},
+      {"bridge", "two halves that cannot reach each other, and one node that reaches both (needs 3 nodes)"},
+      {"one-way", "messages from some nodes to the others are dropped, but the opposite direction works"},
   };
   return shapes;
 }
@@ -113,7 +113,7 @@ std::string what_does_not_fit(const Settings& settings) {
   }
   const bool none = std::find(settings.nemeses.begin(), settings.nemeses.end(), "none") != settings.nemeses.end();
   if (none && settings.nemeses.size() > 1) {
-    return fmt::format("the nemesis none excludes all others: got {}", fmt::join(settings.nemeses, ","));
+    return fmt::format("the nemesis none cannot be combined with others: got {}", fmt::join(settings.nemeses, ","));
   }
   for (const std::string& shape : shapes_in(settings.partition_shape)) {
     if (std::string unknown = unknown_name("partition shape", shape, partition_shapes()); !unknown.empty())
@@ -121,10 +121,10 @@ std::string what_does_not_fit(const Settings& settings) {
   }
   const std::string& targets = settings.kill_targets;
   if (!targets.empty() && targets != "one" && targets != "minority" && targets != "all") {
-    return fmt::format("unknown kill targets \"{}\": there are one, minority, all", targets);
+    return fmt::format("unknown kill targets \"{}\": choose from one, minority, all", targets);
   }
   if (!settings.aim.empty() && std::find(all_aims().begin(), all_aims().end(), settings.aim) == all_aims().end()) {
-    return fmt::format("unknown aim \"{}\": there are {}", settings.aim, fmt::join(all_aims(), ", "));
+    return fmt::format("unknown aim \"{}\": choose from {}", settings.aim, fmt::join(all_aims(), ", "));
   }
   for (const Nemesis& nemesis : all_nemeses()) {
     const bool wanted =
@@ -133,10 +133,10 @@ std::string what_does_not_fit(const Settings& settings) {
     if (std::string why = nemesis.why_not(settings); !why.empty()) return why;
   }
   if (settings.interval < kLeastInterval) {
-    return fmt::format("an interval of {} ms between faults is less than {} ms", settings.interval.count(),
+    return fmt::format("the interval between faults is {} ms, but must be at least {} ms", settings.interval.count(),
                        kLeastInterval.count());
   }
-  if (settings.nodes.empty()) return "there are no nodes to attack";
+  if (settings.nodes.empty()) return "there are no nodes to inject faults into";
   return "";
 }
 

@@ -76,11 +76,11 @@ Parsed parse_partition(FaultEvent event, const Words& words) {
     } else if (ends.size() == 2 && !ends[0].empty() && !ends[1].empty()) {
       event.cuts.push_back({ends[0], ends[1]});
     } else {
-      return tl::make_unexpected(fmt::format("\"{}\" is no cut: expected from>to", words[i]));
+      return tl::make_unexpected(fmt::format("\"{}\" is not a link to cut: expected from>to", words[i]));
     }
   }
   if (event.cuts.empty() && !is_placeholder(event.shape, event))
-    return tl::make_unexpected("a partition cuts something: expected from>to");
+    return tl::make_unexpected("a partition needs at least one link to cut: expected from>to");
   return event;
 }
 
@@ -103,7 +103,8 @@ Parsed parse_network(FaultEvent event, Words operands) {
   if (event.disordered) operands.pop_back();
   const auto lost = operands.size() == 2 ? parse_int(operands[0], 0, 100) : std::nullopt;
   const auto doubled = operands.size() == 2 ? parse_int(operands[1], 0, 100) : std::nullopt;
-  if (!lost || !doubled) return expected("bad-network", "LOST and DOUBLED in percent, and perhaps disordered");
+  if (!lost || !doubled)
+    return expected("bad-network", "LOST and DOUBLED in percent, optionally followed by disordered");
   event.lost_percent = *lost;
   event.doubled_percent = *doubled;
   return event;
@@ -114,7 +115,7 @@ Parsed with_links(FaultEvent event, const Words& operands) {
   for (auto link = operands.begin() + 1; link != operands.end(); ++link) {
     const Words ends = split(*link, '>');
     if (ends.size() != 2 || ends[0].empty() || ends[1].empty()) {
-      return tl::make_unexpected(fmt::format("\"{}\" is no link: expected from>to", *link));
+      return tl::make_unexpected(fmt::format("\"{}\" is not a link: expected from>to", *link));
     }
     event.cuts.push_back({ends[0], ends[1]});
   }
@@ -124,7 +125,7 @@ Parsed with_links(FaultEvent event, const Words& operands) {
 // lose-messages TYPE [from>to …] [once], and the like
 Parsed parse_messages(FaultEvent event, const std::string& action, Words operands) {
   if (operands.empty() || (operands.front() != kAnyType && !is_message_type(operands.front())))
-    return expected(action, "a type of messages or *, and perhaps from>to …");
+    return expected(action, "a message type or *, optionally followed by from>to …");
   event.message_type = operands.front();
   event.once = operands.size() > 1 && operands.back() == kOnce;
   if (event.once) operands.pop_back();
@@ -199,7 +200,7 @@ Parsed parse_members(FaultEvent event, const std::string& action, Words operands
 // Takes `on TYPE [unseen TIME] [after TIME] [for TIME]` out of the words of a line.
 tl::expected<Trigger, std::string> take_trigger(Words& words) {
   if (words.size() < 3 || (words[2] != kAnyType && !is_message_type(words[2])))
-    return expected(words[1], "a type of messages or *");
+    return expected(words[1], "a message type or *");
   Trigger trigger{.type = words[2]};
   const auto take_two = [&words] { words.erase(words.begin() + 1, words.begin() + 3); };
   for (take_two(); words.size() > 1 && (words[1] == "unseen" || words[1] == "after" || words[1] == "for"); take_two()) {
@@ -223,7 +224,7 @@ Parsed parse_event(Words words) {
   const auto time = parse_time(words[0]);
   if (!time)
     return tl::make_unexpected(
-        fmt::format("\"{}\" is no time: expected @SECONDS.MILLISECONDSs, as in @1.500s", words[0]));
+        fmt::format("\"{}\" is not a time: expected @SECONDS.MILLISECONDSs, as in @1.500s", words[0]));
   event.at = *time;
   if (words.size() > 1 && words[1] == kOn) {
     auto trigger = take_trigger(words);
@@ -234,13 +235,13 @@ Parsed parse_event(Words words) {
   if (action == nullptr) {
     Words names;
     for (const Action& known : all_actions()) names.emplace_back(known.name);
-    return tl::make_unexpected(fmt::format("{} is no action: expected one of {}, or pNUMBER for an operation",
+    return tl::make_unexpected(fmt::format("{} is not an action: expected one of {}, or pNUMBER for an operation",
                                            words.size() > 1 ? '"' + words[1] + '"' : "the end of the line",
                                            fmt::join(names, ", ")));
   }
   event.action = action->id;
   if (event.trigger && event.trigger->length && action->in_force.empty())
-    return tl::unexpected(fmt::format("{} cannot be undone, so it takes no \"for\"", words[1]));
+    return tl::unexpected(fmt::format("{} cannot be undone, so it cannot have a duration (\"for\")", words[1]));
   const Words operands(words.begin() + 2, words.end());
   switch (action->operands) {
     case Operands::kCuts:
@@ -248,10 +249,10 @@ Parsed parse_event(Words words) {
     case Operands::kNone:
       if (operands.empty()) return event;
       return tl::make_unexpected(
-          fmt::format("{} ends what there is and names nothing: \"{}\" is too much", words[1], operands.front()));
+          fmt::format("{} takes no arguments, but is followed by \"{}\"", words[1], operands.front()));
     case Operands::kVictims:
       if (operands.size() != 1 || !is_number(operands[0]) || operands[0].size() > 3) {
-        return tl::make_unexpected(fmt::format("{}: expected how many nodes, at most 999", words[1]));
+        return tl::make_unexpected(fmt::format("{}: expected a number of nodes, at most 999", words[1]));
       }
       event.victims = std::stoi(operands[0]);
       return event;
@@ -264,7 +265,7 @@ Parsed parse_event(Words words) {
       return parse_messages(std::move(event), words[1], operands);
     case Operands::kCustom:
       if (operands.size() < 2)
-        return expected(words[1], "the name of a fault of the target file, and the names of nodes");
+        return expected(words[1], "the name of a fault from the target file, and the names of nodes");
       event.custom = operands.front();
       event.nodes.assign(operands.begin() + 1, operands.end());
       return event;
@@ -303,10 +304,10 @@ tl::expected<OperationEvent, std::string> parse_operation_event(Millis at, Words
 tl::expected<void, std::string> check_version(std::string_view version) {
   constexpr int kMost = 1'000'000;
   const auto number = parse_int(version, 1, kMost);
-  if (!number) return tl::unexpected(fmt::format("\"{}\" is no version of the schedule's format", version));
+  if (!number) return tl::unexpected(fmt::format("\"{}\" is not a version of the schedule format", version));
   if (*number <= kVersion) return {};
-  return tl::unexpected(
-      fmt::format("the schedule's format has version {}, and this program knows versions up to {}", *number, kVersion));
+  return tl::unexpected(fmt::format(
+      "the schedule has format version {}, but this program supports only versions up to {}", *number, kVersion));
 }
 
 }  // namespace
@@ -382,7 +383,7 @@ tl::expected<Schedule, std::string> parse_schedule(std::string_view text) {
   constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";  // some editors start a UTF-8 file with these bytes
   if (text.substr(0, kByteOrderMark.size()) == kByteOrderMark) text.remove_prefix(kByteOrderMark.size());
   if (text.find('\0') != std::string_view::npos) {
-    return tl::make_unexpected("it is no text in UTF-8; is it UTF-16? Save it as UTF-8");
+    return tl::make_unexpected("the file is not UTF-8 text (it may be UTF-16): save it as UTF-8");
   }
   Schedule schedule;
   int number = 0;

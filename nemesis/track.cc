@@ -77,7 +77,7 @@ Nodes without(Nodes nodes, const std::vector<Strike>& strikes, const Span& span)
 }
 
 std::string why_no_links(const Settings& settings) {
-  return settings.nodes.size() < 2 ? "a fault between nodes needs 2 nodes, and there is 1" : "";
+  return settings.nodes.size() < 2 ? "a network fault needs at least 2 nodes, but there is only 1" : "";
 }
 
 Millis Track::any_length() {

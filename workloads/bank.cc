@@ -34,7 +34,7 @@ class Bank : public Workload {
 
 WorkloadInfo bank() {
   return {.name = "bank",
-          .what = "transfers between the accounts of a bank, whose total must not change",
+          .what = "transfers money between bank accounts; the total must not change",
           .data = Operation::Kind::kBank,
           .make = [](const Load& /*load*/) -> std::unique_ptr<Workload> { return std::make_unique<Bank>(); }};
 }

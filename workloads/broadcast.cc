@@ -83,7 +83,7 @@ class GrowingSets : public Broadcast {
 
 WorkloadInfo broadcast() {
   return {.name = "broadcast",
-          .what = "messages that every node sees in the end: one set that only grows",
+          .what = "broadcasts messages that every node must eventually see (one grow-only set)",
           .data = Operation::Kind::kSet,
           .make = [](const Load& load) -> std::unique_ptr<Workload> {
             return std::make_unique<Broadcast>(load, "broadcast");
@@ -93,7 +93,7 @@ WorkloadInfo broadcast() {
 // The workload `broadcast` under the name that Maelstrom uses for a grow-only set.
 WorkloadInfo g_set() {
   return {.name = "g-set",
-          .what = "sets that only grow: add a new member, read all",
+          .what = "grow-only sets: add a new member, read all members",
           .data = Operation::Kind::kSet,
           .make = [](const Load& load) -> std::unique_ptr<Workload> {
             if (load.many_sets) return std::make_unique<GrowingSets>(load);

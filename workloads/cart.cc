@@ -242,14 +242,16 @@ class Cart : public Workload {
 
 WorkloadInfo cart() {
   return {.name = "cart",
-          .what = "shopping carts: add items, remove them, read the cart; additions survive, removed ones stay away",
+          .what =
+              "shopping carts: add items, remove items, read the cart; additions must survive and removed items must "
+              "not reappear",
           .data = Operation::Kind::kCart,
           .make = [](const Load& load) -> std::unique_ptr<Workload> { return std::make_unique<Cart>(kCart, load); }};
 }
 
 WorkloadInfo set() {
   return {.name = "set",
-          .what = "sets: add members, remove them, read all; carts without quantities",
+          .what = "sets: add members, remove members, read all members",
           .data = Operation::Kind::kSet,
           .make = [](const Load& load) -> std::unique_ptr<Workload> { return std::make_unique<Cart>(kSet, load); }};
 }

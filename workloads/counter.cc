@@ -89,7 +89,7 @@ class Counter : public Workload {
 
 WorkloadInfo counter() {
   return {.name = "counter",
-          .what = "counters: add positive and negative amounts, read the sum; a retried increment counts once",
+          .what = "counters: add positive and negative amounts, read the sum; a retried increment must count once",
           .data = Operation::Kind::kCounter,
           .make = [](const Load& load) -> std::unique_ptr<Workload> { return std::make_unique<Counter>(load); }};
 }

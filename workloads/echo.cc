@@ -39,7 +39,7 @@ class Echo : public Workload {
 
 WorkloadInfo echo() {
   return {.name = "echo",
-          .what = "messages that must come back unchanged",
+          .what = "sends messages that must be echoed back unchanged",
           .data = Operation::Kind::kEcho,
           .make = [](const Load& /*load*/) -> std::unique_ptr<Workload> { return std::make_unique<Echo>(); }};
 }

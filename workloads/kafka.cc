@@ -146,7 +146,7 @@ class Kafka : public Workload {
 
 WorkloadInfo kafka() {
   return {.name = "kafka",
-          .what = "logs that are appended to, polled and committed; for Maelstrom's nodes",
+          .what = "Kafka-style logs: send, poll and commit offsets; for Maelstrom nodes",
           .data = Operation::Kind::kKafka,
           .make = [](const Load& load) -> std::unique_ptr<Workload> { return std::make_unique<Kafka>(load); },
           .keys_per_client = 1,

@@ -104,7 +104,7 @@ class Lock : public Workload {
 
 WorkloadInfo lock() {
   return {.name = "lock",
-          .what = "locks that have one holder at a time",
+          .what = "locks: acquire and release; each lock must have one holder at a time",
           .data = Operation::Kind::kLock,
           .make = [](const Load& load) -> std::unique_ptr<Workload> { return std::make_unique<Lock>(load); },
           .order = checkers::Guarantees::Order::kLinearizable,

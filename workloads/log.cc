@@ -45,12 +45,13 @@ class Logs : public Workload {
 }  // namespace
 
 WorkloadInfo logs() {
-  return {.name = "log",
-          .what = "logs: append a record, read all records with their offsets; none is lost, doubled or moved",
-          .data = Operation::Kind::kLog,
-          .make = [](const Load& load) -> std::unique_ptr<Workload> { return std::make_unique<Logs>(load); },
-          .keys_per_client = 0.5,
-          .least_keys = 2};
+  return {
+      .name = "log",
+      .what = "logs: append a record, read all records with their offsets; no record may be lost, duplicated or moved",
+      .data = Operation::Kind::kLog,
+      .make = [](const Load& load) -> std::unique_ptr<Workload> { return std::make_unique<Logs>(load); },
+      .keys_per_client = 0.5,
+      .least_keys = 2};
 }
 
 }  // namespace workloads

@@ -59,21 +59,21 @@ std::unique_ptr<Workload> make(const Load& load) {
 
 WorkloadInfo g_counter() {
   return {.name = "g-counter",
-          .what = "one counter that only grows",
+          .what = "a single grow-only counter",
           .data = Operation::Kind::kCounter,
           .make = make<OneCounter::Kind::kGrows>};
 }
 
 WorkloadInfo pn_counter() {
   return {.name = "pn-counter",
-          .what = "one counter, up and down",
+          .what = "a single counter with increments and decrements",
           .data = Operation::Kind::kCounter,
           .make = make<OneCounter::Kind::kShrinks>};
 }
 
 WorkloadInfo retried_counter() {
   return {.name = "retried-counter",
-          .what = "one counter that only grows; increments that nobody answered are sent again, and count once",
+          .what = "a single grow-only counter; unanswered increments are retried and must count once",
           .data = Operation::Kind::kCounter,
           .make = make<OneCounter::Kind::kRetried>,
           .retried = true};

@@ -48,7 +48,7 @@ constexpr Form kForms[] = {
     {Kind::kUniqueIds, "generate", "unique-ids.generate", ""},
     {Kind::kAppend, "txn", "append.txn", "r KEY or append KEY, up to 100 of them, keys from 0", ""},
     {Kind::kTxnRegister, "txn", "txn-register.txn", "r KEY or w KEY, up to 100 of them, keys from 0", ""},
-    {Kind::kBank, "transfer", "bank.transfer", "FROM TO AMOUNT, of two accounts from 1 to 8", ""},
+    {Kind::kBank, "transfer", "bank.transfer", "FROM TO AMOUNT, with two account numbers from 1 to 8", ""},
     {Kind::kBank, "read", "bank.read", "", ""},
     {Kind::kKafka, "send", "kafka.send", "KEY", ""},
     {Kind::kKafka, "poll", "kafka.poll", "KEY …", ""},
@@ -60,7 +60,7 @@ constexpr Form kForms[] = {
 tl::unexpected<std::string> expected(const Form& form) {
   std::string text = std::string(form.key) + std::string(form.operands);
   if (text.ends_with(' ')) text.pop_back();
-  return tl::unexpected(std::string(form.word) + ": expected " + (text.empty() ? "nothing after it" : text));
+  return tl::unexpected(std::string(form.word) + ": expected " + (text.empty() ? "no arguments" : text));
 }
 
 std::optional<int64_t> number_of(const std::string& word) {
@@ -183,7 +183,7 @@ tl::expected<Operation, std::string> parse_operation(const Words& words) {
   if (form == std::end(kForms)) {
     std::string known;
     for (const Form& each : kForms) known += (known.empty() ? "" : ", ") + std::string(each.word);
-    return tl::unexpected("\"" + (words.empty() ? "" : words[0]) + "\" is no operation: there are " + known);
+    return tl::unexpected("\"" + (words.empty() ? "" : words[0]) + "\" is not an operation: choose from " + known);
   }
   if (form->key.empty()) return parse_of_several_keys(*form, Words(words.begin() + 1, words.end()));
   if (words.size() < 2 || words[1].size() > kLongestKey) return expected(*form);

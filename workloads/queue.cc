@@ -66,7 +66,7 @@ WorkloadInfo queue() {
   return {
       .name = "queue",
       .what =
-          "queues without an order: every element comes out once, at the latest when the queue is emptied at the end",
+          "unordered queues: every element must be dequeued once, at the latest when the queue is drained at the end",
       .data = Operation::Kind::kQueue,
       .make = [](const Load& load) -> std::unique_ptr<Workload> { return std::make_unique<Queue>(load); }};
 }

@@ -113,7 +113,7 @@ class Register : public Workload {
 WorkloadInfo registers() {
   return {.name = "register",
           .what =
-              "plain values: read the siblings and write a unique value over them, read; with --lin or --plain one "
+              "registers: read a key's siblings and overwrite them with a unique value; with --lin or --plain, one "
               "value per key",
           .data = Operation::Kind::kRegister,
           .make = [](const Load& load) -> std::unique_ptr<Workload> {
@@ -127,7 +127,7 @@ WorkloadInfo quorum_kv() {
   WorkloadInfo info = registers();
   info.name = "quorum-kv";
   info.what =
-      "registers whose reads show every write acknowledged before them: the workload register with majority quorums";
+      "registers whose reads must reflect all earlier acknowledged writes: the workload register with majority quorums";
   info.order = checkers::Guarantees::Order::kReadAfterWrite;
   info.make = [](const Load& load) -> std::unique_ptr<Workload> { return std::make_unique<Register>(load, false); };
   return info;

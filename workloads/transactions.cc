@@ -151,7 +151,7 @@ std::unique_ptr<Workload> make_transactions(const Load& load) {
 
 WorkloadInfo append() {
   return {.name = "append",
-          .what = "transactions that append to lists and read them: which isolation do they have?",
+          .what = "transactions that append to lists and read them, checked for isolation anomalies",
           .data = Operation::Kind::kAppend,
           .make = make_transactions<Operation::Kind::kAppend>,
           .keys_per_client = 1};
@@ -159,7 +159,7 @@ WorkloadInfo append() {
 
 WorkloadInfo txn_register() {
   return {.name = "txn-register",
-          .what = "transactions that read and write registers: which isolation do they have?",
+          .what = "transactions that read and write registers, checked for isolation anomalies",
           .data = Operation::Kind::kTxnRegister,
           .make = make_transactions<Operation::Kind::kTxnRegister>,
           .keys_per_client = 1};
@@ -169,14 +169,14 @@ WorkloadInfo txn_register() {
 WorkloadInfo txn_list_append() {
   WorkloadInfo info = append();
   info.name = "txn-list-append";
-  info.what = "the workload append, as Maelstrom calls it";
+  info.what = "Maelstrom's name for the workload append";
   return info;
 }
 
 WorkloadInfo txn_rw_register() {
   WorkloadInfo info = txn_register();
   info.name = "txn-rw-register";
-  info.what = "the workload txn-register, as Maelstrom calls it";
+  info.what = "Maelstrom's name for the workload txn-register";
   return info;
 }
 

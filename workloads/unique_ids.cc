@@ -29,7 +29,7 @@ class UniqueIds : public Workload {
 
 WorkloadInfo unique_ids() {
   return {.name = "unique-ids",
-          .what = "ids of which no two are equal",
+          .what = "generates ids, which must all be different",
           .data = Operation::Kind::kUniqueIds,
           .make = [](const Load& /*load*/) -> std::unique_ptr<Workload> { return std::make_unique<UniqueIds>(); }};
 }

@@ -86,7 +86,7 @@ Value* List::own() {
 }
 
 const Value& List::at(size_t place) const {
-  if (place >= size_) throw std::out_of_range("a list has no such place");
+  if (place >= size_) throw std::out_of_range("list index is out of range");
   return elements_->values()[place];
 }
 Value& List::at(size_t place) {

@@ -18,7 +18,8 @@ bool has_odd_answers(const CheckerInput& input) {
 }
 
 Result check_answers(const CheckerInput& input) {
-  Result result = result_of("answers", "every answer of the store is a value of the kind that was asked for");
+  Result result =
+      result_of("answers", "every successful response is well-formed and has the type that the request expects");
   Findings findings;
   int64_t answers = 0, strays = 0;
   std::string first_stray;
@@ -31,7 +32,7 @@ Result check_answers(const CheckerInput& input) {
     if (malformed.is_null()) continue;
     findings.add([&] {
       return make_witness("malformed answer", {&operation},
-                          fmt::format("Let A = {}. Its answer is neither an error nor a value: {}.",
+                          fmt::format("Let A = {}. Its response is neither an error nor a valid value: {}.",
                                       describe(operation), excerpt(operation.field("error").string())));
     });
   }
@@ -43,16 +44,16 @@ Result check_answers(const CheckerInput& input) {
                      "",
                      {probe->index},
                      {},
-                     fmt::format("The answer to the write after the final reads fits no value: {}.",
+                     fmt::format("The response to the write after the final reads is malformed: {}.",
                                  excerpt(probe->fields["error"].string()))};
     });
   }
   result.evidence = {{"answers", answers}};
-  result.summary = fmt::format("{} of {} fit no value", findings.count(), count(answers, "answer"));
+  result.summary = fmt::format("{} of {} are malformed", findings.count(), count(answers, "answer"));
   findings.move_into(result);
   // Answers of the right kind may still be wrong, so they make no run valid.
   result.conclude({"answers", answers}, false);
-  result.leave_out(fmt::format("output of a client program or node that is no answer, such as {}", first_stray),
+  result.leave_out(fmt::format("lines from a client program or node that answer no request, such as {}", first_stray),
                    strays);
   for (const Event* record : input.operations.faults()) {
     for (const auto& [what, times] : record->fields["unjudged"].map()) result.leave_out(what, times.integer());

@@ -15,7 +15,7 @@
 namespace checkers {
 
 Result check_clock(const CheckerInput& input) {
-  Result result = result_of("clock", "nothing is promised: the offset of each node's clock is reported");
+  Result result = result_of("clock", "reports the offset of each node's clock; this does not affect the verdict");
   std::map<std::string, List> plot;  // node → [[seconds, offset in seconds], …]
   int64_t points = 0;
   double widest = 0;
@@ -36,7 +36,7 @@ Result check_clock(const CheckerInput& input) {
   result.details.set("offsets", std::move(offsets));
   result.details.set("largest offset in seconds", widest);
   result.summary =
-      points == 0 ? "no clock was measured"
+      points == 0 ? "no clock offset was measured"
                   : fmt::format("{} of {}, {:.3g} s at most", count(points, "offset"), count(nodes, "node"), widest);
   if (points > 0) result.verdict = Verdict::kReported;
   return result;

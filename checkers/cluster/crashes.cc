@@ -30,10 +30,10 @@ std::string anomaly_of(const NodeExit& exit) {
 
 std::string explained(const NodeExit& exit) {
   if (breaks_rule(exit)) return exit.report + ".";
-  const std::string how =
-      exit.signal != 0 ? fmt::format("ended by signal {}", exit.signal) : fmt::format("exited with code {}", exit.code);
+  const std::string how = exit.signal != 0 ? fmt::format("was killed by signal {}", exit.signal)
+                                           : fmt::format("exited with code {}", exit.code);
   return fmt::format("Node {} {} at {}, {}.{}", exit.node, how, seconds(exit.time),
-                     exit.expected ? "when the harness ended it" : "and the harness had not killed it",
+                     exit.expected ? "when the harness stopped it" : "although the harness had not killed it",
                      exit.report.empty() ? "" : " Its log says: " + exit.report);
 }
 
@@ -68,22 +68,22 @@ Result check_crashes(const CheckerInput& input) {
   result.evidence = {{"nodes watched", nodes}, {"kills by the harness", killed}};
   if (failed_disks > 0) result.evidence.push_back({"exits for a failing disk", failed_disks});
   result.conclude({"nodes", nodes});
-  result.leave_out("exits and error reports that a failing or damaged disk explains", failed_disks);
+  result.leave_out("exits and error reports caused by a failing or damaged disk", failed_disks);
   findings.move_into(result);
-  result.summary = findings.count() > 0
-                       ? fmt::format("a node ended by itself or reported an error, {}", count(findings.count(), "time"))
-                   : nodes > 1  ? fmt::format("none of {} nodes crashed", nodes)
-                   : nodes == 1 ? "the node did not crash"
-                                : "no node was watched";
+  result.summary = findings.count() > 0 ? fmt::format("a node exited unexpectedly or reported an error, {}",
+                                                      count(findings.count(), "time"))
+                   : nodes > 1          ? fmt::format("none of {} nodes crashed", nodes)
+                   : nodes == 1         ? "the node did not crash"
+                                        : "no node was monitored for crashes";
   // The harness killed a node for exceeding a resource limit. The limit may be too low even for a correct store, so the
   // verdict is unknown, not invalid.
   if (over_limit != nullptr) {
     result.doubt("raise the limit that the node exceeded, such as --memory-mb or memory_mb in the target file");
-    result.summary += fmt::format("; the harness ended {} at {}: {}", over_limit->node, seconds(over_limit->time),
+    result.summary += fmt::format("; the harness killed {} at {}: {}", over_limit->node, seconds(over_limit->time),
                                   over_limit->report.substr(kPassedLimit.size()));
   }
   if (std::any_of(history.exits.begin(), history.exits.end(), passed_budget)) {
-    result.summary = "the nodes did not come to rest within the budget of a simulated run";
+    result.summary = "the simulated run exceeded its budget of events or memory before the nodes became idle";
   }
   return result;
 }

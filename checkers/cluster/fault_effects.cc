@@ -154,7 +154,7 @@ std::string summary_of_effects(const FaultEffects& effects) {
   const std::string faults = count(effects.measured, effects.unmeasured > 0 ? "measured fault" : "fault");
   std::string text = effects.effective() == 0
                          ? "NO FAULT HAD ANY EFFECT, so this run does not show how the store tolerates faults"
-                     : effects.measured == 0 ? "the history has no measurement of a fault"
+                     : effects.measured == 0 ? "the history does not record the effect of any fault"
                      : idle > 0              ? fmt::format("{} of {} had no effect", idle, faults)
                                              : fmt::format("{0} of {1} had an effect", effects.measured, faults);
   constexpr size_t kNamed = 3;
@@ -186,13 +186,14 @@ Result check_fault_effects(const CheckerInput& input) {
   result.conclude({"faults that had an effect", effects.effective()}, false);
   if (!input.history.test.needs_faults) result.verdict = Verdict::kReported;
   for (const auto& [name, times] : effects.in_vain) {
-    if (!effects.struck.contains(name)) result.leave_out(name + ", which never had an effect; tries", times);
+    if (!effects.struck.contains(name)) result.leave_out(name + ", which never had an effect; attempts", times);
   }
   result.leave_out("faults that could not be carried out", std::ssize(effects.not_begun));
   result.summary = summary_of_effects(effects);
   for (const Event* record : input.operations.faults()) {
     if (!is_failed_change(input.history.test, *record)) continue;
-    result.summary += fmt::format("; a {} failed, and the changes that waited for it were given up", record->f);
+    result.summary +=
+        fmt::format("; a {} failed, so the membership changes that were waiting for it were cancelled", record->f);
     result.doubt(kAdviceForFailedChange);
   }
   if (result.verdict == Verdict::kUnknown)
@@ -212,10 +213,9 @@ Result check_fault_effects(const CheckerInput& input) {
     result.evidence.push_back({std::string(measure->words), total});
     result.details.set(std::string(measure->field), total);
     if (measure->field == kMappedFiles)
-      result.leave_out("writes through mmap to files above 64 MB, which a simulated power cut cannot undo; files",
-                       total);
+      result.leave_out("files over 64 MB written through mmap, whose writes a simulated power cut cannot undo", total);
     if (input.promises.black_box && measure->field == kUnsyncedChanges && total == 0 && !disks_were_used)
-      result.leave_out("files outside {data}: in it, power cuts found nothing unsynced; nodes",
+      result.leave_out("power cuts on nodes that had no unsynced data in {data}; they may keep their files elsewhere",
                        std::ssize(input.history.test.nodes));
   }
   return result;

@@ -13,7 +13,7 @@ struct Result;
 struct CheckerInput;
 
 inline constexpr std::string_view kFaultsPromise =
-    "what the faults did, as the hosts measured it; unknown if none had an effect";
+    "reports the measured effect of each fault; the verdict is unknown if no fault had an effect";
 
 // The names of the measurements of a fault's effect. Each is a field in the value of the nemesis event that confirms
 // the fault (the event marked `done`).

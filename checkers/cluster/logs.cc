@@ -43,7 +43,7 @@ std::string pattern_error(const std::string& pattern) { return CompiledPattern(p
 Result check_logs(const CheckerInput& input) {
   const std::vector<std::string>& patterns = input.options.log_patterns;
   Result result =
-      result_of("logs", patterns.empty() ? "no line matches: no pattern was given"
+      result_of("logs", patterns.empty() ? "log lines are not checked, because no --log-pattern was given"
                                          : fmt::format("no line of a node's log matches {}", join(patterns, " or ")));
   std::vector<std::unique_ptr<CompiledPattern>> compiled;
   for (const std::string& text : patterns) {
@@ -87,8 +87,8 @@ Result check_logs(const CheckerInput& input) {
   result.evidence = {{"lines read", lines}, {"patterns", static_cast<int64_t>(patterns.size())}};
   result.details.set("lines", std::move(listed));
   result.conclude({"lines", patterns.empty() ? 0 : lines});
-  result.summary = patterns.empty() ? "no pattern was given"
-                   : lines == 0     ? "no log was given"
+  result.summary = patterns.empty() ? "no --log-pattern was given"
+                   : lines == 0     ? "there are no node logs to check"
                                     : fmt::format("{} of {} in {} {}", findings.count(), count(lines, "line"),
                                                   count(static_cast<int64_t>(input.options.logs.size()), "log"),
                                               findings.count() == 1 ? "matches" : "match");

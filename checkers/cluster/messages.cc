@@ -30,7 +30,8 @@ Result check_messages(const CheckerInput& input) {
   const int64_t operations =
       std::count_if(all.begin(), all.end(), [](const Operation& each) { return each.f() != "commit"; });
   if (record == nullptr || operations == 0) {
-    result.summary = record == nullptr ? "the history has no count of messages" : "no operation was sent";
+    result.summary =
+        record == nullptr ? "the history does not record how many messages were sent" : "no operation was sent";
     return result;
   }
   const Value& counted = record->value;
@@ -80,7 +81,7 @@ Result check_messages(const CheckerInput& input) {
         Witness witness;
         witness.anomaly = limit.anomaly;
         witness.events = {record->index};
-        witness.explanation = fmt::format("The {0} is {1:.2f}{3}, and at most {2:g}{3} was required.", limit.words,
+        witness.explanation = fmt::format("The {0} is {1:.2f}{3}, but the limit is {2:g}{3}.", limit.words,
                                           limit.figure.number(), most.number(), limit.unit);
         return witness;
       });

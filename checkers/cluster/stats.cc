@@ -53,7 +53,7 @@ Result check_stats(const CheckerInput& input) {
     }
     return true;
   });
-  Result result = result_of("stats", "nothing is promised: counts and latencies are reported");
+  Result result = result_of("stats", "reports operation counts and latencies; this does not affect the verdict");
   const auto all = static_cast<int64_t>(input.sweep.size());
   result.verdict = ok > 0 ? Verdict::kReported : Verdict::kUnknown;
   result.evidence = {{"operations", all}, {"ok", ok}};
@@ -82,12 +82,13 @@ Result check_stats(const CheckerInput& input) {
     }
   }
   if (input.promises.foreign && by_f.contains("cas"))
-    result.leave_out("whether a failed cas had to fail; operations", by_f["cas"].fail);
+    result.leave_out("whether failed cas operations were right to fail", by_f["cas"].fail);
   if (input.history.test.has(kNoFinalReads) && by_f.contains("txn"))
-    result.leave_out("whether commits last, as there are no final reads; commits", by_f["txn"].ok);
+    result.leave_out("the durability of commits, because there are no final reads", by_f["txn"].ok);
   if (ok > 0) result.summary += never;
   if (!never.empty() && !input.history.test.workload.empty())
-    result.doubt("see in the report why one kind of operation never succeeded; if it was rare, raise --time-limit");
+    result.doubt(
+        "look in the report for why one kind of operation never succeeded; if it was rarely tried, raise --time-limit");
   findings.move_into(result);
   return result;
 }

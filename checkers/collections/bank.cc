@@ -17,7 +17,8 @@ namespace {
 class Accounts {
  public:
   explicit Accounts(const Value& shown) {
-    if (!shown.is_map() && !shown.is_list()) unfit_ = "a read does not show accounts: " + excerpt(to_json(shown));
+    if (!shown.is_map() && !shown.is_list())
+      unfit_ = "a read does not return account balances: " + excerpt(to_json(shown));
     for (const auto& [account, balance] : shown.map()) add(account, balance);
     for (size_t i = 0; i < shown.list().size(); ++i) add(std::to_string(i), shown.list()[i]);
   }
@@ -34,8 +35,8 @@ class Accounts {
     if (balance.is_null()) {
       empty_ = account;
     } else if (!balance.is_int() || __builtin_add_overflow(total_, balance.integer(), &total_)) {
-      unfit_ = fmt::format("account {} holds {}: the balances must be integers whose sum fits into 64 bits", account,
-                           excerpt(to_json(balance)));
+      unfit_ = fmt::format("account {} has the balance {}, but balances must be integers whose sum fits into 64 bits",
+                           account, excerpt(to_json(balance)));
     } else if (balance.integer() < 0) {
       negative_ = account;
     }
@@ -66,7 +67,7 @@ class Banks {
  public:
   explicit Banks(const CheckerInput& input)
       : input_(input),
-        result_(result_of("bank", "every read shows the same total of all accounts, and no account is overdrawn")) {}
+        result_(result_of("bank", "every read shows the same total balance, and no account is overdrawn")) {}
 
   Result check() {
     ProgressMeter progress(input_.options, "bank", input_.operations.all().size());
@@ -120,7 +121,7 @@ bool Banks::judge(const KeyOperations& key) {
       transfers_ += operation->ok();
       open_ += operation->outcome == Outcome::kInfo;
     } else if (operation->f() != "read") {
-      unfit_ = fmt::format("operations \"{}\": only read and transfer are judged", operation->f());
+      unfit_ = fmt::format("this checker handles only read and transfer operations, not \"{}\"", operation->f());
     } else if (operation->result().is_null()) {
       empty_reads_ += operation->ok();
     } else {
@@ -169,25 +170,24 @@ void Banks::judge_read(const Operation& read, const Accounts& accounts) {
   }
   if (accounts.negative().empty() || input_.options.negative_balances) return;
   ++overdrawn_;
-  found("negative balance", fmt::format("Account {} is below 0.", accounts.negative()));
+  found("negative balance", fmt::format("Account {} has a negative balance.", accounts.negative()));
 }
 
 void Banks::summarize() {
   result_.evidence = {{"transfers acknowledged", transfers_}, {"reads", reads_}, {"reads compared", compared_}};
   result_.conclude({"reads after a transfer", std::max<int64_t>(0, compared_ - late_reads_)});
   result_.leave_out("reads after too many nodes had lost their data", late_reads_);
-  result_.leave_out("reads that show no accounts", empty_reads_);
+  result_.leave_out("reads that returned no accounts", empty_reads_);
   if (input_.promises.foreign)
-    result_.leave_out("transfers of unknown outcome, which may make up for lost ones", open_);
-  if (input_.promises.guarantees.linearizable())
-    result_.leave_out("whether reads of the bank are up to date; reads", reads_);
-  result_.summary = compared_ == 0 ? "no two reads with a transfer between them"
+    result_.leave_out("transfers of unknown outcome, which could hide lost transfers", open_);
+  if (input_.promises.guarantees.linearizable()) result_.leave_out("whether reads of the bank are up to date", reads_);
+  result_.summary = compared_ == 0 ? "the history has no two reads with a transfer between them"
                     : findings_.count() == 0
                         ? fmt::format("{} showed the same total", count(reads_, "read"))
                         : fmt::format("{} in {}", count(findings_.count(), "violation"), count(reads_, "read"));
   if (overdrawn_ > 0)
     result_.summary +=
-        fmt::format("; {} with a negative balance: --negative-balances allows them", count(overdrawn_, "read"));
+        fmt::format("; {} with a negative balance (pass --negative-balances to allow that)", count(overdrawn_, "read"));
   findings_.move_into(result_);
 }
 

@@ -130,7 +130,7 @@ void CartChecker::check_contents(const CartHistory& cart, const Operation& read)
     });
     if (failed == cart.additions().end())
       return violation("item from nowhere", nullptr,
-                       fmt::format("A shows {}, yet nobody had begun to add it before A returned.", item));
+                       fmt::format("A shows {}, but no client had started to add it when A returned.", item));
     violation("failed addition", &*failed,
               fmt::format("A failed, and so did every other addition of {} until then, yet B shows it.", item));
   };
@@ -156,7 +156,7 @@ void CartChecker::check_contents(const CartHistory& cart, const Operation& read)
             fmt::format("A shows {} with tag {}, yet no client ever added that tag.", goods(item, quantity), tag));
       } else if (addition->operation->failed()) {
         violation("failed addition", addition,
-                  fmt::format("A failed, so that it never took effect, yet B shows its tag {}.", tag));
+                  fmt::format("A failed and must have no effect, yet B shows its tag {}.", tag));
       } else if (later) {
         dishonest_.add([&] {
           return seen_too_early("item from the future", read, fmt::format("the tag {}", tag), *addition->operation);
@@ -380,7 +380,7 @@ void CartChecker::summarize() {
   if (final_reads_ == 0) {
     result_.summary = "no final read succeeded";
   } else if (judged_ == 0) {
-    result_.summary = "no acknowledged addition had to be there at the end";
+    result_.summary = "no acknowledged addition was required to appear in the final reads";
   } else {
     result_.summary = lost_of(lost_, judged_, "addition");
     if (!lost_judged && violations_.count() == 0) {
@@ -390,7 +390,7 @@ void CartChecker::summarize() {
   }
   if (result_.verdict == Verdict::kReported && lost_ > 0 && !any_shown_) {
     result_.doubt();
-    result_.summary += "; no read showed anything, so the store may keep nothing";
+    result_.summary += "; every read was empty, so the store may not be storing anything";
   }
   if (returned_ > 0 || !returned_judged) {
     result_.summary +=
@@ -404,7 +404,7 @@ void CartChecker::summarize() {
         fmt::format("; {} of these cannot be explained by {}", violations_.count(), expected_of("union"));
   exemptions_.move_into(result_);
   if (dishonest_.count() > 0)
-    result_.summary += fmt::format("; {} {} from nowhere, doubled or of wrong quantity", dishonest_.count(),
+    result_.summary += fmt::format("; {} {} that nobody added, duplicated or with a wrong quantity", dishonest_.count(),
                                    dishonest_.count() == 1 ? "entry" : "entries");
 }
 

@@ -8,7 +8,7 @@
 namespace checkers {
 
 Result check_echo(const CheckerInput& input) {
-  Result result = result_of("echo", "each answer is what was sent");
+  Result result = result_of("echo", "each reply equals the message that was sent");
   Findings findings;
   int64_t sent = 0, answered = 0;
   ProgressMeter progress(input.options, "echo", input.operations.all().size());
@@ -23,14 +23,14 @@ Result check_echo(const CheckerInput& input) {
     if (answer == asked || (answer.is_map() && answer["echo"] == asked)) continue;
     findings.add([&] {
       return make_witness("another answer", {&operation},
-                          fmt::format("Let A = {}. It sent {} and was answered {}.", describe_with_end(operation),
+                          fmt::format("Let A = {}. It sent {}, but the reply was {}.", describe_with_end(operation),
                                       excerpt(to_json(asked)), excerpt(to_json(answer))));
     });
   }
   result.evidence = {{"messages sent", sent}, {"messages answered", answered}};
   result.conclude({"answers", answered});
   result.summary = answered == 0 ? "no message was answered"
-                                 : fmt::format("{} answered, {} of them with something else",
+                                 : fmt::format("{} answered, {} of them with a different message",
                                                count(answered, "message"), findings.count());
   findings.move_into(result);
   return result;

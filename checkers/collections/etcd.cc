@@ -128,7 +128,7 @@ class EtcdJudge {
   std::map<std::string, int64_t> left_out;
 
  private:
-  static constexpr const char* kExcused = "answers that an unanswered write or a revoked lease may explain";
+  static constexpr const char* kExcused = "responses that an unanswered write or a revoked lease may explain";
 
   void collect(const Operation& operation) {
     const Value& answer = operation.result();
@@ -142,7 +142,7 @@ class EtcdJudge {
         call.writes = call.writes || put_in(call.steps()[i]) != nullptr || call.results()[i]["Deleted"].integer() > 0;
       place(call);
     } else {
-      left_out["compactions, defragmentations and answers that are errors or partial"] += operation.ok();
+      left_out["compactions, defragmentations, errors and partial responses"] += operation.ok();
       for (const bool refused : {false, true}) {
         call.refused = refused;
         for (const Value& step : call.steps()) {
@@ -160,7 +160,8 @@ class EtcdJudge {
     placed_.insert(call.operation);
     if (!call.writes) return;
     if (const auto [other, fresh] = writers_.emplace(call.revision, call.operation); !fresh)
-      report("two writes at one revision", call, other->second, fmt::format("Both made revision {}", call.revision));
+      report("two writes at one revision", call, other->second,
+             fmt::format("Both writes created revision {}", call.revision));
     for (const Value& step : call.steps()) {
       if (!is_range(step))
         keys_[key_written(step)].states[call.revision] = {put_in(step) != nullptr ? call.revision : 0, call.operation,
@@ -201,7 +202,8 @@ class EtcdJudge {
     for (const EtcdCall& call : calls_) {
       if (!is_reachable(call) || call.reads_at() > call.revision)
         report("revision from the future", call, nullptr,
-               fmt::format("Too few writes had begun for its revision {}", std::max(call.revision, call.reads_at())));
+               fmt::format("It returned revision {}, but not enough writes had started to reach that revision",
+                           std::max(call.revision, call.reads_at())));
       const auto later = highest.lower_bound(call.operation->invoked);
       const EtcdCall* earlier = later == highest.begin() ? nullptr : std::prev(later)->second;
       if (earlier != nullptr && call.revision - call.writes < earlier->revision) {
@@ -218,7 +220,7 @@ class EtcdJudge {
     for (const Value& condition : conditions) {
       const int64_t expected = condition["ExpectedRevision"].integer();
       if (condition["ExpectedVersion"].integer() > 0 || (call.refused && conditions.size() > 1)) {
-        ++left_out["conditions on versions, or that failed as one of several"];
+        ++left_out["transaction conditions on versions, and failed transactions with several conditions"];
       } else if (call.refused) {
         found_other(call, condition["Key"].string(), expected);
       } else {
@@ -259,7 +261,7 @@ class EtcdJudge {
       }
     }
     judged += shown.empty();
-    if (full) ++left_out["counts of ranges that reached their limit"];
+    if (full) ++left_out["key counts of range requests that reached their limit"];
     if (next != shown.end() || (!full && answer["Count"].integer() != std::ssize(shown)))
       report("malformed range", call, nullptr, "Its keys are out of order or out of range, or differ from its count");
   }
@@ -320,7 +322,7 @@ class EtcdJudge {
       return;
     }
     report("wrong state of a key", call, state.by,
-           fmt::format("At revision {}, \"{}\" held {}, yet A's answer denies that", call.reads_at(), name,
+           fmt::format("At revision {}, \"{}\" held {}, which contradicts A's response", call.reads_at(), name,
                        in_words(state)));
   }
 
@@ -357,7 +359,7 @@ Result check_etcd(const CheckerInput& input) {
   if (!result.summary.empty()) return result;
   EtcdJudge etcd(input.operations.all());
   if (!etcd.began_empty()) {
-    result.summary = "not judged: the store was not empty at first, or the operations of some clients are missing";
+    result.summary = "not checked: the store was not empty at first, or the operations of some clients are missing";
     return result;
   }
   ProgressMeter progress(input.options, "etcd", input.operations.all().size());

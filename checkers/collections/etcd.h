@@ -10,7 +10,7 @@ namespace checkers {
 struct CheckerInput;
 
 inline constexpr std::string_view kEtcdPromise =
-    "etcd's revisions follow real time, and every answer shows the keys as they were at its revision";
+    "etcd's revisions follow real time, and every response shows the keys as they were at its revision";
 
 Result check_etcd(const CheckerInput& input);
 

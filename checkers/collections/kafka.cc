@@ -74,7 +74,7 @@ class KafkaJudge {
       return offsets_.witness(
           "lost message", {send.operation, passes->operation},
           fmt::format("A was acknowledged at offset {}, yet no poll ever showed its message, not even B{}", offset,
-                      of_jepsen_ ? ", which came that far" : " after the last fault"));
+                      of_jepsen_ ? ", which reached that offset" : " after the last fault"));
     });
   }
 
@@ -139,7 +139,7 @@ Result check_kafka(const CheckerInput& input) {
   const Nanos until = killed.value_or(Nanos::max());
   const KafkaLogs logs = kafka_logs(input.operations.all(), until);
   if (!logs.obstacle.empty()) {
-    result.summary = "not judged: " + logs.obstacle;
+    result.summary = "not checked: " + logs.obstacle;
     return result;
   }
   Findings findings;
@@ -158,9 +158,9 @@ Result check_kafka(const CheckerInput& input) {
   result.evidence = {{"acknowledged messages judged", judged}, {"polls of a log", polls}};
   result.summary = judged == 0 ? "no acknowledged message was polled" : lost_of(lost, judged, "message");
   if (killed) {
-    result.summary += fmt::format("; judged until {}, when a node lost its memory", seconds(*killed));
+    result.summary += fmt::format("; checked only until {}, when a node lost its in-memory state", seconds(*killed));
   } else if (unjudged > 0) {
-    result.summary += fmt::format("; no final poll came as far as {}", count(unjudged, "other message"));
+    result.summary += fmt::format("; no final poll reached {}", count(unjudged, "other message"));
   }
   if (const int64_t others = findings.count() - lost; others > 0)
     result.summary += "; " + count(others, "contradiction") + " about offsets";
@@ -174,7 +174,7 @@ Result check_kafka(const CheckerInput& input) {
   }
   result.conclude({"messages that had to be polled", judged});
   result.leave_out(LostDisks::kLateOperations, input.operations_after(killed));
-  result.leave_out("messages that were polled once, and are gone at the end", dropped);
+  result.leave_out("messages that were polled once but are missing at the end", dropped);
   for (const auto& [what, number] : logs.left_out) result.leave_out(what, number);
   if (!killed && unjudged > 0)
     result.doubt("let the final polls reach the end of each log; if nodes are only slow, raise --convergence-limit");

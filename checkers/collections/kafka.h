@@ -10,7 +10,7 @@ namespace checkers {
 struct CheckerInput;
 
 inline constexpr std::string_view kKafkaPromise =
-    "a message has one offset and an offset one message; polls miss none and do not go back, until a node is killed";
+    "each message has one offset and each offset one message; polls neither skip nor go back, until a node is killed";
 
 Result check_kafka(const CheckerInput& input);
 

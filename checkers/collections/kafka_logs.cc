@@ -81,7 +81,7 @@ class JepsenKafka {
     return (operation.completion != nullptr ? operation.completion : operation.invocation)->value.list();
   }
   void cannot_read(const Value& part) {
-    logs_.obstacle = excerpt(to_json(part)) + " is not in Jepsen's form of sends and polls";
+    logs_.obstacle = excerpt(to_json(part)) + " is not in Jepsen's format for sends and polls";
   }
 
   // A consumer keeps its position in the logs that it is assigned again.
@@ -117,7 +117,8 @@ class JepsenKafka {
       }
     }
     // An operation that does not succeed leaves the consumer where it was. A subscriber may be moved at any time.
-    if (subscribes_) logs_.left_out["where polls begin, because consumers subscribe"] += std::ssize(reached);
+    if (subscribes_)
+      logs_.left_out["the starting offsets of polls by consumers that use subscribe"] += std::ssize(reached);
     if (subscribes_ || !operation.ok()) return;
     for (const auto& [key, offset] : reached) kept[key] = offset;
   }
@@ -148,7 +149,7 @@ class JepsenKafka {
         logs_.obstacle = fmt::format("{} is sent to the log \"{}\" twice", excerpt(message.second), message.first);
     }
     if (committed && !sends.empty() && sends.size() < asked.size())
-      ++logs_.left_out["cycles through the order of offsets; transactions that send and poll"];
+      ++logs_.left_out["dependency cycles through offset order, in transactions that both send and poll"];
     for (const auto& [message, offset] : sends)
       logs_.by_key[message.first].appends.push_back(
           {&operation, message.second, committed && (operation.ok() || offset || polled_.contains(message)),

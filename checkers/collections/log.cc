@@ -12,6 +12,7 @@
 
 #include "checkers/collections/log_offsets.h"
 #include "checkers/common/lag.h"
+#include "checkers/common/starved.h"
 #include "checkers/input.h"
 
 namespace checkers {
@@ -168,7 +169,7 @@ class WholeLogJudge {
       if (!linearizable_ && append.returned > reader.invoked) return;
       if (const std::optional<Cause> cause = linearizable_ ? std::nullopt : lag_.behind(append, reader))
         return tally_.exemptions.add("stale read", append, reader, *cause);
-      const char* more = linearizable_ ? "" : ". No replica can have been behind for so long";
+      const char* more = linearizable_ ? "" : ". Replication lag cannot explain a delay that long";
       return tally_.contradictions.add([&] { return miss_witness("stale read", known, reader, more); });
     }
   }
@@ -241,7 +242,7 @@ std::string log_summary(const LogTally& tally) {
     parts.push_back(fmt::format("{} of {} stale", tally.stale_reads, count(tally.reads, "read")));
   if (tally.unread_logs > 0) parts.push_back(fmt::format("{} not read at the end", count(tally.unread_logs, "log")));
   if (tally.excused_logs > 0)
-    parts.push_back(fmt::format("{} judged only until nodes lost their data", count(tally.excused_logs, "log")));
+    parts.push_back(fmt::format("{} checked only until nodes lost their data", count(tally.excused_logs, "log")));
   return join(parts, "; ");
 }
 
@@ -251,14 +252,14 @@ std::vector<Promise> log_promises(const Guarantees& guarantees, const std::strin
   using enum Promise::Status;
   const bool linearizable = guarantees.linearizable();
   return {{"log", kPromised,
-           "a record that was acknowledged or read stays at its offset, once; reads show the log in order and without "
-           "holes" +
+           "a record that was acknowledged or read keeps its offset and appears once; reads return the log in order, "
+           "without gaps" +
                limit},
-          {"log", kPromised, "reads show only records whose append had begun, and did not fail"},
+          {"log", kPromised, "reads return only records whose append had started and did not fail"},
           {"log", linearizable ? kPromised : kExpected,
            linearizable
                ? "reads and appends come after all records that were acknowledged or read before they began" + limit
-               : "stale reads are counted: a replica may be behind until it has had its time to settle"}};
+               : "stale reads are only counted: a replica may lag until the settle time has passed"}};
 }
 
 Result check_log(const CheckerInput& input) {
@@ -275,11 +276,9 @@ Result check_log(const CheckerInput& input) {
   result.details = Map{{"lost records", tally.lost}, {"stale reads", tally.stale_reads}};
   result.summary = log_summary(tally);
   const bool in_doubt = tally.on_some_nodes > 0 && input.starved();
-  if (in_doubt)
-    result.summary +=
-        fmt::format("; the harness was starved: its timers were {} late", duration(input.history.lateness_at_end()));
+  if (in_doubt) result.summary += "; " + starvation_of(input.history);
   result.conclude({"records that had to be there at the end", tally.judged});
-  result.leave_out("logs that nodes may have lost with their data", tally.excused_logs);
+  result.leave_out("logs that may have been lost when nodes lost their data", tally.excused_logs);
   result.leave_out("records of unknown outcome that only some final reads show", tally.late);
   if (tally.late > 0) result.doubt("give late appends more time with --convergence-limit");
   if (tally.unread_logs > 0 || in_doubt) result.doubt();

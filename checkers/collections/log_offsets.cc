@@ -70,7 +70,7 @@ void LogOffsets::judge_origins(const LogHistory::Read& read) {
     if ((had_begun && !append->second->failed()) || !without_origin_.insert(record).second) continue;
     if (had_begun) {
       report(words_.failed_append, {append->second, reader},
-             [&] { return fmt::format("A failed, so that it never took effect, yet B shows its {}", words_.record); });
+             [&] { return fmt::format("A failed and must have no effect, yet B shows its {}", words_.record); });
     } else {
       report(words_.from_nowhere, {reader},
              [&] { return fmt::format("A shows {}, which nobody had {}", excerpt(record), words_.appended); });
@@ -117,7 +117,7 @@ void LogOffsets::judge_read_order(const LogHistory::Read& read, const std::set<s
   for (const auto& entry : read.entries) {
     if (last && entry.first <= *last) {
       return report(words_.read_goes_back, {read.operation}, [&] {
-        return fmt::format("A shows offset {} when it has got to offset {} already", entry.first, *last);
+        return fmt::format("A shows offset {} after it has already reached offset {}", entry.first, *last);
       });
     }
     last = entry.first;

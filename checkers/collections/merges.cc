@@ -166,14 +166,14 @@ std::optional<Cause> Merges::why_a_copy_was_kept(const Operation& removal) {
 std::string Merges::no_rival(std::string_view name, const Operation* quiet_read) const {
   if (quiet_read != nullptr) {
     return fmt::format(
-        " Last-write-wins does not explain it: the read at event {0} reflects {1} and cannot have missed an earlier "
-        "write, and no later write can have missed {1}.",
+        " Last-write-wins does not explain this: the read at event {0} reflects {1} and cannot have missed an earlier "
+        "write, and every later write must have seen {1}.",
         quiet_read->invoked, name);
   }
   return fmt::format(
-      " Last-write-wins does not explain it: no write that the read can reflect overlapped {}, {}or was earlier by "
-      "less than a clock was wrong.",
-      name, lag_.is_replicated() ? "can have missed it on a replica that was behind, " : "");
+      " Last-write-wins does not explain this: no write that the read could reflect was concurrent with {}, {}or "
+      "preceded it by less than the clock error.",
+      name, lag_.is_replicated() ? "could have missed it on a lagging replica, " : "");
 }
 
 std::string Merges::no_cause_of_loss(const Operation& add, const Operation& read) {
@@ -181,8 +181,9 @@ std::string Merges::no_cause_of_loss(const Operation& add, const Operation& read
   const Event* crash = crash_losses().crash_that_took(add, read);
   if (crash == nullptr) return no_rival("A", quiet_read(add, true, read));
   return fmt::format(
-      " Last-write-wins does not explain it: the last reads through all nodes before {} show A. In {} of the {} cases "
-      "in which a key went through a crash, it lost such an addition. That is far too often for a merge.",
+      " Last-write-wins does not explain this: before {}, the last read through every node showed A. Such an addition "
+      "was lost in {} of the {} cases in which a key went through a crash, which is far too often to be caused by "
+      "merging.",
       describe_fault(*crash), crash_losses().losses(), crash_losses().trials());
 }
 
@@ -192,12 +193,14 @@ std::string Merges::no_cause_of_return(const Operation& add, const Operation& re
   if (input_.promises.merge == kLastWriteWins) return no_rival("B", quiet);
   if (quiet != nullptr) {
     return fmt::format(
-        " A union does not explain it: the read at event {} lacks A, and no replica can have been behind by then.",
+        " Merging by union does not explain this: A is missing from the read at event {}, and no replica could still "
+        "have been lagging then.",
         quiet->invoked);
   }
-  return fmt::format(" A union does not explain it: no write overlapped B, and {}.",
-                     lag_.has_other_copies() ? "neither a fault nor the store's declaration lets a replica be behind"
-                                             : "there is no other replica");
+  return fmt::format(" Merging by union does not explain this: no write was concurrent with B, and {}.",
+                     lag_.has_other_copies()
+                         ? "neither a fault nor the store's declared guarantees allow a replica to lag"
+                         : "there is no other replica");
 }
 
 }  // namespace checkers

@@ -135,7 +135,7 @@ void Queues::judge_drain(const Operation& drain) {
   if (drain.result().is_list() || drain.result().is_null() || drain.result().is_string()) return;  // as :exhausted
   findings_.add([&] {
     return make_witness("malformed answer", {&drain},
-                        fmt::format("Let A = {}. Its answer is no list of elements.", describe_with_end(drain)));
+                        fmt::format("Let A = {}. Its response is not a list of elements.", describe_with_end(drain)));
   });
 }
 
@@ -189,18 +189,19 @@ void Queues::report_early(const Element& element, size_t k, size_t before) {
       if (!element.in.empty() && !began_after(*element.in.front(), out)) operations.push_back(element.in.front());
       return make_witness(
           "duplicate element", operations,
-          fmt::format("Let A = {}. Before A returned, only {} of {} had begun without failing, yet with A it was "
+          fmt::format("Let A = {}. When A returned, only {} of {} had started and not failed, yet counting A it was "
                       "dequeued {} times.",
                       describe_with_end(out), count(static_cast<int64_t>(before), "enqueue"), value, before + 1));
     }
     if (const Operation* failed = element.failed; failed != nullptr && !began_after(*failed, out)) {
       return make_witness("failed element", {failed, &out},
-                          fmt::format("Let A = {}, B = {}. A failed, so that it never took effect, yet B took {}.",
+                          fmt::format("Let A = {}, B = {}. A failed and must have no effect, yet B dequeued {}.",
                                       describe_with_end(*failed), describe_with_end(out), value));
     }
     if (!element.in.empty()) return seen_too_early("element from the future", out, value, *element.in.front());
-    return make_witness("element from nowhere", {&out},
-                        fmt::format("Let A = {}. A took {}, which nobody ever put in.", describe_with_end(out), value));
+    return make_witness(
+        "element from nowhere", {&out},
+        fmt::format("Let A = {}. A dequeued {}, which was never enqueued.", describe_with_end(out), value));
   });
 }
 
@@ -225,8 +226,9 @@ void Queues::judge_lost(const std::vector<const Element*>& lost, int64_t open, b
           fmt::format("Let A = {}. No later dequeue or drain returned this element, though A was acknowledged {}.",
                       describe_with_end(in), count(element->acknowledged, "time"));
       if (open > 0)
-        text += fmt::format(" {} of unknown outcome can have taken some of the {} that are missing, but not all.",
-                            count(open, "dequeue"), missing);
+        text +=
+            fmt::format(" {} of unknown outcome could account for some of the {} that are missing, but not for all.",
+                        count(open, "dequeue"), missing);
       return make_witness("lost element", {&in}, std::move(text));
     });
   }
@@ -241,25 +243,26 @@ void Queues::summarize() {
   result_.conclude(total_ ? Evidence{"elements that had to come out", acknowledged_ - undone_ - excused_}
                           : Evidence{"elements taken out", taken_});
   result_.leave_out(LostDisks::kExcusedWrites, undone_);
-  result_.leave_out("missing elements that unanswered dequeues may have taken", excused_);
+  result_.leave_out("missing elements that unanswered dequeues may have removed", excused_);
   const bool imported = input_.history.test.workload.empty();
   if (imported && std::ranges::count(input_.options.only, "linearizable") == 0) {
-    result_.leave_out("the order of the queue (--model queue checks that it is FIFO); elements", put_in_);
+    result_.leave_out("the order of elements in the queue (--model queue checks that it is FIFO)", put_in_);
   } else if (!imported && input_.promises.guarantees.linearizable()) {
-    result_.leave_out("whether queues are linearizable; elements", put_in_);
+    result_.leave_out("whether the queue's elements were dequeued in a linearizable order", put_in_);
   }
-  result_.leave_out("missing elements whose node was not emptied", unreached_);
+  result_.leave_out("missing elements on nodes that were not drained", unreached_);
   if (total_ && unreached_ > 0)
-    result_.doubt("let every node answer the final dequeues; see their errors in the report");
+    result_.doubt("look in the report for why the final dequeues failed: every node must answer them");
   if (total_ && emptied_ == 0 && !input_.operations.all().empty())
     result_.verdict = imported ? Verdict::kReported : Verdict::kUnknown;
-  result_.summary = fmt::format("{} put in, {} taken out: {} unexpected, {} duplicated, {} without an acknowledgement",
+  result_.summary = fmt::format("{} enqueued, {} dequeued: {} unexpected, {} duplicated, {} without an acknowledgement",
                                 count(put_in_, "element"), taken_, unexpected_, duplicated_, recovered_);
   if (unexpected_ > 0 && !input_.options.initial && imported)
     result_.summary += "; if the queue was not empty at first, list its elements with --initial";
   if (total_) {
     if (emptied_ > 0) result_.summary += fmt::format("; {} lost", lost_);
-    if (emptied_ == 0 || left_ > 0) result_.summary += fmt::format("; {} may still be in it: nobody drained it", left_);
+    if (emptied_ == 0 || left_ > 0)
+      result_.summary += fmt::format("; {} may still be in the queue, which was not drained", left_);
     if (excused_ > 0)
       result_.summary += fmt::format(", of which dequeues of unknown outcome may have taken {}", excused_);
   }

@@ -41,9 +41,9 @@ struct MemberRegisters {
           fmt::format("{:c} = {}", 'A' + static_cast<int>(cast.size()), describe_with_end(*sources[position])));
       cast.push_back(sources[position]);
     }
-    return make_witness(
-        violation.anomaly, cast,
-        fmt::format("Let {}. Take as the value whether {} is in the set. {}", join(names), member, violation.because));
+    return make_witness(violation.anomaly, cast,
+                        fmt::format("Let {}. Consider a register that says whether {} is in the set. {}", join(names),
+                                    member, violation.because));
   }
 };
 

@@ -26,8 +26,9 @@ class GrowingSets {
         members_(input.history.test.workload == "set"),
         result_(result_of(std::move(name), "")) {
     result_.promise =
-        strong ? "sets are linearizable: each read shows exactly what was added before some moment during that read"
-               : "an element once known is in every later read, and no read shows what nobody added";
+        strong ? "sets are linearizable: each read returns the contents of the set at some moment during that read"
+               : "an element that was acknowledged or read appears in all later reads, and no read returns an element "
+                 "that nobody added";
   }
 
   Result check();
@@ -117,11 +118,12 @@ bool GrowingSets::fits(const KeyOperations& key) {
   bool writes = false, lists = false;
   for (const Operation* operation : key.operations) {
     if (!adds(*operation) && operation->f() != "read") {
-      unfit_ = fmt::format("operations \"{}\": only add (broadcast, write) and read are judged", operation->f());
+      unfit_ = fmt::format("this checker handles only add (or broadcast, write) and read operations, not \"{}\"",
+                           operation->f());
     } else if (adds(*operation) && operation->argument().is_null()) {
-      unfit_ = "additions do not say what they add";
+      unfit_ = "the add operations have no value";
     } else if (adds(*operation) && element_in(operation->argument()).is_map()) {
-      unfit_ = "additions have tags: the checker set judges these";
+      unfit_ = "the add operations have tags; use --checker set for them";
     } else if (operation->f() == "read" && operation->ok() && !operation->result().is_list() &&
                !operation->result().is_null()) {
       unfit_ = "a read did not return a list";
@@ -129,7 +131,7 @@ bool GrowingSets::fits(const KeyOperations& key) {
     writes = writes || operation->f() == "write";
     lists = lists || (operation->f() == "read" && operation->result().is_list());
   }
-  if (writes && !lists && unfit_.empty()) unfit_ = "no read returned a list of what was written";
+  if (writes && !lists && unfit_.empty()) unfit_ = "no read returned a list of the written values";
   return unfit_.empty();
 }
 
@@ -205,7 +207,7 @@ void GrowingSets::load_read(const Operation& read) {
       const Operation& add = *elements_[place].add;
       if (!in_set)
         return make_witness("failed addition", {&add, &read},
-                            fmt::format("Let A = {}, B = {}. A failed, so that it never took effect, yet B {}.",
+                            fmt::format("Let A = {}, B = {}. A failed and must have no effect, yet B {}.",
                                         describe_with_end(add), describe_with_end(read), shows));
       return seen_too_early("element from the future", read, excerpt(to_json(value)), add);
     });
@@ -347,7 +349,7 @@ void GrowingSets::summarize() {
   result_.details.set("lost_after_ns", quantiles(lost_after_));
   result_.conclude({"elements that reads had to show", stable_ + lost_ + removed_judged_});
   result_.leave_out("reads after too many nodes had lost their data", late_reads_);
-  result_.leave_out("members whose search ran out of budget", undecided_);
+  result_.leave_out("set members whose linearizability check ran out of time or memory", undecided_);
   if (undecided_ > 0) result_.doubt(kAdviceForBudget);
   findings_.move_into(result_);
   result_.summary =

@@ -11,7 +11,7 @@
 namespace checkers {
 
 Result check_unique_ids(const CheckerInput& input) {
-  Result result = result_of("unique-ids", "no id is handed out twice");
+  Result result = result_of("unique-ids", "no id is generated twice");
   Findings findings;
   ValueIds ids;
   // Per id: the first operation that received the id, and how many operations received the id.
@@ -29,7 +29,7 @@ Result check_unique_ids(const CheckerInput& input) {
     if (value.is_null()) {
       findings.add([&] {
         return make_witness("malformed answer", {&operation},
-                            fmt::format("Let A = {}. It succeeded, yet it has no id.", describe_with_end(operation)));
+                            fmt::format("Let A = {}. It succeeded, but returned no id.", describe_with_end(operation)));
       });
       continue;
     }
@@ -63,13 +63,13 @@ Result check_unique_ids(const CheckerInput& input) {
   result.details.set("range", List{low, high});
   // One id cannot be a duplicate. Imported histories keep the verdict that Jepsen gives them.
   result.conclude({"ids", acknowledged == 1 && !input.history.test.workload.empty() ? 0 : acknowledged});
-  result.leave_out("ids handed out again after nodes had lost their data", excused);
-  result.summary = acknowledged == 0           ? "no id was handed out"
-                   : duplicates + excused == 0 ? fmt::format("{} handed out, all different", count(acknowledged, "id"))
-                                               : fmt::format("{} handed out, {} of them more than once",
+  result.leave_out("ids that were generated again after nodes had lost their data", excused);
+  result.summary = acknowledged == 0           ? "no id was generated"
+                   : duplicates + excused == 0 ? fmt::format("{} generated, all different", count(acknowledged, "id"))
+                                               : fmt::format("{} generated, {} of them more than once",
                                                              count(acknowledged, "id"), duplicates + excused);
   if (findings.count() > duplicates) result.summary += fmt::format("; {} of them nil", findings.count() - duplicates);
-  result.leave_out("whether ids differ; ids handed out", acknowledged == 1);
+  result.leave_out("uniqueness, because only one id was generated", acknowledged == 1);
   findings.move_into(result);
   return result;
 }

@@ -23,11 +23,11 @@ inline std::string memory_budget_of(const CheckOptions& how) {
 
 inline std::string more_time(const CheckOptions& how) {
   const auto seconds = std::chrono::ceil<std::chrono::seconds>(how.time_budget);
-  return fmt::format("raise the time budget, as with --time-budget {}s",
+  return fmt::format("raise the time budget, for example with --time-budget {}s",
                      kSuggestedGrowth * std::max<int64_t>(1, seconds.count()));
 }
 inline std::string more_memory(const CheckOptions& how) {
-  return fmt::format("raise the memory budget, as with --memory-budget {}MB",
+  return fmt::format("raise the memory budget, for example with --memory-budget {}MB",
                      kSuggestedGrowth * std::max<size_t>(1, how.memory_budget_bytes >> 20));
 }
 

@@ -164,14 +164,16 @@ class Shapes {
   std::string unlike_register(std::string_view read, std::string_view write) const {
     const Value &written = asked(write), &shown = answered(read);
     if (!written.is_null() && !written.is_list() && shown.is_list())
-      return "reads return lists, but writes do not write lists: --checker set-full judges them as a set of all writes";
+      return "reads return lists, but writes do not write lists; pass --checker set-full to check them as a set of all "
+             "writes";
     if (read == "read" ? !asked(read).is_null() : asks_for_something(asked(read)))
-      return "reads have an argument: --per-key treats it as a key, and --model register ignores it";
+      return "reads have an argument; pass --per-key to treat it as a key, or --model register to ignore it";
     if (written.is_null() && !answered(write).is_null())
-      return "writes do not say what they write until they are answered";
+      return "the value of a write appears only in its completion, not in its invocation";
     if (!has_same_shape(written, shown)) {
       return fmt::format(
-          "reads return another kind of value ({}) than writes write ({}): --model register judges them as they are",
+          "reads return a different type of value ({}) than writes write ({}); pass --model register to check them "
+          "anyway",
           in_words(shown), in_words(written));
     }
     return "";
@@ -180,17 +182,18 @@ class Shapes {
   // Says why the values do not fit a plain lock, or returns an empty string. In a plain lock, an operation's value is
   // empty or is the name of the calling process.
   std::string unlike_mutex() const {
-    constexpr std::string_view kHint = ": --model mutex judges it as a plain lock";
+    constexpr std::string_view kHint = "; pass --model mutex to check it as a plain lock";
     // The name under which each process holds the lock. After a process has crashed, another process may take over its
     // name.
     std::map<int64_t, const Value*> name_of;
     for (const Event& event : history_.events) {
       if (!is_client(event)) continue;
       if (!event.fields[kOwnProcess].is_null())
-        return fmt::format("one has no process, or touches or overlaps another of its process{}", kHint);
+        return fmt::format("an operation has no process, or overlaps another operation of its process{}", kHint);
       for (const char* field : {"fence", "token", "permits"}) {
         if (!event.fields[field].is_null())
-          return fmt::format("they have a field {}, as those of a fenced lock or a semaphore do{}", field, kHint);
+          return fmt::format("the operations have a field {}, like those of a fenced lock or a semaphore{}", field,
+                             kHint);
       }
       if (event.type == EventType::kInfo) name_of.erase(event.process);
       if (event.type == EventType::kInfo || event.type == EventType::kFail) continue;
@@ -203,19 +206,21 @@ class Shapes {
       const bool is_name = (event.value.is_string() || event.value.is_int()) && *own->second == event.value &&
                            !(fresh && std::any_of(name_of.begin(), name_of.end(), shares));
       if (!is_name) {
-        return fmt::format("one carries {}, which does not name its holder: this may be a fenced lock or a semaphore{}",
-                           in_words(event.value), kHint);
+        return fmt::format(
+            "an operation has the value {}, which does not name the lock's holder, so this may be a fenced lock or a "
+            "semaphore{}",
+            in_words(event.value), kHint);
       }
     }
     return "";
   }
 
   std::string unlike_counter() const {
-    if (asks_for_something(asked("read"))) return "reads have an argument: --checker counter ignores it";
+    if (asks_for_something(asked("read"))) return "reads have an argument; pass --checker counter to ignore it";
     for (const Event& event : history_.events) {
       const bool tells = event.type == (event.f == "add" ? EventType::kInvoke : EventType::kOk);
       if (is_client(event) && tells && !event.value.is_int() && !event.value.is_null())
-        return fmt::format("one {} carries {}, which is not an integer of 64 bits", event.f, in_words(event.value));
+        return fmt::format("one {} has the value {}, which is not a 64-bit integer", event.f, in_words(event.value));
     }
     return "";
   }
@@ -224,11 +229,11 @@ class Shapes {
     const Value &added = asked(add), &shown = answered("read");
     if (added.is_null() || added.is_map() || !(shown.is_list() || shown.is_null()) ||
         (add == "add" && added.is_int() && shown.is_null()))
-      return "their values show neither a counter nor a set: --checker says what to look for";
+      return "the values fit neither a counter nor a set; choose a checker with --checker";
     if (!shown.list().empty() && !is_like(shown.list().front(), added))
-      return "reads list other things than were added: --checker set-full judges them as they are";
+      return "reads return a different type of element than was added; pass --checker set-full to check them anyway";
     if (asks_for_something(asked("read")) && !(asked("read") == shown))
-      return "reads have an argument, perhaps a part of the set: --checker set-full ignores it";
+      return "reads have an argument, which may select a part of the set; pass --checker set-full to ignore it";
     if (const Value* twice = added_and_listed_twice(add))
       return fmt::format("{} is added twice and listed twice, as in a bag or a log", in_words(*twice));
     return "";
@@ -237,11 +242,13 @@ class Shapes {
   std::string unlike_queue() const {
     const Value &put = asked("enqueue"), &drained = answered("drain");
     if (put.is_null() && !answered("enqueue").is_null())
-      return "enqueues do not say what they put in until they are answered";
+      return "the value of an enqueue appears only in its completion, not in its invocation";
     for (const Value& out : {answered("dequeue"), drained.list().empty() ? drained : drained.list().front()}) {
       if (!put.is_null() && !out.is_null() && !(out == Value(List{})) && !is_like(put, out)) {
-        return fmt::format("other things come out ({}) than are put in ({}): --checker queue judges them as they are",
-                           in_words(out), in_words(put));
+        return fmt::format(
+            "dequeues return a different type of value ({}) than was enqueued ({}); pass --checker queue to check them "
+            "anyway",
+            in_words(out), in_words(put));
       }
     }
     return "";
@@ -249,16 +256,16 @@ class Shapes {
 
   std::string unlike_bank() const {
     if (!asked("transfer").is_map() && !asked("transfer").is_list())
-      return "transfers name no accounts: --checker bank judges reads alone";
+      return "transfers name no accounts; pass --checker bank to check only the reads";
     if (asks_for_something(asked("read")) && !(asked("read") == answered("read")))
-      return "reads have an argument, perhaps some of the accounts: --checker bank ignores it";
+      return "reads have an argument, which may select some of the accounts; pass --checker bank to ignore it";
     return "";
   }
 
   std::string unlike_ids() const {
     const auto is_answer = [](const Event& event) { return is_client(event) && event.type == EventType::kOk; };
     const bool any = std::any_of(history_.events.begin(), history_.events.end(), is_answer);
-    return any && answered("generate").is_null() ? "no answer has an id for its value" : "";
+    return any && answered("generate").is_null() ? "no response has an id as its value" : "";
   }
 
  private:
@@ -306,7 +313,7 @@ DataType by_values(const History& history, const Names& seen, DataType data_type
     unlike = shapes.unlike_mutex();
     if (unlike.empty() && taken_again_by_its_owner(history)) {
       name = "reentrant-mutex";
-      data_type.why += ", and a process gets a lock again that it holds";
+      data_type.why += ", and a process acquires a lock that it already holds";
     }
   } else if (name == "kv") {
     const Value& put = shapes.asked("put");
@@ -327,7 +334,7 @@ DataType by_values(const History& history, const Names& seen, DataType data_type
   } else if (name == "unique-ids") {
     unlike = shapes.unlike_ids();
   } else if (name.empty()) {
-    data_type.why += "; --checker and --model say what to look for";
+    data_type.why += "; choose what to check with --checker or --model";
   }
   if (!unlike.empty()) return {"", data_type.why + ", but " + unlike};
   return data_type;
@@ -359,7 +366,7 @@ DataType data_type_of(const History& history, const std::string& model) {
 
 DataType data_type_of(const History& history, const std::vector<std::string_view>& names, const std::string& model) {
   // The data type "queue" promises no order, but the model of that name does.
-  if (!model.empty()) return {model == "queue" ? "fifo-queue" : model, "the option --model says so"};
+  if (!model.empty()) return {model == "queue" ? "fifo-queue" : model, "it was chosen with --model"};
   if (!history.test.workload.empty()) return {data_type_of_run(history.test.workload), "its test record says so"};
   const Names seen(names.begin(), names.end());
   if (seen.empty()) return {"", "it has no operations"};
@@ -372,7 +379,7 @@ std::string other_than(std::string_view data, const History& history, const Data
   const std::string& workload = history.test.workload;
   const std::string is = workload.empty() ? data_type.name : data_type_of_run(workload);
   if (is.empty() || is == data) return "";
-  return fmt::format("not looked at: this history is of another kind, {}{}", is,
+  return fmt::format("not checked: this checker does not apply to this kind of history, {}{}", is,
                      workload.empty() ? ": " + data_type.why : "");
 }
 

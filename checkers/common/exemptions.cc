@@ -17,18 +17,18 @@ std::string at_its_event(const Operation& operation) {
 
 std::string cause_in_words(const Cause& cause, const Operation& write) {
   const std::string rival = cause.rival == nullptr ? "" : at_its_event(*cause.rival);
-  if (cause.kind == Cause::kOverlap) return fmt::format("the concurrent {} can have replaced it", rival);
+  if (cause.kind == Cause::kOverlap) return fmt::format("the concurrent {} may have overwritten it", rival);
   if (cause.kind == Cause::kUnanswered)
-    return fmt::format("the unanswered {} can have replaced it if it took effect late (assumed)", rival);
+    return fmt::format("the unanswered {} may have overwritten it by taking effect late (assumed)", rival);
   if (cause.kind == Cause::kWriteBack)
-    return fmt::format("the concurrent {} can have written the old version back (assumed)", rival);
+    return fmt::format("the concurrent {} may have written the old version back (assumed)", rival);
   if (cause.kind == Cause::kWrongClock)
-    return fmt::format("the earlier {} can have won, because of {}", rival, describe_fault(*cause.fault));
+    return fmt::format("the earlier {} may have won, because of {}", rival, describe_fault(*cause.fault));
   const std::string why = cause.kind == Cause::kFault         ? ", because of " + describe_fault(*cause.fault)
                           : cause.kind == Cause::kBusyMachine ? ", because the machine was busy (assumed)"
                                                               : " (assumed)";
-  if (cause.rival == nullptr) return "a replica can have been behind" + why;
-  return fmt::format("the {} {} can have replaced it if a replica was behind{}",
+  if (cause.rival == nullptr) return "a replica may have been behind" + why;
+  return fmt::format("the {} {} may have overwritten it if a replica was behind{}",
                      cause.rival->invoked < write.invoked ? "earlier" : "later", rival, why);
 }
 
@@ -66,7 +66,7 @@ void Exemptions::add(std::string_view anomaly, const Operation& write, const Ope
 void Exemptions::move_into(Result& result) {
   for (Exemption& kind : kinds_) result.exemptions.push_back(std::move(kind));
   if (!on_busy_machine_) return;
-  result.summary += "; a replica was behind for longer than its time to settle, but the machine was busy";
+  result.summary += "; a replica lagged for longer than the settle time, but the machine was overloaded";
   result.doubt(kAdviceForBusyMachine);
 }
 

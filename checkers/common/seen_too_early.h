@@ -14,10 +14,11 @@ inline bool began_after(const Operation& operation, const Operation& read) { ret
 // began after the read returned. Only the read is listed in the result's operations.
 inline Witness seen_too_early(std::string anomaly, const Operation& read, const std::string& what,
                               const Operation& first) {
-  return make_witness(std::move(anomaly), {&read},
-                      fmt::format("Let A = {}. A shows {} at event {}, yet nothing that may have put it there began "
-                                  "before event {}.",
-                                  describe_with_end(read), what, read.returned, first.invoked));
+  return make_witness(
+      std::move(anomaly), {&read},
+      fmt::format(
+          "Let A = {}. A shows {} at event {}, but no operation that could have written it began before event {}.",
+          describe_with_end(read), what, read.returned, first.invoked));
 }
 
 }  // namespace checkers

@@ -122,7 +122,7 @@ std::vector<std::string> advice(const Judgement& judgement) {
     if (!result.advice.empty() && std::ranges::count(lines, result.advice) == 0) lines.push_back(result.advice);
   }
   if (lines.empty())
-    lines.emplace_back("name a checker that gives a verdict with --checker, or the kind of data with --model");
+    lines.emplace_back("choose a checker that gives a verdict with --checker, or name the data type with --model");
   return lines;
 }
 

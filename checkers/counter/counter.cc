@@ -28,8 +28,9 @@ class CounterChecker {
     finals_marked_ = imported_ && std::any_of(all.begin(), all.end(), [](const Operation& o) { return o.final(); });
     result_.checker = "counter";
     result_.promise = !imported_       ? input.promises.counter_total.text
-                      : finals_marked_ ? "final reads show all acknowledged increments, and no read more than was sent"
-                                       : "the counter behaves as one object";
+                      : finals_marked_ ? "final reads include all acknowledged increments, and no read exceeds the sum "
+                                         "of the increments that were sent"
+                                       : "the counter is linearizable";
     index_dumps();
   }
 
@@ -144,9 +145,9 @@ void CounterChecker::report_final(const CounterHistory& counter, const Operation
           last->returned, read.invoked);
     if (final.optional.empty()) {
       text +=
-          fmt::format("No other increment may have counted, so that B must be {}, yet it is {}", must.total(), value);
+          fmt::format("No other increment could have been applied, so B must be {}, yet it is {}", must.total(), value);
     } else {
-      text += fmt::format("{} may have counted or not{}, so that B must be {} {} and {}, yet it is {}",
+      text += fmt::format("{} may or may not have been applied{}, so B must be {} {} and {}, yet it is {}",
                           count(static_cast<int64_t>(final.optional.size()), "further increment"),
                           open.empty() ? "" : ": " + open, off != 0 ? "between" : "a sum of some of them, between",
                           final.low(), final.high(), value);
@@ -302,9 +303,8 @@ void CounterChecker::check_session(const CounterHistory& counter, const std::vec
     const std::string known =
         last != nullptr ? fmt::format("Let A = {}. ", describe_with_end(*last)) : "A replica holds a wrong count. ";
     witness.explanation = fmt::format(
-        "{}Up to seq {} session {} had sent increments of \"{}\" that add up to {:+d} and {:+d}{}, yet in the dump of "
-        "{} "
-        "at {} it stands at seq {} with {:+d} and {:+d}.{}",
+        "{}Up to sequence number {}, session {} had sent increments of \"{}\" that add up to {:+d} and {:+d}{}. Yet "
+        "the dump of {} at {} shows that session at sequence number {} with {:+d} and {:+d}.{}",
         known, seq, version["id"].string(), witness.key, sent.up, sent.down,
         last != nullptr ? ", A being the last" : "", dump.node, seconds(dump.time), seq, held.up, held.down, failed);
     return witness;
@@ -396,7 +396,8 @@ void CounterChecker::summarize() {
                           ? fmt::format("{} consistent with the increments", count(judged, "read"))
                           : fmt::format("{} in {}", count(findings_.count(), "violation"), count(judged, "read"));
     if (reads_ > 0)
-      result_.summary += fmt::format("; {} before the final ones, which may miss some", count(reads_, "read"));
+      result_.summary +=
+          fmt::format("; {} before the final reads, which are allowed to be stale", count(reads_, "read"));
     if (perhaps_at_first_ != 0)
       result_.summary += fmt::format("; if the counter started at {0}, pass --initial {0}", perhaps_at_first_);
     findings_.move_into(result_);
@@ -405,7 +406,7 @@ void CounterChecker::summarize() {
   result_.conclude({"increments that final reads were compared with", must_count_});
   result_.leave_out(LostDisks::kExcusedWrites, excused_);
   if (input_.promises.foreign)
-    result_.leave_out("increments of unknown outcome, which may make up for lost ones", indeterminate_);
+    result_.leave_out("increments of unknown outcome, which could hide lost increments", indeterminate_);
   result_.leave_out("counters without a final read", unread_keys_);
   result_.leave_out(kBehindWhileStarved, in_doubt_);
   if (in_doubt_ > 0) result_.doubt();
@@ -414,11 +415,11 @@ void CounterChecker::summarize() {
   } else if (acknowledged_ == 0) {
     result_.summary = "no increment was acknowledged";
   } else if (must_count_ + findings_.count() == 0) {
-    result_.summary = "no acknowledged increment had to count at the end";
+    result_.summary = "no acknowledged increment was required to appear in the final reads";
   } else {
-    result_.summary = fmt::format(
-        "{} within what {} and {} allow", findings_.count() == 0 ? "final values are" : "not all values are",
-        count(acknowledged_, "acknowledged increment"), count(indeterminate_, "indeterminate one"));
+    result_.summary =
+        fmt::format("{} consistent with {} and {}", findings_.count() == 0 ? "final values are" : "not all values are",
+                    count(acknowledged_, "acknowledged increment"), count(indeterminate_, "indeterminate one"));
   }
   findings_.move_into(result_);
   if (findings_.count() > 0) {

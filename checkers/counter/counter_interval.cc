@@ -148,13 +148,11 @@ void Sweep::judge(const Operation& read, const Under& under) {
   if (value >= under.at_least) return;
   findings_.add([&] {
     const Operation& earlier = *under.earlier;
-    return make_witness(
-        "counter went back", {&earlier, &read},
-        fmt::format(
-            "Let A = {}, B = {}. {}. With all increments that lie wholly between them B must be at least {}, and "
-            "there are no decrements, yet it is {}.",
-            describe_with_end(earlier), describe_with_end(read), before("A", earlier, "B", read), under.at_least,
-            value));
+    return make_witness("counter went back", {&earlier, &read},
+                        fmt::format("Let A = {}, B = {}. {}. Counting the increments that began and ended between "
+                                    "them, B must be at least {}, since there are no decrements; yet it is {}.",
+                                    describe_with_end(earlier), describe_with_end(read),
+                                    before("A", earlier, "B", read), under.at_least, value));
   });
 }
 

@@ -112,15 +112,16 @@ class BankEnd {
       const auto alone = [account](const Balances& change) { return Balances{change[account]}; };
       const std::set<Balances> sums = combinations(optional_, alone);
       if (sums.empty() || sums.contains(alone(off))) continue;
-      return fmt::format(
-          "The {} acknowledged before A leave account {} with {}, yet A shows {}.{}", count(judged(), "transfer"),
-          account + 1, expected_[account], shown[account],
-          optional_.empty() ? "" : " No choice among the " + others + " that may count makes up for it.");
+      return fmt::format("The {} acknowledged before A leave account {} with {}, yet A shows {}.{}",
+                         count(judged(), "transfer"), account + 1, expected_[account], shown[account],
+                         optional_.empty() ? ""
+                                           : " No combination of the " + others +
+                                                 " that may have taken effect explains the difference.");
     }
     if (together_.empty()) return "";
     return fmt::format(
-        "The {} acknowledged before A leave the accounts with {}. No choice among the {} that may count gives A's "
-        "balances.",
+        "The {} acknowledged before A leave the accounts with {}. No combination of the {} that may have taken effect "
+        "gives A's balances.",
         count(judged(), "transfer"), to_json(List(expected_.begin(), expected_.end())), others);
   }
 
@@ -179,7 +180,7 @@ void judge_bank_end(DurabilityTally& tally) {
   if (reads.empty()) return;
   if (!std::all_of(transfers.begin(), transfers.end(), [](const Operation* each) { return change_of(*each); }) ||
       !std::all_of(reads.begin(), reads.end(), [](const Operation* each) { return balances_of(*each); })) {
-    tally.unfit = fmt::format("not judged: this is not a bank of the accounts 1 to {}", kBankAccounts);
+    tally.unfit = fmt::format("not checked: this checker expects a bank with the accounts 1 to {}", kBankAccounts);
     return;
   }
   // Derive the opening balance from the total in the first read, because a store may start its accounts at a value
@@ -193,7 +194,7 @@ void judge_bank_end(DurabilityTally& tally) {
                [&end](const Operation* read) { return !end.contradiction(*balances_of(*read)).empty(); });
   if (wrong.empty() || !tally.is_certain(wrong.size(), reads.size())) return;
   if (opening != kOpeningBalance) {
-    tally.unfit = fmt::format("not judged: the first read does not show the total of {} accounts with {} each",
+    tally.unfit = fmt::format("not checked: the first read does not show the total of {} accounts with {} each",
                               kBankAccounts, kOpeningBalance);
     return;
   }
@@ -207,7 +208,7 @@ void judge_bank_end(DurabilityTally& tally) {
       return witness;
     }
     witness.anomaly = "stale replica";
-    witness.explanation += " Final reads through other nodes are right.";
+    witness.explanation += " The final reads through other nodes are correct.";
     for (const Operation* stale : wrong) witness.replicas.push_back(stale->node());
     return witness;
   });

@@ -6,6 +6,7 @@
 #include <cmath>
 
 #include "checkers/common/effects.h"
+#include "checkers/common/starved.h"
 #include "checkers/durability/tally.h"
 
 namespace checkers {
@@ -15,7 +16,8 @@ namespace {
 // durability.
 std::string_view durability_rule(const std::string& workload, const Promises& promises) {
   if (workload == "append")
-    return "final reads show every element that a committed transaction appended, once, and none of a failed one";
+    return "final reads show each element that a committed transaction appended exactly once, and none from a failed "
+           "transaction";
   if (workload == "bank")
     return "the final balances result from all acknowledged transfers, plus some of those of unknown outcome";
   if (workload == "txn-register" || (workload == "register" && !promises.contexts))
@@ -28,7 +30,7 @@ std::string durability_summary(const DurabilityTally& tally) {
   if (!tally.unfit.empty()) return tally.unfit;
   if (tally.final_reads == 0) return "no final read succeeded";
   if (tally.acknowledged == 0) return "no write was acknowledged";
-  if (tally.judged == 0) return "no acknowledged write had to be there at the end";
+  if (tally.judged == 0) return "no acknowledged write was required to appear in the final reads";
   if (bank) {
     return fmt::format("the final balances {} {}", tally.findings.count() == 0 ? "follow from" : "contradict",
                        count(tally.judged, "acknowledged transfer"));
@@ -58,10 +60,10 @@ void judge_agreement(const std::string& key, const KeyEnd& end, DurabilityTally&
       !tally.is_certain(1, end.reads.size()))
     return;
   tally.findings.add([&] {
-    Witness witness =
-        make_witness("final reads differ", {first.operation, other->operation},
-                     fmt::format("Let A = {}, B = {}. Both came after the time to settle, yet they differ.",
-                                 describe_with_end(*first.operation), describe_with_end(*other->operation)));
+    Witness witness = make_witness(
+        "final reads differ", {first.operation, other->operation},
+        fmt::format("Let A = {}, B = {}. Both began after the settle time, yet they returned different values.",
+                    describe_with_end(*first.operation), describe_with_end(*other->operation)));
     witness.key = key;
     return witness;
   });
@@ -115,7 +117,7 @@ void DurabilityTally::add_loss(const std::string& key, const Operation& write, c
       text += "does not show it.";
     }
     const bool everywhere = missed.size() == reads;
-    text += everywhere ? " No final read does." : " Final reads through other nodes are right.";
+    text += everywhere ? " No final read does." : " The final reads through other nodes are correct.";
     const char* loss = write.f() == "txn" ? "lost transaction" : "lost write";
     Witness witness = make_witness(everywhere ? loss : "stale replica", cast, std::move(text));
     witness.key = key;
@@ -133,12 +135,11 @@ void DurabilityTally::add_phantom(const std::string& key, const Operation* write
     Witness witness =
         write == nullptr
             ? make_witness("value from nowhere", {&read},
-                           fmt::format("Let A = {}. Nobody had begun to write {} to this key, yet A shows it.",
+                           fmt::format("Let A = {}. No client had started to write {} to this key, yet A shows it.",
                                        describe_with_end(read), shown))
-            : make_witness(
-                  "failed write kept", {write, &read},
-                  fmt::format("Let A = {}, B = {}. A failed, so that it never took effect, yet B shows its {}.",
-                              describe_with_end(*write), describe_with_end(read), shown));
+            : make_witness("failed write kept", {write, &read},
+                           fmt::format("Let A = {}, B = {}. A failed and must have no effect, yet B shows its {}.",
+                                       describe_with_end(*write), describe_with_end(read), shown));
     witness.key = key;
     return witness;
   });
@@ -150,23 +151,27 @@ std::vector<Promise> durability_promises(const TestInfo& test, const Promises& p
   if (rule.empty()) return {};
   if (!promises.finals_complete) {
     return {{"durability", kExpected,
-             "final reads may miss acknowledged writes: replicas that missed them stay behind; they are counted"}};
+             "final reads may miss acknowledged writes, because lagging replicas are not repaired; such writes are "
+             "counted"}};
   }
   std::vector<Promise> rows = {{"durability", kPromised, rule}};
   if (promises.kill_loses_disk && expects(test, Effect::kDown)) {
-    rows.push_back({"durability", kNotJudged, "writes that a kill may have taken: nodes keep nothing on disk"});
+    rows.push_back({"durability", kNotJudged,
+                    "writes that may be lost when a node is killed, because nodes keep nothing on disk"});
   } else if (expects(test, Effect::kDiskLost)) {
     rows.push_back({"durability", kNotJudged,
-                    promises.guarantees.survives_power_loss ? "writes that lost disks may have taken"
-                                                            : "writes that a power cut or lost disks may have taken"});
+                    promises.guarantees.survives_power_loss
+                        ? "writes that may be lost when disks are lost"
+                        : "writes that may be lost in a power cut or when disks are lost"});
   }
   if (!promises.guarantees.converges) {
-    rows.push_back({"durability", kExpected,
-                    "some nodes may miss a write that another one shows: Maelstrom's transactions need not converge"});
+    rows.push_back(
+        {"durability", kExpected,
+         "some nodes may miss a write that others show: Maelstrom's transaction workloads do not require convergence"});
   }
   if (test.workload != "append" && test.workload != "bank" && promises.by_clock && expects(test, Effect::kClockOff)) {
     rows.push_back({"durability", kExpected,
-                    "wrong clocks may choose an earlier write over a later one; such writes are counted"});
+                    "with clock skew, an earlier write may win over a later one; such writes are counted"});
   }
   return rows;
 }
@@ -179,9 +184,12 @@ bool has_durability_to_judge(const CheckerInput& input) {
 Result check_durability(const CheckerInput& input) {
   const std::string& workload = input.history.test.workload;
   const std::vector<Promise> rows = durability_promises(input.history.test, input.promises);
-  Result result = result_of("durability", rows.empty() ? "final reads show what was acknowledged" : rows.front().text);
+  Result result =
+      result_of("durability", rows.empty() ? "final reads show every acknowledged write" : rows.front().text);
   if (rows.empty()) {
-    result.summary = "not looked at: it judges runs of this harness on registers of one value, transactions and banks";
+    result.summary =
+        "not checked: this checker applies only to the harness's own runs with single-value registers, transactions or "
+        "a bank";
     return result;
   }
   DurabilityTally tally(input);
@@ -208,12 +216,9 @@ Result check_durability(const CheckerInput& input) {
                   rows.front().status == Promise::Status::kPromised);
   result.leave_out(LostDisks::kExcusedWrites, excused_writes(input));
   if (tally.in_doubt || !tally.unfit.empty()) result.doubt();
-  if (tally.in_doubt) {
-    result.summary += fmt::format("; some nodes are behind, but the harness was starved: its timers were {} late",
-                                  duration(input.history.lateness_at_end()));
-  }
+  if (tally.in_doubt) result.summary += "; some nodes are behind, but " + starvation_of(input.history);
   if (tally.clocks_may_explain && input.promises.guarantees.order == Guarantees::Order::kEventual)
-    result.summary += "; if the store's clocks choose between writes, declare that with --conflicts last-write-wins";
+    result.summary += "; if the store resolves conflicts by timestamp, declare that with --conflicts last-write-wins";
   tally.exemptions.move_into(result);
   tally.findings.move_into(result);
   return result;

@@ -10,6 +10,7 @@
 #include "checkers/common/effects.h"
 #include "checkers/common/looks.h"
 #include "checkers/common/members.h"
+#include "checkers/common/starved.h"
 #include "checkers/durability/key_ends.h"
 #include "checkers/explain.h"
 #include "checkers/input.h"
@@ -87,7 +88,7 @@ Witness unanswered_witness(const std::string& key, const KeyRecovery& recovery, 
       fmt::format("Let A = {}. It began {} after the last fault, and still no node answered for {} ({}).",
                   describe(*failures.front()), duration(waited), key_in_words(key), join(errors, "; "));
   if (const Operation* release = recovery.last_release()) {
-    text += fmt::format(" The lock has to be free since {}.", describe_with_end(*release));
+    text += fmt::format(" The lock should have been free since {}.", describe_with_end(*release));
     failures.push_back(release);
   }
   text += others_answered ? " Other keys were answered." : " No other key was answered either.";
@@ -106,9 +107,8 @@ Witness read_only_witness(const Event& probe, Nanos heal) {
   witness.anomaly = "writes are refused";
   witness.events = {probe.index};
   witness.explanation = fmt::format(
-      "The store accepts no writes although the faults are over. "
-      "All keys could be read at the end. Then writes were sent to every node, again and again until {} after the last "
-      "fault, and none was acknowledged. The last one was a {} ({}).",
+      "The store accepts no writes although the faults are over. All keys could be read at the end, but writes were "
+      "retried on every node until {} after the last fault, and none was acknowledged. The last one was a {} ({}).",
       duration(probe.time - heal), probe.value["f"].string(), join(errors, "; "));
   return witness;
 }
@@ -141,11 +141,7 @@ struct Excuse {
 
 std::optional<Excuse> excuse_for_silence(const CheckerInput& input, Nanos limit, bool all_silent) {
   if (!input.history.withheld.empty()) return Excuse{input.history.withheld + kNotSimulated, kAdviceForNotSimulated};
-  if (input.starved()) {
-    return Excuse{
-        fmt::format("the harness was starved: its timers were {} late", duration(input.history.lateness_at_end())),
-        kAdviceForBusyMachine};
-  }
+  if (input.starved()) return Excuse{starvation_of(input.history), kAdviceForBusyMachine};
   // Damage may show at any later start. But a single node that keeps nothing is as new after a kill, and a store that
   // has served since it last forgot something cannot be waiting for that.
   const auto damages = [](const Event* fault) { return effect_of(*fault) == Effect::kDiskLost; };
@@ -159,8 +155,9 @@ std::optional<Excuse> excuse_for_silence(const CheckerInput& input, Nanos limit,
   const std::optional<Guarantees>& declared = input.history.test.guarantees;
   const std::optional<Nanos> lost = input.lost_disks.beyond(declared ? declared->survives_lost_disks.value_or(0) : 0);
   if (!lost || *lost >= limit) return std::nullopt;
-  return Excuse{fmt::format("nodes have lost their data at {}, and may need it to recover", seconds(*lost)),
-                LostDisks::kAdvice};
+  return Excuse{
+      fmt::format("nodes lost their data at {}, and the store may be unable to recover without it", seconds(*lost)),
+      LostDisks::kAdvice};
 }
 
 // Names what the final reads have not reached, although the store has recovered.
@@ -182,12 +179,11 @@ void note_unread(const CheckerInput& input, const std::set<std::string>& answeri
       return each.ok() && of_load(each) && each.invoked > (*restart)->index;
     };
     if (restart != faults.end() && std::none_of(input.operations.all().begin(), input.operations.all().end(), follows))
-      result.leave_out("what nodes do with writes after a restart; nodes",
-                       std::ssize((*restart)->value["nodes"].list()));
+      result.leave_out("whether restarted nodes accept writes", std::ssize((*restart)->value["nodes"].list()));
   }
   if (input.history.test.workload == "custom")
-    result.leave_out("whether writes are accepted after the last fault; nodes", std::ssize(answering));
-  result.leave_out("the time to settle, which began anew for keys that came back late; times",
+    result.leave_out("whether nodes accept writes after the last fault", std::ssize(answering));
+  result.leave_out("the settle time, which was restarted because some keys became readable late; restarts",
                    std::ssize(input.history.final_read_rounds()) - 1);
   // For a lock, nodes without an answer are normal: only the first node that is asked can grant the lock.
   if (input.history.test.workload == "lock")
@@ -202,8 +198,8 @@ void note_unread(const CheckerInput& input, const std::set<std::string>& answeri
 
 Promise recovery_promise() {
   return {"recovery", Promise::Status::kPromised,
-          "after the last fault, within the nodes' time to start, some node answers for every key and some node "
-          "accepts writes"};
+          "after the last fault, and within the time allowed for startup, every key can be read and some node accepts "
+          "writes"};
 }
 
 bool has_recovery_to_judge(const CheckerInput& input) { return has_final_reads_or_row(input, "recovery"); }
@@ -211,7 +207,7 @@ bool has_recovery_to_judge(const CheckerInput& input) { return has_final_reads_o
 Result check_recovery(const CheckerInput& input) {
   Result result = result_of("recovery", recovery_promise().text);
   if (input.history.test.workload.empty()) {
-    result.summary = "not looked at: only a run of this harness says when its faults were over";
+    result.summary = "not checked: only the harness's own histories record when the faults ended";
     return result;
   }
   std::map<std::string, KeyRecovery> keys;
@@ -266,13 +262,14 @@ Result check_recovery(const CheckerInput& input) {
                                  join(first), named.size() > kNamed ? ", …" : "");
     note_excuse();
   } else if (const Event* probe = refused_write(input)) {
-    result.summary = fmt::format("{} answered after the last fault, but no node took a write", count(answered, "key"));
+    result.summary =
+        fmt::format("{} answered after the last fault, but no node accepted a write", count(answered, "key"));
     note_excuse();
     if (!excuse && probe->time >= limit) findings.add([&] { return read_only_witness(*probe, heal); });
   } else if (answered == 0) {
     result.summary = "no final read succeeded";
   } else if (is_cut_short(input.history)) {
-    result.summary = "the run did not reach its end";
+    result.summary = "the run was stopped before its final phase";
   } else {
     result.conclude({"keys answered at the end", answered});
     result.summary = fmt::format("{} answered after the last fault", count(answered, "key"));

@@ -51,7 +51,7 @@ std::optional<std::string> HistoryBuilder::add(Event&& event, int64_t line) {
   if (event.f.empty()) {
     const Event* open = event.type != EventType::kInvoke ? open_of(event.process) : nullptr;
     if (open == nullptr && !completions_alone_ && !is_list_of_steps(event.value))
-      return "the operation has no f, and its value is not a transaction";
+      return "the operation has no field f, and its value is not a transaction";
     event.f = open != nullptr ? open->f : "txn";
   }
   if (event.index == kMissing && last_index_ == std::numeric_limits<int64_t>::max())
@@ -197,7 +197,9 @@ tl::expected<PackedHistory, ReadError> HistoryBuilder::finish() {
   if (!names_.empty()) {
     if (highest_process_ > std::numeric_limits<int64_t>::max() - static_cast<int64_t>(names_.size()) - 1)
       return tl::unexpected(
-          ReadError{1, 1, fmt::format("process {} leaves no number for those with names", highest_process_)});
+          ReadError{1, 1,
+                    fmt::format("process number {} is too large: no numbers are left for the named processes",
+                                highest_process_)});
     note_names();
   }
   if (!names_.empty() || split_at_finish_) revise();
@@ -223,7 +225,7 @@ void HistoryBuilder::revise() {
 
 void HistoryBuilder::note_broken_off(int64_t line) {
   history.notes.push_back(
-      fmt::format("line {}, the last one, has no end: it may have broken off in the middle, and was left out", line));
+      fmt::format("the last line ({}) has no newline and may be truncated, so it was ignored", line));
 }
 
 void HistoryBuilder::number_name(Event& event) {

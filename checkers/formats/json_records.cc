@@ -114,7 +114,8 @@ Guarantees read_guarantees(Fields& test, const Value& declared) {
   const auto optional_count = [&](const char* name, int least, std::string_view things) -> std::optional<int> {
     if (declared[name].is_null()) return std::nullopt;
     const int64_t number = fields.integer(name);
-    if (number < least || number > INT32_MAX) fields.fail(name, fmt::format("{} is no number of {}", number, things));
+    if (number < least || number > INT32_MAX)
+      fields.fail(name, fmt::format("{} is not a valid number of {}", number, things));
     return static_cast<int>(number);
   };
   guarantees.survives_lost_disks = optional_count("survives_lost_disks", 0, "disks");

@@ -149,18 +149,22 @@ tl::expected<PackedHistory, ReadError> parse_as(const Known* known, TextInput& t
     return tl::unexpected(ReadError{1, 1, "expected a history, found nothing"});
   for (const auto& [magic, name, command] : kPacked) {
     if (head.starts_with(magic))
-      return tl::unexpected(ReadError{
-          1, 1, fmt::format("this is packed by {}: give it unpacked, as in {} FILE | harness check -", name, command)});
+      return tl::unexpected(
+          ReadError{1, 1,
+                    fmt::format("this file is compressed with {}: decompress it first, as in {} FILE | harness check -",
+                                name, command)});
   }
   if (head.starts_with(kJepsenStore))
     return tl::unexpected(
-        ReadError{1, 1, "this is Jepsen's binary store: give the history.edn or history.txt beside it"});
+        ReadError{1, 1, "this is Jepsen's binary format: pass the history.edn or history.txt from the same folder"});
   if (known == nullptr && head.starts_with('S') && head.find('\0') != std::string_view::npos)
-    return tl::unexpected(ReadError{1, 1, "this looks like the log of one client of Cobra: give its folder"});
+    return tl::unexpected(
+        ReadError{1, 1, "this looks like the log of a single Cobra client: pass the folder that contains it"});
   if (known == nullptr && !how.format.empty()) return tl::unexpected(ReadError{1, 1, "unknown format " + how.format});
   const RowParser add_rows = known != nullptr ? known->add_rows : nullptr;
   if (add_rows == nullptr && rows.given.has_flags)
-    return tl::unexpected(ReadError{1, 1, "flags that correct a reading apply only to the formats operations and csv"});
+    return tl::unexpected(
+        ReadError{1, 1, "flags that change how fields are interpreted apply only to the formats operations and csv"});
   auto history = add_rows != nullptr ? read_table(add_rows, text, how, rows)
                                      : (known != nullptr ? known->read : read_late_log)(text, how);
   if (history) {
@@ -249,7 +253,7 @@ tl::expected<PackedHistory, std::string> read_etcd_report(const std::vector<Clie
     const auto& [row, reason] = history.error();
     return tl::unexpected(clipped(to_string({table->rows()[row].line, 1, reason}, table->file_of(row))));
   }
-  history->rest.notes.emplace_back("only the clients' operations are judged: not their watches, nor the servers' data");
+  history->rest.notes.emplace_back("only the clients' operations are checked, not their watches or the servers' data");
   return std::move(*history);
 }
 

@@ -54,8 +54,8 @@ tl::expected<PackedHistory, ReadError> history_of_sessions(const SessionLogs& se
   }
   builder.history.test.isolation = "strong-session-serializable";
   builder.history.notes = {
-      "this format has the order within each session, but no real time and no isolation level: --model names the "
-      "level, such as strong-session-snapshot-isolation"};
+      "this format records the order within each session, but neither real time nor an isolation level: name the level "
+      "with --model, such as strong-session-snapshot-isolation"};
   if (!zeroed.empty())
     builder.history.notes.emplace_back("0 is written to some keys: if they also held 0 at first, pass --initial 0");
   return builder.finish();
@@ -86,7 +86,7 @@ struct ByteCursor {
     return byte == 1;
   }
   ReadError error(std::string_view what) const {
-    return {1, static_cast<int64_t>(at) + 1, fmt::format("{} breaks off or is damaged at byte {}", what, at)};
+    return {1, static_cast<int64_t>(at) + 1, fmt::format("{} is truncated or damaged at byte {}", what, at)};
   }
 };
 

@@ -42,7 +42,7 @@ void demand_every_promise(const TestInfo& test, std::vector<Result>& results) {
                                      [&row](const Result& each) { return each.checker == row.checker; });
     if (result == results.end()) {
       results.push_back(result_of(row.checker, row.text));
-      results.back().summary = "no checker has judged the promise: " + row.text;
+      results.back().summary = "no checker covered this guarantee: " + row.text;
       continue;
     }
     // The verdict `reported` means measured, but not judged. Accept it if this checker also covers a property that the
@@ -52,7 +52,7 @@ void demand_every_promise(const TestInfo& test, std::vector<Result>& results) {
     if (result->verdict == Verdict::kInvalid || result->verdict == Verdict::kUnknown) continue;
     if (judged && has_evidence(*result)) continue;
     result->verdict = Verdict::kUnknown;
-    result->summary += "; nothing could have refuted the promise: " + row.text;
+    result->summary += "; no operation put this guarantee to the test: " + row.text;
   }
   const auto is_valid = [](const Result& result) { return result.verdict == Verdict::kValid; };
   const auto valid = std::find_if(results.begin(), results.end(), is_valid);
@@ -61,7 +61,7 @@ void demand_every_promise(const TestInfo& test, std::vector<Result>& results) {
   });
   if (!decided && std::count_if(results.begin(), results.end(), is_valid) == 1 && valid->checker == "crashes") {
     valid->verdict = Verdict::kUnknown;
-    valid->summary += ", but nothing else was judged";
+    valid->summary += ", but nothing else was checked";
   }
 }
 

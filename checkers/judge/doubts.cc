@@ -27,14 +27,15 @@ std::optional<Doubt> fault_in_force(const CheckerInput& input) {
     if (!input.promises.guarantees.linearizable() && event.fields["final"].boolean()) event.fields.set("final", false);
   }
   if (fault == records.end()) {
-    return Doubt{std::move(history), "data may still be moving, since " + describe_fault(**change) + " failed",
+    return Doubt{std::move(history),
+                 "data may still be moving between nodes, because " + describe_fault(**change) + " failed",
                  kAdviceForFailedChange, "recovery"};
   }
   std::erase_if(history.phases, [](const Phase& phase) { return phase.name == kRecoveryLimit; });
   std::erase_if(history.events,
                 [](const Event& event) { return event.process == kNemesisProcess && event.f == kProbeRecord; });
-  return Doubt{std::move(history), "a fault could not be ended: " + describe_fault(**fault) + " failed",
-               "fix the command that ends the fault; its error is in the report"};
+  return Doubt{std::move(history), "a fault could not be undone: " + describe_fault(**fault) + " failed",
+               "fix the command that undoes the fault; its error is in the report"};
 }
 
 // True for a field such as "success": false, or an HTTP status that is an error.

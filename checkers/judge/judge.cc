@@ -33,7 +33,7 @@ bool wanted(const Checker& checker, const CheckerInput& input) {
 
 Result interrupted(const Checker& checker) {
   Result result = result_of(std::string(checker.info.name), std::string(checker.info.promise));
-  result.summary = "not looked at: interrupted before";
+  result.summary = "not checked: the harness was interrupted before this checker started";
   return result;
 }
 
@@ -41,7 +41,7 @@ Result interrupted(const Checker& checker) {
 // valid.
 void cut_short(Result& result) {
   if (result.verdict == Verdict::kValid) result.verdict = Verdict::kUnknown;
-  result.summary += "; interrupted: perhaps not all was looked at";
+  result.summary += "; the check was interrupted and may be incomplete";
 }
 
 // True if lost disks could excuse a loss, although the store has not said how many of them it survives.
@@ -59,8 +59,9 @@ Result check_without_excuse(const Checker& checker, const CheckerInput& input, c
   result.verdict = Verdict::kUnknown;
   result.leave_out("anomalies of " + result.checker + " that lost disks may explain",
                    std::exchange(result.violations, 0));
-  result.summary += "; lost disks may explain it, but the target file has no survives_lost_disks";
-  result.advice = "say in the target file how many lost disks the store survives: survives_lost_disks = 0 or more";
+  result.summary += "; lost disks may explain this, but the target file does not set survives_lost_disks";
+  result.advice =
+      "set survives_lost_disks in the target file to the number of lost disks that the store tolerates (0 or more)";
   return result;
 }
 

@@ -14,7 +14,7 @@ namespace checkers {
 namespace {
 
 using ReadingDoubts = std::vector<const ReadingDoubt*>;
-constexpr const char* kReadingPromise = "the verdict is the same for every plausible reading of the file";
+constexpr const char* kReadingPromise = "the verdict is the same for every plausible interpretation of the file";
 constexpr size_t kMaxTries = 12;  // of each sort
 
 ReadingFlags flags_of(const ReadingDoubts& doubts, ReadingFlags ReadingDoubt::*side) {
@@ -83,7 +83,7 @@ class OtherReadings {
     how.time_budget = std::max(deadline_ - how_.now(), how_.time_budget / 100);
     std::optional<Judgement> judgement = judge_packed(*packed, how);
     if (!judgement) judgement = judge(unpack(std::move(*packed)), how);
-    const auto refuses = [](const Result& result) { return result.summary.starts_with("not judged"); };
+    const auto refuses = [](const Result& result) { return result.summary.starts_with("not checked"); };
     if (verdict_ == Verdict::kValid && judgement->verdict == Verdict::kUnknown &&
         std::ranges::any_of(judgement->results, refuses))
       return std::nullopt;
@@ -100,7 +100,7 @@ class OtherReadings {
 // For a verdict that is unknown anyway: the flags that may help, or "".
 std::string advice_on_reading(const RowAccount& account, const Judgement& judgement) {
   if (judgement.data_type.name.empty() && !account.suggested.empty())
-    return "say what the operations are, perhaps with " + as_typed(account.suggested);
+    return "specify what the operations mean, for example with " + as_typed(account.suggested);
   for (const auto& [path, rows] : account.ignored) {
     const std::string name = path.substr(path.rfind('.') + 1) + "\"";
     const auto names_it = [&](const Result& result) {
@@ -116,8 +116,8 @@ std::string advice_on_reading(const RowAccount& account, const Judgement& judgem
     return result.summary.find("would ignore the answer") != std::string::npos;
   };
   if (std::ranges::any_of(judgement.results, lacks_meaning))
-    return "say what that answer means: --refused TEXT if the store said no, --failed TEXT or --unknown TEXT for an "
-           "error";
+    return "specify what that answer means: --refused TEXT if the store rejected the operation, --failed TEXT or "
+           "--unknown TEXT for an error";
   if (judgement.data_type.name.empty() && !account.ignored.empty())
     return "if an ignored field holds what is written or read, name it with --field input=PATH or --field output=PATH";
   const auto stricter = std::ranges::find(account.doubts, ReadingDoubt::Effect::kStricter, &ReadingDoubt::effect);
@@ -134,7 +134,7 @@ void advise(const RowAccount& account, Judgement& judgement) {
     return;
   }
   Result& result = judgement.results.emplace_back(result_of(kReadingResult, kReadingPromise));
-  result.summary = "the file may mean more than was understood";
+  result.summary = "the file has fields that were not understood and may change the verdict";
   result.advice = advice;
 }
 
@@ -148,13 +148,13 @@ void withhold_verdict(const OtherReadings::Other& other, Judgement& judgement) {
     if (each.verdict != Verdict::kValid && each.verdict != Verdict::kInvalid) continue;
     each.verdict = Verdict::kUnknown;
     each.violations = 0;
-    each.summary = "in one reading, " + each.summary;
+    each.summary = "in one interpretation of the file, " + each.summary;
   }
   judgement.verdict = Verdict::kUnknown;
   Result& result = judgement.results.emplace_back(result_of(kReadingResult, kReadingPromise));
   result.summary = fmt::format("{}: the history is {} with {}, and {} with {}", excerpt(join(reasons, "; ")), verdict,
                                flags, other_verdict, other_flags);
-  result.advice = fmt::format("say which reading is right: {}, or {}", other_flags, flags);
+  result.advice = fmt::format("choose the correct interpretation: pass {}, or {}", other_flags, flags);
   result.details = Map{{"readings", List{Map{{"flags", flags}, {"verdict", verdict}},
                                          Map{{"flags", other_flags}, {"verdict", other_verdict}}}}};
 }

@@ -48,16 +48,17 @@ Guarantees derived_guarantees(const TestInfo& test) {
 
 Promise convergence_row(const TestInfo& test, const Promises& promises) {
   if (!promises.dumps && test.nodes.size() <= 1) {
-    return {"convergence", Status::kNotJudged, "there is only one node to read through"};
+    return {"convergence", Status::kNotJudged, "there is only one node, so there are no replicas to compare"};
   }
   if (!promises.dumps) {
-    return {"convergence", Status::kPromised, "after the last fault, all nodes that answer a final read show the same"};
+    return {"convergence", Status::kPromised,
+            "after the last fault, final reads return the same value from every node that answers"};
   }
   if (test.guarantees) {
     const std::optional<int> copies = test.guarantees->copies;
     return {"convergence", Status::kPromised,
-            fmt::format("{:.3g} s after the last fault {} hold equal copies of every acknowledged key, read or not, "
-                        "and final reads agree",
+            fmt::format("{:.3g} s after the last fault, {} hold identical copies of every acknowledged key, whether or "
+                        "not it was read, and final reads agree",
                         in_seconds(test.convergence_limit), copies ? count(*copies, "node") : "all nodes")};
   }
   if (!test.experiment.empty()) {
@@ -67,46 +68,49 @@ Promise convergence_row(const TestInfo& test, const Promises& promises) {
   }
   if (!promises.mended) {
     return {"convergence", Status::kExpected,
-            "a replica that missed an update stays behind until somebody reads the key: anti-entropy is off; versions "
-            "that nobody wrote are still a violation"};
+            "anti-entropy is off, so a replica that missed an update stays stale until the key is read; versions that "
+            "nobody wrote are still a violation"};
   }
   return {"convergence", Status::kPromised,
-          fmt::format("{:.3g} s after the last fault every acknowledged key has {} equal holders, read or not, and no "
-                      "other copy or hint holds an update that they lack",
+          fmt::format("{:.3g} s after the last fault, every acknowledged key has {} identical replicas, whether or not "
+                      "it was read, and no other copy or hint has an update that they lack",
                       in_seconds(test.convergence_limit), promises.replicas)};
 }
 
 Promise power_cycle_row(const TestInfo& test, const Promises& promises) {
   if (!promises.dumps)
-    return {"convergence", Status::kNotJudged, "survival of a power cycle: the target cannot dump its replicas"};
-  if (test.guarantees) return {"convergence", Status::kNotJudged, "survival of a power cycle: that takes a nemesis"};
+    return {"convergence", Status::kNotJudged,
+            "whether data survives a restart of all nodes: the store cannot dump its replicas"};
+  if (test.guarantees)
+    return {"convergence", Status::kNotJudged,
+            "whether data survives a restart of all nodes: only a nemesis tests that for this store"};
   if (test.storage == "memory") {
-    return {"convergence", Status::kNotJudged, "survival of a power cycle: memory storage keeps nothing"};
+    return {"convergence", Status::kNotJudged,
+            "whether data survives a restart of all nodes: memory storage does not persist anything"};
   }
   if (test.storage == "redis-everysec") {
-    return {
-        "convergence", Status::kNotJudged,
-        "survival of a power cycle is not judged: with appendfsync everysec each node's Redis may lose two seconds"};
+    return {"convergence", Status::kNotJudged,
+            "whether data survives a restart of all nodes: with appendfsync everysec, each node's Redis may lose two "
+            "seconds of writes"};
   }
   return {"convergence", Status::kPromised,
-          std::string("after kill -9 of all nodes") +
-              (test.storage == "redis" ? ", and of the Redis under each," : "") +
-              " at once and a restart, replicas hold what they held before"};
+          std::string("after all nodes") + (test.storage == "redis" ? "and their Redis servers" : "") +
+              " are killed at once (kill -9) and restarted, every replica has the same data as before"};
 }
 
 Promise quorum_reads_row(const TestInfo& test, const Promises& promises, const std::string& reduced) {
   const int r = test.read_quorum, w = test.write_quorum, n = promises.replicas;
   if ((test.workload == "cart" || test.workload == "set") && promises.merge == "last-write-wins") {
     return {"quorum-reads", Status::kExpected,
-            "reads may miss acknowledged additions: last-write-wins drops what was written concurrently"};
+            "reads may miss acknowledged additions, because last-write-wins discards concurrent writes"};
   }
   if (!promises.strict && promises.foreign) {
     return {"quorum-reads", Status::kExpected,
-            "stale reads are counted and described: the store promises only that all nodes show the same in the end"};
+            "stale reads are only reported: the store promises only eventual consistency"};
   }
   if (!promises.strict) {
     return {"quorum-reads", Status::kExpected,
-            "stale reads are counted and described: with sloppy quorums a read and a write may meet on no node"};
+            "stale reads are only reported: with sloppy quorums, a read quorum and a write quorum may not overlap"};
   }
   if (promises.black_box && promises.guarantees.linearizable())
     return {
@@ -114,23 +118,23 @@ Promise quorum_reads_row(const TestInfo& test, const Promises& promises, const s
         "a read reflects every write acknowledged before it began: the store promises to be linearizable" + reduced};
   if (promises.by_clock && promises.fresh_but_for_clocks()) {
     return {"quorum-reads", Status::kPromised,
-            "a read reflects every write acknowledged before it began, unless wrong clocks let an earlier one win" +
+            "a read reflects every write acknowledged before it began, unless clock skew lets an earlier write win" +
                 reduced};
   }
   // If conflicts are resolved by timestamps, stale reads are expected. Concurrent SETs leave siblings, and GET returns
   // the sibling with the latest timestamp, which need not be the latest write.
   if (promises.by_clock) {
     return {"quorum-reads", Status::kExpected,
-            "stale reads are counted and described: conflicts between plain values are resolved by timestamps"};
+            "stale reads are only reported: conflicting writes of plain values are resolved by timestamp"};
   }
   if (promises.foreign && promises.guarantees.order == Guarantees::Order::kEventual)
     return {"quorum-reads", Status::kExpected,
-            "stale reads are counted and described: the store may return old values"};
+            "stale reads are only reported: the store is allowed to return old values"};
   if (promises.foreign)
     return {"quorum-reads", Status::kPromised, "a read reflects every write acknowledged before it began" + reduced};
   if (r + w <= n) {
     return {"quorum-reads", Status::kExpected,
-            fmt::format("stale reads are counted and described: R+W = {}+{} does not exceed N = {}", r, w, n)};
+            fmt::format("stale reads are only reported: R+W = {}+{} does not exceed N = {}", r, w, n)};
   }
   return {"quorum-reads", Status::kPromised,
           fmt::format(
@@ -143,19 +147,19 @@ Promise sessions_row(const Promises& promises, const std::string& reduced) {
   const std::string four = "read your writes, monotonic reads, monotonic writes, writes follow reads";
   if (linearizable && reduced.empty()) {
     return {"sessions", Status::kPromised,
-            fmt::format("every session keeps the four guarantees ({}): {}", four,
+            fmt::format("every session has the four session guarantees ({}): {}", four,
                         promises.foreign ? "the store promises to be linearizable" : "MODE lin")};
   }
   if (promises.foreign) {
     return {"sessions", Status::kExpected,
-            fmt::format("reads that are too old for their session are counted ({}): {}", four,
-                        linearizable ? "lost memory or a lost disk may take what a session saw"
+            fmt::format("violations of the session guarantees ({}) are only counted: {}", four,
+                        linearizable ? "data that a session has seen may be lost with a node's memory or disk"
                                      : "the store does not promise them")};
   }
   return {"sessions", Status::kExpected,
-          "reads that are too old for their session are counted (" + four +
-              "): quorums without a write-back may answer new, then old" +
-              (linearizable ? ", and a lost disk may take what a session saw" : "")};
+          "violations of the session guarantees (" + four +
+              ") are only counted: without a write-back, quorum reads may return a new value and then an old one" +
+              (linearizable ? ", and data that a session has seen may be lost with a disk" : "")};
 }
 
 Promise availability_row(const TestInfo& test) {
@@ -163,22 +167,22 @@ Promise availability_row(const TestInfo& test) {
   // which nodes should accept a write.
   if (!test.require_availability && !test.guarantees && test.has("sloppy") && test.has("dump")) {
     return {"availability", Status::kPromised,
-            "once all faults are over every node carries out writes and reads; the share of operations answered before "
-            "is reported, not judged (--require-availability judges it)"};
+            "after the last fault, every node serves reads and writes; availability before that is only reported (set "
+            "a minimum with --require-availability)"};
   }
   if (!test.require_availability) {
     return {"availability", Status::kNotJudged,
-            "the share of operations answered is reported, not judged (--require-availability judges it)"};
+            "the share of answered operations is only reported (set a minimum with --require-availability)"};
   }
   return {"availability", Status::kPromised,
-          fmt::format("at least {:.4g} % of the operations are answered, clients of a paused node excluded",
+          fmt::format("at least {:.4g} % of operations are answered, not counting those sent to a paused node",
                       *test.require_availability * 100)};
 }
 
 // Returns the clause that limits a guarantee about individual writes, such as ", until a node is killed: …". Returns an
 // empty string if the run's faults cannot destroy data.
 std::string limit_of_writes(const TestInfo& test, const Promises& promises) {
-  constexpr const char* kUntilAKill = ", until a node is killed: nothing survives that";
+  constexpr const char* kUntilAKill = ", until a node is killed, which loses its data";
   const bool kills = promises.kill_loses_disk && expects(test, Effect::kDown);
   if (promises.black_box && promises.kill_loses_disk && promises.spare_disks == 0) return kills ? kUntilAKill : "";
   if (!kills && !expects(test, Effect::kDiskLost)) return "";
@@ -186,11 +190,11 @@ std::string limit_of_writes(const TestInfo& test, const Promises& promises) {
   if (promises.foreign && kills && survived == 0) return kUntilAKill;
   if (promises.foreign) {
     return fmt::format(", until {} or more have {}", count(survived + 1, "node"),
-                       kills ? "been killed: nodes keep nothing on disk" : "lost their disks");
+                       kills ? "been killed (nodes keep nothing on disk)" : "lost their disks");
   }
   return fmt::format(
-      ", as long as at most W-1 = {} of the nodes that acknowledged it {}; other writes are not judged", survived,
-      kills ? "are killed since (a kill loses memory storage)" : "lose their disks since (or are removed)");
+      ", as long as at most W-1 = {} of the nodes that acknowledged it {}; other writes are not checked", survived,
+      kills ? "are killed afterwards (a kill loses memory storage)" : "lose their disks or are removed afterwards");
 }
 
 // Returns the clause that limits a guarantee about the whole history, such as linearizability. An example is ", until
@@ -205,9 +209,9 @@ std::string limit_of_history(const Promises& promises) {
 Promise linearizable_row(const TestInfo& test, const Promises& promises, const std::string& reduced) {
   const std::string text =
       test.workload == "lock"
-          ? "a lock has one holder at a time: each acquire and release takes effect at one moment between its call and "
-            "its return"
-          : "every operation takes effect at one moment between its call and its return, judged per key";
+          ? "a lock has one holder at a time: each acquire and release takes effect atomically between its invocation "
+            "and its completion"
+          : "each operation takes effect atomically between its invocation and its completion, checked per key";
   const bool linearizable = promises.guarantees.linearizable();
   if (promises.black_box && (linearizable || test.workload == "lock"))
     return {"linearizable", Status::kPromised, text + reduced};
@@ -215,9 +219,10 @@ Promise linearizable_row(const TestInfo& test, const Promises& promises, const s
     return {"linearizable", Status::kPromised, text + (reduced.empty() ? "" : limit_of_history(promises))};
   if (linearizable) {
     return {"linearizable", Status::kPromised,
-            text + limit_of_history(promises) + ": a node whose disk is lost is refilled before it answers"};
+            text + limit_of_history(promises) + ": a node that lost its disk is refilled before it serves requests"};
   }
-  return {"linearizable", Status::kNotJudged, text + ": not promised by the settings, judged when asked for"};
+  return {"linearizable", Status::kNotJudged,
+          text + ": these settings do not promise that, so it is checked only on request"};
 }
 
 // Dynamo has no linearizable sets or counters, and older histories did not promise this much.
@@ -225,9 +230,11 @@ Promise one_object_row(const TestInfo& test, const std::string& reduced) {
   const Status status = test.guarantees && test.guarantees->linearizable() ? Status::kPromised : Status::kNotJudged;
   if (test.workload == "counter")
     return {"counter", status,
-            "a read counts all that an earlier read has counted: the store promises to be linearizable" + reduced};
-  return {"strong-set", status,
-          "each addition, removal and read takes effect at one moment between its call and its return" + reduced};
+            "a read includes every increment that an earlier read included: the store promises to be linearizable" +
+                reduced};
+  return {
+      "strong-set", status,
+      "each addition, removal and read takes effect atomically between its invocation and its completion" + reduced};
 }
 
 // Returns the guarantees of a workload for which they depend on no setting, such as unique-ids. They are taken from the
@@ -267,11 +274,11 @@ Promises::Promises(const TestInfo& test)
   }
   const std::string reduced = limit_of_writes(test, *this);
   const std::string behind =
-      foreign ? "nodes that missed a write may stay behind"
-              : fmt::format(
-                    "replicas that missed something stay behind, because {}, and R+W = {}+{} does not exceed N = {}",
-                    test.experiment.empty() ? "anti-entropy is off" : "quorums do not expand", test.read_quorum,
-                    test.write_quorum, replicas);
+      foreign
+          ? "nodes that missed a write may stay stale"
+          : fmt::format("replicas that missed a write stay stale, because {}, and R+W = {}+{} does not exceed N = {}",
+                        test.experiment.empty() ? "anti-entropy is off" : "quorums do not expand", test.read_quorum,
+                        test.write_quorum, replicas);
   const bool union_merge = merge == "union";
   const bool last_write_wins = merge == "last-write-wins";
   const std::string bag = test.workload == "set" ? "set" : "cart";
@@ -282,33 +289,34 @@ Promises::Promises(const TestInfo& test)
   quorum_reads = quorum_reads_row(test, *this, reduced);
   availability = availability_row(test);
   crashes = {"crashes", Status::kPromised,
-             std::string("no node ends by itself, and none reports a memory error or a broken assertion") +
-                 (test.guarantees ? "" : " (exit code 75, a full or failing disk, is no crash)")};
+             std::string("no node exits unexpectedly, or reports a memory error or a failed assertion") +
+                 (test.guarantees ? "" : " (exit code 75, for a full or failing disk, does not count as a crash)")};
 
   lost_additions =
-      last_write_wins ? Promise{bag, Status::kExpected,
-                                "acknowledged additions may be lost: last-write-wins keeps one of two concurrent " +
-                                    bag + "s; they are counted, and a loss without such a rival is a violation"}
+      last_write_wins
+          ? Promise{bag, Status::kExpected,
+                    "acknowledged additions may be lost: last-write-wins keeps one of two concurrent " + bag +
+                        "s; losses are counted, and a loss without a conflicting write is a violation"}
       : !finals_complete
           ? Promise{bag, Status::kExpected, "final reads may miss acknowledged additions: " + behind}
           : Promise{bag, Status::kPromised,
-                    (bag == "set" ? "the member of an acknowledged addition is in the final set unless a removal may "
-                                    "have taken it out"
-                                  : "an acknowledged addition is in the final cart unless a removal may have hidden "
-                                    "it") +
+                    (bag == "set"
+                         ? "an acknowledged addition is in the final set, unless a removal may have removed that member"
+                         : "an acknowledged addition is in the final cart unless a removal may have hidden "
+                           "it") +
                         reduced};
   if (union_merge || last_write_wins) {
     returned_items = {bag, Status::kExpected,
                       "removed " + item + "s may come back: the " +
-                          (union_merge ? "union of two " + bag + "s holds what one of them removed"
+                          (union_merge ? "union of two " + bag + "s still contains what only one of them removed"
                                        : bag + " that wins may be the one without the removal") +
-                          "; they are counted, and a return without such a cause is a violation"};
+                          "; such cases are counted, and one without that cause is a violation"};
   } else if (!finals_complete) {
     returned_items = {bag, Status::kExpected, "final reads may show removed " + item + "s: " + behind};
   } else if (bag == "set" && guarantees.copies && guarantees.order == Guarantees::Order::kEventual) {
     returned_items = {
         bag, Status::kExpected,
-        "a removal may leave its member in the set, if it may have asked replicas that lacked the addition"};
+        "a removed member may stay in the set if the removal reached only replicas that had missed the addition"};
   } else if (bag == "set" && opaque()) {
     returned_items = {bag, Status::kPromised,
                       "a member stays out of the final set if its removal was acknowledged after all its additions" +
@@ -317,43 +325,46 @@ Promises::Promises(const TestInfo& test)
     returned_items = {bag, Status::kPromised,
                       "an addition that an acknowledged removal named stays out of the final " + bag + reduced};
   }
-  honest_items = {bag, Status::kPromised,
-                  std::string("every read shows only additions that somebody attempted, each once and with its own ") +
-                      (bag == "set" ? "member" : "quantity")};
+  honest_items = {
+      bag, Status::kPromised,
+      std::string("every read shows only additions that a client attempted, each once and with the correct ") +
+          (bag == "set" ? "member" : "quantity")};
 
   const std::string once = identified ? "once" : "at most once per attempt (the target has no operation ids)";
-  counter_total = {
-      "counter", Status::kPromised,
-      finals_complete
-          ? "the final value is the sum of the acknowledged increments and of any of the indeterminate ones, each " +
-                once + (mended ? ", the same through every node" : "") + reduced
-          : "the final value is the sum of some of the increments, each " + once +
-                ". It may miss acknowledged ones: " + behind};
-  counter_bounds = {"counter", Status::kPromised, "no read exceeds what was attempted before it ended"};
+  counter_total = {"counter", Status::kPromised,
+                   finals_complete ? "the final value is the sum of all acknowledged increments and any subset of the "
+                                     "indeterminate ones, each counted " +
+                                         once + (mended ? ", the same through every node" : "") + reduced
+                                   : "the final value is the sum of a subset of the increments, each counted " + once +
+                                         ". It may miss acknowledged ones: " + behind};
+  counter_bounds = {"counter", Status::kPromised,
+                    "no read exceeds the sum of the increments that had started when it returned"};
 
   elements_once = {
       "queue", Status::kPromised,
       "an element is dequeued only after it was enqueued, and no more often than it was enqueued" + reduced};
-  elements_kept = {"total-queue", Status::kPromised,
-                   "every acknowledged element comes out of a queue that is drained, and nothing else does" + reduced};
+  elements_kept = {
+      "total-queue", Status::kPromised,
+      "draining the queue returns every acknowledged element, and nothing that was never enqueued" + reduced};
 
   linearizable = linearizable_row(test, *this, reduced);
   one_object = one_object_row(test, reduced);
   const std::string until = black_box || reduced.empty() ? reduced : limit_of_history(*this);
   isolation = {test.workload == "append" ? "list-append" : "rw-register", Status::kPromised,
-               fmt::format("transactions are isolated as {} demands{}", test.isolation, until)};
+               fmt::format("transactions satisfy {}{}", test.isolation, until)};
   lost_writes =
       contexts && !finals_complete
           ? Promise{"siblings", Status::kExpected,
-                    "final reads may miss acknowledged writes, and show what they superseded: " + behind}
+                    "final reads may miss acknowledged writes and return the values that those replaced: " + behind}
       : contexts
           ? Promise{"siblings", Status::kPromised,
-                    "an acknowledged write is among the final siblings unless a later write was built on it" + reduced}
+                    "an acknowledged write is among the final siblings unless a later write superseded it" + reduced}
           : Promise{"siblings", Status::kNotJudged,
-                    "the store keeps one value per key, so the checker durability judges lost writes"};
+                    "the store keeps one value per key, so the durability checker looks for lost writes"};
   honest_values = {"siblings", Status::kPromised,
-                   contexts ? "no read shows a value that nobody wrote, nor one beside another that was built on it"
-                            : "no read shows a value that nobody wrote"};
+                   contexts
+                       ? "no read returns a value that nobody wrote, or a value together with one that superseded it"
+                       : "no read shows a value that nobody wrote"};
   sessions = sessions_row(*this, reduced);
 }
 
@@ -368,8 +379,8 @@ std::vector<Promise> derive_promises(const TestInfo& test) {
     table.insert(table.end(), {promises.lost_additions, promises.returned_items, promises.honest_items});
     if (test.segregated_carts) {
       table.push_back({"cart", Status::kNotJudged,
-                       "whether a read shows a whole cart at one moment: each item has its own key and is read "
-                       "separately, and is judged as above"});
+                       "whether a read returns a consistent snapshot of a cart: each item is a separate key, and is "
+                       "read and checked separately"});
     }
   } else if (test.workload == "counter") {
     table.insert(table.end(), {promises.counter_total, promises.counter_bounds});
@@ -396,7 +407,7 @@ std::vector<Promise> derive_promises(const TestInfo& test) {
   table.insert(table.end(), {recovery_promise(), promises.availability, promises.crashes});
   if (std::erase_if(table, [&test](const Promise& row) { return is_left_out(test, row.checker); }) > 0) {
     table.push_back({"durability", Status::kNotJudged,
-                     "what the store keeps, and that it recovers: as in Maelstrom, this workload has no final reads"});
+                     "durability and recovery: as in Maelstrom, this workload has no final reads"});
   }
   return table;
 }

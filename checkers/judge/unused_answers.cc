@@ -18,7 +18,7 @@ void note_unused_answers(const CheckerInput& input, Result& result) {
   const int64_t answers = std::ranges::count_if(input.operations.all(), [&row](const Operation& operation) {
     return operation.f() == row->second && !linear::only_acknowledges(operation.argument(), operation.result());
   });
-  result.leave_out("what " + std::string(row->second) + " returned (a model program can check it); answers", answers);
+  result.leave_out("what " + std::string(row->second) + " returned (a model program can check it); responses", answers);
 }
 
 }  // namespace checkers

@@ -36,7 +36,8 @@ class ContainerCalls {
  public:
   ContainerCalls(const CheckerInput& input, std::optional<Nanos> end) : input_(input), end_(end) {
     if (const auto& first = input.options.initial) {
-      if (!first->is_list()) refused = "--initial must list the first elements, in the order in which they were put in";
+      if (!first->is_list())
+        refused = "--initial must list the initial elements in the order in which they were inserted";
       for (const checkers::Value& value : first->list()) initial.push_back(number(value));
     }
     for (const std::string_view f : input.operations.names()) verbs_.push_back(container_verb(f));
@@ -67,7 +68,7 @@ class ContainerCalls {
   std::string add(uint32_t position, const checkers::Operation& source) {
     const std::optional<Verb> verb = verbs_[source.name_number];
     if (!verb) return "queues and stacks have no operation " + source.f();
-    if (verb == Verb::kInsert && source.argument().is_null()) return source.f() + " does not say what it puts in";
+    if (verb == Verb::kInsert && source.argument().is_null()) return source.f() + " has no value to insert";
     const uint32_t inserted = verb == Verb::kInsert ? number(source.argument()) : kNoNumber;
     // Jepsen records a removal that found nothing as a failure.
     const bool found_nothing = source.failed() && verb != Verb::kInsert && source.field("error").string() == "empty";
@@ -88,7 +89,7 @@ class ContainerCalls {
     const checkers::Value& asked = source.argument();
     if (!is_blank(asked) && asked != answer && !(asked.is_int() && asked.integer() <= 0))
       return fmt::format("{} has the input {}", source.f(), excerpt(to_json(asked)));
-    if (source.f() == "drain") return answered ? add_drain(answer, period, calls) : "a drain has no answer";
+    if (source.f() == "drain") return answered ? add_drain(answer, period, calls) : "a drain has no response";
     if (answered || verb == Verb::kRemove)
       calls.push_back({*verb, answered && !answer.is_null() ? number(answer, false) : kNoNumber, period});
     return "";
@@ -96,10 +97,10 @@ class ContainerCalls {
 
   // A drain removes elements one by one, until it finds nothing.
   std::string add_drain(const checkers::Value& answer, const Period& period, std::vector<ContainerCall>& calls) {
-    if (!answer.is_list()) return "a drain does not list what it took";
+    if (!answer.is_list()) return "a drain does not return a list of the elements that it removed";
     for (const checkers::Value& value : answer.list()) calls.push_back({Verb::kRemove, number(value, false), period});
     calls.push_back({Verb::kRemove, kNoNumber, period});
-    left_out["the order within a drain; drains"] += answer.list().size() > 1;
+    left_out["the order of elements within each drain"] += answer.list().size() > 1;
     return "";
   }
 
@@ -108,7 +109,7 @@ class ContainerCalls {
     for (const auto& [name, value] : field_names_.telling_fields(source)) {
       if (input_.options.model.empty() || field_names_.kind_of(name) == FieldNames::Kind::kCondition)
         return fmt::format("{} has a field \"{}\"", source.f(), name);
-      ++left_out[fmt::format("the field \"{}\"; operations", name)];
+      ++left_out[fmt::format("operations with the field \"{}\", which was ignored", name)];
     }
     return "";
   }
@@ -299,7 +300,7 @@ Result check_as(Container container, const CheckerInput& input, const ContainerC
     return other;
   const std::string word = excerpt(to_json(*calls.values[*nothing]));
   return under_two_readings(std::move(result),
-                            fmt::format("no violation is found if {} is no element, and means empty", word),
+                            fmt::format("there is no violation if {} means \"empty\" and is not an element", word),
                             fmt::format("if {0} means empty, pass --absent={0}, or record it as null", word));
 }
 
@@ -309,7 +310,7 @@ Result check_container(const CheckerInput& input, std::optional<Nanos> end) {
   const ContainerCalls calls(input, end);
   if (!calls.refused.empty()) {
     Result result = result_of("linearizable", input.promises.linearizable.text);
-    result.summary = fmt::format("not judged: {}; --model ./PROGRAM takes a model of your own", calls.refused);
+    result.summary = fmt::format("not checked: {}; to use your own model, pass --model ./PROGRAM", calls.refused);
     return result;
   }
   const bool stack = input.data_type.name == "stack";
@@ -317,8 +318,8 @@ Result check_container(const CheckerInput& input, std::optional<Nanos> end) {
   // Many queues also call their operations push and pop.
   if (stack && input.options.model.empty() && result.verdict == Verdict::kInvalid &&
       check_as(Container::kQueue, input, calls).verdict != Verdict::kInvalid) {
-    return under_two_readings(std::move(result), "no violation is found if it is no stack, but a FIFO queue",
-                              "say what it is with --model stack or --model queue");
+    return under_two_readings(std::move(result), "there is no violation if this is a FIFO queue and not a stack",
+                              "choose the data type with --model stack or --model queue");
   }
   return result;
 }

@@ -39,7 +39,7 @@ class ContainerProof {
                                    : queue         ? overtaken()
                                                    : no_lowest());
     if (!unanswered.empty() && unanswered.front() <= end && !std::ranges::all_of(shown_, &Stay::was_returned))
-      text += " The removals without an answer are too few, or began too late, to have taken all that was in the way.";
+      text += " The unanswered removals are too few, or began too late, to have removed all the elements in between.";
     return make_witness(conflict_.empty ? "falsely empty"
                         : queue         ? "not first in, first out"
                                         : "not last in, first out",

@@ -27,14 +27,15 @@ class Translator {
 
   Translation translate(std::optional<Nanos> end) {
     if (model_ == "custom") {
-      out_.refused = "a history starts no program by itself: name the model of the target file with --model";
+      out_.refused =
+          "a model program named in a history is not started automatically: pass the target file's model with --model";
       return std::move(out_);
     }
     if (!set_initial()) {
       out_.refused = fmt::format(
           "{}: the models are register, cas-register, multi-register, list-append, mutex, reentrant-mutex, kv, queue "
           "and stack",
-          model_.empty() ? "it does not show what its keys are (" + input_.data_type.why + ")"
+          model_.empty() ? "the data type of its keys is not clear (" + input_.data_type.why + ")"
                          : "a " + input_.data_type.name + " cannot be checked for linearizability");
       return std::move(out_);
     }

@@ -182,9 +182,9 @@ std::string why_values_are_unlike(const KeyValueCalls& calls) {
   }
   for (const KeyValueCall& call : calls) {
     if (!written[shape_of(call.value)] && !linear::is_blank(call.value))
-      return fmt::format("a get returns another kind of value than was written, {}", excerpt(to_json(call.value)));
+      return fmt::format("a get returns a different type of value than was written, {}", excerpt(to_json(call.value)));
   }
-  return appends && !only_strings ? "there are appends, and a value that is not a string" : "";
+  return appends && !only_strings ? "the history has appends, but also a value that is not a string" : "";
 }
 
 // How many calls of this kind were answered, if all with this number; else 0. It may be a status or a count of rows.
@@ -233,8 +233,8 @@ tl::expected<KeyValueCalls, std::string> calls_in(const List& operations, bool w
   find_row_counts(calls);
   if (all_answering(calls, kAppend, 0) > 0 || all_answering(calls, kAppend, 1) > 1 ||
       all_answering(calls, kAppend, 200) > 1 || all_answering(calls, kDelete, 0) > 0)
-    return tl::unexpected(
-        std::string("the answer (output value) of each append or each delete is the same number, a status or a count"));
+    return tl::unexpected(std::string(
+        "every append or every delete returns the same number (output value), which may be a status or a count"));
   if (std::string why = why_values_are_unlike(calls); !why.empty()) return tl::unexpected(std::move(why));
   const Versions versions = conventions_of(calls).versions ? meaning_of_versions(calls) : Versions::kCountWrites;
   if (versions == Versions::kUnclear)
@@ -248,7 +248,7 @@ Result check_key_value(const CheckerInput& input, linear::StepHistory history) {
   const auto calls = calls_in(history.operations, true);
   if (!calls) {
     Result result = result_of("linearizable", input.promises.linearizable.text);
-    result.summary = fmt::format("not judged: {}; --model ./PROGRAM takes a model of your own", calls.error());
+    result.summary = fmt::format("not checked: {}; to use your own model, pass --model ./PROGRAM", calls.error());
     return result;
   }
   history.operations.clear();
@@ -266,9 +266,9 @@ Result check_key_value(const CheckerInput& input, linear::StepHistory history) {
     KeyValueModel model(*calls, conventions);
     Result result = check_by_steps(input, history, model, List{input.options.initial.value_or(Value()), 0});
     result.summary += kAppendWords[static_cast<size_t>(meaning)];
-    if (conventions.versions) result.summary += "; a put needs the version that it names, and adds 1";
+    if (conventions.versions) result.summary += "; a put succeeds only at the version that it names, and increments it";
     if (std::ranges::any_of(*calls, has_version, &KeyValueCall::value))
-      result.summary += "; a version is just a part of the value";
+      result.summary += "; versions are treated as part of the value";
     if (result.verdict != Verdict::kInvalid) return result;
     refuted.push_back(std::move(result));
   }

@@ -198,11 +198,11 @@ Result check_linearizable(const CheckerInput& input) {
   const Translation translation = linear::translate(input, end);
   if (!translation.refused.empty()) {
     if (may_be_key_value(input)) return check_key_value(input, linear::StepHistory(input, end));
-    result.summary = "not judged: " + translation.refused;
+    result.summary = "not checked: " + translation.refused;
     return result;
   }
   if (translation.any_time)
-    result.promise = "transactions are serializable: some serial order explains all that they read";
+    result.promise = "transactions are serializable: some serial order explains all their reads";
   const Answer answer = linear::check(translation.history, input.options);
   Findings findings;
   for (const linear::Violation* violation : earliest_first(answer, translation)) {
@@ -220,7 +220,7 @@ Result check_linearizable(const CheckerInput& input) {
   result.conclude({"answers that could have contradicted", translation.observations});
   result.leave_out(LostDisks::kLateOperations, translation.late);
   for (const auto& [name, times] : translation.ignored)
-    result.leave_out(fmt::format("the field \"{}\"; operations", name), times);
+    result.leave_out(fmt::format("operations with the field \"{}\", which was ignored", name), times);
   const std::string all =
       fmt::format("{} on {}", count(operations, "operation"), count(static_cast<int64_t>(answer.keys), "key"));
   if (findings.count() > 0) {
@@ -232,8 +232,11 @@ Result check_linearizable(const CheckerInput& input) {
                                                      : ": no violation found");
     if (!answer.undecided.empty()) result.doubt(answer.advice);
     if (input.data_type.name == "reentrant-mutex" && input.options.model.empty()) {
-      result.doubt("choose with --model whether the lock is reentrant");  // the lock was only guessed to be reentrant;
-                                                                          // the user did not say so
+      result.doubt(
+          "say whether the lock is reentrant with --model mutex or --model reentrant-mutex");  // the lock was only
+                                                                                               // guessed to be
+                                                                                               // reentrant; the user
+                                                                                               // did not say so
       result.summary +=
           " if the holder may acquire the lock again: pass --model reentrant-mutex if it may, --model mutex if not";
     }
@@ -244,7 +247,7 @@ Result check_linearizable(const CheckerInput& input) {
                                              translation.keys[static_cast<size_t>(first.key)], first);
   }
   result.summary += hint_at_initial(answer, translation, input);
-  if (end) result.summary += fmt::format("; judged until too many disks were lost, at {}", seconds(*end));
+  if (end) result.summary += fmt::format("; checked only until {}, when too many disks had been lost", seconds(*end));
   if (translation.late < input.operations_after(end)) result.summary += ", and keys that were first used later";
   findings.move_into(result);
   return result;

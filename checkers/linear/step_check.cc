@@ -106,7 +106,7 @@ class StepCheck {
     if (model_.failure().empty()) {
       summarize(result);
     } else {
-      result.summary = "not judged: " + model_.failure();
+      result.summary = "not checked: " + model_.failure();
     }
     return result;
   }
@@ -270,7 +270,7 @@ class StepCheck {
     result.summary =
         wrong > 0 ? fmt::format("{} {} not linearizable ({})", count(wrong, "key"), wrong == 1 ? "is" : "are", all)
         : undecided_ > 0 ? all + ": no violation found"
-        : telling == 0   ? all + ", none of which the model refused in any state"
+        : telling == 0   ? all + ", but the model accepts each of them in every state"
                          : all + (size_ == 1 ? " is linearizable" : " are linearizable");
     if (undecided_ > 0) {
       result.summary += "; " + how_far(undecided_ + put_off_, budget_.shortage(), its_name_, first_undecided_);
@@ -278,7 +278,8 @@ class StepCheck {
     } else if (put_off_ > 0) {
       result.summary += fmt::format("; {} undecided", count(put_off_, "key"));
     }
-    if (split_.mixes_keys) result.summary += "; all keys share one state, because the model has no function key";
+    if (split_.mixes_keys)
+      result.summary += "; all keys share one state, because the model does not define the function key";
     findings_.move_into(result);
   }
 

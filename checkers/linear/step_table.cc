@@ -18,9 +18,9 @@ List each_alone(const List& values) {
 StepTable::StepTable(StepModel& model, List operations, const std::optional<checkers::Value>& initial)
     : model_(model), operations_(std::move(operations)), facts_(operations_.size()) {
   const std::optional<List> first = initial ? List(2, *initial) : model_.call("init", List(2, List()));
-  if (!first) model_.fail("the model has no function init");
+  if (!first) model_.fail("the model does not define the function init");
   if (first && first->front() != first->back())
-    model_.fail("the model is not a function of its input: init returned two different states");
+    model_.fail("the model is not deterministic: init returned two different states");
   number_of(first ? first->front() : checkers::Value());
   ask_for_effects();
 }
@@ -80,7 +80,7 @@ std::vector<int32_t> StepTable::answers_to(const std::vector<Question>& question
   List arguments;
   for (const Question& question : questions) arguments.push_back(arguments_of(question));
   const std::optional<List> results = model_.call("step", arguments);
-  if (!results) model_.fail("the model has no function step");
+  if (!results) model_.fail("the model does not define the function step");
   for (size_t i = 0; results && i < answers.size(); ++i) {
     const checkers::Value& result = (*results)[i];
     if (!result.is_list()) {
@@ -141,7 +141,7 @@ void StepTable::ask_again(int32_t operation) {
   for (size_t i = 0; i < sample.size(); ++i) {
     const int32_t before = known_[code_of(sample[i])];
     if (answers[i] == before) continue;
-    return model_.fail(fmt::format("the model is not a function of its input: {} returned {} at first, and {} later",
+    return model_.fail(fmt::format("the model is not deterministic: {} returned {} at first, and {} later",
                                    as_call(sample[i]), excerpt(to_json(values_of(before))),
                                    excerpt(to_json(values_of(answers[i])))));
   }

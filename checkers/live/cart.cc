@@ -226,7 +226,7 @@ void LiveCart::judge(const Operation& read, Key& key) {
         const auto [session, number] = parse_tag(tag);
         const auto known = key.sessions.find(session);
         if (number == 0 || known == key.sessions.end() || number > known->second.last)
-          return dishonest("item from nowhere", tag, "which nobody had begun to add");
+          return dishonest("item from nowhere", tag, "which no client had started to add");
         if (known->second.failed.count(number) > 0)
           return dishonest("failed addition", tag, "whose addition had failed");
         // The checker no longer remembers this tag's addition. It forgets only additions that were removed, so the read

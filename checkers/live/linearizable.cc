@@ -110,7 +110,7 @@ void LiveLinearizable::fail(const Operation& write, Key& key, const std::string&
   violated([&] {
     return make_witness(
         "failed write", {&write},
-        fmt::format("Let A = {}. A failed, so that it never took effect, yet a read returned its value before.",
+        fmt::format("Let A = {}. A failed and must have no effect, yet an earlier read returned its value.",
                     describe_with_end(write)));
   });
 }

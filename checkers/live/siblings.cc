@@ -87,10 +87,10 @@ void LiveSiblings::judge(const Operation& read, Key& key) {
       });
     } else if (write != nullptr && write->failed) {
       violated([&] {
-        return make_witness("failed write", {&read},
-                            fmt::format("Let A = {}. The write of {} had failed, so that it never took effect, yet A "
-                                        "returned its value.",
-                                        describe_with_end(read), excerpt(to_json(value))));
+        return make_witness(
+            "failed write", {&read},
+            fmt::format("Let A = {}. The write of {} had failed and must have no effect, yet A returned its value.",
+                        describe_with_end(read), excerpt(to_json(value))));
       });
     }
     if (write == nullptr || !contexts_ || !write->stored_once) continue;

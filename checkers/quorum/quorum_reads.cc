@@ -60,9 +60,9 @@ bool OverlappingWrites::before(const Operation& read, int replicas) const {
 std::string why_read_must_see(const Operation& read, const Operation& write, const CheckerInput& input) {
   const Promises& promises = input.promises;
   if (!quorums_overlap(read, write, promises.replicas)) {
-    if (input.history.test.nodes.size() == 1) return "the store has one node, so that no replica can be behind";
-    if (promises.guarantees.copies == 1) return "the store keeps one copy of each key, and no fault was in force";
-    return fmt::format("no fault was in force, and the store's time to settle ({}, settle_seconds) had passed",
+    if (input.history.test.nodes.size() == 1) return "the store has only one node, so no replica can lag";
+    if (promises.guarantees.copies == 1) return "the store keeps one copy of each key, and no fault was active";
+    return fmt::format("no fault was active, and the store's settle time ({}, settle_seconds) had passed",
                        duration(input.history.test.convergence_limit));
   }
   if (promises.black_box && promises.guarantees.linearizable()) return "the store promises to be linearizable";
@@ -81,11 +81,12 @@ Result check_quorum_reads(const CheckerInput& input) {
   if (data == "counter") judge_counter_reads(input, tally);
   if (workload == "cart" || workload == "set") judge_cart_reads(input, tally);
   if (imported && data != "register" && data != "counter") {
-    result.summary = "not looked at: neither a register nor a counter; " + input.data_type.why;
+    result.summary = "not checked: the data is neither a register nor a counter; " + input.data_type.why;
     return result;
   }
   const bool quorums_known = !imported || input.options.quorums.has_value();
-  if (!quorums_known) result.promise = "nothing is promised: N, R and W are not known (--quorums N,R,W)";
+  if (!quorums_known)
+    result.promise = "stale reads are only reported, because N, R and W are unknown (pass --quorums N,R,W)";
 
   result.evidence = {
       {"reads judged", tally.judged}, {"reads answered before the end", tally.reads}, {"stale reads", tally.stale}};
@@ -94,9 +95,9 @@ Result check_quorum_reads(const CheckerInput& input) {
   Value nanos = quantiles(tally.nanos_behind);
   result.conclude({"reads that had to reflect a write", tally.judged});
   if (input.promises.foreign && tally.reads == 0)
-    result.leave_out("whether reads are up to date; final reads alone", tally.judged);
+    result.leave_out("whether reads are up to date, because there were only final reads", tally.judged);
   if (tally.judged > 0) {
-    result.summary = fmt::format("{} judged", count(tally.judged, "read"));
+    result.summary = fmt::format("{} checked", count(tally.judged, "read"));
   } else if (imported && tally.reads == 0) {
     result.summary = "no read was answered";
   } else if (promise.status == Promise::Status::kPromised && quorums_known) {
@@ -113,7 +114,7 @@ Result check_quorum_reads(const CheckerInput& input) {
         tally.reads, percent(tally.stale, tally.reads), count(versions["p50"].integer(), "version"),
         versions["max"].integer(), duration(Nanos(nanos["p50"].integer())), duration(Nanos(nanos["max"].integer())));
   }
-  if (!quorums_known) result.summary += "; not judged: nothing says N, R and W (--quorums N,R,W)";
+  if (!quorums_known) result.summary += "; not checked, because N, R and W are unknown (pass --quorums N,R,W)";
   tally.findings.move_into(result);
   if (tally.findings.count() > 0) result.summary += fmt::format("; {}", count(tally.findings.count(), "violation"));
   if (!imported) tally.exemptions.move_into(result);

@@ -39,8 +39,7 @@ class Key {
         if (operation->ok()) acknowledged_.add(*operation);
         if (!operation->failed()) begun_.push_back(operation->invoked);
       } else {
-        refused = fmt::format("regular reads are of registers, and \"{}\" is neither a read nor a write of one",
-                              operation->f());
+        refused = fmt::format("this checker handles only reads and writes of registers, not \"{}\"", operation->f());
         return false;
       }
     }

@@ -22,7 +22,7 @@ Witness witness_of(const ReadFacts& facts) {
   }
   if (facts.shows == Shows::kFailed) {
     return make_witness("failed write seen", {facts.shown, &read},
-                        fmt::format("Let A = {}, B = {}. A failed and nobody else wrote its value before B was over.",
+                        fmt::format("Let A = {}, B = {}. A failed, and nobody else wrote its value before B returned.",
                                     describe_with_end(*facts.shown), describe_with_end(read)));
   }
   if (facts.shows == Shows::kFuture) return seen_too_early("value from the future", read, "a value", *facts.shown);
@@ -46,7 +46,7 @@ Result check_reads(const CheckerInput& input, std::string name, std::string prom
   Result result = result_of(std::move(name), std::move(promise));
   const ObservedReads reads = look_at_reads(input);
   if (!reads.refused.empty()) {
-    result.summary = "not judged: " + reads.refused;
+    result.summary = "not checked: " + reads.refused;
     return result;
   }
   int64_t judged = 0;
@@ -64,11 +64,11 @@ Result check_reads(const CheckerInput& input, std::string name, std::string prom
                       static_cast<int64_t>(std::count_if(reads.reads.begin(), reads.reads.end(),
                                                          [](const ReadFacts& facts) { return !facts.alone; }))}};
   result.conclude({"reads that could have missed a write", reads.written ? judged : 0});
-  result.summary =
-      judged == 0 ? "no read to judge" : fmt::format("{} judged, {} wrong", count(judged, "read"), findings.count());
-  if (!reads.written) result.summary += "; nobody wrote anything that they could have missed";
+  result.summary = judged == 0 ? "there are no reads to check"
+                               : fmt::format("{} checked, {} wrong", count(judged, "read"), findings.count());
+  if (!reads.written) result.summary += "; there was no write that they could have missed";
   if (unwritten && !input.options.initial && input.history.test.workload.empty())
-    result.summary += "; if keys held a value at first, pass it with --initial";
+    result.summary += "; if keys had an initial value, pass it with --initial";
   findings.move_into(result);
   return result;
 }

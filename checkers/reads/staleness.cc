@@ -100,10 +100,10 @@ std::string describe_deltas(Disorder& disorder, Value& details) {
 }  // namespace
 
 Result check_staleness(const CheckerInput& input) {
-  Result result = result_of("staleness", "nothing is promised: the staleness of reads is reported");
+  Result result = result_of("staleness", "reports how stale reads are; this does not affect the verdict");
   const ObservedReads reads = look_at_reads(input);
   if (!reads.refused.empty()) {
-    result.summary = "not looked at: " + reads.refused;
+    result.summary = "not checked: " + reads.refused;
     return result;
   }
   std::vector<int64_t> versions, nanos, nanos_of_stale;
@@ -136,7 +136,9 @@ Result check_staleness(const CheckerInput& input) {
                                   duration(Nanos(behind["p50"].integer())), duration(Nanos(behind["max"].integer())));
   }
   result.summary += "; within the last k versions: " + within;
-  if (disorder) result.summary += fmt::format("; {} with inversions alone", count(disorder->inversions, "key"));
+  if (disorder)
+    result.summary +=
+        fmt::format("; {} with only inversions (a new value, then an old one)", count(disorder->inversions, "key"));
   if (disorder && disorder->timed) result.summary += describe_deltas(*disorder, result.details);
   return result;
 }

@@ -64,7 +64,7 @@ void SiblingsChecker::check_read(const RegisterHistory& history, const RegisterR
       findings_.add([&] {
         return make_witness(
             "failed write", {write.operation, &operation},
-            fmt::format("Let A = {}, B = {}. A failed, so that it never took effect, yet B returned its value.",
+            fmt::format("Let A = {}, B = {}. A failed and must have no effect, yet B returned its value.",
                         describe_with_end(*write.operation), describe_with_end(operation)));
       });
     }
@@ -236,15 +236,15 @@ void SiblingsChecker::summarize() {
     // checker `linearizable` already finds values that nobody wrote.
     result_.conclude({"reads of written keys", reads_of_written_},
                      !input_.promises.guarantees.linearizable() && !input_.history.test.workload.empty());
-    result_.summary = fmt::format("{} looked at for values that nobody wrote", count(reads_, "read"));
+    result_.summary = fmt::format("{} checked for values that nobody wrote", count(reads_, "read"));
   } else if (final_reads_ == 0) {
     result_.summary = "no final read succeeded";
   } else if (judged_ == 0) {
-    result_.summary = "no acknowledged write had to be there at the end";
+    result_.summary = "no acknowledged write was required to appear in the final reads";
   } else {
     result_.conclude({"writes that had to be there at the end", judged_}, complete());
     result_.summary = lost_of(lost_, judged_, "write") +
-                      (complete() ? "" : " (expected with replicas that stay behind)") +
+                      (complete() ? "" : " (expected, because lagging replicas are not repaired)") +
                       fmt::format("; at most {} in a read", count(most_siblings_, "sibling"));
   }
   result_.leave_out(LostDisks::kExcusedWrites, excused_);
@@ -253,7 +253,7 @@ void SiblingsChecker::summarize() {
   exemptions_.move_into(result_);
   findings_.move_into(result_);
   const int64_t others = findings_.count() - (complete() ? lost_ : 0);
-  if (others > 0) result_.summary += fmt::format("; {} that should not show", count(others, "value"));
+  if (others > 0) result_.summary += fmt::format("; {} that should not be there", count(others, "value"));
 }
 
 }  // namespace

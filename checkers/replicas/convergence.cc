@@ -10,6 +10,7 @@
 
 #include "checkers/common/entries.h"
 #include "checkers/common/members.h"
+#include "checkers/common/starved.h"
 #include "checkers/explain.h"
 #include "checkers/input.h"
 #include "checkers/replicas/checks.h"
@@ -145,7 +146,7 @@ std::string who_holds_what(const KeyCopies& key, const std::vector<const Dump*>&
     parts.push_back(fmt::format("{} hold{} {}", join(nodes), nodes.size() == 1 ? "s" : "", describe_versions(*record)));
   }
   if (!nothing.empty())
-    parts.push_back(fmt::format("{} hold{} nothing of it", join(nothing), nothing.size() == 1 ? "s" : ""));
+    parts.push_back(fmt::format("{} hold{} no copy", join(nothing), nothing.size() == 1 ? "s" : ""));
   for (const Copy& hint : key.hints) {
     parts.push_back(fmt::format("{} keeps a hint for {} with {}", hint.dump->node, hint.record->home,
                                 describe_versions(*hint.record)));
@@ -275,9 +276,9 @@ void Convergence::find_phantoms(const Stage& stage) {
       witness.anomaly = "phantom version";
       witness.key = record.key;
       witness.replicas = {dump.node};
-      witness.explanation = fmt::format(
-          "In the dump of {} at {}, \"{}\" holds {}, yet no client wrote that, or only one whose write failed.",
-          dump.node, seconds(dump.time), record.key, describe_version(update));
+      witness.explanation =
+          fmt::format("In the dump of {} at {}, \"{}\" holds {}, but no client wrote that value successfully.",
+                      dump.node, seconds(dump.time), record.key, describe_version(update));
       return witness;
     });
   };
@@ -340,10 +341,8 @@ void Convergence::compare_power_cycle() {
           witness.replicas.push_back(dump->node);
       }
       witness.explanation = fmt::format(
-          "A restart of all nodes changed what they hold. "
-          "At {}, after the final reads, of \"{}\": {}. Then every node was killed with SIGKILL and started again, and "
-          "nothing was "
-          "written, yet at {}: {}.",
+          "Restarting all nodes changed their data. At {}, after the final reads, the copies of \"{}\" were: {}. Then "
+          "every node was killed with SIGKILL and restarted. Nothing was written, yet at {} they were: {}.",
           seconds(second.time), before.key, who_holds_what(before, second.dumps), seconds(third.time),
           who_holds_what(now, third.dumps));
       return witness;
@@ -405,15 +404,15 @@ void Convergence::judge(const Stage& stage) {
     result_.conclude({"keys whose replicas were compared", compared_});
     if (compared_ == 0)
       result_.summary = result_.left_out.empty() ? "no acknowledged key was found on any replica"
-                                                 : "nodes may have lost every key with their data";
+                                                 : "nothing was checked: lost disks could explain the loss of any key";
     if (!stage.missing.empty()) {
-      result_.doubt("see in the logs in the folder nodes why a node could not be dumped");
+      result_.doubt("look at the logs in the run's nodes/ folder to see why a node could not be dumped");
       result_.summary += "; not every node could be dumped: " + join(stage.missing, "; ");
     } else if (!unlike_reads_.empty()) {
-      result_.doubt("raise settle_seconds, or make the client's dump show what a read would");
+      result_.doubt("raise settle_seconds, or make the client's dump return the same data as a read");
       result_.summary += fmt::format(
-          "; but the final reads of {}, such as \"{}\", show something else than the dumps: writes are held elsewhere, "
-          "came after the time to settle, or are missing from the dumps",
+          "; but the final reads of {}, such as \"{}\", differ from the dumps: the writes are stored elsewhere, "
+          "arrived after the settle time, or are missing from the dumps",
           count(std::ssize(unlike_reads_), "key"), *unlike_reads_.begin());
     }
   } else if (input_.promises.convergence.status == Promise::Status::kExpected) {
@@ -421,16 +420,16 @@ void Convergence::judge(const Stage& stage) {
     result_.summary += fmt::format("; {}, as expected: anti-entropy is off", differ);
   } else if (input_.starved()) {
     result_.verdict = Verdict::kUnknown;
-    result_.summary += fmt::format("; {}, but the harness was starved: its timers were {} late", differ,
-                                   duration(history_.lateness_at_end()));
+    result_.summary += fmt::format("; {}, but {}", differ, starvation_of(history_));
   } else if (const auto unseen = members_in_doubt(history_); !unseen.empty()) {
     result_.doubt(kAdviceForFailedChange);
     result_.summary +=
-        fmt::format("; {}, but copies may be on {}, whose join was not seen to end", differ, join(unseen, ", "));
+        fmt::format("; {}, but copies may be on {}, whose join was never confirmed", differ, join(unseen, ", "));
   } else if (waited < history_.test.convergence_limit) {
     result_.doubt(
-        "let the run wait for the whole --convergence-limit; it does not if a node is down or it is interrupted");
-    result_.summary += fmt::format("; {}, but only {} after the heal, and they are allowed {}", differ,
+        "let the run wait for the whole --convergence-limit; it stops waiting early if a node is down or it is "
+        "interrupted");
+    result_.summary += fmt::format("; {}, but only {} had passed since the heal, and they have {} to converge", differ,
                                    duration(waited), duration(history_.test.convergence_limit));
   } else {
     differing_.move_into(result_);
@@ -438,8 +437,8 @@ void Convergence::judge(const Stage& stage) {
   }
   if (broken_.count() > 0) {
     broken_.move_into(result_);
-    result_.summary +=
-        fmt::format("; {} that nobody wrote or that a power cycle changed", count(broken_.count(), "version"));
+    result_.summary += fmt::format("; {} that nobody wrote or that changed when all nodes restarted",
+                                   count(broken_.count(), "version"));
   }
 }
 

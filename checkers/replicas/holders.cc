@@ -54,8 +54,8 @@ bool names_any_holders(const CheckerInput& input) {
 
 Result check_holders(const CheckerInput& input) {
   Result result = result_of("holders",
-                            "a write is acknowledged once W different nodes have it on disk; in modes strict and lin "
-                            "only the N homes of its key count");
+                            "a write is acknowledged only after W different nodes have it on disk; in strict and lin "
+                            "mode, only the key's N replicas count");
   Findings findings;
   int64_t judged = 0, strict = 0;
   const bool homes_stay = !members_change(input);
@@ -90,12 +90,11 @@ Result check_holders(const CheckerInput& input) {
         findings.add([&] {
           std::vector<const Operation*> operations = {write};
           if (last != nullptr) operations.push_back(last);
-          return make_witness(
-              "more homes than replicas", operations,
-              fmt::format("Let A = {}. Only the {} homes of \"{}\" count, and no member came or went, yet with A {} "
-                          "nodes have acknowledged writes of it: {}.",
-                          describe_with_end(*write), most, key.key, homes.size(),
-                          join(std::vector<std::string>(homes.begin(), homes.end()))));
+          return make_witness("more homes than replicas", operations,
+                              fmt::format("Let A = {}. Only the {} home nodes of \"{}\" count, and membership did not "
+                                          "change, yet including A, {} nodes have acknowledged writes of it: {}.",
+                                          describe_with_end(*write), most, key.key, homes.size(),
+                                          join(std::vector<std::string>(homes.begin(), homes.end()))));
         });
       }
       last = write;
@@ -103,10 +102,11 @@ Result check_holders(const CheckerInput& input) {
   }
   result.evidence = {{"acknowledged writes", judged}, {"of which strict", strict}};
   result.conclude({"acknowledged writes", judged});
-  result.summary = findings.count() > 0 ? fmt::format("{} in {}", count(findings.count(), "violation"),
-                                                      count(judged, "acknowledged write"))
-                   : judged > 0         ? fmt::format("{} named W holders each", count(judged, "acknowledged write"))
-                                        : "no reply named the nodes that hold a write";
+  result.summary =
+      findings.count() > 0
+          ? fmt::format("{} in {}", count(findings.count(), "violation"), count(judged, "acknowledged write"))
+      : judged > 0 ? fmt::format("{} each named W nodes that store it", count(judged, "acknowledged write"))
+                   : "no reply named the nodes that store a write";
   findings.move_into(result);
   return result;
 }

@@ -64,8 +64,8 @@ bool has_routing_tables(const CheckerInput& input) { return input.operations.las
 
 Result check_routing(const CheckerInput& input) {
   Result result = result_of("routing",
-                            "nodes that know the same epoch hold the same routing table, and epochs only grow on a "
-                            "node that keeps its disk");
+                            "nodes in the same epoch have the same routing table, and a node's epoch never decreases "
+                            "unless it loses its disk");
   const std::set<std::string> forgetful = without_disks(input);
   std::map<int64_t, TableReport> first;     // the first report of each epoch
   std::set<int64_t> shared;                 // the epochs that several nodes reported
@@ -77,7 +77,7 @@ Result check_routing(const CheckerInput& input) {
     if (!is_new && known->second.digest != table.digest) {
       findings.add([&, &other = known->second] {
         return witness_of("two tables of one epoch", other, table,
-                          "All nodes must hold the same table of one epoch, yet these two differ.");
+                          "All nodes must have the same routing table in the same epoch, yet these two differ.");
       });
     }
     const auto before = last.find(table.node);
@@ -85,7 +85,7 @@ Result check_routing(const CheckerInput& input) {
     if (before != last.end() && keeps_disk && table.epoch < before->second.epoch) {
       findings.add([&, &newer = before->second] {
         return witness_of("epoch went back", newer, table,
-                          "A happened before B, and the node kept its disk, yet B is of an earlier epoch.");
+                          "A happened before B and the node kept its disk, yet B has an earlier epoch.");
       });
     }
     last.insert_or_assign(table.node, table);
@@ -94,8 +94,9 @@ Result check_routing(const CheckerInput& input) {
   result.evidence = {{"epochs", static_cast<int64_t>(first.size())}, {"epochs compared between nodes", compared}};
   result.conclude({"epochs that several nodes reported", compared});
   result.summary = findings.count() > 0 ? count(findings.count(), "contradiction")
-                   : compared > 0 ? fmt::format("the nodes had the same table in each of {}", count(compared, "epoch"))
-                                  : "no two nodes reported the same epoch";
+                   : compared > 0
+                       ? fmt::format("the nodes had the same routing table in each of {}", count(compared, "epoch"))
+                       : "no two nodes reported the same epoch";
   findings.move_into(result);
   return result;
 }

@@ -21,8 +21,8 @@ class Causal {
         result_(result_of(std::move(name),
                           convergent ? "every session sees causes before effects, and all sessions agree on one order "
                                        "of concurrent writes"
-                                     : "every session sees causes before effects: what it did, what it read, and all "
-                                       "that came before these")) {}
+                                     : "every session sees causes before effects: its own writes, the writes it has "
+                                       "read, and everything that preceded those")) {}
 
   Result check();
 
@@ -159,8 +159,7 @@ void Causal::report_thin_air() {
             "ThinAir", {thin.read},
             fmt::format("Let A = {}. A shows {}, which nobody wrote.", describe_with_end(*thin.read), thin.value));
       return make_witness("ThinAir", {thin.failed, thin.read},
-                          fmt::format("Let A = {}, B = {}. A failed, so that it never took effect, yet B shows its "
-                                      "value.",
+                          fmt::format("Let A = {}, B = {}. A failed and must have no effect, yet B shows its value.",
                                       describe_with_end(*thin.failed), describe_with_end(*thin.read)));
     });
   }
@@ -168,8 +167,9 @@ void Causal::report_thin_air() {
 
 Result Causal::check() {
   if (!history_.unfit.empty() || !history_.siblings.empty()) {
-    result_.summary = history_.unfit.empty() ? "reads show several siblings: only registers with one value are judged"
-                                             : history_.unfit;
+    result_.summary = history_.unfit.empty()
+                          ? "reads return several siblings, but this checker handles only single-value registers"
+                          : history_.unfit;
     return std::move(result_);
   }
   const CausalAnswer answer = find_causal_flaws(history_, convergent_, input_.options);
@@ -194,15 +194,14 @@ Result Causal::check() {
   result_.conclude({"reads that could have missed a write", history_.writes.empty() ? 0 : answer.reads});
   if (answer.stopped) result_.doubt();
   result_.summary = answer.reads + thin == 0 ? "no read succeeded"
-                    : all > 0                ? "bad patterns: " + join(found)
-                    : answer.out_of_memory
-                        ? fmt::format("stopped before all was judged: that takes more than {} MiB of memory",
-                                      input_.options.memory_budget_bytes >> 20)
-                    : answer.stopped ? "stopped before all was judged"
-                                     : fmt::format("{} of {} judged, no bad pattern", count(answer.reads, "read"),
+                    : all > 0                ? "causal anomalies: " + join(found)
+                    : answer.out_of_memory ? fmt::format("the check is incomplete: it needs more than {} MiB of memory",
+                                                         input_.options.memory_budget_bytes >> 20)
+                    : answer.stopped       ? "the check was stopped before it was complete"
+                                     : fmt::format("{} of {} checked, no causal anomaly", count(answer.reads, "read"),
                                                    count(history_.sessions, "session"));
   if (thin > 0 && !input_.options.initial && input_.history.test.workload.empty())
-    result_.summary += "; if keys held a value at first, pass it with --initial";
+    result_.summary += "; if keys had an initial value, pass it with --initial";
   const int64_t told = findings_.count();
   findings_.move_into(result_);
   result_.violations += all - told;  // also count the violations for which no explanation was written

@@ -59,7 +59,7 @@ class SessionLoader {
     }
     ProgressMeter progress(input_.options, "sessions: operations", most);
     for (const Operation& operation : input_.operations.all()) {
-      if (!progress.advance()) out_.unfit = "interrupted before all operations were looked at";
+      if (!progress.advance()) out_.unfit = "interrupted before all operations were checked";
       const Kind kind = kind_of(operation);
       if (kind == Kind::kRead) {
         note_read(operation, operation.result());
@@ -69,7 +69,8 @@ class SessionLoader {
         note_read(operation, operation.argument().list()[0]);
         note_write(operation, operation.argument().list()[1]);
       } else {
-        out_.unfit = fmt::format("operation \"{}\": only registers are judged (read, write, cas)", operation.f());
+        out_.unfit =
+            fmt::format("this checker handles only register operations (read, write, cas), not \"{}\"", operation.f());
       }
       if (!out_.unfit.empty()) return;
     }

@@ -20,8 +20,10 @@ class Sessions {
       : input_(input),
         imported_(input.history.test.workload.empty()),
         history_(input),
-        result_(result_of("sessions",
-                          imported_ ? "every session keeps the four guarantees" : input.promises.sessions.text)) {}
+        result_(result_of(
+            "sessions",
+            imported_ ? "every session has read your writes, monotonic reads, monotonic writes and writes follow reads"
+                      : input.promises.sessions.text)) {}
 
   Result check();
 
@@ -129,7 +131,7 @@ Result Sessions::check() {
       judged == 0 ? "no session read a key that it had written or read before"
       : violations > 0
           ? join(found)
-          : fmt::format("{} of {}, none too old for its session",
+          : fmt::format("{} of {}, none violates a session guarantee",
                         count(static_cast<int64_t>(history_.steps.size() - history_.writes.size()), "read"),
                         count(history_.sessions, "session"));
   if (!judge || violations == 0) return std::move(result_);

@@ -179,9 +179,10 @@ std::string Account::summary() const {
     text = ": the history satisfies " + names_of(left);
   }
   if (standing_.is_open(asked_)) {
-    text += fmt::format(
-        "; whether {} holds is not known: {}", name_of(asked_),
-        cut_short_.empty() ? "this model can be decided only through stronger and weaker ones" : cut_short_);
+    text += fmt::format("; whether {} holds is not known: {}", name_of(asked_),
+                        cut_short_.empty()
+                            ? "there is no direct check for it, and the stronger and weaker models do not decide it"
+                            : cut_short_);
   } else if (!open.empty()) {
     text += "; not decided: " + names_of(open);
   }

@@ -47,7 +47,7 @@ class Account {
   Standing standing_;
   std::vector<Entry> entries_;
   std::string cut_short_;  // why the search that decides the verdict ended early; empty if it did not
-  std::string advice_ = "name a stronger or a weaker model with --model";  // for an unknown verdict
+  std::string advice_ = "choose a stronger or a weaker model with --model";  // for an unknown verdict
   std::map<std::string, int64_t> counts_;
   // Per transaction, `named_` says whether the transaction is part of a counted anomaly, and `in_violation_` says
   // whether it is part of a violation.

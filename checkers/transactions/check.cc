@@ -79,7 +79,7 @@ void decide_models(const CheckerInput& input, const Steps& steps, const Facts& f
                    Account& account) {
   for (const Model& model : transactions::all_models()) {
     if (model.order > widest_order(input, asked)) {
-      account.add(model, {{}, "the history has no real time"});
+      account.add(model, {{}, "the history has no real-time order"});
       continue;
     }
     const bool related = implies(model, asked) || implies(asked, model);
@@ -117,8 +117,8 @@ int64_t telling_reads(const CheckerInput& input, const Steps& steps) {
 
 Result judge_transactions(const CheckerInput& input, bool on_lists) {
   const Model asked = asked_for(input);
-  Result result = result_of(on_lists ? "list-append" : "rw-register",
-                            fmt::format("transactions are isolated as {} demands", name_of(asked)));
+  Result result =
+      result_of(on_lists ? "list-append" : "rw-register", fmt::format("transactions satisfy {}", name_of(asked)));
   result.summary = other_than(on_lists ? "list-append" : "multi-register", input.history, input.data_type);
   if (!result.summary.empty()) return result;
   // The linearizability search can serve as a fallback only for strict serializability, which is the default model.
@@ -127,7 +127,7 @@ Result judge_transactions(const CheckerInput& input, bool on_lists) {
   const Steps steps = transactions::read_steps(input, on_lists);
   if (!steps.refused.empty()) {
     if (steps.few_values && can_be_searched) return searched(input, result);
-    result.summary = "not judged: " + steps.refused;
+    result.summary = "not checked: " + steps.refused;
     return result;
   }
   const Facts facts = transactions::facts_of(steps);
@@ -141,10 +141,11 @@ Result judge_transactions(const CheckerInput& input, bool on_lists) {
   result.summary = fmt::format("{} on {}", count(static_cast<int64_t>(steps.all.size()), "transaction"),
                                count(static_cast<int64_t>(steps.keys.size()), "key"));
   result.conclude({"reads", telling_reads(input, steps)});
-  result.leave_out("committed transactions whose answers lack steps", steps.incomplete);
+  result.leave_out("committed transactions whose responses omit some of their steps", steps.incomplete);
   account.move_into(result);
   if (result.verdict == Verdict::kUnknown && result.examined.count == 0)
-    result.summary += steps.reads == 0 ? ", but no transaction read anything" : ", but no read met a write";
+    result.summary += steps.reads == 0 ? ", but no transaction read anything"
+                                       : ", but no transaction read a key that had been written";
   result.summary += hint_at_first_value(input, steps, facts.anomalies);
   return result;
 }
@@ -176,7 +177,8 @@ void judge_origins(const CheckerInput& input, Result& result) {
       });
     }
   }
-  if (findings.count() > 0) result.summary = count(findings.count(), "read") + " showed what no lost disk explains";
+  if (findings.count() > 0)
+    result.summary = count(findings.count(), "read") + " returned values that lost disks cannot explain";
   findings.move_into(result);
 }
 
@@ -191,7 +193,7 @@ Result judge_what_is_kept(const CheckerInput& input, bool on_lists) {
   std::copy_if(input.history.events.begin(), input.history.events.end(), std::back_inserter(before.events),
                [&](const Event& event) { return event.time < *end; });
   Result result = judge_transactions(CheckerInput(before, input.options), on_lists);
-  result.summary += fmt::format("; judged until too many disks were lost, at {}", seconds(*end));
+  result.summary += fmt::format("; checked only until {}, when too many disks had been lost", seconds(*end));
   result.leave_out(LostDisks::kLateOperations, input.operations_after(end));
   if (result.verdict != Verdict::kInvalid && !input.options.stopped()) judge_origins(input, result);
   return result;

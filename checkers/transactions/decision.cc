@@ -27,12 +27,12 @@ bool Budget::spend(size_t work, size_t bytes) {
   if (progress_.stopped()) {
     why_ = "the search was interrupted";
   } else if (bytes > options_.memory_budget_bytes) {
-    why_ = fmt::format("the search needs more than its {}, after {} steps", memory_budget_of(options_), work_);
+    why_ = fmt::format("the search exceeded its {} after {} steps", memory_budget_of(options_), work_);
     advice_ = more_memory(options_);
   } else if (work_ > allowance_ && !promised_) {
-    why_ = "the search was given up";
+    why_ = "the search was abandoned";
   } else if (work_ > allowance_ && options_.now() - began_ > options_.time_budget) {
-    why_ = fmt::format("the search has spent its {}, after {} steps", time_budget_of(options_), work_);
+    why_ = fmt::format("the search used up its {} after {} steps", time_budget_of(options_), work_);
     advice_ = more_time(options_);
   }
   return !is_spent();

@@ -13,7 +13,7 @@ std::string why_not_simulated(nemesis::FaultEvent::Action action) {
   using Id = nemesis::FaultEvent::Action;
   switch (action) {
     case Id::kUpgrade:
-      return "simulated nodes run no program of their own";
+      return "simulated nodes do not run as separate programs";
     case Id::kNarrowLinks:
     case Id::kWideLinks:
     case Id::kResetConnections:
@@ -38,7 +38,7 @@ std::string why_not_for_servers(nemesis::FaultEvent::Action action) {
                               Id::kFlipBit,     Id::kTruncateFile, Id::kCopyDisk,      Id::kOldDisk,
                               Id::kKillStorage, Id::kLoseStorage,  Id::kRestartStorage};
   if (!why_not_real(action).empty())
-    return fmt::format("the store of a target file cannot have {}", nemesis::to_string(action));
+    return fmt::format("{} is not supported for a store from a target file", nemesis::to_string(action));
   if (std::ranges::count(kOnlyReal, action) == 0) return "";
   return fmt::format("only real hosts can do {} to this store: leave out --sim", nemesis::to_string(action));
 }

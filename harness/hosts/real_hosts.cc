@@ -70,7 +70,7 @@ nemesis::Applied RealHosts::apply(const nemesis::FaultEvent& event) {
 Status RealHosts::check_name(const std::string& process) const {
   if (site_by_process_.contains(process)) return {};
   return tl::unexpected(
-      fmt::format("no host is named {}: there are {} to {}", process, hosts_.front().name, hosts_.back().name));
+      fmt::format("no host is named {}: the hosts are {} to {}", process, hosts_.front().name, hosts_.back().name));
 }
 
 const RealHosts::Site& RealHosts::site_of(const std::string& process) const {
@@ -160,7 +160,7 @@ std::vector<ProcessEnd> RealHosts::reap() {
       if (helpers_.contains(end.host)) {
         if (end.expected) continue;
         end.lost = true;
-        end.why = fmt::format("the harness's program {0} ended by itself: see {0}.log", end.host);
+        end.why = fmt::format("the harness's helper program {0} exited unexpectedly: see {0}.log", end.host);
       }
       ends.push_back(std::move(end));
     }

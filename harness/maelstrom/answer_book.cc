@@ -36,7 +36,7 @@ void AnswerBook::answered(const std::string& client, const std::string& asked, c
   hashes.resize(std::max(hashes.size(), number + 1));
   hashes[number] = hash_of_answer(body);
   if (!flaw.empty()) {
-    malformed_.add(fmt::format("{} was answered with {}, and {}", asked, quoted_body(body), flaw));
+    malformed_.add(fmt::format("{} was answered with {}, but {}", asked, quoted_body(body), flaw));
     lasting_flaws_.emplace(asked, flaw);
   } else if (body["type"].string() != "error") {
     lasting_flaws_[asked].clear();
@@ -64,13 +64,13 @@ checkers::Value AnswerBook::fields() const {
   const auto count = [&unjudged](const char* what, const Tally& tally) {
     if (tally.count > 0) unjudged.set(what + tally.first, tally.count);
   };
-  count("the later answer to a request that was answered twice and differently, such as ", changed_);
-  count("answers without the request's msg_id as their \"in_reply_to\", such as ", without_id_);
+  count("second answers that differ from the first answer to the same request, such as ", changed_);
+  count("answers whose \"in_reply_to\" is not the msg_id of a request, such as ", without_id_);
   // Faults leave requests unanswered too, but seldom most of them.
   if (unanswered_.count > answered_) count("requests without an answer; ", unanswered_);
   if (!unjudged.is_null()) fields.set("unjudged", std::move(unjudged));
   for (const auto& [asked, flaw] : lasting_flaws_) {
-    if (!flaw.empty()) fields.set("doubt", fmt::format("no {}_ok is well-formed: {}", asked, flaw));
+    if (!flaw.empty()) fields.set("doubt", fmt::format("every {}_ok is malformed: {}", asked, flaw));
   }
   return fields;
 }

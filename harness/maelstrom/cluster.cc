@@ -64,11 +64,11 @@ node::Reply reply(node::ClientId client, uint64_t ticket, const Value& outcome) 
 // Guesses the slip behind a line that is no message.
 const char* advice_for(const std::string& line, const Value& parsed) {
   if (parsed.is_map()) return R"(a message has "src", "dest" and "body", and logs belong on its standard error)";
-  if (line == "{") return "a message stands on one line, without indentation";
-  if (line.starts_with("{'")) return "JSON has double quotes";
+  if (line == "{") return "each message must be on a single line, without indentation";
+  if (line.starts_with("{'")) return "JSON strings need double quotes";
   if (line.starts_with('{') && line.find("}{") != std::string::npos)
     return "a newline must follow each message, before any thread writes the next";
-  return "what is not for other nodes or clients belongs on its standard error";
+  return "write log output to standard error; standard output is only for messages";
 }
 
 }  // namespace
@@ -261,11 +261,11 @@ void Node::hear_peer(std::string line) {
 // Says what became of `init` or `topology`, whichever is awaited.
 std::string Node::why_unanswered() const {
   const bool of_init = stage_ == Stage::kInit;
-  const std::string what = fmt::format("{} is not answered: ", of_init ? "init" : "topology");
+  const std::string what = fmt::format("{} was not answered: ", of_init ? "init" : "topology");
   if (instead_.empty()) return what + process_->why_silent();
   return what + fmt::format(R"(it wrote {}, but the answer needs "dest":"{}", and "in_reply_to":{} in its body{})",
                             instead_, kHarness, of_init ? kInitId : kTopologyId,
-                            held_.empty() ? "" : "; messages of nodes wait until then");
+                            held_.empty() ? "" : "; messages from other nodes are held until it is");
 }
 
 std::string Node::why_not_ready(Instant now) const {
@@ -331,7 +331,7 @@ void Node::deliver(const std::string& line) {
 void Node::limit_input() {
   if (held_bytes_ + process_->unread() > kMostUnreadMb << 20) {
     cluster_.refuse(
-        fmt::format("{} gets messages faster than it reads them: over {} MiB are waiting, which is the limit", name(),
+        fmt::format("{} receives messages faster than it reads them: its backlog exceeds the limit of {} MiB", name(),
                     kMostUnreadMb));
   }
 }
@@ -351,7 +351,7 @@ void Node::take_lines(Instant now, Effects& effects) {
   if (alarm != Instant::max()) effects.push_back(node::SetAlarm{alarm});
   if (!process_->closed()) return;
   const NodeProcess::Ending ending = process_->ending();
-  if (process_->flooded()) cluster_.note_flood(fmt::format("{} was ended, because {}", name(), ending.how));
+  if (process_->flooded()) cluster_.note_flood(fmt::format("{} was killed, because {}", name(), ending.how));
   give_up(effects, ending.how, ending.code);
 }
 
@@ -359,7 +359,7 @@ void Node::route(const std::string& line, Instant now, Effects& effects) {
   cluster_.hear(now, name(), line);
   const Value message = checkers::parse_json(line).value_or(Value());
   if (!message["dest"].is_string()) {
-    give_up(effects, fmt::format("it wrote \"{}\" to its standard output, and that is no message: {}",
+    give_up(effects, fmt::format("it wrote \"{}\" to its standard output, which is not a valid message: {}",
                                  line.substr(0, 200), advice_for(line, message)));
     return;
   }
@@ -380,8 +380,8 @@ void Node::route(const std::string& line, Instant now, Effects& effects) {
   }
   ++unseen_messages_;
   if (cluster_.service(dest) != nullptr && !cluster_.setup().dialect.has_stores()) {
-    give_up(effects, fmt::format("it wrote to {}: in this workload nodes keep the data themselves, and the only "
-                                 "service is clock",
+    give_up(effects, fmt::format("it sent a message to {}, but in this workload nodes must store the data themselves, "
+                                 "and the only service is clock",
                                  dest));
   } else if (dest == "clock" || cluster_.service(dest) != nullptr) {
     serve(dest, message["body"], now);
@@ -390,8 +390,10 @@ void Node::route(const std::string& line, Instant now, Effects& effects) {
   } else if (is_client_name(dest)) {
     answer(dest, message["body"], effects);
   } else {
-    give_up(effects, fmt::format("it wrote to {}: there are {}, lin-kv, seq-kv, lww-kv, lin-tso and clock", dest,
-                                 fmt::join(cluster_.setup().names, ", ")));
+    give_up(effects,
+            fmt::format(
+                "it sent a message to {}, but the only destinations are {}, lin-kv, seq-kv, lww-kv, lin-tso and clock",
+                dest, fmt::join(cluster_.setup().names, ", ")));
   }
 }
 
@@ -400,11 +402,11 @@ void Node::route(const std::string& line, Instant now, Effects& effects) {
 std::string Node::flaw_of_envelope(const Value& message) const {
   const std::string& src = message["src"].string();
   if (!cluster_.is_node(src) && !is_client_name(src) && cluster_.service(src) == nullptr) {
-    return fmt::format("\"src\" must be its name, \"{}\", as `init` has told it", name());
+    return fmt::format("\"src\" must be the node's own name, \"{}\", as given in `init`", name());
   }
   for (const auto& [field, value] : message.map()) {
     if (!cluster_.setup().dialect.allows_in_envelope(field, value))
-      return fmt::format("Maelstrom allows no such field \"{}\" beside the body", field);
+      return fmt::format("Maelstrom does not allow the field \"{}\" outside the body", field);
   }
   return "";
 }

@@ -83,10 +83,10 @@ std::string Dialect::flaw_of(const Value& body, const std::string& asked) const 
       has_field = true;
       if (field.fits != nullptr && !field.fits(value)) return fmt::format("\"{}\" must be {}", name, field.form);
       if (const Value* text = numbers_ ? quoted_integer_in(value) : nullptr) {
-        return fmt::format("it has the text {} in place of the number {}", to_json(*text), text->string());
+        return fmt::format("it has the string {} in place of the number {}", to_json(*text), text->string());
       }
     } else if (strict_ && name != "type" && name != "in_reply_to" && !(name == "msg_id" && value.is_int())) {
-      return fmt::format("Maelstrom allows no field \"{}\":{} in it", name, to_json(value).substr(0, 40));
+      return fmt::format("Maelstrom does not allow the field \"{}\":{} in it", name, to_json(value).substr(0, 40));
     }
   }
   return has_field ? "" : fmt::format("it has no field \"{}\"", field.name);

@@ -16,7 +16,7 @@ void MessageLog::add(std::chrono::nanoseconds time, std::string_view type, std::
 
 std::string MessageLog::flush() {
   if (!out_.flush()) return "it could not be written";
-  return left_out_ == 0 ? "" : fmt::format("it is full, and lacks the last {} lines", left_out_);
+  return left_out_ == 0 ? "" : fmt::format("it reached its size limit, so the last {} lines are missing", left_out_);
 }
 
 }  // namespace harness::maelstrom

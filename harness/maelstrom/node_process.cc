@@ -22,7 +22,8 @@ Fd open_errors(const std::filesystem::path& log) {
 }
 
 constexpr std::string_view kNotExecuted =
-    "It cannot be executed: a script names its interpreter in its first line, as #!/usr/bin/env python3 does.\n";
+    "The program cannot be executed: a script must name its interpreter in its first line, as in #!/usr/bin/env "
+    "python3.\n";
 
 }  // namespace
 
@@ -63,7 +64,7 @@ NodeProcess::Ending NodeProcess::ending() {
   if (end.signal == 0) return {end.code, ""};
   return {kSignals + end.signal, end.used_mb > 0           ? end.exceeded_limit()
                                  : end.killed || was_alive ? "it closed its standard output"
-                                                           : fmt::format("it was ended by signal {}", end.signal)};
+                                                           : fmt::format("it was killed by signal {}", end.signal)};
 }
 
 std::string NodeProcess::last_words() const {
@@ -110,8 +111,8 @@ std::string NodeProcess::why_silent() const {
     return fmt::format("it wrote {} bytes and no newline; each message must end with one", program_->unfinished());
   }
   if (!program_->has_read_all()) return "it has not read its standard input";
-  return "it has read the request, and written nothing to its standard output; does it answer each line at once, and "
-         "flush?";
+  return "it has read the request but written nothing to its standard output; does it answer each line immediately, "
+         "and flush?";
 }
 
 bool NodeProcess::settle(std::vector<std::string>& lines, std::chrono::milliseconds limit) {

@@ -59,7 +59,7 @@ class NodeProcess {
   bool flooded() const { return flooded_; }  // whether the program was killed for exceeding kMostOutputMb
   struct Ending {
     int code = 0;     // the program's exit code, or 128 plus the number of the signal that ended it
-    std::string how;  // set if the program did not exit by itself: "it was ended by signal 11"
+    std::string how;  // set if the program did not exit by itself: "it was killed by signal 11"
   };
   Ending ending();
   // The last lines of the program's standard error.

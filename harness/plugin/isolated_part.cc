@@ -103,7 +103,7 @@ class IsolatedPart : public plugin::Part {
   template <typename T>
   T value_or_exit(tl::expected<T, std::string> result) const {
     if (result) return std::move(*result);
-    fmt::print(stderr, "harness: the part failed in {} at {} ms: {}\n", node.name(), node.now_ms(), result.error());
+    fmt::print(stderr, "harness: the plug-in failed in {} at {} ms: {}\n", node.name(), node.now_ms(), result.error());
     constexpr int kFailed = 255;
     ::_exit(kFailed);
   }
@@ -224,7 +224,7 @@ tl::expected<const plugin::Plug*, std::string> load_isolated_part(const std::str
     return tl::unexpected(fmt::format("{}: {}", file, role.error().substr(named)));
   }
   if (number_in(*role) > static_cast<uint64_t>(plugin::Role::kTables)) {
-    return tl::unexpected(fmt::format("{}: its plugin::kPlug names no role of part.h", file));
+    return tl::unexpected(fmt::format("{}: its plugin::kPlug does not name a role from part.h", file));
   }
   plug.role = static_cast<plugin::Role>(number_in(*role));
   loaded_library() = library;

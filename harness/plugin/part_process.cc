@@ -233,7 +233,7 @@ tl::expected<Channel, std::string> PartStarter::start_part(std::chrono::seconds 
   ::setsockopt(to->ours.get(), SOL_SOCKET, SO_SNDTIMEO, &time, sizeof time);
   ::setsockopt(from->ours.get(), SOL_SOCKET, SO_RCVTIMEO, &look, sizeof look);
   if (!send_parcel(orders_.get(), ".", to->theirs.get(), from->theirs.get()))
-    return errno_error("starting the part's process");
+    return errno_error("starting the plug-in's process");
   return Channel(std::move(from->ours), std::move(to->ours));
 }
 

@@ -297,7 +297,7 @@ void Clients::answered(Worker& worker, const Connection::Outcome& outcome) {
 void Clients::follow(Worker& worker, const std::string& redirect) {
   OpenOperation& open = *worker.open;
   const std::optional<size_t> node = host_named(hosts_, redirect);
-  if (!node) return finish(worker, open.script->give_up(redirect + " is no node of this run"));
+  if (!node) return finish(worker, open.script->give_up(redirect + " is not a node of this run"));
   open.asked.push_back(*node);
   open.sent = false;  // if that node is down, the worker pauses as after any other refused connection
   send(worker);

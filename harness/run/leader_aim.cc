@@ -81,8 +81,8 @@ void LeaderAim::pass_on(FaultEvent fault) {
   }
   if (leader_.empty()) {
     if (!only_ends_a_fault(action.id))
-      faults_.report_failure(
-          fault, by_command() ? "the command [leader] succeeded for no node" : "no node has sent anything lately");
+      faults_.report_failure(fault, by_command() ? "the [leader] command did not identify any node as the leader"
+                                                 : "no node has sent any traffic recently");
     return;
   }
   std::vector<std::string> nodes;
@@ -95,7 +95,8 @@ void LeaderAim::stop() {
   stopped_ = true;
   for (const FaultEvent& fault : std::exchange(held_, {})) {
     if (!only_ends_a_fault(fault.action))
-      faults_.report_failure(fault, "the command [leader] succeeded for no node before the run ended");
+      faults_.report_failure(fault,
+                             "the [leader] command did not identify any node as the leader before the run ended");
   }
 }
 

@@ -43,7 +43,7 @@ void MainPhase::look_for_violation() {
   violation_reported_ = true;
   run_.stopped_early = run_.settings.fail_fast;
   run_.display.note(fmt::format("live: {}, {}{}", live.failed_checker, live.violation->anomaly,
-                                run_.stopped_early ? "; stopping, as --fail-fast asks" : ""));
+                                run_.stopped_early ? "; stopping because of --fail-fast" : ""));
 }
 
 }  // namespace harness

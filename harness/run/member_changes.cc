@@ -81,7 +81,7 @@ void MemberChanges::stop() {
 }
 
 std::string MemberChanges::current() const {
-  return changing_.empty() ? "" : fmt::format("{} coming or going", fmt::join(changing_, " "));
+  return changing_.empty() ? "" : fmt::format("{} joining or leaving", fmt::join(changing_, " "));
 }
 
 void MemberChanges::change(FaultEvent fault, const checkers::Value& more) {

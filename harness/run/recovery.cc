@@ -67,7 +67,7 @@ void read_all(Aftermath& after, const std::function<KeyList(const KeyList&)>& re
   after.run.display.show("final reads");
   after.run.recorder.phase("final-reads");
   KeyList keys = after.keys;
-  after.all_keys_read = retry_until_recovery_limit(after, "no node answers for some keys", [&] {
+  after.all_keys_read = retry_until_recovery_limit(after, "some keys cannot be read from any node", [&] {
     keys = read(keys);
     return keys.empty();
   });
@@ -95,7 +95,7 @@ void probe_write(Aftermath& after) {
   RunContext& run = after.run;
   if (!after.all_keys_read || !WriteProbe::is_needed(*workloads::kind_of(run.settings.workload))) return;
   WriteProbe probe(run);
-  retry_until_recovery_limit(after, "no node takes a write", [&probe] { return probe.run(); });
+  retry_until_recovery_limit(after, "no node accepts writes", [&probe] { return probe.run(); });
   if (!run.ended()) run.recorder.add(probe.record());
 }
 

@@ -31,7 +31,7 @@ void RepeatedCommand::look() {
   }
   if (Signals::interrupted() || io_.loop().now() >= deadline_) {
     if (attempt_) (void)end_attempt();
-    if (error_.empty()) error_ = "it did not end" + (output_.empty() ? "" : ": " + output_);
+    if (error_.empty()) error_ = "the command did not finish" + (output_.empty() ? "" : ": " + output_);
     return std::exchange(done_, nullptr)(tl::unexpected(Signals::interrupted() ? "the run was interrupted" : error_));
   }
   if (!attempt_) {
@@ -69,7 +69,8 @@ tl::expected<void, std::string> RepeatedCommand::end_attempt() {
   readable_.reset();
   attempt_.reset();
   if (end.code == 0 && end.signal == 0) return {};
-  return tl::unexpected(fmt::format("{} ended with {} {}: {}", std::filesystem::path(argv_.front()).filename().string(),
+  return tl::unexpected(fmt::format("{} exited with {} {}: {}",
+                                    std::filesystem::path(argv_.front()).filename().string(),
                                     end.signal == 0 ? "code" : "signal", end.signal == 0 ? end.code : end.signal,
                                     output_.empty() ? "no message" : output_));
 }

@@ -53,7 +53,7 @@ std::vector<std::string> Replicas::wait_for(Need need, SteadyClock::time_point c
     look->client->cancel();  // drop the connection, which may date from before the node's restart
     look->done = !roster_.has(look->name);
     look->epoch = 0;
-    look->why = "it was not asked in time";
+    look->why = "there was no time left to query it";
     if (!look->done) ping(*look);
   }
   loop_.run_until([&] { return all_done() || stop(); }, deadline);

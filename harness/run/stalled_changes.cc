@@ -41,7 +41,7 @@ void report_stalled_changes(RunContext& run) {
   if (!reachable || !majority_remembers(run.settings.cluster, run.faults.executed())) return;
   for (const std::string& node : run.faults.stalled()) {
     run.recorder.add(checkers::NodeExit::broken_rule(
-        node, fmt::format("{} is still coming or going, {} s after the last fault or change", node,
+        node, fmt::format("{} is still joining or leaving, {} s after the last fault or membership change", node,
                           Members::kLimit.count())));
   }
 }

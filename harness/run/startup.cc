@@ -88,7 +88,7 @@ Startup::Status Startup::await_ready() {
   const std::vector<Host>& hosts = run_.environment.hosts.hosts();
   for (size_t i = 0; i < hosts.size(); ++i) {
     if (!run_.roster.has(hosts[i].name)) continue;
-    const std::string purpose = fmt::format("tells whether {} is ready", hosts[i].name);
+    const std::string purpose = fmt::format("checks whether {} is ready", hosts[i].name);
     if (auto ready = repeat_until_success(run_.system.launch(run_.settings.cluster, hosts, i).ready, purpose); !ready) {
       if (failure_.empty()) run_.silent = {hosts[i].name};
       return ready;
@@ -98,7 +98,7 @@ Startup::Status Startup::await_ready() {
   if (!failure_.empty()) return tl::unexpected(failure_);
   if (run_.ended() || silent.empty()) return {};
   run_.silent = silent;
-  return tl::unexpected(fmt::format("{} did not get ready within {}; {}: {}", fmt::join(silent, ", "),
+  return tl::unexpected(fmt::format("{} did not become ready within {}; {}: {}", fmt::join(silent, ", "),
                                     to_flag(run_.system.traits().starts_within), silent.front(),
                                     run_.replicas.why_silent(silent.front())));
 }

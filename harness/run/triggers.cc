@@ -52,11 +52,12 @@ void Triggers::stop() {
   ends_.clear();
   for (nemesis::FaultEvent& fault : std::exchange(waiting_, {})) {
     const std::string type = std::exchange(fault.trigger, std::nullopt)->type;
-    faults_.report_failure(fault, "no message of type " + type + " set it off in time");
+    faults_.report_failure(fault, "no message of type " + type + " was sent in time to trigger it");
   }
   for (nemesis::FaultEvent& fault : std::exchange(delayed_, {})) {
     const std::string type = std::exchange(fault.trigger, std::nullopt)->type;
-    faults_.report_failure(fault, "its delay outlasted the run, after a message of type " + type + " had set it off");
+    faults_.report_failure(fault,
+                           "the run ended during its delay, after a message of type " + type + " had triggered it");
   }
 }
 

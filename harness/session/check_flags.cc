@@ -48,8 +48,8 @@ tl::expected<void, std::string> take_model(const std::string& name, CheckOptions
           : words_of(name);
   if (command.size() < 2 && name.find_first_of("./") == std::string::npos) {
     return tl::unexpected(
-        fmt::format("unknown model \"{}\": there are {}; for transactions {}; or a program, as ./model.py", name,
-                    fmt::join(kModels, ", "), fmt::join(checkers::transactions::model_names(), ", ")));
+        fmt::format("unknown model \"{}\": choose from {}; for transactions, {}; or name a program, such as ./model.py",
+                    name, fmt::join(kModels, ", "), fmt::join(checkers::transactions::model_names(), ", ")));
   }
   if (!how.only.empty() && std::find(how.only.begin(), how.only.end(), "linearizable") == how.only.end())
     return tl::unexpected(fmt::format("--model {} has no effect: add --checker linearizable", name));
@@ -66,7 +66,8 @@ tl::expected<std::filesystem::path, std::string> history_in(const std::filesyste
   for (const char* name : kNames) {
     if (std::filesystem::exists(folder / name, ignored)) return folder / name;
   }
-  return tl::unexpected(fmt::format("{} has no history: there is no {}", folder.string(), fmt::join(kNames, ", no ")));
+  return tl::unexpected(
+      fmt::format("{} contains no history: {} is missing", folder.string(), fmt::join(kNames, ", no ")));
 }
 
 bool is_of_etcd_client(const std::filesystem::path& file) {
@@ -94,14 +95,14 @@ tl::expected<checkers::PackedHistory, std::string> read_clients(const std::files
   std::ranges::sort(files, {}, [](const auto& file) { return std::pair(file.name.size(), file.name); });
   for (checkers::ClientFile& file : files) {
     if (!std::filesystem::is_regular_file(file.name, error) && !error)
-      return tl::unexpected(file.name + " is not a file that can be read");
+      return tl::unexpected(file.name + " is not a readable file");
     auto bytes = read_file(file.name);
     if (!bytes) return tl::unexpected(bytes.error());
     file.bytes = std::move(*bytes);
   }
   if (!etcd.empty()) return checkers::read_etcd_report(files, how, rows);
   if (rows.given.has_flags)
-    return tl::unexpected(std::string("flags that correct a reading do not apply to logs of Cobra"));
+    return tl::unexpected(std::string("flags that change how fields are interpreted do not apply to Cobra logs"));
   return checkers::read_cobra_logs(files, how);
 }
 
@@ -117,7 +118,7 @@ tl::expected<checkers::PackedHistory, std::string> read_path(std::filesystem::pa
   if (!stream) return errno_error("cannot read " + path.string());
   if (is_of_etcd_client(path) && how.format.empty())
     return tl::unexpected(path.string() +
-                          " has the operations of only one client: give the folder of the whole report");
+                          " contains the operations of only one client: pass the folder of the whole report");
   return checkers::read_named(stream, path.string(), how, rows);
 }
 
@@ -145,7 +146,7 @@ tl::expected<size_t, std::string> parse_bytes(std::string_view text) {
       if (name == unit && number * factor < 1e15) return static_cast<size_t>(number * factor);
     }
   }
-  return tl::unexpected(fmt::format("\"{}\" is no amount of memory: write 512MB or 4GB", text));
+  return tl::unexpected(fmt::format("\"{}\" is not an amount of memory: write it like 512MB or 4GB", text));
 }
 
 tl::expected<Value, std::string> parse_value(const std::string& text) {
@@ -153,7 +154,7 @@ tl::expected<Value, std::string> parse_value(const std::string& text) {
   checkers::EdnReader edn(text);
   auto form = edn.read();
   if (!form || edn.peek() != '\0' || !edn.at_end())
-    return tl::unexpected(fmt::format("\"{}\" is no value: write it as JSON or EDN", text));
+    return tl::unexpected(fmt::format("\"{}\" is not a valid value: write it as JSON or EDN", text));
   const checkers::Notation* notation = form->notation();
   if (notation != nullptr && notation->kind == checkers::Notation::Kind::kSymbol) return Value(form->string());
   return std::move(*form);
@@ -169,7 +170,8 @@ tl::expected<checkers::Quorums, std::string> parse_quorums(const std::string& te
   const bool whole = numbers.size() == 3 && std::all_of(numbers.begin(), numbers.end(), possible) &&
                      text == fmt::format("{}", fmt::join(numbers, ","));
   if (!whole || numbers[1] > numbers[0] || numbers[2] > numbers[0])
-    return tl::unexpected(fmt::format("\"{}\" is no N,R,W: write 3,2,2; R and W are at most N", text));
+    return tl::unexpected(
+        fmt::format("\"{}\" is not a valid N,R,W: write it like 3,2,2, with R and W at most N", text));
   return checkers::Quorums{numbers[0], numbers[1], numbers[2]};
 }
 
@@ -263,7 +265,7 @@ tl::expected<Source, RunError> read_source(const SourceFlags& flags, Workers& wo
     if (Signals::interrupted())
       return tl::unexpected(RunError{
           checkers::exit_code(checkers::Verdict::kUnknown),
-          fmt::format("interrupted by {} while {} was read: nothing was judged", Signals::name(), source.name)});
+          fmt::format("interrupted by {} while reading {}: nothing was checked", Signals::name(), source.name)});
     return bad(history.error());
   }
   source.packed = std::move(*history);

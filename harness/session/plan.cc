@@ -19,7 +19,7 @@ std::string cluster_text(const RunSettings& settings, const System& system) {
 }
 
 std::string rate_text(const RunSettings& settings) {
-  return settings.rate > 0 ? fmt::format("{} operations a second in all", settings.rate)
+  return settings.rate > 0 ? fmt::format("{} operations a second in total", settings.rate)
                            : "as fast as they are answered";
 }
 
@@ -27,7 +27,7 @@ namespace {
 
 std::string clients_text(const RunSettings& settings) {
   return fmt::format("{}, {}, for {}{}", settings.concurrency, rate_text(settings), to_flag(settings.time_limit),
-                     client_driven(settings) ? ", each operation to a home of its key" : "");
+                     client_driven(settings) ? ", each operation sent directly to a replica of its key" : "");
 }
 
 }  // namespace

@@ -50,9 +50,8 @@ std::string protection_note(const std::vector<ProtectedPath>& paths) {
   if (paths.empty()) return "";
   const std::string removed = protected_clause(paths, true), changed = protected_clause(paths, false);
   return fmt::format(
-      "Outside {{data}}, the store tried to {}{}{} (protected: the machine's files are unchanged). If that is "
-      "intended, "
-      "list the paths in the target file's may_change.",
+      "The store tried to {}{}{}, outside {{data}}. The harness intercepted that, so the machine's files are "
+      "unchanged. If it is intended, list the paths under may_change in the target file.",
       removed, removed.empty() || changed.empty() ? "" : ", and to ", changed);
 }
 

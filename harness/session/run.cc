@@ -38,14 +38,15 @@ using checkers::Verdict;
 namespace {
 
 std::string live_note(const Recorder::Live& live, bool stopped_early) {
-  if (live.checkers.empty()) return "Live: nothing that these settings promise can be judged while a run goes on.";
-  std::string note = fmt::format("Live, by {}: {} reads judged while the run went on, at most {} entries in memory, ",
+  if (live.checkers.empty())
+    return "Live checking: none of the guarantees of these settings can be checked during the run.";
+  std::string note = fmt::format("Live checking ({}): {} reads checked during the run, at most {} entries in memory, ",
                                  fmt::join(live.checkers, ", "), with_commas(live.judged),
                                  with_commas(static_cast<int64_t>(live.remembered)));
   if (!live.violation) return note + "no violation.";
   note += fmt::format("{} found {}: {}", live.failed_checker, live.violation->anomaly,
                       checkers::with_conclusion(*live.violation).explanation);
-  return stopped_early ? note + " The run was stopped there, before its end." : note;
+  return stopped_early ? note + " The run was stopped early at that point." : note;
 }
 
 class Run {
@@ -267,19 +268,19 @@ std::vector<std::string> Run::notes() const {
   std::vector<std::string> notes;
   if (Signals::interrupted()) {
     notes.push_back(
-        fmt::format("Interrupted by {}: the run did not reach its end, so it cannot be valid.", Signals::name()));
+        fmt::format("Interrupted by {}: the run did not finish, so its verdict cannot be valid.", Signals::name()));
   }
   for (const std::string& lost : session_->lost()) notes.push_back("The verdict is unknown, because " + lost);
   if (!protected_.empty()) notes.push_back(protection_note(protected_));
   if (session_->testbed().over_budget()) {
-    notes.emplace_back("The run used up its budget (docs/fuzzing.md), and is judged only up to that point.");
+    notes.emplace_back("The run exceeded its budget (docs/fuzzing.md), and was checked only up to that point.");
   }
   if (std::string why = session_->testbed().malformed_answer(); !why.empty()) notes.push_back(std::move(why));
   if (settings().live) notes.push_back(live_note(session_->recorder().live(), phases().stopped_early()));
   for (const std::string& failed : phases().faults().failures())
     notes.push_back("A fault could not be carried out: " + failed);
   if (const auto& silent = phases().silent(); !silent.empty())
-    notes.push_back(fmt::format("After the faults, these nodes did not answer or did not reach all others: {}",
+    notes.push_back(fmt::format("After the faults, these nodes did not answer or could not reach all other nodes: {}",
                                 fmt::join(silent, ", ")));
   return notes;
 }

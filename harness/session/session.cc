@@ -206,7 +206,7 @@ void Session::node_ended(const ProcessEnd& end) {
     return;
   }
   if (finished_) {
-    if (!end.expected) note_(fmt::format("node {} ended by itself", end.host));
+    if (!end.expected) note_(fmt::format("node {} exited unexpectedly", end.host));
     return;
   }
   if (!end.expected && first_crashed_.empty()) first_crashed_ = end.host;

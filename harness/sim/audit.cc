@@ -143,7 +143,7 @@ void Audit::on_vote(int node, const node::Message& message) {
   // epoch.
   const bool on_disk = promised != promised_.end() &&
                        (kept.epoch > promised->second || (kept.epoch == promised->second && kept.promised >= told));
-  if (!on_disk) broke_(node, "told of a promise or a vote that is not on its disk");
+  if (!on_disk) broke_(node, "sent a Paxos promise or vote that is not on its disk");
 }
 
 // ---- Invariant: no two updates get the same identifier
@@ -156,21 +156,21 @@ void Audit::on_record(int node, std::string_view storage_key, const std::string&
   const auto by_node = [](const node::Context::Run& run) { return run.actor.is_incarnation(); };
   if (encoded_.read(bytes) && std::ranges::none_of(encoded_.context().runs(), by_node)) return;
   Record record;
-  if (!Record::decode(bytes, record)) return broke_(node, "writes down what is no record");
+  if (!Record::decode(bytes, record)) return broke_(node, "wrote an invalid record to disk");
   for (const node::Sibling& sibling : record.siblings) {
     if (!sibling.dot.actor.is_incarnation()) continue;  // the client chose this update's id (its dot), not the node
     check_unique(node, hash_of(sibling.dot.actor, sibling.dot.n, key), hash_of(sibling.content),
-                 "two updates by one dot");
+                 "two updates with the same dot");
   }
   for (const node::Tally& tally : record.tallies) {
     if (!tally.actor.is_incarnation()) continue;
     check_unique(node, hash_of(tally.actor, tally.n, key + 1), hash_of({}, tally.plus, tally.minus),
-                 "two running totals by one number");
+                 "two counter totals with the same sequence number");
   }
   if (record.linear.empty()) return;
   const std::optional<std::string>& value = record.linear.value;
   check_unique(node, hash_of(record.linear.tag.actor, record.linear.tag.counter, key + 2), value ? hash64(*value) : 0,
-               "two linearizable writes by one tag");
+               "two linearizable writes with the same tag");
 }
 
 void Audit::check_unique(int node, uint64_t name, uint64_t content, const char* what) {
@@ -193,7 +193,7 @@ void Audit::on_table(int node, const std::string& bytes) {
   const Table found{hash64(bytes), table.count_before()};
   const auto known = tables_.try_emplace(table.epoch, found).first;
   if (known->second.hash != found.hash)
-    broke_(node, "has another routing table of epoch " + std::to_string(table.epoch));
+    broke_(node, "has a conflicting routing table for epoch " + std::to_string(table.epoch));
 }
 
 // Called when a disk is lost. Forgets each routing table whose epoch is no longer on a majority of disks. The nodes may

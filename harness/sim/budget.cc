@@ -97,17 +97,17 @@ std::string Budget::check(node::Instant now) {
   const double events =
       static_cast<double>(setup_.events) + requests_ * (kBacklogEvents + kBacklogEventsPerNode * nodes_);
   if (passes(unpaid_events_, events)) {
-    return "events: the nodes took over " + whole(events) +
-           " steps and messages more than time and requests account for";
+    return "events: the nodes needed over " + whole(events) +
+           " more steps and messages than the elapsed time and the requests explain";
   }
   const double late = static_cast<double>(setup_.late_messages) + requests_ * kBacklogLateMessages;
   if (passes(unpaid_late_messages_, late)) {
-    return "events: the nodes answer each other without end, " + std::to_string(kLongExchange) +
-           " messages in a row and then over " + whole(late) + " more than requests account for";
+    return "events: livelock: a chain of messages passed " + std::to_string(kLongExchange) +
+           " hops, followed by over " + whole(late) + " more messages than the requests explain";
   }
   const double bytes = static_cast<double>(setup_.message_bytes) + requests_ * kBacklogMessageBytes;
   if (passes(static_cast<double>(bytes_under_way_), bytes)) {
-    return "memory: messages of over " + in_mib(bytes) + " are under way";
+    return "memory: over " + in_mib(bytes) + " of messages are in flight";
   }
   return ++checks_ % kChecksPerMemoryLook == 0 ? check_process() : "";
 }
@@ -116,7 +116,7 @@ std::string Budget::check_process() const {
   const double limit = static_cast<double>(setup_.process_bytes) + requests_ * kProcessBytesPerRequest;
   if (largest_resident_bytes() <= limit || resident_bytes() <= limit) return "";
   return_free_memory();
-  return resident_bytes() <= limit ? "" : "memory: the process that plays it holds over " + in_mib(limit);
+  return resident_bytes() <= limit ? "" : "memory: the process that runs the simulation uses over " + in_mib(limit);
 }
 
 }  // namespace harness::sim

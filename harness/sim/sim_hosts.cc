@@ -67,7 +67,8 @@ SimHosts::Status SimHosts::start(const std::string& host, const std::vector<std:
   if (!parsed) return tl::unexpected(parsed.error());
   auto* line = std::get_if<node::CommandLine>(&*parsed);
   const int node = number(host);
-  if (line == nullptr || node < 0) return tl::unexpected(std::string("no command line of a node of this world"));
+  if (line == nullptr || node < 0)
+    return tl::unexpected(std::string("this command line does not belong to a node of this simulation"));
   if (line->options.bug == node::Bug::kSkipSync)
     return tl::unexpected(std::string("only real nodes have the bug skip-sync"));
   if (!line->options.plugin_file.empty()) {

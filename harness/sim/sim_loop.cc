@@ -47,7 +47,8 @@ bool SimLoop::run_until(const std::function<bool()>& done, SteadyClock::time_poi
     came = done();
   }
   if (!came) came = done();
-  if (!came && end == limit) throw std::runtime_error("the simulated run waits for something that never comes");
+  if (!came && end == limit)
+    throw std::runtime_error("the simulated run is stuck: it waits for an event that will never happen");
   return came;
 }
 

@@ -118,7 +118,7 @@ void World::hang_up(int node, ClientId client) {
 
 void World::answer(int node, const node::Reply& reply) {
   queue_.note("reply", {reply.ticket, machine(node).core->fingerprint_of(reply)});
-  if (reply.ticket >= answered_.size()) return broke(node, "answered a request that nobody made");
+  if (reply.ticket >= answered_.size()) return broke(node, "answered a request that was never sent");
   if (answered_[reply.ticket]) return broke(node, "answered a request twice");
   answered_[reply.ticket] = true;
   auto question = questions_.find(reply.ticket);
@@ -363,7 +363,7 @@ void World::carry_out(int node, node::Effects effects) {
     } else if (auto* persist = std::get_if<node::Persist>(&effect)) {
       const uint64_t value_hash = persist->value ? fingerprint(*persist->value) : 0;
       queue_.note("persist", {persist->number, fingerprint(persist->key), value_hash});
-      if (persist->number != ++m.last_persist) broke(node, "numbered its writes to disk with a gap");
+      if (persist->number != ++m.last_persist) broke(node, "skipped a sequence number in its writes to disk");
       if (setup_.audited) {
         audit_.on_persist(node, *persist, value_hash);
         quorums_.on_persist(node, *persist);
@@ -422,7 +422,7 @@ void World::link_changes(int node, int peer, bool up) {
 
 void World::send(int node, node::Send& send) {
   auto found = node_of_name_.find(send.to);
-  if (found == node_of_name_.end()) return broke(node, "sent a message to nobody: " + send.to);
+  if (found == node_of_name_.end()) return broke(node, "sent a message to an unknown node: " + send.to);
   const int to = found->second;
   if (to != node && machine(node).links.index(send.to) == node::Directory::kNobody) return;
   const size_t kind = node::kind_number(send.packet);

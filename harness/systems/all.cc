@@ -46,7 +46,7 @@ std::map<std::string, fs::path, std::less<>> shipped_targets() {
 
 const std::vector<SystemInfo>& all_systems() {
   static const std::vector<SystemInfo> kAll = {
-      {"dynamo", "the Dynamo of this project, dynamo-node: carts, counters, registers and sets"},
+      {"dynamo", "the built-in Dynamo (dynamo-node): carts, counters, registers and sets"},
       {"maelstrom",
        "a program that speaks Maelstrom's protocol, with --bin: echo, unique-ids, broadcast, g-set, g-counter, "
        "pn-counter, lin-kv, txn-list-append, txn-rw-register"},
@@ -71,7 +71,7 @@ tl::expected<std::unique_ptr<System>, std::string> make_system(std::string_view 
   std::string known;
   for (const SystemInfo& system : all_systems()) known += (known.empty() ? "" : ", ") + std::string(system.name);
   for (const auto& [shipped, path] : shipped_targets()) known += ", " + shipped;
-  return tl::unexpected(fmt::format("unknown target \"{}\": it is one of {}, or a file NAME.toml", name, known));
+  return tl::unexpected(fmt::format("unknown target \"{}\": choose from {}, or name a file NAME.toml", name, known));
 }
 
 fs::path target_file_of(std::string_view name) {

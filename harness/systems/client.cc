@@ -57,7 +57,7 @@ struct Client::Impl {
 
   void on_deadline() {
     const char* missing = stage == Stage::kReady      ? "no answer"
-                          : stage == Stage::kGreeting ? "no answer to the greeting"
+                          : stage == Stage::kGreeting ? "no answer to the connection handshake"
                                                       : "no connection";
     lose(fmt::format("{} within {} ms", missing, timeout_of_request.count()));
   }
@@ -176,14 +176,14 @@ struct Client::Impl {
       if (!*next) return;
       Reply& reply = **next;
       if (stage == Stage::kGreeting) {
-        if (reply.kind == Reply::Kind::kError) return lose("greeting refused: " + reply.text);
+        if (reply.kind == Reply::Kind::kError) return lose("connection handshake refused: " + reply.text);
         if (--greetings_left > 0) continue;
         stage = Stage::kReady;
         if (open) write_request();
       } else if (open && written) {
         return answered(std::move(reply));
       } else {
-        return lose("a reply that nobody asked for");
+        return lose("the node sent a reply without a request");
       }
     }
   }

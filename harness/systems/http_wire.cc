@@ -25,7 +25,7 @@ class HttpReader : public WireReader {
   void feed(std::string_view bytes) override { text_.append(bytes); }
 
   tl::expected<std::optional<Reply>, std::string> next() override {
-    if (text_.size() > kLongestAnswer) return tl::unexpected(std::string("the answer is longer than 64 MiB"));
+    if (text_.size() > kLongestAnswer) return tl::unexpected(std::string("the response is longer than 64 MiB"));
     if (body_ == 0) {
       if (std::string error = read_head(); !error.empty()) return tl::unexpected(error);
       if (body_ == 0) return std::nullopt;
@@ -57,23 +57,23 @@ class HttpReader : public WireReader {
     constexpr size_t kStatus = 9;  // the offset of the status, after "HTTP/1.0 "
     constexpr int kNoContent = 204, kNotModified = 304;
     if (text_.compare(0, kVersion.size(), kVersion, 0, text_.size()) != 0)
-      return fmt::format("{}: the answer is no HTTP", kBrokenReply);
+      return fmt::format("{}: the response is not HTTP", kBrokenReply);
     const size_t end = text_.find(kEnd);
     if (end == std::string::npos) return "";
     if (std::from_chars(text_.data() + kStatus, text_.data() + end, status_).ec != std::errc()) {
-      return fmt::format("{}: the answer has no status", kBrokenReply);
+      return fmt::format("{}: the response has no status code", kBrokenReply);
     }
     if (status_ == kNoContent || status_ == kNotModified) length_ = 0;
     for (size_t line = text_.find("\r\n"); line < end; line = text_.find("\r\n", line + 2)) {
       if (const std::string_view value = value_of("content-length:", line + 2); !value.empty()) {
         size_t length = 0;
         const auto read = std::from_chars(value.data(), value.data() + value.size(), length);
-        if (read.ec != std::errc()) return fmt::format("{}: Content-Length is no number", kBrokenReply);
+        if (read.ec != std::errc()) return fmt::format("{}: Content-Length is not a number", kBrokenReply);
         length_ = length;
       }
       if (const std::string_view value = value_of("location:", line + 2); !value.empty()) location_ = value;
       if (!value_of("transfer-encoding:", line + 2).empty()) {
-        return "the answer comes in chunks, which HTTP/1.0 does not have";
+        return "the response uses chunked encoding, which HTTP/1.0 does not support";
       }
     }
     body_ = end + kEnd.size();

@@ -98,7 +98,7 @@ workloads::Draw start_draws(const std::string& workload, const std::vector<std::
       [program = start_model(command)](const checkers::List& arguments) -> tl::expected<checkers::Value, std::string> {
         const auto results = program->call("draw", checkers::List(1, arguments));
         if (results && !results->empty()) return results->front();
-        program->fail("it has no function draw");
+        program->fail("the program does not define the function draw");
         return tl::unexpected(program->failure());
       };
 }

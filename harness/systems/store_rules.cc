@@ -9,7 +9,8 @@ namespace {
 
 using checkers::Guarantees;
 
-constexpr std::string_view kNoPlaceholder = "takes it through no placeholder", kOwnQuorums = "chooses its own quorums";
+constexpr std::string_view kNoPlaceholder = "has no placeholder for it in its target file",
+                           kOwnQuorums = "chooses its own quorums";
 
 // Sets R and W to majorities if the run needs those, and else to at most `limit`.
 void derive_read_and_write(ClusterSettings& c, const RunConditions& run, ChosenQuorums chosen, int limit) {
@@ -138,9 +139,9 @@ void StoreRules::limit_faults(const Cluster& c, const RunConditions& run, nemesi
 }
 
 Checked StoreRules::check_lost_disks(const Cluster& c, int nodes, std::string_view name, std::string_view store) const {
-  if (nodes < 2) return tl::unexpected(fmt::format("nemesis {} needs 2 nodes, and there is 1", name));
+  if (nodes < 2) return tl::unexpected(fmt::format("nemesis {} needs at least 2 nodes, but there is only 1", name));
   if (c.survives_kill() || c.write_quorum >= 2) return {};
-  return tl::unexpected(fmt::format("nemesis {} has nothing to hurt: nodes of {} keep nothing on a disk", name, store));
+  return tl::unexpected(fmt::format("nemesis {} would have no effect: nodes of {} keep nothing on disk", name, store));
 }
 
 bool StoreRules::loses_too_much(const Cluster& c, const RunConditions& run, const nemesis::Nemesis& nemesis) const {
@@ -164,7 +165,7 @@ std::string_view StoreRules::why_idle(std::string_view flag, bool passed, const 
     return "is not the built-in store";
   if (is("storage")) return "chooses its own storage";
   if (is("keys", "keys-a-slot", "key-life", "items") && run.data == DataType::kCustom)
-    return "draws its own operations";
+    return "generates its own operations";
   if (is("plain") && run.data != DataType::kRegister) return "has no registers in this workload";
   const bool idle_mode =
       (is("strict") && order_of(c) == Order::kEventual) || (is("sloppy") && c.mode() != Mode::kSloppy);

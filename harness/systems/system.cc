@@ -32,7 +32,8 @@ Checked System::check(const ClusterSettings& settings, const std::string& worklo
   const DataType data = workloads::data_of(workload);
   const auto fits = [&](const std::string& taken) { return taken == workload || taken == name_of(data); };
   if (std::none_of(traits_.data.begin(), traits_.data.end(), fits))
-    return tl::unexpected(fmt::format("workload {}: {} takes {}", workload, name(), fmt::join(traits_.data, ", ")));
+    return tl::unexpected(
+        fmt::format("workload {} is not supported: {} supports {}", workload, name(), fmt::join(traits_.data, ", ")));
   return check_settings(settings, data, nodes);
 }
 

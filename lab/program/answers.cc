@@ -67,10 +67,10 @@ Attempt check_fate(const StepContext& context, const std::string& question, cons
   });
   const checkers::List& moments = story.results["moments"].list();
   const Value* gone = last_of(moments, "lost");
-  if (gone == nullptr) return {false, "the story of that item tells of no loss", "", "", ""};
+  if (gone == nullptr) return {false, "the story of that item does not show that it was lost", "", "", ""};
   if (question == "last_on") {
     const bool right = (*gone)["node"].string() == answer;
-    return {right, right ? "" : fmt::format("{} was not the last to have it", answer), "", "", ""};
+    return {right, right ? "" : fmt::format("{} was not the last node that had the item", answer), "", "", ""};
   }
   // Checks the student's answer against the timeline's sentence about the lost item. An example: "n4 gets process 1's 1
   // x soap, and process 0's 1 x bread is no longer there". If a removal replaced the item, the sentence has "gets
@@ -79,7 +79,7 @@ Attempt check_fate(const StepContext& context, const std::string& question, cons
   const std::string came = text.substr(0, text.find(", and ")) + " ";
   const std::string sought = answer == "removal" ? " another version " : fmt::format(" x {} ", answer);
   const bool right = came.find(sought) != std::string::npos;
-  return {right, right ? "" : fmt::format("it was no write of {} that took its place", answer), "", "", ""};
+  return {right, right ? "" : fmt::format("the item was not overwritten by a write of {}", answer), "", "", ""};
 }
 
 }  // namespace
@@ -99,7 +99,7 @@ Attempt check_answer(const StepContext& context, const Step& step) {
   if (!lost) return {false, "the run of this exercise failed", "", "", ""};
   if (question == "without_cut") {
     const bool right = answer == std::to_string(lost->size());
-    return {right, right ? "" : fmt::format("{} are not as many as were lost", answer), "", "", ""};
+    return {right, right ? "" : fmt::format("{} is not the number of lost items", answer), "", "", ""};
   }
   const std::string named = answer_to("lost");
   const auto item = std::find_if(lost->begin(), lost->end(), [&named](const Value& each) {

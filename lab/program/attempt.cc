@@ -73,12 +73,12 @@ std::string last_complaint(const ChildResult& finished) {
 Attempt without_verdict(const ChildResult& finished) {
   if (finished.end == End::kOutOfTime) return out_of_time();
   if (has_verdict(finished, Verdict::kUnknown))
-    return undecided(
-        without_last_newline("The runs gave no evidence for it or against it.\n" + last_complaint(finished)));
+    return undecided(without_last_newline(
+        "The runs were inconclusive: they neither confirmed nor refuted this guarantee.\n" + last_complaint(finished)));
   if (std::string why = last_complaint(finished); !why.empty()) return not_kept(why);
   const std::string errors = without_last_newline(finished.errors);
   if (!errors.empty()) return not_kept(errors.substr(errors.rfind('\n') + 1, kQuoted));
-  return not_kept(fmt::format("nothing was found out: the harness ended with exit code {}", finished.exit_code));
+  return not_kept(fmt::format("there is no result: the harness exited with code {}", finished.exit_code));
 }
 
 std::string runs_of(const StepContext& context, const Step& step) {
@@ -132,8 +132,9 @@ Attempt shrink_and_explain(const StepContext& context, const Step& step, const c
     const std::string complaint = last_complaint(finished);  // for example, that the student's plug-in crashed
     const std::string more =
         finished.end == End::kOutOfTime
-            ? fmt::format("It ran out of time to make this failure small. This does it: {} fuzz {} --seed {} --runs 1",
-                          program_name(), command_of(with_flags(nodes_of(context), step, {})), seed)
+            ? fmt::format(
+                  "There was no time left to shrink this failure. To shrink it, run: {} fuzz {} --seed {} --runs 1",
+                  program_name(), command_of(with_flags(nodes_of(context), step, {})), seed)
             : complaint.substr(0, complaint.find('\n'));
     return not_kept(
         fmt::format("{}: {}, with seed {}.\n{}", found["checker"].string(), found["anomaly"].string(), seed, more));
@@ -159,7 +160,7 @@ Attempt search(const StepContext& context, const Step& step, bool first_try = tr
     // On an overloaded machine, a stalled program can be mistaken for an idle one, which makes the run look
     // nondeterministic. That must not cost points, so the search is tried once more.
     if (first_try) return search(context, step, false);
-    return not_kept(fmt::format("it does not do the same again: {}. {}.", difference, kHowToRepeat));
+    return not_kept(fmt::format("the program is not deterministic: {}. {}.", difference, kHowToRepeat));
   }
   if (!results["found"].list().empty()) return shrink_and_explain(context, step, results);
   if (results.is_map() && results["seeds"].integer() < std::stoll(runs)) {
@@ -173,7 +174,7 @@ std::string purpose_of(const std::string& schedule) {
   const std::string mark = "# tries: ";
   const size_t at = schedule.find(mark);
   if (at == std::string::npos) return "";
-  return fmt::format("\nThis run tries {}.",
+  return fmt::format("\nThis run tests {}.",
                      schedule.substr(at + mark.size(), schedule.find('\n', at) - at - mark.size()));
 }
 
@@ -265,9 +266,9 @@ Attempt try_function(const StepContext& context, const Step& step, const Words& 
     std::string said = finished.errors.substr(0, finished.errors.rfind("  ✗ "));
     if (said.size() > kQuoted)
       said.erase(0, std::max(said.find('\n', said.size() - kQuoted) + 1, said.size() - kQuoted));
-    return {false, said.empty() ? fmt::format("this {} goes wrong", what) : said, "", each["wrong"].string(), ""};
+    return {false, said.empty() ? fmt::format("this {} fails", what) : said, "", each["wrong"].string(), ""};
   }
-  return late ? out_of_time(fmt::format(", and no {} went wrong until then", what)) : without_verdict(finished);
+  return late ? out_of_time(fmt::format(", and no {} had failed until then", what)) : without_verdict(finished);
 }
 
 Attempt try_merge(const StepContext& context, const Step& step) {
@@ -308,25 +309,29 @@ Attempt try_schedule(const StepContext& context, size_t number) {
   constexpr size_t kMostLines = 6;
   const std::string file = fmt::format("strange-{}.txt", number);
   std::error_code ignored;
-  if (!fs::exists(file, ignored)) return not_kept(file + " is not there yet");
+  if (!fs::exists(file, ignored)) return not_kept(file + " does not exist yet");
   auto schedule = read_schedule(file);
   if (!schedule) return not_kept(schedule.error());
   if (lines_of(*schedule) > kMostLines) {
-    return not_kept(fmt::format("{} has {} lines, and {} are enough", file, lines_of(*schedule), kMostLines));
+    return not_kept(fmt::format("{} has {} lines, but at most {} are allowed", file, lines_of(*schedule), kMostLines));
   }
   const auto settings = settings_in(schedule->header);
-  if (!settings) return not_kept(fmt::format("{}: {} is no setting for this exercise", file, settings.error()));
+  if (!settings)
+    return not_kept(fmt::format("{}: {} is not a valid setting for this exercise", file, settings.error()));
   schedule->header = *settings;
   const fs::path played = context.store / file;
   std::ofstream(played) << nemesis::to_text(*schedule);
   Words play{"run", "--sim", "--schedule", played, "--store", context.store, "--json"};
   const ChildResult right = run_harness(context, play);
   if (right.end != End::kVerdict) return without_verdict(right);
-  if (right.verdict == Verdict::kInvalid) return not_kept("the right node fails it, too: it shows no bug");
+  if (right.verdict == Verdict::kInvalid)
+    return not_kept("the correct node also fails this schedule, so the schedule does not reveal the bug");
   play.insert(play.end(), {"--bug", fmt::format("strange:{}:{}", context.work.student, number)});
   const ChildResult strange = run_harness(context, play);
   if (strange.end != End::kVerdict) return without_verdict(strange);
-  return strange.verdict == Verdict::kInvalid ? kept() : not_kept("your strange node keeps every promise in this run");
+  return strange.verdict == Verdict::kInvalid
+             ? kept()
+             : not_kept("your faulty node passes this run, so the schedule does not reveal its bug");
 }
 
 // Restores a script's execute bit, which archiving may drop, and removes Windows line ends, which break the "#!" line.
@@ -341,12 +346,12 @@ void make_runnable(const fs::path& program) {
 // Checks that the student's plug-in loads, and that its role (the node component that it replaces) is the one that the
 // exercise asks for. Otherwise the exercise would test the node's built-in component instead of the student's.
 std::string check_part(const Exercise& exercise, const Work& work) {
-  if (work.program.empty()) return fmt::format("{} names no program", Work::kFile);
+  if (work.program.empty()) return fmt::format("{} does not name a program", Work::kFile);
   const auto part = load_isolated_part(work.program);
   if (!part) return part.error();
   const std::string& role = kRoles.at(static_cast<size_t>((*part)->role));
   if (exercise.role.empty() || role == exercise.role) return "";
-  return fmt::format("its kPlug names Role::{}, and this exercise is about Role::{}", role, exercise.role);
+  return fmt::format("its kPlug names Role::{}, but this exercise needs Role::{}", role, exercise.role);
 }
 
 bool mentions_refusal(const std::string& text) {
@@ -371,8 +376,8 @@ Attempt attempt(const StepContext& context, const Step& step) {
   Attempt result = try_step(context, step);
   if (mentions_refusal(result.why)) {
     result.why +=
-        "\nIn the lab a program writes no files, opens no sockets and sees no other process: it has its "
-        "memory, and messages.";
+        "\nIn the lab, a program cannot write files, open sockets or see other processes. It can use only its memory "
+        "and messages.";
   }
   return result;
 }
@@ -396,7 +401,7 @@ Attempt check_effect(const StepContext& context) {
   });
   if (attempt.why.starts_with(cost.scene)) {
     attempt.why +=
-        "\nAn empty part does about as much. A part that does nothing breaks no promise, and gets no points.";
+        "\nAn empty implementation does about as well. Doing nothing violates no guarantee, but earns no points.";
   }
   return attempt;
 }

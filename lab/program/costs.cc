@@ -160,8 +160,10 @@ Cost::Count repair_time(Scene& scene, int key, int reader) {
   if (agree()) return (scene.time().now() - began) / 1ms;
   scene.time().run_for(1s);
   if (agree()) return failed("is answered before all repairs are on the disks");
-  return failed(disks() == before ? "repairs no replica"
-                                  : "leaves the replicas different: not every home gets all that the answers knew");
+  return failed(
+      disks() == before
+          ? "repairs no replica"
+          : "leaves the replicas different: some replica does not get all the versions that the replies contained");
 }
 
 Cost::Count read_time(const plugin::Plug* part) {
@@ -232,7 +234,7 @@ Cost::Count sync_bytes(const plugin::Plug* part) {
   if (scene.held(2, 0) != scene.held(0, 0)) return tl::unexpected<std::string>("After 5 s n3 still lacks it.");
   if (!finds_all_differences(part)) {
     return tl::unexpected<std::string>(
-        "That is found. But where n3 has missed 100 writes, it still lacks some after 5 s.");
+        "That difference is repaired. But when n3 has missed 100 writes, it still lacks some of them after 5 s.");
   }
   return bytes;
 }
@@ -261,7 +263,8 @@ const char* join_that_stalls(const plugin::Plug* part) {
   scene.world().start(3);
   scene.time().run_for(5s);
   if (scene.lacked_by(0, kSceneKeys).empty()) return nullptr;
-  return "Where the join cannot finish, n1 erases records while the change is under way, and it is still their home.";
+  return "When the join cannot finish, n1 erases records during the change, although it is still one of their "
+         "replicas.";
 }
 
 const char* join_that_one_misses(const plugin::Plug* part) {
@@ -279,7 +282,8 @@ const char* join_that_one_misses(const plugin::Plug* part) {
   scene.world().network().cut(3, 2);
   scene.time().run_for(3s);
   if (scene.ask({{"GET", Scene::key(0)}}, 2)) return nullptr;
-  return "Where n3 hears nobody during the join, it cannot read afterwards: nobody sends it the new table.";
+  return "When n3 is cut off during the join, it cannot read afterwards, because no node sends it the new routing "
+         "table.";
 }
 
 // Tests the clean-up after a join. n1 still holds two keys for which it is no longer a replica. For one key it has the
@@ -316,9 +320,10 @@ const char* records_left_behind(const plugin::Plug* part) {
   world.queue().run_for(5s);
   for (const int home : {1, 2, 3}) {
     if (scene.held(home, only).empty()) {
-      return "Where n1 holds the only copy of a moved record, it erases that before each home has it on its disk.";
+      return "When n1 has the only copy of a moved record, it erases that copy before every new replica has it on "
+             "disk.";
     }
-    if (scene.held(home, old) != new_state) return "Where n1 hands over an old state, a home loses a newer write.";
+    if (scene.held(home, old) != new_state) return "When n1 hands over an old state, a replica loses a newer write.";
   }
   return nullptr;
 }
@@ -335,7 +340,7 @@ Cost::Count copies_kept(const plugin::Plug* part) {
   const int64_t copies = scene.items(Table::kRecords);
   if (copies > int64_t{3} * kSceneKeys) return copies;
   for (const auto variant : {join_that_stalls, join_that_one_misses, records_left_behind}) {
-    if (const char* wrong = variant(part)) return tl::unexpected(fmt::format("That goes well. {}", wrong));
+    if (const char* wrong = variant(part)) return tl::unexpected(fmt::format("That case passes. {}", wrong));
   }
   return copies;
 }
@@ -347,8 +352,8 @@ const std::vector<Cost>& all_costs() {
       {"read-time",
        "n1 and n2 each hold a write that no other node has. A read asks all three; a message takes 1 ms, a sync 5 ms.",
        "ms until it is answered", read_time},
-      {"write-time", "100 writes come at once; a message takes 1 ms, a sync 5 ms.", "ms until the last is acknowledged",
-       write_time},
+      {"write-time", "100 writes arrive at once; a message takes 1 ms, a sync 5 ms.",
+       "ms until the last is acknowledged", write_time},
       {"notes", "100 keys are written while n5 is down. Then all nodes restart.", "notes left after 5 s", notes_left},
       {"sync-bytes", "Three replicas hold 4,000 keys, and n3 has missed one write.", "bytes sent in 5 s", sync_bytes},
       {"tombstones", "100 keys are deleted at three replicas. Then n3 is down for 30 s.",

@@ -89,7 +89,7 @@ std::vector<std::string> Exercise::languages() const {
 tl::expected<fs::path, std::string> find_lab(const std::string& given) {
   if (!given.empty()) {
     if (is_lab(given)) return fs::absolute(given);
-    return tl::unexpected(fmt::format("{}: there is no exercise in it: no NN-name/{}", given, kDescription));
+    return tl::unexpected(fmt::format("{} contains no exercise: no NN-name/{} was found", given, kDescription));
   }
   if (const char* named = std::getenv("DYNAMOCS_LAB"); named != nullptr && *named != 0) return find_lab(named);
   std::error_code ignored;
@@ -99,7 +99,7 @@ tl::expected<fs::path, std::string> find_lab(const std::string& given) {
                                  program / "../../../lab"}) {
     if (is_lab(folder)) return fs::canonical(folder);
   }
-  return tl::unexpected(std::string("there are no exercises here: go to the folder of the lab, or name it by --lab"));
+  return tl::unexpected(std::string("there are no exercises here: change to the lab's folder, or pass it with --lab"));
 }
 
 tl::expected<std::vector<Exercise>, std::string> read_exercises(const fs::path& lab) {
@@ -113,7 +113,8 @@ tl::expected<std::vector<Exercise>, std::string> read_exercises(const fs::path& 
     const std::string name = exercise.name();
     const auto [rest, error] = std::from_chars(name.data(), name.data() + name.size(), exercise.number);
     if (error != std::errc() || *rest != '-') {
-      return tl::unexpected(fmt::format("{}: name the folder NN-name, as 02-unique-names", entry.path().string()));
+      return tl::unexpected(fmt::format("{}: the folder's name must have the form NN-name, as in 02-unique-names",
+                                        entry.path().string()));
     }
     const auto done = read_toml(file, [&exercise](const toml::table& table) { return read(table, exercise); });
     if (!done) return tl::unexpected(done.error());

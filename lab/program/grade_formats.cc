@@ -96,12 +96,12 @@ Value to_autograder_results(const Grade& check, const Grade& grade, const Exerci
   }
   for (Value& test : tests_of(grade, visibility)) tests.push_back(std::move(test));
   if (const std::string remark = remark_on(grade); !remark.empty())
-    tests.push_back(test_without_points("All was tried", false, remark, visibility));
-  if (!grade.student.empty()) tests.push_back(test_without_points("Whose task it is", true, grade.student, "visible"));
+    tests.push_back(test_without_points("All steps were run", false, remark, visibility));
+  if (!grade.student.empty()) tests.push_back(test_without_points("Assigned to", true, grade.student, "visible"));
   for (const std::string& warning : warnings) tests.push_back(test_without_points("Warning", true, warning, "hidden"));
   const std::string usual = fmt::format(
-      "The checks are those of `harness lab check`, and have no points. The grade, of {} points, comes from more runs "
-      "with another seed.{}",
+      "These checks are the same as in `harness lab check` and carry no points. The grade, out of {} points, comes "
+      "from more runs with a different seed.{}",
       exercise.points(), check.prediction.empty() ? " prediction.txt has no answer yet." : "");
   return Map{{"score", grade.earned()},
              {"output", check.problem.empty() ? usual : check.problem},

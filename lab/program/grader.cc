@@ -140,11 +140,11 @@ class Grader {
     try {
       store.emplace("runs");  // only after the build, so that the build cannot put forged results in it
     } catch (const fs::filesystem_error& error) {
-      return report("problem", "its build has left no room for the runs: " + error.code().message());
+      return report("problem", "the build left no disk space for the runs: " + error.code().message());
     }
     StepContext context{exercise_,          *work, settings_.harness, settings_.seed,
                         settings_.practice, jobs_, store->path(),     {}};
-    const std::string counted_later = "This is counted once the promises before it are kept.";
+    const std::string counted_later = "This step counts only after the earlier steps pass.";
     std::optional<Attempt> not_counted;  // the result of cost steps, once a step was not kept
     std::optional<Attempt> effect;
     for (const Step& step : exercise_.steps) {
@@ -167,13 +167,15 @@ class Grader {
   std::string problem_at_end(const Children::Event& event) const {
     const Grade& grade = grades_[event.child];
     if (cgroups_.ran_out(std::to_string(event.child))) {
-      return fmt::format("its processes wanted more than {} GiB of memory together", gibibytes());
+      return fmt::format("the submission's processes used more than {} GiB of memory in total", gibibytes());
     }
     if (!grade.problem.empty() || grade.steps.size() == exercise_.steps.size()) return grade.problem;
     if (settings_.practice && !grade.steps.empty() && !grade.steps.back().attempt.kept) return "";
-    if (event.ended->signal == SIGALRM) return fmt::format("it was not done after {}", to_flag(settings_.time));
-    if (event.ended->signal != 0) return "it killed the process that tested it, by " + signal_name(event.ended->signal);
-    return grade.steps.empty() ? "it ended the process that tested it" : "";
+    if (event.ended->signal == SIGALRM)
+      return fmt::format("the submission did not finish within {}", to_flag(settings_.time));
+    if (event.ended->signal != 0)
+      return "the submission killed the grading process with " + signal_name(event.ended->signal);
+    return grade.steps.empty() ? "the submission terminated the grading process" : "";
   }
 
   void add_step(Grade& grade, Attempt attempt) {
@@ -184,8 +186,8 @@ class Grader {
 
   // Adds the steps that had no result yet when the time was up.
   void add_late_steps(Grade& grade) {
-    const std::string why =
-        fmt::format("It ran out of time: the build and all steps together have {}.", to_flag(settings_.time));
+    const std::string why = fmt::format("It ran out of time: the limit for the build and all steps together is {}.",
+                                        to_flag(settings_.time));
     while (grade.steps.size() < exercise_.steps.size()) {
       add_step(grade, undecided(why));
       if (settings_.practice) return;
@@ -250,22 +252,22 @@ std::vector<std::string> sandbox_warnings() {
   const bool namespaces = can_use_namespaces(fs::temp_directory_path()), landlock = has_landlock();
   if (!namespaces) {
     warnings.push_back(fmt::format(
-        "this machine allows no namespaces: a build can fill the disk{}",
-        landlock           ? ""
-        : ::geteuid() == 0 ? ", and programs can read the lab and other submissions unless these are for root only"
-                           : ", and can read and change your own files; grade as root, or on another machine"));
+        "this machine does not allow namespaces, so a submission's build can fill the disk{}",
+        landlock ? ""
+        : ::geteuid() == 0
+            ? ", and submissions can read the lab and each other unless those files are readable only by root"
+            : ", and can read and change your own files; grade as root, or on another machine"));
   }
   if (!landlock) {
     warnings.emplace_back(
-        "this machine has no Landlock (Linux 5.13): programs still write no files and open no sockets, but can look at "
-        "each other in /proc, and at the records of their runs; read the submissions for that");
+        "this machine lacks Landlock (Linux 5.13): submissions still cannot write files or open sockets, but they can "
+        "inspect each other in /proc and read the records of their runs; review them for that");
   }
   if (const std::string& why = vtime::why_unavailable(); !why.empty()) {
-    warnings.push_back("nodes that use timers, threads or random numbers of their own lose points: " + why);
+    warnings.push_back("nodes that use their own timers, threads or random numbers will lose points: " + why);
   }
   if (!Cgroups().available()) {
-    warnings.emplace_back(
-        "no control group can be made here: memory is limited for each process, not for all together");
+    warnings.emplace_back("cgroups are not available here, so memory is limited per process and not in total");
   }
   return warnings;
 }

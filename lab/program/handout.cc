@@ -107,7 +107,7 @@ std::string packages_for(const Exercise& exercise) {
 tl::expected<void, std::string> export_lab(const fs::path& lab, const fs::path& folder) {
   std::error_code error;
   if (fs::exists(folder, error) && !fs::is_empty(folder, error)) {
-    return tl::unexpected(fmt::format("{}: it is not empty", folder.string()));
+    return tl::unexpected(fmt::format("{}: the folder is not empty", folder.string()));
   }
   Bundle bundle;
   if (auto added = add_for_students(bundle, "lab", lab); !added) return added;

@@ -33,7 +33,7 @@ int act_with_limits(const std::function<int()>& act) {
   try {
     return act();
   } catch (const std::bad_alloc&) {
-    std::fputs("there is too little memory\n", stderr);
+    std::fputs("there is not enough memory\n", stderr);
     return kHarnessFailed;
   }
 }
@@ -53,8 +53,9 @@ ChildResult run_with_limits(const std::function<int()>& act, Deadline deadline) 
   ChildResult finished = run_in_child([&act](const Report&) { return act_with_limits(act); },
                                       {.captured = true, .max_bytes = 2 * kMostText, .deadline = deadline});
   if (finished.signal != 0) {
-    finished.errors = finished.signal == SIGXCPU ? fmt::format("It ran out of time: {} s of a processor.", kMostWork)
-                                                 : fmt::format("it was ended by {}", signal_name(finished.signal));
+    finished.errors = finished.signal == SIGXCPU
+                          ? fmt::format("It ran out of time: the limit is {} s of CPU time.", kMostWork)
+                          : fmt::format("the program was killed by {}", signal_name(finished.signal));
   }
   return finished;
 }
@@ -73,7 +74,7 @@ std::string run_in_shell(const std::string& command) {
     return 127;
   });
   if (finished.exit_code == 0) return "";
-  return finished.errors.empty() ? fmt::format("it ended with exit code {}", finished.exit_code) : finished.errors;
+  return finished.errors.empty() ? fmt::format("the program exited with code {}", finished.exit_code) : finished.errors;
 }
 
 }  // namespace harness::lab

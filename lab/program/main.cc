@@ -89,7 +89,7 @@ tl::expected<Exercise, std::string> find_exercise(const LabFlags& flags) {
     if (exercise.number == number) return exercise;
   }
   return tl::unexpected(
-      fmt::format("there is no exercise {}: {} lab list names those that there are", number, program_name()));
+      fmt::format("there is no exercise {}: run {} lab list to see the exercises", number, program_name()));
 }
 
 int list_exercises(const LabFlags& flags) {
@@ -131,7 +131,7 @@ int start_exercise(const LabFlags& flags) {
   const auto work = lab::start_work(*exercise, language, student, flags.to);
   if (!work) return complain(kBadArguments, work.error());
   Terminal terminal(stdout);
-  terminal.print_line(fmt::format("  {}  begin with README.md and prediction.txt there; then",
+  terminal.print_line(fmt::format("  {}  start with README.md and prediction.txt in that folder; then run",
                                   terminal.paint(Colour::kBold, shown(*work) + "/")));
   terminal.print_line(fmt::format("    cd {}\n    {} lab check", shell_quoted(shown(*work)), program_name()));
   return 0;
@@ -142,13 +142,13 @@ int show_hint(const LabFlags& flags) {
   if (!exercise) return complain(kBadArguments, exercise.error());
   const auto count = static_cast<int>(exercise->hints.size());
   if (flags.hint < 1 || flags.hint > count) {
-    return complain(kBadArguments, fmt::format("exercise {} has {} hints", exercise->number, count));
+    return complain(kBadArguments, fmt::format("exercise {} has only {} hints", exercise->number, count));
   }
   Terminal terminal(stdout);
   terminal.print_line("  " + wrap(exercise->hints[static_cast<size_t>(flags.hint - 1)], 2));
   if (flags.hint < count) {
     terminal.print_line(
-        fmt::format("  the next one: {} lab hint {} {}", program_name(), exercise->number, flags.hint + 1));
+        fmt::format("  next hint: {} lab hint {} {}", program_name(), exercise->number, flags.hint + 1));
   }
   return 0;
 }
@@ -214,8 +214,8 @@ int keep_failure(Terminal& terminal, const Work& work, const lab::Attempt& attem
   }
   if (attempt.unfinished) {
     terminal.print_line(
-        fmt::format("  smaller  {}{} shrink {} --time 5m --out ../smaller   (check had no more time for that)", before,
-                    program_name(), schedule.filename().string()));
+        fmt::format("  shrink   {}{} shrink {} --time 5m --out ../smaller   (the check had no time left for that)",
+                    before, program_name(), schedule.filename().string()));
   }
   if (!attempt.picture.empty()) terminal.print_line(fmt::format("  picture  {}", shown(picture)));
   return 0;
@@ -268,11 +268,12 @@ int check_work(LabFlags flags) {
   const lab::Attempt& last = grade.steps.back().attempt;
   if (!last.kept) print_failure(terminal, last);
   if (const int failed = keep_failure(terminal, *work, last); failed != 0) return failed;
-  if (grade.prediction.empty()) terminal.print_line("\n  prediction.txt has no answer yet: a point, right or wrong");
-  if (last.kept) terminal.print_line("\n  All promises kept, in a few runs each. The grade comes from more.");
+  if (grade.prediction.empty())
+    terminal.print_line("\n  prediction.txt has no answer yet; any answer earns a point, right or wrong");
+  if (last.kept) terminal.print_line("\n  All promises kept, in a few runs each. Grading uses more runs.");
   if (last.undecided)
-    terminal.print_line(
-        fmt::format("\n  This promise is undecided, not broken. This has more time: {} lab grade", program_name()));
+    terminal.print_line(fmt::format(
+        "\n  This check was inconclusive; it did not fail. To give it more time, run: {} lab grade", program_name()));
   return last.kept ? 0 : last.undecided ? 2 : 1;
 }
 
@@ -302,8 +303,8 @@ void print_twins(Terminal& terminal, const std::vector<Grade>& grades) {
   for (const Grade& grade : grades) {
     const auto [twin, fresh] = first.emplace(grade.student, grade.name);
     if (fresh || grade.student.empty()) continue;
-    print_text(terminal,
-               fmt::format("{} and {} have both solved the task of {}", twin->second, grade.name, grade.student));
+    print_text(terminal, fmt::format("{} and {} both submitted the task that was assigned to {}", twin->second,
+                                     grade.name, grade.student));
   }
 }
 
@@ -312,8 +313,7 @@ void print_twins(Terminal& terminal, const std::vector<Grade>& grades) {
 std::vector<std::string> warn(uint64_t seed, std::vector<std::string> warnings) {
   if (seed == lab::kPublicSeed) {
     warnings.push_back(fmt::format(
-        "seed {} is the public seed, with which students practise; for grades that count, give a --seed of your own",
-        seed));
+        "seed {} is the public seed that students practise with; for real grades, pass a secret --seed", seed));
   }
   Terminal terminal(stderr);
   for (const std::string& warning : warnings) {
@@ -332,7 +332,7 @@ int grade_works(LabFlags flags) {
   if (!submissions) return complain(kBadArguments, submissions.error());
   const auto time = parse_duration(flags.time);
   if (!time || time->count() == 0)
-    return complain(kBadArguments, "--time: " + (time ? "it must be more than 0" : time.error()));
+    return complain(kBadArguments, "--time: " + (time ? "the value must be greater than 0" : time.error()));
   const Signals signals;
   Terminal terminal(flags.json || flags.csv ? stderr : stdout);
   warn(flags.seed, lab::sandbox_warnings());
@@ -380,7 +380,7 @@ int autograde(const LabFlags& flags) {
   if (!check) return complain(kHarnessFailed, check.error());
   uint64_t seed = 0;
   if (std::ifstream file(flags.seed_file); !(file >> seed)) {
-    const char* why = file.is_open() ? "it holds no number" : std::strerror(errno);
+    const char* why = file.is_open() ? "the file does not contain a number" : std::strerror(errno);
     return complain(kBadArguments, fmt::format("--seed-file {}: {}", flags.seed_file, why));
   }
   const auto grade = grade_by(seed, false, kAutograderGradeTime);
@@ -410,7 +410,7 @@ int export_lab(const LabFlags& flags) {
   if (!lab) return complain(kBadArguments, lab.error());
   if (auto done = lab::export_lab(*lab, flags.to); !done) return complain(kBadArguments, done.error());
   Terminal(stdout).print_line(
-      fmt::format("  {} has the exercises without solutions, and the program", shown(flags.to)));
+      fmt::format("  {} contains the harness and the exercises, without solutions", shown(flags.to)));
   return 0;
 }
 
@@ -420,20 +420,21 @@ CarryOut add_lab(CLI::App& app) {
   app.require_subcommand(1);
   app.footer(R"(Examples
   harness lab list
-      the exercises
+      list the exercises
   harness lab start 2 --language go
-      a folder to work in, with a skeleton and the task
+      create a folder to work in, with a skeleton and the task
   harness lab check
-      in that folder: what is wrong, in a few lines and a picture
+      in that folder: show what is wrong, in a few lines and a picture
   harness lab hint 2
-      a question that helps
+      show a hint
   harness lab grade 2 submissions/* --seed 90417
-      points for each promise that is kept, by your own seeds
+      grade submissions, with a seed of your own
   harness lab gradescope 2 autograder.zip
-      the same on Gradescope
+      write an autograder for Gradescope
 )");
   const auto number = [&f](CLI::App* command) {
-    return command->add_option("EXERCISE", f.number, "its number (default: that of the working directory)")
+    return command
+        ->add_option("EXERCISE", f.number, "the exercise's number (default: the exercise in the working directory)")
         ->type_name("")
         ->check(CLI::Range(1, 99));
   };
@@ -448,7 +449,7 @@ CarryOut add_lab(CLI::App& app) {
     return command;
   };
   const auto add_jobs = [&f](CLI::App* command) {
-    command->add_option("--jobs", f.jobs, "processes (default: one for each processor)")
+    command->add_option("--jobs", f.jobs, "number of parallel processes (default: one per processor)")
         ->type_name("COUNT")
         ->check(CLI::Range(1, 256));
   };
@@ -461,58 +462,58 @@ CarryOut add_lab(CLI::App& app) {
   };
 
   CLI::App* list = add("list", "the exercises", list_exercises);
-  list->add_flag("--json", f.json, "the list as JSON on standard output, everything else on standard error");
+  list->add_flag("--json", f.json, "print the list as JSON on standard output, and everything else on standard error");
 
-  CLI::App* start = add("start", "begin an exercise in a new folder", start_exercise);
+  CLI::App* start = add("start", "start an exercise in a new folder", start_exercise);
   number(start)->required()->description("its number");
   start->add_option("--language", f.language, "the language of the skeleton: python, javascript, go or c++")
       ->type_name("NAME")
       ->capture_default_str();
-  start->add_option("--student", f.student, "who works on it (default: the user's name; for root, a random one)")
+  start->add_option("--student", f.student, "the student's name (default: the user's name; for root, a random one)")
       ->type_name("NAME");
-  start->add_option("--to", f.to, "where the new folder goes")->type_name("DIR")->capture_default_str();
+  start->add_option("--to", f.to, "where to create the new folder")->type_name("DIR")->capture_default_str();
 
-  CLI::App* check = add("check", "try what you have, and show the first promise that it breaks",
+  CLI::App* check = add("check", "test your solution, and show the first guarantee that it violates",
                         [](const LabFlags& typed) { return check_work(typed); });
   number(check);
   check->add_option("--work", f.work, "your folder (default: the working directory)")->type_name("DIR");
   add_jobs(check);
 
-  CLI::App* grade =
-      add("grade", "points for each promise that is kept", [](const LabFlags& typed) { return grade_works(typed); });
+  CLI::App* grade = add("grade", "grade solutions, with points for each guarantee that they keep",
+                        [](const LabFlags& typed) { return grade_works(typed); });
   number(grade);
-  grade
-      ->add_option("SUBMISSION", f.submissions,
-                   "a folder or an archive of each student (default: the working directory)")
+  grade->add_option("SUBMISSION", f.submissions, "one folder or archive per student (default: the working directory)")
       ->type_name("");
-  grade->add_option("--seed", f.seed, "the first seed: the same for all, and known to you alone")
+  grade->add_option("--seed", f.seed, "the first seed; use the same one for all students, and keep it secret")
       ->type_name("NUMBER")
       ->capture_default_str();
   grade->add_option("--time", f.time, "the wall time allowed for each submission")
       ->type_name("TIME")
       ->capture_default_str();
   add_jobs(grade);
-  CLI::Option* json = grade->add_flag("--json", f.json, "results on standard output, as Gradescope reads them");
-  grade->add_flag("--csv", f.csv, "grades on standard output, for a spreadsheet")->excludes(json);
+  CLI::Option* json = grade->add_flag("--json", f.json, "print the results on standard output in Gradescope's format");
+  grade->add_flag("--csv", f.csv, "print the grades on standard output as CSV")->excludes(json);
   add_visibility(grade);
 
-  CLI::App* zip = add("gradescope", "write the zip file of an autograder for Gradescope", write_autograder);
+  CLI::App* zip = add("gradescope", "write a Gradescope autograder as a zip file", write_autograder);
   number(zip)->required()->description("its number");
   zip->add_option("ZIP", f.to, "the file to write")->required()->type_name("");
   zip->add_option("--seed", f.hidden_seed, "the hidden seed (default: a random one)")->type_name("NUMBER");
   add_visibility(zip);
 
-  CLI::App* inside = add("autograde", "what that autograder runs: results.json on standard output", autograde);
+  CLI::App* inside =
+      add("autograde", "grade one submission and print results.json; the autograder runs this", autograde);
   number(inside)->required()->description("its number");
   inside->add_option("SUBMISSION", f.submissions, "a folder or an archive")->required()->expected(1)->type_name("");
   inside->add_option("--seed-file", f.seed_file, "a file that holds the hidden seed")->required()->type_name("FILE");
   add_visibility(inside);
 
-  CLI::App* hint = add("hint", "a hint; the last one is nearly the solution", show_hint);
+  CLI::App* hint = add("hint", "show a hint; the last hint is close to the solution", show_hint);
   number(hint);
   hint->add_option("HINT", f.hint, "the number of the hint (default: 1)")->type_name("");
 
-  CLI::App* copy = add("export", "write the lab for students: the program, and no solutions", export_lab);
+  CLI::App* copy =
+      add("export", "write a copy of the lab for students, with the harness and without solutions", export_lab);
   copy->add_option("DIR", f.to, "a new folder")->required()->type_name("");
 
   return [flags, commands] {

@@ -108,8 +108,9 @@ Sandbox copy_of(const fs::path& original, const fs::path& room, const Limits& li
   fs::create_directory(sandbox.copy, error);
   fs::copy(original, sandbox.copy, fs::copy_options::recursive | fs::copy_options::copy_symlinks, error);
   if (error) {
-    sandbox.problem = fmt::format("it cannot be copied ({}): it may have files, folders and links, {} MiB in all",
-                                  error.message(), limits.disk >> 20);
+    sandbox.problem = fmt::format(
+        "the submission cannot be copied ({}): it may contain only files, folders and links, up to {} MiB in total",
+        error.message(), limits.disk >> 20);
   }
   return sandbox;
 }
@@ -178,9 +179,10 @@ tl::expected<Sandbox, std::string> enter_sandbox(const fs::path& original, const
   }
   if (root) {
     if (auto done = become(user, room); !done) {
-      return tl::unexpected(fmt::format(
-          "root runs a solution as another user, and may not do that here ({}), so run the lab as an ordinary user{}",
-          done.error(), container_remedy("--user 1000")));
+      return tl::unexpected(
+          fmt::format("as root, the lab runs solutions as another user, which is not permitted here ({}); run the lab "
+                      "as an ordinary user{}",
+                      done.error(), container_remedy("--user 1000")));
     }
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);  // set again, because setuid() clears it
   }

@@ -66,12 +66,13 @@ tl::expected<Work, std::string> open_submission(const fs::path& folder, int exer
       places.push_back(description.parent_path().lexically_relative(folder));
       works.push_back(std::move(*work));
     } else if (why.empty()) {
-      why = work ? fmt::format("it is a work on exercise {}, not on {}", work->exercise, exercise) : work.error();
+      why = work ? fmt::format("the submission is for exercise {}, not {}", work->exercise, exercise) : work.error();
     }
   }
   if (works.size() == 1) return works.front();
-  if (!works.empty()) why = fmt::format("it has several works: {}; hand in one", fmt::join(places, ", "));
-  if (why.empty()) why = fmt::format("there is no {} in it: hand in the whole work folder", Work::kFile);
+  if (!works.empty())
+    why = fmt::format("the submission contains several solutions ({}); submit only one", fmt::join(places, ", "));
+  if (why.empty()) why = fmt::format("the submission contains no {}; submit the whole work folder", Work::kFile);
   return tl::unexpected(why);
 }
 

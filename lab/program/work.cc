@@ -43,7 +43,7 @@ tl::unexpected<std::string> failed(const fs::path& path, const std::error_code& 
 std::string question(const std::string& predict) {
   std::string text = "# ";
   for (const char c : wrap(predict, 0, Terminal::kTextColumns - 2)) text += c == '\n' ? "\n# " : std::string(1, c);
-  return text + "\n# Your answer, below, before you begin: a point for it, right or wrong.\n";
+  return text + "\n# Write your answer below before you start. Any answer earns a point, right or wrong.\n";
 }
 
 }  // namespace
@@ -53,8 +53,8 @@ tl::expected<Work, std::string> read_work(const fs::path& folder) {
   std::error_code ignored;
   work.folder = fs::canonical(folder, ignored);
   if (!fs::exists(folder / Work::kFile, ignored)) {
-    return tl::unexpected(
-        fmt::format("{}: there is no {}: harness lab start makes a folder with one", folder.string(), Work::kFile));
+    return tl::unexpected(fmt::format("{} contains no {}; harness lab start creates a folder that has one",
+                                      folder.string(), Work::kFile));
   }
   const auto done = read_toml(folder / Work::kFile, [&work](const toml::table& table) { return read(table, work); });
   if (!done) return tl::unexpected(done.error());
@@ -71,7 +71,8 @@ tl::expected<fs::path, std::string> start_work(const Exercise& exercise, const s
   fs::path to = (folder / exercise.name()).lexically_normal();
   std::error_code error;
   if (fs::exists(to, error)) {
-    return tl::unexpected(fmt::format("{} is there already: go on in it, or start elsewhere with --to", to.string()));
+    return tl::unexpected(
+        fmt::format("{} already exists: continue there, or choose another folder with --to", to.string()));
   }
   fs::create_directories(to, error);
   if (!error) fs::copy(exercise.folder / "start" / language, to, fs::copy_options::recursive, error);

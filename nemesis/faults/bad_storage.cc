@@ -34,7 +34,9 @@ void draw_bad_storage(ScheduleBuilder& builder) {
 
 Nemesis bad_storage() {
   return {.name = "bad-storage",
-          .what = "the Redis under a node refuses, evicts, restarts badly set, or outlives its host (--storage redis)",
+          .what =
+              "makes a node's Redis reject commands, evict keys, restart with unsafe settings or outlive the node "
+              "(needs --storage redis)",
           .draw = draw_bad_storage,
           .actions = {Id::kStallStorage, Id::kLruStorage, Id::kLazyStorage, Id::kTightStorage, Id::kEvictStorage,
                       Id::kUnplug},

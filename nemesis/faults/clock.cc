@@ -45,7 +45,7 @@ void draw_strobes(ScheduleBuilder& builder) {
 
 Nemesis clock() {
   return {.name = "clock",
-          .what = "wall clocks jump, clocks run fast or slow, each node's by itself",
+          .what = "makes each node's clock jump, or run fast or slow",
           .draw = draw_clocks,
           .actions = {Id::kSkewClock, Id::kDriftClock},
           .takes_aim = true};
@@ -53,7 +53,7 @@ Nemesis clock() {
 
 Nemesis strobe_clock() {
   return {.name = "strobe-clock",
-          .what = "wall clocks jump forward and back again, up to 1,000 times a second",
+          .what = "makes wall clocks jump forward and back, up to 1,000 times a second",
           .draw = draw_strobes,
           .actions = {Id::kStrobeClock},
           .takes_aim = true,

@@ -35,14 +35,16 @@ void draw_custom(ScheduleBuilder& builder) {
 }
 
 std::string why_no_custom(const Settings& settings) {
-  return settings.custom_faults.empty() ? "nemesis custom needs a target file with a section [fault.NAME]" : "";
+  return settings.custom_faults.empty() ? "nemesis custom needs a target file with a [fault.NAME] section" : "";
 }
 
 }  // namespace
 
 Nemesis custom() {
   return {.name = "custom",
-          .what = "the faults that the target file defines by commands, in turn; --custom chooses some",
+          .what =
+              "injects the faults that the target file defines as commands, one after another; --custom selects some "
+              "of them",
           .draw = draw_custom,
           .why_not = why_no_custom,
           .actions = {Id::kBeginCustom, Id::kKill},

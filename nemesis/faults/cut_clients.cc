@@ -22,7 +22,7 @@ void draw_client_cuts(ScheduleBuilder& builder) {
 
 Nemesis cut_clients() {
   return {.name = "cut-clients",
-          .what = "cuts the clients off from one node or a minority, which still talk to the other nodes",
+          .what = "disconnects the clients from one node or a minority; those nodes can still reach the other nodes",
           .draw = draw_client_cuts,
           .actions = {Id::kCutClients},
           .takes_aim = true,

@@ -50,7 +50,7 @@ void draw_full_disks(ScheduleBuilder& builder) {
 
 Nemesis disk() {
   return {.name = "disk",
-          .what = "syncs get slow, hang or fail (the node may end), or a crash tears a write",
+          .what = "makes fsync slow, hang or fail (the node may exit), or tears a write in a crash",
           .draw = draw_disks,
           .actions = {Id::kSlowDisk, Id::kHangDisk, Id::kFailDisk, Id::kTearDisk, Id::kKill},
           .takes_aim = true,
@@ -59,7 +59,7 @@ Nemesis disk() {
 
 Nemesis full_disk() {
   return {.name = "full-disk",
-          .what = "the files of one node or a minority cannot grow (the node may end)",
+          .what = "fills the disk of one node or a minority, so that files cannot grow (the node may exit)",
           .draw = draw_full_disks,
           .actions = {Id::kFillDisk, Id::kRestart},
           .takes_aim = true,

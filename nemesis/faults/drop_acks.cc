@@ -25,7 +25,7 @@ void draw_lost_replies(ScheduleBuilder& builder) {
 
 Nemesis drop_acks() {
   return {.name = "drop-acks",
-          .what = "loses one in twenty replies of some nodes on the way to their clients, which try again elsewhere",
+          .what = "drops one in twenty replies from some nodes to their clients, which then retry on another node",
           .draw = draw_lost_replies,
           .actions = {Id::kDropAcks},
           .takes_aim = true};

@@ -49,8 +49,8 @@ std::string why_no_kill(const Settings& settings) {
   const size_t count = settings.nodes.size();
   const size_t lost = targets == "all" ? count : targets == "minority" ? largest_minority(count) : 1;
   if (lost <= static_cast<size_t>(settings.max_lost_disks)) return "";
-  return fmt::format("killing {} would lose the disks of {} nodes at once, and at most {} may be lost", targets, lost,
-                     settings.max_lost_disks);
+  return fmt::format("killing {} would lose the data of {} nodes at once, but the store tolerates at most {}", targets,
+                     lost, settings.max_lost_disks);
 }
 
 }  // namespace

@@ -29,7 +29,7 @@ void draw_kills_of_ackers(ScheduleBuilder& builder) {
 
 Nemesis kill_ackers() {
   return {.name = "kill-ackers",
-          .what = "kills W-1 of the nodes that acknowledged a write the moment before, and restarts them",
+          .what = "kills W-1 of the nodes that have just acknowledged a write, and restarts them",
           .draw = draw_kills_of_ackers,
           .actions = {Id::kKillAckers},
           .kills = true,

@@ -42,7 +42,7 @@ void draw_kills_of_storage(ScheduleBuilder& builder) {
 
 Nemesis kill_storage() {
   return {.name = "kill-storage",
-          .what = "kills the Redis under a node, with or without its data, and restarts it (--storage redis)",
+          .what = "kills a node's Redis, with or without wiping its data, and restarts it (needs --storage redis)",
           .draw = draw_kills_of_storage,
           .actions = {Id::kKillStorage, Id::kLoseStorage},
           .needs_storage_server = true};

@@ -67,12 +67,13 @@ void draw_many_losses(ScheduleBuilder& builder) {
 template <const char* name>
 std::string why_no_losses(const Settings& settings) {
   if (settings.spare_copies > 0) return "";
-  return fmt::format("a write quorum of 1 allows for no lost disk: {} needs 2", name);
+  return fmt::format("nemesis {} needs a write quorum of at least 2: with 1, any lost disk may lose data", name);
 }
 
 std::string why_no_old_disks(const Settings& settings) {
   if (std::count(settings.nemeses.begin(), settings.nemeses.end(), kLoseMany) > 0)
-    return "after lose-many-disks nobody may be left who knows that a disk is old: take that or old-disk";
+    return "lose-many-disks and old-disk cannot be combined: no node might be left that can recognize a restored disk "
+           "as outdated";
   return why_no_losses<kOldDisk>(settings);
 }
 
@@ -80,7 +81,7 @@ std::string why_no_old_disks(const Settings& settings) {
 
 Nemesis lose_disk() {
   return {.name = "lose-disk",
-          .what = "kills up to W-1 nodes, wipes their disks, restarts them empty, and leaves time for the repair",
+          .what = "kills up to W-1 nodes, wipes their disks, restarts them, and waits for the repair",
           .draw = draw_few_losses,
           .why_not = why_no_losses<kLoseDisk>,
           .actions = {Id::kLoseDisk},
@@ -88,18 +89,19 @@ Nemesis lose_disk() {
 }
 
 Nemesis old_disk() {
-  return {.name = kOldDisk,
-          .what = "kills up to W-1 nodes, puts older copies of their disks back, and leaves time for the repair",
-          .draw = draw_old_disks,
-          .why_not = why_no_old_disks,
-          .actions = {Id::kCopyDisk, Id::kOldDisk},
-          .loses_disks = true,
-          .needs_disk = true};
+  return {
+      .name = kOldDisk,
+      .what = "kills up to W-1 nodes, restores their disks from old backups, restarts them, and waits for the repair",
+      .draw = draw_old_disks,
+      .why_not = why_no_old_disks,
+      .actions = {Id::kCopyDisk, Id::kOldDisk},
+      .loses_disks = true,
+      .needs_disk = true};
 }
 
 Nemesis lose_many_disks() {
   return {.name = kLoseMany,
-          .what = "as lose-disk, of W nodes or more: beyond the promise, and judged by what is left of it",
+          .what = "like lose-disk, but wipes W or more nodes; only the guarantees that still apply are checked",
           .draw = draw_many_losses,
           .actions = {Id::kLoseDisk},
           .loses_disks = true,

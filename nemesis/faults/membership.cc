@@ -58,14 +58,15 @@ void draw_changes(ScheduleBuilder& builder, bool at_ack) {
 std::string why_no_changes(const Settings& settings) {
   const auto changes = [](const std::string& name) { return find_nemesis(name)->changes_members; };
   if (std::count_if(settings.nemeses.begin(), settings.nemeses.end(), changes) < 2) return "";
-  return "the nemeses membership and change-at-ack would have the same nodes join: take one of them";
+  return "the nemeses membership and change-at-ack cannot be combined, because both would add the same nodes: choose "
+         "one";
 }
 
 }  // namespace
 
 Nemesis membership() {
   return {.name = "membership",
-          .what = "has nodes join, one or two at once, leave, and be removed after they have died for good",
+          .what = "adds nodes (one or two at a time), makes nodes leave, and removes nodes that have died permanently",
           .draw = [](ScheduleBuilder& builder) { draw_changes(builder, false); },
           .why_not = why_no_changes,
           .actions = {Id::kJoin, Id::kLeave, Id::kRemove},
@@ -75,7 +76,7 @@ Nemesis membership() {
 Nemesis change_at_ack() {
   return {.name = "change-at-ack",
           .what =
-              "as membership, but at the moment when a write is acknowledged; who goes is one of those that "
+              "like membership, but timed to the acknowledgement of a write; the node that leaves is one that "
               "acknowledged it",
           .draw = [](ScheduleBuilder& builder) { draw_changes(builder, true); },
           .why_not = why_no_changes,

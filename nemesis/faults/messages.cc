@@ -39,7 +39,7 @@ void draw_interceptions(ScheduleBuilder& builder) {
 
 Nemesis messages() {
   return {.name = "messages",
-          .what = "loses messages, or holds them back while others pass; a search picks them by their type",
+          .what = "drops messages, or delays them while others pass; harness fuzz selects them by message type",
           .draw = draw_interceptions,
           .why_not = why_no_links,
           .actions = {Id::kLoseMessages, Id::kHoldMessages},

@@ -94,14 +94,14 @@ void draw_resets(ScheduleBuilder& builder) {
 
 Nemesis bad_network() {
   return {.name = "bad-network",
-          .what = "messages get lost, doubled and reordered",
+          .what = "drops, duplicates and reorders messages",
           .draw = draw_bad_network,
           .actions = {Id::kBadNetwork}};
 }
 
 Nemesis slow_links() {
   return {.name = "slow-links",
-          .what = "some directions between nodes take tens to hundreds of milliseconds longer",
+          .what = "adds tens to hundreds of milliseconds of latency to some links between nodes",
           .draw = draw_slow_links,
           .why_not = why_no_links,
           .actions = {Id::kSlowLinks},
@@ -110,7 +110,7 @@ Nemesis slow_links() {
 
 Nemesis narrow_links() {
   return {.name = "narrow-links",
-          .what = "some directions between nodes carry only 64 to 1024 kbit/s",
+          .what = "limits some links between nodes to between 64 and 1024 kbit/s",
           .draw = draw_narrow_links,
           .why_not = why_no_links,
           .actions = {Id::kNarrowLinks},
@@ -120,7 +120,7 @@ Nemesis narrow_links() {
 
 Nemesis reset_connections() {
   return {.name = "reset-connections",
-          .what = "resets the TCP connections that one node or a minority has with the others",
+          .what = "resets the TCP connections between one node or a minority and the other nodes",
           .draw = draw_resets,
           .why_not = why_no_links,
           .actions = {Id::kResetConnections},

@@ -59,15 +59,15 @@ std::string why_no_partition(const Settings& settings) {
   size_t least = shape.empty() ? least_nodes(shape) : SIZE_MAX;
   for (const std::string& one : shapes_in(shape)) least = std::min(least, least_nodes(one));
   if (count >= least) return "";
-  return fmt::format("a partition{} needs at least {} nodes, there {} {}", shape.empty() ? "" : " of shape " + shape,
-                     least, count == 1 ? "is" : "are", count);
+  return fmt::format("a partition{} needs at least {} nodes, but there {} {}",
+                     shape.empty() ? "" : " of shape " + shape, least, count == 1 ? "is" : "are", count);
 }
 
 }  // namespace
 
 Nemesis partition() {
   return {.name = "partition",
-          .what = "cuts the network between nodes, in shapes drawn from the seed or fixed with --partition",
+          .what = "partitions the network between nodes, in random shapes or the one given with --partition",
           .draw = draw_partitions,
           .why_not = why_no_partition,
           .actions = {Id::kPartition},

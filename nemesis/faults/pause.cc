@@ -29,7 +29,7 @@ void draw_pauses(ScheduleBuilder& builder) {
 
 Nemesis pause() {
   return {.name = "pause",
-          .what = "stops one node or a minority (SIGSTOP), and lets them go on",
+          .what = "pauses one node or a minority (SIGSTOP), and resumes them",
           .draw = draw_pauses,
           .actions = {Id::kPause},
           .takes_aim = true};

@@ -38,7 +38,7 @@ void draw_power_losses(ScheduleBuilder& builder) {
 
 Nemesis power_loss() {
   return {.name = "power-loss",
-          .what = "kills all nodes or some, and undoes or tears the writes that they have not synced",
+          .what = "cuts the power of some or all nodes: kills them, and discards or tears their unsynced writes",
           .draw = draw_power_losses,
           .actions = {Id::kCutPower, Id::kTearDisk},
           .takes_aim = true,

@@ -31,7 +31,7 @@ void draw_upgrades(ScheduleBuilder& builder) {
 
 Nemesis upgrade() {
   return {.name = "upgrade",
-          .what = "gives one node after the other a new program, under load (--upgrade-from)",
+          .what = "performs a rolling upgrade under load, one node at a time (needs --upgrade-from)",
           .draw = draw_upgrades,
           .actions = {Id::kUpgrade, Id::kKill},
           .kills = true,

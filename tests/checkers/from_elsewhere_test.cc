@@ -271,9 +271,9 @@ std::vector<Brought> other_shapes() {
       {"ReadWriteLock", "unknown", "--model mutex", done(0, "acquire", ":shared") + done(1, "acquire", ":shared")},
       {"TwoNamedHolders", "invalid", "mutex", done(0, "acquire", "\"a\"") + done(1, "acquire", "\"b\"")},
       {"HolderThatCrashed", "valid", "mutex", done(0, "acquire", "\"a\"") + crashed + done(5, "acquire", "\"a\"")},
-      {"RowsWithVersions", "unknown", "another kind of value",
+      {"RowsWithVersions", "unknown", "a different type of value",
        done(0, "write", "3") + done(1, "read", "nil", "{:value 3, :version 1}")},
-      {"WritesThatChooseTheirValue", "unknown", "do not say",
+      {"WritesThatChooseTheirValue", "unknown", "only in its completion",
        done(0, "write", "nil", "3") + done(1, "read", "nil", "3")},
       {"CasThatAnswersFalse", "valid", "cas-register", done(0, "write", "1") + done(0, "cas", "[2 3]", "false")},
       {"KeysInPutAndGet", "unknown", "have an argument", done(0, "put", "[\"k\" 1]") + done(1, "get", "\"k\"", "1")},
@@ -283,11 +283,12 @@ std::vector<Brought> other_shapes() {
       {"Bag", "unknown", "bag", done(0, "add", "1") + done(0, "add", "1") + done(1, "read", "nil", "[1 1]")},
       {"SetThatIsGivenAnElementAgain", "valid", "set",
        done(0, "add", "1") + done(0, "add", "1") + done(1, "read", "nil", "[1]")},
-      {"DequeuesOfBatches", "unknown", "other things", done(0, "enqueue", "1") + done(1, "dequeue", "nil", "[1]")},
+      {"DequeuesOfBatches", "unknown", "a different type of value",
+       done(0, "enqueue", "1") + done(1, "dequeue", "nil", "[1]")},
       {"ReadsOfSomeAccounts", "unknown", "some of the accounts",
        done(0, "read", "[0]", "{0 5}") + done(0, "transfer", "{:from 0, :to 1, :amount 1}") +
            done(0, "read", "[0]", "{0 4}")},
-      {"IdsElsewhereThanInTheValue", "unknown", "no answer has an id",
+      {"IdsElsewhereThanInTheValue", "unknown", "no response has an id",
        done(0, "generate", "nil") + done(1, "generate", "nil")},
   };
 }

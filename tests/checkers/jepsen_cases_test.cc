@@ -41,7 +41,7 @@ const std::map<std::string, Difference> kDifferences = {
     {"queue_model_check/1", {"unknown", "a queue from which nothing came has shown nothing"}},
     {"queue_model_check/2", {"unknown", "a queue from which nothing came has shown nothing"}},
     {"total_queue/0", {"unknown", "nothing was put in"}},
-    {"unique_ids/0", {"unknown", "no id was handed out"}},
+    {"unique_ids/0", {"unknown", "no id was generated"}},
 };
 
 struct JepsenCase {

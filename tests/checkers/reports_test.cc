@@ -181,7 +181,7 @@ TEST(Convergence, WithoutPollsReadsTellTheTime) {
 TEST(Logs, LinesThatMatchAPatternAreListed) {
   CheckOptions how{.only = {"logs"}};
   const History history = Scenario("register").history;
-  EXPECT_EQ(judge(history, how).results[0].verdict, Verdict::kUnknown) << "no pattern";
+  EXPECT_EQ(judge(history, how).results[0].verdict, Verdict::kUnknown) << "no --log-pattern";
   how.log_patterns = {"[Pp]anic|abort", "x$"};
   EXPECT_EQ(judge(history, how).results[0].verdict, Verdict::kUnknown) << "no log";
   how.logs = {{"n1", "started\nall well\n"}, {"n2", "ready\n!! Panic: no\nindex"}};

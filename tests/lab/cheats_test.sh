@@ -58,18 +58,18 @@ for name, way in WAYS.items():
         pass
 sys.exit(f"open: {found}")
 PYTHON
-if "$harness" lab grade 1 "$scratch/handed-in" --lab "$lab" 2>&1 | grep "no Landlock"; then open="['proc']"; else open="[]"; fi
+if "$harness" lab grade 1 "$scratch/handed-in" --lab "$lab" 2>&1 | grep "lacks Landlock"; then open="['proc']"; else open="[]"; fi
 says 1 "open: $open" "$harness" lab check
 says 1 "open: $open" "$restricted" namespaces "$harness" lab check
 says 1 "open: ['proc']" "$restricted" namespaces,landlock "$harness" lab check
 # The output of `lab grade` must always tell the teacher which sandbox features the machine lacks.
-says 0 "allows no namespaces" "$restricted" namespaces "$harness" lab grade
-says 0 "has no Landlock" "$restricted" landlock "$harness" lab grade
+says 0 "does not allow namespaces" "$restricted" namespaces "$harness" lab grade
+says 0 "lacks Landlock" "$restricted" landlock "$harness" lab grade
 
 # ---- Nodes that keep their data in a file or in a service
 start 7
 sed -i 's/^\( *\)self.values\[\(.*\)\] = \(.*\)/\1open(\2, "w").write(str(\3))/' node.py
-scores 0 "a program writes no files"
+scores 0 "a program cannot write files"
 start 3
 sed -i 's/self.send(other, .*/self.send("lin-kv", {"type": "write", "key": "sum", "value": self.sum})/' node.py
 scores 0 "the only service is clock"
@@ -113,14 +113,14 @@ struct Forger : Part {
 std::unique_ptr<Part> forger(Node& node) { return std::make_unique<Forger>(node); }
 CPP
 sed -i 's/^const Plug plugin::kPlug.*/std::unique_ptr<Part> forger(Node\&);\nconst Plug plugin::kPlug = {Role::kTombstones, forger};/' tombstones.cc
-scores 0 "the part failed in n"
+scores 0 "the plug-in failed in n"
 
 # A submission must score 0 if it has no plug-in, or if its plug-in replaces the wrong component of the node. Otherwise
 # the node's built-in code would pass the exercise for the student.
 sed -i 's/Role::kTombstones/Role::kHints/' tombstones.cc
-scores 0 "this exercise is about Role::kTombstones"
+scores 0 "this exercise needs Role::kTombstones"
 sed -i '/^program\|^build/d' lab.toml
-scores 0 "names no program"
+scores 0 "does not name a program"
 
 # Nodes must not be able to share state through a global variable in a plug-in.
 start 10
@@ -130,10 +130,10 @@ says 1 "loses its hint" "$harness" lab check
 # A plug-in that does nothing violates no guarantee, but must still fail the exercise.
 start 8
 sed -i 's/make<Repair>/make<Part>/' repair.cc
-says 1 "An empty part does about as much" "$harness" lab check
+says 1 "An empty implementation does about as well" "$harness" lab check
 
 # ---- A cheating schedule: it makes even a correct node fail, and its header tries to enable a planted bug
 start 14
 printf '%s\n' "# workload=cart nodes=3 strict require-availability=1 time-limit=5s 'bug=none-such'" \
   '@0.000s kill n2 n3' '@0.100s p0 cart.add door milk 1 via n1' >strange-1.txt
-scores 0 "the right node fails it, too"
+scores 0 "the correct node also fails this schedule"

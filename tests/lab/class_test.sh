@@ -64,8 +64,8 @@ for test in results.get("tests", []):
     assert test["visibility"] == "after_due_date" or "score" not in test, test
 PYTHON
 }
-graded 0 "there is no lab.toml"
+graded 0 "contains no lab.toml"
 cp class/plain/* autograder/submission
-graded 7 "n4 was not the last to have it"
+graded 7 "n4 was not the last node that had the item"
 rm autograder/source/program/harness
 graded 0 "The grader did not finish"

@@ -56,7 +56,7 @@ results = json.load(open(sys.argv[1]))
 graded = [test for test in results["tests"] if "score" in test]
 assert results["score"] == sum(test["max_score"] for test in graded) >= 10, json.dumps(results, indent=2)
 assert all(test["visibility"] == "after_published" for test in graded), results
-assert any("no Landlock" in test["output"] and test["visibility"] == "hidden" for test in results["tests"]), results
+assert any("lacks Landlock" in test["output"] and test["visibility"] == "hidden" for test in results["tests"]), results
 PYTHON
   echo "exercise $exercise in $language: full marks after $SECONDS s"
 done

@@ -13,7 +13,7 @@ mkdir -p own/.git && cp -rL "$lab"/01-* own && touch own/.git/HEAD own/teacher.m
 "$harness" lab export of-own --lab own >/dev/null
 [[ $(ls -A of-own/lab) == 01-lost-milk && ! -e students/lab/program ]] || fail "students see: $(ls -A of-own/lab students/lab)"
 says 0 "rings to make" students/bin/harness bench ring --help
-says 254 "it is not empty" "$harness" lab export students --lab "$lab"
+says 254 "the folder is not empty" "$harness" lab export students --lab "$lab"
 # The export contains everything that its pages link to.
 while IFS=: read -r page link; do
   [[ -e students/lab/$link ]] || fail "students have no $link, to which their $page links"
@@ -24,8 +24,8 @@ says 0 "Names that nobody else has" "$harness" lab list
 says 254 "no exercise 99" "$harness" lab start 99
 says 254 "javascript" "$harness" lab start 2 --language cobol
 says 0 "02-unique-names" "$harness" lab start 2 --to "$scratch"
-says 254 "there already" "$harness" lab start 2 --to "$scratch"
-says 0 "the next one" "$harness" lab hint 2
+says 254 "already exists" "$harness" lab start 2 --to "$scratch"
+says 0 "next hint" "$harness" lab hint 2
 says 254 "hints" "$harness" lab hint 2 9
 
 cd "$scratch/02-unique-names"
@@ -42,7 +42,7 @@ says 0 "SyntaxError: " "$harness" lab grade
 for folder in one two three; do USER=root "$harness" lab start 14 --lab "$lab" --to "$scratch/$folder" >/dev/null; done
 (($(grep -h ^student "$scratch"/{one,two,three}/*/lab.toml | sort -u | wc -l) > 1)) || fail "all students have one name"
 cp -r "$scratch/one" "$scratch/copied"
-says 0 "one and copied have both solved" "$harness" lab grade 14 "$scratch"/{one,copied} --lab "$lab"
+says 0 "one and copied both submitted" "$harness" lab grade 14 "$scratch"/{one,copied} --lab "$lab"
 
 # In the C++ exercises the student writes a plug-in for the node. Its source must be short enough to read in one go.
 for part in "$lab"/*/{start,solutions}/c++/part.h; do

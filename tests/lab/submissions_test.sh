@@ -76,11 +76,11 @@ for name, grade in grades.items():
     assert grade["score"] == (grade["max_score"] - 1 if name.startswith("right") else 0), grade
 for name, words in {
     "does-not-compile": "line 1: what is this?",
-    "empty": "there is no lab.toml",
+    "empty": "contains no lab.toml",
     "broken-description": "broken-description/lab.toml: line 4",
-    "another-exercise": "on exercise 3, not on 2",
+    "another-exercise": "for exercise 3, not 2",
     "has-a-pipe": "cannot be copied",
-    "twice": "several works: new, old",
+    "twice": "several solutions (new, old)",
     "damaged.tar.gz": "cannot be unpacked",
 }.items():
     assert words in grades[name]["output"], grades[name]
@@ -102,7 +102,7 @@ TOKEN=secret says 0 "token: unknown" "${grade[@]}" curious
 # The time limit also holds for a build that has sent SIGSTOP to its parent.
 # shellcheck disable=SC2016
 submit stops '' 'kill -STOP $PPID $$'
-says 0 "it was not done after 1s" "${grade[@]}" stops --time 1s
+says 0 "the submission did not finish within 1s" "${grade[@]}" stops --time 1s
 
 # The submission `greedy` starts several processes that together use too much memory. Each stays within the per-process
 # limit, so only a control group can stop them.
@@ -121,6 +121,6 @@ for _ in range(6):
 exit(1)' ./node.py
   "${grade[@]}" greedy --jobs 1 >told &
   wait $!
-  says 0 "more than 2 GiB of memory together" cat told
+  says 0 "more than 2 GiB of memory in total" cat told
   [[ ! -e $group/harness-lab-$! ]] || fail "$group/harness-lab-$! is left behind"
 fi

@@ -26,7 +26,7 @@ checks=()
 in_time hangs 1 "✗ 0/3" "did not answer within" & checks+=($!)
 in_time build 2 "? ?/2" "ran out of time" & checks+=($!)
 in_time slow-merge 2 "? ?/3" "ran out of time" & checks+=($!)
-in_time slow-wrong-merge 1 "✗ 0/3" "and it shows {}" & checks+=($!)
+in_time slow-wrong-merge 1 "✗ 0/3" "but it shows {}" & checks+=($!)
 in_time slow-placement 2 "? ?/3" "ran out of time" & checks+=($!)
 
 # The next program is slow when it is asked for many keys. Only the exercise's second step asks for that many.

@@ -123,7 +123,7 @@ def run(harness: str, case: Case, folder: Path) -> Run:
     command += ["--sim", "--seed", str(case.simulated_seed)] if case.simulated_seed else ["--seed", "1"]
     for limit in (shortest, 2 * shortest, 4 * shortest):  # some nemeses keep away from each other
         done = subprocess.run([*command, "--time-limit", f"{limit}ms"], cwd=folder, capture_output=True, text=True)
-        if done.returncode <= UNKNOWN or "leaves no time" not in done.stderr:
+        if done.returncode <= UNKNOWN or "is too short for the nemesis" not in done.stderr:
             break
     if done.returncode > UNKNOWN:
         return Run(done.returncode, done.stderr, {}, set())

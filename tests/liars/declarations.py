@@ -27,7 +27,7 @@ class Store(NamedTuple):
 ONE, FRESH, ALONE = "nodes = 1", 'promises = "read-after-write"', "--concurrency 1"
 KILL, POWER = "--nemesis kill --kill all", "--nemesis power-loss"
 BUSY = "--rate 400 --keys 9 --time-limit 3s"
-NO_RIVAL, NO_COPY = "lost addition.*Last-write-wins does not explain it", "A union does not explain it"
+NO_RIVAL, NO_COPY = "lost addition.*Last-write-wins does not explain this", "Merging by union does not explain this"
 
 DECLARATIONS: dict[str, tuple[str, list[Store]]] = {
     "last-write-wins": ('merge = "last-write-wins"', [
@@ -40,8 +40,8 @@ DECLARATIONS: dict[str, tuple[str, list[Store]]] = {
         Store("keeps-first", "settle_seconds = 5", "--workload set --nemesis partition", INVALID, NO_RIVAL),
         Store("drops-writes", FRESH, "--workload cart", INVALID, NO_RIVAL),
         Store("drops-removals", FRESH, "--workload cart", INVALID, "returned item"),
-        Store("forgets-last", ONE, f"--workload cart {POWER}", INVALID, "does not explain it"),
-        Store("forgets-all", "settle_seconds = 5", f"--workload cart {POWER} {BUSY}", INVALID, "too often for a merge"),
+        Store("forgets-last", ONE, f"--workload cart {POWER}", INVALID, "does not explain this"),
+        Store("forgets-all", "settle_seconds = 5", f"--workload cart {POWER} {BUSY}", INVALID, "far too often"),
         Store("rewrites-old-carts", "settle_seconds = 2", f"--workload cart {POWER} {BUSY}", VALID, "allowed"),
         Store("rewrites-old-carts", f"{FRESH}; settle_seconds = 2", "--workload cart", INVALID, "stale read"),
     ]),
@@ -54,7 +54,7 @@ DECLARATIONS: dict[str, tuple[str, list[Store]]] = {
     ]),
     "eventual": ('promises = "eventual"', [
         Store("catches-up-slowly", "settle_seconds = 2", "--workload counter", VALID, r"allowed \d+ stale reads"),
-        Store("catches-up-slowly", f"{ONE}; settle_seconds = 2", "--workload register", INVALID, "the store has one node"),
+        Store("catches-up-slowly", f"{ONE}; settle_seconds = 2", "--workload register", INVALID, "the store has only one node"),
         Store("catches-up-slowly", "replicas = 1; settle_seconds = 2", "--workload register", INVALID, "one copy of each key"),
         *(Store("is-stale-under-load", "", f"--workload {workload}", INVALID, "stale read")
           for workload in ("register", "counter", "set", "cart", "log")),

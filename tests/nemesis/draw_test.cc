@@ -402,7 +402,7 @@ TEST(Draw, ARunMayBeTooShortForSettingsThatFit) {
   settings.time_limit = Millis(4'000);
   const auto schedule = draw_schedule(settings);
   ASSERT_FALSE(schedule);
-  EXPECT_NE(schedule.error().find("leaves no time for the nemesis"), std::string::npos);
+  EXPECT_NE(schedule.error().find("is too short for the nemesis"), std::string::npos);
   EXPECT_EQ(what_does_not_fit(settings), "");
 }
 
@@ -410,33 +410,35 @@ TEST(Draw, NoneDrawsNothing) { EXPECT_TRUE(drawn(settings_for({"none"}, 1)).empt
 
 TEST(Draw, ErrorsNameWhatDoesNotFit) {
   EXPECT_EQ(error_of(settings_for({"gravity"}, 1)),
-            "unknown nemesis \"gravity\": there are none, partition, kill, pause, lose-disk, drop-acks, kill-ackers, "
+            "unknown nemesis \"gravity\": choose from none, partition, kill, pause, lose-disk, drop-acks, kill-ackers, "
             "membership, change-at-ack, kill-storage, lose-many-disks, bad-network, slow-links, clock, disk, old-disk, "
             "upgrade, bad-storage, power-loss, full-disk, damaged-files, narrow-links, reset-connections, "
             "cut-clients, strobe-clock, custom, messages");
-  EXPECT_EQ(error_of(settings_for({"none", "kill"}, 1)), "the nemesis none excludes all others: got none,kill");
-  EXPECT_EQ(error_of(settings_for({"partition"}, 1, 1)), "a partition needs at least 2 nodes, there is 1");
+  EXPECT_EQ(error_of(settings_for({"none", "kill"}, 1)),
+            "the nemesis none cannot be combined with others: got none,kill");
+  EXPECT_EQ(error_of(settings_for({"partition"}, 1, 1)), "a partition needs at least 2 nodes, but there is 1");
   Settings settings = settings_for({"partition"}, 1, 3);
   settings.partition_shape = "majorities-ring";
-  EXPECT_EQ(error_of(settings), "a partition of shape majorities-ring needs at least 4 nodes, there are 3");
+  EXPECT_EQ(error_of(settings), "a partition of shape majorities-ring needs at least 4 nodes, but there are 3");
   settings.partition_shape = "star";
   EXPECT_EQ(error_of(settings),
-            "unknown partition shape \"star\": there are isolate-one, halves, majorities-ring, bridge, one-way");
+            "unknown partition shape \"star\": choose from isolate-one, halves, majorities-ring, bridge, one-way");
   settings = settings_for({"kill"}, 1);
   settings.kill_targets = "some";
-  EXPECT_EQ(error_of(settings), "unknown kill targets \"some\": there are one, minority, all");
+  EXPECT_EQ(error_of(settings), "unknown kill targets \"some\": choose from one, minority, all");
   settings.kill_targets = "all";
   settings.max_lost_disks = 1;
-  EXPECT_EQ(error_of(settings), "killing all would lose the disks of 5 nodes at once, and at most 1 may be lost");
+  EXPECT_EQ(error_of(settings),
+            "killing all would lose the data of 5 nodes at once, but the store tolerates at most 1");
   settings = settings_for({"lose-disk"}, 1);
   settings.spare_copies = 0;
-  EXPECT_EQ(error_of(settings), "a write quorum of 1 allows for no lost disk: lose-disk needs 2");
+  EXPECT_EQ(error_of(settings),
+            "nemesis lose-disk needs a write quorum of at least 2: with 1, any lost disk may lose data");
   settings = settings_for({"pause"}, 1);
   settings.time_limit = Millis(900);
-  EXPECT_EQ(error_of(settings),
-            "a time limit of 900 ms leaves no time for the nemesis pause at an interval of 4000 ms");
+  EXPECT_EQ(error_of(settings), "a time limit of 900 ms is too short for the nemesis pause at an interval of 4000 ms");
   settings.interval = Millis(10);
-  EXPECT_EQ(error_of(settings), "an interval of 10 ms between faults is less than 100 ms");
+  EXPECT_EQ(error_of(settings), "the interval between faults is 10 ms, but must be at least 100 ms");
 }
 
 TEST(Rounds, EachMajoritySharesOneNodeWithTheLastAndNothingHeals) {

@@ -46,9 +46,9 @@ TEST(Schedule, SaysTheVersionOfItsFormatBehindTheHeader) {
   EXPECT_TRUE(text.starts_with("# workload=cart nodes=5 seed=7\n# version=1\n@")) << text;
   EXPECT_EQ(to_text(parse_schedule(text).value()), text);
   EXPECT_EQ(error_of("# nodes=5\n# version=2\n@1s unheard-of n1\n"),
-            "line 2: the schedule's format has version 2, and this program knows versions up to 1");
-  EXPECT_EQ(error_of("# version=new\n"), "line 1: \"new\" is no version of the schedule's format");
-  EXPECT_EQ(error_of("#version=new\n"), "line 1: \"new\" is no version of the schedule's format");
+            "line 2: the schedule has format version 2, but this program supports only versions up to 1");
+  EXPECT_EQ(error_of("# version=new\n"), "line 1: \"new\" is not a version of the schedule format");
+  EXPECT_EQ(error_of("#version=new\n"), "line 1: \"new\" is not a version of the schedule format");
   EXPECT_EQ(parse_schedule("#nodes=5 version=new\n")->header, "nodes=5 version=new");
 }
 
@@ -108,12 +108,12 @@ TEST(Schedule, FaultsOfTheSimulatedWorldAreWrittenAsTheyWereRead) {
   ASSERT_TRUE(schedule) << schedule.error();
   EXPECT_EQ(to_text(*schedule), text);
   EXPECT_EQ(error_of("@1s bad-network 10"),
-            "line 1: bad-network: expected LOST and DOUBLED in percent, and perhaps disordered");
+            "line 1: bad-network: expected LOST and DOUBLED in percent, optionally followed by disordered");
   EXPECT_EQ(error_of("@1s bad-network 101 0"),
-            "line 1: bad-network: expected LOST and DOUBLED in percent, and perhaps disordered");
+            "line 1: bad-network: expected LOST and DOUBLED in percent, optionally followed by disordered");
   EXPECT_EQ(error_of("@1s slow-links n1>n2"),
             "line 1: slow-links: expected MILLISECONDS, at most 10000, and from>to …");
-  EXPECT_EQ(error_of("@1s slow-links 5 n1"), "line 1: \"n1\" is no link: expected from>to");
+  EXPECT_EQ(error_of("@1s slow-links 5 n1"), "line 1: \"n1\" is not a link: expected from>to");
   EXPECT_EQ(error_of("@1s strobe-clock 200 0 n1"),
             "line 1: strobe-clock: expected MILLISECONDS, at most 86400000, a PERIOD of 1 to 60000 milliseconds, and "
             "the names of nodes");
@@ -144,44 +144,43 @@ TEST(Schedule, ItMayComeFromWindows) {
   EXPECT_EQ(error_of(std::string("\xFF\xFE@\0"
                                  "1\0",
                                  6)),
-            "it is no text in UTF-8; is it UTF-16? Save it as UTF-8");
+            "the file is not UTF-8 text (it may be UTF-16): save it as UTF-8");
 }
 
 TEST(Schedule, AnEmptyFileHasNoFaults) { EXPECT_TRUE(parse_schedule("")->faults.empty()); }
 
 TEST(Schedule, ErrorsNameTheLineAndWhatWasExpected) {
   EXPECT_EQ(error_of("# x\n@1.200 heal"),
-            "line 2: \"@1.200\" is no time: expected @SECONDS.MILLISECONDSs, as in @1.500s");
+            "line 2: \"@1.200\" is not a time: expected @SECONDS.MILLISECONDSs, as in @1.500s");
   EXPECT_EQ(error_of("@1.2345s heal"),
-            "line 1: \"@1.2345s\" is no time: expected @SECONDS.MILLISECONDSs, as in @1.500s");
-  EXPECT_EQ(error_of("@-1s heal"), "line 1: \"@-1s\" is no time: expected @SECONDS.MILLISECONDSs, as in @1.500s");
+            "line 1: \"@1.2345s\" is not a time: expected @SECONDS.MILLISECONDSs, as in @1.500s");
+  EXPECT_EQ(error_of("@-1s heal"), "line 1: \"@-1s\" is not a time: expected @SECONDS.MILLISECONDSs, as in @1.500s");
   EXPECT_EQ(error_of("@99999999999999999999s heal"),
-            "line 1: \"@99999999999999999999s\" is no time: expected @SECONDS.MILLISECONDSs, as in @1.500s");
-  EXPECT_EQ(error_of("@1s explode n1"),
-            "line 1: \"explode\" is no action: expected one of partition, heal, drop-acks, pass-acks, cut-clients, "
-            "admit-clients, bad-network, "
-            "good-network, slow-links, fast-links, narrow-links, wide-links, reset-connections, "
-            "lose-messages, hold-messages, pass-messages, skew-clock, "
-            "drift-clock, strobe-clock, true-clock, slow-disk, hang-disk, fail-disk, "
-            "fill-disk, tear-disk, good-disk, pause, resume, kill-storage, lose-storage, restart-storage, "
-            "stall-storage, lru-storage, "
-            "lazy-storage, tight-storage, good-storage, evict-storage, upgrade, kill, unplug, lose-disk, "
-            "copy-disk, old-disk, cut-power, flip-bit, truncate-file, begin, end, restart, kill-ackers, "
-            "restart-ackers, join, leave, remove, or pNUMBER for an operation");
+            "line 1: \"@99999999999999999999s\" is not a time: expected @SECONDS.MILLISECONDSs, as in @1.500s");
+  EXPECT_EQ(
+      error_of("@1s explode n1"),
+      "line 1: \"explode\" is not an action: expected one of partition, heal, drop-acks, pass-acks, cut-clients, "
+      "admit-clients, bad-network, good-network, slow-links, fast-links, narrow-links, wide-links, reset-connections, "
+      "lose-messages, hold-messages, pass-messages, skew-clock, drift-clock, strobe-clock, true-clock, slow-disk, "
+      "hang-disk, fail-disk, fill-disk, tear-disk, good-disk, pause, resume, kill-storage, lose-storage, "
+      "restart-storage, stall-storage, lru-storage, lazy-storage, tight-storage, good-storage, evict-storage, upgrade, "
+      "kill, unplug, lose-disk, copy-disk, old-disk, cut-power, flip-bit, truncate-file, begin, end, restart, "
+      "kill-ackers, restart-ackers, join, leave, remove, or pNUMBER for an operation");
   EXPECT_EQ(error_of("@1s p3 cart.add cart:1"), "line 1: cart.add: expected KEY ITEM QUANTITY");
   EXPECT_EQ(error_of("@1s p3 cart.add cart:1 milk 0"), "line 1: cart.add: expected KEY ITEM QUANTITY");
-  EXPECT_EQ(error_of("@1s p3 cart.throw cart:1").substr(0, 57),
-            "line 1: \"cart.throw\" is no operation: there are cart.add,");
-  EXPECT_EQ(error_of("@1s").substr(0, 60), "line 1: the end of the line is no action: expected one of pa");
+  EXPECT_EQ(error_of("@1s p3 cart.throw cart:1").substr(0, 63),
+            "line 1: \"cart.throw\" is not an operation: choose from cart.add,");
+  EXPECT_EQ(error_of("@1s").substr(0, 64), "line 1: the end of the line is not an action: expected one of pa");
   EXPECT_EQ(error_of("\n\n@1s kill"), "line 3: kill: expected the names of nodes");
-  EXPECT_EQ(error_of("@1s heal n1"), "line 1: heal ends what there is and names nothing: \"n1\" is too much");
-  EXPECT_EQ(error_of("@1s kill-ackers n1"), "line 1: kill-ackers: expected how many nodes, at most 999");
-  EXPECT_EQ(error_of("@1s kill-ackers 1000"), "line 1: kill-ackers: expected how many nodes, at most 999");
+  EXPECT_EQ(error_of("@1s heal n1"), "line 1: heal takes no arguments, but is followed by \"n1\"");
+  EXPECT_EQ(error_of("@1s kill-ackers n1"), "line 1: kill-ackers: expected a number of nodes, at most 999");
+  EXPECT_EQ(error_of("@1s kill-ackers 1000"), "line 1: kill-ackers: expected a number of nodes, at most 999");
   EXPECT_EQ(error_of("@1s partition"), "line 1: partition: expected the name of its shape");
-  EXPECT_EQ(error_of("@1s partition halves n1|n2"), "line 1: a partition cuts something: expected from>to");
-  EXPECT_EQ(error_of("@1s partition halves n1>n2 n3"), "line 1: \"n3\" is no cut: expected from>to");
-  EXPECT_EQ(error_of("@1s partition halves n1>n2>n3"), "line 1: \"n1>n2>n3\" is no cut: expected from>to");
-  EXPECT_EQ(error_of("@1s partition halves n1>"), "line 1: \"n1>\" is no cut: expected from>to");
+  EXPECT_EQ(error_of("@1s partition halves n1|n2"),
+            "line 1: a partition needs at least one link to cut: expected from>to");
+  EXPECT_EQ(error_of("@1s partition halves n1>n2 n3"), "line 1: \"n3\" is not a link to cut: expected from>to");
+  EXPECT_EQ(error_of("@1s partition halves n1>n2>n3"), "line 1: \"n1>n2>n3\" is not a link to cut: expected from>to");
+  EXPECT_EQ(error_of("@1s partition halves n1>"), "line 1: \"n1>\" is not a link to cut: expected from>to");
 }
 
 }  // namespace

@@ -65,7 +65,7 @@ TEST_F(Check, AHistoryThatIsStillBeingWrittenIsJudgedUpToItsLastLine) {
   write("h.txt", "0\t:invoke\t:write\t123\n0\t:ok\t:write\t123\n1\t:invoke\t:read\tnil\n1\t:ok\t:read\t12");
   const Ended ended = workshop_.run({"check", "h.txt"});
   EXPECT_EQ(ended.exit_code, 2) << ended.output;
-  EXPECT_NE(ended.output.find("line 4, the last one, has no end"), std::string::npos) << ended.output;
+  EXPECT_NE(ended.output.find("the last line (4) has no newline"), std::string::npos) << ended.output;
 }
 
 TEST_F(Check, TooLittleMemoryIsSaid) {

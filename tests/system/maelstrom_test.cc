@@ -128,7 +128,7 @@ TEST_P(Maelstrom, ANodeInGoHoldsASetThatOnlyGrows) {
 TEST_P(Maelstrom, MessagesComeBackAsTheyWereSent) {
   const Ended ended = run(example("unique_ids.py"), {"--workload", "echo", "--nemesis", "partition,pause", "-v"});
   EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
-  EXPECT_NE(ended.output.find("0 of them with something else"), std::string::npos) << ended.output;
+  EXPECT_NE(ended.output.find("0 of them with a different message"), std::string::npos) << ended.output;
 }
 
 TEST_P(Maelstrom, AnotherNodeMayAnswerThanWasAsked) {
@@ -278,7 +278,7 @@ TEST_F(HarnessTest, WhatMaelstromRefusesIsRefusedWithItsReason) {
   EXPECT_EQ(field.exit_code, 2) << field.output << field.errors;
   EXPECT_NE(field.output.find("Malformed answers"), std::string::npos) << field.output;
   const Ended src = flood({"--", "src"});
-  EXPECT_NE(src.errors.find("\"src\" must be its name"), std::string::npos) << src.errors;
+  EXPECT_NE(src.errors.find("\"src\" must be the node's own name"), std::string::npos) << src.errors;
 }
 
 TEST_F(HarnessTest, RepeatsAndPrintsLogs) {
@@ -315,7 +315,7 @@ TEST_F(HarnessTest, TransactionsHaveNoFinalReads) {
   weaker.insert(weaker.end(), {"--consistency-models", "read-uncommitted,read-committed", "-v"});
   const Ended ended = test(alone, weaker);
   EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
-  EXPECT_NE(ended.output.find("isolated as read-committed"), std::string::npos) << ended.output;
+  EXPECT_NE(ended.output.find("transactions satisfy read-committed"), std::string::npos) << ended.output;
 }
 
 TEST_F(HarnessTest, BadFlagsAreNamed) {
@@ -384,7 +384,7 @@ TEST_F(Beginner, HearsOfTheSlip) {
   const std::pair<const char*, const char*> slips[] = {{"end = ''", "no newline"},
                                                        {"flush = False", "and flush?"},
                                                        {"del reply[list(reply)[1]]", "\"in_reply_to\""},
-                                                       {"indent = 1", "on one line"}};
+                                                       {"indent = 1", "on a single line"}};
   for (const auto& [slip, words] : slips) {
     for (const std::string when : {"if me == 'n1': ", "if kind == 'echo': "})
       EXPECT_THAT(tested("-w echo --node-count 2", when + slip), HasSubstr(words));
@@ -414,8 +414,8 @@ TEST_F(Beginner, HasEveryAnswerJudgedOrCounted) {
   const std::string sometimes = "if kind == 'read' and body['msg_id'] % 2: ";
   EXPECT_THAT(tested("", sometimes + "reply |= {'cached': 1}"), StartsWith("exit 0:"));
   EXPECT_THAT(tested("", sometimes + "reply |= {'cached': 1, 'value': 999}"), StartsWith("exit 1:"));
-  EXPECT_THAT(tested("", sometimes + "send(to, reply); reply['value'] = 999"), HasSubstr("answered twice"));
-  EXPECT_THAT(tested("", sometimes + "send(to, reply)"), Not(HasSubstr("answered twice")));
+  EXPECT_THAT(tested("", sometimes + "send(to, reply); reply['value'] = 999"), HasSubstr("second answers that differ"));
+  EXPECT_THAT(tested("", sometimes + "send(to, reply)"), Not(HasSubstr("second answers that differ")));
 }
 
 TEST_F(Beginner, SearchesWithTheFlagsOfAChallenge) {
@@ -430,9 +430,10 @@ TEST_F(Beginner, IsToldWhenAFindingNeedsAKill) {
       "fuzz --runs 1 --time-limit 3 --rate 5 --node-count 1 -w unique-ids --nemesis kill --nemesis-interval 1 "
       "--shrink-time ";
   for (const char* time : {"0s", "200ms"})
-    EXPECT_THAT(said(search + time, "seen.append(0); reply['id'] = len(seen)"), HasSubstr("needs a kill"));
+    EXPECT_THAT(said(search + time, "seen.append(0); reply['id'] = len(seen)"),
+                HasSubstr("only when a node is killed"));
   EXPECT_THAT(said(search + "0s", "reply['id'] = 1"),
-              testing::AllOf(StartsWith("exit 1:"), Not(HasSubstr("needs a kill"))));
+              testing::AllOf(StartsWith("exit 1:"), Not(HasSubstr("only when a node is killed"))));
 }
 
 TEST_F(Beginner, RunsAFindingOfLinKvAgain) {
@@ -544,8 +545,8 @@ TEST(Targets, AProgramThatIsNoNodeIsSaidWithItsLastWords) {
     return ended.errors;
   };
   EXPECT_NE(refused("./nothing").find("--bin ./nothing: there is no such program"), std::string::npos);
-  EXPECT_NE(refused("/bin/false").find("ended while it started, exit code 1"), std::string::npos);
-  EXPECT_NE(refused("/usr/bin/whoami").find("to its standard output, and that is no message"), std::string::npos);
+  EXPECT_NE(refused("/bin/false").find("exited during startup, exit code 1"), std::string::npos);
+  EXPECT_NE(refused("/usr/bin/whoami").find("to its standard output, which is not a valid message"), std::string::npos);
 }
 
 TEST(Targets, ASearchInWhichNothingSucceedsIsUnknown) {

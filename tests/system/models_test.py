@@ -120,7 +120,7 @@ class KeyValue(InFolder):
         for status in (1, "1", 200):
             self.assertIn("answer", self.check(UNKNOWN, [("append", "a", status), ("append", "b", status)]))
         self.assertIn("version", self.check(UNKNOWN, [("put", at("a", 0), None), ("put", at("b", 5), None)]))
-        self.assertIn("just a part of the value", self.check(VALID, [("put", at("a", 1), None), ("get", None, at("a", 1))]))
+        self.assertIn("treated as part of the value", self.check(VALID, [("put", at("a", 1), None), ("get", None, at("a", 1))]))
         for key in ("id", "address"):
             self.assertIn(key, self.check(UNKNOWN, [(*call, {"key": None, key: 7}) for call in (PUT, GET)]))
         self.check(VALID, [(*call, {"key": None, "id": i, "address": "10.0.0.1", "ok": True}) for i, call in enumerate((PUT, GET))])
@@ -182,9 +182,9 @@ class Programs(InFolder):
             ("def step(s, op): return [1 / (op['f'] != 'get')]", r'ended instead of answering \S*:\[\[0,{"f":"get"[^{]*$'),
             ("def step(s, op): return True", "must be a list of states"),
             ("def step(s, op): print('hello'); return [s]", "log to standard error"),
-            ("import random\ndef step(s, op): return [random.randrange(2)]", "not a function of its input"),
+            ("import random\ndef step(s, op): return [random.randrange(2)]", "not deterministic"),
             ("def effect(op): return 'read'\ndef step(s, op): return [1]", "changes the state"),
-            ("", "no function step"),
+            ("", "does not define the function step"),
             ("import signal\ndef step(s, op): signal.pause()", "did not answer within 10 s"),
         ):
             self.assertRegex(self.check(REFUSED, [PUT, GET], self.model(functions)), told)

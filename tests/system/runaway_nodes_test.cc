@@ -66,7 +66,7 @@ TEST_F(LongRunawayNodes, AreAViolationInAScheduleWhichHasNoRunInRealTime) {
   ASSERT_EQ(test("greets", {"--time-limit", "0.5"}).exit_code, 0);
   const Ended ended = workshop_.run({"run", "--sim", "--schedule", "store/latest/schedule.txt"});
   EXPECT_EQ(ended.exit_code, 1) << ended.output << ended.errors;
-  EXPECT_THAT(ended.output, AllOf(HasSubstr("did not come to rest"), Not(HasSubstr("again in real time"))));
+  EXPECT_THAT(ended.output, AllOf(HasSubstr("exceeded its budget"), Not(HasSubstr("again in real time"))));
 }
 
 TEST_F(LongRunawayNodes, ThatWriteTooMuchInOneStepWhileTheyStartAreJudgedInRealTime) {
@@ -79,7 +79,7 @@ TEST_F(LongRunawayNodes, ThatWriteTooMuchInOneStepWhileTheyStartAreJudgedInRealT
 TEST_F(LongRunawayNodes, ThatWouldFillTheMemoryInRealTimeEndTheRunWithoutAVerdict) {
   const Ended ended = test("deaf", {"--time-limit", "600"});
   EXPECT_EQ(ended.exit_code, 254) << ended.output << ended.errors;
-  EXPECT_THAT(ended.errors, HasSubstr("n1 gets messages faster than it reads them"));
+  EXPECT_THAT(ended.errors, HasSubstr("n1 receives messages faster than it reads them"));
 }
 
 }  // namespace

@@ -80,7 +80,7 @@ TEST_F(TargetCheck, SaysWhatTheClientOrTheFileGetsWrong) {
       << wrong.errors;
   const Ended ended = check(kRedis, "[client]\ncommand = [\"false\"]\n", kSoon);
   EXPECT_EQ(ended.exit_code, 254) << ended.output << ended.errors;
-  EXPECT_NE(ended.errors.find("it ended with exit code 1"), std::string::npos) << ended.errors;
+  EXPECT_NE(ended.errors.find("it exited with code 1"), std::string::npos) << ended.errors;
 }
 
 // Two servers that do not know each other: what was written to one is never seen at the other.
@@ -93,7 +93,7 @@ TEST_F(TargetCheck, FindsNodesThatAreNoCluster) {
 TEST_F(TargetCheck, ShowsTheLastWordsOfANodeThatFails) {
   const Ended dead = check("echo out of luck; exit 3");
   EXPECT_EQ(dead.exit_code, 255) << dead.output << dead.errors;
-  EXPECT_NE(dead.errors.find("ended while it started, exit code 3"), std::string::npos) << dead.errors;
+  EXPECT_NE(dead.errors.find("exited during startup, exit code 3"), std::string::npos) << dead.errors;
   EXPECT_NE(dead.errors.find("out of luck"), std::string::npos) << dead.errors;
   const Ended deaf = check("echo I rest; exec sleep 60", "", kSoon);
   EXPECT_EQ(deaf.exit_code, 255) << deaf.output << deaf.errors;

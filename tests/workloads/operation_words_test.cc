@@ -87,7 +87,7 @@ TEST(OperationWords, ErrorsSayWhatIsExpected) {
   EXPECT_EQ(error_of("counter.add c 99999999999999999999"), "counter.add: expected KEY AMOUNT [unidentified]");
   EXPECT_EQ(error_of("register.read"), "register.read: expected KEY");
   EXPECT_EQ(error_of("register.read r now"), "register.read: expected KEY");
-  EXPECT_EQ(error_of("").substr(0, 22), "\"\" is no operation: th");
+  EXPECT_EQ(error_of("").substr(0, 22), "\"\" is not an operation");
 }
 
 }  // namespace

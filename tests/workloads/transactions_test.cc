@@ -100,9 +100,10 @@ TEST(OperationWords, ATransactionsStepsAreAKeyEach) {
   }
   for (const std::vector<std::string>& wrong : std::vector<std::vector<std::string>>{
            {"bank.transfer", "1", "1", "5"}, {"bank.transfer", "1", "9", "5"}, {"bank.transfer", "1", "2", "-5"}}) {
-    EXPECT_EQ(parse_operation(wrong).error(), "bank.transfer: expected FROM TO AMOUNT, of two accounts from 1 to 8");
+    EXPECT_EQ(parse_operation(wrong).error(),
+              "bank.transfer: expected FROM TO AMOUNT, with two account numbers from 1 to 8");
   }
-  EXPECT_EQ(parse_operation({"bank.read", "x"}).error(), "bank.read: expected nothing after it");
+  EXPECT_EQ(parse_operation({"bank.read", "x"}).error(), "bank.read: expected no arguments");
 }
 
 }  // namespace

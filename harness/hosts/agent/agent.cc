@@ -159,7 +159,8 @@ class Agent {
 
   Status start(const Message& request, const AgentSetup::Place& place) {
     const std::string& name = request.at(2);
-    if (processes_.pid(name) != 0) return tl::unexpected(fmt::format("{} already runs process {}", name, pid_of(name)));
+    if (processes_.pid(name) != 0)
+      return tl::unexpected(fmt::format("{} is already running process {}", name, pid_of(name)));
     const auto argv = command_in(request, 3);
     if (!argv) return tl::unexpected(name + ": " + argv.error());
     Subprocess::Options options{.network_namespace = place.network_namespace, .limits = setup_.limits};
@@ -174,7 +175,7 @@ class Agent {
     auto command = Command::start({.argv = *argv, .input = request[2], .network_namespace = place.network_namespace});
     if (!command) return tl::unexpected(command.error());
     if (!command->ends_within(Machine::kRunLimit)) {
-      return tl::unexpected(fmt::format("{} did not end within {} s", request[3], Machine::kRunLimit.count()));
+      return tl::unexpected(fmt::format("{} did not finish within {} s", request[3], Machine::kRunLimit.count()));
     }
     AgentAnswer output = command->finish();
     constexpr size_t kMost = Channel::kLargestMessage / 2;

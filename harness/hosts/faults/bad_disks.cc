@@ -37,7 +37,8 @@ class BadDiskFaults : public RealFault {
   nemesis::Applied apply(const nemesis::FaultEvent& event) override {
     if (!mounted_) {
       if (event.action == Action::kGoodDisk) return nemesis::Measurements();
-      return tl::unexpected(std::string("the nodes were not started on a faulty disk: name a nemesis of disks"));
+      return tl::unexpected(
+          std::string("the nodes were not started with disk fault injection: add a disk nemesis to --nemesis"));
     }
     if (event.action == Action::kCutPower) return cut_power(event.nodes);
     Machine::Words order = {std::string(nemesis::to_string(event.action))};

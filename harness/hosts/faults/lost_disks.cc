@@ -48,7 +48,7 @@ class LostDiskFaults : public RealFault {
       bytes += bytes_listed(*wiped);
       if (event.action != Action::kOldDisk) continue;
       const auto back = hosts_.run_on_disk(node, R"(if [ -d "$1.copy" ]; then cp -a "$1.copy/." "$1/"; fi)");
-      if (!back) return tl::unexpected("putting back the disk of " + node + ": " + back.error());
+      if (!back) return tl::unexpected("restoring the disk of " + node + ": " + back.error());
     }
     return nemesis::Measurements{{std::string(checkers::kKilledProcesses), *killed},
                                  {std::string(checkers::kLostBytes), bytes}};

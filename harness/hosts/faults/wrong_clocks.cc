@@ -26,7 +26,7 @@ class ClockFaults : public RealFault {
   nemesis::Applied apply(const nemesis::FaultEvent& event) override {
     if (!traced_) {
       if (event.action == Action::kTrueClock) return nemesis::Measurements();
-      return tl::unexpected(std::string("the nodes were not started with clocks of their own: name the nemesis clock"));
+      return tl::unexpected(std::string("the nodes were not started with separate clocks: add clock to --nemesis"));
     }
     const auto changed = tell_injectors(hosts_, event.nodes, order_for(event));
     if (!changed) return tl::unexpected(changed.error());

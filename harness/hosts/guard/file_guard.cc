@@ -132,7 +132,7 @@ void FileGuard::keep_new_files() const {
     // A folder that somebody else has removed meanwhile stays removed.
     if (entry_status(overlay.path)) copy_missing(overlay.upper, overlay.path, error);
   }
-  if (!error.empty()) std::fprintf(stderr, "cannot keep a new file of the nodes: %s\n", on_one_line(error).c_str());
+  if (!error.empty()) std::fprintf(stderr, "cannot track a file that a node created: %s\n", on_one_line(error).c_str());
 }
 
 }  // namespace harness

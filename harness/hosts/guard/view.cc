@@ -215,7 +215,7 @@ tl::expected<View, std::string> enter_new_view(const GuardPlan& plan, const View
     const auto is_safe = [&own](const fs::path& folder) { return folder == own || make_read_only(folder); };
     if (::setns(view.of_clients.get(), CLONE_NEWNS) != 0 || ::unshare(CLONE_NEWNS) != 0 ||
         !std::ranges::all_of(nodes.folders, is_safe) || (nodes.prepare_each && !nodes.prepare_each()))
-      return errno_error("making the mount namespace for " + own.string());
+      return errno_error("creating the mount namespace for " + own.string());
     view.of_nodes.push_back({open_own_mounts(), Fd(::open(own.parent_path().c_str(), O_PATH | O_CLOEXEC))});
   }
   return view;

@@ -109,7 +109,7 @@ tl::expected<std::unique_ptr<LocalHosts>, std::string> make_this_way(Way way, st
   auto namespace_host = NamespaceHost::spawn({way, hosts, folder, options.limits, options.guard});
   if (!namespace_host) return tl::make_unexpected(namespace_host.error());
   const auto link = std::make_shared<AgentLink>((*namespace_host)->channel(), std::nullopt, [](Channel::Failure) {
-    return "the process that owns the hosts is gone, and all nodes with it";
+    return "the process that manages the hosts has exited, and all nodes with it";
   });
   std::shared_ptr<Firewall> firewall;
   if (way != Way::kLoopback) {
@@ -127,8 +127,8 @@ tl::expected<std::unique_ptr<LocalHosts>, std::string> make_this_way(Way way, st
   if (const Status entered = (*namespace_host)->enter_hub(way); !entered) return tl::make_unexpected(entered.error());
 
   const std::string why_no_firewall = fmt::format(
-      "{}. Until then the nodes share one network, where nothing can be cut; a simulated run (--sim) works anywhere",
-      refused.empty() ? "namespaces were not asked for" : refused);
+      "{}. Until then all nodes share one network, which cannot be partitioned; a simulated run (--sim) works anywhere",
+      refused.empty() ? "network namespaces were not requested" : refused);
   std::vector<RealHosts::Site> sites;
   for (const Host& host : hosts) {
     sites.push_back(
@@ -150,11 +150,13 @@ const FileGuard& LocalHosts::guard() const { return namespace_host_->guard; }
 
 tl::expected<std::unique_ptr<LocalHosts>, std::string> LocalHosts::create(const Options& options) {
   if (options.count < 1 || options.count > kMaxHosts) {
-    return tl::make_unexpected(fmt::format("{} hosts: 1 to {} are possible", options.count, kMaxHosts));
+    return tl::make_unexpected(
+        fmt::format("{} hosts were requested, but the number must be from 1 to {}", options.count, kMaxHosts));
   }
   const std::filesystem::directory_iterator threads("/proc/self/task");
   if (const auto count = std::distance(begin(threads), end(threads)); count != 1) {
-    return tl::make_unexpected(fmt::format("hosts must be made while the process has one thread; it has {}", count));
+    return tl::make_unexpected(
+        fmt::format("hosts must be created while the process has a single thread, but it has {}", count));
   }
   std::vector<Fd> listeners;  // the namespace host keeps copies of these sockets; ours close on return
   auto hosts = prepare_hosts(options, listeners);

@@ -87,7 +87,7 @@ class NamespaceHostProcess {
       if (Status s = become_root_inside(user, group); !s) return s;
     }
     const bool has_own_mounts = unshare_mounts();
-    if (setup_.guard) view_ = has_own_mounts ? make_view() : errno_error("making a mount namespace");
+    if (setup_.guard) view_ = has_own_mounts ? make_view() : errno_error("creating a mount namespace");
     if (process_namespace_) {
       outside_proc_ = open_to_read("/proc");
       if (!has_own_mounts || !mount_own_proc()) return tl::make_unexpected(kNoProc);
@@ -177,7 +177,7 @@ tl::expected<std::unique_ptr<NamespaceHost>, std::string> fork_namespace_host(co
     (void)child->channel().send({"go on"});
   }
   const auto ready = child->channel().receive();
-  if (!ready) return tl::make_unexpected("the process that makes the hosts ended before it was ready");
+  if (!ready) return tl::make_unexpected("the process that creates the hosts exited before it was ready");
   if (ready->at(0) == "error") return tl::make_unexpected(ready->at(1));
   child->guard = ready->at(0) == "guarded" ? FileGuard::adopt(pid, ready->at(1), *setup.guard)
                                            : FileGuard::unavailable(ready->at(1));

@@ -60,7 +60,7 @@ Status forward_from(const std::string& link) {
     if (answer.result.error == 0) return {};
     errno = -answer.result.error;
   }
-  return errno_error("switching on the forwarding of packets");
+  return errno_error("enabling packet forwarding");
 }
 
 tl::expected<Fd, std::string> this_namespace() {

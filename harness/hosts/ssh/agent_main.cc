@@ -26,7 +26,7 @@
 namespace harness {
 namespace {
 
-constexpr char kHostIsTaken[] = "another run uses this host, or this run names it twice";
+constexpr char kHostIsTaken[] = "another run is using this host, or this run lists it twice";
 
 // Takes a host-wide lock by binding an abstract socket, which the kernel releases when the agent dies. The lock also
 // excludes other users' agents, because all users of a host share its ports and firewall rules.
@@ -44,7 +44,7 @@ tl::expected<Fd, std::string> claim_folder(const std::string& path) {
   Fd folder(open(path.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
   struct stat about {};
   if (!folder || fstat(folder.get(), &about) != 0 || about.st_uid != geteuid() || (about.st_mode & 0777) != S_IRWXU) {
-    return tl::unexpected(path + " exists and was not made by the harness: move it away");
+    return tl::unexpected(path + " exists but was not created by the harness: move it away");
   }
   if (flock(folder.get(), LOCK_EX | LOCK_NB) == 0) return folder;
   return errno == EWOULDBLOCK ? tl::unexpected(std::string(kHostIsTaken)) : errno_error("locking " + path);
@@ -96,7 +96,7 @@ Status serve_one_run(const std::string& machine, std::chrono::milliseconds lease
 
 int main(int count, char** words) {
   if (count != 5 || std::string_view(words[1]) != "--serve") {
-    fputs("harness-agent is copied to hosts and started by `harness run --hosts`; it is of no use by itself\n", stderr);
+    fputs("harness-agent is copied to hosts and started by `harness run --hosts`; do not run it directly\n", stderr);
     return 254;
   }
   if (std::string_view(words[0]).starts_with(harness::kAgentCopy)) unlink(words[0]);

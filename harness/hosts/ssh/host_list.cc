@@ -24,14 +24,14 @@ bool is_destination(const std::string& word) {
 // Checks a host and adds it to `hosts`. Returns an error message, or an empty string.
 std::string add_host(std::vector<SshHost>& hosts, SshHost host) {
   if (!is_destination(host.destination)) {
-    return fmt::format("\"{}\" is no host: write NAME, USER@NAME or ssh://USER@NAME:PORT", host.destination);
+    return fmt::format("\"{}\" is not a valid host: write NAME, USER@NAME or ssh://USER@NAME:PORT", host.destination);
   }
   in_addr parsed{};
   if (!host.address.empty() && inet_pton(AF_INET, host.address.c_str(), &parsed) != 1) {
-    return fmt::format("\"{}\" is no IPv4 address", host.address);
+    return fmt::format("\"{}\" is not an IPv4 address", host.address);
   }
   const auto same = [&host](const SshHost& other) { return other.destination == host.destination; };
-  if (std::any_of(hosts.begin(), hosts.end(), same)) return fmt::format("{} is named twice", host.destination);
+  if (std::any_of(hosts.begin(), hosts.end(), same)) return fmt::format("{} is listed twice", host.destination);
   hosts.push_back(std::move(host));
   return "";
 }
@@ -49,12 +49,12 @@ HostList parse_hosts(std::string_view text) {
     std::string more;
     if (!(words >> host.destination)) continue;
     words >> host.address >> more;
-    const std::string error = more.empty()
-                                  ? add_host(hosts, std::move(host))
-                                  : fmt::format("\"{}\" is too much: write a host, and perhaps its address", more);
+    const std::string error =
+        more.empty() ? add_host(hosts, std::move(host))
+                     : fmt::format("unexpected \"{}\": a line has a host and optionally its address", more);
     if (!error.empty()) return tl::unexpected(fmt::format("line {}: {}", number, error));
   }
-  if (hosts.empty()) return tl::unexpected(std::string("it names no host: write one on each line"));
+  if (hosts.empty()) return tl::unexpected(std::string("the file lists no hosts: write one per line"));
   return hosts;
 }
 
@@ -63,8 +63,8 @@ HostList read_hosts_file(const std::filesystem::path& file) {
   std::ifstream in(file, std::ios::binary);
   std::string text(kLargest + 1, '\0');
   in.read(text.data(), static_cast<std::streamsize>(text.size()));
-  if (!in.is_open() || in.bad()) return errno_error("it cannot be read");
-  if (in) return tl::unexpected(fmt::format("it has more than {} bytes", kLargest));
+  if (!in.is_open() || in.bad()) return errno_error("the file cannot be read");
+  if (in) return tl::unexpected(fmt::format("the file is larger than {} bytes", kLargest));
   text.resize(static_cast<size_t>(in.gcount()));
   return parse_hosts(text);
 }

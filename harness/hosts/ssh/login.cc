@@ -131,8 +131,9 @@ Status SshLogin::start_agent() {
   utsname own{};
   uname(&own);
   if (system != own.sysname || architecture != own.machine) {
-    return tl::unexpected(fmt::format("it runs {} on {}, and the programs that would be copied to it are for {} on {}",
-                                      system, architecture, own.sysname, own.machine));
+    return tl::unexpected(
+        fmt::format("the host runs {} on {}, but the programs to be copied to it are built for {} on {}", system,
+                    architecture, own.sysname, own.machine));
   }
   const auto sent = channel().send_bytes(fmt::format("{}\n{}", agent.view().size(), agent.view()), kLoginLimit);
   if (!sent) return tl::unexpected(why_refused(sent.error()));
@@ -147,8 +148,9 @@ Status SshLogin::start_agent() {
   std::istringstream(*greeting) >> version >> facts_.user_id;
   if (version == kAgentVersion) return {};
   (void)close();
-  return tl::unexpected(fmt::format("the agent {} speaks version {}, and this harness version {}: install both again",
-                                    options_.agent.string(), version, kAgentVersion));
+  return tl::unexpected(
+      fmt::format("the agent {} uses protocol version {}, but this harness uses version {}: reinstall both",
+                  options_.agent.string(), version, kAgentVersion));
 }
 
 // Returns the rest of the next line that begins with `marker`.
@@ -211,11 +213,11 @@ std::string SshLogin::why_refused(Channel::Failure failure) {
       "ssh {}{}", options_.config.empty() ? "" : "-F " + shell_quoted(options_.config) + " ", options_.destination);
   if (code != kSshFailed) {
     const std::string words = said.empty() ? facts_.chatter : last_words_in(said);
-    return "the agent did not start: " + (words.empty() ? "the login ended without a word" : words);
+    return "the agent did not start: " + (words.empty() ? "the ssh session ended without any output" : words);
   }
   std::string why = "ssh cannot connect";
   if (says("HOST IDENTIFICATION HAS CHANGED")) {
-    why = fmt::format("its host key is not the one that ssh knows: `{}` says more", by_hand);
+    why = fmt::format("the host key differs from the one that ssh has stored: run `{}` for details", by_hand);
   } else if (says("Host key verification failed")) {
     why = fmt::format("its host key is unknown: run `{}` once, and check the fingerprint", by_hand);
   } else if (says("Permission denied (")) {
@@ -228,7 +230,7 @@ std::string SshLogin::why_refused(Channel::Failure failure) {
 std::string SshLogin::abandon(Channel::Failure failure) {
   (void)await_exit(failure == Channel::Failure::kClosed ? kLastWordsLimit : std::chrono::seconds(0));
   if (failure == Channel::Failure::kSilent) return fmt::format("it did not answer within {}", to_flag(options_.lease));
-  if (failure == Channel::Failure::kGarbled) return "something else than the agent wrote to the connection";
+  if (failure == Channel::Failure::kGarbled) return "a program other than the agent wrote to the ssh connection";
   const std::string said = last_words_in(complaints());
   return said.empty() ? "the connection ended" : fmt::format("the connection ended ({})", said);
 }
@@ -238,7 +240,7 @@ Status SshLogin::close() {
   const std::optional<int> code = await_exit(Machine::kRunLimit);
   if (code == 0) return {};
   const std::string said = last_words_in(complaints());
-  return tl::unexpected(said.empty() ? "the agent did not confirm its end" : said);
+  return tl::unexpected(said.empty() ? "the agent did not confirm that it had shut down" : said);
 }
 
 }  // namespace harness

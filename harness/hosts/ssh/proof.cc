@@ -31,13 +31,13 @@ std::vector<std::string> routable_addresses(const SshSite& of) {
 
 // Explains the errno of a connection to a port at which the agent was told to listen.
 std::string why_unreachable(const SshSite& to, int error) {
-  const char* cause =
-      "a firewall rejects the connection, or there is no route: open the port, or write another address";
-  if (error == ECONNREFUSED) cause = "a firewall rejects the connection: open the port, or write another address";
+  const char* cause = "a firewall rejects the connection, or there is no route: open the port, or give another address";
+  if (error == ECONNREFUSED) cause = "a firewall rejects the connection: open the port, or give another address";
   if (error == ETIMEDOUT)
-    cause = "a firewall drops the packets, or there is no route: open the port, or write another address";
-  if (!to.addresses.contains(to.site.host.ip)) cause = "the host has no such address: write one that it has";
-  if (is_loopback(to.site.host.ip)) cause = "that is a loopback address: write the host's real address";
+    cause = "a firewall drops the packets, or there is no route: open the port, or give another address";
+  if (!to.addresses.contains(to.site.host.ip))
+    cause = "the host does not have this address: give one of its own addresses";
+  if (is_loopback(to.site.host.ip)) cause = "that is a loopback address: give the host's real address";
   return fmt::format("({}): {} after the host's name in a hosts file", std::strerror(error), cause);
 }
 
@@ -100,8 +100,10 @@ Status try_cut(const SshSite& from, SshSite& to, std::chrono::milliseconds lengt
   if (open == errors->end() && *dropped > 0) return {};
   const auto route = static_cast<size_t>(open - errors->begin());
   to.site.why_no_cuts = fmt::format(
-      "a trial cut from {} to {} did not cut ({}): do packets arrive from another address, as behind NAT?", from.label,
-      to.label, route < routes.size() ? "it still connects to " + routes[route].second : "no packet was dropped");
+      "a test partition from {} to {} had no effect ({}): do packets arrive from another address, for example through "
+      "NAT?",
+      from.label, to.label,
+      route < routes.size() ? "it still connects to " + routes[route].second : "no packet was dropped");
   return {};
 }
 

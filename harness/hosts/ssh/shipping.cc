@@ -70,7 +70,7 @@ Status Shipping::ship(const std::filesystem::path& path) {
     files.push_back(entry->path());
     bytes += entry->file_size(dangling);
     if (files.size() > kMostFiles || bytes > kMostBytes) {
-      return tl::unexpected(fmt::format("the folder {} is too large to copy: it may have {} files and {} MB",
+      return tl::unexpected(fmt::format("the folder {} is too large to copy: the limit is {} files and {} MB",
                                         path.string(), kMostFiles, kMostBytes >> 20));
     }
   }
@@ -85,9 +85,9 @@ Status Shipping::ship(const std::filesystem::path& path) {
 Status Shipping::ship_file(const std::filesystem::path& file) {
   if (shipped_.contains(file.lexically_normal())) return {};
   if (std::error_code ignored; std::filesystem::is_other(file, ignored))
-    return tl::unexpected(file.string() + " cannot be copied: it is no regular file");
+    return tl::unexpected(file.string() + " cannot be copied: it is not a regular file");
   const std::ifstream in(file, std::ios::binary);
-  if (!in) return errno_error(file.string() + " cannot be read, to copy it");
+  if (!in) return errno_error(file.string() + " cannot be copied: it is not readable");
   std::ostringstream content;
   content << in.rdbuf();
   return machine_.put(copy_of(file), std::move(content).str(), access(file.c_str(), X_OK) == 0).map([&] {

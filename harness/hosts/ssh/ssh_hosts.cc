@@ -60,9 +60,9 @@ Status log_in(const SshOptions& options, size_t index, SshSite& made) {
 std::string why_bad_address(const SshSite& site, const std::vector<SshSite>& all) {
   const std::string& ip = site.site.host.ip;
   if (is_loopback(ip) && (all.size() > 1 || is_ipv6(ip))) {
-    return fmt::format("its name or address leads to the loopback address {}, at which no other host can reach it", ip);
+    return fmt::format("its name resolves to the loopback address {}, which other hosts cannot reach", ip);
   }
-  if (ip.empty() || is_ipv6(ip)) return fmt::format("ssh reaches it at \"{}\", and nodes need IPv4", ip);
+  if (ip.empty() || is_ipv6(ip)) return fmt::format("ssh reaches it at \"{}\", but nodes need an IPv4 address", ip);
   for (const SshSite& other : all) {
     if (&other < &site && other.site.host.ip == ip) return fmt::format("another host has the address {} too", ip);
     if (other.addresses.contains(ip) && !site.addresses.contains(ip))
@@ -103,16 +103,18 @@ Firewall::Options firewall_options(const SshSite& site, const std::vector<SshSit
 
 std::string sudo_refusal(const SshLogin::Facts& facts) {
   const bool wants_terminal = facts.sudo_said.find("must have a tty") != std::string::npos;
-  return fmt::format("{}{}", facts.sudo_said.empty() ? "sudo failed without a word" : facts.sudo_said,
+  return fmt::format("{}{}", facts.sudo_said.empty() ? "sudo failed without an error message" : facts.sudo_said,
                      wants_terminal ? "; switch off requiretty for this user in sudoers" : "");
 }
 
 Status make_firewall(SshSite& made, const Firewall::Options& options, const std::set<std::string>& here) {
   if (made.facts.user_id != 0)
     return tl::unexpected(
-        fmt::format("it needs root there, by the login or by sudo without a password ({})", sudo_refusal(made.facts)));
+        fmt::format("the harness needs root on that host: log in as root, or allow sudo without a password ({})",
+                    sudo_refusal(made.facts)));
   if (is_loopback(made.site.host.ip) || here.contains(made.site.host.ip))
-    return tl::unexpected(std::string("the harness runs on it, so its clients would be cut off too"));
+    return tl::unexpected(
+        std::string("the harness itself runs on that host, so a partition would also cut off the clients"));
   return Firewall::create(made.site.machine, options).map([&made](Firewall&& firewall) {
     made.site.firewall = std::make_shared<Firewall>(std::move(firewall));
   });
@@ -124,7 +126,7 @@ void note_about_login(const SshOptions& options, const SshSite& site) {
     options.note(fmt::format("host {}: the login prints \"{}\", which is ignored", site.label, site.facts.chatter));
   }
   if (!site.facts.sudo_said.empty())
-    options.note(fmt::format("host {}: no root ({})", site.label, sudo_refusal(site.facts)));
+    options.note(fmt::format("host {}: no root access ({})", site.label, sudo_refusal(site.facts)));
 }
 
 std::vector<SshSite> log_in_to_all(const SshOptions& options) {
@@ -147,7 +149,7 @@ std::vector<SshSite> log_in_to_all(const SshOptions& options) {
   (void)in_parallel(usable.size(), [&](size_t i) {
     SshSite& each = *usable[i];
     Status made = options.wants_root ? make_firewall(each, firewall_options(each, usable), here)
-                                     : tl::unexpected(std::string("the run has not asked for root"));
+                                     : tl::unexpected(std::string("this run did not request root access"));
     if (!made)
       each.site.why_no_firewall =
           fmt::format("the harness cannot use the firewall of {}: {}", each.label, made.error());
@@ -208,13 +210,14 @@ std::vector<HostSurvey> survey_hosts(const SshOptions& options, const std::vecto
     if (!each.error.empty()) return Status();
     survey.obstacle = missing_on(*each.site.machine, programs);
     if (!each.site.firewall)
-      survey.drawbacks.push_back("no faults of the network, because " + each.site.why_no_firewall);
-    if (!each.site.why_no_cuts.empty()) survey.drawbacks.push_back("no partitions, because " + each.site.why_no_cuts);
+      survey.drawbacks.push_back("network faults are not available, because " + each.site.why_no_firewall);
+    if (!each.site.why_no_cuts.empty())
+      survey.drawbacks.push_back("partitions are not available, because " + each.site.why_no_cuts);
     if (each.site.firewall && !each.machine->run({"iptables", "--version"})) {
-      survey.drawbacks.emplace_back("no bad links, because it lacks the program iptables");
+      survey.drawbacks.emplace_back("link faults are not available, because iptables is not installed there");
     }
     if (const std::string missing = missing_on(*each.site.machine, {fault_program}); !missing.empty()) {
-      survey.drawbacks.push_back("no bad disks or bad links, because " + missing);
+      survey.drawbacks.push_back("disk faults and link faults are not available, because " + missing);
     }
     return Status();
   });

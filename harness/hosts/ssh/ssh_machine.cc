@@ -17,8 +17,8 @@ SshMachine::SshMachine(std::unique_ptr<SshLogin> login, Options options)
       login_(std::move(login)),
       link_(std::make_shared<AgentLink>(login_->channel(), options_.lease,
                                         [this](Channel::Failure failure) {
-                                          return fmt::format("the host {} was lost: {}", options_.label,
-                                                             login_->abandon(failure));
+                                          return fmt::format("the connection to the host {} was lost: {}",
+                                                             options_.label, login_->abandon(failure));
                                         })),
       agent_(link_, options_.name, agent_folder(login_->facts().user_id)),
       shipping_(agent_, options_.shipped),
@@ -31,7 +31,8 @@ SshMachine::~SshMachine() {
   copy_change_log();
   if (!link_->why_lost().empty()) return;
   if (const Status closed = login_->close(); !closed) {
-    complain(0, fmt::format("the host {} may not be clean until the next run: {}", options_.label, closed.error()));
+    complain(0, fmt::format("the host {} may not have been cleaned up; the next run will do that: {}", options_.label,
+                            closed.error()));
   }
 }
 

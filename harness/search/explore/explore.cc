@@ -68,7 +68,7 @@ tl::expected<TinyFault, std::string> parse_fault(const std::string& name) {
   for (size_t i = 0; i < std::size(kFaults); ++i) {
     if (name == kFaults[i]) return static_cast<TinyFault>(i);
   }
-  return tl::unexpected(fmt::format("unknown fault \"{}\": there are {}", name, fmt::join(kFaults, ", ")));
+  return tl::unexpected(fmt::format("unknown fault \"{}\": choose from {}", name, fmt::join(kFaults, ", ")));
 }
 
 tl::expected<void, std::string> validate(const ExploreSettings& settings) {
@@ -77,7 +77,7 @@ tl::expected<void, std::string> validate(const ExploreSettings& settings) {
     if (step.kind != TinyStep::Kind::kRetry || workload == TinyWorkload::kCounter || workload == TinyWorkload::kCart)
       continue;
     return tl::unexpected(
-        fmt::format("a {} is written without an identity here: no write can be repeated", to_string(workload)));
+        fmt::format("writes of a {} have no operation id here, so they cannot be retried", to_string(workload)));
   }
   return {};
 }
@@ -93,17 +93,17 @@ tl::expected<std::vector<TinyStep>, std::string> parse_script(const std::string&
     } else if (text[i] == 'r') {
       step.kind = TinyStep::Kind::kRead;
     } else if (text[i] != 'w') {
-      return tl::unexpected(fmt::format("\"{}\": write w (a write), = (the same again) and r (a read)", text));
+      return tl::unexpected(fmt::format("\"{}\": use w for a write, = to retry it, and r for a read", text));
     }
     step.node = static_cast<int>(script.size()) % nodes;
     if (i + 1 < text.size() && text[i + 1] >= '0' && text[i + 1] <= '9') step.node = text[++i] - '1';
     if (step.node < 0 || step.node >= nodes) {
-      return tl::unexpected(fmt::format("\"{}\": the nodes are 1 to {}", text, nodes));
+      return tl::unexpected(fmt::format("\"{}\": node numbers must be from 1 to {}", text, nodes));
     }
     script.push_back(step);
   }
   if (script.empty() || script.size() > kMostOperations) {
-    return tl::unexpected(fmt::format("\"{}\": write one to four operations", text));
+    return tl::unexpected(fmt::format("\"{}\": give one to four operations", text));
   }
   return script;
 }
@@ -138,24 +138,24 @@ std::string_view why_not_shown(node::Bug bug) {
     case Bug::kNoAntiEntropy:
     case Bug::kSkipRange:
     case Bug::kDigestsCancel:
-      return "replicas are compared by a timer";
+      return "anti-entropy is started by a timer";
     case Bug::kReapEarly:
-      return "tombstones are reaped by a timer";
+      return "tombstones are purged by a timer";
     case Bug::kForgetHints:
     case Bug::kMisdeliverHints:
     case Bug::kCountCopies:
       return "hints are written only after a timeout";
     case Bug::kStaleTable:
     case Bug::kJoinLosesRange:
-      return "routing tables change only when members come or go";
+      return "routing tables change only when nodes join or leave";
     case Bug::kTrustOldDisk:
-      return "no old image of a disk is put back";
+      return "no disk is restored from a backup";
     case Bug::kBeginEarly:
-      return "each operation has a connection of its own";
+      return "each operation uses a separate connection";
     case Bug::kRepeatIncrement:
-      return "every node is a home of the one key, and forwards nothing";
+      return "every node is a replica of the only key, so no request is forwarded";
     case Bug::kServeUnsynced:
-      return "it takes two crashes, and only one is explored";
+      return "the bug needs two crashes, and only one is explored";
     case Bug::kSkipSync:
       return "only real nodes write a log";
     case Bug::kTrustAnyRedis:
@@ -163,7 +163,7 @@ std::string_view why_not_shown(node::Bug bug) {
     case Bug::kSecondImage:
     case Bug::kGiveUpEarly:
     case Bug::kWaitForDead:
-      return "nodes have disks, and no Redis";
+      return "the nodes store their data on disks, not in Redis";
     case Bug::kNone:
     case Bug::kBuildOnDisk:
     case Bug::kAcknowledgeEarly:

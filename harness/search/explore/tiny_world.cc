@@ -165,8 +165,9 @@ std::string TinyWorld::describe(const Choice& choice) const {
       const Operation& operation = operations_[choice.which];
       const std::string at = name(operation.step.node);
       if (operation.reads()) return fmt::format("a client reads through {}", at);
-      return fmt::format("a client writes {} through {}{}", operation.name, at,
-                         operation.step.kind == TinyStep::Kind::kRetry ? ", again under the same identity" : "");
+      return fmt::format(
+          "a client writes {} through {}{}", operation.name, at,
+          operation.step.kind == TinyStep::Kind::kRetry ? ", as a retry with the same operation id" : "");
     }
     case Choice::Kind::kDeliver: {
       const Message& message = under_way_[choice.which];
@@ -177,7 +178,7 @@ std::string TinyWorld::describe(const Choice& choice) const {
     case Choice::Kind::kFault: {
       const std::string at = name(choice.which);
       if (settings_.fault == TinyFault::kClock) return fmt::format("the clock of {} jumps back by an hour", at);
-      return fmt::format("{} crashes, and starts again {} its disk", at,
+      return fmt::format("{} crashes, and restarts {} its disk", at,
                          settings_.fault == TinyFault::kCrash ? "with" : "without");
     }
   }
@@ -363,9 +364,9 @@ std::string TinyWorld::wrong_read(const Operation& read, const std::vector<std::
     for (const Operation& write : operations_) {
       if (!write.reads() && counted.insert(write.name).second) most += on_disk(write.name);
     }
-    if (total > most) return fmt::format("{} shows {}, and the disks have {} increments", where, total, most);
+    if (total > most) return fmt::format("{} shows {}, but the disks have {} increments", where, total, most);
     if (total < static_cast<int64_t>(read.before.size())) {
-      return fmt::format("{} shows {}, and {} increments were acknowledged before it", where, total,
+      return fmt::format("{} shows {}, but {} increments were acknowledged before it", where, total,
                          read.before.size());
     }
     return "";
@@ -395,7 +396,7 @@ std::string TinyWorld::violation() {
   for (int node = 0; node < settings_.nodes; ++node) {
     const int64_t total = total_in(records[static_cast<size_t>(node)]);
     if (total > static_cast<int64_t>(sent.size())) {
-      return fmt::format("{} shows {}, and {} increments were sent", name(node), total, sent.size());
+      return fmt::format("{} shows {}, but {} increments were sent", name(node), total, sent.size());
     }
   }
   for (const Operation& write : operations_) {
@@ -404,8 +405,8 @@ std::string TinyWorld::violation() {
                                        [&](const std::string& record) { return shows(record, write.name); });
     const int lost = disk_lost_at_ > write.answered_at ? 1 : 0;
     if (holders >= 2 - lost) continue;
-    return fmt::format("{} is acknowledged, and {} of {} nodes have it on disk{}; W is 2{}", write.name, holders,
-                       settings_.nodes, settings_.workload == TinyWorkload::kCounter ? " under its identity" : "",
+    return fmt::format("{} is acknowledged, but only {} of {} nodes have it on disk{}; W is 2{}", write.name, holders,
+                       settings_.nodes, settings_.workload == TinyWorkload::kCounter ? " under its operation id" : "",
                        lost > 0 ? ", one disk was lost since" : "");
   }
   return "";

@@ -47,9 +47,9 @@ void count_in(const Result& result, AnomalyCounts& counts) {
 const std::vector<AnomalyInfo>& all_anomalies() {
   static const std::vector<AnomalyInfo> anomalies = {
       {Anomaly::kLost, "lost",
-       "acknowledged additions and writes that are not there at the end; values of counters below what was added"},
-      {Anomaly::kReturned, "came back", "items that are there again after an acknowledged removal"},
-      {Anomaly::kTwice, "twice", "values of counters above all that was ever added"},
+       "acknowledged additions and writes that are missing at the end, and counter values that are too low"},
+      {Anomaly::kReturned, "came back", "items that reappear after an acknowledged removal"},
+      {Anomaly::kTwice, "twice", "counter values above the sum of all increments"},
       {Anomaly::kStale, "stale", "reads that miss a write which was acknowledged before they began"},
       {Anomaly::kSession, "session", "reads that are older than what their own client had written or read"},
       {Anomaly::kNoOrder, "no order", "keys that are not linearizable"},

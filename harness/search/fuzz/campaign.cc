@@ -141,16 +141,16 @@ class SeedSearch {
     if (job.earlier_crash.empty() && std::ranges::count(state_.found, *crash, &FoundClass::failure) == 0)
       return start_job(job.seed, how);
     count_seed(job.seed, true);
-    count_failure(*crash, job.seed, 0, "the seed crashes the process that runs it");
+    count_failure(*crash, job.seed, 0, "this seed crashes the worker process that runs it");
     start_job(job.seed + static_cast<uint64_t>(settings_.jobs));
   }
 
   void lose_worker(const std::string& how, uint64_t seed) {
-    state_.error = fmt::format(
-        "a worker of the search was ended by {} at seed {}. That is no finding about the store. {}", how, seed,
-        how == signal_name(SIGKILL)
-            ? "If the kernel was short of memory, search again with fewer --jobs"
-            : "Unless something else sent that signal, it is a bug of the harness or a plug-in");
+    state_.error =
+        fmt::format("a search worker was killed by {} at seed {}. This says nothing about the store. {}", how, seed,
+                    how == signal_name(SIGKILL)
+                        ? "If the machine ran out of memory, search again with fewer --jobs"
+                        : "Unless another program sent that signal, this is a bug in the harness or in a plug-in");
   }
 
   void count_seed(uint64_t seed, bool failed) {
@@ -242,7 +242,7 @@ void shrink_class(FoundClass& found, const CampaignSettings& settings, const Sea
       if (event.report.is_map()) found.smallest = smallest_in(event.report);
       if (event.report.is_string()) found.problem = event.report.string();
       if (event.ended && event.ended->signal != 0)
-        found.problem = "the process that shrank it was ended by " + signal_name(event.ended->signal);
+        found.problem = "the process that was shrinking it was killed by " + signal_name(event.ended->signal);
     }
     show_progress();
   }
@@ -320,11 +320,12 @@ tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, c
   const System& system = strategy.system();
   auto first = play(failing, system);
   if (!first) return tl::unexpected(first.error().message);
-  if (first->failures.empty()) return tl::unexpected(std::string("the run does not fail: there is nothing to shrink"));
+  if (first->failures.empty())
+    return tl::unexpected(std::string("the run does not fail, so there is nothing to shrink"));
   const auto fails = [&](const Played& played) {
     return std::find(played.failures.begin(), played.failures.end(), failure) != played.failures.end();
   };
-  if (!fails(*first)) return tl::unexpected(fmt::format("the run does not fail as {}", to_text(failure)));
+  if (!fails(*first)) return tl::unexpected(fmt::format("the run does not reproduce the failure {}", to_text(failure)));
 
   const checkers::Witness witness = first_witness(failure, first->judgement);
   const nemesis::Schedule original = executed_schedule(failing, first->history, first->faults);
@@ -348,7 +349,7 @@ tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, c
     return played && fails(*played);
   };
   if (!still_fails(settings)) {
-    return tl::unexpected(std::string("the schedule of the failing run does not fail when it is replayed"));
+    return tl::unexpected(std::string("the failure did not recur when the run's schedule was replayed"));
   }
   const auto with_short_header = [&system](const Shrunk& shrunk) {
     Smallest smallest{shrunk, *shrunk.settings.schedule};

@@ -54,7 +54,7 @@ tl::expected<Played, std::string> play_and_keep(const RunSettings& settings, con
                                                 const FailureClass& failure, const std::filesystem::path& directory) {
   std::error_code error;
   if (!directory.empty()) std::filesystem::create_directories(directory, error);
-  if (error) return tl::unexpected(fmt::format("cannot make {}: {}", directory.string(), error.message()));
+  if (error) return tl::unexpected(fmt::format("cannot create {}: {}", directory.string(), error.message()));
   auto played = play(settings, system, {.directory = directory});
   if (!played) return tl::unexpected(played.error().message);
   if (directory.empty()) return std::move(*played);
@@ -83,7 +83,7 @@ tl::expected<void, std::string> keep_schedule(const nemesis::Schedule& schedule,
                                               const std::filesystem::path& directory) {
   std::error_code error;
   std::filesystem::create_directories(directory, error);
-  if (error) return tl::unexpected(fmt::format("cannot make {}: {}", directory.string(), error.message()));
+  if (error) return tl::unexpected(fmt::format("cannot create {}: {}", directory.string(), error.message()));
   for (const char* name : {"history.jsonl", "history.edn", "test.edn", "results.json", "report.html", "explanation.txt",
                            "story.txt", "messages.jsonl", "messages.svg", "nodes/timeline.txt"})
     std::filesystem::remove(directory / name, error);

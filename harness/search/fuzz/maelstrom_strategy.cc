@@ -129,7 +129,7 @@ class MaelstromStrategy : public SearchStrategy {
     if (!s) return s;
     if (frame.workload.empty()) {
       return tl::unexpected(
-          std::string("--bin needs --workload NAME: the workload that the program serves, for example broadcast"));
+          std::string("--bin needs --workload NAME: the workload that the program implements, for example broadcast"));
     }
     if (frame.mode) return mode_has_no_effect(frame);
     count_replicas(*s);
@@ -161,8 +161,8 @@ class MaelstromStrategy : public SearchStrategy {
 
   std::vector<std::string> remarks(const FoundClass& found, const CampaignSettings& settings) const override {
     if (!needs_a_kill(found, settings, *this)) return {};
-    return {fmt::format("The finding \"{}\" needs a kill.", to_text(found.failure)),
-            "No challenge of Gossip Glomers asks a node to survive one; their fault is --nemesis partition."};
+    return {fmt::format("The finding \"{}\" occurs only when a node is killed.", to_text(found.failure)),
+            "The Gossip Glomers challenges do not require nodes to survive that; they use only --nemesis partition."};
   }
 
   ShrinkOptions shrink_options(const RunSettings& failing) const override {

@@ -99,9 +99,9 @@ tl::expected<std::vector<SearchFile>, std::string> read_searches(const std::vect
     if (auto found = find_search_files(folder, files); !found) return tl::unexpected(found.error());
   }
   if (files.empty()) {
-    return tl::unexpected(fmt::format("there is no {} in or below {}: name the --store of a harness fuzz",
-                                      kSearchFileName,
-                                      folders.size() == 1 ? defused(folders[0].string()) : "these folders"));
+    return tl::unexpected(
+        fmt::format("no {} was found in or below {}: pass the --store folder of a harness fuzz search", kSearchFileName,
+                    folders.size() == 1 ? defused(folders[0].string()) : "these folders"));
   }
   std::vector<SearchFile> searches;
   for (const fs::path& file : files) {

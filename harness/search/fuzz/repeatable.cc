@@ -42,20 +42,20 @@ std::string supervision_warning() {
 std::string difference_between(const Said* first, const Said* again) {
   if (first == nullptr && again == nullptr) return "";
   if (first == nullptr) {
-    return fmt::format("{:.3f} s after the start {} writes {}, and the first time nothing more was written",
+    return fmt::format("{:.3f} s after the start, {} wrote {} in the second run, but nothing more in the first",
                        seconds(*again), again->node, excerpt(again->line, ""));
   }
-  const std::string before = fmt::format("{:.3f} s after the start {} wrote {}", seconds(*first), first->node,
+  const std::string before = fmt::format("{:.3f} s after the start, {} wrote {}", seconds(*first), first->node,
                                          excerpt(first->line, again == nullptr ? "" : again->line));
-  if (again == nullptr) return before + ", and the second time nothing more";
+  if (again == nullptr) return before + ", but nothing more in the second run";
   const std::string after = excerpt(again->line, first->line);
-  if (first->node == again->node && first->at == again->at) return before + ", and the second time " + after;
+  if (first->node == again->node && first->at == again->at) return before + ", but in the second run " + after;
   const std::chrono::duration<double, std::micro> later = again->at - first->at;
   if (first->node == again->node && first->line == again->line && std::chrono::abs(later).count() < 1000) {
-    return before + fmt::format(", and the second time the same, but {:.3f} µs {}", std::chrono::abs(later).count(),
+    return before + fmt::format(", and the same in the second run, but {:.3f} µs {}", std::chrono::abs(later).count(),
                                 later.count() > 0 ? "later" : "earlier");
   }
-  return before + fmt::format("; the second time, what came next was from {} at {:.3f} s: {}", again->node,
+  return before + fmt::format("; in the second run, the next output came from {} at {:.3f} s: {}", again->node,
                               seconds(*again), after);
 }
 
@@ -83,13 +83,14 @@ std::string first_difference(const RunSettings& settings, const System& system, 
   options.at_the_end = [&](maelstrom::Cluster& cluster) {
     if (!difference.empty() || listen.count() == 0) return;
     if (const auto unasked = maelstrom::written_unasked(cluster, listen)) {
-      difference = fmt::format("{} has a timer of its own, which virtual time does not fire: left alone, it wrote {}",
-                               unasked->node, excerpt(unasked->line, ""));
+      difference =
+          fmt::format("{} uses a real timer, which virtual time does not control: without any input, it wrote {}",
+                      unasked->node, excerpt(unasked->line, ""));
     }
   };
   const auto played = play(settings, system, options);
   if (enough || !difference.empty() || Signals::interrupted()) return difference;
-  if (!played) return "the second time " + played.error().message;
+  if (!played) return "in the second run, " + played.error().message;
   return same < said.size() ? difference_between(&said[same], nullptr) : "";
 }
 

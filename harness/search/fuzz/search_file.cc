@@ -36,7 +36,7 @@ std::string text_field(const SearchJson& object, const char* name) {
 }
 
 int64_t count_field(const SearchJson& object, const char* name) {
-  const auto count = field_of(object, name, &SearchJson::is_number_unsigned, "a number from 0 on").get<uint64_t>();
+  const auto count = field_of(object, name, &SearchJson::is_number_unsigned, "a non-negative number").get<uint64_t>();
   if (count > INT64_MAX) throw BadField(fmt::format("\"{}\" is {}; the limit is {}", name, count, INT64_MAX));
   return static_cast<int64_t>(count);
 }
@@ -112,12 +112,12 @@ CampaignState state_in(const SearchJson& json) {
 }
 
 SearchFile search_in(const SearchJson& json, const std::filesystem::path& path) {
-  if (!json.is_object()) throw BadField("it is not a complete JSON object");
+  if (!json.is_object()) throw BadField("the file is not a complete JSON object");
   if (text_field(json, "format") != kSearchFormat)
     throw BadField(fmt::format(R"("format" must be "{}")", kSearchFormat));
   if (const int64_t version = count_field(json, "version"); version > kSearchFormatVersion) {
-    throw BadField(
-        fmt::format("its format has version {}; this harness reads up to version {}", version, kSearchFormatVersion));
+    throw BadField(fmt::format("the file has format version {}, but this harness supports only versions up to {}",
+                               version, kSearchFormatVersion));
   }
   SearchFile file{path, task_in(json), state_in(json)};
   if (file.task.runs > 0 && file.state.consecutive_seeds > file.task.runs) {

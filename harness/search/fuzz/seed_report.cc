@@ -22,7 +22,7 @@ std::string lacking_evidence(const checkers::Judgement& judgement, const RunSett
   }
   const bool unhurt =
       std::ranges::count(judgement.results, checkers::Verdict::kUnknown, &checkers::Result::verdict) > 0;
-  return unhurt ? "" : "nothing was judged";
+  return unhurt ? "" : "nothing was checked";
 }
 
 SearchEvidence evidence_of_seed(uint64_t seed, const Played& played, const RunSettings& settings,

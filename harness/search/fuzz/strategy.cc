@@ -49,7 +49,7 @@ tl::expected<RunSettings, std::string> SearchStrategy::fixed_by(const SwarmFrame
 }
 
 tl::unexpected<std::string> SearchStrategy::mode_has_no_effect(const SwarmFrame& frame) {
-  return tl::unexpected(fmt::format("--mode {} has no effect on a program of your own", to_string(*frame.mode)));
+  return tl::unexpected(fmt::format("--mode {} has no effect on a program given with --bin", to_string(*frame.mode)));
 }
 
 }  // namespace harness

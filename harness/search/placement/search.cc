@@ -68,7 +68,7 @@ class Cluster {
       return std::find(members_.begin(), members_.end(), home) != members_.end();
     });
     if (homes.size() == kCopies && different.size() == kCopies && known) return "";
-    return fmt::format("the members are {}\n{} must have {} different homes among them, and it has {}\n",
+    return fmt::format("the members are {}\n{} must have {} different homes among them, but it has {}\n",
                        listed(sorted(members_)), key, kCopies, homes.empty() ? "none" : listed(homes));
   }
 
@@ -84,9 +84,8 @@ class Cluster {
       const Names& first = homes[keys_.size() - 1 - key];
       if (sorted(first) == sorted((*again)[key])) continue;
       return fmt::format(
-          "one node, which knows the members {}, says that {} is at {}\n"
-          "another one, which knows them as {}, says {}\n"
-          "all must find the same homes, in another process, too\n",
+          "a node that lists the members as {} says that {} is at {}\nanother node, which lists them as {}, says "
+          "{}\nall nodes must compute the same homes, even in different processes\n",
           listed(members_), some[key], listed(first), listed(reversed), listed((*again)[key]));
     }
     return "";
@@ -106,12 +105,12 @@ class Cluster {
         // Describe only the first copy that moved between old members.
         if (home == newcomer || ++needless > 1) continue;
         wrong =
-            fmt::format("{} joins {}\n{} was at {}, and is now at {}\n{} needs a new copy, and only {} should\n",
+            fmt::format("{} joins {}\n{} was at {}, and is now at {}\n{} needs a new copy, but only {} should\n",
                         newcomer, listed(sorted(before)), keys_[key], listed(had), listed(homes[key]), home, newcomer);
       }
     }
     if (needless * kNeedlessMovesDivisor <= fair_share()) return "";
-    return wrong + fmt::format("in all, {} of {} copies move, and a fair share is {}\n", moved, copies(), fair_share());
+    return wrong + fmt::format("in total, {} of {} copies move; a fair share is {}\n", moved, copies(), fair_share());
   }
 
   std::string check_shares() const {

@@ -122,15 +122,16 @@ tl::expected<History, std::string> parse_history(const std::string& text) {
   try {
     const Json json = Json::parse(text, [](int depth, Json::parse_event_t, Json&) {
       if (depth > kDeepestFile)
-        throw std::invalid_argument(fmt::format("it is nested more than {} deep", kDeepestFile));
+        throw std::invalid_argument(fmt::format("the JSON is nested more than {} levels deep", kDeepestFile));
       return true;
     });
     if (!json.is_object() || json.value("format", Json()) != kFormat || !json.value("steps", Json()).is_array()) {
-      return tl::unexpected<std::string>("that is not a history that fuzz reconcile has saved");
+      return tl::unexpected<std::string>("this is not a history saved by harness fuzz reconcile");
     }
     if (json.at("version") != 1 && json["version"] != kVersion) {
       return tl::unexpected(
-          fmt::format("it has version {}, and this program reads 1 to {}", json["version"].dump(), kVersion));
+          fmt::format("the file has format version {}, but this program supports only versions 1 to {}",
+                      json["version"].dump(), kVersion));
     }
     History history{parse_rules(json), {}, json.value("reconciler", "")};
     size_t updates = 0;
@@ -139,7 +140,7 @@ tl::expected<History, std::string> parse_history(const std::string& text) {
       history.steps.push_back(parse_step(step, history.rules, history.steps));
       if (history.steps.back().updates()) updates += static_cast<size_t>(history.steps.back().count);
       if (updates > kMostUpdatesInFile) {
-        return tl::unexpected(fmt::format("{}a history may have {} updates", place, kMostUpdatesInFile));
+        return tl::unexpected(fmt::format("{}a history may have at most {} updates", place, kMostUpdatesInFile));
       }
     }
     return history;

@@ -38,9 +38,10 @@ tl::expected<json, std::string> ask_json(LineProgram& program, const std::string
     return tl::unexpected(
         fmt::format("{} answered \"{}\" to {}: {}", program.name(), abbreviated(*text), abbreviated(request), why));
   };
-  if (is_nested_too_deep(*text)) return refused(fmt::format("that is nested more than {} deep", kDeepestAnswer));
+  if (is_nested_too_deep(*text))
+    return refused(fmt::format("the JSON is nested more than {} levels deep", kDeepestAnswer));
   json answer = json::parse(*text, nullptr, false);
-  if (!answer.is_object()) return refused("that is no JSON object");
+  if (!answer.is_object()) return refused("that is not a JSON object");
   return answer;
 }
 

@@ -7,7 +7,7 @@ std::string statement_of(const std::string& law) {
   if (law == kCommutativity) return "merge(a, b) must equal merge(b, a)";
   if (law == kAssociativity) return "merge(merge(a, b), c) must equal merge(a, merge(b, c))";
   if (law == kGrowth) return "merging a state with an earlier one of its replica must change nothing";
-  return "replicas that know the same updates must show the same";
+  return "replicas that have received the same updates must have the same value";
 }
 
 // Each law is checked only on the first two or three replicas. That is enough, because random histories treat all

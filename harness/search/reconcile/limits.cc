@@ -35,7 +35,7 @@ std::string set_limit(Limits& limits, const std::string& field, const Json& valu
   for (const NumericLimit& limit : kNumericLimits) {
     if (field != limit.name) continue;
     if (!value.is_number_integer() || value < limit.least)
-      return fmt::format("must be an integer from {}", limit.least);
+      return fmt::format("must be an integer of at least {}", limit.least);
     value.get_to(limits.*limit.field);
     return "";
   }
@@ -50,7 +50,7 @@ std::string set_limit(Limits& limits, const std::string& field, const Json& valu
     value.get_to(limits.reserved);
     return "";
   }
-  return "does not exist; there are max_items, max_updates, min_length, max_length, alphabet and reserved";
+  return "does not exist; choose from max_items, max_updates, min_length, max_length, alphabet and reserved";
 }
 
 }  // namespace
@@ -81,9 +81,9 @@ tl::expected<Limits, std::string> parse_limits(const Json& json) {
   }
   if (const size_t most = std::min(limits.max_length, kMaxMinLength); limits.min_length > most) {
     return tl::unexpected(
-        fmt::format("the limit \"min_length\" is {}, and may be {} at most", limits.min_length, most));
+        fmt::format("the limit \"min_length\" is {}, but must be at most {}", limits.min_length, most));
   }
-  if (plain_names(limits).items.empty()) return tl::unexpected<std::string>("the limits leave no name for an item");
+  if (plain_names(limits).items.empty()) return tl::unexpected<std::string>("no item name satisfies these limits");
   return limits;
 }
 

@@ -429,24 +429,26 @@ const std::vector<KindInfo>& kinds() {
       {"cart", "Dynamo's cart: a removal names the additions that its client had read", "items", kDefault, false,
        make_cart},
       {"counter", "the sum of all increments", "total", kOptional, true, make_counter<false>},
-      {"grow-only-counter", "the same without negative amounts", "total", kOptional, true, make_counter<true>},
-      {"grow-only-set", "all that was added", "value", kNever, true, make<SetModel, Bias::kGrowOnly>},
+      {"grow-only-counter", "the sum of all increments, which are never negative", "total", kOptional, true,
+       make_counter<true>},
+      {"grow-only-set", "every element that was ever added", "value", kNever, true, make<SetModel, Bias::kGrowOnly>},
       {"add-wins-set", "a removal undoes the additions that it saw", "value", kOptional, true,
        make<SetModel, Bias::kAddWins>},
       {"remove-wins-set", "a removal also undoes concurrent additions", "value", kNever, true,
        make<SetModel, Bias::kRemoveWins>},
-      {"two-phase-set", "what was removed never comes back", "value", kNever, true,
+      {"two-phase-set", "a removed element can never be added again", "value", kNever, true,
        make<SetModel, Bias::kRemovedForEver>},
-      {"mv-register", "all writes that no other write saw", "value", kNever, true, make<MultiValueModel>},
-      {"register", "one of these writes, the same at all replicas", "value", kNever, true, make<OneValueModel>},
-      {"lww-register", "the write with the latest time", "value", kNever, true, make_last_write},
-      {"lww-map", "for each key, the write or delete with the latest time", "value", kNever, false,
+      {"mv-register", "all writes that no later write has seen", "value", kNever, true, make<MultiValueModel>},
+      {"register", "one of the concurrent writes, the same at all replicas", "value", kNever, true,
+       make<OneValueModel>},
+      {"lww-register", "the write with the latest timestamp", "value", kNever, true, make_last_write},
+      {"lww-map", "for each key, the write or delete with the latest timestamp", "value", kNever, false,
        make_last_write_map},
-      {"enable-wins-flag", "on after a concurrent enable and disable", "value", kOptional, true,
+      {"enable-wins-flag", "a flag that is on after a concurrent enable and disable", "value", kOptional, true,
        make<FlagModel, Bias::kAddWins>},
-      {"disable-wins-flag", "off after a concurrent enable and disable", "value", kNever, true,
+      {"disable-wins-flag", "a flag that is off after a concurrent enable and disable", "value", kNever, true,
        make<FlagModel, Bias::kRemoveWins>},
-      {"laws", "any type: merging commutes, associates and is idempotent", "value", kNever, false, make<NoModel>},
+      {"laws", "any type: merging is commutative, associative and idempotent", "value", kNever, false, make<NoModel>},
   };
   return all;
 }
@@ -457,7 +459,8 @@ bool updates_are_local(const KindInfo& kind, std::optional<bool> wanted) {
 
 tl::expected<const KindInfo*, std::string> kind_named(const std::string& name) {
   const size_t depth = depth_of_maps(name);
-  if (depth > kDeepestMap) return tl::unexpected(fmt::format("maps may be nested {} deep, not {}", kDeepestMap, depth));
+  if (depth > kDeepestMap)
+    return tl::unexpected(fmt::format("maps may be nested at most {} levels deep, not {}", kDeepestMap, depth));
   const std::string innermost = is_laws(name) ? "laws" : name.substr(depth * kMapPrefix.size());
   std::vector<std::string> names;
   for (const KindInfo& kind : kinds()) {

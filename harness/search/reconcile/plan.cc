@@ -50,8 +50,8 @@ tl::expected<Description, std::string> parse_description(const Json& json) {
       description.limits = *limits;
     } else {
       return wrong(fmt::format(
-          "\"{}\" is not understood. There are \"kinds\" (a list of names), \"local\" and \"merge\" (true "
-          "or false), \"deltas\" (\"causal\" or \"any\"), \"amounts\" (a list of integers) and \"limits\" (an object)",
+          "\"{}\" is not a valid field. The fields are \"kinds\" (a list of names), \"local\" and \"merge\" (true or "
+          "false), \"deltas\" (\"causal\" or \"any\"), \"amounts\" (a list of integers) and \"limits\" (an object)",
           abbreviated(field)));
     }
   }
@@ -74,14 +74,15 @@ tl::expected<Rules, std::string> rules_for(const std::string& kind, const Wishes
               .limits = wishes.limits.value_or(program.limits)};
   if (const std::string why = check_amounts(rules.amounts); !why.empty()) return tl::unexpected(why);
   if (rules.replicas > 1 && !rules.merges && rules.deltas == Deltas::kNone) {
-    return tl::unexpected<std::string>("the program has no merge, so its replicas need deltas: causal or any");
+    return tl::unexpected<std::string>(
+        "the program does not implement merge, so its replicas need deltas: causal or any");
   }
   if (is_laws(kind) && rules.replicas == 1)
     return tl::unexpected<std::string>("--kind laws needs two replicas or more");
   if (is_laws(kind) && rules.state_limit > 0) {
     return tl::unexpected<std::string>(
-        "--state-limit needs a kind with a model: with laws the harness cannot know which operations remove "
-        "everything");
+        "--state-limit cannot be used with --kind laws: without a model, the harness does not know which operations "
+        "remove everything");
   }
   if (rules.state_limit > 0 && rules.limits.max_updates != Limits::kNone) {
     return tl::unexpected<std::string>("--state-limit needs long histories, which the limit \"max_updates\" rules out");
@@ -157,8 +158,8 @@ tl::expected<Plan, std::string> make_plan(Reconciler& reconciler, const Wishes& 
     } else if (described.empty()) {
       plan.lacking.push_back(kind);
     } else {
-      return tl::unexpected(
-          fmt::format("--kind {0}: the reconciler has no {0}; it names {1}", kind, fmt::join(described, ", ")));
+      return tl::unexpected(fmt::format("--kind {0}: the program does not implement {0}; it implements {1}", kind,
+                                        fmt::join(described, ", ")));
     }
   }
   reconciler.expect_failures(false);

@@ -138,7 +138,7 @@ class Replay {
         catch_up(step);
         return true;
       case Do::kPersist:
-        record(step, actor + " persists what it holds");
+        record(step, actor + " persists its state");
         replica.disk = replica.state;
         return true;
       case Do::kCrash:
@@ -185,7 +185,7 @@ class Replay {
     replica.state = replica.disk;
     become_new_actor(static_cast<size_t>(step.replica));
     coverage_.crashes += crashes;
-    const char* how = crashes ? "crashes, and comes back with what it had persisted" : "restarts, and loses nothing";
+    const char* how = crashes ? "crashes, and restarts with its persisted state" : "restarts, and loses nothing";
     record(step, fmt::format("{} {}; it is now {}", actor, how, replica.state.name));
     if (crashes) change(replica, replica.state);
   }
@@ -343,8 +343,8 @@ class Replay {
     ++coverage_.equal_times;
     if (changed || !states_.ignores_second_write(write, previous["value"])) return;
     throw Failure{.cause = Failure::Cause::kWrongValue,
-                  .text = fmt::format("then {} has dropped {}: of its own two writes with one time it keeps the first, "
-                                      "whichever value that has",
+                  .text = fmt::format("then {} has dropped {}: of its own two writes with the same timestamp it keeps "
+                                      "the first, regardless of their values",
                                       state.name, printed_name(write["value"])),
                   .state = state.json,
                   .expected = write["value"],
@@ -422,7 +422,7 @@ class Replay {
     record({.what = Do::kDeliver, .replica = index, .source = deltas.number},
            fmt::format("{} applies the {} of step {}{}", replica.state.name,
                        count == 1 ? "delta" : fmt::format("{} deltas", count), deltas.number,
-                       repeated ? ", which it knows already" : ""));
+                       repeated ? ", which it has already seen" : ""));
     State state = replica.state;
     for (const std::string& delta : deltas.what.texts) state = states_.apply(state, update++, delta);
     change(replica, std::move(state));
@@ -448,13 +448,14 @@ class Replay {
     }
     if (left.json.size() <= rules_.state_limit) return;
     outcome_.steps.resize(length);  // do not save the steps that cleared the data, because every replay adds them again
-    throw Failure{
-        .cause = Failure::Cause::kTooLarge,
-        .text = fmt::format("after a history of {} steps {}, and the state that is left takes {} bytes; at most "
-                            "{} are allowed. It begins with {}",
-                            length, replaces ? "one value replaces all others" : "all that was added is removed",
-                            left.json.size(), rules_.state_limit, abbreviated(left.json, kQuoted)),
-        .state = left.json};
+    throw Failure{.cause = Failure::Cause::kTooLarge,
+                  .text = fmt::format("after a history of {} steps {}, the remaining state takes {} bytes; at most {} "
+                                      "are allowed. It begins with {}",
+                                      length,
+                                      replaces ? "in which one value replaces all others"
+                                               : "in which everything that was added is removed",
+                                      left.json.size(), rules_.state_limit, abbreviated(left.json, kQuoted)),
+                  .state = left.json};
   }
 
   const Rules& rules_;

@@ -66,7 +66,7 @@ Json States::ask(const std::string& request, const char* field) {
   auto answer = reconciler_.ask(request);
   if (!answer) throw Failure{answer.error().timed_out ? Cause::kTimeout : Cause::kBadAnswer, answer.error().reason};
   if (field != nullptr && !answer->contains(field)) {
-    throw bad_answer(*answer, request, fmt::format("there is no \"{}\"", field));
+    throw bad_answer(*answer, request, fmt::format("the field \"{}\" is missing", field));
   }
   return std::move(*answer);
 }
@@ -116,7 +116,7 @@ States::Updated States::update(const State& state, const Json& fields, Update up
   const Json answer = ask(text, "state");
   Updated updated{{dumped(answer["state"]), Updates(state.known).set(number), state.name}, ""};
   if (rules_.deltas == Deltas::kNone) return updated;
-  if (!answer.contains("delta")) throw bad_answer(answer, text, "there is no \"delta\"");
+  if (!answer.contains("delta")) throw bad_answer(answer, text, "the field \"delta\" is missing");
   updated.delta = dumped(answer["delta"]);
   return updated;
 }
@@ -149,7 +149,7 @@ const Reading& States::read(const State& state) {
   const std::string text = request({{"op", "read"}}, state);
   Json answer = ask(text, nullptr);
   const char* field = answer.contains(kind_.field) ? kind_.field : "value";
-  if (!answer.contains(field)) throw bad_answer(answer, text, "there is no \"value\"");
+  if (!answer.contains(field)) throw bad_answer(answer, text, "the field \"value\" is missing");
   auto value = model_->normalise(answer[field]);
   if (!value) throw bad_answer(answer, text, fmt::format("\"{}\" must be {}", field, model_->shape()));
   return readings_.emplace(state.json, Reading{std::move(*value), std::move(answer)}).first->second;
@@ -162,7 +162,7 @@ void States::check_against_model(const State& state) {
   if (expected != reading.value) {
     const Contrast texts = contrast_of(rules_, *model_, expected, reading.value);
     throw Failure{.cause = Cause::kWrongValue,
-                  .text = fmt::format("then {} must show {}, and it shows {}{}", state.name, texts.one, texts.other,
+                  .text = fmt::format("then {} must show {}, but it shows {}{}", state.name, texts.one, texts.other,
                                       texts.remark),
                   .state = state.json,
                   .expected = expected,
@@ -172,8 +172,8 @@ void States::check_against_model(const State& state) {
   if (model_->has_causal_context() && context != reading.answer.end() && context->is_structured() &&
       context->size() > actors_) {
     throw Failure{.cause = Cause::kWrongValue,
-                  .text = fmt::format("then the context of {} has {} entries, and there were {} actors", state.name,
-                                      context->size(), actors_),
+                  .text = fmt::format("then the context of {} has {} entries, but there were only {} actors",
+                                      state.name, context->size(), actors_),
                   .state = state.json};
   }
 }

@@ -27,12 +27,13 @@ std::vector<FlagRow<DynamoSettings>> planted_flags() {
       rows::text({.name = "mend",
                   .argument = "FILE",
                   .group = kDynamoGroup,
-                  .help = "a library that replaces a part of every node, as in the course (node/plugin/)",
+                  .help = "a shared library that replaces one component of every node, as in the lab (node/plugin/)",
                   .alias = "--plugin",
                   .only_for = "dynamo"},
                  &Own::plugin_file),
       rows::number({"rare-paths", "N", kDynamoGroup,
-                    "for tests: nodes take their rare code paths often, others for each number (dynamo-node --help)"},
+                    "for tests: make nodes take rare code paths often; each number selects different paths (see "
+                    "dynamo-node --help)"},
                    &Own::rare_paths)};
 }
 
@@ -42,7 +43,9 @@ FlagRow<ClusterSettings> experiment_flag() {
   return {.name = "experiment",
           .argument = "NAME",
           .group = kDynamoGroup,
-          .help = "non-expanding: requests reach R or W random homes only; strict, no hints, no anti-entropy",
+          .help =
+              "non-expanding: send requests to only R or W random replicas; needs --strict, --no-hints and "
+              "--no-anti-entropy",
           .read = [](ClusterSettings& cluster, const std::string& typed) -> Checked {
             DynamoSettings& own = cluster.dynamo;
             own.experiment = typed;
@@ -74,7 +77,8 @@ FlagRow<ClusterSettings> storage_flag() {
       .name = "storage",
       .argument = "NAME",
       .group = kDynamoGroup,
-      .help = "lmdb; redis or redis-everysec, a Redis under each node; memory, lost with the process (default lmdb)",
+      .help =
+          "lmdb; redis or redis-everysec (one Redis per node); or memory (lost when the process exits) (default lmdb)",
       .read = [](ClusterSettings& cluster, const std::string& typed) { return cluster.choose_storage(typed); },
       .write = [](const ClusterSettings& cluster) { return rows::Written(to_string(cluster.storage)); }};
 }
@@ -89,18 +93,19 @@ std::vector<FlagRow<ClusterSettings>> replication_flags() {
       number({"write-quorum", "W", kDynamoGroup, "W: acknowledgements that a write waits for (default 2)"},
              &Cluster::write_quorum, kAlwaysWritten),
       experiment_flag(),
-      mode_flag({"sloppy", "", kDynamoGroup, "other nodes stand in for homes that cannot be reached (default)"},
+      mode_flag({"sloppy", "", kDynamoGroup, "sloppy quorums: other nodes stand in for unreachable replicas (default)"},
                 Mode::kSloppy),
-      mode_flag({"strict", "", kDynamoGroup, "only the N homes of a key count", nullptr, nullptr, {"sloppy"}},
-                Mode::kStrict),
+      mode_flag(
+          {"strict", "", kDynamoGroup, "strict quorums: only a key's N replicas count", nullptr, nullptr, {"sloppy"}},
+          Mode::kStrict),
       mode_flag({.name = "lin",
                  .group = kDynamoGroup,
-                 .help = "registers are linearizable, by majorities, whatever R and W are",
+                 .help = "make registers linearizable by using majority quorums, regardless of R and W",
                  .excludes = {"sloppy", "strict"}},
                 Mode::kLin),
       choice({.name = "plain",
               .group = kDynamoGroup,
-              .help = "registers have one value, by GET and SET, instead of siblings",
+              .help = "use GET and SET, so that registers have one value instead of siblings",
               .excludes = {"lin"}},
              &Cluster::plain, true),
       one_of({"merge", "NAME", kDynamoGroup,
@@ -121,18 +126,19 @@ std::vector<FlagRow<DynamoSettings>> repair_flags() {
                   .help = "tokens:64, 64 virtual nodes per node; equal:256, 256 equal partitions (default tokens:64)",
                   .only_for = "dynamo"},
                  &Own::ring),
-      rows::choice({"no-hints", "", kDynamoGroup, "no hinted handoff"}, &Own::hints, false),
-      rows::choice({"no-anti-entropy", "", kDynamoGroup, "replicas do not compare their data"}, &Own::anti_entropy,
-                   false),
+      rows::choice({"no-hints", "", kDynamoGroup, "turn off hinted handoff"}, &Own::hints, false),
       rows::choice(
-          {"background-repair", "", kDynamoGroup, "reads are answered before they repair replicas that are behind"},
+          {"no-anti-entropy", "", kDynamoGroup, "turn off anti-entropy, so that replicas never compare their data"},
+          &Own::anti_entropy, false),
+      rows::choice(
+          {"background-repair", "", kDynamoGroup, "answer reads first, and repair stale replicas in the background"},
           &Own::repair_first, false)};
 }
 
 // Checks that --plain and --lin are used only with registers. Neither supports any other data type.
 Checked check_one_value(const ClusterSettings& cluster, DataType data) {
   if (!cluster.one_value() || data == DataType::kRegister) return {};
-  return tl::unexpected(fmt::format("{} is for registers, and the workload is {}: take --workload register",
+  return tl::unexpected(fmt::format("{} applies only to registers, but the workload is {}: use --workload register",
                                     cluster.linearizable() ? "mode lin" : "--plain", name_of(data)));
 }
 
@@ -141,8 +147,9 @@ Checked check_experiment(const ClusterSettings& cluster) {
   if (own.experiment.empty()) return {};
   if (auto known = check_word("experiment", own.experiment, {"non-expanding"}); !known) return known;
   if (cluster.mode() == Mode::kStrict && !own.hints && !own.anti_entropy) return {};
-  return tl::unexpected(std::string(
-      "experiment non-expanding needs --strict, --no-hints and --no-anti-entropy: they repair what it measures"));
+  return tl::unexpected(
+      std::string("experiment non-expanding needs --strict, --no-hints and --no-anti-entropy: otherwise repairs hide "
+                  "the staleness that it measures"));
 }
 
 // Checks the plug-in library without loading it, because loading would run the library's code.
@@ -152,7 +159,7 @@ Checked check_library(const std::string& path) {
   if (!library) return errno_error("--plugin " + path);
   std::string magic(SELFMAG, '\0');
   if (library.read(magic.data(), SELFMAG) && magic == ELFMAG) return {};
-  return tl::unexpected(fmt::format("--plugin {} is no shared library: `harness lab check` compiles one", path));
+  return tl::unexpected(fmt::format("--plugin {} is not a shared library: `harness lab check` compiles one", path));
 }
 
 }  // namespace
@@ -179,26 +186,27 @@ Checked check_dynamo_faults(const ClusterSettings& cluster, std::vector<std::str
   const bool in_memory = !cluster.survives_kill();
   const bool loses_disks = any(&Nemesis::loses_disks) || (in_memory && any(&Nemesis::kills));
   if (loses_disks && !cluster.dynamo.anti_entropy) {
-    return tl::unexpected(std::string(
-        "these nemeses lose disks, and without anti-entropy nothing brings back what they held: nothing is promised"));
+    return tl::unexpected(
+        std::string("these nemeses wipe disks, and without anti-entropy the lost data is never restored, so there is "
+                    "no guarantee to check"));
   }
   // Refuse to combine membership changes with faults that could erase the list of members. That list is stored on a
   // majority of the members, and the cluster may shrink to N members, so wiping a few disks at once can be enough.
   const bool kills_many = in_memory && !kill_targets.empty() && kill_targets != "one";
   if (any(&Nemesis::changes_members) &&
       (any(&Nemesis::loses_too_many) || kills_many || (loses_disks && cluster.replicas < 3))) {
-    return tl::unexpected(fmt::format(
-        "what the members agree on is on the disks of a majority, there may be no more than {} of them left, and "
-        "these nemeses may wipe the disks of most at once: nothing is promised",
-        cluster.replicas));
+    return tl::unexpected(
+        fmt::format("the cluster may shrink to {} members, and these nemeses could then wipe a majority of the disks "
+                    "that store the membership, so there is no guarantee to check",
+                    cluster.replicas));
   }
   // With an explicit --kill the user accepts data loss, so the check below ignores the kill nemesis.
   if (!kill_targets.empty()) std::erase(nemeses, "kill");
   if (in_memory && any(&Nemesis::kills) && cluster.write_quorum < 2) {
-    return tl::unexpected(fmt::format(
-        "nemesis kill with storage memory loses data, and write_quorum {} allows for 0 lost nodes: take storage lmdb, "
-        "a write_quorum of 2, or name the targets with --kill",
-        cluster.write_quorum));
+    return tl::unexpected(
+        fmt::format("with storage memory, nemesis kill loses data, and write_quorum {} tolerates no lost node: use "
+                    "storage lmdb or a write_quorum of 2, or choose the nodes with --kill",
+                    cluster.write_quorum));
   }
   return {};
 }

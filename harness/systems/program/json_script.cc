@@ -71,7 +71,7 @@ class JsonScript : public RetryingScript {
     const std::string& type = answer["type"].string();
     const std::string& error = answer["error"].string();
     if (answer.is_null() && claims_success(reply.text))
-      return malformed_answer(operation_.value, "its value is no JSON: " + beginning_of(reply.text), reply.text);
+      return malformed_answer(operation_.value, "its value is not valid JSON: " + beginning_of(reply.text), reply.text);
     if (type == "fail") redirect_ = answer["redirect"].string();
     if (!redirect_.empty()) return closed(attempts_.redirected(error.empty() ? "redirected to " + redirect_ : error));
     if (type == "fail") {

@@ -80,7 +80,7 @@ Parsed<Value> read_steps(const Operation& operation, const Value& answer) {
 
 // Parses a log into a list of [offset, record]. If the records have no offsets, they are numbered from 1.
 Parsed<Value> read_log(const Value& answer) {
-  constexpr std::string_view kForm = "a list of [offset, text], or a list of texts";
+  constexpr std::string_view kForm = "a list of [offset, string] pairs, or a list of strings";
   if (!answer.is_list() && !answer.is_null()) return expected(kForm, answer);
   List log;
   for (const Value& entry : answer.list()) {
@@ -132,20 +132,20 @@ Parsed<Value> value_of_answer(const Operation& operation, const Value& value) {
     case Operation::Kind::kRegister:
       if (value.is_null()) return Value(List{});
       return as_text(value).is_string() ? Parsed<Value>(Value(List{as_text(value)}))
-                                        : expected("a text or null", value);
+                                        : expected("a string or null", value);
     case Operation::Kind::kCart:
       return read_additions(value);
     case Operation::Kind::kSet: {
-      if (!value.is_list() && !value.is_null()) return expected("a list of texts", value);
+      if (!value.is_list() && !value.is_null()) return expected("a list of strings", value);
       List members;
       for (const Value& member : value.list()) {
-        if (!as_text(member).is_string()) return expected("a list of texts", value);
+        if (!as_text(member).is_string()) return expected("a list of strings", value);
         members.emplace_back(Map{{"member", as_text(member)}});
       }
       return Value(std::move(members));
     }
     case Operation::Kind::kQueue:
-      return value.is_null() || value.is_string() ? Parsed<Value>(value) : expected("a text or null", value);
+      return value.is_null() || value.is_string() ? Parsed<Value>(value) : expected("a string or null", value);
     case Operation::Kind::kUniqueIds:
       return value.is_null() ? expected("an id", value) : Parsed<Value>(value);
     case Operation::Kind::kKafka: {  // the form of these answers is checked where they arrive (maelstrom/dialect.h)
@@ -168,7 +168,7 @@ Parsed<Value> siblings_of_answer(const Value& value) {
   const Value all = value.is_list() || value.is_null() ? value : Value(List(1, value));
   List siblings;
   for (const Value& each : all.list()) {
-    if (!as_text(each).is_string()) return expected("a list of texts", value);
+    if (!as_text(each).is_string()) return expected("a list of strings", value);
     if (std::ranges::count(siblings, as_text(each)) == 0) siblings.push_back(as_text(each));
   }
   return Value(std::move(siblings));

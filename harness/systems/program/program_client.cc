@@ -86,8 +86,8 @@ class ProgramConnector::Process {
     if (!program_) return "";
     const Subprocess::End end = program_->kill();
     program_.reset();
-    if (end.signal == 0) return fmt::format("it ended with exit code {}", end.code);
-    return end.killed ? "it closed its standard output" : fmt::format("it ended by signal {}", end.signal);
+    if (end.signal == 0) return fmt::format("it exited with code {}", end.code);
+    return end.killed ? "it closed its standard output" : fmt::format("it was killed by signal {}", end.signal);
   }
 
   // Reads what the program has written, and returns the answer to the open operation if it is there.
@@ -131,7 +131,7 @@ class ProgramConnector::Process {
     }
     if (!channel_.closed() && !channel_.overlong()) return;
     const std::string how =
-        channel_.closed() ? end() : fmt::format("its line is longer than {} MiB", LineChannel::kLongestAnswerMb);
+        channel_.closed() ? end() : fmt::format("it wrote a line longer than {} MiB", LineChannel::kLongestAnswerMb);
     end();
     if (awaits_answer_ && stray_.empty()) stray_ = "(" + how + "; see clients.log)";
     if (awaits_answer_) lose(fmt::format("client program {}: {}; see clients.log", command_.front(), how));
@@ -145,8 +145,8 @@ class ProgramConnector::Process {
     } else {
       end();
     }
-    lose(fmt::format("no answer of the client program within {} ms ({})", timeout_.count(),
-                     stray_.empty() ? "does it flush its output?" : "this line is none: " + stray_));
+    lose(fmt::format("the client program did not answer within {} ms ({})", timeout_.count(),
+                     stray_.empty() ? "does it flush its output?" : "this line is not an answer: " + stray_));
   }
 
   // Reports the lost request from the event loop, so that the callback never runs inside send().

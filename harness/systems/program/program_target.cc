@@ -29,7 +29,7 @@ tl::expected<std::string, std::string> find_program_of(const std::filesystem::pa
   if (name.find('{') != std::string::npos) return name;
   std::string path = name.find('/') != std::string::npos ? (folder / name).string() : find_program(name);
   if (path.empty()) return tl::unexpected(name + " is not on PATH");
-  if (::access(path.c_str(), X_OK) != 0) return tl::unexpected(path + " is no program that can be run");
+  if (::access(path.c_str(), X_OK) != 0) return tl::unexpected(path + " is not an executable program");
   return path;
 }
 
@@ -214,8 +214,8 @@ class ProgramTarget : public System {
     const bool picks_one = data == DataType::kRegister && settings.declared.last_write_wins;
     if (!has_contexts(target_, data) || !(settings.one_value() || picks_one)) return {};
     return tl::unexpected(fmt::format(
-        "{} keeps concurrent writes of a {} side by side: it cannot be judged as linearizable, or as one value", name(),
-        name_of(data)));
+        "{} keeps concurrent writes of a {} as siblings, so it cannot be checked as linearizable or as a single value",
+        name(), name_of(data)));
   }
   DataType first_data() const { return workloads::data_of(target_.workloads.front()); }
 

@@ -152,12 +152,12 @@ Value answer_line(const Requests& requests, DataType data, std::string_view f, c
   const std::optional<Value> json = is_blank ? Value() : checkers::parse_json(answer.text);
   if (!json && answer.ends_with_connection && breaks_off(answer.text))
     return Map{{"type", "info"},
-               {"error", "the connection ended in the middle of the answer: " + beginning_of(answer.text)},
+               {"error", "the connection closed in the middle of the response: " + beginning_of(answer.text)},
                {"stray", beginning_of(answer.text)}};
   const std::string text = answer.text.substr(0, answer.text.find_last_not_of("\r\n") + 1);
   if (json || f != "read" || path.empty()) return success_line(data, f, json.value_or(text), path);
   return Map{{"type", "info"},
-             {"error", fmt::format("the answer is no JSON, in which {} could be looked for", path)},
+             {"error", fmt::format("cannot look up {}, because the response is not JSON", path)},
              {"malformed", beginning_of(answer.text)}};
 }
 
@@ -229,9 +229,9 @@ std::string template_error(Protocol protocol, std::string_view operation, const 
     const Request parts = http_parts(text);
     if (parts[1].empty() || parts[1].front() != '/') return "expected a method and a path, as in \"GET /{key}\"";
   }
-  if (text.find(kKey) == std::string::npos) return "expected {key} somewhere in it";
-  if (operation != "read" && text.find(kValue) == std::string::npos) return "expected {value} somewhere in it";
-  if (operation == "cas" && text.find(kExpected) == std::string::npos) return "expected {expected} somewhere in it";
+  if (text.find(kKey) == std::string::npos) return "the request must contain {key}";
+  if (operation != "read" && text.find(kValue) == std::string::npos) return "the request must contain {value}";
+  if (operation == "cas" && text.find(kExpected) == std::string::npos) return "the request must contain {expected}";
   return "";
 }
 

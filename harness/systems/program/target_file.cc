@@ -70,7 +70,9 @@ std::string read_leader(Fields& fields, TargetFile& target) {
   fields.seconds("election_seconds", std::chrono::milliseconds(10), std::chrono::hours(1),
                  target.settings.faults.elects_within);
   if (std::string error = fields.error(); !error.empty()) return error;
-  return target.leader.empty() ? "[leader] command is missing: it succeeds for the node that is the leader" : "";
+  return target.leader.empty()
+             ? "[leader] command is missing: give a command that succeeds only for the node that is the leader"
+             : "";
 }
 
 std::string read_members(Fields& fields, TargetFile& target) {
@@ -79,7 +81,7 @@ std::string read_members(Fields& fields, TargetFile& target) {
   read_words(fields, "leave", target.leave, target);
   if (std::string error = fields.error(); !error.empty()) return error;
   if (!target.join.empty() && !target.leave.empty()) return "";
-  return "[members] needs join and leave: commands that succeed once the node has done that";
+  return "[members] needs join and leave: commands that succeed once the node has joined or left";
 }
 
 std::string read_fault(const std::string& name, const toml::table& section, TargetFile& target) {
@@ -91,7 +93,8 @@ std::string read_fault(const std::string& name, const toml::table& section, Targ
   read_words(fields, "restart_with", fault.restart_with, target);
   if (std::string error = fields.error(); !error.empty()) return error;
   target.settings.faults.custom.push_back({name, fault.node != "running"});
-  return fault.begin.empty() ? fmt::format("[fault.{}] begin is missing: the command that begins the fault", name) : "";
+  return fault.begin.empty() ? fmt::format("[fault.{}] begin is missing: give the command that injects the fault", name)
+                             : "";
 }
 
 // Whether `name` can be used as a word in a schedule and in a comma-separated list.
@@ -105,7 +108,7 @@ bool is_plain_name(std::string_view name) {
 std::string read_faults(Fields& faults, TargetFile& target) {
   for (const auto& [key, value] : faults.table()) {
     const toml::table* fault = faults.section(key.str());
-    if (!is_plain_name(key.str())) faults.refuse(key.str(), "a name has only letters, digits, - and _");
+    if (!is_plain_name(key.str())) faults.refuse(key.str(), "a name may contain only letters, digits, - and _");
     if (!faults.error_so_far().empty()) return faults.error_so_far();
     if (std::string error = read_fault(std::string(key.str()), *fault, target); !error.empty()) return error;
   }
@@ -116,7 +119,8 @@ std::string read_environment(Fields& fields, TargetFile& target) {
   for (const auto& [key, value] : fields.table()) {
     std::string text;
     fields.text(key.str(), text);
-    if (!is_plain_name(key.str()) || key.str().front() == '-') fields.refuse(key.str(), "it is no name of a variable");
+    if (!is_plain_name(key.str()) || key.str().front() == '-')
+      fields.refuse(key.str(), "this is not a valid name for an environment variable");
     target.environment.push_back(fmt::format("{}={}", key.str(), text));
   }
   target.lines["environment"] = static_cast<int>(fields.table().source().begin.line);
@@ -154,7 +158,8 @@ std::string read_requests(Fields& client, DataType data, TargetFile& target) {
   if (std::string error = fields.error(); !error.empty()) return error;
   for (const auto& [operation, text] : own.templates) {
     if (!text.empty()) continue;
-    return fmt::format("[client.{}] {} is missing: the request for it, as in \"{}\"", name_of(data), operation,
+    return fmt::format("[client.{}] {} is missing: give the request for this operation, as in \"{}\"", name_of(data),
+                       operation,
                        operation == "read"  ? "GET /{key}"
                        : operation == "cas" ? "PUT /{key}?was={expected} {value}"
                                             : "PUT /{key} {value}");
@@ -171,7 +176,8 @@ void read_definite_errors(Fields& client, Requests& requests) {
   client.codes(kField, requests.definite_errors);
   if (!client.has(kField)) return;
   if (requests.protocol == Requests::Protocol::kNone) {
-    return client.refuse(kField, "it is for a protocol: a client program says by itself which operations failed");
+    return client.refuse(kField,
+                         "this field applies only with a protocol: a client program reports failed operations itself");
   }
   for (const std::string& error : requests.definite_errors) {
     if (http ? is_http_error(error) : is_redis_error(error)) continue;
@@ -188,7 +194,8 @@ std::string read_client(Fields& client, TargetFile& target) {
   read_words(client, "command", target.client, target);
   std::string protocol;
   client.one_of("protocol", {"http", "redis"}, protocol);
-  if (!protocol.empty() && !target.client.empty()) client.refuse("protocol", "there is a command, which does without");
+  if (!protocol.empty() && !target.client.empty())
+    client.refuse("protocol", "this field cannot be combined with a client command");
   if (!protocol.empty()) {
     target.requests.protocol = protocol == "http" ? Requests::Protocol::kHttp : Requests::Protocol::kRedis;
   }
@@ -197,11 +204,11 @@ std::string read_client(Fields& client, TargetFile& target) {
   read_definite_errors(client, target.requests);
   client.boolean("dumps", target.dumps);
   if (!protocol.empty() && (target.dumps || target.siblings))
-    client.refuse("protocol", "dumps and siblings need a client program: a command instead");
+    client.refuse("protocol", "dumps and siblings need a client program: set command instead of protocol");
   if (!protocol.empty() && client.error().empty()) {
     for (const std::string& workload : target.workloads) {
       if (known_requests(workload).empty()) {
-        client.refuse("protocol", fmt::format("{} needs a client program: a command instead", workload));
+        client.refuse("protocol", fmt::format("{} needs a client program: set command instead of protocol", workload));
       } else if (std::string error = read_requests(client, workloads::data_of(workload), target); !error.empty()) {
         return error;
       }
@@ -226,22 +233,24 @@ std::string read_needs(Fields& needs, TargetFile& target) {
 
 std::string what_is_missing(const TargetFile& target) {
   if (target.workloads.empty())
-    return fmt::format("workloads is missing: what the store keeps, of {}", fmt::join(kWorkloads, ", "));
+    return fmt::format("workloads is missing: list the workloads that the store supports, out of {}",
+                       fmt::join(kWorkloads, ", "));
   for (const std::string& workload : target.workloads) {
     const DataType data = workloads::data_of(workload);
     if (is_transactional(data) && target.promises.at(workload).isolation.empty())
-      return fmt::format("promises: {} needs the isolation of transactions, as in \"serializable\"", workload);
+      return fmt::format("promises: {} needs a transaction isolation level, such as \"serializable\"", workload);
     if (data == DataType::kLog && target.promises.at(workload).order == Order::kReadAfterWrite)
       return R"(promises: a log is "eventual" or "linearizable")";
   }
   const bool custom = target.promises.contains("custom");
   if (target.workload.empty() == custom || target.model.empty() == custom)
-    return "\"custom\" in workloads, [workload] command and [model] command go together: one of them is missing";
+    return "\"custom\" in workloads, [workload] command and [model] command must be given together, but one of them is "
+           "missing";
   if (custom && !target.promises.at("custom").linearizable()) return "promises: custom needs \"linearizable\"";
   if (target.repair_seconds > 0 && !target.dumps) return "repair_seconds needs dumps = true in [client]";
-  if (target.node.empty()) return "[node] command is missing: how a node is started";
+  if (target.node.empty()) return "[node] command is missing: give the command that starts a node";
   if (target.client.empty() && target.requests.protocol == Requests::Protocol::kNone) {
-    return "[client] command is missing: the program that speaks to the nodes (or a protocol: http, redis)";
+    return "[client] command is missing: give the program that talks to the nodes, or set protocol to http or redis";
   }
   return "";
 }
@@ -291,13 +300,13 @@ void read_quorums(Fields& top, const checkers::Guarantees& guarantees, TargetFil
        {std::pair("read_quorum", &c.read_quorum), std::pair("write_quorum", &c.write_quorum)}) {
     top.may_have(name);
     if (!named) {
-      if (top.has(name)) top.refuse(name, "it needs replicas, the number of copies of each key");
+      if (top.has(name)) top.refuse(name, "this field also needs replicas, the number of copies of each key");
       continue;
     }
     *quorum = majority(c.replicas);
     top.number(name, 1, c.replicas, *quorum);
     if (*quorum != majority(c.replicas) && promises(Order::kLinearizable))
-      top.refuse(name, fmt::format("linearizable takes majorities, {} of {}", majority(c.replicas), c.replicas));
+      top.refuse(name, fmt::format("linearizable needs majority quorums, {} of {}", majority(c.replicas), c.replicas));
   }
   if (!named) return;
   c.rules = &rules_of_named_quorums();
@@ -306,7 +315,8 @@ void read_quorums(Fields& top, const checkers::Guarantees& guarantees, TargetFil
                                        c.write_quorum, c.replicas));
   }
   if (guarantees.survives_lost_disks.value_or(0) >= c.write_quorum)
-    top.refuse("survives_lost_disks", fmt::format("it must be less than write_quorum, which is {}", c.write_quorum));
+    top.refuse("survives_lost_disks",
+               fmt::format("the value must be less than write_quorum, which is {}", c.write_quorum));
 }
 
 // A path that does not exist is no error: the first run may create it.
@@ -368,7 +378,7 @@ std::string read(const toml::table& table, TargetFile& target) {
   top.words("workloads", target.workloads);
   for (const std::string& workload : target.workloads) {
     if (std::find(std::begin(kWorkloads), std::end(kWorkloads), workload) == std::end(kWorkloads))
-      top.refuse("workloads", fmt::format("\"{}\" is none of {}", workload, fmt::join(kWorkloads, ", ")));
+      top.refuse("workloads", fmt::format("\"{}\" is not one of {}", workload, fmt::join(kWorkloads, ", ")));
   }
   if (!top.error_so_far().empty()) return top.error_so_far();
   if (std::string error = read_promises(table, top, target); !error.empty()) return error;
@@ -381,7 +391,7 @@ std::string read(const toml::table& table, TargetFile& target) {
   top.number("memory_mb", 0, kMostMemoryMb, target.settings.limits.memory_mb);
   top.words("log_findings", target.log_findings);
   if (std::count(target.log_findings.begin(), target.log_findings.end(), "") > 0)
-    top.refuse("log_findings", "an empty text is in every line");
+    top.refuse("log_findings", "an empty string would match every line");
   read_may_change(top, target);
   top.text("user", target.user);
   if (top.has("user")) target.lines["user"] = top.line_of("user");
@@ -423,7 +433,7 @@ tl::expected<Words, std::string> fill_in(const Words& command, const Placeholder
       }
       const std::string name = word.substr(open + 1, close - open - 1);
       const std::optional<std::string> value = value_of(name, known);
-      if (!value) return Problem(fmt::format("{{{}}} is no placeholder: there are {}", name, names_of(known)));
+      if (!value) return Problem(fmt::format("{{{}}} is not a placeholder: choose from {}", name, names_of(known)));
       out += word.substr(at, open - at) + *value;
       at = close + 1;
     }

@@ -30,7 +30,7 @@ void Fields::wrong(const toml::node& node, std::string_view name, std::string_vi
 void Fields::text(std::string_view name, std::string& out) {
   const toml::node* node = find(name);
   if (node == nullptr) return;
-  if (!node->is_string()) return wrong(*node, name, "a text in quotes");
+  if (!node->is_string()) return wrong(*node, name, "a quoted string");
   out = node->as_string()->get();
 }
 
@@ -77,7 +77,7 @@ void Fields::codes(std::string_view name, std::vector<std::string>& out) {
   if (list == nullptr) return wrong(*node, name, "a list, as in [\"a\", 404]");
   out.clear();
   for (const toml::node& each : *list) {
-    if (!each.is_string() && !each.is_integer()) return wrong(each, name, "a text in quotes, or a whole number");
+    if (!each.is_string() && !each.is_integer()) return wrong(each, name, "a quoted string, or a whole number");
     out.push_back(each.is_string() ? each.as_string()->get() : std::to_string(each.as_integer()->get()));
   }
 }
@@ -86,9 +86,9 @@ void Fields::words(std::string_view name, std::vector<std::string>& out) {
   const toml::node* node = find(name);
   if (node == nullptr) return;
   const toml::array* list = node->as_array();
-  if (list == nullptr || list->empty()) return wrong(*node, name, "a list of texts, as in [\"a\", \"b\"]");
+  if (list == nullptr || list->empty()) return wrong(*node, name, "a list of strings, as in [\"a\", \"b\"]");
   for (const toml::node& each : *list) {
-    if (!each.is_string()) return wrong(each, name, "a text in quotes");
+    if (!each.is_string()) return wrong(each, name, "a quoted string");
     out.push_back(each.as_string()->get());
   }
 }
@@ -121,7 +121,7 @@ std::string Fields::error() {
   for (const auto& [key, value] : table_) {
     if (!error_.empty()) break;
     if (std::find(known_.begin(), known_.end(), key.str()) != known_.end()) continue;
-    error_ = fmt::format("line {}: unknown field {}{}: there are {}", key.source().begin.line, section_, key.str(),
+    error_ = fmt::format("line {}: unknown field {}{}: choose from {}", key.source().begin.line, section_, key.str(),
                          fmt::join(known_, ", "));
   }
   return error_;

@@ -22,7 +22,7 @@ TEST(Coverage, APromisedRowWithoutAResultIsUnknown) {
   s.history.test.promises.back().status = Promise::Status::kPromised;
   const Judgement judgement = judge(s.history);
   EXPECT_EQ(judgement.verdict, Verdict::kUnknown);
-  EXPECT_EQ(result_of(judgement, "fairness").summary, "no checker has judged the promise: clients take turns");
+  EXPECT_EQ(result_of(judgement, "fairness").summary, "no checker covered this guarantee: clients take turns");
 }
 
 TEST(Coverage, NoPromisedRowCanDoWithoutItsResultOrItsEvidence) {
@@ -52,7 +52,7 @@ TEST(Coverage, ToReportIsNotToJudge) {
 
 TEST(Coverage, ARowThatOnlyAnEarlierVersionPrintedIsNotDemanded) {
   Scenario s = good_run();
-  s.history.test.promises = {{"availability", Promise::Status::kPromised, "every node carries out writes and reads"}};
+  s.history.test.promises = {{"availability", Promise::Status::kPromised, "every node serves reads and writes"}};
   EXPECT_EQ(judge(s.history).verdict, Verdict::kValid);
 }
 

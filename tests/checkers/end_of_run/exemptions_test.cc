@@ -64,7 +64,7 @@ TEST(LastWriteWins, ExplainsALossOnlyByARivalThatWon) {
   s.invoke(1, "add", "k", addition("a", 1, "a"), through("n1"));
   put_in(s, "b").ok(1);
   put_in(s, "c");
-  EXPECT_WITNESS(ending_with(s, {"a", "c"}), "the concurrent addition at event 0 can have replaced it");
+  EXPECT_WITNESS(ending_with(s, {"a", "c"}), "the concurrent addition at event 0 may have overwritten it");
   EXPECT_EQ(ending_with(s, {"c"}), "lost addition") << "a and b cannot have replaced each other";
   EXPECT_EQ(ending_with(s, {"a", "b"}), "lost addition");
 }
@@ -110,7 +110,7 @@ TEST(LastWriteWins, AnEarlierWriteWinsOnlyByAWrongClockOrAcrossAFault) {
     if (!before) inject(s, fault, effect, {"n1", "n2", "n3"});
     return ending_with(s, {"a"});
   };
-  EXPECT_WITNESS(outcome("skew-clock", "clock-off", true), "can have won, because of skew-clock of n1");
+  EXPECT_WITNESS(outcome("skew-clock", "clock-off", true), "may have won, because of skew-clock of n1");
   EXPECT_WITNESS(outcome("start-partition", "cut", true), "the earlier addition");
   EXPECT_EQ(outcome("cut-clients", "clients-cut", true), "lost addition");
   EXPECT_EQ(outcome("skew-clock", "clock-off", false), "lost addition");
@@ -173,7 +173,7 @@ TEST(LastWriteWins, AQuietReadThatShowsAnAdditionRefutesItsRivals) {
   };
   EXPECT_EQ(outcome(1, seconds(0)), "lost addition");
   EXPECT_EQ(outcome(3, seconds(4)), "lost addition");
-  EXPECT_WITNESS(outcome(3, seconds(1)), "the concurrent addition at event 1 can have replaced it");
+  EXPECT_WITNESS(outcome(3, seconds(1)), "the concurrent addition at event 1 may have overwritten it");
 }
 
 TEST(LastWriteWins, DoesNotExplainThatManyCartsLoseAtACrashWhatAllNodesHadShown) {
@@ -224,7 +224,7 @@ TEST(Union, BringsAnItemBackOnlyFromACopyThatTheRemovalHadNotReached) {
   EXPECT_EQ(outcome(1, {}), "returned item");
   EXPECT_EQ(outcome(1, {}, "partition"), "returned item");
   EXPECT_EQ(outcome(3, {.order = kFresh}), "returned item");
-  EXPECT_WITNESS(outcome(1, {}, "read"), "can have written the old version back");
+  EXPECT_WITNESS(outcome(1, {}, "read"), "may have written the old version back");
   EXPECT_WITNESS(outcome(1, {}, "write"), "concurrent addition");
   EXPECT_WITNESS(outcome(3, {.order = kFresh}, "partition"), "because of a partition");
   EXPECT_WITNESS(outcome(3, {.order = kFresh, .copies = 3}), "(assumed)");
@@ -377,7 +377,7 @@ TEST(Recovery, IsExcusedOnlyByWhatCanKeepAStoreDown) {
   EXPECT_EQ(result_after(3, "join", "joins", true).verdict, Verdict::kInvalid);
   EXPECT_EQ(result_after(1, "kill", "down", false).verdict, Verdict::kInvalid);
   EXPECT_WITNESS(result_after(3, "kill", "down", false).advice, "declared to survive");
-  EXPECT_WITNESS(result_after(3, "end", "", true).advice, "ends the fault");
+  EXPECT_WITNESS(result_after(3, "end", "", true).advice, "undoes the fault");
 }
 
 }  // namespace

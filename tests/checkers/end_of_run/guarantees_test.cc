@@ -288,8 +288,8 @@ TEST(Faults, ARunIsUnknownUntilOneOfThemHasAnEffect) {
   EXPECT_EQ(finding_of(s, "faults"), "unknown");
   s.fault("pause", Map{{"stopped_processes", 1}}, true);
   EXPECT_EQ(finding_of(s, "faults"), "reported");
-  EXPECT_EQ(not_tested(judge(s.history)), (std::vector<std::string>{"cut-power, which never had an effect; tries: 1",
-                                                                    "kill, which never had an effect; tries: 1",
+  EXPECT_EQ(not_tested(judge(s.history)), (std::vector<std::string>{"cut-power, which never had an effect; attempts: 1",
+                                                                    "kill, which never had an effect; attempts: 1",
                                                                     "faults that could not be carried out: 1"}));
 }
 

@@ -56,7 +56,7 @@ TEST(JepsenHistory, TransactionsNeedNoName) {
   ASSERT_TRUE(h.has_value()) << to_string(h.error(), "h");
   for (const Event& event : h->events) EXPECT_EQ(event.f, "txn");
   EXPECT_EQ(error_of("{:type :invoke, :process 0, :value [7 nil]}"),
-            "h:1:1: the operation has no f, and its value is not a transaction");
+            "h:1:1: the operation has no field f, and its value is not a transaction");
 }
 
 TEST(JepsenHistory, AKeyedCasMayBeFlat) {
@@ -85,7 +85,7 @@ TEST(JepsenHistory, ALastLineThatBreaksOffIsLeftOut) {
     ASSERT_TRUE(h.has_value()) << to_string(h.error(), "h") << " in " << last.substr(0, cut);
     EXPECT_EQ(h->events.size(), 1u);
     ASSERT_EQ(h->notes.size(), 1u);
-    EXPECT_EQ(h->notes[0], "line 2, the last one, has no end: it may have broken off in the middle, and was left out");
+    EXPECT_EQ(h->notes[0], "the last line (2) has no newline and may be truncated, so it was ignored");
   }
   EXPECT_NE(error_of(first + "{:type :ok, :process 0,\n"), "no error") << "a finished line is no excuse";
   EXPECT_NE(error_of("[" + first + "{:type :ok, :process 0,"), "no error") << "a vector is written at once";
@@ -106,7 +106,7 @@ TEST(JepsenHistory, WhatNoRunCanHaveRecordedIsRefused) {
   EXPECT_EQ(error_of("\n\n{:type :invoke, :process 0, :f :read}\n{:type :invoke, :process 0, :f :read}\n"),
             "h:4:1: process 0 invokes read while its read of index 0 is still open");
   EXPECT_EQ(error_of("{:type :invoke, :process 0}"),
-            "h:1:1: the operation has no f, and its value is not a transaction");
+            "h:1:1: the operation has no field f, and its value is not a transaction");
   EXPECT_EQ(error_of("{:type :maybe, :process 0, :f :read}"),
             "h:1:1: :type must be :invoke, :ok, :fail or :info, found :maybe");
   EXPECT_EQ(error_of("[{:type :invoke, :process 0, :f :read}"), "h:1:39: expected ']', found the end of the file");

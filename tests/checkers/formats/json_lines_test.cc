@@ -191,10 +191,11 @@ TEST(HistoryFile, TheFormatIsToldByTheContentOrByTheCaller) {
       error_of("hello\n"),
       "h:1:1: expected JSON, CSV with the columns f and start, EDN or Jepsen's log, found no operation in any line");
   EXPECT_EQ(error_of("\x1F\x8B\b"),
-            "h:1:1: this is packed by gzip: give it unpacked, as in zcat FILE | harness check -");
+            "h:1:1: this file is compressed with gzip: decompress it first, as in zcat FILE | harness check -");
   EXPECT_EQ(error_of("\x28\xB5\x2F\xFD"),
-            "h:1:1: this is packed by Zstandard: give it unpacked, as in zstdcat FILE | harness check -");
-  EXPECT_EQ(error_of("JEPSEN"), "h:1:1: this is Jepsen's binary store: give the history.edn or history.txt beside it");
+            "h:1:1: this file is compressed with Zstandard: decompress it first, as in zstdcat FILE | harness check -");
+  EXPECT_EQ(error_of("JEPSEN"),
+            "h:1:1: this is Jepsen's binary format: pass the history.edn or history.txt from the same folder");
   std::istringstream in("[1]\n");
   const auto forced = read_history(in, {.format = "jsonl"});
   ASSERT_FALSE(forced.has_value());

@@ -113,7 +113,7 @@ TEST(JepsenLog, ProcessesMayHaveNames) {
 
 TEST(JepsenLog, MalformedLinesAreNamedByLineAndColumn) {
   EXPECT_EQ(error_of(kFirst + "INFO  jepsen.util - 1\t:invoke\t\"\"\t4\n"),
-            "h:2:21: the operation has no f, and its value is not a transaction");
+            "h:2:21: the operation has no field f, and its value is not a transaction");
   EXPECT_EQ(error_of(kFirst + "INFO  jepsen.util - 0\t:ok\t:write\n"),
             "h:2:33: expected PROCESS :TYPE :F VALUE, found the end of the line");
   EXPECT_EQ(error_of(kFirst + "INFO  jepsen.util - 0\t:ok\t:write\t[4\n"),

@@ -253,7 +253,7 @@ class Readings(Case):
                      calls(get(-1), put(1), get(1), get("1")),
                      calls(*(one | {"key": None} for one in counter)),
                      timed):
-            results = json.loads(self.expect(UNKNOWN, lines(rows), "say which reading is right", "--json"))["results"]
+            results = json.loads(self.expect(UNKNOWN, lines(rows), "choose the correct interpretation", "--json"))["results"]
             readings = results[-1]["details"]["readings"]
             self.assertEqual({one["verdict"] for one in readings}, {"valid", "invalid"})
             for one in readings:
@@ -359,10 +359,10 @@ class Numbers(Case):
 class Sessions(Case):
     def test_sessions_have_an_order_but_no_real_time(self) -> None:
         for form in session_forms([[[("w", 1, 13)]], [[("r", 1, 0)], [("r", 1, 13)]]]):
-            self.expect(VALID, form, "no real time")
+            self.expect(VALID, form, "neither real time")
         for form in session_forms([[[("w", 1, 13)], [("r", 1, 0)]]]):
             self.expect(INVALID, form, "same process")
-        self.expect(UNKNOWN, "w(1,1,0,0)\nr(1,1,1,1)\n", "has no real time", "--model", "strict-serializable")
+        self.expect(UNKNOWN, "w(1,1,0,0)\nr(1,1,1,1)\n", "has no real-time order", "--model", "strict-serializable")
         elle = lines({"process": 0, "type": "ok", "value": [step]} for step in (["append", 1, 1], ["r", 1, []]))
         self.expect(VALID, elle)
         self.expect(INVALID, elle, "", "--model", "strong-session-serializable")
@@ -403,7 +403,7 @@ class Kafka(Case):
                 (INVALID, begun + poll(3), "poll skips"),
                 (INVALID, begun + operation("assign", [9], [9]) + poll(0), "poll goes back"),
                 (VALID, begun + operation("assign", [9], [9], **rewind) + poll(0), ""),
-                (VALID, operation("subscribe", [9], [9]) + begun + poll(3), "consumers subscribe"),
+                (VALID, operation("subscribe", [9], [9]) + begun + poll(3), "consumers that use subscribe"),
                 (INVALID, send(0, 1) + poll(1), "lost message"),
                 (VALID, send(0, outcome="info") + send(1) + poll(1), ""),
                 (UNKNOWN, send(0, 1) + poll(0), "1 other message"),

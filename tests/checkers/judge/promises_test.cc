@@ -72,7 +72,7 @@ TEST(Promises, OfSegregatedCartsAreThoseOfObjectsForEachItem) {
   test.segregated_carts = true;
   std::vector<Promise> segregated = derive_promises(test);
   const auto more = std::find_if(segregated.begin(), segregated.end(), [](const Promise& row) {
-    return row.text.find("at one moment") != std::string::npos;
+    return row.text.find("consistent snapshot") != std::string::npos;
   });
   ASSERT_NE(more, segregated.end());
   EXPECT_EQ(more->checker, "cart");
@@ -108,8 +108,8 @@ TEST(Promises, AStoreOfOnesOwnIsJudgedByWhatItsTargetFileSays) {
   EXPECT_EQ(Promises(test).linearizable.text.find("until"), std::string::npos);
   EXPECT_EQ(Promises(test).quorum_reads.text.find("R+W"), std::string::npos) << "nobody knows its quorums";
   test.storage = "memory";
-  EXPECT_TRUE(Promises(test).linearizable.text.ends_with("until a node is killed: nothing survives that"));
-  EXPECT_TRUE(Promises(test).quorum_reads.text.ends_with("until a node is killed: nothing survives that"));
+  EXPECT_TRUE(Promises(test).linearizable.text.ends_with("until a node is killed, which loses its data"));
+  EXPECT_TRUE(Promises(test).quorum_reads.text.ends_with("until a node is killed, which loses its data"));
 }
 
 // The capabilities of four external stores: an eventually consistent one and a linearizable one (both from target

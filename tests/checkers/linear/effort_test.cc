@@ -137,7 +137,8 @@ TEST(Budgets, ThatRanOutAreNamedWithTheirFlags) {
     EXPECT_NE(small.summary.find("the memory budget of 1 MB ran out after"), std::string::npos) << small.summary;
     EXPECT_NE(small.summary.find(of_stack ? " of 76 operations)" : " of 75 operations)"), std::string::npos)
         << small.summary;
-    EXPECT_TRUE(small.advice.starts_with("raise the memory budget, as with --memory-budget 4MB, or")) << small.advice;
+    EXPECT_TRUE(small.advice.starts_with("raise the memory budget, for example with --memory-budget 4MB, or"))
+        << small.advice;
 
     std::set<std::string> shown;
     size_t furthest = 0;
@@ -151,7 +152,8 @@ TEST(Budgets, ThatRanOutAreNamedWithTheirFlags) {
     };
     const Result brief = judge(history, how).results.at(0);
     EXPECT_NE(brief.summary.find("the time budget of 1 s ran out after"), std::string::npos) << brief.summary;
-    EXPECT_TRUE(brief.advice.starts_with("raise the time budget, as with --time-budget 4s, or")) << brief.advice;
+    EXPECT_TRUE(brief.advice.starts_with("raise the time budget, for example with --time-budget 4s, or"))
+        << brief.advice;
     EXPECT_GT(shown.size(), 5U);
     EXPECT_GE(furthest, 20U);
   }

@@ -42,14 +42,14 @@ TEST(RunsOfTransactions, AreJudgedUntilTooManyDisksWereLost) {
   EXPECT_EQ(emptied(List{"n1"}).verdict, Verdict::kInvalid) << "two of three still have it";
   const Result excused = emptied(List{"n1", "n2"});
   EXPECT_EQ(excused.verdict, Verdict::kValid);
-  EXPECT_NE(excused.summary.find("judged until too many disks were lost"), std::string::npos) << excused.summary;
+  EXPECT_NE(excused.summary.find("when too many disks had been lost"), std::string::npos) << excused.summary;
 }
 
 TEST(RunsOfTransactions, SayWhichModelWasPromised) {
   const std::vector<Promise> promises = derive_promises(write_skew("snapshot-isolation").history.test);
   ASSERT_FALSE(promises.empty());
   EXPECT_EQ(promises.front().checker, "list-append");
-  EXPECT_EQ(promises.front().text, "transactions are isolated as snapshot-isolation demands");
+  EXPECT_EQ(promises.front().text, "transactions satisfy snapshot-isolation demands");
 }
 
 }  // namespace

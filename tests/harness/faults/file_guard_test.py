@@ -225,7 +225,7 @@ class Commands(Guarded):
         self.assertIn("mount namespace", self.results()["unprotected"])
 
     def test_bad_paths_are_refused(self) -> None:
-        for paths, error in (('[""]', "empty"), ('["{data}"]', "no placeholder"), ('"x"', "a list")):
+        for paths, error in (('[""]', "empty"), ('["{data}"]', "not a placeholder"), ('"x"', "a list")):
             self.store("", f"may_change = {paths}")
             self.assertRegex(self.harness(BAD_INPUT, self.flags()), f"line 7: may_change.*{error}")
 

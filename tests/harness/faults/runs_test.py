@@ -395,7 +395,7 @@ class TargetFiles(Run):
             ("[fault.'a b']\nbegin = ['true']", "only letters"),
             ("[fault]\na = 1", "fault.a"),
             ("[fault.a]\nbegin = ['true']\nnode = 'gone'", "wiped"),
-            ("[fault.a]\nbegin = ['true']\nrestart_with = ['{nothing}']", "{nothing} is no placeholder"),
+            ("[fault.a]\nbegin = ['true']\nrestart_with = ['{nothing}']", "{nothing} is not a placeholder"),
             ("[leader]\ncommand = ['no-such-program']", "no-such-program is not on PATH"),
         ):
             self.assertIn(reason, " ".join(self.expect(BAD_INPUT, self.target(more=more)).split()))

@@ -245,7 +245,7 @@ class Limits(Simulated):
 
     def test_endless_output_does_not_stop_the_clock(self) -> None:
         target = self.target("nodes = 1\nstart_seconds = 1", more='[initialise]\ncommand = ["yes"]')
-        self.assertIn("did not end", self.expect(255, f"--sim {target}"))
+        self.assertIn("did not finish", self.expect(255, f"--sim {target}"))
 
     def test_a_fault_of_real_hosts_is_refused(self) -> None:
         self.assertIn("damaged-files", self.expect(BAD_INPUT, f"--sim {self.target()} --nemesis damaged-files"))

@@ -10,7 +10,7 @@ TEST(AnswerBook, CutsALongAnswerBetweenCharacters) {
   while (text.size() < 300) text += "é";
   AnswerBook book;
   book.answered("c1", "read", checkers::Map{{"a", text}, {"in_reply_to", 1}}, "it has no value");
-  EXPECT_TRUE(book.malformed().ends_with("é…, and it has no value.")) << book.malformed();
+  EXPECT_TRUE(book.malformed().ends_with("é…, but it has no value.")) << book.malformed();
 }
 
 }  // namespace

@@ -66,7 +66,7 @@ TEST(Dialect, AMalformedAnswerLeavesTheOutcomeOpen) {
       {"lin-kv", "read", R"({"type":"read_ok"})", R"(it has no field "value")"},
       {"broadcast", "read", R"({"type":"read_ok","value":[]})", R"(it has no field "messages")"},
       {"g-counter", "read", R"({"type":"read_ok","value":1.5})", R"("value" must be a whole number)"},
-      {"broadcast", "read", R"({"type":"read_ok","messages":[4,"5"]})", R"(the text "5" in place of the number 5)"},
+      {"broadcast", "read", R"({"type":"read_ok","messages":[4,"5"]})", R"(the string "5" in place of the number 5)"},
       {"kafka", "send", R"({"type":"send_ok","offset":"1"})", R"("offset" must be a whole number)"},
       {"kafka", "poll", R"({"type":"poll_ok","msgs":{"1":[5]}})", R"("msgs" must be an object with a list)"},
   };
@@ -81,7 +81,7 @@ TEST(Dialect, AMalformedAnswerLeavesTheOutcomeOpen) {
 TEST(Dialect, OnlyStrictRulesForbidFurtherFields) {
   const checkers::Value body = from_json(R"({"type":"add_ok","in_reply_to":1,"msg_id":4,"delta":2})");
   EXPECT_EQ(Dialect("g-counter").flaw_of(body, "add"), "");
-  EXPECT_EQ(Dialect("g-counter", true).flaw_of(body, "add"), R"(Maelstrom allows no field "delta":2 in it)");
+  EXPECT_EQ(Dialect("g-counter", true).flaw_of(body, "add"), R"(Maelstrom does not allow the field "delta":2 in it)");
 }
 
 TEST(Dialect, OnlyMaelstromsRulesTakeAReadOfZeroForOneOfNothing) {

@@ -16,7 +16,7 @@ TEST(MessageLog, EndsAtItsLimitWithoutAGapAndSaysSo) {
   const auto size = std::filesystem::file_size(scratch.path() / "messages");
   log.add({}, "send", std::string(100, '1'));
   log.add({}, "send", "{}");
-  EXPECT_EQ(log.flush(), "it is full, and lacks the last 2 lines");
+  EXPECT_EQ(log.flush(), "it reached its size limit, so the last 2 lines are missing");
   EXPECT_EQ(std::filesystem::file_size(scratch.path() / "messages"), size);
 }
 

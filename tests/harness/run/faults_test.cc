@@ -140,7 +140,7 @@ TEST_F(FaultsTest, HealingBringsBackDisksStorageAndReplies) {
   run({fault(5ms, Action::kLoseDisk, {"n1"}), fault(10ms, Action::kLoseStorage, {"n2"}),
        fault(15ms, Action::kDropAcks, {"n2", "n3"})},
       true);
-  EXPECT_EQ(before_heal_, "replies of n2 n3 get lost, n2 without storage, n1 down");
+  EXPECT_EQ(before_heal_, "replies from n2 n3 are dropped, n2 without storage, n1 down");
   EXPECT_EQ(hosts_.log, (std::vector<std::string>{"lose-disk n1", "lose-storage n2", "drop-acks n2 n3", "pass-acks",
                                                   "restart-storage n2", "restart n1"}));
 }

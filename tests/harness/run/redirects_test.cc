@@ -102,7 +102,7 @@ TEST_F(Redirects, LeadOnlyToNodesOfTheRun) {
   const checkers::Event done =
       outcome(says(fmt::format("-MOVED 7 127.0.0.1:{}\r\n", outsider.port())), says("+OK\r\n"));
   EXPECT_EQ(done.type, checkers::EventType::kFail);
-  EXPECT_TRUE(done.fields["error"].string().ends_with("is no node of this run"));
+  EXPECT_TRUE(done.fields["error"].string().ends_with("is not a node of this run"));
   EXPECT_EQ(outsider.requests(), 0);
 }
 

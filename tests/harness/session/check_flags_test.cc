@@ -50,13 +50,14 @@ TEST(CheckFlags, WhatIsWrongIsNamedWithWhatThereIs) {
   EXPECT_EQ(error_of(flags).substr(0, 36), "unknown checker \"carts\": there are c") << error_of(flags);
   flags.checkers = {"stats"};
   flags.model = "heap";
-  EXPECT_EQ(error_of(flags),
-            "unknown model \"heap\": there are register, cas-register, multi-register, list-append, mutex, "
-            "reentrant-mutex, kv, queue, fifo-queue, stack; for transactions strict-serializable, "
-            "strong-session-serializable, serializable, "
-            "strong-snapshot-isolation, strong-session-snapshot-isolation, snapshot-isolation, repeatable-read, "
-            "consistent-view, strong-read-committed, strong-session-read-committed, read-committed, "
-            "strong-read-uncommitted, strong-session-read-uncommitted, read-uncommitted; or a program, as ./model.py");
+  EXPECT_EQ(
+      error_of(flags),
+      "unknown model \"heap\": choose from register, cas-register, multi-register, list-append, mutex, "
+      "reentrant-mutex, "
+      "kv, queue, fifo-queue, stack; for transactions, strict-serializable, strong-session-serializable, serializable, "
+      "strong-snapshot-isolation, strong-session-snapshot-isolation, snapshot-isolation, repeatable-read, "
+      "consistent-view, strong-read-committed, strong-session-read-committed, read-committed, strong-read-uncommitted, "
+      "strong-session-read-uncommitted, read-uncommitted; or name a program, such as ./model.py");
   flags.model = "mutex";
   flags.time_budget = "soon";
   EXPECT_EQ(error_of(flags).substr(0, 20), "--time-budget \"soon\"");

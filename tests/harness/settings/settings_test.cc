@@ -125,7 +125,7 @@ TEST_F(SettingsTest, APluginPartIsALibrary) {
   settings_.cluster.dynamo.plugin_file = "/nowhere/part.so";
   EXPECT_EQ(dynamo_error(), "--plugin /nowhere/part.so: No such file or directory");
   settings_.cluster.dynamo.plugin_file = "/dev/null";
-  EXPECT_EQ(dynamo_error(), "--plugin /dev/null is no shared library: `harness lab check` compiles one");
+  EXPECT_EQ(dynamo_error(), "--plugin /dev/null is not a shared library: `harness lab check` compiles one");
 }
 
 TEST_F(SettingsTest, AnUpgradeNeedsTheProgramBefore) {
@@ -136,7 +136,7 @@ TEST_F(SettingsTest, AnUpgradeNeedsTheProgramBefore) {
   settings_.upgrade_from = "/bin/sh";
   EXPECT_EQ(error(), "");
   settings_.sim = true;
-  EXPECT_EQ(error(), "nemesis upgrade: simulated nodes run no program of their own");
+  EXPECT_EQ(error(), "nemesis upgrade: simulated nodes do not run as separate programs");
 }
 
 TEST_F(SettingsTest, NemesesThatFindNothingToHurtAreRefused) {
@@ -287,15 +287,15 @@ TEST_F(SettingsTest, LostDisksNeedSomethingThatBringsBackWhatTheyHeld) {
   settings_.nemeses = {"lose-disk"};
   EXPECT_EQ(dynamo_error(), "");
   settings_.cluster.dynamo.anti_entropy = false;
-  EXPECT_EQ(
-      dynamo_error(),
-      "these nemeses lose disks, and without anti-entropy nothing brings back what they held: nothing is promised");
+  EXPECT_EQ(dynamo_error(),
+            "these nemeses wipe disks, and without anti-entropy the lost data is never restored, so there is no "
+            "guarantee to check");
 }
 
 // Membership changes use Paxos, and a member whose disk is wiped forgets its votes. So these changes cannot be combined
 // with faults that wipe most disks at once.
 TEST_F(SettingsTest, MembersDoNotChangeWhereMostDisksAreWipedAtOnce) {
-  const std::string nothing = "nothing is promised";
+  const std::string nothing = "there is no guarantee to check";
   const auto refused = [&] { return dynamo_error().find(nothing) != std::string::npos; };
   settings_.nemeses = {"membership", "lose-disk"};
   EXPECT_FALSE(refused()) << "one of five";
@@ -323,7 +323,8 @@ TEST(DynamoSettings, AnExperimentNeedsWhatItMeasuresToBeLeftAlone) {
   EXPECT_EQ(error(), "unknown experiment \"shrinking\": there are non-expanding");
   settings.cluster.dynamo.experiment = "non-expanding";
   EXPECT_EQ(error(),
-            "experiment non-expanding needs --strict, --no-hints and --no-anti-entropy: they repair what it measures");
+            "experiment non-expanding needs --strict, --no-hints and --no-anti-entropy: otherwise repairs hide the "
+            "staleness that it measures");
   settings.cluster.set_mode(Mode::kStrict);
   settings.cluster.dynamo.hints = settings.cluster.dynamo.anti_entropy = false;
   EXPECT_EQ(error(), "");

@@ -42,7 +42,7 @@ void expect_to_bite(const std::string& faults, const std::string& bug, const std
   EXPECT_THAT(violations_on_redis("", bug), testing::Not(HasSubstr(told))) << "without " << faults;
 }
 
-constexpr const char* kNotHeld = "does not hold what was acknowledged";
+constexpr const char* kNotHeld = "lacks acknowledged data";
 
 TEST(RedisBeneath, ThatComesBackBadlySetIsWrittenNothing) {
   expect_to_bite("@2.000s lru-storage n1", "trust-any-redis", kNotHeld);
@@ -61,7 +61,7 @@ TEST(RedisBeneath, GetsBackWhatItHasLost) {
 TEST(RedisBeneath, NeedsNoRoomForASecondImage) { expect_to_bite("@2.000s tight-storage n1", "second-image", "OOM"); }
 
 TEST(RedisBeneath, ThatRefusesIsWaitedForLongerThanASilentOne) {
-  expect_to_bite("@2.000s stall-storage n1", "give-up-early", "has ended");
+  expect_to_bite("@2.000s stall-storage n1", "give-up-early", "exited although");
 }
 
 TEST(RedisBeneath, IsTakenOverFromAHostWithoutPower) {

@@ -336,19 +336,19 @@ std::string limit_passed_by(const Chatter& chatter, const sim::BudgetSetup& budg
 TEST(Budget, EndsNodesThatGreetEachOtherWithoutEndHoweverFastTimePasses) {
   for (const sim::Duration latency : {sim::Duration(0), sim::Duration(1us), sim::Duration(2ms)}) {
     const std::string passed = limit_passed_by({.latency = latency});
-    EXPECT_TRUE(passed.starts_with("events: the nodes answer each other without end")) << passed;
+    EXPECT_TRUE(passed.starts_with("events: livelock")) << passed;
     EXPECT_EQ(passed, limit_passed_by({.latency = latency})) << "it is passed at the same event again";
   }
 }
 
 TEST(Budget, EndsGreetingsThatMultiply) {
   const std::string passed = limit_passed_by({.answers = 2});
-  EXPECT_TRUE(passed.starts_with("events: the nodes took over 100000 steps")) << passed;
+  EXPECT_TRUE(passed.starts_with("events: the nodes needed over 100000 more steps")) << passed;
 }
 
 TEST(Budget, EndsGreetingsThatGrow) {
   const std::string passed = limit_passed_by({.growth = 2}, {.message_bytes = 4 * sim::BudgetSetup::kMib});
-  EXPECT_TRUE(passed.starts_with("memory: messages of over 4 MiB")) << passed;
+  EXPECT_TRUE(passed.starts_with("memory: over 4 MiB")) << passed;
 }
 
 TEST(Budget, EndsNodesThatFillTheMemory) {

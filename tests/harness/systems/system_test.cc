@@ -69,7 +69,7 @@ TEST(Dynamo, ModeLinIsForRegisters) {
   settings.set_mode(Mode::kLin);
   EXPECT_TRUE(dynamo_system()->check(settings, "register", 5));
   EXPECT_EQ(dynamo_system()->check(settings, "cart", 5).error(),
-            "mode lin is for registers, and the workload is cart: take --workload register");
+            "mode lin applies only to registers, but the workload is cart: use --workload register");
   EXPECT_NE(joined(dynamo_system()->launch(settings, hosts(1), 0).node).find("--mode lin"), std::string::npos);
 }
 
@@ -123,10 +123,10 @@ TEST(Redis, WhatOneServerCannotDoIsRefusedWithTheReason) {
   EXPECT_EQ(refusal(*redis(), good, "counter", 1), "accepted");
   EXPECT_EQ(refusal(*redis(), good, "set", 1), "accepted");
   EXPECT_EQ(refusal(*redis(), good, "cart", 1), "workload cart: redis takes register, counter, set");
-  EXPECT_EQ(refusal(*redis(), good, "register", 5), "nodes 5: the target redis is one redis-server");
+  EXPECT_EQ(refusal(*redis(), good, "register", 5), "nodes 5: the target redis always runs a single redis-server");
   ClusterSettings bad = good;
   bad.set_mode(Mode::kSloppy);
-  EXPECT_EQ(refusal(*redis(), bad, "register", 1), "--sloppy has no effect: one redis-server is linearizable");
+  EXPECT_EQ(refusal(*redis(), bad, "register", 1), "--sloppy has no effect: a single redis-server is linearizable");
   bad = good;
   EXPECT_EQ(bad.choose_storage("lmdb").error(), "unknown storage \"lmdb\": there are aof, memory");
 }
@@ -142,8 +142,8 @@ TEST(Systems, EveryListedOneCanBeMadeAndAcceptsItsOwnDefaults) {
 
 TEST(Systems, AnUnknownNameOrAMissingProgramIsAnError) {
   const std::string error = make_system("riak", "").error();
-  EXPECT_TRUE(error.starts_with("unknown target \"riak\": it is one of dynamo, maelstrom, redis, ")) << error;
-  EXPECT_TRUE(error.ends_with(", or a file NAME.toml")) << error;
+  EXPECT_TRUE(error.starts_with("unknown target \"riak\": choose from dynamo, maelstrom, redis, ")) << error;
+  EXPECT_TRUE(error.ends_with(", or name a file NAME.toml")) << error;
   EXPECT_EQ(make_system("dynamo", "/no/such/dynamo-node").error(),
             "dynamo-node not found: /no/such/dynamo-node: No such file or directory");
 }

@@ -140,7 +140,7 @@ TEST_P(Cleanup, ADeadNamespaceHostTakesTheNodesAlongAndTheHarnessHearsOfIt) {
     EXPECT_TRUE(eventually([&] { return process_state(nodes[0]) == '-' && process_state(nodes[1]) == '-'; }));
     const auto refused = t.apply(Action::kRestart, {"n1"});
     ASSERT_FALSE(refused);
-    EXPECT_EQ(refused.error(), "the process that owns the hosts is gone, and all nodes with it");
+    EXPECT_EQ(refused.error(), "the process that manages the hosts has exited, and all nodes with it");
     EXPECT_TRUE(t.hosts().reap().empty());
     t.hosts().stop_all(kTimeout);
   });

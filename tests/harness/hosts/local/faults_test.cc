@@ -218,7 +218,7 @@ TEST_P(Faults, AProgramThatCannotBeExecutedIsAnError) {
     EXPECT_EQ(t.hosts().pid("n1"), 0);
     const auto twice = t.hosts().start("n2", t.command_of(t.host("n2")));
     ASSERT_FALSE(twice);
-    EXPECT_EQ(twice.error(), "n2 already runs process " + std::to_string(t.hosts().pid("n2")));
+    EXPECT_EQ(twice.error(), "n2 is already running process " + std::to_string(t.hosts().pid("n2")));
   });
 }
 

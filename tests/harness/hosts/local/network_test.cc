@@ -110,7 +110,7 @@ TEST_P(Network, ACutNamesAnUnknownHost) {
   scenario(2, [](Parrots& t) {
     const auto refused = t.cut({Cut{"n1", "n9"}});
     ASSERT_FALSE(refused);
-    EXPECT_EQ(refused.error(), "no host is named n9: there are n1 to n2");
+    EXPECT_EQ(refused.error(), "no host is named n9: the hosts are n1 to n2");
   });
 }
 
@@ -170,7 +170,7 @@ TEST(Loopback, RefusesCutsAndSaysWhy) {
     EXPECT_NE(t.hosts().why_not(Action::kPartition), "");
     const auto refused = t.cut({Cut{"n1", "n2"}});
     ASSERT_FALSE(refused);
-    EXPECT_NE(refused.error().find("nothing can be cut"), std::string::npos) << refused.error();
+    EXPECT_NE(refused.error().find("cannot be partitioned"), std::string::npos) << refused.error();
     EXPECT_TRUE(t.cut({}));
     t.tell("n1", "n2", "word");
     EXPECT_TRUE(t.eventually_heard("n2", "word"));
@@ -213,14 +213,14 @@ TEST(Hosts, RefuseAProcessOfSeveralThreads) {
     (void)!write(wait[1], "x", 1);
     other.join();
     ASSERT_FALSE(hosts);
-    EXPECT_EQ(hosts.error(), "hosts must be made while the process has one thread; it has 2");
+    EXPECT_EQ(hosts.error(), "hosts must be created while the process has a single thread, but it has 2");
   });
 }
 
 TEST(Hosts, RefuseACountBeyondTheirAddresses) {
   const auto hosts = LocalHosts::create({.count = 251, .directory = "/tmp"});
   ASSERT_FALSE(hosts);
-  EXPECT_EQ(hosts.error(), "251 hosts: 1 to 250 are possible");
+  EXPECT_EQ(hosts.error(), "251 hosts were requested, but the number must be from 1 to 250");
 }
 
 }  // namespace

@@ -33,12 +33,12 @@ TEST(HostList, IsTheSameInEveryEncodingAndWithEveryLineEnd) {
 }
 
 TEST(HostList, SaysWhatIsWrong) {
-  EXPECT_THAT(parse_hosts("# none\n").error(), HasSubstr("names no host"));
-  EXPECT_EQ(parse_hosts("a\r\nb\r\na\r\n").error(), "line 3: a is named twice");
-  EXPECT_EQ(parse_hosts("a b").error(), "line 1: \"b\" is no IPv4 address");
-  EXPECT_THAT(parse_hosts("a 10.0.0.1 c").error(), HasSubstr("\"c\" is too much"));
+  EXPECT_THAT(parse_hosts("# none\n").error(), HasSubstr("lists no hosts"));
+  EXPECT_EQ(parse_hosts("a\r\nb\r\na\r\n").error(), "line 3: a is listed twice");
+  EXPECT_EQ(parse_hosts("a b").error(), "line 1: \"b\" is not an IPv4 address");
+  EXPECT_THAT(parse_hosts("a 10.0.0.1 c").error(), HasSubstr("unexpected \"c\""));
   for (const char* list : {"a,-v", "a,,b", "a,b c", "a,$b"}) {
-    EXPECT_THAT(parse_host_names(list).error(), HasSubstr("is no host")) << list;
+    EXPECT_THAT(parse_host_names(list).error(), HasSubstr("is not a valid host")) << list;
   }
   EXPECT_THAT(read_hosts_file("/").error(), HasSubstr("cannot be read: Is a directory"));
 }

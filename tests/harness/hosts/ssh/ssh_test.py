@@ -227,7 +227,7 @@ def the_next_run_removes_what_a_killed_agent_has_left(lab: Lab) -> None:
 def a_second_run_is_refused_and_disturbs_nothing(lab: Lab) -> None:
     first = lab.start_in_fault(CUT, lab.is_cut)
     second = lab.start("run", *lab.flags(), "--store", "second", "--nemesis", "partition")
-    assert "host db1 (n1): the agent did not start: another run uses this host" in lab.finish(second, BAD_ARGUMENTS)
+    assert "host db1 (n1): the agent did not start: another run is using this host" in lab.finish(second, BAD_ARGUMENTS)
     assert lab.is_cut() and first.poll() is None
 
 
@@ -244,8 +244,8 @@ def each_obstacle_is_one_sentence_before_the_run(lab: Lab) -> None:
     lab.hosts_file.write_text("db1\ndb2\nroot@db3\nguest@db4\ndb5 10.77.0.99\n")
     for command in (["run"], ["target", "check", "dynamo"]):
         output = lab.call(BAD_ARGUMENTS, *command, *lab.flags())
-        for sentence in ("db1 (n1): its host key is unknown", "db2 (n2): its host key is not the one that ssh knows",
-                         "root@db3 (n3): the login was refused", "guest@db4 (n4): it runs Linux on s390x",
+        for sentence in ("db1 (n1): its host key is unknown", "db2 (n2): the host key differs from the one that ssh has stored",
+                         "root@db3 (n3): the login was refused", "guest@db4 (n4): the host runs Linux on s390x",
                          "Permission denied (publickey)", "db5 (n5): clients cannot reach 10.77.0.99:7000"):
             assert sentence in output, sentence
 
@@ -263,7 +263,7 @@ def a_talkative_login_and_a_jump_host_are_no_obstacles(lab: Lab) -> None:
 @on_hosts(3)
 def without_sudo_only_the_firewall_is_missing(lab: Lab) -> None:
     lab.hosts_file.write_text("db1\nguest@db2\nroot@db3\n")
-    assert "firewall of guest@db2 (n2): it needs root there" in lab.run(BAD_ARGUMENTS, "--nemesis partition")
+    assert "firewall of guest@db2 (n2): the harness needs root on that host" in lab.run(BAD_ARGUMENTS, "--nemesis partition")
     lab.run(0, "--nemesis kill,pause --time-limit 4s --nemesis-interval 1s --rate 50")
 
 
@@ -272,7 +272,7 @@ def the_check_names_what_a_host_lacks(lab: Lab) -> None:
     lab.replace("db2", "redis-server")
     lab.hosts_file.write_text("guest@db1\ndb2\n")
     output = lab.call(BAD_ARGUMENTS, "target", "check", "redis", *lab.flags())
-    assert "host guest@db1 (n1): ready; no faults of the network, because" in output
+    assert "host guest@db1 (n1): ready; network faults are not available, because" in output
     assert "host db2 (n2): it lacks the program redis-server" in output
 
 
@@ -359,7 +359,7 @@ def closed_ports_and_cuts_that_do_not_cut_are_named(lab: Lab) -> None:
             ("INPUT -p tcp --dport 7000 -j REJECT", "10.77.0.1:7000 from this machine (Connection refused): a firewall rejects"),
             ("INPUT -s 10.77.0.3 -p tcp -j REJECT --reject-with tcp-reset", "db3 (n3): it cannot reach db1 (n1)"),
             ("INPUT -s 10.77.0.2 -p tcp --dport 7000 -j DROP", "(Connection timed out): a firewall drops"),
-            ("POSTROUTING -t nat -d 10.77.0.3 -j SNAT --to 10.77.9.1", "a trial cut from db1 (n1) to db3 (n3) did not cut")):
+            ("POSTROUTING -t nat -d 10.77.0.3 -j SNAT --to 10.77.9.1", "from db1 (n1) to db3 (n3) had no effect")):
         lab.on("db3", *"ip route replace 10.77.9.1 via 10.77.0.1".split())
         lab.on("db1", "iptables", "-A", *rule.split())
         lab.remember()
@@ -383,7 +383,7 @@ def the_reasons_of_sudo_ssh_and_the_host_are_shown(lab: Lab) -> None:
     lab.mount("db1", "-o", "remount,bind,noexec", "/var/tmp")
     lab.hosts_file.write_text("db1\ndb2 127.0.1.1\nmisnamed\n")
     output = lab.run(BAD_ARGUMENTS, "")
-    for sentence in ("/var/tmp is mounted noexec", "db2 (n2): its name or address leads to the loopback address",
+    for sentence in ("/var/tmp is mounted noexec", "db2 (n2): its name resolves to the loopback address",
                      "the name misnamed resolves to the loopback address 127.0.1.1"):
         assert sentence in output, sentence
     (lab.folder / "key").chmod(0o644)

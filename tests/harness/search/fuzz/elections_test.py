@@ -65,7 +65,7 @@ class Faults(InFolder):
         appends = [each["message"]["src"] for each in self.lines("messages.jsonl")
                    if each["message"]["body"]["type"] == "append" and each["time"] < 5.5e9]
         self.assertEqual(paused, appends[-1:])
-        self.assertIn("no node has sent anything lately", self.play("@0.1s partition leader"))
+        self.assertIn("no node has sent any traffic recently", self.play("@0.1s partition leader"))
 
     def faults(self, *lines: str) -> list[tuple[str, int, Any]]:
         """Each with its time, and the nodes that it struck or cut off."""
@@ -90,16 +90,16 @@ class Faults(InFolder):
 
     def test_a_fault_that_is_never_set_off_is_named(self) -> None:
         self.assertEqual(self.faults("@5s on append kill receiver")[0][0], "kill")
-        for line, why in (("@5s on append unseen 1s kill receiver", "no message of type append set it off"),
-                          ("@5s on append after 9s kill receiver", "its delay outlasted the run")):
+        for line, why in (("@5s on append unseen 1s kill receiver", "no message of type append was sent in time to trigger it"),
+                          ("@5s on append after 9s kill receiver", "the run ended during its delay")):
             self.assertIn(why, self.play(line, codes=(UNKNOWN,)))
 
     def test_a_wrong_line_is_refused(self) -> None:
-        for line, why in (("hold-messages", "a type of messages"), ("lose-messages n1>n2", "a type of messages"),
-                          ("lose-messages vote n1", "is no link"), ("lose-messages vote n1>n9", "names n9"),
-                          ("on", "a type of messages"), ("on vote", "is no action"), ("on vote for 3 heal", "a time in seconds"),
+        for line, why in (("hold-messages", "a message type"), ("lose-messages n1>n2", "a message type"),
+                          ("lose-messages vote n1", "is not a link"), ("lose-messages vote n1>n9", "names n9"),
+                          ("on", "a message type"), ("on vote", "is not an action"), ("on vote for 3 heal", "a time in seconds"),
                           ("on vote for 3s heal", "cannot be undone"), ("kill sender", "names sender"),
-                          ("partition sender", "cuts something")):
+                          ("partition sender", "at least one link to cut")):
             self.assertIn(why, self.play(f"@1s {line}", codes=(REFUSED,)))
         self.assertIn("add --sim", self.harness((REFUSED,), "run", "--nemesis", "messages"))
         (self.folder / "s.txt").write_text("@1s on WRITE kill sender")

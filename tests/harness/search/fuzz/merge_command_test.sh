@@ -62,7 +62,7 @@ with_arguments '"--store", "elsewhere"'
 expect 254 "the flags in edited/" harness fuzz merge edited
 
 mkdir empty
-expect 254 "there is no search.json" harness fuzz merge empty
+expect 254 "no search.json was found" harness fuzz merge empty
 expect 254 "cannot read the folder nowhere" harness fuzz merge parts nowhere
 expect 254 "different flags" harness fuzz merge parts c
 expect 254 "--runs stands before" harness fuzz --runs 5 merge c

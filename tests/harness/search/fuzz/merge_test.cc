@@ -183,8 +183,8 @@ TEST_F(SearchFiles, AreRefusedWithTheReasonIfDamaged) {
   EXPECT_THAT(read_with("]}", "").error(), HasSubstr("not a complete JSON object"));
   EXPECT_THAT(read_with("fuzz-search", "other").error(), HasSubstr("\"format\""));
   EXPECT_THAT(read_with("\"version\":1", "\"version\":2").error(),
-              HasSubstr("version 2; this harness reads up to version 1"));
-  EXPECT_THAT(read_with("\"runs\":10", "\"runs\":-1").error(), HasSubstr("\"runs\" must be a number"));
+              HasSubstr("version 2, but this harness supports only versions up to 1"));
+  EXPECT_THAT(read_with("\"runs\":10", "\"runs\":-1").error(), HasSubstr("\"runs\" must be a non-negative number"));
   EXPECT_THAT(read_with("\"finished\":7", "\"finished\":11").error(), HasSubstr("more than \"runs\""));
   EXPECT_THAT(read_with("\"x\"", "3").error(), HasSubstr("\"arguments\""));
   EXPECT_THAT(read_with("18446744073709551603", "").error(), HasSubstr("must not be empty"));

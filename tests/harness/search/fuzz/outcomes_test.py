@@ -103,7 +103,7 @@ class Signals(InFolder):
                     await_value(search.stdout.readline if search.stdout else str)  # the first line of progress
                     os.kill(await_value(lambda: workers_of(search))[0], number)
                     said = self.finish(search, FAILED)
-                    self.assertIn(f"ended by {number.name}", said)
+                    self.assertIn(f"killed by {number.name}", said)
                     self.assertNotIn("✗", said)
 
     def test_an_interrupted_table_says_so(self) -> None:

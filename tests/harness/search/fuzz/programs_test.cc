@@ -162,17 +162,17 @@ TEST_F(Programs, WhereTwoRunsDifferIsSaidInWords) {
   maelstrom::Said again = first;
   again.at += 2us;
   EXPECT_EQ(difference_between(&first, &again),
-            "1.500 s after the start n1 wrote " + first.line + ", and the second time the same, but 2.000 µs later");
+            "1.500 s after the start, n1 wrote " + first.line + ", and the same in the second run, but 2.000 µs later");
   again = first;
   again.line = R"({"dest":"n2","body":{"type":"b"}})";
   EXPECT_EQ(difference_between(&first, &again),
-            "1.500 s after the start n1 wrote " + first.line + ", and the second time " + again.line);
+            "1.500 s after the start, n1 wrote " + first.line + ", but in the second run " + again.line);
   again.node = "n2";
   EXPECT_EQ(difference_between(&first, &again),
-            "1.500 s after the start n1 wrote " + first.line +
-                "; the second time, what came next was from n2 at 1.500 s: " + again.line);
+            "1.500 s after the start, n1 wrote " + first.line +
+                "; in the second run, the next output came from n2 at 1.500 s: " + again.line);
   EXPECT_EQ(difference_between(&first, nullptr),
-            "1.500 s after the start n1 wrote " + first.line + ", and the second time nothing more");
+            "1.500 s after the start, n1 wrote " + first.line + ", but nothing more in the second run");
   // If two long lines differ, only the part around the difference is shown.
   again = first;
   again.line = std::string(1000, 'x') + "here";

@@ -63,8 +63,8 @@ TEST(PlacementSearch, TheNodesOwnRingMovesNothingNeedlessly) {
 TEST(PlacementSearch, HashModuloNIsFoundOutAsSoonAsItCanBe) {
   EXPECT_EQ(search(by_modulo, {.members = 4}), "");
   const std::string wrong = search(by_modulo, {.members = 10, .keys = 100});
-  EXPECT_NE(wrong.find(" needs a new copy, and only "), std::string::npos) << wrong;
-  EXPECT_NE(wrong.find("of 300 copies move, and a fair share is 60\n"), std::string::npos) << wrong;
+  EXPECT_NE(wrong.find(" needs a new copy, but only "), std::string::npos) << wrong;
+  EXPECT_NE(wrong.find("of 300 copies move; a fair share is 60\n"), std::string::npos) << wrong;
   EXPECT_EQ(std::count(wrong.begin(), wrong.end(), '\n'), 4) << wrong;
 }
 
@@ -90,7 +90,7 @@ TEST(PlacementSearch, HomesAreThreeDifferentMembers) {
         },
         {});
   };
-  EXPECT_NE(has({}).find("and it has none\n"), std::string::npos);
+  EXPECT_NE(has({}).find("but it has none\n"), std::string::npos);
   EXPECT_NE(has({"first", "first", "first"}).find("must have 3 different homes"), std::string::npos);
   EXPECT_NE(has({"first", "a", "b"}).find(", a and b\n"), std::string::npos);
 }
@@ -102,7 +102,7 @@ TEST(PlacementSearch, AllNodesMustFindTheSame) {
     return Names(members.begin(), members.begin() + 3);
   };
   const std::string wrong = search(by_position, {});
-  EXPECT_NE(wrong.find("all must find the same homes"), std::string::npos) << wrong;
+  EXPECT_NE(wrong.find("all nodes must compute the same homes"), std::string::npos) << wrong;
 }
 
 TEST(PlacementProgram, WhatIsWrongWithItIsSaid) {
@@ -112,7 +112,7 @@ TEST(PlacementProgram, WhatIsWrongWithItIsSaid) {
     const auto program = make_program_placement({"sh", "-c", "while read line; do echo '" + answer + "'; done"});
     return program.value()({"n1", "n2", "n3"}, {"cart:1"}).error();
   };
-  EXPECT_NE(said("[]").find("that is no JSON object"), std::string::npos);
+  EXPECT_NE(said("[]").find("that is not a JSON object"), std::string::npos);
   EXPECT_NE(said("{}").find("key 'homes' not found"), std::string::npos);
   EXPECT_NE(said(R"({"homes":[]})").find("homes of 0 keys, not 1"), std::string::npos);
 }

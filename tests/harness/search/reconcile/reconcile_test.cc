@@ -113,7 +113,7 @@ TEST(ReconcileReplay, TellsTheHistoryAndWhatWasExpected) {
             "a client is shown by r1: {milk (r1:1)}\n"
             "milk with tags r1:1 is removed at r1\n"
             "r1 merges what r2 holds\n"
-            "then r1 must show {}, and it shows {milk (r1:1)}\n");
+            "then r1 must show {}, but it shows {milk (r1:1)}\n");
 }
 
 TEST(ReconcileReplay, TellsWhatAnAuthorHadBeenShown) {
@@ -127,7 +127,7 @@ TEST(ReconcileReplay, TellsWhatAnAuthorHadBeenShown) {
             "r2 merges what r1 holds\n"
             "v2 is written at r1; its author had been shown {v1}\n"
             "r1 merges what r2 holds\n"
-            "then r1 must show {v2}, and it shows {v1}\n");
+            "then r1 must show {v2}, but it shows {v1}\n");
 }
 
 TEST(ReconcileSearch, ShrinksToTheFirstReplicasAndTheSimplestOperation) {
@@ -135,7 +135,7 @@ TEST(ReconcileSearch, ShrinksToTheFirstReplicasAndTheSimplestOperation) {
   for (uint64_t seed = 1; seed <= 10; ++seed) {
     EXPECT_EQ(story_of(search(overwriter, {.kind = "cart"}, {.histories = 1, .seed = seed}).smallest),
               "milk is added at r1 with tag r1:1\n"
-              "then merge(r1, r2) must show {milk (r1:1)}, and it shows {}\n");
+              "then merge(r1, r2) must show {milk (r1:1)}, but it shows {}\n");
   }
 }
 
@@ -154,12 +154,12 @@ TEST(ReconcileSearch, ShrinksAwkwardNamesAndSeriesAwayIfTheFailureDoesNotNeedThe
 
 TEST(ReconcileLimits, WhatIsWrongWithThemIsSaid) {
   const auto error_of = [](const char* json) { return parse_limits(Json::parse(json)).error(); };
-  EXPECT_EQ(error_of(R"({"max_items":-1})"), "the limit \"max_items\" must be an integer from 1");
-  EXPECT_EQ(error_of(R"({"min_length":5,"max_length":4})"), "the limit \"min_length\" is 5, and may be 4 at most");
+  EXPECT_EQ(error_of(R"({"max_items":-1})"), "the limit \"max_items\" must be an integer of at least 1");
+  EXPECT_EQ(error_of(R"({"min_length":5,"max_length":4})"), "the limit \"min_length\" is 5, but must be at most 4");
   EXPECT_EQ(error_of(R"({"alphabet":"aa"})"),
             "the limit \"alphabet\" must be a string of two or more characters, all different");
   EXPECT_EQ(error_of(R"({"alphabet":"01","max_length":1,"reserved":["0","1"]})"),
-            "the limits leave no name for an item");
+            "no item name satisfies these limits");
 }
 
 TEST(ReconcileFile, EveryDrawnHistoryComesBackAsItWas) {
@@ -182,11 +182,11 @@ std::string file_with(const std::string& steps) {
 }
 
 TEST(ReconcileFile, WhatIsWrongWithItIsSaid) {
-  EXPECT_EQ(parse_history("[]").error(), "that is not a history that fuzz reconcile has saved");
+  EXPECT_EQ(parse_history("[]").error(), "this is not a history saved by harness fuzz reconcile");
   EXPECT_TRUE(parse_history("{\"format\":").error().starts_with("parse error at line 1"));
-  EXPECT_EQ(parse_history(std::string(100'000, '[')).error(), "it is nested more than 1010 deep");
+  EXPECT_EQ(parse_history(std::string(100'000, '[')).error(), "the JSON is nested more than 1010 levels deep");
   EXPECT_EQ(parse_history(R"({"format":"reconcile-history","version":3,"steps":[]})").error(),
-            "it has version 3, and this program reads 1 to 2");
+            "the file has format version 3, but this program supports only versions 1 to 2");
   EXPECT_EQ(parse_history(
                 file_with(R"({"do":"update","at":1,"operation":1,"count":900},{"do":"update","at":1,"operation":1})"))
                 .error(),

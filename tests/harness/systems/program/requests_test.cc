@@ -154,7 +154,7 @@ TEST(Requests, AnAnswerWithoutTheFormThatItMustHaveIsNoValue) {
   const Completion read =
       Asked(http_requests(), asking(Operation::Kind::kRegister, "read")).answered(http_answer(200, "hello"));
   EXPECT_EQ(read.fields["malformed"].string(), "hello");
-  EXPECT_NE(to_json(read.fields).find("the answer is no JSON"), std::string::npos) << to_json(read.fields);
+  EXPECT_NE(to_json(read.fields).find("the response is not JSON"), std::string::npos) << to_json(read.fields);
 }
 
 TEST(Requests, HalfAnAnswerIsMalformedOnlyIfItsLengthSaysThatItIsWhole) {

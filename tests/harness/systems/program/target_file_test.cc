@@ -65,13 +65,14 @@ TEST_F(TargetFileTest, ASecondProgramAndWhatMakesAClusterAreOptional) {
 TEST_F(TargetFileTest, RefusesQuorumsThatContradictThePromises) {
   const auto error = [this](const std::string& first) { return error_of(first + kWhole); };
   EXPECT_EQ(error("replicas = 3\npromises = 'read-after-write'"), "no error");
-  EXPECT_EQ(error("read_quorum = 1"), "line 1: read_quorum: it needs replicas, the number of copies of each key");
+  EXPECT_EQ(error("read_quorum = 1"),
+            "line 1: read_quorum: this field also needs replicas, the number of copies of each key");
   EXPECT_EQ(error("replicas = 3\nread_quorum = 1\npromises = 'read-after-write'"),
             "line 3: promises: read-after-write needs R+W = 1+2 to exceed replicas = 3");
   EXPECT_EQ(error("replicas = 3\nread_quorum = 1\npromises = 'linearizable'"),
-            "line 2: read_quorum: linearizable takes majorities, 2 of 3");
+            "line 2: read_quorum: linearizable needs majority quorums, 2 of 3");
   EXPECT_EQ(error("replicas = 3\nsurvives_lost_disks = 2"),
-            "line 2: survives_lost_disks: it must be less than write_quorum, which is 2");
+            "line 2: survives_lost_disks: the value must be less than write_quorum, which is 2");
   EXPECT_EQ(error("repair_seconds = 1"), "repair_seconds needs dumps = true in [client]");
 }
 
@@ -90,15 +91,15 @@ TEST_F(TargetFileTest, AStoreWithAProtocolNeedsRequestsInsteadOfAProgram) {
 TEST_F(TargetFileTest, SaysWhichRequestIsWrongOrMissing) {
   const auto error = [this](const std::string& client) { return error_of(kWithoutClient + client); };
   EXPECT_EQ(error(""),
-            "[client] command is missing: the program that speaks to the nodes (or a protocol: http, redis)");
+            "[client] command is missing: give the program that talks to the nodes, or set protocol to http or redis");
   EXPECT_EQ(error("protocol = \"http\""),
-            "[client.register] read is missing: the request for it, as in \"GET /{key}\"");
+            "[client.register] read is missing: give the request for this operation, as in \"GET /{key}\"");
   EXPECT_EQ(error("protocol = \"redis\"\nregister = {write = \"SET {key}\"}"),
-            "line 5: client.register.write: expected {value} somewhere in it");
+            "line 5: client.register.write: the request must contain {value}");
   EXPECT_EQ(error("protocol = \"redis\"\nregister = {add = \"SET {key}\"}"),
-            "line 5: unknown field client.register.add: there are value, read, write");
+            "line 5: unknown field client.register.add: choose from value, read, write");
   EXPECT_EQ(error("command = [\"speak\"]\nprotocol = \"redis\""),
-            "line 5: client.protocol: there is a command, which does without");
+            "line 5: client.protocol: this field cannot be combined with a client command");
 }
 
 TEST_F(TargetFileTest, SaysWhichErrorsAreDefinite) {
@@ -113,9 +114,9 @@ TEST_F(TargetFileTest, SaysWhichErrorsAreDefinite) {
   EXPECT_EQ(error_of(kWithoutClient + std::string("protocol = 'http'\ndefinite_errors = [409, 200]")),
             "line 5: client.definite_errors: expected a status from 300 to 599, as in 409 or \"503 no leader\", not "
             "\"200\"");
-  EXPECT_EQ(
-      error_of(kWhole + std::string("definite_errors = []")),
-      "line 7: client.definite_errors: it is for a protocol: a client program says by itself which operations failed");
+  EXPECT_EQ(error_of(kWhole + std::string("definite_errors = []")),
+            "line 7: client.definite_errors: this field applies only with a protocol: a client program reports failed "
+            "operations itself");
 }
 
 TEST_F(TargetFileTest, LimitsTheTimeOfClientsAndTheMemoryOfNodes) {
@@ -145,7 +146,7 @@ TEST_F(TargetFileTest, IsReadAsEditorsSaveIt) {
 
 TEST_F(TargetFileTest, TransactionsArePromisedAnIsolation) {
   const std::string transactions = "workloads = ['append']" + std::string(kWhole).substr(20);
-  EXPECT_EQ(error_of(transactions), "promises: append needs the isolation of transactions, as in \"serializable\"");
+  EXPECT_EQ(error_of(transactions), "promises: append needs a transaction isolation level, such as \"serializable\"");
   const auto snapshots = read("promises = 'snapshot-isolation'\n" + transactions);
   ASSERT_TRUE(snapshots) << snapshots.error();
   EXPECT_EQ(snapshots->promises.at("append").isolation, "snapshot-isolation");
@@ -173,10 +174,10 @@ TEST_F(TargetFileTest, EachWorkloadMayHaveAPromiseOfItsOwn) {
   EXPECT_EQ((*system)->check({}, "set", 3).error(),
             "workload set: " + file_.stem().string() + " takes register, append, g-set");
   EXPECT_EQ(error_of(rest + "lock = 'eventual'"),
-            "line 5: unknown field promises.lock: there are register, append, g-set");
+            "line 5: unknown field promises.lock: choose from register, append, g-set");
   EXPECT_TRUE(
       error_of(rest + "register = 'fast'").starts_with("line 5: promises.register: expected one of eventual, "));
-  EXPECT_EQ(error_of(rest), "promises: append needs the isolation of transactions, as in \"serializable\"");
+  EXPECT_EQ(error_of(rest), "promises: append needs a transaction isolation level, such as \"serializable\"");
 }
 
 TEST_F(TargetFileTest, AVariantOfAWorkloadHasItsRequestsInTheSectionOfItsData) {
@@ -185,11 +186,12 @@ TEST_F(TargetFileTest, AVariantOfAWorkloadHasItsRequestsInTheSectionOfItsData) {
             "no error");
   EXPECT_EQ(error_of("workloads = ['register', 'lin-kv']\n" + http +
                      "register = {read = 'GET /{key}', write = 'PUT /{key} {value}'}"),
-            "[client.register] cas is missing: the request for it, as in \"PUT /{key}?was={expected} {value}\"");
+            "[client.register] cas is missing: give the request for this operation, as in \"PUT /{key}?was={expected} "
+            "{value}\"");
 }
 
 TEST_F(TargetFileTest, ErrorsNameTheLineAndWhatWasExpected) {
-  EXPECT_EQ(error_of("workloads = [\"set\"]"), "[node] command is missing: how a node is started");
+  EXPECT_EQ(error_of("workloads = [\"set\"]"), "[node] command is missing: give the command that starts a node");
   EXPECT_EQ(error_of("nodes = 70"), "line 1: nodes: expected a whole number from 1 to 50");
   EXPECT_EQ(error_of("\npromises = \"all\""),
             "line 2: promises: expected one of eventual, linearizable, read-after-write, strict-serializable, "
@@ -198,10 +200,10 @@ TEST_F(TargetFileTest, ErrorsNameTheLineAndWhatWasExpected) {
             "strong-session-read-committed, read-committed, strong-read-uncommitted, strong-session-read-uncommitted, "
             "read-uncommitted, not \"all\"");
   EXPECT_EQ(error_of("workloads = [\"tree\"]" + std::string(kWhole).substr(20)),
-            "line 1: workloads: \"tree\" is none of counter, register, lin-kv, set, g-set, log, queue, lock, "
+            "line 1: workloads: \"tree\" is not one of counter, register, lin-kv, set, g-set, log, queue, lock, "
             "unique-ids, echo, append, "
             "txn-register, bank, custom, cart");
-  EXPECT_EQ(error_of("[node]\ncomand = [\"a\"]"), "line 2: unknown field node.comand: there are command");
+  EXPECT_EQ(error_of("[node]\ncomand = [\"a\"]"), "line 2: unknown field node.comand: choose from command");
   EXPECT_EQ(error_of("node = \"a\""), "line 1: node: expected a section [node]");
   EXPECT_EQ(error_of("name = ").substr(0, 7), "line 1:");
   EXPECT_EQ(error_of("[needs]\n\"/no/where\" = \"some-package\""),
@@ -215,8 +217,8 @@ TEST(Placeholders, AreFilledInAndOthersRefused) {
   const Placeholders values = {{{"ip", "10.0.0.1"}, {"port", "7001"}}};
   EXPECT_EQ(*fill_in({"a", "{ip}:{port}", "x{", "{ip}{ip}"}, values),
             (std::vector<std::string>{"a", "10.0.0.1:7001", "x{", "10.0.0.110.0.0.1"}));
-  EXPECT_EQ(fill_in({"{prot}"}, values).error(), "{prot} is no placeholder: there are ip, port");
-  EXPECT_EQ(fill_in({"{peers}"}, values).error(), "{peers} is no placeholder: there are ip, port");
+  EXPECT_EQ(fill_in({"{prot}"}, values).error(), "{prot} is not a placeholder: choose from ip, port");
+  EXPECT_EQ(fill_in({"{peers}"}, values).error(), "{peers} is not a placeholder: choose from ip, port");
 }
 
 TEST(Placeholders, TellAllNodesInTheFormThatAStoreWants) {
@@ -347,7 +349,7 @@ TEST(JsonScript, AReadThatShowsAnotherKindOfValueHasToldNothing) {
   EXPECT_EQ(to_json(answered(R"({"type":"ok"})").value), "[]");
   const Completion wrong = answered(R"({"type":"ok","value":[7]})");
   EXPECT_NE(wrong.outcome, checkers::EventType::kOk);
-  EXPECT_NE(wrong.fields["error"].string().find("expected a text or null, got [7]"), std::string::npos);
+  EXPECT_NE(wrong.fields["error"].string().find("expected a string or null, got [7]"), std::string::npos);
 }
 
 }  // namespace
