@@ -1,4 +1,4 @@
-// The checker `etcd`: the operations in a report of etcd's robustness tests (docs/verdicts.md).
+// The checker `etcd`: the operations in a report of etcd's robustness tests (docs/checkers.md).
 #pragma once
 
 #include <string_view>

@@ -1,5 +1,5 @@
 // Says whether a replica can have been behind a write, and why. This is the witness that every stale read needs, and
-// that a write needs if its author is to have missed another (docs/verdicts.md, Exemptions).
+// that a write needs if its author is to have missed another (docs/checkers.md, Exemptions).
 #pragma once
 
 #include <optional>

@@ -23,7 +23,7 @@ std::string Letters::of(uint32_t position) const {
 }
 
 std::string Letters::before(uint32_t first, uint32_t second) const {
-  return fmt::format("{} was over at event {}, before {} began at event {}", of(first), operations_[first].returned,
+  return fmt::format("{} returned at event {}, before {} began at event {}", of(first), operations_[first].returned,
                      of(second), operations_[second].called);
 }
 
@@ -58,7 +58,7 @@ Finding from_the_future(const std::vector<Operation>& operations, uint32_t reade
   return {"value from the future",
           {reader},
           fmt::format(
-              "A was over at event {}, yet it found what cannot have been there before a write that began at event {}.",
+              "A returned at event {}, yet it found what cannot have been there before a write that began at event {}.",
               operations[reader].returned, operations[write].called)};
 }
 

@@ -149,10 +149,10 @@ Finding explain_search(const History& history, std::span<const uint32_t> positio
     const Letters letters(history.operations, cast);
     if (enough == 1)
       return {"no order", letters.cast(),
-              "A saw a value that no operation that began before A returned can have left there."};
+              "A saw a value that cannot come from any operation that began before A returned."};
     return {"no order", letters.cast(),
-            fmt::format("{} already have no order among themselves: in every order that their times allow, one of them "
-                        "would have seen another value than it did.",
+            fmt::format("{} cannot be linearized even on their own: in every order that their times allow, one of them "
+                        "would have seen a different value.",
                         letters.list(cast))};
   }
   cast = answer.under_way;
@@ -162,7 +162,7 @@ Finding explain_search(const History& history, std::span<const uint32_t> positio
   shown.push_back(answer.stuck);
   const Letters letters(history.operations, shown);
   return {"no order", letters.cast(),
-          fmt::format("The {0} operations that began before {1} was over at event {2} have no order that explains what "
+          fmt::format("The {0} operations that began before {1} returned at event {2} have no order that explains what "
                       "they found; {3} "
                       "of them suffice to show that. Without {1} they have one, but in no such order can {1} {4}{5}.",
                       excerpt.size(), letters.of(answer.stuck), stuck.returned, enough, found_by(stuck),

@@ -341,7 +341,7 @@ Finding Register::circular(uint32_t cluster) const {
   }
   return {
       "values out of each other", letters.cast(),
-      fmt::format("{}{} each replaced, by {}, a value that another of them wrote, in a circle; nobody else wrote these "
+      fmt::format("{}{} each replaced, by {}, a value that another of them wrote, in a cycle; nobody else wrote these "
                   "values, so that none of them can have been the first.{}",
                   letters.list(circle),
                   length > circle.size() ? fmt::format(" and {} more", length - circle.size()) : "", made_by_, shows)};
@@ -365,13 +365,13 @@ Finding Register::out_of_order(uint32_t head, uint32_t later) const {
   std::vector<uint32_t> cast = {first, second, made};
   add_proofs({later}, cast);
   const Letters letters(operations_, cast);
-  return {
-      "replaced value seen", letters.cast(),
-      fmt::format("{} by {} out of the value of {}, directly or in several steps, and replaced it for ever. Yet {}.{}",
-                  second == made
-                      ? fmt::format("{} made its value", letters.of(made))
-                      : fmt::format("The value of {}, which {} wrote, was made", letters.of(second), letters.of(made)),
-                  made_by_, letters.of(first), letters.before(second, first), shown(letters, {later}))};
+  return {"replaced value seen", letters.cast(),
+          fmt::format("{} by {} from the value of {}, directly or in several steps, so that older value cannot be read "
+                      "again. Yet {}.{}",
+                      second == made ? fmt::format("{} derived its value", letters.of(made))
+                                     : fmt::format("The value of {}, which {} wrote, was derived", letters.of(second),
+                                                   letters.of(made)),
+                      made_by_, letters.of(first), letters.before(second, first), shown(letters, {later}))};
 }
 
 // Explains why the blocks (groups of operations) x and y must each come before the other: each has an operation that

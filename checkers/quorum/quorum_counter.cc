@@ -140,7 +140,7 @@ void CounterReads::judge(const Operation& read) {
         fmt::format(
             "Let A = the {} {} 0 of \"{}\" acknowledged by event {} (together {:+d}; the last of them is {}), B = {}. "
             "Then all of A happened before B, because the last of them returned at event {} and B began at event {}, "
-            "and B had to reflect them, because {}. Whatever else was under way adds {:+d} at {}, so that B must be at "
+            "and B had to reflect them, because {}. All concurrent increments add {:+d} at {}, so that B must be at "
             "{} {}, yet it is {}.",
             count(how_many, "increment"), misses_ups ? "above" : "below", read.key(), last->returned, must,
             describe_with_end(*last), describe_with_end(read), last->returned, read.invoked,

@@ -189,7 +189,7 @@ void RegisterReads::report(const RegisterRead& read, const Missed& missed) {
             ", \"{}\" (events {}{}) ", write.value, write.operation->invoked,
             write.operation->completion != nullptr ? fmt::format(" and {}", write.operation->completion->index) : "");
         if (write.plain) {
-          yet += write.operation->returned < a.invoked ? "was over before A began" : "was written without a context";
+          yet += write.operation->returned < a.invoked ? "completed before A began" : "was written without a context";
         } else {
           yet += parents.empty() ? "was written on top of nothing"
                                  : fmt::format("was written on top of {}", excerpt(join(parents)));

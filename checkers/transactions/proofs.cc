@@ -468,7 +468,7 @@ Witness prove(const Steps& steps, const Anomaly& anomaly) {
                             proof.write(anomaly.version));
       break;
     case AnomalyKind::kDirtyUpdate:
-      because = fmt::format("{} shows {}, which stands on what {} appended before it failed.",
+      because = fmt::format("{} shows {}, which includes what {} appended before it failed.",
                             proof.read(a, anomaly.step), proof.write(anomaly.version), proof.letter(anomaly.second));
       break;
     case AnomalyKind::kGarbageRead:
@@ -494,7 +494,7 @@ Witness prove(const Steps& steps, const Anomaly& anomaly) {
         return !step.write && step.key == key && step.what == longest.list->size();
       });
       because = fmt::format(
-          "{} is no prefix of {}, nor the other way round: a list that only grows cannot have held both.",
+          "{} is not a prefix of {}, nor the other way round: a list that only grows cannot have held both.",
           proof.read(a, anomaly.step), proof.read(longest.reader, static_cast<uint32_t>(read - all.begin())));
       break;
     }

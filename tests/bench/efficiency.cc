@@ -1,4 +1,4 @@
-// Iso-efficiency (row F2 of docs/paper.md; Grama, Gupta, Kumar 1993). More nodes on one machine cannot be faster, so
+// Iso-efficiency (Grama, Gupta, Kumar 1993). More nodes on one machine cannot be faster, so
 // this benchmark measures their overhead instead. The efficiency E(n) is the operations per CPU second of n nodes,
 // divided by that of three nodes. Both have the same load per node and the same number of keys.
 //

@@ -1,4 +1,4 @@
-// Overload: clients that do not wait for answers send three times what the nodes can handle (row F4 of docs/paper.md).
+// Overload: clients that do not wait for answers send three times what the nodes can handle.
 #include <fmt/format.h>
 
 #include "harness/base/duration.h"

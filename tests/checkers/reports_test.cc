@@ -54,7 +54,7 @@ TEST(Stats, CountByOperationAndOutcomeWithLatencies) {
   EXPECT_NE(stats.summary.find("no read succeeded"), std::string::npos);
 }
 
-// Row G4 of docs/paper.md: availability is reported.
+// Availability is reported.
 TEST(Availability, IsToldBySideOfThePartition) {
   Scenario s("register");
   const auto at = [](const char* node) { return Value(Map{{"node", node}}); };
@@ -70,7 +70,7 @@ TEST(Availability, IsToldBySideOfThePartition) {
   EXPECT_EQ(result.details["places"]["halves: side of 2 of 3"]["answered"].integer(), 1);
 }
 
-// Row G4 of docs/paper.md: availability per second.
+// Availability per second.
 TEST(Availability, IsToldBySecond) {
   Scenario s("register");
   const auto at = [](const char* node) { return Value(Map{{"node", node}}); };
@@ -116,7 +116,7 @@ TEST(QuorumReads, ACounterIsBehindByTheIncrementsThatItMisses) {
   EXPECT_EQ(result.details["versions_behind"]["max"].integer(), 2);
 }
 
-// Rows G2 and K1 of docs/paper.md: the number of lost additions is reported.
+// The number of lost additions is reported.
 TEST(Cart, TheCostOfLastWriteWinsIsNamed) {
   Scenario s("cart");
   s.history.test.merge = "last-write-wins";

@@ -10,7 +10,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-PAGES = {"nemeses": ["faults.md"], "workloads": ["targets.md", "maelstrom.md"], "checkers": ["verdicts.md"]}
+PAGES = {"nemeses": ["faults.md"], "workloads": ["targets.md", "maelstrom.md"], "checkers": ["checkers.md"]}
 
 
 def names_in_tables(page: Path) -> set[str]:

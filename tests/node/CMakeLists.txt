@@ -69,7 +69,7 @@ string(JOIN ":" soaks Soak.* LinearSoak.* Suspicion.* LivenessTest.WithoutFaults
 discover_tests(node_test TEST_FILTER -${soaks})
 discover_tests(node_test TEST_FILTER ${soaks}-LargeCluster.MakesAnIdle* PROPERTIES LABELS soak)
 discover_tests(node_test TEST_FILTER LargeCluster.MakesAnIdle* PROPERTIES LABELS long COST 20)
-# Row CH2: the scenarios once more on a ring of equal partitions. It skips the scenarios that count tokens,
+# The scenarios once more on a ring of equal partitions. It skips the scenarios that count tokens,
 # or that need a combination of homes which such a ring does not have.
 string(JOIN ":" on_both_rings QuorumTest.* HandoffTest.* AntiEntropyTest.* DurabilityTest.* RecoveryTest.* ReadRepair.*
        CartTest.* CounterTest.* SetTest.* SiblingsTest.* LinearTest.* LivenessTest.* Membership.* Transfer.* OldTables.*

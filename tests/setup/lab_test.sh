@@ -3,8 +3,6 @@
 # CODE, says: WORDS`. A command may span lines that end in a backslash, and the words may span lines too.
 #
 #   lab_test.sh TREE   TREE is the repository
-#
-# Row Tbl1 of docs/paper.md.
 set -euo pipefail
 tree=$(readlink -f "$1")
 directory=$(mktemp -d)

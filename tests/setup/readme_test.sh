@@ -4,8 +4,6 @@
 # backslash, and comments are skipped. `bin/test` would run this test again, so only its --help is tried.
 #
 #   readme_test.sh TREE   TREE is the repository
-#
-# Row U1 of docs/paper.md.
 set -euo pipefail
 tree=$(readlink -f "$1")
 readme=$tree/README.md

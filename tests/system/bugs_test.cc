@@ -50,7 +50,7 @@ nlohmann::json rejected(const Workshop& workshop) {
 
 class PlantedBug : public testing::TestWithParam<harness::BugInfo> {};
 
-// Row X1 of docs/paper.md: the checkers catch every planted bug.
+// The checkers catch every planted bug.
 TEST_P(PlantedBug, IsCaughtByItsCheckerAndTheCorrectNodePasses) {
   const harness::BugInfo& bug = GetParam();
   Workshop workshop;

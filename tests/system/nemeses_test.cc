@@ -50,7 +50,6 @@ class Nemeses : public testing::Test {
 };
 
 // A write whose reply is lost is retried, and must count only once.
-// Row P3 of docs/paper.md.
 TEST_F(Nemeses, DropAcksLosesRepliesOfWritesThatAreThenTriedAgain) {
   run({"--workload", "counter", "--nemesis", "drop-acks,kill"});
   int64_t lost = 0;
@@ -65,7 +64,7 @@ TEST_F(Nemeses, DropAcksLosesRepliesOfWritesThatAreThenTriedAgain) {
   EXPECT_GT(retried, 0);
 }
 
-// Row D5 of docs/paper.md: an acknowledged write survives the death of nodes that acknowledged it.
+// An acknowledged write survives the death of nodes that acknowledged it.
 TEST_F(Nemeses, KillAckersKillsNodesThatHaveJustAcknowledgedAWrite) {
   run({"--workload", "cart", "--nemesis", "kill-ackers,partition"});
   ASSERT_FALSE(faults("kill").empty());
@@ -83,7 +82,7 @@ TEST_F(Nemeses, KillAckersKillsNodesThatHaveJustAcknowledgedAWrite) {
   }
 }
 
-// Row T1 of docs/paper.md: nodes lose their disks.
+// Nodes lose their disks.
 TEST_F(Nemeses, LoseDiskBringsNodesBackEmpty) {
   run({"--workload", "cart", "--nemesis", "lose-disk"});
   EXPECT_FALSE(faults("lose-disk").empty());
@@ -94,7 +93,7 @@ TEST_F(Nemeses, LoseDiskBringsNodesBackEmpty) {
   EXPECT_EQ(empty_starts, 5 + faults("lose-disk").size());
 }
 
-// Row T1 of docs/paper.md: a node's Redis storage is killed and wiped, and the node writes its data back.
+// A node's Redis storage is killed and wiped, and the node writes its data back.
 TEST_F(Nemeses, KillStorageMakesNodesWriteTheirImagesBack) {
   run({"--workload", "cart", "--storage", "redis", "--nemesis", "kill-storage", "--seed", "2"});
   EXPECT_FALSE(faults("kill-storage").empty());
@@ -146,7 +145,7 @@ class Changes : public Nemeses {
   }
 };
 
-// Rows K4 and O4 of docs/paper.md: membership changes lose no data.
+// Membership changes lose no data.
 TEST_F(Changes, OfMembersLoseNothingInCarts) { members_come_and_go("cart"); }
 class LongChanges : public Changes {};
 TEST_F(LongChanges, OfMembersLoseNothingInCounters) { members_come_and_go("counter"); }

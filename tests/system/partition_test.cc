@@ -106,7 +106,6 @@ void check_sides() {
 }
 
 // This test needs a process of its own, as ctest gives it: LocalHosts moves the whole process into new namespaces.
-// Row K1 of docs/paper.md.
 TEST(Partition, DropsPacketsAndEachSideKeepsItsPromises) { check_sides(); }
 
 }  // namespace

@@ -26,7 +26,7 @@ class RedisTools : public testing::Test {
   const Workshop& workshop_ = cluster_.workshop();
 };
 
-// Row O1 of docs/paper.md: the store can be used with redis-cli.
+// The store can be used with redis-cli.
 TEST_F(RedisTools, PutGetShowSiblingsAndFillACart) {
   EXPECT_EQ(cli(0, {"SET", "greeting", "hello"}), "OK\n");
   EXPECT_EQ(cli(1, {"GET", "greeting"}), "hello\n");

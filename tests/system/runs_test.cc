@@ -46,7 +46,6 @@ void expect_valid(const Case& c, int seed, const char* time_limit) {
 
 class Runs : public testing::TestWithParam<Case> {};
 // Nothing acknowledged is lost under any mode, workload or storage.
-// Rows CH2, G2, Q1, S2, S3 and T1 of docs/paper.md.
 TEST_P(Runs, OfTheCorrectNodeAreValid) { expect_valid(GetParam(), 1, "6s"); }
 
 class LongRuns : public testing::TestWithParam<Case> {};

@@ -1,5 +1,4 @@
 // The output of SNAPSHOT for a range of slots can be saved as a file and loaded into another cluster.
-// Row CH3 of docs/paper.md.
 #include <gtest/gtest.h>
 #include <hiredis/hiredis.h>
 

@@ -1,5 +1,4 @@
 // All nodes do the same share of the work, and use about the same processor time.
-// Row F5 of docs/paper.md.
 #include <gtest/gtest.h>
 #include <unistd.h>
 

@@ -58,7 +58,7 @@ TEST(Cart, RemovalsNameTagsOfTheirItemThatWereAddedBefore) {
   EXPECT_GT(without, 500);
 }
 
-// Row S2 of docs/paper.md: the workload generates the same operations whether a cart is one object or has one key per
+// The workload generates the same operations whether a cart is one object or has one key per
 // item ("segregated"). A segregated cart is read item by item.
 TEST(Cart, IsDrawnAlikeInBothLayoutsAndASegregatedOneIsReadByTheItemsThatItMayHold) {
   const Driven object = drive({.workload = "cart", .seed = 6});

@@ -322,7 +322,7 @@ class Readings(Case):
         rows = calls(put("a", key="late"), put("event 1", client="c7"), put("b"), get("event 1"), get(key="late"))
         self.expect(INVALID, "\n" + lines(rows), 'process c7\'s put of "event 1" to "x" (line 3, start 11, end 15)')
         self.expect(INVALID, lines(rows), 'line 4 {"key":"x","start":31,"end":35,"op":"get"', "--explain")
-        self.expect(INVALID, table(calls(put("a"), get())), "was over at 5 (line 2), before")
+        self.expect(INVALID, table(calls(put("a"), get())), "returned at 5 (line 2), before")
         first = json.loads(self.expect(INVALID, json.dumps(rows), "", "--json"))["results"][0]["witnesses"][0]
         self.assertEqual((first["key"], first["places"]), ("x", ["row 2", "row 3", "row 4"]))
 

@@ -15,7 +15,7 @@ TestInfo info(const std::string& workload, const std::string& mode = "sloppy") {
   return Scenario(workload, mode).history.test;
 }
 
-// Rows Q3 and Q4 of docs/paper.md: stale reads are expected unless quorums are strict and R+W > N.
+// Stale reads are expected unless quorums are strict and R+W > N.
 TEST(Promises, StaleReadsArePromisedAwayOnlyByStrictQuorumsThatMeet) {
   EXPECT_EQ(Promises(info("register")).quorum_reads.status, Status::kExpected);
   TestInfo strict = info("register", "strict");
@@ -50,7 +50,7 @@ TEST(Promises, NIsNeverMoreThanThereAreNodes) {
   EXPECT_EQ(Promises(test).quorum_reads.status, Status::kPromised);
 }
 
-// Row S7 of docs/paper.md: the guarantees of each way to merge carts.
+// The guarantees of each way to merge carts.
 TEST(Promises, EachMergeModeOfCartsHasItsPrice) {
   TestInfo test = info("cart");
   EXPECT_EQ(Promises(test).lost_additions.status, Status::kPromised);
@@ -64,7 +64,7 @@ TEST(Promises, EachMergeModeOfCartsHasItsPrice) {
   EXPECT_EQ(Promises(test).honest_items.status, Status::kPromised);
 }
 
-// Row S2 of docs/paper.md: a cart stored as one key per item has the usual guarantees for each item. But a read of the
+// A cart stored as one key per item has the usual guarantees for each item. But a read of the
 // whole cart need not be a snapshot.
 TEST(Promises, OfSegregatedCartsAreThoseOfObjectsForEachItem) {
   TestInfo test = info("cart");

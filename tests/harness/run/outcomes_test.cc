@@ -85,7 +85,7 @@ constexpr auto kFail = EventType::kFail, kInfo = EventType::kInfo;
 
 class EndOfAWrite : public testing::TestWithParam<Path> {};
 
-// Row RT5 of docs/paper.md: fail or info.
+// Fail or info.
 TEST_P(EndOfAWrite, IsRecordedAsFailOnlyIfNoReplicaCanHaveIt) {
   const Path& path = GetParam();
   EventLoop loop;

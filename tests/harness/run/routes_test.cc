@@ -119,7 +119,6 @@ TEST_F(RoutesTest, NoOperationWaitsForOneAndOneKeyIsAskedForAtATime) {
   EXPECT_EQ(open_request(), "");
 }
 
-// Row RT6 of docs/paper.md.
 TEST_F(RoutesTest, ARouteIsUsedForTenSecondsAndAskedForAgainAfterFive) {
   know("a", 1, {"n3", "n4"});
   loop_.time += Routes::kFresh - 1ms;
@@ -152,7 +151,6 @@ TEST_F(RoutesTest, WhoeverAnswersIsAskedAndWhereNobodyDoesTheNextOperationAsksAg
   EXPECT_EQ(open_request(), "n2 ROUTE a") << "which has answered before";
 }
 
-// Row RT4 of docs/paper.md.
 TEST_F(RoutesTest, AnOlderTableThanOneThatWasSeenIsNoUse) {
   know("a", 3, {"n3", "n4"});
   chosen("b");

@@ -91,7 +91,6 @@ TEST(ClientDriven, CoordinationSavesTheHopToAHome) {
   }
 }
 
-// Row RT6 of docs/paper.md.
 TEST(ClientDriven, ARouteFromBeforeAJoinCostsOneHopAtMost) {
   int sent = 0, hops = 0;
   for (const int replicas : {1, 3}) {

@@ -192,7 +192,7 @@ TEST_F(SimulatedRun, TheCleanNodeKeepsItsPromisesAndAPlantedBugDoesNot) {
   EXPECT_EQ(play(clean).verdict, checkers::Verdict::kInvalid);
 }
 
-// Row S2 of docs/paper.md: carts stored as one key per item are judged by the usual checkers.
+// Carts stored as one key per item are judged by the usual checkers.
 TEST_F(SimulatedRun, OfSegregatedCartsIsValidAndAPlantedBugIsFoundInThem) {
   for (uint64_t seed = 1; seed <= 4; ++seed) {
     RunSettings clean = settings("cart", {"partition", "kill", "pause"}, seed);
@@ -233,7 +233,7 @@ TEST_F(SimulatedRun, OfLinearRegistersIsPlayedAgainByItsSchedule) {
   EXPECT_EQ(first_difference(first.trace, play(drawn).trace), "");
 }
 
-// Rows C4 and K4 of docs/paper.md: two nodes join at once while others leave or die for good, in addition to the usual
+// Two nodes join at once while others leave or die for good, in addition to the usual
 // faults.
 TEST_F(SimulatedRun, StrictReadsMissNothingWhileMembersComeAndGo) {
   for (const std::string workload : {"cart", "counter", "register", "set"}) {
@@ -248,7 +248,6 @@ TEST_F(SimulatedRun, StrictReadsMissNothingWhileMembersComeAndGo) {
   }
 }
 
-// Row G2 of docs/paper.md.
 TEST_F(SimulatedRun, OfSetsUnderKillPartitionAndPauseLosesNothing) {
   for (uint64_t seed = 1; seed <= 3; ++seed) {
     RunSettings soak = settings("set", {"kill", "partition", "pause"}, seed);
@@ -257,7 +256,6 @@ TEST_F(SimulatedRun, OfSetsUnderKillPartitionAndPauseLosesNothing) {
   }
 }
 
-// Row Q2 of docs/paper.md.
 TEST_F(SimulatedRun, ThroughStrictQuorumsShowsNoStaleRead) {
   for (uint64_t seed = 1; seed <= 3; ++seed) {
     RunSettings strict = settings("register", {"partition", "kill"}, seed);

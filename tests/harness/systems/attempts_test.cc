@@ -12,7 +12,7 @@ constexpr Attempts::Rules kRead{.writes = false, .repeatable = true, .most = 2};
 constexpr Attempts::Rules kIdentified{.writes = true, .repeatable = true, .most = 3};
 constexpr Attempts::Rules kUnidentified{.writes = true, .repeatable = false, .most = 3};
 
-// Rows RT4 and RT5 of docs/paper.md: a bounded number of retries at other nodes.
+// A bounded number of retries at other nodes.
 TEST(Attempts, AWriteThatNeverLeftFailsOnlyAfterItsLastAttempt) {
   Attempts attempts(kUnidentified);
   EXPECT_EQ(attempts.not_sent("refused"), std::nullopt);
@@ -37,7 +37,7 @@ TEST(Attempts, ARefusalAtOnceIsAFail) {
   EXPECT_EQ(attempts.refused("UNAVAIL", true), EventType::kFail);
 }
 
-// Row RT5 of docs/paper.md: a refusal does not turn an unknown outcome into a failure.
+// A refusal does not turn an unknown outcome into a failure.
 TEST(Attempts, UnknownThenRefusedStaysUnknown) {
   Attempts attempts(kIdentified);
   EXPECT_EQ(attempts.unanswered("timeout"), std::nullopt);

@@ -1,4 +1,4 @@
-// Row S2 of docs/paper.md: tests carts that are stored as one key per item. Covers the requests that the client sends,
+// Tests carts that are stored as one key per item. Covers the requests that the client sends,
 // and how the items in a dump are combined into carts.
 #include "harness/systems/segregated_cart.h"
 

@@ -139,7 +139,7 @@ Record join(const Record& a, const Record& b) {
   return merged;
 }
 
-// Row G5 of docs/paper.md: the laws of merging.
+// The laws of merging.
 RC_GTEST_PROP(RecordProperty, MergeIsCommutative, ()) {
   Record a = *a_record();
   Record b = *a_record();
@@ -228,7 +228,7 @@ struct World {
   std::vector<Event> events;
 };
 
-// Row F10 of docs/paper.md: syntactic reconciliation.
+// Syntactic reconciliation.
 RC_GTEST_PROP(RecordProperty, SiblingsAreExactlyTheWritesThatNoKnownWriteSupersedes, ()) {
   const Steps history = *a_history();
   World world(history.replicas);
@@ -253,7 +253,7 @@ RC_GTEST_PROP(RecordProperty, TalliesAddUpToTheAmountsThatAReplicaHasHeardOf, ()
   }
 }
 
-// Row G5 of docs/paper.md: replicas that received the same updates have the same state.
+// Replicas that received the same updates have the same state.
 RC_GTEST_PROP(RecordProperty, ReplicasThatHeardEachOtherAreEqualWhateverTheOrder, ()) {
   const Steps history = *a_history();
   World world(history.replicas);
@@ -359,7 +359,7 @@ RC_GTEST_PROP(RecordCodec, ARecordComesBackFromItsBytes, ()) {
   RC_ASSERT(read == record);
 }
 
-// Row V3 of docs/paper.md: equal replicas hold equal bytes, context included.
+// Equal replicas hold equal bytes, context included.
 RC_GTEST_PROP(RecordCodec, EqualStatesHaveEqualBytes, ()) {
   Record a = *a_record();
   Record b = *a_record();

@@ -41,7 +41,7 @@ std::vector<Profile> learnt(const std::vector<std::vector<Profile>>& told) {
   return profiles.all();
 }
 
-// Row V2 of docs/paper.md: merging profiles is idempotent, commutative and associative.
+// Merging profiles is idempotent, commutative and associative.
 RC_GTEST_PROP(ProfilesProperty, OrderGroupingAndRepetitionOfGossipDoNotMatter, ()) {
   const auto a = some_profiles(), b = some_profiles(), c = some_profiles();
   RC_ASSERT(learnt({a, b, c}) == learnt({c, b, a}));
@@ -49,7 +49,7 @@ RC_GTEST_PROP(ProfilesProperty, OrderGroupingAndRepetitionOfGossipDoNotMatter, (
   RC_ASSERT(learnt({a, b}) == learnt({a, b, b, a}));
 }
 
-// Row V2 of docs/paper.md: a profile's version never decreases.
+// A profile's version never decreases.
 RC_GTEST_PROP(ProfilesProperty, GossipNeverLowersAnEntry, ()) {
   Profiles profiles("me", 1);
   profiles.begin(1ms, "");
@@ -122,14 +122,14 @@ int rounds_until_known(int nodes, uint64_t seed) {
   return 1000;
 }
 
-// Rows F7 and C2 of docs/paper.md: a change reaches all n nodes in at most log2(n) + 4 rounds.
+// A change reaches all n nodes in at most log2(n) + 4 rounds.
 TEST(Profiles, AChangeIsKnownToAllInALogarithmicNumberOfRounds) {
   for (const auto& [nodes, most] : {std::pair(5, 6), std::pair(30, 8), std::pair(100, 10)}) {
     for (uint64_t seed = 1; seed <= 20; ++seed) EXPECT_LE(rounds_until_known(nodes, seed), most) << nodes << " nodes";
   }
 }
 
-// Row F7 of docs/paper.md: gossip sometimes goes to a node that is down.
+// Gossip sometimes goes to a node that is down.
 TEST(Profiles, NowAndThenADownNodeIsToldToo) {
   Profiles profiles("me", 1);
   profiles.begin(1ms, "");
@@ -143,7 +143,7 @@ TEST(Profiles, NowAndThenADownNodeIsToldToo) {
 
 // ---- Loads
 
-// Row F1 of docs/paper.md: load is measured.
+// Load is measured.
 TEST(LoadMeter, IsWithinATenthOfTheTruthFiveSecondsAfterAStep) {
   LoadMeter meter(0s);
   Instant now = 0s;

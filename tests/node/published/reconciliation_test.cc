@@ -106,7 +106,7 @@ double lost_additions(bool siblings, int read_quorum, int write_quorum) {
   return 100.0 * static_cast<double>(lost) / static_cast<double>(acknowledged);
 }
 
-// Rows G2 and K1 of docs/paper.md: counts the additions that last-write-wins loses.
+// Counts the additions that last-write-wins loses.
 TEST(PublishedLosses, LastWriteWinsLosesTensOfPerCentOfConcurrentAdditionsAndMergedSiblingsNone) {
   const double blind = lost_additions(false, 2, 2), blind_all = lost_additions(false, 3, 3);
   const double merged = lost_additions(true, 2, 2);
@@ -168,7 +168,6 @@ void edit_on_both_sides(Merge merge, uint64_t seed, Edits& edits) {
   }
 }
 
-// Rows S5 and S7 of docs/paper.md.
 TEST(PublishedLosses, AUnionCartLosesNothingButItemsComeBackAndAnObservedRemoveCartDoesNeither) {
   constexpr int kSeeds = 25;
   const auto per_cent = [](int part, int whole) { return 100.0 * part / whole; };

@@ -26,7 +26,7 @@ double closed_form(const Quorums& q, int k) { return 1 - std::pow(choose(q.n - q
 
 class PublishedStaleness : public testing::TestWithParam<Quorums> {};
 
-// Rows Q2 and S6 of docs/paper.md: reads are stale as often as the formula predicts, and never if R+W > N.
+// Reads are stale as often as the formula predicts, and never if R+W > N.
 TEST_P(PublishedStaleness, MatchesTheClosedFormWithinSamplingError) {
   const Quorums q = GetParam();
   constexpr int kWarmUp = 100;  // enough writes for every replica to receive at least one

@@ -88,7 +88,7 @@ RC_GTEST_PROP(TreeProperty, HoldsWhatAMapHoldsAndItsDigestsAreTheXorOfWhatIsBelo
   }
 }
 
-// Row CH3 of docs/paper.md: a slot's digest depends only on its contents.
+// A slot's digest depends only on its contents.
 RC_GTEST_PROP(TreeProperty, EqualSetsHaveEqualDigestsHoweverTheyCameAbout, ()) {
   Tree grown, shrunk;
   for (int i = 0; i < 200; ++i) {

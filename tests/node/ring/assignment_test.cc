@@ -77,7 +77,7 @@ std::string sorted_and_distinct(const Points& points) {
   return points.empty() ? "no points" : "";
 }
 
-// Rows D1 and F9 of docs/paper.md: a slot's N replicas are on N different machines, although consecutive virtual nodes
+// A slot's N replicas are on N different machines, although consecutive virtual nodes
 // on the ring often belong to the same machine.
 TEST(Assignment, EveryKindGivesEverySlotNDistinctHomes) {
   for (const RingKind& kind : {kTokens, RingKind{RingKind::Cut::kTokens, 1}, kEqual}) {
@@ -90,7 +90,7 @@ TEST(Assignment, EveryKindGivesEverySlotNDistinctHomes) {
   }
 }
 
-// Row O3 of docs/paper.md: a member of twice the weight owns twice as many slots, within 15 %.
+// A member of twice the weight owns twice as many slots, within 15 %.
 TEST(Assignment, SharesAreInProportionToWeights) {
   const std::vector<int> weights = {100, 50, 200, 100, 150, 100, 100, 300, 100, 100};
   for (const RingKind& kind : {RingKind{RingKind::Cut::kTokens, 1024}, RingKind{RingKind::Cut::kEqual, 1024}}) {
@@ -107,7 +107,7 @@ TEST(Assignment, SharesAreInProportionToWeights) {
   }
 }
 
-// Row O3 of docs/paper.md: with only 64 tokens per member a single ring can be off by more than 15 %, so this averages
+// With only 64 tokens per member a single ring can be off by more than 15 %, so this averages
 // over many rings.
 TEST(Assignment, SharesOf64TokensAreInProportionToWeightsAsAMeanOfRings) {
   const std::vector<int> weights = {100, 50, 200, 100, 150};
@@ -120,13 +120,13 @@ TEST(Assignment, SharesOf64TokensAreInProportionToWeightsAsAMeanOfRings) {
   for (size_t i = 0; i < weights.size(); ++i) EXPECT_NEAR(shares[i] * 600 / weights[i], 1, 0.15) << "member " << i;
 }
 
-// Rows F1 and CH2 of docs/paper.md: on a ring of equal-sized partitions, the mean share per member is at least 98 % of
+// On a ring of equal-sized partitions, the mean share per member is at least 98 % of
 // the largest share.
 TEST(Assignment, EqualPartitionsAreBalancedToTwoPercent) {
   for (int members : {5, 7, 10, 12}) EXPECT_GE(balance_of(cluster(kEqual, members)).efficiency, 0.98) << members;
 }
 
-// Rows F1 and CH2 of docs/paper.md: with 64 tokens per member, the mean share per member is at least 90 % of the
+// With 64 tokens per member, the mean share per member is at least 90 % of the
 // largest share. More members or fewer tokens give a worse balance (see `bin/bench ring`).
 TEST(Assignment, TokensAreBalancedToATenthWhereThereAreManyForEachMember) {
   constexpr int kRings = 20;
@@ -144,7 +144,7 @@ TEST(Assignment, TokensAreBalancedToATenthWhereThereAreManyForEachMember) {
   EXPECT_GE(balance_of(cluster(kEqual, 30)).efficiency, 0.94);
 }
 
-// Rows F6 and CH1 of docs/paper.md: on a join, data moves only to the new member. Its share varies more on a token ring
+// On a join, data moves only to the new member. Its share varies more on a token ring
 // than on a ring of equal-sized partitions.
 TEST(Assignment, ANewTokenMemberTakesItsShareAndNothingElseMoves) {
   for (int members = 4; members <= 10; ++members) {
@@ -157,7 +157,7 @@ TEST(Assignment, ANewTokenMemberTakesItsShareAndNothingElseMoves) {
   }
 }
 
-// Rows F6 and CH1 of docs/paper.md: a node that joins S members gets 1/(S+1) of the copies, within 20 %, on average
+// A node that joins S members gets 1/(S+1) of the copies, within 20 %, on average
 // over many rings.
 TEST(Assignment, ANewTokenMemberTakesItsShareToAFifthAsAMeanOfRings) {
   constexpr int kRings = 10;
@@ -173,7 +173,7 @@ TEST(Assignment, ANewTokenMemberTakesItsShareToAFifthAsAMeanOfRings) {
   }
 }
 
-// Rows F6 and CH1 of docs/paper.md: a node that joins S members gets 1/(S+1) of the copies, within 20 %.
+// A node that joins S members gets 1/(S+1) of the copies, within 20 %.
 TEST(Assignment, ANewMemberOfAnEqualRingStealsItsShareAndKeepsTheBalance) {
   for (int members = 4; members <= 12; ++members) {
     RoutingTable table = cluster(kEqual, members);
@@ -261,7 +261,7 @@ RC_GTEST_PROP(SpreadProperty, TheLoadsItKeepsInMindAreThoseOfItsPoints, ()) {
   for (NodeIndex member = 0; member < members; ++member) RC_ASSERT(spread.load(member) == afresh.load(member));
 }
 
-// Row F1 of docs/paper.md: rebalancing improves the balance.
+// Rebalancing improves the balance.
 TEST(Rebalancing, EvensSlotsOutWhenNobodyIsBusy) {
   RoutingTable table = cluster(kTokens, 5);
   const double before = balance_of(table).efficiency;
@@ -271,7 +271,7 @@ TEST(Rebalancing, EvensSlotsOutWhenNobodyIsBusy) {
   EXPECT_GT(balance_of(table).efficiency, 0.98) << before << " before";
 }
 
-// Row F1 of docs/paper.md: rebalancing follows the load.
+// Rebalancing follows the load.
 TEST(Rebalancing, TakesFromTheBusiestAndMovesNoMoreThanAllowed) {
   for (const RingKind& kind : {kTokens, kEqual}) {
     RoutingTable table = cluster(kind, 8);

@@ -51,7 +51,7 @@ Places list_by_hand(const Points& points, const Places& members, Slot slot) {
   return preference_list;
 }
 
-// Row RT2 of docs/paper.md: a slot belongs to the next point clockwise on the ring. Covers rings with zero, one and
+// A slot belongs to the next point clockwise on the ring. Covers rings with zero, one and
 // many points, slots on and next to a point, and the wrap-around.
 RC_GTEST_PROP(RingProperty, EveryPreferenceListIsTheOneFoundByBruteForce, ()) {
   const int members = *generators::in_range(1, 9);
@@ -66,7 +66,7 @@ RC_GTEST_PROP(RingProperty, EveryPreferenceListIsTheOneFoundByBruteForce, ()) {
   }
 }
 
-// Row D1 of docs/paper.md: a preference list names each member once, even if the member has consecutive points on the
+// A preference list names each member once, even if the member has consecutive points on the
 // ring. So a key's N replicas are on N different machines.
 RC_GTEST_PROP(RingProperty, EveryPreferenceListNamesEveryMemberOnce, ()) {
   const int members = *generators::in_range(1, 9);

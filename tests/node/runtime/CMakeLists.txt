@@ -20,7 +20,7 @@ target_compile_definitions(node_runtime_test PRIVATE
   DYNAMO_NODE="$<TARGET_FILE:dynamo-node>" EXAMPLE_CONFIG="${CMAKE_SOURCE_DIR}/node/dynamo-node.toml"
   STORED="${CMAKE_SOURCE_DIR}/tests/stored")
 add_dependencies(node_runtime_test dynamo-node)
-# Row P2: the live node has threads, which ThreadSanitizer watches here (preset tsan).
+# The live node has threads, which ThreadSanitizer watches here (preset tsan).
 discover_tests(node_runtime_test PROPERTIES LABELS threads)
 
 # A separate program, because it overrides the C library's pwrite() and fsync().

@@ -1,4 +1,4 @@
-// Tests admission control (row F4): how long admitted requests wait, and how much it costs to refuse the others. To
+// Tests admission control: how long admitted requests wait, and how much it costs to refuse the others. To
 // measure a real node under overload, use `bin/bench node --overload`.
 #include "node/runtime/admission_control.h"
 

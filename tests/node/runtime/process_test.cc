@@ -90,7 +90,7 @@ class DurableProcess : public ProcessTest, public testing::WithParamInterface<st
 INSTANTIATE_TEST_SUITE_P(On, DurableProcess, testing::Values("lmdb", "redis"),
                          [](const auto& tested) { return tested.param; });
 
-// Row T1 of docs/paper.md: an acknowledged write survives SIGKILL, both on LMDB and on Redis.
+// An acknowledged write survives SIGKILL, both on LMDB and on Redis.
 TEST_P(DurableProcess, AnAcknowledgedWriteSurvivesSigkill) {
   std::optional<RedisServer> redis;
   std::vector<std::string> arguments = {"--listen", "127.0.0.1:0", "--data", directory_};
@@ -122,7 +122,7 @@ TEST_F(ProcessTest, SigtermAndSigintEndItWithZero) {
   }
 }
 
-// Row P4 of docs/paper.md: a node forwards writes to a key's first replica. When that replica is killed, the node
+// A node forwards writes to a key's first replica. When that replica is killed, the node
 // switches to another replica at once. The node's timeouts are longer than the five seconds that the client waits, so
 // the test passes only if the node reacts to the broken connection.
 TEST_F(ProcessTest, AfterAKillWritesGoOnThroughANodeThatIsNoHomeLongBeforeAnyTimeOut) {
@@ -195,7 +195,7 @@ TEST_F(ProcessTest, WithoutItsRedisItDoesNotStart) {
   EXPECT_EQ(node.end(0), 255);
 }
 
-// Row A3 of docs/paper.md: a value may have at most 1 MiB.
+// A value may have at most 1 MiB.
 TEST_F(ProcessTest, AValueOfOneMebibyteIsTakenAndOneByteMoreRefused) {
   Process node({"--listen", "127.0.0.1:0"});
   Client client(node.port());
@@ -208,7 +208,7 @@ TEST_F(ProcessTest, AValueOfOneMebibyteIsTakenAndOneByteMoreRefused) {
 
 // ---- The ring's page for browsers
 
-// Row L1 of docs/paper.md: a node shows its ring to a browser.
+// A node shows its ring to a browser.
 TEST_F(ProcessTest, ABrowserIsShownTheRing) {
   Process node({"--listen", "127.0.0.1:0"});
   const int port = node.port();

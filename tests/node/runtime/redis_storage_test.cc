@@ -55,7 +55,7 @@ TEST(RedisStorage, SaysWhatItsRedisKeeps) {
   EXPECT_NE(open(RedisServer(""))->describe().find("only this node's memory has"), std::string::npos);
 }
 
-// Row T1 of docs/paper.md: if a node's Redis storage is wiped, the node writes its data back.
+// If a node's Redis storage is wiped, the node writes its data back.
 TEST(RedisStorage, WritesItsImageBackWhenRedisLostIt) {
   RedisServer server("");
   const auto storage = open(server);

@@ -13,7 +13,7 @@ struct AntiEntropyTest : testing::Test {
   std::string key = t.key_with_homes({0, 1, 2});
 };
 
-// Row C3 of docs/paper.md: anti-entropy alone repairs keys that nobody reads.
+// Anti-entropy alone repairs keys that nobody reads.
 TEST_F(AntiEntropyTest, AReplicaThatMissedWritesIsBroughtUpToDateWithoutHintsAndReads) {
   t.isolate(0);
   t.let_suspect();
@@ -40,7 +40,7 @@ TEST_F(AntiEntropyTest, ReplicasThatBothChangedBecomeEqual) {
   EXPECT_EQ(t.held(2, key).siblings, 2u);
 }
 
-// Rows T1 and C3 of docs/paper.md: one node loses its disk.
+// One node loses its disk.
 TEST_F(AntiEntropyTest, ANodeThatLostItsDiskGetsEverythingBack) {
   const int kKeys = 300;
   for (int i = 0; i < kKeys; ++i) t.submit(i % t.size(), {"SET", "k" + std::to_string(i), "v"});
@@ -67,7 +67,7 @@ TEST_F(AntiEntropyTest, MoreThanOneMessageCanCarryIsExchangedInSeveralRounds) {
   EXPECT_TRUE(two.settle());
 }
 
-// Row F11 of docs/paper.md: one round repairs all differences.
+// One round repairs all differences.
 TEST_F(AntiEntropyTest, OneExchangeBringsBothSidesUpToDate) {
   Cluster one({.nodes = 2, .replicas = 2, .read_quorum = 1, .write_quorum = 1, .hints = false, .anti_entropy = false});
   one.partition({0}, {1});
@@ -86,7 +86,7 @@ TEST_F(AntiEntropyTest, OneExchangeBringsBothSidesUpToDate) {
   EXPECT_EQ(one.held(1, "both").siblings, 2u);
 }
 
-// Rows F11 and C5 of docs/paper.md: a round without differences costs one small message, however much data there is.
+// A round without differences costs one small message, however much data there is.
 TEST_F(AntiEntropyTest, AnExchangeIsQuietWhenNothingDiffers) {
   for (int i = 0; i < 200; ++i) t.submit(i % t.size(), {"SET", "k" + std::to_string(i), std::string(1000, 'x')});
   ASSERT_TRUE(t.settle());
@@ -102,7 +102,7 @@ TEST_F(AntiEntropyTest, AnExchangeIsQuietWhenNothingDiffers) {
   EXPECT_LT(after["SYNC.GROUPS"].bytes - before["SYNC.GROUPS"].bytes, rounds * 32);
 }
 
-// Row C5 of docs/paper.md: counts all messages that an idle node sends to a peer.
+// Counts all messages that an idle node sends to a peer.
 TEST(IdleTraffic, IsBelowAKibibyteASecondAndPeer) {
   for (const int nodes : {2, 3, 5, 10}) {
     Cluster idle({.nodes = nodes, .replicas = std::min(nodes, 3), .read_quorum = 1, .write_quorum = 1});
@@ -144,7 +144,7 @@ uint64_t bytes_to_find(int keys, int differing) {
   return spent() - before;
 }
 
-// Row F11 of docs/paper.md: d differences among n keys cost O(d log n) bytes. Each tree level costs some hundred bytes
+// Finding d differences among n keys costs O(d log n) bytes. Each tree level costs some hundred bytes
 // per difference, and only large slots have more than one level.
 TEST(AntiEntropyBytes, GrowWithTheNumberOfDifferencesAndHardlyWithTheNumberOfKeys) {
   const uint64_t slots = bytes_to_find(1, 1);  // the fixed cost of sending every slot's digest once
@@ -157,7 +157,7 @@ TEST(AntiEntropyBytes, GrowWithTheNumberOfDifferencesAndHardlyWithTheNumberOfKey
   EXPECT_LT(hundred_of_many, 10 * hundred_of_few) << "ten times the keys";
 }
 
-// Row F11 of docs/paper.md: in a slot with many keys, the exchange descends the tree instead of listing all keys.
+// In a slot with many keys, the exchange descends the tree instead of listing all keys.
 TEST(AntiEntropyBytes, OfALargeSlotAreThoseOfOnePathThroughItsTree) {
   Cluster two({.nodes = 2, .replicas = 2, .read_quorum = 1, .write_quorum = 1, .hints = false, .anti_entropy = false});
   for (int i = 0; i < 20'000; ++i) two.submit(0, {"SET", "{one}" + std::to_string(i), "v"});
@@ -175,7 +175,7 @@ TEST(AntiEntropyBytes, OfALargeSlotAreThoseOfOnePathThroughItsTree) {
   EXPECT_LT(two.traffic().at("SYNC.BRANCHES").bytes + two.traffic().at("SYNC.LEAVES").bytes, 2'500u);
 }
 
-// Row K2 of docs/paper.md: replicas are compared right after a heal, without waiting for the next timer.
+// Replicas are compared right after a heal, without waiting for the next timer.
 TEST(AntiEntropyAfterAHeal, TenThousandDivergentKeysAreEqualWithinThreeSeconds) {
   Cluster t({.hints = false});
   t.partition({0, 1}, {2, 3, 4});
@@ -195,7 +195,7 @@ TEST(AntiEntropyAfterAHeal, TenThousandDivergentKeysAreEqualWithinThreeSeconds) 
   EXPECT_EQ(synced(), 3u * kKeys);
 }
 
-// Row G5 of docs/paper.md: after a heal, all replicas are equal within two anti-entropy intervals and one handoff
+// After a heal, all replicas are equal within two anti-entropy intervals and one handoff
 // interval.
 TEST(AntiEntropyAfterAHeal, ReplicasAreEqualAfterTwoRoundsAndOneOffOfHints) {
   const Options usual;
@@ -234,7 +234,7 @@ TEST_F(AntiEntropyTest, WorksOverANetworkThatLosesDoublesAndReorders) {
 
 // ---- Read repair
 
-// Row C3 of docs/paper.md: read repair alone brings a replica up to date, without hints or anti-entropy.
+// Read repair alone brings a replica up to date, without hints or anti-entropy.
 TEST(ReadRepair, BringsAHomeUpToDateThatAReadFoundBehind) {
   Cluster t({.hints = false, .anti_entropy = false});
   std::string key = t.key_with_homes({0, 1, 2});
@@ -360,7 +360,7 @@ TEST(Diverge, ChangesACartAndACounterToo) {
   }
 }
 
-// Row F11 of docs/paper.md: one key is corrupted on one replica.
+// One key is corrupted on one replica.
 TEST(Diverge, IsSettledByAntiEntropyInOneWayOrTheOther) {
   Cluster t;
   std::string key = t.key_with_homes({0, 1, 2});
@@ -369,7 +369,7 @@ TEST(Diverge, IsSettledByAntiEntropyInOneWayOrTheOther) {
   EXPECT_TRUE(t.settle());
 }
 
-// Row F11 of docs/paper.md: one round repairs many random keys that are corrupted or missing on either node.
+// One round repairs many random keys that are corrupted or missing on either node.
 TEST(Diverge, OfManyKeysIsSettledInOneRound) {
   for (uint64_t seed = 1; seed <= 5; ++seed) {
     Cluster two({.nodes = 2,

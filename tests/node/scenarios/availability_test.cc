@@ -16,7 +16,7 @@ Duration quantile(std::vector<Duration> times, double q) {
   return times.at(static_cast<size_t>(q * static_cast<double>(times.size() - 1)));
 }
 
-// ---- Row G3 of docs/paper.md: no node has a special role
+// ---- No node has a special role
 
 TEST(Decentralised, WithoutAnyOneNodeServiceGoesOnAndNodesJoin) {
   for (int away = 0; away < 5; ++away) {
@@ -36,7 +36,7 @@ TEST(Decentralised, WithoutAnyOneNodeServiceGoesOnAndNodesJoin) {
   }
 }
 
-// ---- Row G4 of docs/paper.md: once a fault is detected, sloppy writes succeed
+// ---- Once a fault is detected, sloppy writes succeed
 
 // Sends 700 writes, using the nodes in `through` in turn, and returns how many fail. Fifteen calls make 10,500 writes,
 // enough to show a success rate above 99.99 %.
@@ -80,7 +80,7 @@ TEST(Availability, OfSloppyWritesIsWholeOnBothSidesOfEveryPartition) {
   }
 }
 
-// Row K1 of docs/paper.md: five nodes are split 2-2-1. The writes of all three sides are still present after the heal.
+// Five nodes are split 2-2-1. The writes of all three sides are still present after the heal.
 TEST(Availability, OfATwoTwoOneSplitEverySideTakesWritesAndNoneIsLost) {
   Cluster t;
   t.partition({0, 1}, {2, 3, 4});
@@ -94,7 +94,7 @@ TEST(Availability, OfATwoTwoOneSplitEverySideTakesWritesAndNoneIsLost) {
   EXPECT_EQ(t.vget(0, "key").values, (std::vector<std::string>{"first", "second", "third"}));
 }
 
-// ---- Row P4 of docs/paper.md: operations just after a key's first replica dies, before any node suspects it
+// ---- Operations just after a key's first replica dies, before any node suspects it
 
 TEST(Availability, OfAKeyWhoseFirstHomeHasJustDiedIsWholeThroughItsOtherHomesAndForReadersEverywhere) {
   for (uint64_t seed = 1; seed <= 20; ++seed) {
@@ -196,7 +196,7 @@ TEST(Availability, WhatASecondHomeRefusesMayHaveHappenedAtTheFirst) {
   EXPECT_EQ(lost.t.set(3, lost.key, "w").text.substr(0, 7), "UNAVAIL") << "this one was handed to nobody";
 }
 
-// ---- Row F1 of docs/paper.md: a node that is paused half of the time
+// ---- A node that is paused half of the time
 
 TEST(Availability, OfReadsHardlySuffersFromANodeThatIsPausedHalfOfTheTime) {
   const auto p99 = [](bool slow) {

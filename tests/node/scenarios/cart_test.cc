@@ -33,7 +33,7 @@ struct Shop {
 
 struct CartTest : testing::Test, Shop {};
 
-// Rows S4 and K1 of docs/paper.md: both sides of a partition accept writes.
+// Both sides of a partition accept writes.
 TEST_F(CartTest, AdditionsOnBothSidesOfAPartitionSurvive) {
   split();
   EXPECT_EQ(add(0, "milk", 2, {"ann", 1}), "ann:1");
@@ -42,7 +42,7 @@ TEST_F(CartTest, AdditionsOnBothSidesOfAPartitionSurvive) {
   EXPECT_EQ(cart(), (Items{{"milk", 2}, {"bread", 1}}));
 }
 
-// Row S1 of docs/paper.md: a cart never shows a negative quantity.
+// A cart never shows a negative quantity.
 TEST_F(CartTest, QuantitiesOfOneItemAddUpAndAreNeverShownBelowZero) {
   add(0, "milk", 2, {"ann", 1});
   add(1, "milk", 3, {"bob", 1});
@@ -105,7 +105,7 @@ TEST_F(CartTest, AStrictRemovalWithoutTagsNamesEveryAcknowledgedAddition) {
   EXPECT_EQ(cold.cart(1, key, {"R", "3"}), Items{});
 }
 
-// Row S5 of docs/paper.md: a removed item stays removed, unless somebody added it concurrently.
+// A removed item stays removed, unless somebody added it concurrently.
 TEST_F(CartTest, AnAdditionConcurrentWithARemovalWins) {
   add(0, "milk", 2, {"ann", 1});
   t.settle();
@@ -157,7 +157,7 @@ TEST_F(CartTest, AnAdditionThatArrivesAfterItsRemovalStaysRemoved) {
   EXPECT_EQ(cart(), (Items{{"milk", 3}}));
 }
 
-// Row S5 of docs/paper.md: an item that was removed from a cart stays removed.
+// An item that was removed from a cart stays removed.
 TEST_F(CartTest, ARemovedItemDoesNotComeBackFromAReplicaThatMissedTheRemoval) {
   add(0, "milk", 2, {"ann", 1});
   t.settle();
@@ -170,7 +170,7 @@ TEST_F(CartTest, ARemovedItemDoesNotComeBackFromAReplicaThatMissedTheRemoval) {
   EXPECT_EQ(t.held(1, key).siblings, 0u);
 }
 
-// Row A3 of docs/paper.md: the size limit also applies to a whole cart.
+// The size limit also applies to a whole cart.
 TEST_F(CartTest, ACartMayNotOutgrowTheLimitAndAFullOneCanBeEmptied) {
   const std::string item(1000, 'x');
   const size_t fits = Options::kMaxValueBytes / (item.size() + 32);
@@ -222,7 +222,7 @@ TEST(UnionCart, RemovesWhatNobodyChangesConcurrently) {
   EXPECT_EQ(shop.cart(), (Items{{"bread", 1}}));
 }
 
-// Row S7 of docs/paper.md: if carts are merged by union, "deleted items can resurface" (Dynamo §4.4).
+// If carts are merged by union, "deleted items can resurface" (Dynamo §4.4).
 TEST(UnionCart, BringsARemovedItemBackFromTheOtherSide) {
   Shop shop(Merge::kUnion);
   shop.add(0, "milk", 2, {"ann", 1});
@@ -243,7 +243,7 @@ TEST(UnionCart, CountsARetryOnce) {
   EXPECT_EQ(shop.cart(), (Items{{"milk", 2}}));
 }
 
-// Row K1 of docs/paper.md: a last-write-wins cart loses additions in a partition.
+// A last-write-wins cart loses additions in a partition.
 TEST(LastWriteWinsCart, LosesTheAdditionsOfTheSideThatWroteFirst) {
   Shop shop(Merge::kLastWriteWins);
   shop.split();

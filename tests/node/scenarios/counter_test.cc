@@ -17,7 +17,7 @@ struct CounterTest : testing::Test {
   }
 };
 
-// Row P3 of docs/paper.md: the counter is the sum of the distinct operations.
+// The counter is the sum of the distinct operations.
 TEST_F(CounterTest, AnIdentifiedIncrementRetriedThroughEveryNodeCountsOnce) {
   for (int node = 0; node < t.size(); ++node) EXPECT_TRUE(t.add_as(node, key, 5, {"ann", 1}, 5, 0).ok());
   EXPECT_EQ(t.count(3, key), 5);
@@ -50,7 +50,7 @@ TEST_F(CounterTest, ASessionThatMovesToASideThatMissedItsFirstIncrementLosesNoth
   EXPECT_EQ(t.count(0, key), 8);
 }
 
-// Rows P3 and S3 of docs/paper.md: increments without an ID are not deduplicated.
+// Increments without an ID are not deduplicated.
 TEST_F(CounterTest, APlainIncrementCountsOnceForEachAttempt) {
   // Use W=3 so that every replica has every earlier increment. A reply shows only the coordinator's own copy of the
   // counter.
@@ -98,7 +98,7 @@ TEST_F(CounterTest, WhatBothSidesOfAPartitionAddedMayExceed64BitsAndIsToldAsText
   EXPECT_EQ(t.call(0, {"DECRBY", key, "9000000000000000000"}), 9'000'000'000'000'000'000);
 }
 
-// Row P3 of docs/paper.md: without retries, the final value is at least the sum of the acknowledged increments, and at
+// Without retries, the final value is at least the sum of the acknowledged increments, and at
 // most that plus the increments with unknown outcome.
 TEST(PlainCounter, EndsBetweenWhatWasAcknowledgedAndThatWithAllThatIsUnknown) {
   int unknown_in_all = 0, unknown_that_counted = 0;
@@ -133,7 +133,7 @@ TEST(PlainCounter, EndsBetweenWhatWasAcknowledgedAndThatWithAllThatIsUnknown) {
   EXPECT_LT(unknown_that_counted, unknown_in_all) << "some never happened";
 }
 
-// Row S1 of docs/paper.md: increments and decrements of one key on both sides of a partition, also below zero.
+// Increments and decrements of one key on both sides of a partition, also below zero.
 TEST_F(CounterTest, PlainIncrementsOfBothSidesAddUp) {
   t.partition({0, 3}, {1, 2, 4});
   t.let_suspect();

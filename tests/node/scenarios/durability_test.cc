@@ -176,7 +176,7 @@ TEST_F(DurabilityTest, ANodeDoesNothingBeforeItHasAllPagesOfItsImage) {
 
 // ---- The disk is lost
 
-// Row T1 of docs/paper.md: at N=3, losing one disk loses no acknowledged write. A node that restarts with an empty disk
+// At N=3, losing one disk loses no acknowledged write. A node that restarts with an empty disk
 // takes a new actor id. Otherwise it would reuse old dots, and its new writes would look superseded (Riak's bug kv679).
 TEST_F(DurabilityTest, ANodeThatLostItsDiskLosesNoWriteAndNoneOfItsNewOnesIsLost) {
   // Without anti-entropy, the wiped node writes before it gets its old versions back.
@@ -190,7 +190,7 @@ TEST_F(DurabilityTest, ANodeThatLostItsDiskLosesNoWriteAndNoneOfItsNewOnesIsLost
   EXPECT_TRUE(cold.settle()) << "read repair";
 }
 
-// Row D5 of docs/paper.md: right after W nodes have acknowledged a write, any W-1 of them are killed, with or without
+// Right after W nodes have acknowledged a write, any W-1 of them are killed, with or without
 // losing their disks. The write must survive.
 TEST(Durability, AnAcknowledgedWriteSurvivesTheDeathOfAnyWMinusOneOfThoseThatAcknowledgedIt) {
   for (const bool lost : {false, true}) {

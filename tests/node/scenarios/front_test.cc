@@ -30,7 +30,7 @@ TEST_F(FrontTest, AWriteThroughANodeThatIsNoHomeIsCoordinatedByOne) {
   EXPECT_EQ(t.held(3, key).versions, "");
 }
 
-// Row P4 of docs/paper.md: if a key's first replica is known to be down, the next replica coordinates the request.
+// If a key's first replica is known to be down, the next replica coordinates the request.
 TEST_F(FrontTest, AForwardGoesToTheFirstHomeThatIsUp) {
   t.crash(0);
   t.let_suspect();
@@ -68,7 +68,7 @@ TEST_F(FrontTest, TheWrongNumberOfArgumentsIsRefusedWithTheUsage) {
   EXPECT_EQ(error({"DEBUG"}).find("ERR DEBUG DUMP"), 0u);
 }
 
-// Rows A2 and O2 of docs/paper.md: no operation spans several items, and R and W may not exceed N.
+// No operation spans several items, and R and W may not exceed N.
 TEST_F(FrontTest, OptionsThatMakeNoSenseAreRefused) {
   EXPECT_EQ(error({"GET", "k", "R", "4"}), "ERR R is 1 to 3, the number of replicas");
   EXPECT_EQ(error({"SET", "k", "v", "W", "0"}), "ERR W is 1 to 3, the number of replicas");
@@ -98,7 +98,7 @@ TEST_F(FrontTest, OptionsThatMakeNoSenseAreRefused) {
   EXPECT_EQ(error({"SREM", "k", "a", "CTX", "x"}).find("ERR CTX of SREM is a list of tags that SMEMBERS"), 0u);
 }
 
-// Row A3 of docs/paper.md: 1,048,576 bytes are accepted, one more is TOOBIG.
+// 1,048,576 bytes are accepted, one more is TOOBIG.
 TEST_F(FrontTest, LimitsAreToldWithBothNumbers) {
   EXPECT_EQ(error({"SET", std::string(501, 'k'), "v"}), "TOOBIG key of 501 bytes exceeds 500");
   EXPECT_EQ(error({"SET", "k", std::string(1'048'577, 'v')}), "TOOBIG value of 1048577 bytes exceeds 1048576");
@@ -125,7 +125,7 @@ TEST_F(FrontTest, AKeyHoldsOneKind) {
   EXPECT_EQ(error({"DEL", "n"}), "WRONGTYPE a counter cannot be deleted; DECRBY what GET shows");
 }
 
-// Row A1 of docs/paper.md: keys are binary-safe.
+// Keys are binary-safe.
 TEST_F(FrontTest, KeysAndValuesAreBytes) {
   std::string odd("\0\r\n{\"\xff\\", 8);
   EXPECT_EQ(t.set(0, odd, odd), "OK");
@@ -151,7 +151,7 @@ TEST_F(FrontTest, AnswersWhatRedisClientsAskFirst) {
   EXPECT_EQ(t.call(0, {"QUIT"}), "OK");
 }
 
-// Row O2 of docs/paper.md: CONFIG GET shows settings such as N.
+// CONFIG GET shows settings such as N.
 TEST_F(FrontTest, ConfigGetShowsEverySettingByPattern) {
   const auto get = [&](const Words& patterns) {
     Words words = {"CONFIG", "GET"};
@@ -191,7 +191,7 @@ TEST_F(FrontTest, InfoHasSectionsAsInRedis) {
   EXPECT_NE(t.call(0, {"INFO", "SERVER"}).text.find("uptime_in_seconds:5\r\n"), std::string::npos);
 }
 
-// Rows G1 and G7 of docs/paper.md: INFO reports latencies per command. Here a message takes 40 ms, so a round trip to
+// INFO reports latencies per command. Here a message takes 40 ms, so a round trip to
 // another node takes 80 ms.
 TEST_F(FrontTest, InfoTellsHowLongEachCommandTook) {
   t.set_network({.shortest = 40ms, .longest = 40ms});
@@ -211,7 +211,7 @@ TEST_F(FrontTest, InfoTellsHowLongEachCommandTook) {
   EXPECT_LE(p99, 90'000);
 }
 
-// Row F9 of docs/paper.md: WHERE shows a key's preference list.
+// WHERE shows a key's preference list.
 TEST_F(FrontTest, WhereNamesTheHomesAndThenTheFallbacks) {
   std::vector<std::string> names = t.call(3, {"WHERE", key}).texts();
   ASSERT_EQ(names.size(), 5u);

@@ -25,7 +25,7 @@ struct HandoffTest : testing::Test {
   }
 };
 
-// Row C3 of docs/paper.md: hints alone bring a replica up to date, without reads or anti-entropy.
+// Hints alone bring a replica up to date, without reads or anti-entropy.
 TEST_F(HandoffTest, AFallbackKeepsTheWriteDeliversItAndForgetsIt) {
   lose_touch_with(0);
   EXPECT_EQ(t.set(1, key, "v"), "OK");
@@ -67,7 +67,7 @@ TEST_F(HandoffTest, HintsSurviveARestartOfTheirKeeper) {
   EXPECT_EQ(t.held(0, key), t.held(1, key));
 }
 
-// Row H1 of docs/paper.md: a hint is stored for any replica that does not answer, even if the write already has W
+// A hint is stored for any replica that does not answer, even if the write already has W
 // acknowledgements.
 TEST_F(HandoffTest, AHomeThatIsUpButDoesNotAnswerGetsAHintToo) {
   t.isolate(0);  // no node suspects n1 yet

@@ -87,7 +87,7 @@ TEST_F(LinearTest, OnlyHomesTakePartAndNobodyKeepsAHint) {
   EXPECT_EQ(t.hint_count(), 0u);
 }
 
-// Row Q1 of docs/paper.md: a read writes its result back to a majority before it replies. Here an interrupted write
+// A read writes its result back to a majority before it replies. Here an interrupted write
 // leaves the new value on one replica only. A first read contacts that replica, and a second read does not. The second
 // read must not return the old value.
 TEST_F(LinearTest, AReadHasWhatItFoundOnAMajorityBeforeItAnswers) {

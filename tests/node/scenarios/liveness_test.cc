@@ -120,7 +120,7 @@ TEST_F(LivenessTest, AShortPauseIsNotNoticed) {
   }
 }
 
-// ---- Rows F3 and P1 of docs/paper.md, over many seeds, in virtual time
+// ---- Failure detection over many seeds, in virtual time
 
 // Runs until all other running nodes consider `node` up (or down), and returns how long that took.
 Duration until_all_agree(Cluster& t, int node, bool up) {
@@ -141,7 +141,7 @@ uint64_t suspicions(Cluster& t) {
   return count;
 }
 
-// Row F3 of docs/paper.md: both the start and the end of a fault are detected within 3 s.
+// Both the start and the end of a fault are detected within 3 s.
 TEST(Suspicion, ACrashAPauseAndACutAreNoticedByAllWithinThreeSecondsAndForgottenWithinThreeInFiftyTrials) {
   for (uint64_t seed = 1; seed <= 50; ++seed) {
     Cluster t({.seed = seed});
@@ -166,14 +166,14 @@ TEST(Suspicion, ACrashAPauseAndACutAreNoticedByAllWithinThreeSecondsAndForgotten
   }
 }
 
-// Row F3 of docs/paper.md: in an idle cluster, no node is wrongly suspected.
+// In an idle cluster, no node is wrongly suspected.
 TEST(Suspicion, InTenIdleMinutesNobodyIsSuspectedWrongly) {
   Cluster t({.anti_entropy = false});
   t.run_for(std::chrono::minutes(10));
   EXPECT_EQ(suspicions(t), 0u);
 }
 
-// Row F3 of docs/paper.md: with 200 ms of added delay, no node is wrongly suspected.
+// With 200 ms of added delay, no node is wrongly suspected.
 TEST(Suspicion, TwoHundredMillisecondsOfAddedDelayMakeNobodySuspect) {
   for (uint64_t seed = 1; seed <= 5; ++seed) {
     Cluster t({.seed = seed});
@@ -187,7 +187,7 @@ TEST(Suspicion, TwoHundredMillisecondsOfAddedDelayMakeNobodySuspect) {
   }
 }
 
-// Row P1 of docs/paper.md: a one-way link failure removes no member. Messages from n2 to n1 are lost, and all other
+// A one-way link failure removes no member. Messages from n2 to n1 are lost, and all other
 // links work. n2 stays a member and keeps its keys. n1 reports n2 as "cut" instead of "down", because the other nodes
 // still hear n2.
 TEST(Suspicion, AOneWayCutEvictsNobodyAndOthersVouchForThePeer) {
@@ -208,7 +208,7 @@ TEST(Suspicion, AOneWayCutEvictsNobodyAndOthersVouchForThePeer) {
   }
 }
 
-// ---- Row F2 of docs/paper.md: large clusters, in which a node sends heartbeats to its peers in turn
+// ---- Large clusters, in which a node sends heartbeats to its peers in turn
 
 // The bytes per second that each node of an idle cluster sends.
 uint64_t idle_bytes(int nodes) {

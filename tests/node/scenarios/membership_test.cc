@@ -7,7 +7,7 @@
 namespace node::sim {
 namespace {
 
-// Rows G3, F9, IM1-2 and IM4 of docs/paper.md: a joining node answers PING at once. Afterwards exactly N nodes hold
+// A joining node answers PING at once. Afterwards exactly N nodes hold
 // each key, and the new node holds its share.
 TEST(Membership, ANodeThatJoinsThroughAnyNodeBecomesAnOwnerOfItsShareWithItsData) {
   Changing t(with_spares(5, 1));
@@ -36,7 +36,7 @@ TEST(Membership, TwoNodesThatJoinAtOnceBothBecomeMembersOneAfterTheOther) {
   t.expect_placed(keys);
 }
 
-// Row O4 of docs/paper.md: after ADMIN LEAVE, a node hands its data over before it leaves.
+// After ADMIN LEAVE, a node hands its data over before it leaves.
 TEST(Membership, ANodeThatLeavesHandsItsDataOverFirst) {
   Changing t(with_spares(5, 1));
   const std::vector<std::string> keys = t.write_keys(200, 5);
@@ -74,7 +74,7 @@ TEST(Membership, AWishToJoinThatComesAfterTheLeavingIsOneOfBefore) {
   EXPECT_TRUE(t.until([&] { return state("n5=member"); }, 10s));
 }
 
-// Row O4 of docs/paper.md: only ADMIN REMOVE removes a member, never a timeout.
+// Only ADMIN REMOVE removes a member, never a timeout.
 TEST(Membership, ADeadNodeIsRemovedByCommandAndItsShareIsFetchedFromTheOthers) {
   Changing t(with_spares(5, 1));
   const std::vector<std::string> keys = t.write_keys(200, 5);
@@ -117,7 +117,7 @@ TEST(Membership, ADeadNodeIsReplacedInOneStep) {
   t.expect_placed(keys);
 }
 
-// Rows IM3 and L1 of docs/paper.md: the contacted node knows of the new member at once; all others show it within 2 s.
+// The contacted node knows of the new member at once; all others show it within 2 s.
 TEST(Membership, AJoinIsSeenByTheNodeThatWasAskedAndSoonByAll) {
   for (int contact = 0; contact < 5; ++contact) {
     Changing t(with_spares(5, 1));
@@ -147,7 +147,7 @@ TEST(Membership, ANodeJoinsThroughAnyOfItsContacts) {
   }
 }
 
-// Row K4 of docs/paper.md: hints for a node that no longer replicates a key are readdressed to the key's new replicas.
+// Hints for a node that no longer replicates a key are readdressed to the key's new replicas.
 TEST(Membership, HintsForANodeThatHasGoneReachTheNewHomes) {
   auto setup = with_spares(5, 1);
   setup.mode = Mode::kSloppy;
@@ -233,7 +233,7 @@ TEST(Membership, RebalancingEvensTheSlotsOutWhenNobodyIsBusy) {
   EXPECT_TRUE(t.admin(3, {"REBALANCE", "0"}).is("ERR"));
 }
 
-// Row F1 of docs/paper.md: ranges move off the busiest node.
+// Ranges move off the busiest node.
 TEST(Membership, RebalancingMovesRangesOffABusyMemberWithTheirData) {
   Changing t(with_spares(6, 0));
   const std::vector<std::string> keys = t.write_keys(200, 6);

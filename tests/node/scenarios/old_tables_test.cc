@@ -7,8 +7,8 @@
 namespace node::sim {
 namespace {
 
-// Reads the key like a client with an old table: follows redirections, and retries up to three times after -UNAVAIL
-// (row RT5). Returns the number of redirections.
+// Reads the key like a client with an old table: follows redirections, and retries up to three times after -UNAVAIL.
+// Returns the number of redirections.
 int redirects(Changing& t, int node, const std::string& key) {
   int retries = 0;
   for (int count = 0; count < 10;) {
@@ -27,7 +27,7 @@ int redirects(Changing& t, int node, const std::string& key) {
   return 10;
 }
 
-// Row RT6 of docs/paper.md: a client with a table from before a join needs at most one extra hop.
+// A client with a table from before a join needs at most one extra hop.
 TEST(OldTables, CostAClientOneHopAfterAJoin) {
   Changing t(with_spares(5, 1));
   const std::vector<std::string> keys = t.write_keys(100, 5);
@@ -47,7 +47,7 @@ TEST(OldTables, CostAClientOneHopAfterAJoin) {
   EXPECT_GT(moved, 0);
 }
 
-// Rows RT4 and RT6 of docs/paper.md: a client tries the nodes that ROUTE lists for a key, in order. The first node is
+// A client tries the nodes that ROUTE lists for a key, in order. The first node is
 // dead. The second answers -STALE, because its routing table is older than the client's, and then fetches the newer
 // table. The third serves the request.
 TEST(OldTables, AreNoHindranceToAClientThatFollowsTheRoute) {
@@ -96,7 +96,7 @@ TEST(OldTables, AreNoHindranceToAClientThatFollowsTheRoute) {
   EXPECT_EQ(client.routes_asked(), asked + 1);
 }
 
-// Row K0 of docs/paper.md: clients must not be redirected in a circle when routing tables contradict each other. Here
+// Clients must not be redirected in a circle when routing tables contradict each other. Here
 // one node has an old table, because it was cut off while one member joined and another left.
 TEST(OldTables, ThatContradictEachOtherCostAClientNoMoreThanThreeRedirections) {
   int crossed = 0, most = 0;

@@ -1,4 +1,4 @@
-// Tests overload (row F4): requests that cannot be served in time are refused at once and cheaply, and background work
+// Tests overload: requests that cannot be served in time are refused at once and cheaply, and background work
 // yields to clients. To measure a real node under overload, use `bin/bench node --overload`.
 #include <gtest/gtest.h>
 
@@ -44,7 +44,7 @@ struct OverloadTest : testing::Test {
   }
 };
 
-// Row F4 of docs/paper.md: an overloaded node answers -BUSY at once, instead of timing out.
+// An overloaded node answers -BUSY at once, instead of timing out.
 TEST_F(OverloadTest, ARequestThatWaitedTooLongInAStandingQueueIsBusyAndHasNoEffect) {
   const std::string key = key_of("n1");
   const auto busy = [&](Duration waited) {
@@ -96,7 +96,7 @@ TEST_F(OverloadTest, ATransactionThatLostACommandIsNotCarriedOut) {
   EXPECT_EQ(replies, "-BUSY-TIMEOUT+OK\r\n+QUEUED\r\n-EXECABORT");
 }
 
-// Row F4 of docs/paper.md: a node limits its open requests, so its memory use is bounded.
+// A node limits its open requests, so its memory use is bounded.
 TEST_F(OverloadTest, NoMoreRequestsAreOpenThanTheNodeHasRoomFor) {
   open_requests = 3;
   node = std::make_unique<Node>(options());
@@ -131,7 +131,7 @@ TEST_F(OverloadTest, ARequestWhoseDeadlinePassedBeforeItsTurnIsNotCarriedOutForA
 
 // ---- Background work
 
-// Row F4 of docs/paper.md: background work yields to clients, and speeds up again afterwards.
+// Background work yields to clients, and speeds up again afterwards.
 TEST(BackgroundTest, HalvesWhileOneRequestInAHundredIsSlowAndGrowsAgain) {
   Background background;
   Instant now{0};

@@ -366,7 +366,7 @@ void PrintTo(const Shown& shown, std::ostream* out) { *out << name_of(shown.bug)
 
 class PlantedBugs : public testing::TestWithParam<Shown> {};
 
-// Row X1 of docs/paper.md: every planted bug is detected.
+// Every planted bug is detected.
 TEST_P(PlantedBugs, ThePromiseIsKeptByTheCleanNodeAndBrokenByTheBug) {
   EXPECT_TRUE(GetParam().promise(Bug::kNone));
   EXPECT_FALSE(GetParam().promise(GetParam().bug));

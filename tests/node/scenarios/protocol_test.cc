@@ -58,7 +58,7 @@ Words words_of(const std::string& request) {
   return words;
 }
 
-// Row O1 of docs/paper.md: runs every command as a client would type it.
+// Runs every command as a client would type it.
 TEST(Protocol, ItsExamplesAreTrue) {
   Cluster t({.nodes = 3});
   std::string token;  // the last context token received; replaces the ellipsis in "CTX …"

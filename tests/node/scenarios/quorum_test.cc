@@ -23,7 +23,7 @@ struct QuorumTest : testing::Test {
   }
 };
 
-// Rows A1 and D2 of docs/paper.md: a key refers to the same item, whichever node is asked.
+// A key refers to the same item, whichever node is asked.
 TEST_F(QuorumTest, WithoutFaultsEveryNodeReadsAndWritesEveryKey) {
   for (int node = 0; node < t.size(); ++node) {
     std::string value = "from " + World::name(node);
@@ -42,7 +42,7 @@ TEST_F(QuorumTest, AStrictWriteSucceedsWhereWHomesAreAndIsRefusedElsewhere) {
   EXPECT_TRUE(t.set(0, key, "minority", kStrict).is("UNAVAIL"));
 }
 
-// Row F9 of docs/paper.md: a write reaches all three replicas, so it survives the loss of any two.
+// A write reaches all three replicas, so it survives the loss of any two.
 TEST_F(QuorumTest, AWriteSurvivesTheLossOfAnyTwoHomes) {
   ASSERT_EQ(t.set(0, key, "v", {"MODE", "strict"}), "OK");
   ASSERT_TRUE(t.settle());
@@ -61,7 +61,7 @@ TEST_F(QuorumTest, AWriteSurvivesTheLossOfAnyTwoHomes) {
   }
 }
 
-// Row H2 of docs/paper.md: any R of a key's replicas can serve a read.
+// Any R of a key's replicas can serve a read.
 TEST_F(QuorumTest, AStrictReadSucceedsWhereRHomesAreAndIsRefusedElsewhere) {
   t.set(0, key, "v");
   t.settle();
@@ -72,7 +72,7 @@ TEST_F(QuorumTest, AStrictReadSucceedsWhereRHomesAreAndIsRefusedElsewhere) {
   EXPECT_EQ(t.get(0, key, {"MODE", "strict", "R", "1"}), "v");
 }
 
-// Row K1 of docs/paper.md: both sides accept writes. After the heal the values are siblings, and none is lost.
+// Both sides accept writes. After the heal the values are siblings, and none is lost.
 TEST_F(QuorumTest, ASloppyWriteSucceedsOnBothSidesOfAPartition) {
   t.partition({0, 3}, {1, 2, 4});
   t.let_suspect();
@@ -85,7 +85,7 @@ TEST_F(QuorumTest, ASloppyWriteSucceedsOnBothSidesOfAPartition) {
   EXPECT_EQ(t.vget(2, key).values, (std::vector<std::string>{"left", "right"}));
 }
 
-// Row K3 of docs/paper.md: a sloppy quorum uses the first N healthy nodes of the preference list.
+// A sloppy quorum uses the first N healthy nodes of the preference list.
 TEST_F(QuorumTest, FallbacksAloneTakeASloppyWriteAndRefuseAStrictOne) {
   t.partition({0, 1, 2}, {3, 4});
   t.let_suspect();
@@ -106,7 +106,7 @@ TEST_F(QuorumTest, ANodeAloneCannotReachTwoEvenInSloppyMode) {
   EXPECT_EQ(t.get(3, key, {"R", "1"}), "v");
 }
 
-// Row K3 of docs/paper.md: a hint names the replica that it is meant for, and counts towards W only in sloppy mode. The
+// A hint names the replica that it is meant for, and counts towards W only in sloppy mode. The
 // reply's metadata lists the hint.
 TEST_F(QuorumTest, AHintCountsTowardsWInSloppyModeOnly) {
   split_homes();
@@ -127,7 +127,7 @@ TEST_F(QuorumTest, AStrictWriteThatIsOnlyHintedTimesOut) {
   EXPECT_EQ(t.set(1, key, "w", {"MODE", "sloppy", "W", "3"}), "OK");
 }
 
-// Row D4 of docs/paper.md: the reply comes after W acknowledgements, and the other replicas get the write later.
+// The reply comes after W acknowledgements, and the other replicas get the write later.
 TEST_F(QuorumTest, AReplicaDelayedByHalfASecondDelaysNoAnswerAndHasTheWriteWithinASecond) {
   const Nodes homes = t.homes(key);
   t.pause(homes[2]);
@@ -151,7 +151,7 @@ TEST_F(QuorumTest, MetaNamesTheCoordinatorAndWhoAnswered) {
   EXPECT_EQ(read.meta["acks"].size(), std::string("n1,n2,n3").size());
 }
 
-// Rows F2 and D3 of docs/paper.md: a request contacts only the key's replicas, so the number of messages does not
+// A request contacts only the key's replicas, so the number of messages does not
 // depend on the size of the cluster. Background messages are not counted.
 TEST_F(QuorumTest, AnOperationCostsAtMostTwoMessagesAReplica) {
   uint64_t messages = 0;
@@ -173,7 +173,7 @@ TEST_F(QuorumTest, AnOperationCostsAtMostTwoMessagesAReplica) {
   }
 }
 
-// Row Q4 of docs/paper.md: sloppy quorums need not overlap, even with R+W > N. Strict quorums do overlap in the same
+// Sloppy quorums need not overlap, even with R+W > N. Strict quorums do overlap in the same
 // situation.
 TEST_F(QuorumTest, ASloppyReadCanMissAnAcknowledgedSloppyWrite) {
   t.set(0, key, "old", {"W", "3"});
@@ -188,7 +188,7 @@ TEST_F(QuorumTest, ASloppyReadCanMissAnAcknowledgedSloppyWrite) {
 
 // ---- Definite failures and unknown outcomes
 
-// Row RT5 of docs/paper.md: -UNAVAIL means that the write was not applied anywhere.
+// -UNAVAIL means that the write was not applied anywhere.
 TEST_F(QuorumTest, UnavailableMeansThatNobodyWasHandedTheWrite) {
   split_homes();
   EXPECT_TRUE(t.set(0, key, "refused", kStrict).is("UNAVAIL"));
@@ -196,7 +196,7 @@ TEST_F(QuorumTest, UnavailableMeansThatNobodyWasHandedTheWrite) {
   EXPECT_EQ(t.hint_count(), 0u);
 }
 
-// Row RT5 of docs/paper.md: -TIMEOUT means that some replica may hold the write.
+// -TIMEOUT means that some replica may hold the write.
 TEST_F(QuorumTest, AWriteThatReachedTooFewIsATimeoutBecauseItMayStillHappen) {
   t.isolate(0);  // no node has noticed yet that n1 is cut off
   EXPECT_TRUE(t.set(0, key, "late", kStrict).is("TIMEOUT"));
@@ -252,7 +252,7 @@ TEST_F(QuorumTest, ARequestChoosesItsOwnDeadline) {
   EXPECT_EQ(t.now() - before, Duration(70ms));
 }
 
-// Row O2 of docs/paper.md: R and W can be set per request.
+// R and W can be set per request.
 TEST_F(QuorumTest, ASessionChoosesForItsRequestsAndARequestForItself) {
   split_homes();
   EXPECT_EQ(t.call(0, {"SESSION", "R", "1"}), "OK");
@@ -293,7 +293,7 @@ TEST_F(QuorumTest, AWriteAcknowledgedDuringAPartitionIsReadableAfterHealing) {
   }
 }
 
-// Rows G6, Q2 and Q3 of docs/paper.md: any R of a key's replicas overlap any W of them.
+// Any R of a key's replicas overlap any W of them.
 TEST_F(QuorumTest, AStrictReadSeesAnAcknowledgedStrictWriteWhicheverHomesAreCutOff) {
   for (int away = 0; away < 3; ++away) {
     std::string value = "without " + World::name(away);
@@ -317,7 +317,7 @@ Nodes members_of(unsigned set, int nodes, bool in_it) {
   return members;
 }
 
-// Row Q3 of docs/paper.md: tries every set of W replicas for a write with every set of R replicas for a read. Hints and
+// Tries every set of W replicas for a write with every set of R replicas for a read. Hints and
 // anti-entropy are off, so the read sees the write only if the two sets overlap. They always overlap if and only if R+W
 // > N.
 TEST(Quorums, EveryReadMeetsEveryWriteIfAndOnlyIfRAndWExceedN) {

@@ -1,6 +1,6 @@
 // Tests recovery after a lost disk. The node answers no strict read until it has fetched its slots from N-W+1 replicas
 // whose data is complete. At least one of those is among the W replicas that acknowledged a given write. So strict
-// reads see every acknowledged write even after W-1 disks are lost (row D5).
+// reads see every acknowledged write even after W-1 disks are lost.
 #include "tests/node/sim/cluster.h"
 
 namespace node::sim {

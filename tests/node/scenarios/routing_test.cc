@@ -33,7 +33,7 @@ struct RoutingTest : testing::Test {
 
 // ---- The routing table
 
-// Rows V1, RT1 and O3 of docs/paper.md: every entry of the routing table has all its fields, the ranges have no gap or
+// Every entry of the routing table has all its fields, the ranges have no gap or
 // overlap, and each member has 64 virtual nodes.
 TEST_F(RoutingTest, TheRangesOfTheTableCoverEverySlotOnce) {
   const Answer table = t.call(0, {"RING", "TABLE"});
@@ -61,7 +61,7 @@ TEST_F(RoutingTest, TheRangesOfTheTableCoverEverySlotOnce) {
   EXPECT_EQ(virtual_nodes.size(), 5u * 64);
 }
 
-// Row RT1 of docs/paper.md: the routing table's slot ranges have no gap or overlap, for any members and any kind of
+// The routing table's slot ranges have no gap or overlap, for any members and any kind of
 // ring. The slots after the ring's last token wrap around to its first token.
 RC_GTEST_PROP(RoutingTableProperty, ItsRangesAreAPartitionOfTheSlots, ()) {
   Options options;
@@ -96,7 +96,7 @@ RC_GTEST_PROP(RoutingTableProperty, ItsRangesAreAPartitionOfTheSlots, ()) {
   }
 }
 
-// Row RT1 of docs/paper.md: the JSON maps the start of each range to ip, v_id, version, load and end_of_range.
+// The JSON maps the start of each range to ip, v_id, version, load and end_of_range.
 TEST_F(RoutingTest, TheTableAsJsonHasTheDictionaryOfTheDocument) {
   t.set(0, key, "v");
   t.run_for(3s);
@@ -112,7 +112,7 @@ TEST_F(RoutingTest, TheTableAsJsonHasTheDictionaryOfTheDocument) {
   EXPECT_EQ(covered, kSlots);
 }
 
-// Row V1 of docs/paper.md: in an idle cluster all nodes show the same table.
+// In an idle cluster all nodes show the same table.
 TEST_F(RoutingTest, QuietNodesShowTheSameTable) {
   for (int i = 0; i < 50; ++i) t.submit(i % 5, {"SET", "k" + std::to_string(i), "v"});
   ASSERT_TRUE(t.settle());
@@ -121,7 +121,7 @@ TEST_F(RoutingTest, QuietNodesShowTheSameTable) {
   for (int node = 1; node < t.size(); ++node) EXPECT_EQ(t.call(node, {"RING", "TABLE"}), first) << "n" << node + 1;
 }
 
-// Row C1 of docs/paper.md: RING UP and RING DOWN list the members, and a node that is down keeps its ranges.
+// RING UP and RING DOWN list the members, and a node that is down keeps its ranges.
 TEST_F(RoutingTest, ANodeThatIsDownStandsInTheOtherTableAndKeepsItsRanges) {
   const Nodes before = t.preference_list(key);
   t.crash(2);
@@ -135,7 +135,7 @@ TEST_F(RoutingTest, ANodeThatIsDownStandsInTheOtherTableAndKeepsItsRanges) {
   EXPECT_TRUE(t.await([&] { return t.call(0, {"RING", "DOWN"}).elements.empty(); }, 2s)) << "up again within 2 s";
 }
 
-// Row C1 of docs/paper.md: a node that is paused for a minute keeps its ranges.
+// A node that is paused for a minute keeps its ranges.
 TEST_F(RoutingTest, ANodeThatIsPausedForAMinuteIsDownForAllKeepsItsRangesAndIsUpWithinTwoSeconds) {
   const auto owned = [&] { return t.call(0, {"RING"}).elements.at(2).elements.at(4).text; };
   const std::string before = owned();
@@ -159,7 +159,7 @@ TEST_F(RoutingTest, ANodeThatIsPausedForAMinuteIsDownForAllKeepsItsRangesAndIsUp
   EXPECT_TRUE(seen_by_all("UP", 5));
 }
 
-// Rows RT3 and D2 of docs/paper.md: ROUTE lists distinct nodes, and begins with the key's first replica.
+// ROUTE lists distinct nodes, and begins with the key's first replica.
 TEST_F(RoutingTest, ARouteNamesDistinctNodesTheFirstHomeFirstWithTheTablesEpoch) {
   const Answer route = t.call(4, {"ROUTE", key});
   ASSERT_EQ(route.elements.size(), 1u + 5) << "of 3·max(R, W) = 6 nodes there are five";
@@ -170,7 +170,7 @@ TEST_F(RoutingTest, ARouteNamesDistinctNodesTheFirstHomeFirstWithTheTablesEpoch)
   EXPECT_EQ(route.elements[1].texts().at(1), "10.0.0.1:7000");
 }
 
-// Row RT3 of docs/paper.md: a route has at most 3·max(R, W) nodes.
+// A route has at most 3·max(R, W) nodes.
 TEST(Routing, ARouteIsNoLongerThanThreeQuorums) {
   Cluster t({.nodes = 9, .replicas = 3, .read_quorum = 1, .write_quorum = 2});
   EXPECT_EQ(t.call(0, {"ROUTE", "k"}).elements.size(), 1u + 6);
@@ -178,7 +178,7 @@ TEST(Routing, ARouteIsNoLongerThanThreeQuorums) {
 
 // ---- Load is shared evenly
 
-// Row F5 of docs/paper.md: each node's share of the stored data, coordinated requests and sent messages is within 15 %
+// Each node's share of the stored data, coordinated requests and sent messages is within 15 %
 // of the mean.
 TEST(EqualRing, NodesKeepAndCoordinateAlike) {
   Cluster t({.ring = {RingKind::Cut::kEqual, 256}});
@@ -215,7 +215,7 @@ TEST(EqualRing, NodesKeepAndCoordinateAlike) {
                [&](int node) { return t.stat(node, "message_bytes_sent") - bytes[static_cast<size_t>(node)]; });
 }
 
-// Row CH2 of docs/paper.md: a ring of equal partitions loses no acknowledged write.
+// A ring of equal partitions loses no acknowledged write.
 TEST(EqualRing, KeepsWhatItAcknowledgedThroughAPartition) {
   Cluster t({.ring = {RingKind::Cut::kEqual, 256}});
   t.partition({0, 1}, {2, 3, 4});
@@ -228,7 +228,7 @@ TEST(EqualRing, KeepsWhatItAcknowledgedThroughAPartition) {
 
 // ---- Outdated routing tables
 
-// Row RT4 of docs/paper.md: a node answers -STALE if its routing table is older than the client's.
+// A node answers -STALE if its routing table is older than the client's.
 TEST_F(RoutingTest, ANodeWithAnOlderTableThanTheClientsSaysSoAndDoesNothing) {
   EXPECT_EQ(t.set(0, key, "v", {"TABLE", "3"}).text.substr(0, 8), "STALE 2 ");
   t.call(0, {"SESSION", "TABLE", "7"});
@@ -237,7 +237,7 @@ TEST_F(RoutingTest, ANodeWithAnOlderTableThanTheClientsSaysSoAndDoesNothing) {
   EXPECT_TRUE(t.get(0, key).null()) << "nothing had happened";
 }
 
-// Row K0 of docs/paper.md: an outdated client is redirected.
+// An outdated client is redirected.
 TEST_F(RoutingTest, AClientWithAnOlderTableIsSentToAHome) {
   EXPECT_EQ(t.set(3, key, "v", {"TABLE", "0"}).text, "MOVED " + std::to_string(slot_of(key)) + " 10.0.0.1:7000");
   EXPECT_EQ(t.set(0, key, "v", {"TABLE", "0"}), "OK") << "a home serves whom a table led to it, old or not";
@@ -257,7 +257,7 @@ TEST_F(RoutingTest, NodesSendClientsOnOnlyWhenAsked) {
   EXPECT_EQ(t.get(3, key), "v");
 }
 
-// Row K0 of docs/paper.md: two nodes with different routing tables may each believe that the other owns a key. They
+// Two nodes with different routing tables may each believe that the other owns a key. They
 // must not forward a request back and forth.
 TEST_F(RoutingTest, ARequestIsPassedOnOnceAtMost) {
   int forwards = 0;
@@ -271,7 +271,7 @@ TEST_F(RoutingTest, ARequestIsPassedOnOnceAtMost) {
 
 // ---- Loads
 
-// Row F1 of docs/paper.md: RING LOAD is within 10 % of the true load 5 s after the load changes.
+// RING LOAD is within 10 % of the true load 5 s after the load changes.
 TEST_F(RoutingTest, EveryNodeKnowsTheLoadOfEveryOtherToATenthFiveSecondsAfterAStep) {
   const auto ask_every = [&](Duration interval, Duration time) {
     for (const Instant end = t.now() + time; t.now() < end;) {
@@ -287,7 +287,7 @@ TEST_F(RoutingTest, EveryNodeKnowsTheLoadOfEveryOtherToATenthFiveSecondsAfterASt
   EXPECT_GT(std::stoi(load_of(0, "n1", "served")), 300) << "n1 answers what n2 asks";
 }
 
-// Row L1 of docs/paper.md: each node's key count in RING LOAD equals that node's DBSIZE.
+// Each node's key count in RING LOAD equals that node's DBSIZE.
 TEST_F(RoutingTest, KeysAndBytesAreTold) {
   for (int i = 0; i < 100; ++i) t.submit(0, {"SET", "k" + std::to_string(i), "v"});
   ASSERT_TRUE(t.settle());
@@ -298,7 +298,7 @@ TEST_F(RoutingTest, KeysAndBytesAreTold) {
   }
 }
 
-// Row F1 of docs/paper.md: a slow replica is skipped when requests are forwarded, and is listed after the other
+// A slow replica is skipped when requests are forwarded, and is listed after the other
 // replicas by ROUTE. Here n1 is made slow by repeated pauses, so that it reports a long queueing delay.
 TEST_F(RoutingTest, AForwardAndARoutePassOverAHomeThatIsSlow) {
   for (int i = 0; i < 20; ++i) {
@@ -318,7 +318,7 @@ TEST_F(RoutingTest, AForwardAndARoutePassOverAHomeThatIsSlow) {
   EXPECT_EQ(nth_of_route(1), "n1");
 }
 
-// Row L1 of docs/paper.md: the ring's pie chart can be shown in a terminal.
+// The ring's pie chart can be shown in a terminal.
 TEST_F(RoutingTest, ThePieOfATerminalHasASliceForEachNode) {
   const Answer pie = t.call(0, {"RING", "PIE"});
   ASSERT_EQ(pie.elements.size(), 5u);
@@ -403,7 +403,7 @@ std::string body_of(const Effects& effects) {
   return response.substr(response.find("\r\n\r\n") + 4);
 }
 
-// Row L1 of docs/paper.md: the nodes' shares of the ring on the web page match the routing table, and sum to 1 within
+// The nodes' shares of the ring on the web page match the routing table, and sum to 1 within
 // 1e-9.
 TEST(RingPage, SharesSumToOneAndAreThoseOfTheTable) {
   Options options;
@@ -447,7 +447,7 @@ struct SnapshotTest : testing::Test {
   Cluster t;
 };
 
-// Row CH3 of docs/paper.md: a snapshot can be restored.
+// A snapshot can be restored.
 TEST_F(SnapshotTest, WhatAClusterHeldComesBackInAnother) {
   t.set(0, "plain", "v");
   t.vput(0, "two", "a");
@@ -470,7 +470,7 @@ TEST_F(SnapshotTest, WhatAClusterHeldComesBackInAnother) {
   EXPECT_EQ(other.get(0, "big49").text.size(), 100'000u);
 }
 
-// Row CH3 of docs/paper.md: a snapshot can cover a range of slots.
+// A snapshot can cover a range of slots.
 TEST_F(SnapshotTest, HasOnlyTheSlotsAskedFor) {
   for (int i = 0; i < 200; ++i) t.submit(0, {"SET", "k" + std::to_string(i), "v"});
   ASSERT_TRUE(t.settle());

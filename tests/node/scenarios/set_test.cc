@@ -67,7 +67,7 @@ TEST_F(SetTest, AdditionsAndRemovalsOnBothSidesOfAPartitionSurvive) {
   EXPECT_EQ(members(), (Members{"kept", "left", "right"}));
 }
 
-// Row S3 of docs/paper.md: with an ID, a retried SADD is harmless.
+// With an ID, a retried SADD is harmless.
 TEST_F(SetTest, ARetryThroughAnyNodeIsTheSameAdditionEvenAfterItsRemoval) {
   const Words id = {"ID", "ann", "1"};
   for (int node = 0; node < t.size(); ++node) EXPECT_TRUE(add(node, "x", id).ok());

@@ -32,7 +32,7 @@ TEST_F(SiblingsTest, TwoClientsWritingThroughOneNodeBecomeTwoSiblings) {
   EXPECT_TRUE(t.settle());
 }
 
-// Rows F10, S7 and O1 of docs/paper.md: superseded versions disappear, and a client merges the versions that it read.
+// Superseded versions disappear, and a client merges the versions that it read.
 TEST_F(SiblingsTest, AVputSupersedesExactlyWhatItsContextCovers) {
   t.vput(0, key, "a");
   t.vput(0, key, "b");
@@ -57,7 +57,7 @@ TEST_F(SiblingsTest, ASetSupersedesWhatItsCoordinatingReplicaHolds) {
   EXPECT_EQ(t.vget(3, key).values, Values{"c"});
 }
 
-// Rows F10 and F8 of docs/paper.md: concurrent versions are kept.
+// Concurrent versions are kept.
 TEST_F(SiblingsTest, SetsOnBothSidesOfAPartitionBecomeSiblings) {
   t.set(0, key, "before");
   t.settle();
@@ -76,7 +76,7 @@ TEST_F(SiblingsTest, OrderedWritesOnBothSidesOfAHealLeaveOneVersion) {
   EXPECT_EQ(t.vget(2, key).values, Values{"after"});
 }
 
-// Row F8 of docs/paper.md: two clients take turns, and each knows only its own last write. With dots, a write
+// Two clients take turns, and each knows only its own last write. With dots, a write
 // supersedes only the same client's previous write.
 TEST_F(SiblingsTest, TwoHundredAlternatingStaleWritesLeaveTwoSiblingsNotTwoHundred) {
   std::string contexts[2];
@@ -90,7 +90,7 @@ TEST_F(SiblingsTest, TwoHundredAlternatingStaleWritesLeaveTwoSiblingsNotTwoHundr
   EXPECT_EQ(t.held(2, key).siblings, 2u);
 }
 
-// Row A3 of docs/paper.md: INFO counts the writes that leave 25 or more siblings, and a write that would leave more
+// INFO counts the writes that leave 25 or more siblings, and a write that would leave more
 // than 100 is refused.
 TEST_F(SiblingsTest, AClientMayNotMakeMoreThanAHundredSiblings) {
   const Words all = {"W", "3"};

@@ -28,7 +28,7 @@ bool half_way(Changing& t, int joiner) {
   return t.until([&] { return t.status(joiner)["epoch"] == "3" && t.stat(joiner, "fetched") > 0; }, 10s);
 }
 
-// Row K4 of docs/paper.md: the new owner is killed during the transfer.
+// The new owner is killed during the transfer.
 TEST(Transfer, GoesOnWhereItWasAfterTheNewOwnerWasKilled) {
   Changing t(slowly(5, 1));
   const std::vector<std::string> keys = write_big_values(t, 150, 5);
@@ -46,7 +46,7 @@ TEST(Transfer, GoesOnWhereItWasAfterTheNewOwnerWasKilled) {
   EXPECT_EQ(t.stat(5, "fetched") + kept, t.records(5).size());  // no record was fetched twice
 }
 
-// Row K4 of docs/paper.md: an old owner is killed or cut off during the transfer.
+// An old owner is killed or cut off during the transfer.
 TEST(Transfer, GoesOnWithOtherOwnersWhenOneIsKilledOrCutOff) {
   for (bool killed : {true, false}) {
     Changing t(slowly(5, 1));
@@ -63,7 +63,7 @@ TEST(Transfer, GoesOnWithOtherOwnersWhenOneIsKilledOrCutOff) {
   }
 }
 
-// Row IM1-2 of docs/paper.md: a node that dies while joining never becomes an owner.
+// A node that dies while joining never becomes an owner.
 TEST(Transfer, ANodeThatDiesWhileItJoinsNeverBecomesAnOwnerAndIsTakenBackByCommand) {
   Changing t(slowly(4, 1));
   const std::vector<std::string> keys = write_big_values(t, 100, 4);
@@ -92,7 +92,7 @@ TEST(Transfer, AMemberThatDiesForGoodMeanwhileIsRemovedInTheSameChange) {
   t.expect_placed(keys);
 }
 
-// Rows C4 and IM4 of docs/paper.md: the transfer completes although one old owner is down.
+// The transfer completes although one old owner is down.
 TEST(Transfer, CompletesWithOneNodeDownAndThatOneCatchesUpLater) {
   Changing t(with_spares(5, 1));
   const std::vector<std::string> keys = t.write_keys(200, 5);
@@ -106,7 +106,7 @@ TEST(Transfer, CompletesWithOneNodeDownAndThatOneCatchesUpLater) {
   t.expect_placed(keys);
 }
 
-// Rows F6 and CH1 of docs/paper.md: no request fails, and only the newcomer gets data.
+// No request fails, and only the newcomer gets data.
 TEST(Transfer, DuringAJoinNoRequestFailsAndOnlyTheNewcomerFetches) {
   Changing t(slowly(5, 1));
   write_big_values(t, 200, 5);
@@ -125,7 +125,7 @@ TEST(Transfer, DuringAJoinNoRequestFailsAndOnlyTheNewcomerFetches) {
   for (int node = 0; node < 5; ++node) EXPECT_EQ(t.stat(node, "fetched"), 0u) << node;
 }
 
-// Row K4 of docs/paper.md: a node deletes a range that it no longer owns only after all new owners have confirmed that
+// A node deletes a range that it no longer owns only after all new owners have confirmed that
 // they hold the range. Here a partition keeps one new owner from confirming.
 TEST(Transfer, AFormerOwnerKeepsWhatItHoldsUntilAllTheNewOnesHaveIt) {
   constexpr int kFormer = 0, kMute = 1;
@@ -158,7 +158,7 @@ TEST(Transfer, AFormerOwnerKeepsWhatItHoldsUntilAllTheNewOnesHaveIt) {
   t.expect_placed(keys);
 }
 
-// Row CH3 of docs/paper.md: a membership change rehashes no records. Each node hashes only the records that it
+// A membership change rehashes no records. Each node hashes only the records that it
 // receives.
 TEST(Transfer, NoRecordIsHashedAgainWhenANodeJoinsAndWhenOneLeaves) {
   Changing t(with_spares(5, 1));

@@ -153,7 +153,7 @@ class Recording {
   size_t repeated_ = 0;
 };
 
-// Row Q1 of docs/paper.md: MODE lin is linearizable.
+// MODE lin is linearizable.
 TEST(LinearSoak, ModeLinIsLinearizableUnderRandomFaults) {
   uint64_t first = from_environment("DYNAMOCS_SEED", 1);
   uint64_t count = from_environment("DYNAMOCS_SEEDS", first > 1 ? 1 : 80);
@@ -168,7 +168,7 @@ TEST(LinearSoak, ModeLinIsLinearizableUnderRandomFaults) {
   EXPECT_GT(repeated, 0u);
 }
 
-// Row Q1 of docs/paper.md: R+W > N alone is not linearizable. One read can see a write in progress that the next read
+// R+W > N alone is not linearizable. One read can see a write in progress that the next read
 // misses, and a failed write can take effect later.
 TEST(LinearSoak, PlainQuorumsAreNotLinearizable) {
   uint64_t seed = 1;

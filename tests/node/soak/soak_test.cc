@@ -100,7 +100,7 @@ struct Soak {
   std::vector<Desk> desks;
 };
 
-// Rows G2 and G5 of docs/paper.md: nothing acknowledged is lost, replicas become equal after the last heal.
+// Nothing acknowledged is lost, replicas become equal after the last heal.
 TEST(Soak, KeepsItsPromisesUnderRandomFaults) {
   uint64_t first = from_environment("DYNAMOCS_SEED", 1);
   uint64_t count = from_environment("DYNAMOCS_SEEDS", first > 1 ? 1 : 200);
@@ -124,7 +124,7 @@ bool is_for_the_fuzzer(Bug bug) {
          bug == Bug::kShowEarly || bug == Bug::kReapEarly || bug == Bug::kJoinLosesRange || bug == Bug::kStaleTable;
 }
 
-// Row X1 of docs/paper.md: shows that the soak can fail.
+// Shows that the soak can fail.
 TEST(Soak, FindsPlantedBugs) {
   constexpr uint64_t kSeeds = 100;
   for (const BugName& bug : all_bugs()) {

@@ -1,4 +1,4 @@
-// Row G8 of docs/paper.md: short runs show which anomalies each mode of the store allows. A mode that allows an anomaly
+// Short runs show which anomalies each mode of the store allows. A mode that allows an anomaly
 // must show it. In the other modes, the checkers must look for the anomaly and not find it.
 #include "harness/search/fuzz/anomalies.h"
 
@@ -78,7 +78,7 @@ TEST(Anomalies, QuorumsThatNeedNotMeetShowStaleReadsAndLeaveKeysWithoutAnOrder) 
   EXPECT_LT(one[Anomaly::kUnanswered].count, linear[Anomaly::kUnanswered].count) << "what it is paid with";
 }
 
-// Row Q4 of docs/paper.md: sloppy quorums show stale reads although R+W > N. These stale reads are no violation, and
+// Sloppy quorums show stale reads although R+W > N. These stale reads are no violation, and
 // the verdict names the mode.
 TEST(Anomalies, SloppyQuorumsShowStaleReadsAndTheVerdictNamesTheMode) {
   RunSettings settings = of("register");
