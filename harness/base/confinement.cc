@@ -145,7 +145,7 @@ void allow_private_calls(CallRules& rules) {
 // A call that matches no rule fails with ENOSYS, which libraries know how to handle.
 tl::expected<FilterCode, std::string> confining_filter(bool writes) {
   if (seccomp_arch_native() != SCMP_ARCH_X86_64 && seccomp_arch_native() != SCMP_ARCH_AARCH64) {
-    return tl::unexpected(std::string("programs can be confined on x86-64 and ARM64 only"));
+    return tl::unexpected(std::string("programs can be sandboxed only on x86-64 and ARM64"));
   }
   CallRules rules;
   allow_private_calls(rules);
@@ -199,7 +199,7 @@ bool confine_before_exec() {
 bool has_landlock() { return landlock_version() >= 1; }
 
 tl::expected<void, std::string> confine(const Confinement& confinement) {
-  if (::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) return errno_error("no new privileges");
+  if (::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) return errno_error("setting PR_SET_NO_NEW_PRIVS");
   const long version = landlock_version();
   if (version >= 1) {
     if (auto done = restrict_files(confinement, version); !done) return done;

@@ -61,7 +61,7 @@ event_base* new_event_base() {
 }  // namespace
 
 EventLoop::EventLoop() : base_(new_event_base(), event_base_free), wake_fd_(eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC)) {
-  if (!base_ || !wake_fd_) throw std::system_error(errno, std::generic_category(), "cannot make an event loop");
+  if (!base_ || !wake_fd_) throw std::system_error(errno, std::generic_category(), "cannot create an event loop");
   wake_watch_ = EventLoop::watch(wake_fd_.get(), Ready::kToRead, [this] { take_posted(); });
   tick_alarm_ = EventLoop::make_alarm([this] { tick(); }, Timer::kLastRank);
 }

@@ -77,8 +77,8 @@ FlagRow<Settings> number(FlagRow<Settings> row, Number Settings::*member,
     if (error == std::errc() && rest == end && !std::isnan(settings.*member)) return {};
     std::string wanted = "a number";
     if constexpr (std::is_integral_v<Number>)
-      wanted = fmt::format("a whole number, {} at most", std::numeric_limits<Number>::max());
-    return tl::unexpected(fmt::format("--{} \"{}\": write {}", name, typed, wanted));
+      wanted = fmt::format("a whole number up to {}", std::numeric_limits<Number>::max());
+    return tl::unexpected(fmt::format("--{} \"{}\": expected {}", name, typed, wanted));
   };
   row.write = [member, unset](const Settings& settings) {
     return settings.*member == unset ? std::nullopt : Written(fmt::format("{}", settings.*member));

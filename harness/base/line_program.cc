@@ -68,14 +68,14 @@ tl::expected<std::string, std::string> LineProgram::exchange(const std::string& 
     flush();
     if (unsent() == 0 && last) close_input();
     if (unsent() == 0 && !lines_.empty()) break;
-    if (closed()) return give_up("ended instead of answering " + abbreviated(request));
+    if (closed()) return give_up("exited without answering " + abbreviated(request));
     if (overlong()) {
       return give_up(fmt::format("answered with more than {} MiB to {}", kLongestAnswerMb, abbreviated(request)));
     }
     if (options_.cancelled && options_.cancelled()) return give_up("was stopped");
     if (timer.expired()) {
       timed_out_ = true;
-      return give_up(fmt::format("did not answer within {} s; does it flush what it writes? It was asked {}",
+      return give_up(fmt::format("did not answer within {} s; does it flush its output? The request was {}",
                                  static_cast<double>(timeout_.count()) / 1000, abbreviated(request)));
     }
     std::array<pollfd, 2> waited{

@@ -53,7 +53,7 @@ bool apparmor_restricts() { return kernel_setting("kernel/apparmor_restrict_unpr
 tl::unexpected<std::string> unusable_namespace(std::string_view step) {
   const std::string error = errno_text(step);
   return tl::unexpected(
-      fmt::format("a user namespace can be made here, but not used ({}). {}, as on Ubuntu since 24.04{}", error,
+      fmt::format("a user namespace can be created here, but not used ({}). {}, as on Ubuntu since 24.04{}", error,
                   apparmor_restricts() ? "AppArmor forbids it" : "AppArmor may be the cause", apparmor_remedy()));
 }
 
@@ -63,7 +63,7 @@ std::string why_out_of_namespaces() {
     return fmt::format("{} namespaces are switched off{}", kind,
                        machine_remedy(fmt::format("sysctl user.max_{}_namespaces=10000", kind)));
   }
-  return "this machine's limit of namespaces is reached" +
+  return "this machine has reached its limit on namespaces" +
          machine_remedy("sysctl user.max_user_namespaces=100000 user.max_net_namespaces=100000");
 }
 
@@ -91,7 +91,7 @@ tl::expected<void, std::string> become_root_inside(uid_t user, gid_t group) {
     }
     if (!write_proc("/proc/self/uid_map", fmt::format("0 {} 1", user))) {
       if (user != 0) return unusable_namespace("mapping its user");
-      return tl::unexpected("root needs the capability SETFCAP for a user namespace; an ordinary user needs none" +
+      return tl::unexpected("root needs the capability SETFCAP for a user namespace; an ordinary user does not" +
                             container_remedy("--cap-add SETFCAP"));
     }
   }
@@ -103,21 +103,21 @@ tl::expected<void, std::string> become_root_inside(uid_t user, gid_t group) {
 
 std::string why_no_namespaces(int error) {
   if (error == ENOSPC) return why_out_of_namespaces();
-  if (error != EPERM && error != EACCES) return fmt::format("making namespaces: {}", std::strerror(error));
+  if (error != EPERM && error != EACCES) return fmt::format("creating namespaces: {}", std::strerror(error));
   constexpr std::string_view kUnfiltered = "--security-opt seccomp=unconfined";
   if (kernel_setting("kernel/unprivileged_userns_clone") == "0") {
     return "user namespaces are switched off" + machine_remedy("sysctl kernel.unprivileged_userns_clone=1");
   }
   if (::prctl(PR_GET_SECCOMP) > 0) {
     if (in_container()) return "this container forbids namespaces" + container_remedy(kUnfiltered);
-    return fmt::format("a seccomp filter forbids namespaces. Lift it (Docker: {}; systemd: RestrictNamespaces=no)",
+    return fmt::format("a seccomp filter forbids namespaces. Disable it (Docker: {}; systemd: RestrictNamespaces=no)",
                        kUnfiltered);
   }
   if (apparmor_restricts()) return "AppArmor forbids user namespaces" + apparmor_remedy();
   const std::string why = "user namespaces are forbidden here, by a chroot or a security module";
   if (in_container()) return why + container_remedy("--user root --cap-add SYS_ADMIN --cap-add NET_ADMIN");
-  return why + (::geteuid() == 0 ? ". Root needs none if it has the capabilities SYS_ADMIN and NET_ADMIN"
-                                 : ". Root needs none: use sudo");
+  return why + (::geteuid() == 0 ? ". Root can do without them if it has the capabilities SYS_ADMIN and NET_ADMIN"
+                                 : ". Root can do without them: use sudo");
 }
 
 std::string why_no_fuse(int error) {

@@ -18,7 +18,7 @@ class Scratch {
     std::string pattern = parent / ("harness-" + what + "-XXXXXX");
     if (mkdtemp(pattern.data()) == nullptr) {
       const std::error_code error(errno, std::generic_category());
-      throw std::filesystem::filesystem_error("cannot make a temporary folder", parent, error);
+      throw std::filesystem::filesystem_error("cannot create a temporary folder", parent, error);
     }
     path_ = pattern;
   }

@@ -23,7 +23,7 @@ struct sigaction before_pipe;
 void handle(int signal) {
   int none = 0;
   if (first_signal.compare_exchange_strong(none, signal)) return;
-  static const char kText[] = "\nharness: ended at the second signal; nothing was judged\n";
+  static const char kText[] = "\nharness: stopped by a second signal; nothing was checked\n";
   [[maybe_unused]] ssize_t written = write(STDERR_FILENO, kText, sizeof kText - 1);
   _exit(2);  // 2 is the exit code for the verdict "unknown"
 }

@@ -46,7 +46,7 @@ std::vector<char*> environment_with(const std::vector<std::string>& added) {
 Subprocess::StartError start_error(const SubreaperReport& report, const std::string& name) {
   const char* step = report.step == SubreaperReport::Step::kExec        ? "executing"
                      : report.step == SubreaperReport::Step::kNamespace ? "entering the namespaces for"
-                                                                        : "making a process for";
+                                                                        : "creating a process for";
   return {report.error, fmt::format("{} {}: {}", step, name, std::strerror(report.error))};
 }
 

@@ -1,7 +1,9 @@
-target_sources(harness_lib PRIVATE serve/runs.cc)
 cold_sources(harness_lib
   dashboard/dashboard.cc
   dashboard/watch.cc
   http/listener.cc
-  http/server.cc
-  serve/site.cc)
+  http/server.cc)
+target_sources(harness_search PRIVATE
+  serve/runs.cc
+  serve/summaries.cc)
+cold_sources(harness_search serve/site.cc)

@@ -14,6 +14,7 @@ target_sources(harness_cli PRIVATE
   manners.cc
   manual.cc
   matrix.cc
+  own_run.cc
   placement.cc
   reconcile.cc
   reconcile_report.cc
@@ -24,6 +25,7 @@ target_sources(harness_cli PRIVATE
   serve.cc
   shrink.cc
   slips.cc
+  spellings.cc
   story.cc
   target.cc
   test.cc

@@ -37,35 +37,31 @@ namespace {
 constexpr int kUnknown = 2;
 
 constexpr const char* kCheckExamples = R"(Examples
-  harness check store/latest
-      The verdict of a run again, from its history alone.
+  harness check
+      Check the history of the newest run or finding again.
+  harness check history.edn --explain --report history.html
+      Check a Jepsen history, show each violation, and write an HTML report.
   harness check history.edn --checker linearizable --model cas-register \
     --initial 0
-      A history of Jepsen's. Without --checker, the checkers that fit its
-      operations run.
-  zcat big.jsonl.gz | harness check - --threads 4 --time-budget 5m
-  harness check history.edn --explain
-      Each violation with the lines of the history that contradict each other.
-  harness check history.edn --report history.html
-      The same as a page for a browser, with a timeline of all that happened.
-
-  harness check history.jsonl --model ./model.py
-      Linearizability by a model of your own, in any language: docs/models.md.
   harness check history.jsonl --model snapshot-isolation
-      Transactions, and what their store promises: docs/transactions.md.
+      Check transactions (docs/transactions.md).
+  harness check history.jsonl --model ./model.py
+      Check linearizability against your own model (docs/models.md).
   harness check ops.csv --field key=Account --absent 'redis: nil'
-      A file of your own recorder, with two corrections of how it is read:
-      docs/reading-histories.md.
+      Check a file from your own recorder (docs/reading-histories.md).
+  zcat big.jsonl.gz | harness check - --time-budget 5m
 
-Models of keys: register, cas-register, multi-register, list-append, mutex,
-reentrant-mutex, kv, queue, stack. Of transactions: strict-serializable,
-serializable, snapshot-isolation, repeatable-read, consistent-view, causal,
-read-committed, read-uncommitted; strong-session- and strong- before some of
-them; and Elle's other names: docs/transactions.md.
+Models for single keys: register, cas-register, multi-register, list-append,
+mutex, reentrant-mutex, kv, queue, stack.
 
-What a file may be: docs/jepsen-formats.md. A line that is not understood ends
-it with FILE:LINE:COLUMN: REASON and exit code 254. Ctrl-C ends a long check
-with what is known by then.
+Models for transactions: strict-serializable, serializable, snapshot-isolation,
+repeatable-read, consistent-view, causal, read-committed, read-uncommitted.
+docs/transactions.md lists their strong- and strong-session- variants, and
+Elle's other names.
+
+docs/jepsen-formats.md describes the file formats. A line that cannot be parsed
+stops the check with FILE:LINE:COLUMN: REASON and exit code 254. Ctrl-C stops a
+long check and prints the results so far.
 )";
 
 std::string extent_of(const Source& source) {
@@ -152,18 +148,18 @@ std::vector<Fact> facts_of(const Source& source) {
 void print_subject(Terminal& terminal, std::vector<Fact> facts, const checkers::History& history,
                    const checkers::Judgement& judgement, const CheckFlags& flags, std::chrono::nanoseconds reading,
                    std::chrono::nanoseconds judging) {
-  facts.push_back({"took", fmt::format("{} to read it, {} to judge it", to_text(reading), to_text(judging))});
+  facts.push_back({"took", fmt::format("{} to read, {} to check", to_text(reading), to_text(judging))});
   std::vector<std::string_view> ran;
   for (const checkers::Result& result : judgement.results) {
     if (result.checker != checkers::kReadingResult) ran.push_back(result.checker);
   }
   if (history.test.workload.empty()) {
     const checkers::DataType& data_type = judgement.data_type;
-    facts.push_back({"judged as", data_type.name.empty() ? fmt::format("no known kind of data: {}", data_type.why)
-                                                         : fmt::format("{}: {}", data_type.name, data_type.why)});
+    facts.push_back({"checked as", data_type.name.empty() ? fmt::format("unknown data type: {}", data_type.why)
+                                                          : fmt::format("{}: {}", data_type.name, data_type.why)});
     if (flags.checkers.empty())
-      facts.push_back({"checkers", fmt::format("{} ({}; others with --checker)", fmt::join(ran, ", "),
-                                               data_type.name.empty() ? "figures only" : "those that fit")});
+      facts.push_back({"checkers", fmt::format("{} ({}; select others with --checker)", fmt::join(ran, ", "),
+                                               data_type.name.empty() ? "statistics only" : "chosen by data type")});
   }
   print_facts(terminal, facts);
 }
@@ -181,10 +177,10 @@ std::string why_flags_are_idle(const checkers::CheckOptions& how, const checkers
   const std::string& data_type = judgement.data_type.name;
   const bool transactions = data_type == "list-append" || data_type == "multi-register";
   if (!how.isolation.empty() && !transactions)
-    return fmt::format("--model {} is about transactions, and this history has none that are known here: {}",
+    return fmt::format("--model {} applies to transactions, but none were recognised in this history: {}",
                        how.isolation, judgement.data_type.why);
   if (test.workload.empty()) return "";
-  if (how.quorums) return "--quorums has no effect: the history of a run says what was promised";
+  if (how.quorums) return "--quorums has no effect: a history recorded by the harness already contains N, R and W";
   if (how.negative_balances && test.workload != "bank")
     return "--negative-balances has no effect: the workload is " + test.workload;
   const bool searched = std::any_of(judgement.results.begin(), judgement.results.end(),
@@ -239,7 +235,7 @@ int check_command(CheckFlags flags, const std::string& junit) {
   std::vector<std::string> notes = history.notes;
   int exit_code = checkers::exit_code(judgement.verdict);
   if (Signals::interrupted()) {
-    notes.push_back(fmt::format("interrupted by {}: this is what was known by then", Signals::name()));
+    notes.push_back(fmt::format("interrupted by {}: these results are incomplete", Signals::name()));
     if (judgement.verdict != checkers::Verdict::kInvalid) exit_code = kUnknown;
   }
   Terminal terminal(flags.json ? stderr : stdout);
@@ -280,7 +276,7 @@ int check_command(CheckFlags flags, const std::string& junit) {
   return exit_code;
 }
 
-constexpr const char* kHistory = "a file in any of the formats, the directory of a run, or - for standard input";
+constexpr const char* kHistory = "a history file, the folder of a run, or - for standard input";
 
 std::string format_help() {
   std::vector<std::string_view> names;
@@ -294,7 +290,7 @@ void add_source(CLI::App& app, SourceFlags& flags) {
   app.add_option("HISTORY", flags.history, kHistory)->required()->type_name("");
   app.add_option("--format", flags.format, format_help())->type_name("NAME");
   app.add_flag("--per-key", flags.per_key,
-               "values are [key value], and each key an object of its own (default: if all look like that)");
+               "values are [key value] pairs, and each key is checked independently (default: detected)");
   for (const auto& [name, argument, meaning] : checkers::reading_flags()) {
     const auto add = [&flags, flag = std::string(name)](const std::string& text) {
       flags.reading.push_back({flag, text});
@@ -302,7 +298,7 @@ void add_source(CLI::App& app, SourceFlags& flags) {
     app.add_option_function<std::string>(fmt::format("--{}", name), add, std::string(meaning))
         ->trigger_on_parse()
         ->type_name(std::string(argument))
-        ->group("how to read rows");
+        ->group("Reading CSV and JSON from other recorders");
   }
 }
 
@@ -316,37 +312,40 @@ CarryOut add_check(CLI::App& app) {
       ->required(false)
       ->check(why_no_name)
       ->description(
-          "a file in any of the formats, the folder of a run or a search, or - for standard input (default: the newest "
+          "a history file, the folder of a run or a search, or - for standard input (default: the newest "
           "in store/)");
   app.add_option("--checker", f.checkers,
-                 "only these; see harness list checkers (default: those that fit the operations)")
+                 "run only these checkers; see harness list checkers (default: chosen by data type)")
       ->delimiter(',')
       ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll)
       ->type_name("NAME,…");
   app.add_option("--model", f.model,
-                 "what keys are (default: by operations), ./PROGRAM, or an isolation (default: strict-serializable)")
+                 "a data type, an isolation level, or ./PROGRAM with your own model (default: detected; for "
+                 "transactions, strict-serializable)")
       ->type_name("NAME");
   app.add_option("--initial", f.initial,
-                 "value of a key before its first write, as JSON or EDN; of a bank, its total or accounts")
+                 "value of a key before its first write, as JSON or EDN; for a bank, its total or its accounts")
       ->type_name("VALUE");
-  app.add_option("--quorums", f.quorums, "N, R and W, if the history does not have them (for the checker quorum-reads)")
+  app.add_option("--quorums", f.quorums,
+                 "N, R and W, if the history does not record them (for the checker quorum-reads)")
       ->type_name("N,R,W");
   app.add_flag("--negative-balances", f.negative_balances, "accounts may be overdrawn (for the checker bank)");
-  app.add_option("--threads", f.threads, "threads (default: one for each core)")
+  app.add_option("--threads", f.threads, "number of threads (default: one per core)")
       ->type_name("COUNT")
       ->check(CLI::Range(1, 1024));
-  app.add_option("--time-budget", f.time_budget, "for a search; what is undecided then is unknown (default 60s)")
+  app.add_option(
+         "--time-budget", f.time_budget,
+         "time limit for expensive checks such as linearizability; the result is unknown if it runs out (default 60s)")
       ->type_name("TIME");
-  app.add_option("--memory-budget", f.memory_budget, "for a search, likewise (default 4GB)")->type_name("BYTES");
+  app.add_option("--memory-budget", f.memory_budget, "memory limit for those checks (default 4GB)")->type_name("BYTES");
   app.add_option("--log-pattern", f.log_patterns,
-                 "no line of the nodes' logs may match this POSIX extended expression; may be repeated")
+                 "fail if a line in a node's log matches this POSIX extended regular expression; may be repeated")
       ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll)
       ->type_name("REGEX");
-  app.add_flag("--explain", f.explain, "print the lines of the history that each violation is about");
-  app.add_option("--report", f.report, "also write the verdict and the whole history as a page for a browser")
-      ->type_name("FILE");
-  app.add_flag("--json", f.json, "results on standard output, everything else on standard error");
-  app.add_flag("-v,--verbose", f.verbose, "of a run, also print the promises, the evidence and the latencies");
+  app.add_flag("--explain", f.explain, "print the operations involved in each violation");
+  app.add_option("--report", f.report, "also write an HTML report with a timeline")->type_name("FILE");
+  app.add_flag("--json", f.json, "print the results as JSON; other output goes to stderr");
+  app.add_flag("-v,--verbose", f.verbose, "for a run, also print its promises, the evidence and the latencies");
   auto junit = std::make_shared<std::string>();
   add_junit_flag(app, *junit);
   return [flags, junit] { return check_command(*flags, *junit); };

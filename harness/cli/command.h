@@ -58,7 +58,7 @@ void add_run_flags(CLI::App& app, TypedFlags& typed, const std::function<bool(co
 
 // If `arguments` contain --schedule FILE, adds the flags that are listed in the file's header. Flags that the user
 // typed take precedence. It refuses flags that are no part of the experiment, shows the programs that the header names,
-// and on a terminal asks before they may run.
+// and on a terminal asks before they may run, unless the run is the user's own (own_run.h).
 tl::expected<std::vector<std::string>, std::string> with_schedule_header(std::vector<std::string> arguments);
 
 // Carries out one run with these flags, and returns the run's exit code. `json` gets the text of results.json, if the
@@ -68,7 +68,7 @@ int run_command(const TypedFlags& flags, SteadyClock::time_point began, std::str
 ChildResult run_command_in_child(const TypedFlags& flags, bool captured);
 TypedFlags as_typed(const std::vector<Flag>& flags);
 
-// Creates the store that --target names.
+// Creates the store that --target names. The default is maelstrom if there is a --bin, else dynamo.
 tl::expected<std::unique_ptr<System>, std::string> system_of(const TypedFlags& flags);
 
 // Parses arguments that do not come from this process's command line. The error is CLI11's.

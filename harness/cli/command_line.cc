@@ -11,40 +11,36 @@
 #include "harness/cli/grammar.h"
 #include "harness/cli/help.h"
 #include "harness/cli/slips.h"
+#include "harness/cli/spellings.h"
 #include "harness/session/run.h"
 
 namespace harness {
 
 namespace {
 
-constexpr const char* kAbout =
-    "DynamoCS tests a distributed key-value store while its network and its nodes fail, and says whether it kept its "
-    "promises.";
+constexpr const char* kAbout = "test a distributed store under network and node faults";
 
 constexpr const char* kExamples = R"(Examples
   harness run --nemesis partition
-      carts on five nodes whose network is cut and healed
-  harness run --workload counter --nemesis partition,kill --time-limit 1m
-  harness run --workload register --strict --nemesis pause --seed 7
-  harness run --bug forget-hints --replicas 2 …
-      a planted bug; harness list bugs gives each one's flags
-  harness run --target redis
-      a foreign store: one redis-server
-  harness target check ./mystore.toml
-      a store of your own: does its target file work?
+      Test the built-in Dynamo on five nodes, under network partitions.
+  harness run --target etcd --nemesis partition,kill --time-limit 1m
+      Test another store: a bundled one, or your own target file.
+  harness test -w broadcast --bin ./node.py --node-count 5
+      Test a Maelstrom node.
+  harness check history.edn
+      Check a history that Jepsen or your own recorder wrote.
   harness fuzz --time 10m
-      searches simulated runs for failures, and shrinks them
-  harness matrix
-      every mode under every fault: what each costs
-  harness check store/latest
-      checks a recorded history again
+      Search simulated runs for failures, and shrink them.
   harness story
-      what happened to the key of the latest run's first violation
-  harness up
-      a cluster to play with, in a browser
+      Explain the first violation of the newest run or finding.
+  harness serve
+      Browse all runs and findings.
 
 Exit codes
   0 valid  1 invalid  2 unknown  254 bad arguments  255 the harness failed
+
+harness COMMAND --help shows a command's examples and main options, and
+harness COMMAND --help-all shows all its options.
 )";
 
 struct CommandRow {
@@ -56,26 +52,26 @@ struct CommandRow {
 
 std::vector<CommandRow> all_commands(SteadyClock::time_point began) {
   return {
-      {"run", "run a cluster under faults, and check what it did",
+      {"run", "run a workload under faults, and check the history",
        [began](CLI::App& app) { return add_run(app, began); }},
-      {"test", "test a node for Maelstrom, by Maelstrom's command line",
+      {"test", "test a Maelstrom node, with Maelstrom's flags",
        [began](CLI::App& app) { return add_test(app, began); }},
-      {"fuzz", "search simulated runs for failures, and shrink them", add_fuzz},
-      {"matrix", "what each mode costs under each kind of fault", add_matrix},
-      {"explore", "try every order of a few operations", add_explore},
-      {"shrink", "make the schedule of a failing run small", add_shrink},
+      {"fuzz", "search many simulated runs for failures", add_fuzz},
+      {"matrix", "compare a store's modes under each kind of fault", add_matrix},
+      {"explore", "try every interleaving of a few operations", add_explore},
+      {"shrink", "reduce a failing run to a minimal schedule", add_shrink},
       {"check", "check a recorded history", add_check},
-      {"story", "tell what happened to a key", add_story},
-      {"convert", "write a history in another format", add_convert},
-      {"up", "start a cluster to play with, and its dashboard", add_up},
-      {"target", "try a store of your own before a run", add_target},
-      {"serve", "browse the runs of a store", add_serve},
-      {"lab", "the course: exercises, and their grades", nullptr},
-      {"list", "list workloads, nemeses, partitions, checkers, bugs or systems", add_list},
+      {"story", "explain a violation step by step", add_story},
+      {"convert", "convert a history to another format", add_convert},
+      {"up", "start a cluster with an interactive dashboard", add_up},
+      {"target", "validate the target file for your own store", add_target},
+      {"serve", "browse saved runs and findings in a web browser", add_serve},
+      {"lab", "work on the course's exercises, or grade them", nullptr},
+      {"list", "list the workloads, nemeses, checkers and more", add_list},
       {"version", "print the version", add_version},
       {"analyze", "Jepsen's name for check; without a history it checks store/latest", add_analyze, true},
-      {"text", "a manual page, or completion for a shell", add_text, true},
-      {"bench", "the measurements of bin/bench", nullptr, true},
+      {"text", "print a manual page or a shell completion script", add_text, true},
+      {"bench", "run the benchmarks, as bin/bench does", nullptr, true},
   };
 }
 
@@ -116,6 +112,8 @@ int hand_over(const std::string& name, std::vector<std::string> arguments) {
 int harness_main(int argc, const char* const* argv, SteadyClock::time_point began, const OwnCommand& own) {
   CLI::App app(kAbout, "harness");
   app.footer(kExamples);
+  app.set_help_flag("-h,--help", "print examples and the main options");
+  app.set_help_all_flag("--help-all", "print all options");
   app.require_subcommand(1);
   std::vector<std::pair<const CLI::App*, CarryOut>> commands;
   for (CommandRow& each : all_commands(began)) {
@@ -128,10 +126,10 @@ int harness_main(int argc, const char* const* argv, SteadyClock::time_point bega
   }
 
   if (argc < 2) {
-    std::cerr << help_text(app);
+    std::cerr << short_help(app);
     return kBadArguments;
   }
-  std::vector<std::string> arguments = in_our_words({argv + 1, argv + argc});
+  std::vector<std::string> arguments = in_own_spelling(app, in_our_words({argv + 1, argv + argc}));
   const std::string first = arguments.front();
   for (const auto& [command, carry_out] : commands) {
     if (!carry_out && command->get_name() == first) return hand_over(first, arguments);
@@ -144,19 +142,19 @@ int harness_main(int argc, const char* const* argv, SteadyClock::time_point bega
   try {
     std::reverse(arguments.begin(), arguments.end());  // CLI11 wants the arguments in reverse order
     app.parse(arguments);
-  } catch (const CLI::Success&) {
+  } catch (const CLI::Success& request) {
     if (app.get_subcommands().empty() && !first.starts_with('-'))
       return complain(kBadArguments, unknown_command(app, first));
-    std::cout << help_text(typed_command(app));
+    std::cout << (request.get_name() == "CallForAllHelp" ? full_help : short_help)(typed_command(app));
     return 0;
   } catch (const CLI::ParseError& error) {
     if (app.get_subcommands().empty()) return complain(kBadArguments, unknown_command(app, first));
     if (const std::string unknown = leftover_argument(app); !unknown.empty()) return complain(kBadArguments, unknown);
     if (first == "test" && error.get_name() == "RequiredError")
       return complain(kBadArguments,
-                      "--bin is required: harness test is Maelstrom's command; Jepsen's test is harness run");
-    return complain(kBadArguments,
-                    fmt::format("{} ({} --help shows the flags)", error.what(), full_name(typed_command(app))));
+                      "harness test needs --bin PROGRAM, as maelstrom test does. To test a database as with Jepsen, "
+                      "use harness run");
+    return complain(kBadArguments, wrong_usage(typed_command(app), error.what()));
   }
   if (const std::string unknown = leftover_argument(app); !unknown.empty()) return complain(kBadArguments, unknown);
   const auto parsed =

@@ -10,6 +10,7 @@
 #include "checkers/verdict.h"
 #include "harness/base/shell.h"
 #include "harness/cli/grammar.h"
+#include "harness/cli/spellings.h"
 #include "harness/systems/all.h"
 #include "harness/systems/dynamo/bugs.h"
 #include "harness/systems/system.h"
@@ -79,8 +80,8 @@ Candidates candidates(const CLI::Option& option) {
   return found;
 }
 
-std::vector<std::string> spellings(const CLI::Option& option) {
-  std::vector<std::string> all;
+std::vector<std::string> spellings(const CLI::App& command, const CLI::Option& option) {
+  std::vector<std::string> all = other_spellings(command, option);
   for (const std::string& name : option.get_snames()) all.push_back("-" + name);
   for (const std::string& name : option.get_lnames()) all.push_back("--" + name);
   return all;
@@ -117,7 +118,7 @@ void bash_cases(const CLI::App& command, const std::string& path, std::string& c
       if (found.kind == Candidates::Kind::kFiles) more = " paths=-f";
       continue;
     }
-    for (const std::string& name : spellings(*option)) {
+    for (const std::string& name : spellings(command, *option)) {
       words.push_back(name);
       if (!takes_value(*option)) continue;
       values += fmt::format("    '{} {}') {} ;;\n", path, name, bash_offer(candidates(*option)));
@@ -183,14 +184,14 @@ std::string zsh_action(const Candidates& candidates) {
   return " ";
 }
 
-std::string zsh_specification(const CLI::Option& option) {
+std::string zsh_specification(const CLI::App& command, const CLI::Option& option) {
   std::string value;
   if (takes_value(option)) {
     value = fmt::format(":{}:{}", zsh_text(value_name(option)), zsh_action(candidates(option)));
   }
   if (option.get_positional()) return shell_quoted((option.get_required() ? "1" : "1:") + value);
   const std::string text = "[" + zsh_text(option.get_description()) + "]" + value;
-  const std::vector<std::string> names = spellings(option);
+  const std::vector<std::string> names = spellings(command, option);
   // `alone` lists all spellings of the option, so that zsh offers none of them once one has been typed.
   const std::string alone = fmt::format("({})", fmt::join(names, " "));
   std::string out;
@@ -205,7 +206,8 @@ std::string zsh_function(const CLI::App& command) {
   std::string name = "_" + full_name(command);
   std::replace(name.begin(), name.end(), ' ', '_');
   std::string inner, arguments;
-  for (const CLI::Option* option : shown_options(command)) arguments += " \\\n    " + zsh_specification(*option);
+  for (const CLI::Option* option : shown_options(command))
+    arguments += " \\\n    " + zsh_specification(command, *option);
   const std::vector<const CLI::App*> commands = shown_commands(command);
   if (commands.empty()) return fmt::format("{}() {{\n  _arguments{}\n}}\n", name, arguments);
 
@@ -239,7 +241,7 @@ std::string bash_completion(const CLI::App& program) {
   std::string function = "_" + program.get_name();
   std::replace(function.begin(), function.end(), '-', '_');
   std::string script =
-      "# Completion of " + program.get_name() + " for bash, made from its --help.\n" + function + kBashBegin;
+      "# Completion of " + program.get_name() + " for bash, made from its --help-all.\n" + function + kBashBegin;
   if (!commands.empty()) {
     script += fmt::format(R"(  for ((i = 1; i < COMP_CWORD; ++i)); do
     case "$command ${{COMP_WORDS[i]}}" in
@@ -257,7 +259,7 @@ std::string bash_completion(const CLI::App& program) {
 std::string zsh_completion(const CLI::App& program) {
   const std::string& name = program.get_name();
   return fmt::format(R"(#compdef {0}
-# Completion of {0} for zsh, made from its --help.
+# Completion of {0} for zsh, made from its --help-all.
 {1}
 if [[ $funcstack[1] == _{0} ]]; then # zsh has read this file to complete something
   _{0} "$@"

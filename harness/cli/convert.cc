@@ -22,8 +22,10 @@ namespace {
 
 constexpr const char* kConvertExamples = R"(Examples
   harness convert store/latest > history.edn
-      The operations of a run, as Jepsen, Knossos and Elle read them.
+      Export the operations of a run for Jepsen, Knossos or Elle.
   harness convert jepsen.log --to jsonl --output history.jsonl
+  harness convert ops.csv --format csv --field key=Account
+      Convert a file from your own recorder (docs/reading-histories.md).
 )";
 
 struct ConvertFlags : SourceFlags {
@@ -59,21 +61,22 @@ std::vector<std::string> left_behind(const History& history, const std::string& 
   const auto dumps = static_cast<int64_t>(history.dumps.size() + history.polls.size());
   const auto records = dumps + static_cast<int64_t>(history.phases.size() + history.exits.size());
   if (to == "edn" && dumps > 0)
-    notes.push_back(fmt::format("{} dumps and polls are left out: the run's test.edn has them", with_commas(dumps)));
-  if (to != "edn" && records > 0)
-    notes.push_back(fmt::format("{} phases, dumps, polls and node exits are left out: only operations are written",
-                                with_commas(records)));
-  if (to == "edn" && null_reads > 0)
     notes.push_back(
-        fmt::format("{} reads return nil: the initial value here, while Knossos takes them for reads that "
-                    "told nothing",
-                    with_commas(null_reads)));
+        fmt::format("{} snapshots of replica state are omitted; they are in the run's test.edn", with_commas(dumps)));
+  if (to != "edn" && records > 0)
+    notes.push_back(
+        fmt::format("only operations are written; {} records of phases, replica state and node exits are omitted",
+                    with_commas(records)));
+  if (to == "edn" && null_reads > 0)
+    notes.push_back(fmt::format(
+        "{} reads return nil. Here that means the initial value, but Knossos treats nil as an unknown result",
+        with_commas(null_reads)));
   return notes;
 }
 
 int convert_command(const ConvertFlags& flags) {
   if (flags.to != "edn" && flags.to != "jsonl")
-    return complain(kBadArguments, fmt::format("cannot convert to \"{}\": there are edn and jsonl", flags.to));
+    return complain(kBadArguments, fmt::format("cannot convert to \"{}\": choose edn or jsonl", flags.to));
   const Signals signals;
   Workers workers(0);
   Terminal terminal(stderr);
@@ -108,7 +111,7 @@ CarryOut add_convert(CLI::App& app) {
   app.footer(kConvertExamples);
   app.option_defaults()->multi_option_policy(CLI::MultiOptionPolicy::TakeLast);
   add_source(app, f);
-  app.add_option("--to", f.to, "edn, as Jepsen writes it, or jsonl")->type_name("NAME")->capture_default_str();
+  app.add_option("--to", f.to, "output format: edn (Jepsen's) or jsonl")->type_name("NAME")->capture_default_str();
   app.add_option("--output", f.output, "file to write (default: standard output)")->type_name("FILE");
   return [flags] { return convert_command(*flags); };
 }

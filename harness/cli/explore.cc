@@ -34,7 +34,7 @@ std::string counted(size_t number) { return with_commas(static_cast<int64_t>(num
 
 std::string none(node::Bug bug) {
   const std::string_view why = why_not_shown(bug);
-  return why.empty() ? "none in this space" : fmt::format("none: {}", why);
+  return why.empty() ? "not found in these cases" : fmt::format("not found: {}", why);
 }
 
 checkers::Value to_value(const Explored& explored) {
@@ -50,7 +50,7 @@ checkers::Value to_value(const Explored& explored) {
 int explore_all(size_t most_states, Terminal& terminal, bool json) {
   checkers::List results;
   constexpr const char* kRow = "  {:<25} {:>9} {:>6} {:>7}  {}";
-  terminal.print_line(fmt::format(kRow, "bug", "states", "depth", "events", "the case that shows it"));
+  terminal.print_line(fmt::format(kRow, "bug", "states", "depth", "events", "smallest case that exposes it"));
   bool stopped = false;
   for (const node::BugName& bug : node::all_bugs()) {
     size_t states = 0, depth = 0;
@@ -122,15 +122,15 @@ int explore_command(const ExploreFlags& flags) {
   if (flags.json) print_results(to_value(explored));
   const std::string states = counted(explored.states);
   if (explored.violation.empty()) {
-    terminal.print_line(explored.complete
-                            ? fmt::format("  ✓ {} states, which are all that {} can lead to: nothing is wrong in any",
-                                          states, to_text(settings))
-                            : fmt::format("  {} states of {}, and nothing is wrong in them; there are more (--states)",
-                                          states, to_text(settings)));
+    terminal.print_line(
+        explored.complete
+            ? fmt::format("  ✓ no violation in any of the {} reachable states of {}", states, to_text(settings))
+            : fmt::format("  no violation in the first {} states of {}; raise --states to explore the rest", states,
+                          to_text(settings)));
     return explored.complete ? 0 : 2;
   }
-  terminal.print_line(
-      fmt::format("  ✗ after {} steps, the fewest there can be ({} states seen):", explored.steps.size(), states));
+  terminal.print_line(fmt::format(
+      "  ✗ the shortest path to a violation has {} steps ({} states explored):", explored.steps.size(), states));
   for (size_t i = 0; i < explored.steps.size(); ++i) {
     terminal.print_line(fmt::format("    {:>2}  {}", i + 1, explored.steps[i]));
   }
@@ -145,34 +145,38 @@ CarryOut add_explore(CLI::App& app) {
   ExploreFlags& f = *flags;
   app.footer(R"(Examples
   harness explore
-      two increments, the second a retry, and a crash
+      Explore an increment, its retry, and a crash.
   harness explore --workload set --script "w1 r3" --fault none \
     --bug repair-with-first-reply
   harness explore --bug all
-      which planted bugs can be found, and in how few steps?
+      Show which planted bugs can be found, and in how few steps.
 
-Tries operations, message deliveries, disk syncs and one fault in every order,
-fewest steps first. There is one key, which every node keeps, with strict
-quorums and W = R = 2. A script has one to four operations, which begin in that
-order: w (a write), = (a retry of that write), r (a read). A digit after each
-names its node; by default the nodes take turns. Time stands still, so nothing
-that needs a timer is explored: hints, timeouts, anti-entropy, membership
-changes.
+This command tries every order of the operations, message deliveries, disk syncs
+and one fault, shortest sequences first. There is one key, stored on every node,
+with strict quorums and W = R = 2. A script has one to four operations, which
+start in the order given: w (write), = (retry that write), r (read). A digit
+after an operation selects its node; by default the nodes take turns. Time does
+not advance, so hints, timeouts, anti-entropy and membership changes are not
+explored.
 )");
-  app.add_option("--bug", f.bug, "plant a bug in every node; see harness list bugs. all: a table of all bugs")
+  app.add_option("--bug", f.bug, "plant a bug in every node; see harness list bugs. With all, try each bug in turn")
       ->type_name("NAME");
   app.add_option("--workload", f.workload, "counter, register, set or cart")->type_name("NAME")->capture_default_str();
-  app.add_option("--nodes", f.nodes, "nodes")->type_name("COUNT")->capture_default_str()->check(CLI::Range(2, 3));
-  app.add_option("--script", f.script, "operations and their nodes: w write, = retry, r read")
+  app.add_option("--nodes", f.nodes, "number of nodes")
+      ->type_name("COUNT")
+      ->capture_default_str()
+      ->check(CLI::Range(2, 3));
+  app.add_option("--script", f.script,
+                 "the operations: w (write), = (retry) or r (read), each optionally with a node number")
       ->type_name("TEXT")
       ->capture_default_str();
-  app.add_option("--fault", f.fault, "none, crash, lose-disk or clock; it strikes one node, once, or not at all")
+  app.add_option("--fault", f.fault, "none, crash, lose-disk or clock; injected at most once, on one node")
       ->type_name("NAME")
       ->capture_default_str();
-  app.add_option("--states", f.states, "states to try at most (default: 200,000; with --bug all 3,000 per case)")
+  app.add_option("--states", f.states, "maximum number of states (default 200,000; with --bug all, 3,000 per case)")
       ->type_name("COUNT")
       ->check(from_one_to(1'000'000'000));
-  app.add_flag("--json", f.json, "results on standard output, everything else on standard error");
+  app.add_flag("--json", f.json, "print the results as JSON; other output goes to stderr");
   return [flags] { return explore_command(*flags); };
 }
 

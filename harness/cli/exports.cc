@@ -20,8 +20,8 @@ void leave_out_checkers(checkers::Lacks lacks, JudgedHistory& judged) {
     const auto is_of_it = [checker](const auto& row) { return row.checker == checker; };
     std::erase_if(judged.judgement.results, is_of_it);
     std::erase_if(judged.history.test.promises, is_of_it);
-    judged.history.notes.push_back(
-        fmt::format("{} is not judged: this export has no {}; the run's history.jsonl has them", checker, material));
+    judged.history.notes.push_back(fmt::format(
+        "{} was not checked: this exported file has no {}; check the run's history.jsonl instead", checker, material));
   };
   const bool reads_differ = std::ranges::any_of(judged.judgement.results, [](const checkers::Result& result) {
     return result.checker == "convergence" && result.verdict == Verdict::kInvalid;
@@ -62,8 +62,8 @@ void doubt_violations(JudgedHistory& judged) {
   }
   judgement.verdict = Verdict::kUnknown;
   judged.history.notes.emplace_back(
-      "this export of a run does not say what the run promised, which may allow what was found: put its test.edn "
-      "beside it, or say with --model or --checker what must hold");
+      "this exported file lacks the run's settings, which may allow the anomalies found: put the run's test.edn next "
+      "to it, or choose what to check with --model or --checker");
 }
 
 }  // namespace

@@ -13,10 +13,13 @@
 #include "harness/base/checks.h"
 #include "harness/base/comma_list.h"
 #include "harness/base/duration.h"
+#include "harness/base/shell.h"
 #include "harness/base/signals.h"
 #include "harness/cli/command.h"
 #include "harness/cli/fuzz_report.h"
+#include "harness/cli/own_run.h"
 #include "harness/cli/results.h"
+#include "harness/cli/slips.h"
 #include "harness/cli/test.h"
 #include "harness/report/terminal.h"
 #include "harness/report/text.h"
@@ -27,6 +30,7 @@
 #include "harness/session/protection.h"
 #include "harness/session/run.h"
 #include "harness/session/store.h"
+#include "harness/session/stored_run.h"
 #include "harness/settings/run_flags.h"
 #include "harness/systems/all.h"
 
@@ -57,7 +61,8 @@ struct FuzzFlags {
   TypedFlags of_test;   // those of them that the user gave, as they were typed
 };
 
-// The flags that the challenges of Gossip Glomers have beside ours. They mean what they mean to `harness test`.
+// The flags that the challenges of Gossip Glomers have beside ours. With --bin they mean what they mean to `harness
+// test`, and otherwise what `of_run` means to `harness run`.
 constexpr struct ChallengeFlag {
   const char *name, *of_run;
 } kChallengeFlags[] = {
@@ -72,21 +77,22 @@ constexpr struct ChallengeFlag {
 
 void add_challenge_flags(CLI::App& app, FuzzFlags& f) {
   const auto add = [&app](const char* name, auto& into, const char* type, const char* help) {
-    return app.add_option(name, into, help)->type_name(type)->group(std::string(kProgramFlags));
+    return app.add_option(name, into, help)->type_name(type);
   };
   TestFlags& test = f.challenge;
   add("--node-count", test.node_count, "COUNT",
-      "so many nodes, called n0, n1, …, under the rules of harness test (default: drawn)")
+      "number of nodes; with --bin, it also selects the node names and rules of harness test (default: random)")
       ->check(from_one_to(kMaxNodes));
-  add("--rate", test.rate, "RATE", "operations a second of all clients (default: drawn)");
-  add("--concurrency", test.concurrency, "COUNT", "clients, or 2n: two for each node (default: drawn)");
-  add("--key-count", test.key_count, "COUNT", "transactions and kafka: keys in use at a time (default: drawn)")
+  add("--rate", test.rate, "RATE", "total operations per second (default: random)");
+  add("--concurrency", test.concurrency, "COUNT", "number of clients; 2n means two per node (default: random)");
+  add("--key-count", test.key_count, "COUNT",
+      "number of keys in use at a time; with --bin, only for transactions and kafka (default: random)")
       ->check(from_one_to(kMaxKeys));
-  add("--nemesis-interval", test.nemesis_interval, "SECONDS",
-      "how long faults and the times between them last (default: drawn)")
+  add("--nemesis-interval", test.nemesis_interval, "TIME",
+      "mean time between faults; with --bin, the duration of each fault and of the pause after it (default: random)")
       ->transform(as_seconds);
-  add("--availability", test.availability, "SHARE", "as --require-availability, or total");
-  add("--consistency-models", test.models, "LIST", "as --model, with the strongest of the list");
+  add("--availability", test.availability, "SHARE", "Maelstrom's name for --require-availability");
+  add("--consistency-models", test.models, "LIST", "Maelstrom's name for --model");
   // The transformation that is added last runs first, so it sees what was typed.
   for (const ChallengeFlag& flag : kChallengeFlags) {
     const auto remember = [&f, &flag](const std::string& typed) { return f.of_test[flag.name] = typed; };
@@ -97,9 +103,12 @@ void add_challenge_flags(CLI::App& app, FuzzFlags& f) {
 // Fixes in `frame` what the flags of a challenge say. What they leave open is still drawn.
 tl::expected<void, std::string> add_challenge(const FuzzFlags& flags, SwarmFrame& frame) {
   const TypedFlags& typed = flags.of_test;
-  if (typed.empty()) return {};
-  if (flags.program.empty())
-    return tl::unexpected(fmt::format("--{} is for Maelstrom's nodes: it needs --bin", typed.begin()->first));
+  if (typed.empty() || flags.program.empty()) {
+    for (const ChallengeFlag& flag : kChallengeFlags) {
+      if (typed.contains(flag.name)) frame.flags[flag.of_run] = typed.at(flag.name);
+    }
+    return {};
+  }
   TestFlags test = flags.challenge;
   test.bin = flags.program;
   test.workload = frame.workload;
@@ -159,7 +168,8 @@ Checked complete_frame(SwarmFrame& frame, const FuzzFlags& flags, const SearchSt
   if (auto schedule = nemesis::draw_schedule(nemesis_settings(*sample)); !schedule)
     return tl::unexpected(schedule.error());
   if (can_draw_swarm(frame, strategy)) return {};
-  return tl::unexpected(std::string("these flags leave no room for a fault: try a longer --time-limit, or more nodes"));
+  return tl::unexpected(
+      std::string("no fault fits into a run with these flags: try a longer --time-limit, or more nodes"));
 }
 
 tl::expected<CampaignSettings, std::string> campaign_of(const FuzzFlags& flags, const SearchStrategy& strategy) {
@@ -198,24 +208,26 @@ tl::expected<CampaignSettings, std::string> campaign_of(const FuzzFlags& flags, 
 
 // Adds the flags that configure each seed's run. Flags that select the seeds or the output are added elsewhere.
 void add_seed_flags(CLI::App& app, FuzzFlags& f) {
+  app.option_defaults()->multi_option_policy(CLI::MultiOptionPolicy::TakeLast);
   app.add_option("--target", f.target,
-                 "a target file, a shipped target, dynamo or maelstrom (default: dynamo; with --bin maelstrom)")
+                 "the store to test: a target file or a name from harness list systems (default dynamo)")
       ->type_name("SYSTEM");
-  app.add_option("--bin", f.program, "the program of a node for Maelstrom, and its arguments")->type_name("PROGRAM");
-  app.add_option("-w,--workload", f.workload, "cart, counter, register, set or all")
-      ->type_name("NAME")
-      ->capture_default_str();
-  app.add_option("--nemesis", f.nemesis, "faults, a comma list, or all; each seed has some of them")
+  app.add_option("--bin", f.program, "test this Maelstrom node: a program and its arguments")->type_name("PROGRAM");
+  app.add_option("-w,--workload", f.workload, "see harness list workloads")->type_name("NAME")->capture_default_str();
+  add_nemesis_flag(app, "faults, separated by commas, or all; each seed uses some of them",
+                   [&f](const std::string& list) { f.nemesis = list; })
       ->type_name("LIST")
       ->default_str("all");
-  app.add_option("--mode", f.mode, "sloppy, strict or lin (default: drawn)")->type_name("MODE");
+  app.add_option("--mode", f.mode, "the built-in store's mode: sloppy, strict or lin (default: random)")
+      ->type_name("MODE");
   app.add_option("--bug", f.bug, "plant a bug in every node; see harness list bugs")->type_name("NAME");
   app.add_option("--plugin,--mend", f.plugin_file,
-                 "a library that replaces a part of every node, as in the course (node/plugin/)")
+                 "a shared library that replaces part of every node, for the lab (node/plugin/)")
       ->type_name("FILE");
-  app.add_option("--time-limit", f.time_limit, "length of each main phase (default: drawn)")->type_name("TIME");
+  app.add_option("--time-limit", f.time_limit, "how long the workload runs in each seed (default: random)")
+      ->type_name("TIME");
   app.add_option("--require-availability", f.require_availability,
-                 "least share of operations that must be answered in every run, 0 to 1 (default: none)")
+                 "fraction of operations that must be answered in every run, 0 to 1 (default: none)")
       ->type_name("SHARE");
   add_run_flags(app, f.of_runs, is_for_all_seeds);
   add_challenge_flags(app, f);
@@ -259,23 +271,24 @@ void print_pace(Terminal& terminal, const Pace& pace) {
   if (pace.start + pace.election == Millis(0)) return;
   std::vector<std::string> parts;
   for (const auto& [what, time] :
-       {std::pair("start", pace.start), {"elect", pace.election}, {"recover", pace.recovery}}) {
+       {std::pair("start", pace.start), {"elect a leader", pace.election}, {"recover", pace.recovery}}) {
     if (time > Millis(0)) parts.push_back(fmt::format("{} to {}", to_text(time), what));
   }
-  terminal.print_line(fmt::format("  in a calm run the program took {}", fmt::join(parts, ", ")));
+  terminal.print_line(fmt::format("  in a run without faults, the program took {}", fmt::join(parts, ", ")));
   if (pace.election == Millis(0) || pace.takeover.empty()) return;
   parts.clear();
   for (const auto& [type, is_sent] : pace.takeover) parts.push_back((is_sent ? "sends " : "gets ") + type);
-  terminal.print_line("  " + wrap(fmt::format("a new leader {}", fmt::join(parts, ", ")), 4, terminal.width()));
+  terminal.print_line(
+      "  " + wrap(fmt::format("on taking over, a new leader {}", fmt::join(parts, ", ")), 4, terminal.width()));
 }
 
 void print_speed(Terminal& terminal, const CampaignState& state, const CampaignSettings& settings) {
   const double seconds = std::chrono::duration<double>(state.search_time).count();
   const double speed = seconds > 0 ? std::chrono::duration<double>(state.virtual_time).count() / seconds : 0;
-  terminal.print_line(fmt::format("  {} seeds from {} on, {} in {} by {} {}: {} × real time", with_commas(state.seeds),
-                                  settings.first_seed, simulated_time(state), to_text(state.search_time), settings.jobs,
-                                  settings.jobs == 1 ? "process" : "processes",
-                                  speed < 1 ? fmt::format("{:.2f}", speed) : with_commas(static_cast<int64_t>(speed))));
+  terminal.print_line(fmt::format(
+      "  {} seeds from {} on, {} in {} with {} {}: {} × real time", with_commas(state.seeds), settings.first_seed,
+      simulated_time(state), to_text(state.search_time), settings.jobs, settings.jobs == 1 ? "process" : "processes",
+      speed < 1 ? fmt::format("{:.2f}", speed) : with_commas(static_cast<int64_t>(speed))));
 }
 
 void print_remarks(Terminal& terminal, const CampaignState& state, const CampaignSettings& settings,
@@ -291,11 +304,12 @@ int fuzz_command(const FuzzFlags& flags) {
   auto setup = setup_of(flags);
   if (!setup) return complain(kBadArguments, setup.error());
   CampaignSettings& settings = setup->settings;
-  auto directory = create_other_directory(flags.store, "fuzz");
-  if (!directory) return complain(kBadArguments, "--store: " + directory.error());
-  settings.directory = *directory;
+  if (auto created = create_search_directory(flags.store, settings); !created)
+    return complain(kBadArguments, created.error());
+  const std::filesystem::path file = settings.directory / kSearchFileName;
   const SearchTask task{program_version(), seed_arguments(flags), settings.first_seed, settings.runs};
-  settings.save = [&](const CampaignState& now) { return write_search_file(*directory / kSearchFileName, task, now); };
+  CampaignState searched;  // as it was before shrinking, which is what the file holds
+  settings.save = [&](const CampaignState& now) { return write_search_file(file, task, searched = now); };
   // Saves the result file before the first seed runs, so that `fuzz merge` finds the range of seeds in it even if the
   // search is killed at once.
   if (auto saved = settings.save({}); !saved) return complain(kBadArguments, "--store: " + saved.error());
@@ -313,17 +327,18 @@ int fuzz_command(const FuzzFlags& flags) {
   print_speed(terminal, state, settings);
   print_findings(terminal, state, task.arguments);
   print_remarks(terminal, state, settings, strategy);
+  const checkers::Verdict verdict = verdict_of_search(state, !state.interrupted && state.error.empty());
+  if (auto saved = write_search_file(file, task, searched, std::string(checkers::to_string(verdict))); !saved)
+    complain(0, saved.error());
   if (!state.error.empty()) return complain(state.refused ? kBadArguments : kHarnessFailed, state.error);
-  const checkers::Verdict verdict = verdict_of_search(state, !state.interrupted);
   if (flags.json) print_results(to_value(state, settings.first_seed, verdict));
   if (!state.found.empty()) return checkers::exit_code(verdict);
   if (state.interrupted) {
     const uint64_t next = settings.first_seed + static_cast<uint64_t>(state.consecutive_seeds);
     terminal.print_line(
-        fmt::format("  interrupted; no failure until then. To go on, search again with --seed {}", next));
+        fmt::format("  interrupted; no failure so far. To continue, search again with --seed {}", next));
   } else if (state.seeds == 0) {
-    complain(checkers::exit_code(verdict),
-             "unknown: no seed came to its end in that time; give a longer --time, or --runs 1");
+    complain(checkers::exit_code(verdict), "unknown: no run finished in time; use a longer --time, or --runs 1");
   } else if (const std::string why = why_search_is_unknown(state); !why.empty()) {
     complain(checkers::exit_code(verdict), why);
   } else {
@@ -343,47 +358,55 @@ tl::expected<FuzzSetup, std::string> fuzz_setup_of(const std::vector<std::string
   return setup_of(flags);
 }
 
+tl::expected<void, std::string> create_search_directory(const std::string& store, CampaignSettings& settings) {
+  const auto directory = create_other_directory(store, kSearchesFolder);
+  if (!directory) return tl::unexpected("--store: " + directory.error());
+  settings.directory = *directory;
+  const SwarmFrame& frame = settings.frame;
+  mark_as_own(*directory, {{"bin", command_of(frame.program)}, {"target", frame.target}, {"mend", frame.plugin_file}});
+  return {};
+}
+
 CarryOut add_fuzz(CLI::App& app) {
   auto flags = std::make_shared<FuzzFlags>();
   FuzzFlags& f = *flags;
   app.footer(R"(Examples
   harness fuzz --time 10m
-      every workload, every nemesis, one process per processor
-  harness matrix
-      every mode under every fault: what each costs
-  harness fuzz --workload cart --nemesis partition,kill --runs 1000
+      Search all workloads and faults of the built-in store for ten minutes.
+  harness fuzz --workload cart --nemesis partition,kill --runs 1000 --seed 1
   harness fuzz --bug forget-hints --first-only
-      how soon is a planted bug found, and how small does it get?
+      Plant a bug, stop when it is found, and shrink the failing run.
   harness fuzz -w broadcast --bin ./node.py --node-count 5 --nemesis partition
-      a program of your own that speaks Maelstrom's protocol
-  harness fuzz --target ./mystore.toml --time 10m
-      a real database, on virtual time
+      Test a Maelstrom node.
+  harness fuzz --target ./mystore.toml --time 10m --jobs 4
+      Test a real database on virtual time.
 
-Each seed is a cluster, a load and a selection of faults of its own, run in the
-simulated world. Failures are grouped by checker and anomaly; one of each is
-shrunk and kept in a folder: schedule.txt runs again with
+Each seed is one simulated run with a random cluster, load and set of faults.
+Failures are grouped by checker and anomaly. One of each group is shrunk and
+saved in a folder; harness serve lists them. To replay one, use
   harness run --sim --schedule FOLDER/schedule.txt
-and, without --sim, against real processes.
+Without --sim, it is replayed on real processes.
 
-To search on several machines, give each its own --seed and --runs, and join the
-results with harness fuzz merge.
+To search on several machines, give each its own --seed and --runs, and combine
+the results with harness fuzz merge.
 )");
   add_seed_flags(app, f);
-  app.add_option("--runs", f.runs, "number of seeds to try")->type_name("COUNT")->check(from_one_to(1'000'000'000));
+  app.add_option("--runs", f.runs, "number of seeds to run")->type_name("COUNT")->check(from_one_to(1'000'000'000));
   app.add_option("--time", f.time, "how long to search (default 1m)")->type_name("TIME");
-  app.add_option("--jobs", f.jobs, "processes (default: one for each processor)")
+  app.add_option("--jobs", f.jobs, "parallel runs (default: one per processor)")
       ->type_name("COUNT")
       ->check(CLI::Range(1, 256));
   app.add_option("--seed", f.seed, "the first seed")->type_name("NUMBER")->capture_default_str();
-  app.add_flag("--first-only", f.first_only, "stop at the first seed that fails, and report its main failure only");
+  app.add_flag("--first-only", f.first_only, "stop at the first failing seed, and report only its main failure");
   app.add_option("--shrink-time", f.shrink_time,
-                 "for each class of failures; 0s: do not shrink (default: 30s; with a target file 3m)")
+                 "time to shrink each kind of failure; 0s turns shrinking off (default 30s, or 3m with a target file)")
       ->type_name("TIME");
-  app.add_option("--store", f.store, "folder for the results")->type_name("DIR")->capture_default_str();
-  app.add_flag("--json", f.json, "results on standard output, everything else on standard error");
-  CLI::App* reconcile = app.add_subcommand("reconcile", "search for histories that a reconciler merges wrongly");
-  CLI::App* placement = app.add_subcommand("placement", "search for clusters in which a program misplaces keys");
-  CLI::App* merge = app.add_subcommand("merge", "join the results of searches that ran on several machines");
+  app.add_option("--store", f.store, "the results folder")->type_name("DIR")->capture_default_str();
+  app.add_flag("--sim")->description("has no effect: a search is always simulated");
+  app.add_flag("--json", f.json, "print the results as JSON; other output goes to stderr");
+  CLI::App* reconcile = app.add_subcommand("reconcile", "test a CRDT or a merge function");
+  CLI::App* placement = app.add_subcommand("placement", "test a program that assigns keys to nodes");
+  CLI::App* merge = app.add_subcommand("merge", "combine searches that ran on several machines");
   const std::vector<std::pair<const CLI::App*, CarryOut>> subcommands = {
       {reconcile, add_reconcile(*reconcile)}, {placement, add_placement(*placement)}, {merge, add_fuzz_merge(*merge)}};
   return [flags, subcommands] {

@@ -21,6 +21,9 @@ struct FuzzSetup {
 // Parses `arguments` as flags of `harness fuzz`. Accepts only the flags that configure each seed's run.
 tl::expected<FuzzSetup, std::string> fuzz_setup_of(const std::vector<std::string>& arguments);
 
+// Creates the folder for the findings in the results folder `store`, and puts it into `settings`.
+tl::expected<void, std::string> create_search_directory(const std::string& store, CampaignSettings& settings);
+
 CarryOut add_fuzz_merge(CLI::App& app);
 
 }  // namespace harness

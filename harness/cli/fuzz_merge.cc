@@ -41,7 +41,7 @@ struct MergeFlags {
 tl::expected<std::vector<std::string>, std::string> arguments_to_shrink(const SearchTask& task,
                                                                         const MergeFlags& flags) {
   if (task.harness_version != program_version()) {
-    return tl::unexpected(fmt::format("version {} of the harness searched, and this is version {}",
+    return tl::unexpected(fmt::format("the search was made with version {} of the harness, but this is version {}",
                                       task.harness_version, program_version()));
   }
   std::vector<std::string> arguments = task.arguments;
@@ -51,7 +51,7 @@ tl::expected<std::vector<std::string>, std::string> arguments_to_shrink(const Se
                              (arguments[i + 1] == "maelstrom" || arguments[i + 1] == "dynamo");
     if (flag != "--bin" && flag != "--plugin" && flag != "--mend" && (flag != "--target" || is_built_in)) continue;
     const std::string& typed = flag == "--bin" ? flags.program : flag == "--target" ? flags.target : flags.plugin_file;
-    if (typed.empty()) return tl::unexpected(fmt::format("the search ran with {0}; give merge {0} too", flag));
+    if (typed.empty()) return tl::unexpected(fmt::format("the search ran with {0}; pass {0} to fuzz merge too", flag));
     if (flag != arguments[i]) {
       arguments[i] = fmt::format("{}={}", flag, typed);
     } else if (++i < arguments.size()) {
@@ -77,9 +77,7 @@ tl::expected<void, std::string> shrink_merged(CampaignState& state, const Search
   }
   auto setup = fuzz_setup_of(*arguments);
   if (!setup) return tl::unexpected(defused(fmt::format("the flags in {}: {}", shown(search.path), setup.error())));
-  const auto directory = create_other_directory(flags.store, "fuzz");
-  if (!directory) return tl::unexpected("--store: " + directory.error());
-  setup->settings.directory = *directory;
+  if (auto created = create_search_directory(flags.store, setup->settings); !created) return created;
   if (time) setup->settings.shrink_time = *time;
   setup->settings.frame.pace = setup->strategy->pace(setup->settings.frame);
   shrink_found(state, setup->settings, *setup->strategy, progress_on(terminal));
@@ -120,8 +118,8 @@ void print_missing(Terminal& terminal, const MergedSearches& merged, const Searc
 std::string how_to_complete(const MergedSearches& merged) {
   if (!merged.missing.empty()) return "search the missing seeds";
   if (!merged.errors.empty())
-    return "repeat the searches that an error has stopped, and merge without their old results";
-  return "no seed came to its end; search with a longer --time, or with --runs";
+    return "repeat the searches that stopped with an error, then merge again without their old results";
+  return "no run finished; search with a longer --time, or with --runs";
 }
 
 checkers::Value to_value(const MergedSearches& merged, size_t searches, checkers::Verdict verdict) {
@@ -181,47 +179,40 @@ CarryOut add_fuzz_merge(CLI::App& app) {
   auto flags = std::make_shared<MergeFlags>();
   MergeFlags& f = *flags;
   app.footer(R"(Examples
-  harness fuzz --seed 1    --runs 1000 --shrink-time 0s --store a
-      on one machine
-  harness fuzz --seed 1001 --runs 1000 --shrink-time 0s --store b
-      on another
   harness fuzz merge a b --runs 2000
+      Combine these two searches, which ran on different machines:
+        harness fuzz --seed 1    --runs 1000 --shrink-time 0s --store a
+        harness fuzz --seed 1001 --runs 1000 --shrink-time 0s --store b
 
-Every harness fuzz leaves a file search.json, which says what it searched and
-which seeds failed. merge reads all such files, groups the failures, shrinks one
-of each group, and prints the commands that search the missing seeds. The
-searches must have the same flags for workload, faults and nodes, and the same
-version of the harness.
+Every search writes a search.json with the seeds that it ran and those that
+failed. This command reads those files, groups the failures, shrinks one of each
+group, and prints the commands for any missing seeds. The searches must use the
+same version of the harness, and the same flags for workload, faults and nodes.
 
 Exit codes
   0 no seed failed and none is missing
   1 a seed failed
   2 no seed failed, but some are missing, or a guarantee was never tested
 )");
-  app.add_option("DIR", f.folders, "folders with the results of searches, at any depth")->required()->type_name("");
+  app.add_option("DIR", f.folders, "folders that contain search results, at any depth")->required()->type_name("");
   CLI::Option* runs =
-      app.add_option("--runs", f.runs,
-                     "how many seeds were to be searched in all (default: from the lowest range to the highest)")
+      app.add_option("--runs", f.runs, "total number of seeds expected (default: all from the lowest to the highest)")
           ->type_name("COUNT")
           ->check(from_one_to(1'000'000'000));
-  app.add_option("--seed", f.seed, "the first of these seeds")->type_name("NUMBER")->capture_default_str()->needs(runs);
-  app.add_option("--target", f.target, "if the searches had a target file: that file on this machine, for shrinking")
-      ->type_name("FILE");
-  app.add_option("--bin", f.program, "if the searches had --bin: that program on this machine, for shrinking")
-      ->type_name("PROGRAM");
-  app.add_option("--plugin,--mend", f.plugin_file,
-                 "if the searches had --plugin: that library on this machine, for shrinking")
+  app.add_option("--seed", f.seed, "the first seed expected")->type_name("NUMBER")->capture_default_str()->needs(runs);
+  app.add_option("--target", f.target, "for shrinking: the searches' target file on this machine")->type_name("FILE");
+  app.add_option("--bin", f.program, "for shrinking: the searches' program on this machine")->type_name("PROGRAM");
+  app.add_option("--plugin,--mend", f.plugin_file, "for shrinking: the searches' library on this machine")
       ->type_name("FILE");
   app.add_option("--shrink-time", f.shrink_time,
-                 "for each class of failures; 0s: do not shrink (default: 30s; with a target file 3m)")
+                 "time to shrink each kind of failure; 0s turns shrinking off (default 30s, or 3m with a target file)")
       ->type_name("TIME");
   app.add_option("--store", f.store, "folder for the shrunk failures")->type_name("DIR")->capture_default_str();
-  app.add_flag("--json", f.json, "results on standard output, everything else on standard error");
+  app.add_flag("--json", f.json, "print the results as JSON; other output goes to stderr");
   return [flags, &app] {
     for (const CLI::Option* option : app.get_parent()->get_options()) {
       if (option->count() == 0) continue;
-      return complain(kBadArguments, fmt::format("{} stands before \"merge\": put the flags of merge after that word",
-                                                 option->get_name()));
+      return complain(kBadArguments, fmt::format("{} must come after the word \"merge\"", option->get_name()));
     }
     return merge_command(*flags);
   };

@@ -14,6 +14,7 @@
 #include "harness/report/text.h"
 #include "harness/search/fuzz/finding.h"
 #include "harness/search/fuzz/repeatable.h"
+#include "harness/search/fuzz/search_file.h"
 #include "harness/session/protection.h"
 #include "harness/session/store.h"
 
@@ -49,14 +50,14 @@ void print_class(Terminal& terminal, const FoundClass& found, const CampaignStat
     if (!found.problem.empty()) terminal.print_line("    not shrunk further: " + found.problem);
     if (found.smallest->unfinished && !found.folder.empty()) {
       terminal.print_line(fmt::format("    {}; to shrink further  {}",
-                                      found.smallest->interrupted ? "interrupted" : "the time was up",
+                                      found.smallest->interrupted ? "interrupted" : "ran out of time",
                                       command_to_shrink_further(found.folder)));
     }
     print_why_long(terminal, *found.smallest, "    ");
     print_schedule(terminal, found.smallest->schedule);
     if (!found.folder.empty()) terminal.print_line("    again  " + command_to_repeat(found.folder));
   } else if (!state.difference.empty()) {
-    terminal.print_line("    not shrunk: the program is not repeatable");
+    terminal.print_line("    not shrunk: the program behaves differently when a run is repeated");
   } else if (!found.problem.empty()) {
     terminal.print_line("    not shrunk: " + found.problem);
   } else {
@@ -67,10 +68,10 @@ void print_class(Terminal& terminal, const FoundClass& found, const CampaignStat
 
 constexpr const char* kHowToGetEvidence =
     "If operations fail even with --nemesis none, fix the store or its client. Otherwise give each run more time with "
-    "--time-limit, name other faults with --nemesis, or try more seeds with --runs";
+    "--time-limit, choose other faults with --nemesis, or try more seeds with --runs";
 
 std::string name_of_guarantee(const Guarantee& guarantee) {
-  return fmt::format("{} of the workload {}", guarantee.checker, guarantee.workload);
+  return fmt::format("checker {} (workload {})", guarantee.checker, guarantee.workload);
 }
 
 // Names each guarantee for which most seeds had no evidence.
@@ -85,7 +86,7 @@ void print_untested(Terminal& terminal, const CampaignState& state, const std::v
     const int64_t untested = evidence.untested.size();
     terminal.print_line("");
     terminal.print_line(
-        fmt::format("  {}  {}: no evidence in {} of {} seeds",
+        fmt::format("  {}  {}: nothing to check in {} of {} seeds",
                     terminal.paint(Colour::kYellow, evidence.is_never_tested() ? "never tested" : "seldom tested"),
                     name_of_guarantee(guarantee), with_commas(untested),
                     with_commas(untested + std::min(evidence.tested, INT64_MAX - untested))));
@@ -148,7 +149,8 @@ void print_why_long(Terminal& terminal, const Smallest& smallest, const std::str
   constexpr size_t kLong = 20;
   const auto is_limit = [](const std::string& flag) { return flag.starts_with("require-"); };
   if (smallest.lines_after > kLong && std::ranges::any_of(words_of(smallest.schedule.header), is_limit))
-    terminal.print_line(indent + "a required share, mean or median is about all operations, so they stay");
+    terminal.print_line(
+        indent + "the schedule stays long, because the failed --require-… limit is measured over all operations");
 }
 
 void print_files_of_finding(Terminal& terminal, const std::filesystem::path& folder, const std::string& indent) {
@@ -167,16 +169,10 @@ CampaignProgress progress_on(Terminal& terminal) {
       };
 }
 
-std::string fuzz_command_line(const std::vector<std::string>& arguments, uint64_t seed, int64_t runs) {
-  std::string command = program_name() + " fuzz";
-  for (const std::string& argument : arguments) command += " " + shell_quoted(defused(argument));
-  return command + fmt::format(" --seed {} --runs {}", seed, runs);
-}
-
 void print_findings(Terminal& terminal, const CampaignState& state, const std::vector<std::string>& arguments) {
   if (!state.unknown_seeds.empty()) {
-    terminal.print_line(
-        fmt::format("  {} of them without evidence for some promise", with_commas(state.unknown_seeds.size())));
+    terminal.print_line(fmt::format("  {} of them ended as unknown, because a checker had nothing to check",
+                                    with_commas(state.unknown_seeds.size())));
     const auto is_named = [](const auto& each) { return each.second.is_mostly_untested(); };
     if (state.unknown_seeds.size() > state.seeds / 2 && std::ranges::none_of(state.evidence, is_named)) {
       terminal.print_line(
@@ -200,7 +196,7 @@ void print_findings(Terminal& terminal, const CampaignState& state, const std::v
   terminal.print_line("");
   terminal.print_line(
       "  " + terminal.paint(Colour::kYellow, "not repeatable") + "  " +
-      wrap(fmt::format("{}. So no failure can be replayed or shrunk. {}", state.difference, kHowToRepeat), 18));
+      wrap(fmt::format("{}. Failures therefore cannot be replayed or shrunk. {}", state.difference, kHowToRepeat), 18));
 }
 
 std::string why_search_is_unknown(const CampaignState& state) {
@@ -209,9 +205,10 @@ std::string why_search_is_unknown(const CampaignState& state) {
     if (evidence.is_never_tested()) never.push_back(name_of_guarantee(guarantee));
   }
   if (!never.empty())
-    return fmt::format("unknown: no seed had evidence for {}. {}", fmt::join(never, ", "), kHowToGetEvidence);
+    return fmt::format("unknown: no seed gave {} anything to check. {}", fmt::join(never, ", "), kHowToGetEvidence);
   if (state.seeds == 0 || state.unknown_seeds.size() < state.seeds) return "";
-  return fmt::format("unknown: no seed had evidence for every promise ({}). {}", state.why_unknown, kHowToGetEvidence);
+  return fmt::format("unknown: in every seed, some checker had nothing to check ({}). {}", state.why_unknown,
+                     kHowToGetEvidence);
 }
 
 checkers::Verdict verdict_of_search(const CampaignState& state, bool complete) {

@@ -17,9 +17,6 @@ namespace harness {
 // seconds.
 CampaignProgress progress_on(Terminal& terminal);
 
-// Returns the command line that fuzzes `runs` seeds, starting at `seed`. `arguments` is SearchTask::arguments.
-std::string fuzz_command_line(const std::vector<std::string>& arguments, uint64_t seed, int64_t runs);
-
 // Prints what was not tested, and each failure class with its shrunk schedule, or with the reason why it was not
 // shrunk.
 void print_findings(Terminal& terminal, const CampaignState& state, const std::vector<std::string>& arguments);

@@ -14,14 +14,18 @@ std::string full_name(const CLI::App& command) {
   return (command.get_parent() == nullptr ? "" : full_name(*command.get_parent()) + " ") + command.get_name();
 }
 
+bool asks_for_help(const CLI::App& command, const CLI::Option& option) {
+  return &option == command.get_help_ptr() || &option == command.get_help_all_ptr();
+}
+
 bool takes_value(const CLI::Option& option) { return option.get_items_expected_max() > 0; }
 
 std::string value_name(const CLI::Option& option) {
   if (option.get_positional()) return option.get_name(true);
-  // CLI11 appends the option's constraint to its type name: "COUNT:INT in [1 - 100]", "COUNT:POSITIVE".
+  // CLI11 appends the option's constraint to its type name: "COUNT:INT in [1 - 100]".
   const std::string name = option.get_type_name();
   const size_t range = name.find(" in [");
-  return name.substr(0, range == std::string::npos ? name.find(":POSITIVE") : name.rfind(':', range));
+  return range == std::string::npos ? name : name.substr(0, name.rfind(':', range));
 }
 
 std::string range_of(const CLI::Option& option) {

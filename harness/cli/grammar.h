@@ -13,6 +13,7 @@ std::vector<const CLI::Option*> shown_options(const CLI::App& app);
 // The command with all its parents, such as "harness fuzz reconcile".
 std::string full_name(const CLI::App& command);
 
+bool asks_for_help(const CLI::App& command, const CLI::Option& option);
 bool takes_value(const CLI::Option& option);
 
 // The placeholder for an option's value in the help: "FILE", "on|off". For a positional argument, returns its name.

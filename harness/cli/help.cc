@@ -4,8 +4,14 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <functional>
+#include <set>
+#include <sstream>
+#include <utility>
+#include <vector>
 
 #include "harness/cli/grammar.h"
+#include "harness/cli/spellings.h"
 #include "harness/report/terminal.h"
 
 namespace harness {
@@ -13,6 +19,7 @@ namespace harness {
 namespace {
 
 constexpr int kHelpWidth = 80;
+constexpr int kMaxHelpLines = 50;
 constexpr int kHelpColumn = 26;  // where descriptions begin
 
 std::string help_entry(const std::string& name, const std::string& description) {
@@ -27,7 +34,7 @@ std::string sorted_flags(const std::set<CLI::Option*>& options) {
   return fmt::format("{}", fmt::join(names, ", "));
 }
 
-std::string help_entry(const CLI::Option& option) {
+std::string help_entry(const CLI::App& command, const CLI::Option& option) {
   std::vector<std::string> notes;
   const auto note = [&notes](const char* words, const std::string& text) {
     if (!text.empty()) notes.push_back(words + text);
@@ -36,6 +43,7 @@ std::string help_entry(const CLI::Option& option) {
   note("needs ", sorted_flags(option.get_needs()));
   note("", range_of(option));
   if (takes_value(option)) note("default ", option.get_default_str());
+  note("also ", fmt::format("{}", fmt::join(other_spellings(command, option), ", ")));
 
   std::string text = option.get_description();
   if (!notes.empty()) {
@@ -59,32 +67,86 @@ std::string usage_of(const CLI::App& command) {
       add(option->get_name() + " " + value, true);
     }
   }
-  if (!shown_commands(command).empty()) add("SUBCOMMAND", command.get_require_subcommand_min() > 0);
+  if (!shown_commands(command).empty()) add("COMMAND", command.get_require_subcommand_min() > 0);
   return usage;
 }
 
-}  // namespace
+struct Footer {
+  std::string examples;  // without their heading
+  std::string notes;
+};
 
-std::string help_text(const CLI::App& command) {
-  std::vector<std::pair<std::string, std::string>> groups{{"Positionals", ""}};  // heading and entries
+// An example is a command, indented by two spaces, and the lines after it that are indented further.
+std::string examples_with(const std::string& command, const std::string& examples) {
+  std::string chosen;
+  std::istringstream lines(examples);
+  bool wanted = false;
+  for (std::string line; std::getline(lines, line);) {
+    if (!line.starts_with("   ")) wanted = (line + " ").starts_with("  " + command + " ");
+    if (wanted) chosen += line + "\n";
+  }
+  return chosen;
+}
+
+Footer footer_of(const CLI::App& command) {
+  const std::string text = command.get_footer();
+  const CLI::App* parent = command.get_parent();
+  if (parent != nullptr && text == parent->get_footer()) {  // CLI11 has copied it
+    const std::string examples = examples_with(full_name(command), footer_of(*parent).examples);
+    return {examples.empty() ? "  " + full_name(command) + "\n" : examples, ""};
+  }
+  const size_t begin = text.find('\n') + 1, blank = text.find("\n\n");
+  if (blank == std::string::npos) return {text.substr(begin), ""};
+  return {text.substr(begin, blank + 1 - begin), text.substr(blank + 1)};
+}
+
+// The flags for which `heading_of` returns a heading, grouped by it; then the subcommands.
+std::string entries_of(const CLI::App& command, const std::function<std::string(const CLI::Option&)>& heading_of) {
+  std::vector<std::pair<std::string, std::string>> groups{{"Arguments", ""}};  // heading and entries
   const auto group = [&groups](const std::string& heading) -> std::string& {
     const auto known =
         std::find_if(groups.begin(), groups.end(), [&](const auto& each) { return each.first == heading; });
     return known != groups.end() ? known->second : groups.emplace_back(heading, "").second;
   };
   for (const CLI::Option* option : shown_options(command)) {
-    const bool plain = option->get_group() == "OPTIONS";  // as CLI11 spells it from version 2.5 on
-    group(option->get_positional() ? "Positionals" : plain ? "Options" : option->get_group()) += help_entry(*option);
+    const std::string heading = option->get_positional() ? "Arguments" : heading_of(*option);
+    if (!heading.empty() && !asks_for_help(command, *option)) group(heading) += help_entry(command, *option);
   }
   for (const CLI::App* below : shown_commands(command))
-    group("Subcommands") += help_entry(below->get_name(), below->get_description());
-
-  std::string text = wrap(command.get_description(), 0, kHelpWidth) + "\nUsage: " + usage_of(command) + "\n";
+    group("Commands") += help_entry(below->get_name(), below->get_description());
+  std::string text;
   for (const auto& [heading, entries] : groups) {
     if (!entries.empty()) text += fmt::format("\n{}:\n{}", heading, entries);
   }
-  text += "\n" + command.get_footer();
-  return text.ends_with('\n') ? text : text + "\n";
+  return text;
+}
+
+std::string top_of_help(const CLI::App& command, const Footer& footer) {
+  return fmt::format("{}\n\nExamples\n{}\nUsage: {}\n",
+                     wrap(full_name(command) + ": " + command.get_description(), 0, kHelpWidth), footer.examples,
+                     usage_of(command));
+}
+
+}  // namespace
+
+std::string full_help(const CLI::App& command) {
+  const Footer footer = footer_of(command);
+  const auto heading_of = [](const CLI::Option& option) {
+    return option.get_group() == "OPTIONS" ? "Options" : option.get_group();  // as CLI11 spells it from version 2.5 on
+  };
+  return top_of_help(command, footer) + entries_of(command, heading_of) + footer.notes;
+}
+
+std::string short_help(const CLI::App& command) {
+  std::string all = full_help(command);
+  if (std::ranges::count(all, '\n') <= kMaxHelpLines) return all;
+  const Footer footer = footer_of(command);
+  std::set<const CLI::Option*> used;
+  std::istringstream words(footer.examples);
+  for (std::string word; words >> word;) used.insert(command.get_option_no_throw(word));
+  const auto heading_of = [&used](const CLI::Option& option) { return used.contains(&option) ? "Main options" : ""; };
+  return top_of_help(command, footer) + entries_of(command, heading_of) +
+         fmt::format("\nAll options, and more: {} --help-all\n", full_name(command));
 }
 
 }  // namespace harness

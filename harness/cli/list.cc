@@ -40,9 +40,9 @@ std::vector<Entry> nemeses() {
   for (Entry& entry : all) {
     const nemesis::Nemesis& listed = *nemesis::find_nemesis(entry.name);
     if (!nemesis::why_impossible(listed, kRealHosts.why_not).empty()) {
-      entry.what += " (--sim)";
+      entry.what += " (only with --sim)";
     } else if (const std::string why = nemesis::why_impossible(listed, why_not_on_this_machine); !why.empty()) {
-      entry.what += fmt::format(" (not on real nodes here: {})", why);
+      entry.what += fmt::format(" (not available for real nodes on this machine: {})", why);
     } else if (!nemesis::why_impossible(listed, kSimulatedHosts.why_not).empty()) {
       entry.what += " (not with --sim)";
     }
@@ -107,7 +107,7 @@ int list_command(const std::string& what, bool json) {
   if (list == std::end(kLists)) {
     std::vector<std::string> names;
     for (const Listed& each : kLists) names.emplace_back(each.name);
-    return complain(kBadArguments, fmt::format("cannot list \"{}\": there are {}{}", what, fmt::join(names, ", "),
+    return complain(kBadArguments, fmt::format("cannot list \"{}\": choose from {}{}", what, fmt::join(names, ", "),
                                                did_you_mean(what, names)));
   }
   if (json) {
@@ -128,8 +128,14 @@ int list_command(const std::string& what, bool json) {
 CarryOut add_list(CLI::App& app) {
   auto what = std::make_shared<std::string>();
   auto json = std::make_shared<bool>(false);
+  app.footer(R"(Examples
+  harness list nemeses
+      List the faults that --nemesis accepts.
+  harness list bugs
+      List the planted bugs, each with a command that exposes it.
+)");
   app.add_option("WHAT", *what, "workloads, nemeses, partitions, checkers, bugs or systems")->required()->type_name("");
-  app.add_flag("--json", *json, "as JSON");
+  app.add_flag("--json", *json, "print the list as JSON");
   return [what, json] { return list_command(*what, *json); };
 }
 

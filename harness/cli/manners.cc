@@ -36,16 +36,16 @@ int complain_of(const std::exception_ptr& exception) {
   try {
     if (exception) std::rethrow_exception(exception);
   } catch (const std::bad_alloc&) {
-    return complain(kHarnessFailed, "there is too little memory");
+    return complain(kHarnessFailed, "out of memory");
   } catch (const std::filesystem::filesystem_error& error) {
     if (error.path1().empty()) return complain(kHarnessFailed, error.what());
     return complain(kBadArguments, error.path1().string() + ": " + error.code().message());
   } catch (const std::exception& error) {
-    return complain(kHarnessFailed, std::string("failed: ") + error.what());
+    return complain(kHarnessFailed, std::string("internal error: ") + error.what());
   } catch (...) {
-    return complain(kHarnessFailed, "failed: an exception of an unknown type");
+    return complain(kHarnessFailed, "internal error: an exception of an unknown type");
   }
-  return complain(kHarnessFailed, "failed: std::terminate was called");
+  return complain(kHarnessFailed, "internal error: std::terminate was called");
 }
 
 // For exceptions of other threads. A forked copy still aborts: that tells a search that a simulated node has crashed.

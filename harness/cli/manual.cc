@@ -1,12 +1,14 @@
 #include "harness/cli/manual.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cctype>
 #include <sstream>
 
 #include "harness/cli/grammar.h"
+#include "harness/cli/spellings.h"
 
 namespace harness {
 
@@ -91,8 +93,10 @@ std::string entries(const CLI::App& command) {
   for (const std::string& group : command.get_groups()) {
     std::string members;
     for (const CLI::Option* option : shown_options(command)) {
-      if (option->get_group() != group || (option == command.get_help_ptr() && !program)) continue;
+      if (option->get_group() != group || (asks_for_help(command, *option) && !program)) continue;
       members += entry(*option);
+      if (const auto others = other_spellings(command, *option); !others.empty())
+        members += roff(fmt::format("(also {})\n", fmt::join(others, ", ")));
     }
     const bool titled = group != "Options" && group != "Positionals";
     if (!members.empty() && titled) out += ".PP\n\\fI" + roff(group) + "\\fR\n";
@@ -105,7 +109,7 @@ std::string synopsis(const CLI::App& command) {
   std::string flags, arguments;
   for (const CLI::Option* option : shown_options(command)) {
     if (!option->get_positional()) {
-      if (option != command.get_help_ptr()) flags = " [\\fIOPTION\\fR]...";
+      if (!asks_for_help(command, *option)) flags = " [\\fIOPTION\\fR]...";
       continue;
     }
     const std::string name = "\\fI" + roff(value_name(*option)) + "\\fR";
@@ -143,8 +147,8 @@ std::string manual_page(const CLI::App& program, const std::string& version) {
   page += ".SH OPTIONS\n" + entries(program);
   if (!sections.empty()) page += ".SH COMMANDS\n" + sections;
   page += ".SH NOTES\n" + paragraphs(program.get_footer());
-  return page + ".SH FILES\nPages and files that are named here by their path in the sources, as " +
-         roff("docs/commands.md, are in share/doc/dynamocs/ where this is installed.\n");
+  return page + ".SH FILES\nFiles that this page names by their path in the source tree, such as " +
+         roff("docs/commands.md, are installed under share/doc/dynamocs/.\n");
 }
 
 }  // namespace harness

@@ -1,4 +1,4 @@
-// Generates manual pages from the CLI11 definitions of the commands, so they have the same content as --help.
+// Generates manual pages from the CLI11 definitions of the commands, so they have the same content as --help-all.
 #pragma once
 
 #include <string>

@@ -113,7 +113,7 @@ MatrixPlan plan_of_matrix(const MatrixFlags& flags, const System& system) {
         modes_of(system), {{"target", flags.target}, {"rate", "100"}, time_limit}, "on real nodes", play_on_real_nodes};
   return {modes(),
           {{"nemesis-interval", "2s"}, {"rate", "400"}, time_limit, {"sim", ""}},
-          "in the simulated world",
+          "in simulation",
           [](const TypedFlags&, const RunSettings& settings, const System& store) { return play(settings, store); }};
 }
 
@@ -186,8 +186,8 @@ std::string row(const Terminal& terminal, const Variant& mode, const Cell& cell)
     const bool met = tally.count > 0 && info.anomaly != Anomaly::kUnanswered;
     line += terminal.paint(met ? Colour::kRed : Colour::kNone, pad_left(percent(tally), kAnomalyColumns));
   }
-  if (cell.judged == 0) line += "\n" + terminal.paint(Colour::kDim, "    its verdict is unknown");
-  if (!cell.broken.empty()) line += "\n" + terminal.paint(Colour::kRed, "    breaks its promise: " + cell.broken);
+  if (cell.judged == 0) line += "\n" + terminal.paint(Colour::kDim, "    the verdict of every run was unknown");
+  if (!cell.broken.empty()) line += "\n" + terminal.paint(Colour::kRed, "    violates its guarantee: " + cell.broken);
   return line;
 }
 
@@ -231,7 +231,7 @@ int matrix_command(const MatrixFlags& flags) {
                 [&flags](const Variant& mode) { return flags.workload != "all" && mode.workload != flags.workload; });
   if (rows.empty())
     return complain(kBadArguments,
-                    fmt::format("--workload \"{}\": there are {}, all", flags.workload, fmt::join(workloads, ", ")));
+                    fmt::format("--workload \"{}\": choose from {}, all", flags.workload, fmt::join(workloads, ", ")));
   const std::vector<std::string> nemeses = comma_list(flags.nemesis);
   for (const std::string& nemesis : nemeses) {  // checks all names before the first run starts
     const auto& known = nemesis::all_nemeses();
@@ -245,7 +245,7 @@ int matrix_command(const MatrixFlags& flags) {
   Terminal terminal(flags.json ? stderr : stdout);
   checkers::List cells;
   int64_t broken = 0, judged = 0;
-  terminal.print_line(fmt::format("  {} runs of {} per line {}, from seed {} on", flags.seeds, flags.time_limit,
+  terminal.print_line(fmt::format("  each row is {} runs of {} {}, starting at seed {}", flags.seeds, flags.time_limit,
                                   plan.place, flags.seed));
   for (const std::string& nemesis : nemeses) {
     terminal.print_line("");
@@ -279,30 +279,33 @@ CarryOut add_matrix(CLI::App& app) {
   MatrixFlags& f = *flags;
   app.footer(R"(Examples
   harness matrix
-      every mode under no fault, partitions, kills, pauses, lost disks
+      Run every mode without faults, and under partitions, kills, pauses and
+      lost disks.
   harness matrix --workload register --nemesis partition,clock --seeds 20
   harness matrix --target couchdb --workload cart --nemesis partition --seeds 1
-      real runs, with the merges and quorums that the target file passes on
+      Use real runs, with the merges and quorums that the target file supports.
 
-What each way of running the store costs: the share of operations that met an
-anomaly, promised or not, beside the share that was not answered. A cell is
-empty if the workload cannot have that anomaly. The exit code is 1 if a mode
-broke a promise.
+For each mode, the table shows the percentage of operations that saw an anomaly,
+allowed or not, and the percentage that got no answer. A cell is empty if the
+workload cannot have that anomaly. The exit code is 1 if a mode violated its
+guarantee.
 )");
-  app.add_option("--target", f.target, "dynamo, a shipped target, or a file NAME.toml")
+  app.add_option("--target", f.target, "the store to test: a target file or a name from harness list systems")
       ->type_name("SYSTEM")
       ->capture_default_str();
   app.add_option("--workload", f.workload, "cart, counter, register or all")->type_name("NAME")->capture_default_str();
-  app.add_option("--nemesis", f.nemesis, "a comma list; see harness list nemeses")
+  app.add_option("--nemesis", f.nemesis, "faults, separated by commas; see harness list nemeses")
       ->type_name("LIST")
       ->capture_default_str();
-  app.add_option("--seeds", f.seeds, "runs of each mode under each fault")
+  app.add_option("--seeds", f.seeds, "number of runs for each mode and fault")
       ->type_name("COUNT")
       ->capture_default_str()
       ->check(CLI::Range(1, 10'000));
   app.add_option("--seed", f.seed, "the first seed")->type_name("NUMBER")->capture_default_str();
-  app.add_option("--time-limit", f.time_limit, "length of each main phase")->type_name("TIME")->capture_default_str();
-  app.add_flag("--json", f.json, "counts on standard output, everything else on standard error");
+  app.add_option("--time-limit", f.time_limit, "how long the workload runs in each run")
+      ->type_name("TIME")
+      ->capture_default_str();
+  app.add_flag("--json", f.json, "print the counts as JSON; other output goes to stderr");
   return [flags] { return matrix_command(*flags); };
 }
 

@@ -36,7 +36,7 @@ Placement until(std::chrono::steady_clock::time_point deadline, Placement placem
 
 int placement_command(const PlacementFlags& flags) {
   const std::vector<std::string> argv = words_of(flags.program);
-  if (argv.empty()) return complain(kBadArguments, "--program: it names no program");
+  if (argv.empty()) return complain(kBadArguments, "--program is empty");
   auto deadline = std::chrono::steady_clock::time_point::max();
   if (!flags.time_limit.empty()) {
     const auto time = parse_duration(flags.time_limit);
@@ -61,15 +61,15 @@ int placement_command(const PlacementFlags& flags) {
   if (late) wrong.clear();
   Terminal terminal(flags.json ? stderr : stdout);
   if (late) {
-    terminal.print_line(fmt::format(
-        "  {} the time was up before all clusters were tried; none went wrong until then. Raise --time-limit",
-        terminal.paint(Colour::kYellow, "?")));
+    terminal.print_line(
+        fmt::format("  {} ran out of time before all clusters were tested; none failed so far. Raise --time-limit",
+                    terminal.paint(Colour::kYellow, "?")));
   } else if (wrong.empty()) {
     terminal.print_line(
-        fmt::format("  {} {} clusters of 3 to {} members, {} keys each: copies move only to new members",
+        fmt::format("  {} {} clusters of 3 to {} members, {} keys each: keys move only to the members that join",
                     terminal.paint(Colour::kGreen, "✓"), search.clusters, search.members, with_commas(search.keys)));
   } else {
-    terminal.print_line(fmt::format("  {} {} goes wrong in this cluster", terminal.paint(Colour::kRed, "✗"), argv[0]));
+    terminal.print_line(fmt::format("  {} {} fails on this cluster", terminal.paint(Colour::kRed, "✗"), argv[0]));
     std::istringstream lines(wrong);
     for (std::string line; std::getline(lines, line);) terminal.print_line("      " + wrap(line, 8));
   }
@@ -92,15 +92,16 @@ CarryOut add_placement(CLI::App& app) {
   harness fuzz placement --program ./homes.py
   harness fuzz placement --program ./homes.py --fullest 1.1 --keys 20000
 
-Clusters grow from three members on, one by one, and the program is asked which
-three of them keep each key. Every node must find the same three, and when a
-node joins, almost all copies that move must move to it. The smallest cluster
-that breaks a rule is printed. Writing such a program: docs/fuzzing.md
+Each cluster starts with three members and grows by one at a time. The program
+is asked which three members store each key. Every node must get the same
+answer, and when a node joins, almost all copies that move must move to it. The
+smallest cluster that breaks a rule is printed. docs/fuzzing.md explains how to
+write such a program.
 )");
-  app.add_option("--program", flags->program, "a program that speaks JSON on its standard input and output")
+  app.add_option("--program", flags->program, "the program to test; it reads and writes JSON lines")
       ->type_name("PROGRAM")
       ->required();
-  app.add_option("--clusters", search.clusters, "clusters, each with its own names and keys")
+  app.add_option("--clusters", search.clusters, "number of clusters, each with its own node names and keys")
       ->type_name("COUNT")
       ->capture_default_str()
       ->check(CLI::Range(1, 10'000));
@@ -108,19 +109,19 @@ that breaks a rule is printed. Writing such a program: docs/fuzzing.md
       ->type_name("COUNT")
       ->capture_default_str()
       ->check(CLI::Range(4, 200));
-  app.add_option("--keys", search.keys, "keys of each cluster")
+  app.add_option("--keys", search.keys, "number of keys in each cluster")
       ->type_name("COUNT")
       ->capture_default_str()
       ->check(CLI::Range(1, 1'000'000));
-  app.add_option("--fullest", search.fullest, "the most fair shares that one member may keep (default: no limit)")
+  app.add_option("--fullest", search.fullest,
+                 "maximum load of one member, as a multiple of the average (default: no limit)")
       ->type_name("SHARES")
       ->check(CLI::Range(1.0, 100.0));
   app.add_option("--seed", search.seed, "the seed of all random choices")->type_name("NUMBER")->capture_default_str();
-  app.add_flag("--pure", flags->pure, "compare each cluster with a new process, which remembers no earlier one");
-  app.add_option("--time-limit", flags->time_limit,
-                 "begin no further cluster after this time, and exit 2 (default: none)")
+  app.add_flag("--pure", flags->pure, "ask a fresh process about each cluster too, to detect hidden state");
+  app.add_option("--time-limit", flags->time_limit, "stop after this time, with exit code 2 (default: no limit)")
       ->type_name("TIME");
-  app.add_flag("--json", flags->json, "results on standard output, everything else on standard error");
+  app.add_flag("--json", flags->json, "print the results as JSON; other output goes to stderr");
   return [flags] { return placement_command(*flags); };
 }
 

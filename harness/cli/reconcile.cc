@@ -56,8 +56,8 @@ tl::expected<std::chrono::milliseconds, std::string> time_above_zero(const std::
 std::string hint_at_flag(const KindReport& report, const ReconcileFlags& flags) {
   constexpr int64_t kLargeAmount = 1000;
   if (report.found.passes_locally && !flags.contexts) {
-    return "This history fails only by Dynamo's contract, in which an update carries what its client had read. If your "
-           "updates see what their replica holds, as in most CRDT libraries, add --local.";
+    return "This history fails only under Dynamo's rule that an update supersedes just what its client had read. If "
+           "your updates apply to the replica's current state, as in most CRDT libraries, add --local.";
   }
   const auto& steps = report.found.smallest.steps;
   const auto adds_much = [](const reconcile::TakenStep& taken) {
@@ -66,13 +66,13 @@ std::string hint_at_flag(const KindReport& report, const ReconcileFlags& flags) 
   };
   if (report.rules.kind.ends_with("counter") && !reconcile::is_laws(report.rules.kind) &&
       report.rules.amounts.empty() && std::any_of(steps.begin(), steps.end(), adds_much)) {
-    return "If your counter is not meant for amounts as large as this, name others, for example --amounts 1,2,-1.";
+    return "If your counter does not support such large amounts, choose others, for example --amounts 1,2,-1.";
   }
   const auto is_not_later = [](const reconcile::TakenStep& taken) {
     return taken.step.operation.contains("ticks") && taken.step.operation["ticks"] <= 0;
   };
   if (reconcile::has_times(report.rules.kind) && std::any_of(steps.begin(), steps.end(), is_not_later)) {
-    return "If the time of a write is always later than all that its replica has seen, add --rising-times.";
+    return "If each write's timestamp is always later than any that its replica has seen, add --rising-times.";
   }
   return "";
 }
@@ -85,7 +85,7 @@ std::string hint_at_limits(const KindReport& report) {
                                     !other_than(plain, reconcile::names_in(taken.step.operation)).empty());
   };
   if (std::ranges::none_of(report.found.smallest.steps, is_unusual)) return "";
-  return "If your program is not meant for such names or for so many updates, declare its \"limits\" "
+  return "If your program does not support such names or so many updates, declare its \"limits\" "
          "(docs/reconcile.md).";
 }
 
@@ -102,9 +102,9 @@ std::string hint_at_laws(const KindReport& report) {
       !(is_map && (cause == Cause::kWrongValue || cause == Cause::kBadAnswer)))
     return "";
   const bool may_be_timed = kind == "map:lww-register" || kind == "map:register";
-  return fmt::format(
-      "{}If your type has other rules than {}, test it with the kind laws.",
-      may_be_timed ? "A map in which a delete competes with writes by its time has the kind lww-map. " : "", kind);
+  return fmt::format("{}If your type has different semantics from {}, test it with --kind laws.",
+                     may_be_timed ? "If timestamps decide between a delete and a write, use --kind lww-map. " : "",
+                     kind);
 }
 
 std::string hint_for(const KindReport& report, const ReconcileFlags& flags) {
@@ -175,7 +175,7 @@ class ReconcileCommand {
     if (flags_.deltas.empty()) return wishes;
     wishes.deltas = reconcile::deltas_named(flags_.deltas);
     if (!wishes.deltas)
-      return tl::unexpected(fmt::format("--deltas \"{}\": there are causal, any, none", flags_.deltas));
+      return tl::unexpected(fmt::format("--deltas \"{}\": choose from causal, any, none", flags_.deltas));
     return wishes;
   }
 
@@ -186,8 +186,7 @@ class ReconcileCommand {
     const auto timed = [](const reconcile::Rules& rules) { return reconcile::has_times(rules.kind); };
     if (flags_.wishes.rising_times && !reconciler_->description_is_late() && !stopped() &&
         std::none_of(plan->searches.begin(), plan->searches.end(), timed))
-      return tl::unexpected<std::string>(
-          "--rising-times has no effect: only an lww-register and an lww-map have times");
+      return tl::unexpected<std::string>("--rising-times has no effect: only lww-register and lww-map use timestamps");
     std::vector<KindReport> reports;
     for (const reconcile::Rules& rules : plan->searches) {
       // Each kind of data gets an equal share of the time that is left.
@@ -197,7 +196,8 @@ class ReconcileCommand {
       if (Signals::interrupted() || reconciler_->description_is_late()) break;
     }
     for (const std::string& kind : plan->lacking) {
-      terminal_.print_line(fmt::format("  - {}: not tried, since the program can neither read nor update one", kind));
+      terminal_.print_line(
+          fmt::format("  - {}: not tested, because the program can neither read nor update this type", kind));
     }
     return reports;
   }
@@ -217,8 +217,8 @@ class ReconcileCommand {
     report.stopped = Signals::interrupted() ? "interrupted" : "out of time";
     if (reconciler_->description_is_late()) {
       report.hint = fmt::format(
-          "The program did not answer \"describe\" within {}, so it is unknown what to test. Give it a longer "
-          "--timeout, or name all in flags and add --no-describe.",
+          "The program did not answer \"describe\" within {}, so the harness does not know what to test. Raise "
+          "--timeout, or describe it with flags such as --kind and add --no-describe.",
           flags_.timeout);
     }
     if (!report.found.smallest.failure) return report;
@@ -269,7 +269,7 @@ class ReconcileCommand {
     history->rules.local = reconcile::updates_are_local(**known, history->rules.local);
     // For safety, the reconciler command in the saved history is never run. The user must give it on the command line.
     if (flags_.reconciler.empty() && !history->reconciler.empty()) {
-      return tl::unexpected("name the program, too; it was found with --reconciler " +
+      return tl::unexpected("the program must be given on the command line; this failure was found with --reconciler " +
                             shell_quoted(history->reconciler));
     }
     return history;
@@ -299,22 +299,26 @@ class ReconcileCommand {
 std::string reconcile_footer() {
   std::string text = R"(Examples
   harness fuzz reconcile
-      the node's own code
-  harness fuzz reconcile --reconciler "python3 counter.py"
-      all kinds that this program has
+      Test the merge code of the built-in store.
+  harness fuzz reconcile --reconciler "python3 counter.py" --histories 10000
+      Test every data type that this program supports.
   harness fuzz reconcile --kind cart --local --reconciler ./my-set
+  harness fuzz reconcile --replay store/latest-reconcile/cart.json \
+    --reconciler ./my-set
 
-Random histories of updates, merges, deltas and crashes on several replicas of
-one key. After every step, what a replica shows must be what a model computes
-from the updates that it knows. The smallest history that fails is printed and
-saved. Writing such a program takes some 15 lines: docs/reconcile.md
+This command generates random histories of updates, merges, deltas and crashes
+on several replicas of one key. After every step, each replica's value must
+match what a model computes from the updates that the replica has seen. The
+smallest failing history is printed and saved. docs/reconcile.md shows how to
+write such a program in about 15 lines.
 
 Kinds
 )";
   for (const reconcile::KindInfo& kind : reconcile::kinds())
     text += fmt::format("  {:<19}{}\n", kind.name, wrap(kind.summary, 21, 80));
   return text + fmt::format("  {:<19}{}\n", "map:KIND", "keys that hold maps, counters, sets, registers or flags") +
-         "\nExit codes: 0 right, 1 wrong, 2 unknown (stopped early, or no update had an\neffect), 254 bad arguments.\n";
+         "\nExit codes: 0 passed, 1 failed, 2 unknown (stopped early, or no update had an\neffect), 254 bad "
+         "arguments.\n";
 }
 
 }  // namespace
@@ -323,64 +327,67 @@ CarryOut add_reconcile(CLI::App& app) {
   auto flags = std::make_shared<ReconcileFlags>();
   ReconcileFlags& f = *flags;
   app.footer(reconcile_footer());
-  app.add_option("--reconciler", f.reconciler, "a program that speaks JSON on its standard input and output")
+  app.add_option("--reconciler", f.reconciler,
+                 "the program to test; it reads and writes JSON lines (default: the built-in store's code)")
       ->type_name("PROGRAM")
       ->each([](const std::string& command) {
-        if (words_of(command).empty()) throw CLI::ValidationError("it names no program");
+        if (words_of(command).empty()) throw CLI::ValidationError("the command is empty");
       });
   CLI::Option* local =
-      app.add_flag("--local", f.local, "an update sees what its replica holds, as in most CRDT libraries");
+      app.add_flag("--local", f.local, "updates apply to the replica's current state, as in most CRDT libraries");
   // These flags cannot be combined with --replay, because a saved history contains their settings.
   const std::vector<CLI::Option*> of_a_search = {
       local,
-      app.add_flag("--contexts", f.contexts, "an update carries what its client read (default for values, cart)")
+      app.add_flag("--contexts", f.contexts,
+                   "updates carry the context that their client read, as in Dynamo (default for values, cart)")
           ->excludes(local),
-      app.add_option("--kind", f.wishes.kinds, "what to merge, see below (default: all that the program has)")
+      app.add_option("--kind", f.wishes.kinds, "the data types to test (default: all that the program supports)")
           ->delimiter(',')
           ->type_name("KIND,…"),
-      app.add_option("--deltas", f.deltas, "deliver deltas: causal, any or none (default: as the program says)")
+      app.add_option("--deltas", f.deltas,
+                     "order in which deltas are delivered: causal, any or none (default: what the program declares)")
           ->type_name("ORDER"),
-      app.add_option("--histories", f.histories, "histories of each kind")
+      app.add_option("--histories", f.histories, "number of histories for each data type")
           ->type_name("COUNT")
           ->capture_default_str()
           ->check(CLI::Range(1, 10'000'000)),
-      app.add_option("--replicas", f.wishes.replicas, "replicas of the key; with 1, nothing is merged")
+      app.add_option("--replicas", f.wishes.replicas, "number of replicas; with 1, nothing is merged")
           ->type_name("COUNT")
           ->capture_default_str()
           ->check(CLI::Range(1, reconcile::kMostReplicas)),
       app.add_option("--seed", f.seed, "the seed of all random choices")->type_name("NUMBER")->capture_default_str(),
-      app.add_option("--amounts", f.wishes.amounts, "the only amounts of increments, for example 1,-1")
+      app.add_option("--amounts", f.wishes.amounts, "use only these increments, for example 1,-1")
           ->delimiter(',')
           ->type_name("NUMBER,…"),
       app.add_option("--limits", f.limits, "limits on names and sizes, for example '{\"max_items\":100}'")
           ->type_name("JSON"),
-      app.add_flag("--no-removals", f.no_removals, "nothing is removed, deleted or disabled"),
-      app.add_flag("--no-crashes", f.no_crashes, "each replica keeps its state and its name"),
-      app.add_flag("--rising-times", f.wishes.rising_times,
-                   "lww-register, lww-map: no clock stands still or steps back"),
+      app.add_flag("--no-removals", f.no_removals, "generate no removals, deletes or disables"),
+      app.add_flag("--no-crashes", f.no_crashes, "generate no crashes: replicas keep their state and their ID"),
+      app.add_flag("--rising-times", f.wishes.rising_times, "lww-register, lww-map: timestamps always increase"),
       app.add_flag("--no-describe", f.no_describe, "do not ask the program to describe itself"),
       app.add_option("--state-limit", f.wishes.state_limit,
-                     "the largest state allowed once everything is removed or replaced")
+                     "maximum size of a state after everything has been removed or replaced")
           ->type_name("BYTES")
           ->check(CLI::Range(1, 1 << 20))};
   CLI::Option* replay =
       app.add_option("--replay", f.replay, "replay a saved history instead of searching")->type_name("FILE");
   for (CLI::Option* option : of_a_search) {
     option->each([replay](const std::string&) {
-      if (replay->count() > 0) throw CLI::ValidationError("it does not go with --replay, whose file has the settings");
+      if (replay->count() > 0)
+        throw CLI::ValidationError("cannot be combined with --replay, which takes its settings from the file");
     });
   }
-  app.add_flag("--pure", f.pure, "use several processes, so that only states carry information");
+  app.add_flag("--pure", f.pure, "spread requests over several processes, to detect hidden state");
   app.add_option("--timeout", f.timeout, "how long to wait for each answer of the program")
       ->type_name("TIME")
       ->capture_default_str();
-  app.add_option("--time-limit", f.time_limit, "how long to search and shrink in all (default: no limit)")
+  app.add_option("--time-limit", f.time_limit, "total time to search and shrink (default: no limit)")
       ->type_name("TIME");
   app.add_option("--shrink-time", f.shrink_time, "how long to shrink each failure")
       ->type_name("TIME")
       ->capture_default_str();
-  app.add_option("--store", f.store, "folder for the histories that fail")->type_name("DIR")->capture_default_str();
-  app.add_flag("--json", f.json, "results on standard output, everything else on standard error");
+  app.add_option("--store", f.store, "folder for failing histories")->type_name("DIR")->capture_default_str();
+  app.add_flag("--json", f.json, "print the results as JSON; other output goes to stderr");
   return [flags] { return ReconcileCommand(*flags).run(); };
 }
 

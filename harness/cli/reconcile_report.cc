@@ -63,7 +63,7 @@ void print_story(Terminal& terminal, const reconcile::Outcome& outcome) {
   print_wrapped(terminal, failure.text, Colour::kBold, 4);
   if (outcome.steps.empty() || outcome.steps.back().state != failure.state) print_json_text("state", failure.state);
   if (!failure.law.empty()) {
-    print_wrapped(terminal, fmt::format("That breaks {}: {}.", failure.law, reconcile::statement_of(failure.law)));
+    print_wrapped(terminal, fmt::format("This violates {}: {}.", failure.law, reconcile::statement_of(failure.law)));
   }
 }
 
@@ -95,7 +95,7 @@ std::string coverage_text(const reconcile::Rules& rules, const Coverage& covered
   parts.push_back(fmt::format("up to {} by one actor", counted(covered.most_updates, "update")));
   if (covered.most_items > 0) parts.push_back("up to " + counted(covered.most_items, "item"));
   if (covered.most_keys > 0) parts.push_back("up to " + counted(covered.most_keys, "key"));
-  if (covered.awkward_names > 0) parts.push_back(counted(covered.awkward_names, "awkward name"));
+  if (covered.awkward_names > 0) parts.push_back(counted(covered.awkward_names, "unusual name"));
   std::vector<std::string> lines;
   for (const std::string& part : parts) {
     if (lines.empty() || width_of(lines.back() + "; " + part) > width) {
@@ -122,7 +122,7 @@ std::vector<std::string> never_drawn(const reconcile::Rules& rules, const Covera
       {timed && covered.earlier_times == 0, "clocks that step back"},
       {timed, fmt::format("times outside 1 to {}", covered.latest_time)},
       {rules.kind == "register" || rules.kind.ends_with("map:register"), "times (only an lww-register gets them)"},
-      {covered.has_names && covered.awkward_names == 0, "awkward names"},
+      {covered.has_names && covered.awkward_names == 0, "unusual names"},
       {covered.most_updates < kManyUpdates, "hundreds of updates by one actor"},
       {rules.limits != reconcile::Limits(), "anything beyond the limits " + abbreviated(to_json(rules.limits).dump())}};
   std::vector<std::string> never;
@@ -135,9 +135,9 @@ std::vector<std::string> never_drawn(const reconcile::Rules& rules, const Covera
 std::string goes_wrong(const KindReport& report) {
   constexpr size_t kLongestCommand = 40;
   const std::string& command = report.reconciler;
-  return fmt::format("{} goes wrong in this history", command.empty() ? "the node's own reconciliation"
-                                                      : command.size() > kLongestCommand ? "the program"
-                                                                                         : command);
+  return fmt::format("{} fails on this history", command.empty()                    ? "the built-in store's merge"
+                                                 : command.size() > kLongestCommand ? "the program"
+                                                                                    : command);
 }
 
 const char* name_of(Failure::Cause cause) {
@@ -164,15 +164,15 @@ void print_search(Terminal& terminal, const KindReport& report) {
     const std::string tried =
         fmt::format("{} {} of {}", found.histories, found.histories == 1 ? "history" : "histories",
                     counted(report.rules.replicas, "replica"));
-    const char* result = reconcile::is_laws(report.rules.kind) ? "all laws hold" : "all as the causal model says";
+    const char* result = reconcile::is_laws(report.rules.kind) ? "all laws hold" : "all match the causal model";
     print_headline(terminal, report,
                    found.histories < report.wanted ? fmt::format("{} after {}; none failed", report.stopped, tried)
-                   : found.coverage.changes == 0   ? tried + ", but no update changed what a replica shows"
+                   : found.coverage.changes == 0   ? tried + ", but no update changed the value of any replica"
                                                    : fmt::format("{}, {}", tried, result));
     print_wrapped(terminal, report.hint);
     if (found.histories == 0) return;
     if (const auto never = never_drawn(report.rules, found.coverage); !never.empty())
-      print_wrapped(terminal, fmt::format("never drawn: {}", fmt::join(never, "; ")));
+      print_wrapped(terminal, fmt::format("never generated: {}", fmt::join(never, "; ")));
     print_wrapped(terminal, coverage_text(report.rules, found.coverage, terminal.columns() - kStoryIndent),
                   Colour::kDim);
     return;
@@ -180,11 +180,12 @@ void print_search(Terminal& terminal, const KindReport& report) {
   print_headline(terminal, report, goes_wrong(report));
   print_story(terminal, found.smallest);
   if (!report.hint.empty()) print_wrapped(terminal, report.hint);
-  print_wrapped(terminal,
-                fmt::format("Found in history {}, which had {}.{}", found.histories,
-                            counted(static_cast<int64_t>(found.steps_before_shrinking), "step"),
-                            found.shrinking_unfinished ? " Shrinking was cut short: a smaller one may fail too." : ""),
-                Colour::kDim);
+  print_wrapped(
+      terminal,
+      fmt::format("Found in history {}, which had {}.{}", found.histories,
+                  counted(static_cast<int64_t>(found.steps_before_shrinking), "step"),
+                  found.shrinking_unfinished ? " Shrinking was stopped early, so a smaller history may fail too." : ""),
+      Colour::kDim);
   // The command is not wrapped, so that it can be pasted.
   if (!report.again.empty())
     terminal.print_line(fmt::format("{:{}}again: {}", "", kStoryIndent, defused(report.again)));
@@ -193,7 +194,7 @@ void print_search(Terminal& terminal, const KindReport& report) {
 void print_replay(Terminal& terminal, const KindReport& report) {
   const int code = report.exit_code();
   print_headline(terminal, report,
-                 code == 0   ? "nothing goes wrong in this history"
+                 code == 0   ? "this history passes"
                  : code == 1 ? goes_wrong(report)
                              : "this history could not be replayed to its end");
   print_story(terminal, report.found.smallest);

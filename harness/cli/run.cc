@@ -9,6 +9,7 @@
 #include "checkers/formats/json.h"
 #include "harness/base/signals.h"
 #include "harness/cli/command.h"
+#include "harness/cli/own_run.h"
 #include "harness/cli/series.h"
 #include "harness/cli/slips.h"
 #include "harness/cli/test.h"
@@ -21,40 +22,33 @@ namespace {
 
 constexpr const char* kRunExamples = R"(Examples
   harness run --workload cart --nemesis partition
-      Five nodes, three copies of each key, writes and reads answered by two.
-      The network is cut and healed in shapes drawn from the seed; at the end
-      every copy of every cart is compared.
-  harness run --workload counter --nemesis partition,kill
-      A client that gets no answer retries its increment at another node. Each
-      must count once.
-  harness run --workload register --strict --nemesis pause --read-quorum 2 \
-    --write-quorum 2
-      R + W > N and no fallbacks: a read must see every write acknowledged
-      before it began.
-  harness run --workload register --lin --nemesis partition,kill
-      Linearizable registers: each operation seems to happen at one instant.
+      Test shopping carts on five nodes while the network is partitioned.
+  harness run --workload register --lin --nemesis partition,kill --nodes 3
+      Check linearizability under partitions and crashes.
+  harness run --target etcd --nemesis pause --time-limit 1m --rate 50
+      Test another store.
+  harness run --bin ./node.py --workload broadcast --concurrency 2n
+      Test a Maelstrom node.
+  harness run --sim --nemesis all --seed 7 --test-count 20 --junit results.xml
+      Simulate twenty runs, and write the verdicts for a CI system.
+  harness run --schedule store/latest
+      Replay the operations and faults of the last run.
+
+More examples
   harness run --workload register --strict --plain --nemesis pause,partition \
     --rate 1000
-      Without --lin: R + W > N alone lets a read see what the next one misses.
+      Show that R + W > N alone is not linearizable.
   harness run --merge last-write-wins --nemesis partition
-      Counts the items that last-write-wins loses.
-  harness run --sim --nemesis partition,kill --time-limit 10m --seed 7
-      Ten minutes of a simulated cluster, in some seconds. The same seed gives
-      the same run.
-  harness run --sim --nemesis partition --nemesis kill --test-count 20 \
-    --junit results.xml
-      Twenty seeds in a row, a summary, and a file for a CI system.
-  harness run --schedule store/latest/schedule.txt
-      Repeats the operations and faults of that run; with --sim in the simulated
-      world.
+      Count the items that last-write-wins loses.
+  harness run --bug forget-hints --replicas 2 --nemesis partition
+      Plant a bug; harness list bugs has the flags that expose each one.
   harness run --nemesis partition,kill --time-limit 5m --dashboard
-      The run in a browser while it goes on: the ring, the failure detectors,
-      the faults in force.
+      Watch the ring, the failure detectors and the faults in a browser.
   harness run --nemesis none --rate 0 --storage memory --keep-running
-      As fast as it goes; then look around with redis-cli -p PORT.
+      Run at full speed, then inspect the nodes with redis-cli -p PORT.
 
-Durations are written 20s, 500ms or 2m. A run prints its seed and the command
-that repeats it.
+Durations are written as 20s, 500ms or 2m. Every run prints its seed and the
+command that repeats it.
 )";
 
 }  // namespace
@@ -127,14 +121,15 @@ tl::expected<RunResult, RunError> run_with_fallback(const RunSettings& settings,
   auto result = run(settings, system, terminal, began, {.possible = can_fall_back, .objection = objection});
   if (result || !result.error().needs_real_time || !can_fall_back || Signals::interrupted()) return result;
   warn(result.error().message);
-  terminal.print_line("\n  It runs again in real time, and that verdict counts.");
+  terminal.print_line("\n  Repeating the run in real time; the verdict will come from that run.");
   return run(in_real_time, system, terminal, SteadyClock::now());
 }
 
 }  // namespace
 
 tl::expected<std::unique_ptr<System>, std::string> system_of(const TypedFlags& flags) {
-  return make_system(flags.contains("target") ? flags.at("target") : "dynamo", node_program());
+  const std::string implied = flags.contains("bin") ? "maelstrom" : "dynamo";
+  return make_system(flags.contains("target") ? flags.at("target") : implied, node_program());
 }
 
 int run_command(const TypedFlags& flags, SteadyClock::time_point began, std::string* json) {
@@ -148,11 +143,12 @@ int run_command(const TypedFlags& flags, SteadyClock::time_point began, std::str
   try {
     auto result = run_with_fallback(*settings, **system, terminal, began);
     if (!result) return complain(result.error().exit_code, result.error().message);
+    mark_as_own(result->directory, all_flags(*settings));
     if (json != nullptr) *json = result->json;
     if (settings->json) std::cout << result->json << std::flush;
     return checkers::exit_code(result->verdict);
   } catch (const std::exception& error) {
-    return complain(kHarnessFailed, fmt::format("failed: {}", error.what()));
+    return complain(kHarnessFailed, fmt::format("internal error: {}", error.what()));
   }
 }
 
@@ -188,8 +184,7 @@ CarryOut add_run(CLI::App& app, SteadyClock::time_point began) {
   add_run_flags(app, *flags);
   auto series = std::make_shared<Series>();
   app.option_defaults()->group("Output");
-  app.add_option("--test-count", series->count,
-                 "repeat the run with the next seeds, and sum up; --fail-fast stops at a failure (default 1)")
+  app.add_option("--test-count", series->count, "number of runs, with consecutive seeds (default 1)")
       ->type_name("COUNT")
       ->check(from_one_to(1'000'000));
   add_junit_flag(app, series->junit);

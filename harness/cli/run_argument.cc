@@ -3,10 +3,12 @@
 #include <fmt/format.h>
 
 #include <filesystem>
+#include <system_error>
+#include <vector>
 
 #include "harness/base/printable.h"
-#include "harness/report/story/subject.h"
 #include "harness/search/fuzz/search_file.h"
+#include "harness/session/stored_run.h"
 
 namespace harness {
 
@@ -14,33 +16,42 @@ namespace fs = std::filesystem;
 
 namespace {
 
-constexpr const char* kLatestRun = "store/latest";
-constexpr const char* kLatestSearch = "store/latest-fuzz";
-
-// Folders in a store are named after the time when they were made. Returns "" if there is no such folder.
-std::string time_of(const fs::path& link) {
+// The newest search with a finding if it is newer than the newest run, else store/latest. Returns "" if there is
+// neither. Folders in store/ are named after the time when they were made.
+std::string newest_in_store() {
+  const fs::path store = "store";
   std::error_code ignored;
-  return fs::canonical(link, ignored).filename();
+  const fs::path latest = fs::canonical(store / "latest", ignored);
+  const bool has_run = fs::exists(store / "latest/history.jsonl", ignored);
+  const std::vector<fs::path> searches = subfolders(store / kSearchesFolder);
+  for (auto search = searches.rbegin(); search != searches.rend(); ++search) {
+    if (has_run && search->filename() < latest.filename()) break;
+    if (!findings_in(*search).empty()) return *search;
+  }
+  return latest.empty() ? "" : store / "latest";
+}
+
+// `fuzz merge` leaves findings, but no search.json.
+bool is_search(const fs::path& folder) {
+  std::error_code ignored;
+  return fs::exists(folder / kSearchFileName, ignored) ||
+         (fs::is_directory(folder, ignored) &&
+          fs::canonical(folder, ignored).parent_path().filename() == kSearchesFolder && !findings_in(folder).empty());
 }
 
 }  // namespace
 
-std::string why_no_name(const std::string& argument) { return argument.empty() ? "the name is empty" : ""; }
+std::string why_no_name(const std::string& argument) { return argument.empty() ? "the path is empty" : ""; }
 
 tl::expected<std::string, std::string> run_meant_by(const std::string& argument) {
-  std::string meant = argument;
-  if (meant.empty()) {
-    if (time_of(kLatestRun).empty())
-      return tl::unexpected(std::string("there is no run in store/ yet: name a run's folder or a file"));
-    const bool found_since = time_of(kLatestSearch) > time_of(kLatestRun) && !findings_in(kLatestSearch).empty();
-    meant = found_since ? kLatestSearch : kLatestRun;
-  }
-  if (std::error_code ignored; !fs::exists(fs::path(meant) / kSearchFileName, ignored)) return meant;
+  std::string meant = argument.empty() ? newest_in_store() : argument;
+  if (meant.empty()) return tl::unexpected(std::string("there is no run in store/ yet: name a run's folder or a file"));
+  if (!is_search(meant)) return meant;
   const std::vector<fs::path> findings = findings_in(meant);
-  if (findings.empty()) return tl::unexpected(fmt::format("{} is a search that has kept no failing run", meant));
+  if (findings.empty()) return tl::unexpected(fmt::format("the search in {} saved no failing run", meant));
   const std::string which =
       findings.size() == 1 ? "the finding" : fmt::format("the first of {} findings", findings.size());
-  fmt::print(stderr, "Taking {} of the search: {}\n", which, on_one_line(findings.front().string()));
+  fmt::print(stderr, "Using {} of the search: {}\n", which, on_one_line(findings.front().string()));
   return findings.front().string();
 }
 

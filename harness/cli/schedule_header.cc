@@ -4,12 +4,14 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <iostream>
 
 #include "harness/base/nearest.h"
 #include "harness/base/printable.h"
 #include "harness/base/shell.h"
 #include "harness/cli/command.h"
+#include "harness/cli/own_run.h"
 #include "harness/settings/schedule_file.h"
 #include "harness/systems/all.h"
 #include "harness/systems/program/target_file.h"
@@ -31,19 +33,13 @@ std::string why_not_in_header(const Flag& flag) {
     std::vector<std::string> names;
     for (const RunFlag& each : run_flags()) names.emplace_back(each.name);
     const std::string meant = nearest_name(flag.name, names);
-    return "is no setting of an experiment" + (meant.empty() ? "" : "; did you mean --" + meant + "?");
+    return "is not a setting that a schedule can have" + (meant.empty() ? "" : "; did you mean --" + meant + "?");
   }
   const bool of_experiment = row->write || flag.name == "sim" || flag.name == "time-budget";
   if (!of_experiment || (flag.name == "nodes" && flag.value.find(',') != std::string::npos))
-    return "is no setting of an experiment. Output and hosts are chosen on the command line only";
+    return "is not allowed: output files and hosts can be set only on the command line";
   // The parser would take the next argument for the value.
   return !row->argument.empty() && flag.value.empty() ? "has no value" : "";
-}
-
-// A header can name a program, a library or a target file. Shipped targets are the harness' own.
-bool names_code(const Flag& flag) {
-  if (flag.name != "target") return flag.name == "bin" || flag.name == "upgrade-from" || flag.name == "mend";
-  return flag.value.ends_with(".toml") || flag.value.find('/') != std::string::npos;
 }
 
 std::string commands_of_target(const std::string& name) {
@@ -79,20 +75,21 @@ tl::expected<std::vector<std::string>, std::string> with_schedule_header(std::ve
   if (file.empty()) return arguments;
   const auto schedule = read_schedule(file);
   if (!schedule) return tl::unexpected(schedule.error());
-  file = on_one_line(schedule_file(file).string());
+  const std::filesystem::path path = schedule_file(file);
+  file = on_one_line(path.string());
   const std::vector<std::string> header = header_arguments(schedule->header, arguments);
   std::string code;
   for (const std::string& argument : header) {
     const Flag flag = flag_in(argument);
     if (const std::string why = why_not_in_header(flag); !why.empty())
       return tl::unexpected(fmt::format("{}: in the header, {} {}", file, argument.substr(2), why));
-    if (!names_code(flag)) continue;
+    if (!names_code(flag) || is_own(path, flag)) continue;
     code += fmt::format("  --{} {}\n", flag.name, on_one_line(shell_quoted(flag.value)));
     if (flag.name == "target") code += commands_of_target(flag.value);
   }
   if (!code.empty()) {
-    std::cerr << file << " names code that will run with your rights:\n" << code;
-    if (!user_agrees()) return tl::unexpected(std::string("nothing was started"));
+    std::cerr << file << " will run this code with your permissions:\n" << code;
+    if (!user_agrees()) return tl::unexpected(std::string("cancelled; nothing was started"));
   }
   arguments.insert(arguments.begin() + 1, header.begin(), header.end());
   return arguments;

@@ -6,11 +6,9 @@
 #include <algorithm>
 #include <fstream>
 #include <random>
-#include <sstream>
 
 #include "checkers/explain.h"
 #include "checkers/formats/json.h"
-#include "checkers/history_file.h"
 #include "harness/base/signals.h"
 #include "harness/base/system_calls.h"
 #include "harness/report/junit.h"
@@ -20,6 +18,7 @@
 #include "harness/session/report_facts.h"
 #include "harness/session/run_error.h"
 #include "harness/session/store.h"
+#include "harness/session/stored_run.h"
 
 namespace harness {
 
@@ -48,34 +47,20 @@ EndedRun run_one_of_many(TypedFlags flags, uint64_t seed) {
   return {seed, run.exit_code, run.results};
 }
 
-// The first record of the run's history.
-checkers::TestInfo test_record_of(const EndedRun& run) {
-  std::ifstream file(run.results["run"]["directory"].string() + "/history.jsonl");
-  std::string line;
-  std::getline(file, line);
-  std::istringstream first(line);
-  const auto history = checkers::read_history(first);
-  return history ? history->test : checkers::TestInfo{};
-}
+checkers::TestInfo test_of(const EndedRun& run) { return test_record_of(run.results["run"]["directory"].string()); }
 
 // Formats the run's seed and the checkers that gave the run's overall verdict: "seed 8 (cart, convergence)".
 std::string seed_and_checkers(const EndedRun& run) {
   std::vector<std::string> names;
   for (const Value& result : run.results["results"].list()) {
     if (result["verdict"] == run.results["verdict"])
-      names.push_back(shown_name(result["checker"].string(), test_record_of(run)));
+      names.push_back(shown_name(result["checker"].string(), test_of(run)));
   }
   return fmt::format("seed {}{}", run.seed, names.empty() ? "" : " (" + checkers::join(names) + ")");
 }
 
 bool is_valid_with_losses(const EndedRun& run) {
-  const checkers::List& results = run.results["results"].list();
-  return run.exit_code == 0 && std::any_of(results.begin(), results.end(), [](const Value& each) {
-           checkers::Result result;
-           result.verdict = checkers::Verdict::kValid;
-           result.details = each["details"];
-           return has_allowed_loss(result);
-         });
+  return run.exit_code == 0 && !allowed_losses_in(run.results, {}).empty();
 }
 
 // Counts and lists the runs with this exit code: "2: seed 8 (cart); seed 11 (cart)". Empty if there are none.
@@ -108,7 +93,7 @@ void print_summary(Terminal& terminal, const std::vector<EndedRun>& runs, int pl
       {{"valid", fmt::format("{}{}", valid, lossy == 0 ? "" : fmt::format(", of which {} with allowed losses", lossy))},
        {"INVALID", runs_with(runs, 1)},
        {"unknown", runs_with(runs, 2)},
-       {"failed", runs_with(runs, kHarnessFailed)},
+       {"error", runs_with(runs, kHarnessFailed)},
        {"report", directory.empty() ? "" : shown(std::filesystem::path(directory) / "report.html")},
        shrink_fact(directory, worst_of(runs).exit_code == 1),
        {"again", worst["command"].string()}});
@@ -121,8 +106,8 @@ std::vector<JunitSuite> suites_of(const std::vector<EndedRun>& runs, const Typed
     std::string name = std::filesystem::path(run.results["run"]["directory"].string()).parent_path().filename();
     if (name.empty()) name = flags.contains("workload") ? flags.at("workload") : "run";
     if (!suites.empty()) name += fmt::format("-{}", suites.size() + 1);
-    suites.push_back({name, run.results, test_record_of(run),
-                      fmt::format("the run ended with exit code {}; its output says why", run.exit_code)});
+    suites.push_back({name, run.results, test_of(run),
+                      fmt::format("the run ended with exit code {}; see its output for the reason", run.exit_code)});
   }
   return suites;
 }
@@ -149,7 +134,7 @@ std::vector<EndedRun> run_all(const TypedFlags& flags, const Series& series, uin
 
 int run_series(const TypedFlags& flags, const Series& series, SteadyClock::time_point began) {
   if (series.count > 1 && flags.contains("keep-running"))
-    return complain(kBadArguments, "--keep-running is for a single run, not for --test-count");
+    return complain(kBadArguments, "--keep-running cannot be combined with --test-count or --runs");
   const auto seed = first_seed(flags);
   if (!seed) return complain(kBadArguments, seed.error());
   if (const std::string why = why_not_writable("--junit", series.junit); !series.junit.empty() && !why.empty())

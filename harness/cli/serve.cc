@@ -17,14 +17,17 @@ namespace {
 
 constexpr const char* kServeExamples = R"(Examples
   harness serve
-      The runs in the folder store, newest first, each with its verdict, its
-      report and its files.
+      List the runs and searches in store/, newest first, with what broke, the
+      shrunk schedule, the story, the logs and the command to replay each.
   harness serve --store /var/lib/runs --listen 127.0.0.1:9000
 )";
 
 int serve_command(const std::string& store, const std::string& listen) {
   if (std::error_code error; !std::filesystem::is_directory(store, error))
-    return complain(kBadArguments, fmt::format("--store: there is no folder {}", store));
+    return complain(
+        kBadArguments,
+        fmt::format("the results folder {} does not exist: make a run first, or name another folder with --store",
+                    store));
   auto listener = http::Listener::open(listen);
   if (!listener) return complain(kBadArguments, "--listen: " + listener.error());
   const Signals signals;
@@ -33,8 +36,8 @@ int serve_command(const std::string& store, const std::string& listen) {
   http::Server server(loop.base(), std::move(*listener));
   add_runs(server, runs, store);
   Terminal terminal(stdout);
-  print_facts(terminal, {{"store", shown(std::filesystem::absolute(store))}, {"in a browser", server.url()}});
-  terminal.print_line("\n  Until ctrl-C.");
+  print_facts(terminal, {{"results", shown(std::filesystem::absolute(store))}, {"open", server.url()}});
+  terminal.print_line("\n  Press ctrl-C to stop.");
   loop.run_until(Signals::interrupted);
   return 0;
 }
@@ -49,9 +52,9 @@ CarryOut add_serve(CLI::App& app) {
   auto typed = std::make_shared<Typed>();
   app.footer(kServeExamples);
   app.option_defaults()->multi_option_policy(CLI::MultiOptionPolicy::TakeLast);
-  app.add_option("--store", typed->store, "folder of the runs")->type_name("DIR")->capture_default_str();
+  app.add_option("--store", typed->store, "the results folder")->type_name("DIR")->capture_default_str();
   app.add_option("--listen", typed->listen,
-                 "where to serve them (default 127.0.0.1:8420, or the next free port; port 0: any)")
+                 "address to listen on; port 0 picks any free port (default 127.0.0.1:8420, or the next free port)")
       ->type_name("IP:PORT");
   return [typed] { return serve_command(typed->store, typed->listen); };
 }

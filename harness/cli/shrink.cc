@@ -16,6 +16,7 @@
 #include "harness/base/signals.h"
 #include "harness/cli/command.h"
 #include "harness/cli/fuzz_report.h"
+#include "harness/cli/own_run.h"
 #include "harness/cli/print_schedule.h"
 #include "harness/cli/results.h"
 #include "harness/cli/run_argument.h"
@@ -56,7 +57,7 @@ namespace fs = std::filesystem;
 
 void print_why_unfinished(Terminal& terminal, const ShrinkCounts& counts, const std::string& command_to_go_on) {
   if (counts.interrupted) return terminal.print_line("  interrupted; to shrink further  " + command_to_go_on);
-  if (counts.unfinished) terminal.print_line("  the time was up: with a longer --time it may get smaller");
+  if (counts.unfinished) terminal.print_line("  ran out of time: a longer --time may give a smaller schedule");
 }
 
 // The run to shrink, the time allowed for shrinking, and the folder for the result.
@@ -94,14 +95,14 @@ int nothing_to_shrink(const std::vector<FailureClass>& failures, const std::stri
   for (const FailureClass& each : failures) classes.push_back(to_folder(each));
   return complain(checkers::exit_code(checkers::Verdict::kUnknown),
                   classes.empty()
-                      ? fmt::format("the run does not fail {}: there is nothing to shrink. {}", where, advice)
-                      : fmt::format("the run does not fail as {}: it fails as {}. Name one of these with --failure",
+                      ? fmt::format("the run does not fail {}, so there is nothing to shrink. {}", where, advice)
+                      : fmt::format("the run does not have the failure {}. Choose one of these with --failure: {}",
                                     wanted, fmt::join(classes, ", ")));
 }
 
 int interrupted_too_early() {
   return complain(checkers::exit_code(checkers::Verdict::kUnknown),
-                  "interrupted before the failure was repeated, so nothing was shrunk; run the command again");
+                  "interrupted before the failure was reproduced, so nothing was shrunk; run the command again");
 }
 
 checkers::Value to_value(const FailureClass& failure, const Smallest& smallest, const fs::path& folder) {
@@ -126,16 +127,16 @@ std::optional<int> shrink_simulated(const Task& task, Terminal& terminal) {
   const std::optional<FailureClass> failure = chosen(first->failures, task.flags.failure);
   if (!failure && was_real) return {};
   if (!failure)
-    return nothing_to_shrink(first->failures, task.flags.failure, "in the simulated world",
-                             "Name a run that is invalid, or try real processes with --real");
+    return nothing_to_shrink(first->failures, task.flags.failure, "in simulation",
+                             "Choose an invalid run, or try real processes with --real");
   if (!first->said.empty()) {
     const std::string difference =
         first_difference(task.settings, task.strategy.system(), first->said, after_real_time(std::chrono::minutes(10)));
     if (!difference.empty()) {
       if (was_real) return {};
       return complain(checkers::exit_code(checkers::Verdict::kUnknown),
-                      fmt::format("the run differs when it is repeated, so it cannot be shrunk: {}. {}. --real shrinks "
-                                  "it with real processes",
+                      fmt::format("the run differs when it is repeated, so it cannot be shrunk in simulation: {}. {}. "
+                                  "To shrink it with real processes, use --real",
                                   difference, kHowToRepeat));
     }
   }
@@ -147,6 +148,7 @@ std::optional<int> shrink_simulated(const Task& task, Terminal& terminal) {
       });
   terminal.clear_status();
   if (!result) return Signals::interrupted() ? interrupted_too_early() : complain(kHarnessFailed, result.error());
+  mark_as_own(task.out, all_flags(task.settings));
   const Smallest& smallest = result->smallest;
   if (task.flags.json) print_results(to_value(*failure, smallest, task.out));
   terminal.print_line(fmt::format("  {}: {} lines shrunk to {} in {} runs, {}", to_text(*failure),
@@ -237,8 +239,9 @@ int shrink_real(const Task& task, Terminal& terminal) {
   settings.schedule->header.clear();
   RealRuns runs(task.out / "plays");
   const int times = task.flags.repeats;
-  terminal.print_line(fmt::format("  shrinking against real processes, for up to {}; ctrl-C keeps the smallest so far",
-                                  to_text(task.time)));
+  terminal.print_line(
+      fmt::format("  shrinking with real processes for up to {}; ctrl-C stops and keeps the smallest schedule so far",
+                  to_text(task.time)));
   // First finds out which classes of failures the original schedule shows, and how often.
   std::map<FailureClass, int> shown_in;
   for (int i = 0; i < times && !Signals::interrupted(); ++i) {
@@ -252,12 +255,12 @@ int shrink_real(const Task& task, Terminal& terminal) {
   const std::optional<FailureClass> failure = chosen(failures, task.flags.failure);
   if (!failure) {
     if (failures.empty() && !runs.problem().empty()) return complain(kHarnessFailed, runs.problem());
-    return nothing_to_shrink(failures, task.flags.failure, fmt::format("in any of {} plays", times),
-                             "If it fails only now and then, raise --repeats");
+    return nothing_to_shrink(failures, task.flags.failure, fmt::format("in any of {} replays", times),
+                             "If it fails only sometimes, raise --repeats");
   }
   const Rate before{shown_in[*failure], times};
-  terminal.print_line(fmt::format("  {}: {} lines, shown by {} plays", to_text(*failure), lines_of(*settings.schedule),
-                                  to_text(before)));
+  terminal.print_line(fmt::format("  {}: {} lines, reproduced in {} runs", to_text(*failure),
+                                  lines_of(*settings.schedule), to_text(before)));
 
   const fs::path kept = task.out / "run";  // holds the latest failing run, whose schedule is the smallest so far
   const Repeated::PlayOnce play_once = [&](const RunSettings& candidate) {
@@ -275,11 +278,12 @@ int shrink_real(const Task& task, Terminal& terminal) {
   const ShrinkOptions options = options_for_real(task, *failure);
   if (auto written = write_file(task.out / "original.txt", nemesis::to_text(with_header(task.settings))); !written)
     return complain(kHarnessFailed, written.error());
+  mark_as_own(task.out, all_flags(task.settings));
   const Shrunk small = shrink(settings, still_fails, options, [&](const Shrunk& so_far) {
     (void)replace_file(task.out / "schedule.txt",
                        nemesis::to_text(with_header(so_far.settings)));  // a lasting error shows at the end
     const std::string line =
-        fmt::format("  {} lines of {}   {} candidates in {} plays   the last to fail did in {}", so_far.lines_after,
+        fmt::format("  {} lines of {}   {} candidates in {} runs   the smallest failed in {}", so_far.lines_after,
                     so_far.lines_before, so_far.runs, repeated.plays(), to_text(repeated.last()));
     if (so_far.runs > 0) terminal.show_status(line);
   });
@@ -290,7 +294,7 @@ int shrink_real(const Task& task, Terminal& terminal) {
   fs::remove_all(runs.folder(), ignored);
 
   const nemesis::Schedule schedule = with_header(small.settings);
-  const std::string rate = fmt::format("# {}, shown by {} plays\n", to_text(*failure), to_text(after));
+  const std::string rate = fmt::format("# {}, reproduced in {} runs\n", to_text(*failure), to_text(after));
   if (auto written = replace_file(task.out / "schedule.txt", nemesis::to_text(schedule) + rate); !written)
     return complain(kHarnessFailed, written.error());
   if (task.flags.json) {
@@ -300,18 +304,19 @@ int shrink_real(const Task& task, Terminal& terminal) {
     }
     print_results(value);
   }
-  terminal.print_line(fmt::format("  {}: {} lines shrunk to {} by {} candidates in {} plays, {}", to_text(*failure),
+  terminal.print_line(fmt::format("  {}: {} lines shrunk to {} after {} candidates in {} runs, {}", to_text(*failure),
                                   small.lines_before, small.lines_after, small.runs, repeated.plays(),
                                   to_text(small.time)));
   print_why_unfinished(terminal, small,
                        fmt::format("{} shrink {} --real", program_name(), shell_quoted(shown(task.out))));
-  terminal.print_line(fmt::format("  reproduction rate  {} at first, {} now", to_text(before), to_text(after)));
+  terminal.print_line(
+      fmt::format("  reproduction rate  {} before shrinking, {} after", to_text(before), to_text(after)));
   print_why_long(terminal, {small, schedule}, "  ");
   print_schedule(terminal, schedule);
   terminal.print_line("");
   terminal.print_line(
       fmt::format("  again  {} run --schedule {}", program_name(), shell_quoted(shown(task.out / "schedule.txt"))));
-  terminal.print_line(fmt::format("  a play that failed  {}", shown(kept)));
+  terminal.print_line(fmt::format("  a failing run  {}", shown(kept)));
   print_files_of_finding(terminal, kept, "  ");
   return checkers::exit_code(checkers::Verdict::kInvalid);
 }
@@ -355,8 +360,9 @@ int shrink_command(const ShrinkFlags& flags) {
   if (!time) return complain(kBadArguments, "--time: " + time.error());
   const fs::path run = file.parent_path(), out = flags.out.empty() ? run / "shrunk" : fs::path(flags.out);
   if (flags.out.empty() && has_links(out))
-    return complain(kBadArguments,
-                    fmt::format("{} has a link that may lead to other files: name a folder with --out", shown(out)));
+    return complain(kBadArguments, fmt::format("{} contains a symbolic link, so writing there could overwrite other "
+                                               "files: choose another folder with --out",
+                                               shown(out)));
   const checkers::Value results = file.filename() == "schedule.txt" ? results_of_real_failure(run) : checkers::Value();
 
   Signals signals;
@@ -370,7 +376,7 @@ int shrink_command(const ShrinkFlags& flags) {
   if (simulated && (flags.world == kUsual ? worth_trying : flags.world == kSimulated)) {
     if (const auto code = shrink_simulated({flags, *strategy, *simulated, *time, out, run, results}, terminal))
       return *code;
-    terminal.print_line("  the simulated world does not repeat this failure");
+    terminal.print_line("  this failure does not occur in simulation");
   }
   run_flags->erase("sim");
   const auto real = settings_of(*run_flags, **system);
@@ -385,39 +391,39 @@ CarryOut add_shrink(CLI::App& app) {
   auto flags = std::make_shared<ShrinkFlags>();
   ShrinkFlags& f = *flags;
   app.footer(R"(Examples
-  harness shrink store/latest
-      simulated if the failure shows there, else real
+  harness shrink
+      Shrink the newest run or finding: in simulation if it fails there,
+      otherwise with real processes.
   harness shrink failing.txt --failure cart:lost-addition
   harness shrink store/latest --real --repeats 5 --time 30m
-      against real processes
+      Shrink with real processes.
 
-Lines are taken away and what is left is made simpler, as long as the run still
-fails in the same class. A run against real processes is not the same twice:
-there each candidate runs up to --repeats times, and counts as failing as soon
-as one run fails in that class. At the end the smallest schedule runs --repeats
-times, and k/n says how many failed.
+Shrinking removes and simplifies the lines of the schedule for as long as the
+same failure occurs. Real runs vary, so each candidate runs up to --repeats
+times, and counts as failing if any of those runs fails. The final schedule runs
+--repeats times, and the output shows how many of those runs failed.
 )");
   app.add_option("RUN", f.what, "a schedule, or the folder of a run or a search (default: the newest in store/)")
       ->check(why_no_name)
       ->type_name("");
-  app.add_option("--failure", f.failure, "CHECKER or CHECKER:ANOMALY to keep (default: the first that is found)")
+  app.add_option("--failure", f.failure,
+                 "the failure to preserve, as CHECKER or CHECKER:ANOMALY (default: the first one)")
       ->type_name("CLASS");
   app.add_option("--bug", f.bug, "plant a bug in every node")->type_name("NAME");
-  app.add_option("--time", f.time, "how long to shrink (default: 30s; a target file 3m; against real processes 10m)")
+  app.add_option("--time", f.time, "how long to shrink (default 30s; 3m with a target file; 10m with real processes)")
       ->type_name("TIME");
   const auto choose = [&f](ShrinkFlags::World world) { return [&f, world] { f.world = world; }; };
   app.add_flag_callback("--real", choose(ShrinkFlags::World::kReal),
-                        "use real processes even if the run also fails in the simulated world");
+                        "use real processes even if the run also fails in simulation");
   app.add_flag_callback("--sim", choose(ShrinkFlags::World::kSimulated),
-                        "try the simulated world also for a real run of a target file")
+                        "try simulation first, even for a real run of a target file")
       ->excludes("--real");
-  app.add_option("--repeats", f.repeats, "real runs of each candidate, of which one must fail")
+  app.add_option("--repeats", f.repeats, "with real processes: attempts to reproduce the failure with each candidate")
       ->type_name("COUNT")
       ->capture_default_str()
       ->check(CLI::Range(1, 100));
-  app.add_option("--out", f.out, "directory for the small run (default: shrunk/ beside the schedule)")
-      ->type_name("DIR");
-  app.add_flag("--json", f.json, "results on standard output, everything else on standard error");
+  app.add_option("--out", f.out, "folder for the shrunk run (default: shrunk/ next to the schedule)")->type_name("DIR");
+  app.add_flag("--json", f.json, "print the results as JSON; other output goes to stderr");
   return [flags] { return shrink_command(*flags); };
 }
 

@@ -10,6 +10,7 @@
 #include "harness/base/comma_list.h"
 #include "harness/base/nearest.h"
 #include "harness/cli/grammar.h"
+#include "harness/cli/spellings.h"
 #include "nemesis/nemesis.h"
 #include "workloads/workload.h"
 
@@ -17,24 +18,12 @@ namespace harness {
 
 namespace {
 
-// Names that other tools use, each paired with our name for the same thing. Our name is only suggested to the user;
-// what the user typed is never replaced silently.
+// Names that users may guess, each paired with the name that they probably mean. Unlike those in spellings.cc, it is
+// only suggested.
 constexpr std::pair<std::string_view, std::string_view> kSynonyms[] = {
-    {"test-all", "matrix"},
-    {"-w", "--workload"},
-    {"-n", "--nodes"},
-    {"--node", "--nodes"},
-    {"--node-count", "--nodes"},
-    {"--consistency-models", "--model"},
-    {"--model", "--consistency-models"},
-    {"--availability", "--require-availability"},
-    {"--key-count", "--keys"},
-    {"--leave-db-running", "--keep-running"},
-    {"--duration", "--time-limit"},
-    {"--clients", "--concurrency"},
-    {"--faults", "--nemesis"},
-    {"--repeat", "--test-count"},
-    {"--port", "--listen"},
+    {"test-all", "matrix"},         {"-n", "--nodes"},         {"--node", "--nodes"},    {"--duration", "--time-limit"},
+    {"--clients", "--concurrency"}, {"--faults", "--nemesis"}, {"--fault", "--nemesis"}, {"--repeat", "--runs"},
+    {"--seeds", "--runs"},          {"--runs", "--seeds"},     {"--mode", "--strict"},   {"--port", "--listen"},
 };
 
 std::string suggestion(const std::string& word, const std::vector<std::string>& names) {
@@ -54,6 +43,7 @@ std::vector<std::string> flag_names(const CLI::App& command) {
   std::vector<std::string> names;
   for (const CLI::Option* option : shown_options(command)) {
     for (const std::string& name : option->get_lnames()) names.push_back("--" + name);
+    for (const std::string& name : other_spellings(command, *option)) names.push_back(name);
   }
   return names;
 }
@@ -68,6 +58,15 @@ std::string missing_flag(const CLI::App& command, const std::string& word) {
   if (!is_among(nemesis::all_nemeses(), "--nemesis")) return "";
   const std::vector<std::string>& named = command.get_option("--nemesis")->results();
   return fmt::format("; did you mean --nemesis {}{}?", named.empty() ? "" : named.back() + ",", word);
+}
+
+// Advice for a flag that only a neighbouring command has, or "".
+std::string flag_of_other_command(const CLI::App& command, const std::string& flag) {
+  if (command.get_parent() == nullptr) return "";
+  for (const CLI::App* other : shown_commands(*command.get_parent())) {
+    if (std::ranges::count(flag_names(*other), flag) > 0) return "; it is a flag of " + full_name(*other);
+  }
+  return "";
 }
 
 }  // namespace
@@ -104,22 +103,44 @@ CLI::Option* add_nemesis_flag(CLI::App& app, const std::string& help, std::funct
 std::string unknown_command(const CLI::App& harness, const std::string& word) {
   std::vector<std::string> names = command_names(harness);
   if (const std::string meant = suggestion(word, names); !meant.empty())
-    return fmt::format("unknown command \"{}\"{} (harness --help lists all)", word, meant);
-  if (word.starts_with('-')) return fmt::format("a command comes first, as in harness run {} (harness --help)", word);
+    return fmt::format("unknown command \"{}\"{} (see harness --help)", word, meant);
+  if (word.starts_with('-'))
+    return fmt::format("the command must come before its flags, as in harness run {} (see harness --help)", word);
   const std::string last = names.back();
   names.pop_back();
-  return fmt::format("unknown command \"{}\": there are {} and {} (harness --help)", word, fmt::join(names, ", "),
-                     last);
+  return fmt::format("unknown command \"{}\": the commands are {} and {} (see harness --help)", word,
+                     fmt::join(names, ", "), last);
 }
 
 std::string unknown_argument(const CLI::App& command, const std::string& word) {
   const std::string name = word.substr(0, word.find('='));
   if (command.get_option_no_throw(name) != nullptr && word.starts_with('-'))
-    return fmt::format("the command comes before its flags, as in {} {}", full_name(command), word);
+    return fmt::format("the command must come before its flags, as in {} {}", full_name(command), word);
   std::string meant = missing_flag(command, word);
   if (meant.empty() && !word.starts_with('-')) meant = suggestion(name, command_names(command));
   if (meant.empty()) meant = suggestion(name, flag_names(command));
-  return fmt::format("unknown argument \"{}\"{} ({} --help shows the flags)", word, meant, full_name(command));
+  if (meant.empty()) meant = flag_of_other_command(command, name);
+  return fmt::format("unknown argument \"{}\"{} (see {} --help-all)", word, meant, full_name(command));
+}
+
+std::string wrong_usage(const CLI::App& command, std::string error) {
+  constexpr std::string_view kOutOfRange = " not in range ";
+  const size_t colon = error.find(": ");
+  if (error.ends_with(" missing") && colon != std::string::npos) {
+    error = error.substr(0, colon) + " needs a value";
+  } else if (error.starts_with("Could not convert: ")) {
+    error = error.substr(colon + 2) + " is not a valid number";
+  } else if (const size_t range = error.find(kOutOfRange);
+             range != std::string::npos && error.find(": Value ") == colon) {
+    const size_t value = colon + std::string_view(": Value ").size();
+    std::string limits = error.substr(range + kOutOfRange.size());
+    for (size_t zeros = 0; (zeros = limits.find(".000000")) != std::string::npos;) limits.erase(zeros, 7);
+    error = fmt::format("{} must be a number from {}, not \"{}\"", error.substr(0, colon), limits,
+                        error.substr(value, range - value));
+  } else if (error == "A subcommand is required") {
+    error = fmt::format("a command must follow: {}", fmt::join(command_names(command), ", "));
+  }
+  return fmt::format("{} (see {} --help)", error, full_name(command));
 }
 
 }  // namespace harness

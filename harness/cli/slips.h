@@ -22,6 +22,9 @@ CLI::Option* add_nemesis_flag(CLI::App& app, const std::string& help, std::funct
 // The error message for a first argument that is no command of `harness`.
 std::string unknown_command(const CLI::App& harness, const std::string& word);
 
+// The error message for any other mistake, from CLI11's description of it.
+std::string wrong_usage(const CLI::App& command, std::string error);
+
 // The error message for an argument that `command` does not take.
 std::string unknown_argument(const CLI::App& command, const std::string& word);
 

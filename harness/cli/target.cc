@@ -97,13 +97,15 @@ class TargetCheck {
       if (listening.empty()) listening = address;
       if (accepts_connections(host)) continue;
       silent_ = {host.name};  // blame only this node; the others may just be waiting for it
-      return trouble(kHarnessFailed, fmt::format("{}. Nothing listens at {}, the {{ip}}:{{port}} of {}",
+      return trouble(kHarnessFailed, fmt::format("{}. Nothing is listening at {}, the {{ip}}:{{port}} of {}",
                                                  started.error(), address, host.name));
     }
     // If the target's [initialise] or [ready] command failed, do not blame its [client] section: no client has sent a
     // request yet.
     if (listening.empty() || session_.phases().command_failed()) return trouble(kHarnessFailed, started.error());
-    return trouble(kBadArguments, fmt::format("{}. It listens at {}: is [client] right?", started.error(), listening));
+    return trouble(kBadArguments,
+                   fmt::format("{}. The node is listening at {}, so check the target file's [client] section",
+                               started.error(), listening));
   }
 
   // Tries each workload, and prints a line for each one that works.
@@ -116,7 +118,8 @@ class TargetCheck {
     loop_.run_until(Signals::interrupted, loop_.now() + system_.traits().settles_within);
     const std::vector<checkers::Dump> dumps = dump_replicas();
     for (const checkers::Dump& dump : dumps) {
-      if (!dump.error.empty()) return trouble(kBadArguments, fmt::format("the dump of {}: {}", dump.node, dump.error));
+      if (!dump.error.empty())
+        return trouble(kBadArguments, fmt::format("cannot dump the data of {}: {}", dump.node, dump.error));
     }
     for (const auto& trial : trials) {
       for (const checkers::Dump& dump : dumps) trial->recorder.add(dump);
@@ -125,11 +128,13 @@ class TargetCheck {
     for (const auto& [node, log] : session_.testbed().logs()) {
       const std::string report = crash_report(log, system_.traits().log_findings);
       if (!report.empty() && session_.first_crashed().empty())
-        return trouble(kBadArguments, fmt::format("without any fault the log of {} says: {}", node, report));
+        return trouble(kBadArguments,
+                       fmt::format("no fault was injected, but the log of {} reports: {}", node, report));
     }
     if (session_.first_crashed().empty()) return {};
     return trouble(kHarnessFailed,
-                   fmt::format("node {} ended by itself: it must run until it is stopped", session_.first_crashed()));
+                   fmt::format("node {} exited on its own: a node must keep running until the harness stops it",
+                               session_.first_crashed()));
   }
 
   // Tries the command [leader], if the target has one. It comes last, because it may need keys that are in use.
@@ -146,7 +151,7 @@ class TargetCheck {
     if (leader->empty()) {
       return trouble(
           kBadArguments,
-          fmt::format("the command [leader] succeeded for no node within {} s. For {} it is: {}",
+          fmt::format("the [leader] command did not succeed on any node within {} s. The command for {} is: {}",
                       LeaderSearch::kLimit.count(), commands.begin()->first, fmt::join(commands.begin()->second, " ")));
     }
     terminal.print_line(fmt::format("  {}  {}", pad("[leader]", 12), *leader));
@@ -197,12 +202,13 @@ class TargetCheck {
       for (const checkers::Event& event : recorder.settled().events) {
         if (event.type == checkers::EventType::kOk) done.insert(event.f);
         const std::string& error = event.fields["error"].string();
-        if (!error.empty()) failures.emplace(event.f, fmt::format("{} said: {}", event.fields["node"].string(), error));
+        if (!error.empty())
+          failures.emplace(event.f, fmt::format("{} replied: {}", event.fields["node"].string(), error));
       }
       for (const auto& [operation, why] : failures) {
         if (done.count(operation) > 0) continue;
-        return trouble(kBadArguments,
-                       fmt::format("{}: no node carried out \"{}\"; {}", settings.workload, operation, why));
+        return trouble(kBadArguments, fmt::format("{}: the operation \"{}\" failed on every node; {}",
+                                                  settings.workload, operation, why));
       }
       return {};
     }
@@ -215,23 +221,21 @@ class TargetCheck {
       const auto history = recorder.finish();
       if (!history) return trouble(kHarnessFailed, history.error());
       if (!model && finds_nothing(*history)) {
-        return trouble(
-            kBadArguments,
-            fmt::format("{}: no read found anything, whatever was written. Does [client] say where an answer "
-                        "has the value?",
-                        settings.workload));
+        return trouble(kBadArguments, fmt::format("{}: every read came back empty, despite the writes. Check that "
+                                                  "[client] takes the value from the right part of the reply",
+                                                  settings.workload));
       }
       for (const checkers::Result& result : checkers::judge(*history, {.step_model = model}).results) {
         if (result.checker == "convergence" && result.verdict == checkers::Verdict::kUnknown && !history->dumps.empty())
           return trouble(kBadArguments, fmt::format("{}: {}", settings.workload, result.summary));
         if (result.verdict != checkers::Verdict::kInvalid) continue;
         return trouble(kBadArguments,
-                       fmt::format("{}: without any fault {} is violated. {}", settings.workload,
-                                   shown_name(result.checker, history->test),
+                       fmt::format("{}: the checker {} found a violation although no fault was injected. {}",
+                                   settings.workload, shown_name(result.checker, history->test),
                                    result.witnesses.empty() ? result.summary : result.witnesses.front().explanation));
       }
       if (model && !model->failure().empty()) return trouble(kBadArguments, "[model] command: " + model->failure());
-      terminal.print_line(fmt::format("  {}  {} operations, {} carried out", pad(settings.workload, 12),
+      terminal.print_line(fmt::format("  {}  {} operations, {} succeeded", pad(settings.workload, 12),
                                       clients.counts().done(), clients.counts().ok));
       return {};
     }
@@ -299,7 +303,7 @@ tl::expected<std::vector<RunSettings>, std::string> all_settings(const System& s
 // Copies the logs to a folder in `store`, laid out as after a run. Returns a sentence that says where the logs are.
 std::string keep_logs(const std::filesystem::path& scratch, const std::filesystem::path& store) {
   const auto run = create_other_directory(store, "target-check");
-  if (!run) return "the logs are not kept: " + run.error();
+  if (!run) return "the logs could not be saved: " + run.error();
   const std::filesystem::path kept = *run / "nodes";
   std::error_code error;
   std::filesystem::create_directory(kept, error);
@@ -307,7 +311,7 @@ std::string keep_logs(const std::filesystem::path& scratch, const std::filesyste
     if (error || (entry.path().extension() != ".log" && entry.path().filename() != "timeline.txt")) continue;
     std::filesystem::copy_file(entry.path(), kept / entry.path().filename(), error);
   }
-  if (error) return fmt::format("the logs are not kept: {}: {}", shown(kept), error.message());
+  if (error) return fmt::format("the logs could not be saved: {}: {}", shown(kept), error.message());
   return "all logs: see " + shown(kept);
 }
 
@@ -349,15 +353,15 @@ Tried try_to_repeat(const System& system, RunSettings settings, Terminal& termin
   settings.rate = 20;
   settings.concurrency = 3;
   settings.nemeses = {system.can(Capability::kRestart) ? "kill" : "pause"};
-  if (terminal.interactive()) terminal.show_status("  making the same run twice");
+  if (terminal.interactive()) terminal.show_status("  checking that a run is repeatable");
   const auto first = play(settings, system, {.only = "stats"});
   const std::string difference =
       first ? first_difference(settings, system, first->said, [](size_t) { return false; }) : "";
   terminal.clear_status();
   if (!first) return trouble(kBadArguments, first.error().message);
   if (!difference.empty()) return trouble(kBadArguments, "a run differs when it is repeated: " + difference);
-  terminal.print_line(fmt::format("  {}  two runs sent the same {} segments at the same times", pad("repeats", 12),
-                                  first->said.size()));
+  terminal.print_line(fmt::format("  {}  two runs sent the same {} network segments at the same times",
+                                  pad("repeats", 12), first->said.size()));
   return {};
 }
 
@@ -390,7 +394,7 @@ int check_target(const std::string& file, TypedFlags typed, const std::filesyste
   TargetCheck check(**system, std::move(*workloads), **session);
   Tried tried = check.start();
   if (tried && !Signals::interrupted()) {
-    terminal.print_line(fmt::format("  {} nodes run", nodes));
+    terminal.print_line(fmt::format("  {} nodes started", nodes));
     tried = check.try_workloads(terminal);
   }
   if (tried && !Signals::interrupted()) tried = check.try_leader(terminal);
@@ -409,10 +413,11 @@ int check_target(const std::string& file, TypedFlags typed, const std::filesyste
                                 keep_logs(scratch.path(), store)));
   }
   if ((*system)->can(Capability::kMembership) && (*system)->traits().membership == nullptr)  // by commands
-    terminal.print_line("  [members]     not tried: run with --nemesis membership");
+    terminal.print_line("  [members]     not tested: run with --nemesis membership");
   const std::string_view fault = nodes > 1 ? "partition" : "kill";  // one node cannot be cut off
-  terminal.print_line(fmt::format("  {} works. Now with faults: {} run --target {} --nemesis {}{}", (*system)->name(),
-                                  program_name(), shell_quoted(file), fault, place_arguments(first)));
+  terminal.print_line(fmt::format("  {} works. Next, test it with faults: {} run --target {} --nemesis {}{}",
+                                  (*system)->name(), program_name(), shell_quoted(file), fault,
+                                  place_arguments(first)));
   return 0;
 }
 
@@ -422,19 +427,22 @@ CarryOut add_target(CLI::App& app) {
   auto file = std::make_shared<std::string>();
   auto store = std::make_shared<std::string>("store");
   app.require_subcommand(1);
-  CLI::App* check = app.add_subcommand("check", "start the nodes, try every kind of operation, and say what is wrong");
+  app.footer("Examples\n  harness target check ./mystore.toml\n");
+  CLI::App* check = app.add_subcommand("check", "start the nodes, try every kind of operation, and report any problem");
   check->footer(R"(Examples
   harness target check ./mystore.toml
   harness target check ./mystore.toml --sim
-      the same on virtual time, and whether a run repeats there
+      Run the check on virtual time, and test that runs are repeatable.
   harness target check dynamo --hosts hosts.txt
-      what each host lacks, then the same check there
+      Report what each host is missing, then run the check on those hosts.
 
 Exit codes
-  0 works    254 the file, a program that it names, or a host    255 the nodes
+  0 the target works
+  254 a problem with the file, a program that it names, or a host
+  255 a problem with the nodes
 )");
   check->add_option("FILE", *file, "a target file")->required()->type_name("");
-  check->add_option("--store", *store, "folder for the logs of a check that fails")
+  check->add_option("--store", *store, "folder for the logs if the check fails")
       ->type_name("DIR")
       ->capture_default_str();
   auto typed = std::make_shared<TypedFlags>();
@@ -443,7 +451,7 @@ Exit codes
     return flag.name == "hosts" || flag.name == "nodes" || flag.name.starts_with("ssh-");
   });
   const CLI::Option* json =
-      check->add_flag("--json")->description("results on standard output, everything else on standard error");
+      check->add_flag("--json")->description("print the results as JSON; other output goes to stderr");
   return [file, typed, store, json] { return check_target(*file, *typed, *store, json->count() > 0); };
 }
 

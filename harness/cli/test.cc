@@ -9,7 +9,6 @@
 #include <cmath>
 #include <filesystem>
 
-#include "checkers/transactions/models.h"
 #include "harness/base/comma_list.h"
 #include "harness/base/duration.h"
 #include "harness/base/shell.h"
@@ -23,16 +22,16 @@ namespace {
 
 constexpr const char* kTestExamples = R"(Examples
   harness test -w echo --bin ./node --node-count 1 --time-limit 10
+      A Maelstrom command line works as it is.
   harness test -w broadcast --bin ./node --node-count 25 --time-limit 20 \
     --rate 100 --latency 100
-  harness test -w kafka --bin ./node --node-count 2 --concurrency 2n \
-    --time-limit 20 --rate 1000
-  harness test -w broadcast --bin ./node --node-count 5 --nemesis partition \
-    --sim --seed 7
+  harness test -w kafka --bin ./node --node-count 2 --concurrency 2n
+  harness test -w g-set --bin ./node --nemesis partition --sim --seed 7 \
+    --test-count 20
+      Simulate twenty tests on virtual time; each can be repeated exactly.
 
-A line of Maelstrom's runs with only the name of the program changed. Each test
-prints the `harness run` that repeats it, which has more flags. What differs
-from Maelstrom: docs/maelstrom.md.
+Each test prints the equivalent harness run command, which has more options.
+docs/maelstrom.md lists the differences from Maelstrom.
 )";
 
 bool means_the_same(const RunFlag& flag) {
@@ -44,32 +43,21 @@ bool means_the_same(const RunFlag& flag) {
 
 std::string as_milliseconds(double seconds) { return fmt::format("{}ms", std::llround(seconds * 1000)); }
 
-// Returns the strongest consistency model in a comma-separated list: the model that implies all the others.
-tl::expected<std::string, std::string> strongest_model(const std::string& list) {
-  using namespace checkers::transactions;
-  const std::vector<std::string> names = comma_list(list);
-  for (const std::string& name : names) {
-    if (!model_named(name)) {
-      return tl::unexpected(fmt::format("unknown model \"{}\": there are {}", name, fmt::join(model_names(), ", ")));
-    }
-  }
-  for (const std::string& name : names) {
-    const auto follows = [&name](const std::string& other) { return implies(*model_named(name), *model_named(other)); };
-    if (std::all_of(names.begin(), names.end(), follows)) return name;
-  }
-  return tl::unexpected(
-      fmt::format("--consistency-models \"{}\": none of them implies the others; test each by itself", list));
-}
-
-// Returns the names of the nodes: n0, n1, … with --node-count, otherwise those of --nodes, and by default n1 to n5.
+// Returns the names of the nodes: n0, n1, … for a count, otherwise those of --nodes, and by default n1 to n5.
 tl::expected<std::vector<std::string>, std::string> nodes_of(const TestFlags& flags) {
   if (flags.node_count) return node_names(*flags.node_count, 0);
   if (flags.nodes.empty()) return node_names(5);
+  if (flags.nodes.size() == 1 && flags.nodes.front().find_first_not_of("0123456789") == std::string::npos) {
+    RunSettings counted;
+    return read_flags({{"nodes", flags.nodes.front()}}, counted).map([&counted] {
+      return node_names(counted.nodes, 0);
+    });
+  }
   for (const int first : {0, 1}) {
     if (flags.nodes == node_names(static_cast<int>(flags.nodes.size()), first)) return flags.nodes;
   }
-  return tl::unexpected(
-      fmt::format("--nodes {}: nodes are called n0, n1, … or n1, n2, …, in this order", fmt::join(flags.nodes, ",")));
+  return tl::unexpected(fmt::format("--nodes {}: give a count, or the names n0,n1,… or n1,n2,… in that order",
+                                    fmt::join(flags.nodes, ",")));
 }
 
 // Translates Maelstrom's nemesis flags. --nemesis-interval is doubled, because a fault lasts for the whole interval in
@@ -128,39 +116,40 @@ void add_test_flags(CLI::App& app, TestFlags& f) {
   const auto add = [&app](const char* name, auto& into, const char* type, const char* help) {
     return app.add_option(name, into, help)->type_name(type);
   };
-  add("--bin", f.bin, "FILE", "the node's program, or a command such as \"python3 node.py\"")->required();
-  add("ARGUMENTS", f.arguments, "", "of that program; after -- if they begin with a dash")
+  add("--bin", f.bin, "FILE", "the node's executable, or a command such as \"python3 node.py\"")->required();
+  add("ARGUMENTS", f.arguments, "", "arguments for that program; put them after -- if they begin with a dash")
       ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);
-  add("-w,--workload", f.workload, "NAME", "see docs/maelstrom.md (default lin-kv)");
-  add("--node-count", f.node_count, "COUNT", "so many nodes, called n0, n1, … (default: n1 to n5)")
+  add("-w,--workload", f.workload, "NAME", "the workload; see docs/maelstrom.md (default lin-kv)");
+  add("--node-count", f.node_count, "COUNT", "number of nodes, named n0, n1, … (default: n1 to n5)")
       ->check(from_one_to(kMaxNodes));
-  add("-n,--node,--nodes", f.nodes, "LIST", "the nodes by name")
+  add("-n,--node,--nodes", f.nodes, "LIST", "the names of the nodes, or their number")
       ->delimiter(',')
       ->allow_extra_args(false)
       ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);
-  add("--concurrency", f.concurrency, "COUNT", "clients, or 2n: two for each node (default 1n)");
-  add("--time-limit", f.time_limit, "SECONDS", "length of the test, without its start and end (default 60)")
+  add("--concurrency", f.concurrency, "COUNT", "number of clients; 2n means two per node (default 1n)");
+  add("--time-limit", f.time_limit, "TIME", "how long the workload runs (default 60s)")->transform(as_seconds);
+  add("--rate", f.rate, "RATE", "total operations per second (default 5)");
+  add_nemesis_flag(app, "faults to inject, such as partition; see harness list nemeses (default: none)",
+                   [&f](const std::string& list) { f.nemesis = list; })
+      ->type_name("LIST");
+  add("--nemesis-interval", f.nemesis_interval, "TIME",
+      "duration of each fault, and of the pause after it (default 10s)")
       ->transform(as_seconds);
-  add("--rate", f.rate, "RATE", "operations a second of all clients (default 5)");
-  add_nemesis_flag(app, "partition, or others of harness list nemeses (default: none)", [&f](const std::string& list) {
-    f.nemesis = list;
-  })->type_name("LIST");
-  add("--nemesis-interval", f.nemesis_interval, "SECONDS",
-      "how long faults and the times between them last (default 10)")
-      ->transform(as_seconds);
-  add("--availability", f.availability, "SHARE", "least share of operations that must succeed: 0 to 1, or total");
+  add("--availability", f.availability, "SHARE", "fraction of operations that must succeed: 0 to 1, or total");
   add("--consistency-models", f.models, "LIST",
-      "transactions: how they must be isolated (default strict-serializable)");
-  add("--key-count", f.key_count, "COUNT", "transactions and kafka: keys in use at a time (default 3)")
+      "transactions: the isolation levels to check (default strict-serializable)");
+  add("--key-count", f.key_count, "COUNT", "transactions and kafka: number of keys in use at a time (default 3)")
       ->check(from_one_to(kMaxKeys));
-  add("--max-txn-length", f.max_txn_length, "COUNT", "transactions: steps of one, at most (default 4)")
+  add("--max-txn-length", f.max_txn_length, "COUNT", "maximum operations per transaction (default 4)")
       ->check(from_one_to(100));
-  add("--max-writes-per-key", f.max_writes_per_key, "COUNT", "transactions and kafka: writes to a key (default 16)")
+  add("--max-writes-per-key", f.max_writes_per_key, "COUNT",
+      "transactions and kafka: maximum writes per key (default 16)")
       ->check(from_one_to(1'000'000));
   add("--topology", f.topology, "SHAPE", "broadcast: grid, line, total, tree, tree2, tree3 or tree4 (default grid)");
-  add("--test-count", f.series.count, "COUNT", "repeat the test, until one is not valid (default 1)")
+  add("--test-count", f.series.count, "COUNT", "number of tests; stops at the first that is not valid (default 1)")
       ->check(from_one_to(1'000'000));
-  add("--seed", f.seed, "NUMBER", "of the first test; the next ones count up (default: drawn, and printed)");
+  add("--seed", f.seed, "NUMBER", "seed of the first test; later tests count up from it (default: random)");
+  app.add_flag("--fail-fast")->description("has no effect: the tests always stop at the first that is not valid");
   add_junit_flag(app, f.series.junit);
   // Accepts and ignores Jepsen's ssh flags, as Maelstrom does.
   for (const char* name : {"--username", "--password", "--ssh-private-key"}) app.add_option(name)->group("");
@@ -173,15 +162,17 @@ void add_test_flags(CLI::App& app, TestFlags& f) {
 
 CLI::Validator from_one_to(int max) { return CLI::Range(1, max).description(""); }
 
-std::string as_seconds(std::string text) {
-  if (text.ends_with('s') && !text.ends_with("ms")) text.pop_back();
-  if (const std::string why = CLI::Range(0.1, 86'400.0)(text); !why.empty()) throw CLI::ValidationError(why);
-  return text;
+std::string as_seconds(const std::string& text) {
+  const auto time = parse_duration(text);
+  if (!time) throw CLI::ValidationError(time.error());
+  if (*time < Millis(100) || *time > std::chrono::hours(24))
+    throw CLI::ValidationError(text + " is not between 100ms and 24h");
+  return fmt::format("{}", std::chrono::duration<double>(*time).count());
 }
 
 tl::expected<TypedFlags, std::string> run_flags_of_test(const TestFlags& flags) {
   if (flags.rate == 0)
-    return tl::unexpected(std::string("--rate 0 sends no operation, so that nothing could be judged"));
+    return tl::unexpected(std::string("--rate 0 would send no operations, so there would be nothing to check"));
   const auto nodes = nodes_of(flags);
   if (!nodes) return tl::unexpected(nodes.error());
   std::error_code ignored;
@@ -198,8 +189,7 @@ tl::expected<TypedFlags, std::string> run_flags_of_test(const TestFlags& flags) 
               {"rate", fmt::format("{}", flags.rate)},
               {"convergence-limit", "10s"},
               {"sim-latency", "100us-300us"}});
-  if (!flags.availability.empty())
-    run["require-availability"] = flags.availability == "total" ? "1" : flags.availability;
+  if (!flags.availability.empty()) run["require-availability"] = flags.availability;
   add_nemesis(flags, nodes->size(), run);
   if (auto added = add_workload(flags, static_cast<int>(nodes->size()), run); !added)
     return tl::unexpected(added.error());

@@ -42,9 +42,8 @@ struct TestFlags {
 // Translates them into those of `harness run`.
 tl::expected<TypedFlags, std::string> run_flags_of_test(const TestFlags& flags);
 
-// For options of CLI11: the check of a count, and the transformation of a time, which is "8", or "8s" as in `harness
-// run`.
+// For options of CLI11: the check of a count, and the transformation of a time such as "8" or "2m" to seconds.
 CLI::Validator from_one_to(int max);
-std::string as_seconds(std::string text);
+std::string as_seconds(const std::string& text);
 
 }  // namespace harness

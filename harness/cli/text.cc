@@ -47,6 +47,7 @@ CarryOut add_version(CLI::App&) {
 CarryOut add_text(CLI::App& app) {
   auto flags = std::make_shared<TextFlags>();
   TextFlags& f = *flags;
+  app.footer("Examples\n  harness text manual > harness.1\n  source <(harness text bash)\n");
   app.add_option("KIND", f.kind, "manual, bash or zsh")->required()->check(CLI::IsMember({"manual", "bash", "zsh"}));
   app.add_option("PROGRAM", f.program, "harness or dynamo-node")->check(CLI::IsMember({"harness", "dynamo-node"}));
   return [flags, &app] { return text_command(*flags, *app.get_parent()); };

@@ -22,12 +22,10 @@ namespace {
 
 constexpr const char* kUpExamples = R"(Examples
   harness up
-      Five nodes. The dashboard shows the ring, what each node holds and which
-      nodes it sees as down. Cut the network there, kill nodes, add some, write
-      to both sides and see what is left.
+      Start five nodes. In the dashboard you can partition the network, kill and
+      add nodes, write to both sides of a partition, and read the result.
   harness up --workload counter --rate 500
-      With clients that work from the start. Without these flags, a button
-      starts them.
+      Start with clients running. Otherwise a button starts them.
   harness up --nodes 3 --replicas 2 --strict
   harness up --listen 127.0.0.1:9000
 )";
@@ -59,11 +57,11 @@ Session::Status keep_up(RunSettings settings, const System& system, bool with_lo
   print_facts(terminal, {{"cluster", cluster_text(settings, system)},
                          {"hosts", hosts.describe()},
                          {"load", with_load ? fmt::format("{}, {}", settings.workload, rate_text(settings)) : ""},
-                         {"look inside", system.traits().serves_outside ? ports_text(hosts) : ""},
+                         {"connect", system.traits().serves_outside ? ports_text(hosts) : ""},
                          {"dashboard", session.dashboard()->url()}});
-  terminal.print_line("\n  It stays up until ctrl-C, and leaves nothing behind.");
+  terminal.print_line("\n  Press ctrl-C to stop the cluster and delete its data.");
   session.environment().loop.run_until(Signals::interrupted);
-  session.phases().clients().abandon("the cluster is stopped");
+  session.phases().clients().abandon("the cluster was stopped");
   session.stop_nodes();
   return {};
 }
@@ -74,13 +72,15 @@ int up_command(const TypedFlags& flags, const std::string& listen) {
   auto settings = settings_of(flags, **system);
   if (!settings) return complain(kBadArguments, settings.error());
   if (!settings->ssh.hosts.empty()) {
-    return complain(kBadArguments,
-                    "up runs its nodes on this machine; for other hosts use run --dashboard --keep-running");
+    return complain(
+        kBadArguments,
+        "harness up runs nodes on this machine only; for other hosts, use harness run --dashboard --keep-running");
   }
   if (!check_feature(Feature::kDashboard, *settings, **system)) {
     return complain(
         kBadArguments,
-        fmt::format("up: nodes of {} talk only through standard input and output; use harness run", (*system)->name()));
+        fmt::format("harness up cannot show {} nodes, because they use only standard input and output; use harness run",
+                    (*system)->name()));
   }
   settings->dashboard = listen;
   const bool with_load = flags.contains("rate") || flags.contains("workload") || flags.contains("concurrency");
@@ -89,7 +89,7 @@ int up_command(const TypedFlags& flags, const std::string& listen) {
     const auto ended = keep_up(std::move(*settings), **system, with_load);
     return ended ? 0 : complain(ended.error().exit_code, ended.error().message);
   } catch (const std::exception& error) {
-    return complain(kHarnessFailed, fmt::format("failed: {}", error.what()));
+    return complain(kHarnessFailed, fmt::format("internal error: {}", error.what()));
   }
 }
 
@@ -106,7 +106,7 @@ CarryOut add_up(CLI::App& app) {
     return std::find(std::begin(kUpFlags), std::end(kUpFlags), flag.name) != std::end(kUpFlags);
   });
   app.add_option("--listen", typed->listen,
-                 "where the dashboard is (default 127.0.0.1:8420, or the next free port; port 0: any)")
+                 "address of the dashboard; port 0 picks any free port (default 127.0.0.1:8420, or the next free port)")
       ->type_name("IP:PORT")
       ->group("Output");
   return [typed] { return up_command(typed->flags, typed->listen); };

@@ -13,6 +13,7 @@ cold_sources(harness_lib
   report_facts.cc
   run.cc
   store.cc
+  stored_run.cc
   possible_faults.cc
   program_output.cc
   protection.cc

@@ -190,6 +190,7 @@ tl::expected<RunResult, RunError> Run::conclude(const Fallback& fallback) {
   add_conclusions(judgement, stories);
 
   RunResult result;
+  result.directory = directory_;
   result.verdict = judgement.verdict;
   Value json = checkers::to_value(judgement);
   json.set("harness", program_version());

@@ -2,6 +2,7 @@
 // When `run` returns, no node, namespace or firewall rule is left, whatever happened.
 #pragma once
 
+#include <filesystem>
 #include <functional>
 #include <string>
 #include <tl/expected.hpp>
@@ -20,6 +21,7 @@ namespace harness {
 struct RunResult {
   checkers::Verdict verdict = checkers::Verdict::kUnknown;
   std::string json;  // what results.json holds
+  std::filesystem::path directory = {};
 };
 
 // Decides when to abandon a virtual-time run of external programs, so that the caller can repeat the run in real time.

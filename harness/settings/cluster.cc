@@ -42,8 +42,7 @@ Checked read_share(RunSettings& settings, const std::string& text) {
     if (good && share.part < share.of) return {};
   }
   return tl::unexpected(
-      fmt::format("--sim-drawn \"{}\": write the part and how many there are, as in 3/8; parts count from 0, and "
-                  "there are at most {}",
+      fmt::format("--sim-drawn \"{}\": expected PART/OF, such as 3/8, where PART is less than OF and OF is at most {}",
                   text, kMostParts));
 }
 
@@ -64,9 +63,9 @@ Checked check_quorums(const RunSettings& s) {
     return tl::unexpected(fmt::format("write_quorum {} exceeds replicas {}", c.write_quorum, c.replicas));
   }
   if (c.linearizable() && (c.read_quorum != majority(c.replicas) || c.write_quorum != majority(c.replicas))) {
-    return tl::unexpected(
-        fmt::format("read_quorum {} and write_quorum {} have no effect: mode lin takes majorities, {} of {} replicas",
-                    c.read_quorum, c.write_quorum, majority(c.replicas), c.replicas));
+    return tl::unexpected(fmt::format(
+        "read_quorum {} and write_quorum {} have no effect: --lin always uses a majority, {} of {} replicas",
+        c.read_quorum, c.write_quorum, majority(c.replicas), c.replicas));
   }
   return {};
 }
@@ -75,7 +74,7 @@ Checked check_upgrade(const RunSettings& s) {
   if (s.upgrade_from.empty()) return {};
   if (access(s.upgrade_from.c_str(), X_OK) != 0) return errno_error("--upgrade-from " + s.upgrade_from);
   if (std::error_code ignored; std::filesystem::is_regular_file(s.upgrade_from, ignored)) return {};
-  return tl::unexpected(fmt::format("--upgrade-from {} is no program", s.upgrade_from));
+  return tl::unexpected(fmt::format("--upgrade-from {} is not an executable file", s.upgrade_from));
 }
 
 Checked check_members(const RunSettings& s, const System& system) {
@@ -83,7 +82,7 @@ Checked check_members(const RunSettings& s, const System& system) {
   if (changes && !system.can(Capability::kMembership)) {
     return tl::unexpected(fmt::format("nemesis membership: nodes of {} cannot join or leave", s.target));
   }
-  return check_range("nodes, those that join included,", s.nodes + s.cluster.spares, 1, kMaxNodes);
+  return check_range("the number of nodes, including those that join,", s.nodes + s.cluster.spares, 1, kMaxNodes);
 }
 
 Checked check_hosts(const RunSettings& s) {
@@ -98,9 +97,11 @@ Checked check_hosts(const RunSettings& s) {
   }
   if (const int needed = s.nodes + s.cluster.spares; static_cast<size_t>(needed) > ssh.hosts.size()) {
     if (s.cluster.spares == 0)
-      return tl::unexpected(fmt::format("{} nodes need {} hosts, not {}", needed, needed, ssh.hosts.size()));
+      return tl::unexpected(
+          fmt::format("{} nodes need {} hosts, but only {} are listed", needed, needed, ssh.hosts.size()));
     return tl::unexpected(
-        fmt::format("{} nodes and {} that join need {} hosts, not {}: write --hosts FILE with a smaller --nodes COUNT",
+        fmt::format("{} nodes and {} that join later need {} hosts, but only {} are listed: use --hosts FILE with a "
+                    "smaller --nodes COUNT",
                     s.nodes, s.cluster.spares, needed, ssh.hosts.size()));
   }
   return check_time("ssh-lease", ssh.lease, Millis(1'000), Millis(3'600'000));
@@ -119,15 +120,15 @@ Checked read_hosts(RunSettings& s, const std::string& file) {
 // Defines --nodes, which takes a number or a list of hosts. The value counts as a list only if it contains a comma, so
 // that a mistyped number is not taken for a host name.
 RunFlag nodes_flag() {
-  RunFlag flag = rows::number({"nodes", "COUNT", kClusterFlags,
-                               "nodes, each a process on a host of its own (default 5); or hosts for ssh: n1,n2,n3"},
-                              &RunSettings::nodes, rows::kAlwaysWritten);
+  RunFlag flag =
+      rows::number({"nodes", "COUNT", kClusterFlags, "number of nodes, or ssh hosts such as n1,n2,n3 (default 5)"},
+                   &RunSettings::nodes, rows::kAlwaysWritten);
   flag.read = [read_count = flag.read](RunSettings& s, const std::string& typed) -> Checked {
     // The count is checked at once, because other flags and checks compute with it.
     if (typed.find(',') == std::string::npos)
       return first_error({read_count(s, typed), check_range("nodes", s.nodes, 1, kMaxNodes)});
     if (!s.ssh.hosts_file.empty())
-      return tl::unexpected(fmt::format("--nodes {} and --hosts both name hosts: take one of them", typed));
+      return tl::unexpected(fmt::format("--nodes {} and --hosts both list hosts: use only one of them", typed));
     auto hosts = parse_host_names(typed);
     if (!hosts) return tl::unexpected(fmt::format("--nodes {}: {}", typed, hosts.error()));
     s.nodes = static_cast<int>(hosts->size());
@@ -146,16 +147,16 @@ std::vector<RunFlag> node_count_flags() {
       {.name = "hosts",
        .argument = "FILE",
        .group = kClusterFlags,
-       .help = "run the nodes on other machines, over ssh; one host on each line (docs/hosts.md)",
+       .help = "run the nodes on other machines, over ssh; FILE has one host per line (docs/hosts.md)",
        .read = read_hosts},
       nodes_flag()};
   std::vector<FlagRow<SshSettings>> ssh = {
-      rows::unwritten({"ssh-config", "FILE", kClusterFlags, "with --hosts: ssh reads this instead of ~/.ssh/config"},
+      rows::unwritten({"ssh-config", "FILE", kClusterFlags, "with --hosts: use this file instead of ~/.ssh/config"},
                       &SshSettings::config),
-      rows::unwritten(rows::duration(
-          {"ssh-lease", "TIME", kClusterFlags,
-           "with --hosts: after this much silence a host is lost, and cleans up by itself (default 15s)"},
-          &SshSettings::lease))};
+      rows::unwritten(rows::duration({"ssh-lease", "TIME", kClusterFlags,
+                                      "with --hosts: a host that is out of contact for this long counts as lost, and "
+                                      "stops its node (default 15s)"},
+                                     &SshSettings::lease))};
   rows::append(table, ssh, &RunSettings::ssh);
   return table;
 }
@@ -174,14 +175,15 @@ std::string hosts_arguments(const SshSettings& ssh) {
 
 std::vector<RunFlag> cluster_flags() {
   std::vector<RunFlag> table = {
-      range({"sim-latency", "RANGE", kClusterFlags, "with --sim: how long a message takes (default 200us-2ms)"},
+      range({"sim-latency", "RANGE", kClusterFlags, "with --sim: network latency (default 200us-2ms)"},
             &WorldSettings::shortest_latency, &WorldSettings::longest_latency),
-      range({"sim-sync", "RANGE", kClusterFlags, "with --sim: how long a sync of a disk takes (default 100us-2ms)"},
+      range({"sim-sync", "RANGE", kClusterFlags, "with --sim: duration of an fsync (default 100us-2ms)"},
             &WorldSettings::shortest_sync, &WorldSettings::longest_sync),
       {.name = "sim-drawn",
        .argument = "PART/OF",
        .group = kClusterFlags,
-       .help = "with --sim: draw only one in OF of these times, those of part PART; others are shortest (default 0/1)",
+       .help = "with --sim: split messages and fsyncs into OF groups; only group PART gets random delays, the rest the "
+               "minimum. Used by shrinking (default 0/1)",
        .read = read_share,
        .write = [](const RunSettings& s) -> rows::Written {
          const sim::Share& drawn = s.world.drawn;
@@ -190,12 +192,12 @@ std::vector<RunFlag> cluster_flags() {
   };
   std::vector cluster = {
       rows::duration({"request-timeout", "TIME", kClusterFlags,
-                      "a node answers a request within this time (default 1s, or the target file's)"},
+                      "time within which a node must answer a request (default 1s, or the target file's)"},
                      &ClusterSettings::request_timeout)};
   rows::append(cluster,
                std::vector{rows::number(
                    {"memory-mb", "MIB", kClusterFlags,
-                    "a node whose processes use more memory is killed (default 2048, or the target file's)"},
+                    "memory limit per node; a node that exceeds it is killed (default 2048, or the target file's)"},
                    &ProcessLimits::memory_mb)},
                &ClusterSettings::limits);
   rows::append(table, cluster, &RunSettings::cluster);

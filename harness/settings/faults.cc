@@ -21,7 +21,7 @@ bool has_nemesis(const RunSettings& settings, std::string_view name) {
 Checked check_needs(const nemesis::Nemesis& nemesis, const RunSettings& s, const System& system) {
   const ClusterSettings& cluster = s.cluster;
   if (nemesis.needs_disk && !cluster.survives_kill()) {
-    return tl::unexpected(fmt::format("nemesis {} has nothing to hurt: {} keeps nothing on a disk", nemesis.name,
+    return tl::unexpected(fmt::format("nemesis {} would have no effect: {} stores nothing on disk", nemesis.name,
                                       system.traits().diskless));
   }
   if (nemesis.loses_disks && !nemesis.loses_too_many) {
@@ -37,16 +37,17 @@ Checked check_needs(const nemesis::Nemesis& nemesis, const RunSettings& s, const
       return tl::unexpected(fmt::format("nemesis {} {}", nemesis.name, possible.error()));
   }
   if (nemesis.needs_old_program && s.upgrade_from.empty()) {
-    return tl::unexpected(
-        fmt::format("nemesis {} needs --upgrade-from PROGRAM: what the nodes run before", nemesis.name));
+    return tl::unexpected(fmt::format(
+        "nemesis {} needs --upgrade-from PROGRAM, the version that the nodes run before the upgrade", nemesis.name));
   }
   const std::string why = nemesis::why_impossible(nemesis, world_of(s, system).hosts.why_not);
   if (!why.empty() && !s.schedule) {  // with a schedule, check_schedule() checks each line instead
     return tl::unexpected(fmt::format("nemesis {}: {}", nemesis.name, why));
   }
   if (nemesis.needs_ackers && !system.can(Capability::kAcks)) {
-    return tl::unexpected(fmt::format("nemesis {} needs replies that name who acknowledged, and those of {} do not",
-                                      nemesis.name, s.target));
+    return tl::unexpected(
+        fmt::format("nemesis {} needs to know which replicas acknowledged a write, and {} does not report that",
+                    nemesis.name, s.target));
   }
   return {};
 }
@@ -54,12 +55,13 @@ Checked check_needs(const nemesis::Nemesis& nemesis, const RunSettings& s, const
 Checked check_leader(const System& system, std::string_view what) {
   if (system.traits().has_leader) return {};
   return tl::unexpected(
-      fmt::format("{} needs a target file with a command [leader], and {} has none", what, system.name()));
+      fmt::format("{} needs a target file with a [leader] command, and {} has none", what, system.name()));
 }
 
 Checked check_custom_fault(const RunSettings& s, const std::string& name) {
   if (!s.cluster.faults.custom.empty()) return check_name("custom fault", name, s.cluster.faults.custom);
-  return tl::unexpected(fmt::format("{} defines no faults: a target file may have sections [fault.NAME]", s.target));
+  return tl::unexpected(
+      fmt::format("{} defines no custom faults: add [fault.NAME] sections to a target file", s.target));
 }
 
 Checked check_flag_of_nemesis(const RunSettings& s, std::string_view name, const std::string& value) {
@@ -90,15 +92,17 @@ Checked check_aims(const RunSettings& s, const System& system) {
 }
 
 Checked check_nemeses(const RunSettings& s, const System& system) {
-  if (s.nemeses.empty()) return tl::unexpected(std::string("the list of nemeses is empty: write none for no faults"));
+  if (s.nemeses.empty())
+    return tl::unexpected(std::string("--nemesis is empty: for a run without faults, use --nemesis none"));
   for (const std::string& name : s.nemeses) {
     if (auto known = check_name("nemesis", name, nemesis::all_nemeses()); !known) return known;
     if (std::count(s.nemeses.begin(), s.nemeses.end(), name) > 1) {
-      return tl::unexpected(fmt::format("nemesis {} is named twice", name));
+      return tl::unexpected(fmt::format("nemesis {} is listed twice", name));
     }
   }
   if (s.nemeses.size() > 1 && has_nemesis(s, "none")) {
-    return tl::unexpected(fmt::format("nemesis none excludes the others in {}", fmt::join(s.nemeses, ",")));
+    return tl::unexpected(
+        fmt::format("--nemesis {}: none cannot be combined with other nemeses", fmt::join(s.nemeses, ",")));
   }
   if (auto used = check_flag_of_nemesis(s, "partition", s.partition_shape); !used) return used;
   if (auto used = check_flag_of_nemesis(s, "kill", s.kill_targets); !used) return used;
@@ -107,7 +111,7 @@ Checked check_nemeses(const RunSettings& s, const System& system) {
     if (auto possible = check_needs(*nemesis::find_nemesis(name), s, system); !possible) return possible;
   }
   if (has_nemesis(s, "partition") && s.nodes < 2) {
-    return tl::unexpected(fmt::format("a partition needs 2 nodes, and there is {}", s.nodes));
+    return tl::unexpected(fmt::format("a partition needs at least 2 nodes, but the cluster has {}", s.nodes));
   }
   return {};
 }
@@ -116,8 +120,8 @@ Checked check_disk_rules(const RunSettings& s, const System& system) {
   if (s.disk_rules.empty()) return {};
   const bool may_cut = s.all_nemeses || s.schedule || has_nemesis(s, "power-loss") || has_nemesis(s, "disk");
   if (!may_cut || !check_feature(Feature::kDiskRules, s, system)) {
-    return tl::unexpected(
-        fmt::format("--disk-rules {} has no effect without power-loss or disk on real nodes", s.disk_rules));
+    return tl::unexpected(fmt::format(
+        "--disk-rules {} has no effect: it needs the nemesis power-loss or disk, on real nodes", s.disk_rules));
   }
   return check_word("disk rules", s.disk_rules, {"linux", "strict", "mild"});
 }
@@ -130,20 +134,22 @@ constexpr Millis kShortestFault{10};
 
 std::vector<RunFlag> fault_flags() {
   return {
-      rows::duration({"nemesis-interval", "TIME", kLoadFlags, "mean time between two faults of a kind (default 4s)"},
+      rows::duration({"nemesis-interval", "TIME", kLoadFlags, "mean time between faults of the same kind (default 4s)"},
                      &RunSettings::nemesis_interval),
       rows::text({"partition", "SHAPE", kLoadFlags,
-                  "isolate-one, halves, majorities-ring, bridge, one-way; or some of them (default: all)"},
+                  "partition shapes, separated by commas: isolate-one, halves, majorities-ring, bridge, one-way "
+                  "(default: all)"},
                  &RunSettings::partition_shape),
-      rows::text({"kill", "TARGETS", kLoadFlags, "how many nodes at once: one, minority or all (default: drawn)"},
-                 &RunSettings::kill_targets),
       rows::text(
-          {"aim", "WHOM", kLoadFlags, "whom faults strike: one, minority, majority, all or leader (default: drawn)"},
-          &RunSettings::aim),
+          {"kill", "TARGETS", kLoadFlags, "how many nodes to kill at once: one, minority or all (default: random)"},
+          &RunSettings::kill_targets),
+      rows::text({"aim", "WHOM", kLoadFlags,
+                  "which nodes faults affect: one, minority, majority, all or leader (default: random)"},
+                 &RunSettings::aim),
       {.name = "fault-length",
        .argument = "TIME",
        .group = kLoadFlags,
-       .help = "mean length of a fault (default: up to half the interval, or longer than an election)",
+       .help = "mean duration of a fault (default: up to half the interval, or longer than an election)",
        .read = [](RunSettings& s, const std::string& typed) -> Checked {
          const auto time = parse_duration(typed);
          if (!time) return tl::unexpected("--fault-length: " + time.error());
@@ -154,10 +160,11 @@ std::vector<RunFlag> fault_flags() {
            [](const RunSettings& s) {
              return s.fault_length ? rows::Written(to_flag(*s.fault_length)) : std::nullopt;
            }},
-      rows::text(
-          {"custom", "LIST", kLoadFlags, "which faults of the target file the nemesis custom uses (default: all)"},
-          &RunSettings::custom),
-      rows::text({"disk-rules", "NAME", kLoadFlags, "what survives a power cut: linux, strict or mild (default linux)"},
+      rows::text({"custom", "LIST", kLoadFlags,
+                  "for --nemesis custom: which of the target file's faults to inject (default: all)"},
+                 &RunSettings::custom),
+      rows::text({"disk-rules", "NAME", kLoadFlags,
+                  "which unsynced writes survive a power loss: linux, strict or mild (default linux)"},
                  &RunSettings::disk_rules),
   };
 }
@@ -176,9 +183,9 @@ Checked check_schedule(const RunSettings& s, const System& system) {
   const auto refuse = [&](const auto& event, const std::string& why) { return tl::unexpected(quoted(event) + why); };
   const auto check = [&](const auto& event, const std::string& node) -> Checked {
     if (event.at > s.time_limit + kLate)
-      return refuse(event, " comes after the main phase, which lasts " + to_flag(s.time_limit));
+      return refuse(event, " comes after the end of the run, whose --time-limit is " + to_flag(s.time_limit));
     if (node.empty() || std::find(nodes.begin(), nodes.end(), node) != nodes.end()) return {};
-    return refuse(event, fmt::format(" names {}, and the nodes are {} to {}", node, nodes.front(), nodes.back()));
+    return refuse(event, fmt::format(" refers to {}, but the nodes are {} to {}", node, nodes.front(), nodes.back()));
   };
   const HostsKind& hosts = world_of(s, system).hosts;
   for (const nemesis::FaultEvent& fault : s.schedule->faults) {
@@ -187,7 +194,7 @@ Checked check_schedule(const RunSettings& s, const System& system) {
       return refuse(fault, " needs --upgrade-from PROGRAM");
     if (nemesis::changes_members(fault.action) &&
         !(system.can(Capability::kMembership) && s.cluster.rules->can_change_members(fault))) {
-      return refuse(fault, fmt::format(": {} has no command for that", s.target));
+      return refuse(fault, fmt::format(": {} has no command for this membership change", s.target));
     }
     if (fault.trigger) {
       if (auto possible = check_feature(Feature::kTriggers, s, system); !possible)
@@ -210,7 +217,7 @@ Checked check_schedule(const RunSettings& s, const System& system) {
   for (const nemesis::OperationEvent& operation : s.schedule->operations) {
     if (auto fits = check(operation, operation.node); !fits) return fits;
     if (operation.operation.kind != workloads::kind_of(s.workload))
-      return refuse(operation, " is no operation of the workload " + s.workload);
+      return refuse(operation, " is not an operation of the workload " + s.workload);
     if (operation.operation.f == "cas" && (s.workload != "lin-kv" || !system.can(Capability::kCas)))
       return refuse(operation, " needs --workload lin-kv, and a store with compare-and-set");
   }

@@ -40,14 +40,14 @@ Checked check_typed_flags(const TypedFlags& typed, const RunSettings& s, const S
   for (const auto& [flag, value] : typed) {
     if (is_in_header(flag, value, s)) continue;
     if (flag == "key-life" && s.shape.key_life == 1 && held.order != Order::kEventual)
-      return tl::unexpected(std::string("--key-life 1 lets no read meet a write: take 2 or more"));
+      return tl::unexpected(std::string("with --key-life 1, no key is both written and read: use 2 or more"));
     if (flag == "fault-length" && s.nemeses == std::vector<std::string>{"none"})
       return tl::unexpected(std::string("--fault-length has no effect without a --nemesis"));
     if (flag == "conflicts") {
       const bool registers = data_of(s) == DataType::kRegister || data_of(s) == DataType::kTxnRegister;
       if (registers && held.last_write_wins) continue;
-      return tl::unexpected(
-          std::string("--conflicts has no effect: it is for the registers of another store whose reads may be stale"));
+      return tl::unexpected(std::string(
+          "--conflicts has no effect: it applies only to the registers of an external store that allows stale reads"));
     }
     if (const std::string_view why = why_idle(flag, s, system); !why.empty())
       return tl::unexpected(fmt::format("--{} has no effect: the target is {}, which {}", flag, s.target, why));

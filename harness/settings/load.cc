@@ -13,24 +13,25 @@ namespace {
 std::vector<FlagRow<workloads::Shape>> shape_flags() {
   using workloads::Shape;
   return {
-      rows::number(
-          {"keys-a-slot", "COUNT", kLoadFlags, "keys that share a slot, and so their homes (default: by chance)"},
-          &Shape::keys_a_slot),
+      rows::number({"keys-a-slot", "COUNT", kLoadFlags,
+                    "put this many keys into each hash slot, so that they share their replicas (default: random)"},
+                   &Shape::keys_a_slot),
       rows::number({"key-life", "COUNT", kLoadFlags,
-                    "operations on a key before it is retired, at most (default: some hundred)"},
+                    "maximum operations on a key before a new key replaces it (default: a few hundred)"},
                    &Shape::key_life),
       rows::number(
           {"items", "COUNT", kLoadFlags, "carts and sets: number of different items, 1 or more (default: all)"},
           &Shape::items),
       rows::number({"unidentified", "PERCENT", kLoadFlags,
-                    "counters: share of increments without identity, which are never retried (default 0)"},
+                    "counters: percentage of increments that have no ID and are never retried (default 0)"},
                    &Shape::unidentified_percent),
-      rows::number({"max-txn-length", "COUNT", kLoadFlags,
-                    "transactions: steps of one, at most (default: as they come, up to 9)"},
-                   &Shape::txn_length),
-      rows::number({"max-writes-per-key", "COUNT", kLoadFlags,
-                    "transactions and kafka: writes to a key before it is retired (default: kafka 16)"},
-                   &Shape::writes_per_key),
+      rows::number(
+          {"max-txn-length", "COUNT", kLoadFlags, "maximum operations per transaction (default: random, up to 9)"},
+          &Shape::txn_length),
+      rows::number(
+          {"max-writes-per-key", "COUNT", kLoadFlags,
+           "transactions and kafka: maximum writes to a key before a new key replaces it (default: 16 for kafka)"},
+          &Shape::writes_per_key),
   };
 }
 
@@ -46,11 +47,12 @@ Checked check_shape(const RunSettings& s) {
     return tl::unexpected(std::string("--keys and --key-life have no effect: a bank always has the same accounts"));
   }
   return first_error(
-      {only_if(has_items(data), "items", s.shape.items, "and carts and sets have items"),
-       only_if(data == DataType::kCounter, "unidentified", s.shape.unidentified_percent, "and it is for counters"),
-       only_if(has_transactions(s), "max-txn-length", s.shape.txn_length, "and it is for transactions"),
+      {only_if(has_items(data), "items", s.shape.items, "and only carts and sets have items"),
+       only_if(data == DataType::kCounter, "unidentified", s.shape.unidentified_percent,
+               "and this flag is only for counters"),
+       only_if(has_transactions(s), "max-txn-length", s.shape.txn_length, "and this flag is only for transactions"),
        only_if(has_transactions(s) || data == DataType::kKafka, "max-writes-per-key", s.shape.writes_per_key,
-               "and it is for transactions and kafka"),
+               "and this flag is only for transactions and kafka"),
        check_range("max-txn-length", s.shape.txn_length, 0, 100),
        check_range("max-writes-per-key", s.shape.writes_per_key, 0, 1'000'000),
        check_range("keys", s.keys, 0, kMaxKeys), check_range("keys-a-slot", s.shape.keys_a_slot, 0, kMaxKeys),
@@ -62,14 +64,14 @@ Checked check_retries(const RunSettings& s, const System& system) {
   const bool known = system.can(Capability::kOperationIds) || system.can(Capability::kRequestIds);
   if (known || !workloads::find_workload(s.workload)->retried) return {};
   return tl::unexpected(
-      fmt::format("workload {} sends increments again, and nodes of {} cannot recognise one that they already have",
-                  s.workload, s.target));
+      fmt::format("workload {} retries increments, but {} cannot detect duplicate requests", s.workload, s.target));
 }
 
 Checked check_coordination(const RunSettings& s, const System& system) {
   if (!client_driven(s) || system.traits().routing != nullptr) return {};
-  return tl::unexpected(fmt::format("--coordination {}: the target is {}, whose clients cannot route by themselves",
-                                    to_string(s.coordination), s.target));
+  return tl::unexpected(
+      fmt::format("--coordination {}: the target is {}, whose clients cannot work out which nodes hold a key",
+                  to_string(s.coordination), s.target));
 }
 
 Checked check_cart_layout(const RunSettings& s) {
@@ -79,7 +81,7 @@ Checked check_cart_layout(const RunSettings& s) {
 }
 
 Checked check_rate(double rate) {
-  if (std::isnan(rate)) return tl::unexpected(std::string("rate nan is no number"));
+  if (std::isnan(rate)) return tl::unexpected(std::string("rate nan is not a number"));
   if (rate < 0) return tl::unexpected(fmt::format("rate {} is less than 0", rate));
   if (rate > 1e6) return tl::unexpected(fmt::format("rate {} exceeds 1000000", rate));
   return {};
@@ -89,15 +91,14 @@ Checked check_rate(double rate) {
 
 std::vector<RunFlag> load_flags() {
   std::vector<RunFlag> table = {
-      rows::duration({"time-limit", "TIME", kLoadFlags, "length of the main phase (default 20s)"},
+      rows::duration({"time-limit", "TIME", kLoadFlags, "how long the workload runs (default 20s)"},
                      &RunSettings::time_limit),
-      rows::number(
-          {"rate", "OPS", kLoadFlags, "operations a second of all clients; 0: as fast as possible (default 200)"},
-          &RunSettings::rate, rows::kAlwaysWritten),
+      rows::number({"rate", "OPS", kLoadFlags, "total operations per second; 0 is unlimited (default 200)"},
+                   &RunSettings::rate, rows::kAlwaysWritten),
       {.name = "concurrency",
        .argument = "COUNT",
        .group = kLoadFlags,
-       .help = "clients, or 2n: two for each node (default 2n)",
+       .help = "number of clients; 2n means two per node (default 2n)",
        .read = [](RunSettings& s, const std::string& typed) -> Checked {
          const auto clients = parse_concurrency(typed, s.nodes);
          if (!clients) return tl::unexpected(clients.error());
@@ -106,16 +107,16 @@ std::vector<RunFlag> load_flags() {
        },
        .write = [](const RunSettings& s) { return rows::Written(std::to_string(s.concurrency)); }},
       rows::number({"send-ahead", "PERCENT", kLoadFlags,
-                    "with --sim: share of additions that a read follows without waiting for the answer (default 0)"},
+                    "with --sim: percentage of additions that are followed by a pipelined read (default 0)"},
                    &RunSettings::send_ahead),
-      rows::number({"keys", "COUNT", kLoadFlags, "keys in use at a time (default: two for each client)"},
+      rows::number({"keys", "COUNT", kLoadFlags, "number of keys in use at a time (default: two per client)"},
                    &RunSettings::keys),
   };
   rows::append(table, shape_flags(), &RunSettings::shape);
-  table.push_back(rows::one_of(
-      {"coordination", "WHO", kLoadFlags,
-       "server: each client asks one node for all keys; client: it asks a home of the key (default server)"},
-      &RunSettings::coordination, "coordination"));
+  table.push_back(rows::one_of({"coordination", "WHO", kLoadFlags,
+                                "server: each client sends all requests to one node; client: it sends each to a "
+                                "replica of the key (default server)"},
+                               &RunSettings::coordination, "coordination"));
   return table;
 }
 
@@ -134,7 +135,8 @@ tl::expected<int, std::string> parse_concurrency(const std::string& text, int no
     return tl::unexpected(fmt::format("concurrency {} exceeds {}", text, kMaxConcurrency));
   }
   if (error != std::errc() || !(unit.empty() || unit == "n") || number < 1) {
-    return tl::unexpected(fmt::format("concurrency \"{}\": write a number of clients, or 2n for two a node", text));
+    return tl::unexpected(
+        fmt::format("concurrency \"{}\": expected a number of clients, or 2n for two per node", text));
   }
   return unit == "n" ? number * nodes : number;
 }

@@ -27,9 +27,10 @@ FlagRow<ProgramSettings> milliseconds_of(FlagRow<ProgramSettings> flag, Millis P
 std::vector<FlagRow<ProgramSettings>> program_rows() {
   return {
       rows::choice({"as-maelstrom", "", kProgramFlags,
-                    "Maelstrom's rules for fields, reads and final reads, as harness test has them"},
+                    "follow Maelstrom's rules for message fields, reads and final reads, as harness test does"},
                    &ProgramSettings::as_maelstrom, true),
-      rows::number({"first-node", "NUMBER", kProgramFlags, "0: the nodes are n0, n1, … (default 1)"},
+      rows::number({"first-node", "NUMBER", kProgramFlags,
+                    "number of the first node: 0 for n0, n1, … or 1 for n1, n2, … (default 1)"},
                    &ProgramSettings::first_node, 1),
       rows::text({"topology", "SHAPE", kProgramFlags,
                   "broadcast: grid, line, total, tree, tree2, tree3 or tree4 (default total)"},
@@ -37,18 +38,18 @@ std::vector<FlagRow<ProgramSettings>> program_rows() {
       milliseconds_of(
           {"latency", "MILLIS", kProgramFlags, "mean delay of messages among nodes and services (default 0)"},
           &ProgramSettings::latency),
-      rows::text(
-          {"latency-dist", "TYPE", kProgramFlags, "of that delay: constant, uniform or exponential (default constant)"},
-          &ProgramSettings::latency_dist),
+      rows::text({"latency-dist", "TYPE", kProgramFlags,
+                  "distribution of that delay: constant, uniform or exponential (default constant)"},
+                 &ProgramSettings::latency_dist),
       rows::number({"require-msgs-per-op", "COUNT", kProgramFlags,
-                    "most messages between servers per operation (default: reported only)"},
+                    "maximum messages between servers per operation (default: reported only)"},
                    &ProgramSettings::most_msgs_per_op),
       milliseconds_of({"require-median-latency", "MILLIS", kProgramFlags,
-                       "broadcast and g-set: limit of the median stable latency"},
+                       "broadcast and g-set: limit on the median time until a value is visible on all nodes"},
                       &ProgramSettings::most_median_latency),
-      milliseconds_of(
-          {"require-max-latency", "MILLIS", kProgramFlags, "broadcast and g-set: limit of the largest stable latency"},
-          &ProgramSettings::most_latency),
+      milliseconds_of({"require-max-latency", "MILLIS", kProgramFlags,
+                       "broadcast and g-set: limit on the longest time until a value is visible on all nodes"},
+                      &ProgramSettings::most_latency),
       rows::unwritten({"log-stderr", "", kProgramFlags, "print what nodes write to their standard error"},
                       &ProgramSettings::log_stderr),
       rows::unwritten({"log-net-send", "", kProgramFlags, "print each message that a node sends"},
@@ -73,7 +74,7 @@ Checked check_programs(const RunSettings& s, const System& system) {
   const bool has_latencies = s.workload == "broadcast" || s.workload == "g-set";
   if (!has_latencies && std::max(p.most_median_latency, p.most_latency) > Millis(0)) {
     return tl::unexpected(
-        fmt::format("the workload {} has no stable latencies to limit: broadcast and g-set have", s.workload));
+        fmt::format("latency limits apply only to the workloads broadcast and g-set, not to {}", s.workload));
   }
   if (!(p.most_msgs_per_op >= 0 && p.most_msgs_per_op <= 1e9)) {
     return tl::unexpected(fmt::format("require-msgs-per-op {} is not between 0 and 1000000000", p.most_msgs_per_op));
@@ -83,7 +84,7 @@ Checked check_programs(const RunSettings& s, const System& system) {
        p.topology.empty() ? Checked() : check_word("topology", p.topology, maelstrom::kTopologies),
        p.latency_dist.empty()
            ? Checked()
-           : check_word("distribution of latencies", p.latency_dist, {"constant", "uniform", "exponential"})});
+           : check_word("latency distribution", p.latency_dist, {"constant", "uniform", "exponential"})});
 }
 
 bool has_final_reads(const RunSettings& settings) {

@@ -23,7 +23,7 @@ Checked read_seed(RunSettings& settings, const std::string& text) {
   const auto [rest, error] = std::from_chars(text.data(), end, settings.cluster.seed);
   if (error == std::errc() && rest == end) return {};
   return tl::unexpected(
-      fmt::format("--seed \"{}\": write a number from 0 to {}", text, std::numeric_limits<uint64_t>::max()));
+      fmt::format("--seed \"{}\": expected a number from 0 to {}", text, std::numeric_limits<uint64_t>::max()));
 }
 
 Checked read_schedule_into(RunSettings& settings, const std::string& path) {
@@ -36,28 +36,27 @@ Checked read_schedule_into(RunSettings& settings, const std::string& path) {
 
 std::vector<RunFlag> what_flags() {
   return {
-      rows::text({"workload", "NAME", kWhatFlags, "what clients do; see harness list workloads (default cart)"},
+      rows::text({"workload", "NAME", kWhatFlags, "what the clients do; see harness list workloads (default cart)"},
                  &RunSettings::workload),
       {.name = "nemesis",
        .argument = "LIST",
        .group = kWhatFlags,
-       .help = "none, a comma list, or all that fit; see harness list nemeses (default none)",
+       .help = "faults to inject, separated by commas, or all; see harness list nemeses (default none)",
        .read = [](RunSettings& s, const std::string& typed) -> Checked {
          s.nemeses = comma_list(typed);
          return {};
        },
        .write = [](const RunSettings& s) { return rows::Written(fmt::format("{}", fmt::join(s.nemeses, ","))); }},
-      rows::text(
-          {.name = "target",
-           .argument = "SYSTEM",
-           .group = kWhatFlags,
-           .help = "dynamo, redis: one redis-server, maelstrom, a shipped target such as etcd, or a file NAME.toml",
-           .usual = "dynamo"},
-          &RunSettings::target),
+      rows::text({.name = "target",
+                  .argument = "SYSTEM",
+                  .group = kWhatFlags,
+                  .help = "the store to test: a target file or a name from harness list systems",
+                  .usual = "dynamo"},
+                 &RunSettings::target),
       {.name = "bin",
        .argument = "PROGRAM",
        .group = kWhatFlags,
-       .help = "with --target maelstrom: the node's program and its arguments",
+       .help = "test this Maelstrom node: a program and its arguments",
        .read = [](RunSettings& s, const std::string& typed) -> Checked {
          s.cluster.program = words_of(typed);
          return {};
@@ -66,16 +65,15 @@ std::vector<RunFlag> what_flags() {
            [](const RunSettings& s) {
              return s.cluster.program.empty() ? std::nullopt : rows::Written(command_of(s.cluster.program));
            }},
-      rows::unwritten(
-          {"sim", "", kWhatFlags, "in a simulated world, on virtual time: the same seed gives the same run"},
-          &RunSettings::sim),
+      rows::unwritten({"sim", "", kWhatFlags, "simulate on virtual time: a seed always gives the same run"},
+                      &RunSettings::sim),
       rows::text({"upgrade-from", "PROGRAM", kWhatFlags,
-                  "what nodes run until the nemesis upgrade replaces it: an earlier dynamo-node"},
+                  "for --nemesis upgrade: the older dynamo-node that the nodes start with"},
                  &RunSettings::upgrade_from),
       {.name = "schedule",
        .argument = "FILE",
        .group = kWhatFlags,
-       .help = "repeat the operations and faults of a schedule, or of a run's folder, with the settings in its header",
+       .help = "replay a schedule file, or the run in a folder",
        .read = read_schedule_into},
   };
 }
@@ -90,7 +88,7 @@ std::vector<RunFlag> make_flags() {
   table.push_back({.name = "seed",
                    .argument = "NUMBER",
                    .group = kLoadFlags,
-                   .help = "of all random choices (default: drawn, and printed)",
+                   .help = "seed for all random choices (default: random)",
                    .read = read_seed,
                    .write = [](const RunSettings& s) { return rows::Written(std::to_string(s.cluster.seed)); }});
   rows::append(table, verdict_flags());
@@ -103,7 +101,7 @@ Checked check_bin(const RunSettings& s, const System& system) {
   const std::string command = command_of(s.cluster.program);
   if (system.can(Capability::kStandardStreams) != command.empty()) return {};
   if (command.empty())
-    return tl::unexpected(fmt::format("--target {} needs --bin PROGRAM: the node, as ./node.py", s.target));
+    return tl::unexpected(fmt::format("--target {} needs the node's program, such as --bin ./node.py", s.target));
   return tl::unexpected(fmt::format("--bin {} has no effect: the target is {}", command, s.target));
 }
 
@@ -150,7 +148,7 @@ tl::expected<RunSettings, std::string> settings_of(const TypedFlags& typed, cons
   if (s.schedule && is_typed("nemesis")) {
     for (const std::string& word : words_of(s.schedule->header)) {
       if (word.starts_with("nemesis=") && word != "nemesis=" + typed.at("nemesis"))
-        s.nemeses_left_out = {typed.at("nemesis") + " (the schedule has faults of its own)"};
+        s.nemeses_left_out = {typed.at("nemesis") + " (the schedule lists its own faults)"};
     }
   }
   s.cluster.spares = spares_needed(s);
@@ -245,14 +243,14 @@ tl::expected<std::pair<std::chrono::microseconds, std::chrono::microseconds>, st
     const std::string_view name(unit, static_cast<size_t>(word.data() + word.size() - unit));
     const int64_t factor = name == "us" ? 1 : name == "ms" ? 1'000 : 0;
     if (error != std::errc() || factor == 0 || number < 0 || number > 10'000'000) {
-      return tl::unexpected(fmt::format("\"{}\": write 200us-2ms, or 1ms", text));
+      return tl::unexpected(fmt::format("\"{}\": expected a range such as 200us-2ms, or one time such as 1ms", text));
     }
     ends.emplace_back(number * factor);
     if (dash == std::string_view::npos) break;
     rest.remove_prefix(dash + 1);
   }
   if (ends.size() > 2 || ends.front() > ends.back()) {
-    return tl::unexpected(fmt::format("\"{}\": write the shortest and the longest time, as in 200us-2ms", text));
+    return tl::unexpected(fmt::format("\"{}\": expected the minimum and then the maximum, such as 200us-2ms", text));
   }
   return std::pair(ends.front(), ends.back());
 }

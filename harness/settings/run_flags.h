@@ -15,7 +15,7 @@
 namespace harness {
 
 using RunFlag = FlagRow<RunSettings>;
-inline constexpr std::string_view kProgramFlags = "Maelstrom's nodes";  // the heading for these flags in --help
+inline constexpr std::string_view kProgramFlags = "Maelstrom nodes";  // the heading for these flags in --help
 // Flags are read in this order, so a flag may depend on one that stands before it.
 const std::vector<RunFlag>& run_flags();
 
@@ -51,6 +51,9 @@ std::vector<std::string> header_arguments(const std::string& header, const std::
 // Reads a range of times, "200us-2ms", or a single time, "1ms".
 tl::expected<std::pair<std::chrono::microseconds, std::chrono::microseconds>, std::string> parse_range(
     std::string_view text);
+
+// Of a comma-separated list of consistency models, returns the one that implies all the others.
+tl::expected<std::string, std::string> strongest_model(const std::string& list);
 
 // Parses a number of clients: either absolute ("12") or per node ("2n" is twice the number of nodes).
 tl::expected<int, std::string> parse_concurrency(const std::string& text, int nodes);

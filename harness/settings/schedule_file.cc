@@ -57,7 +57,7 @@ tl::expected<nemesis::Schedule, std::string> read_schedule(const std::filesystem
   if (!schedule) return tl::unexpected(fmt::format("{}: {}", file, schedule.error()));
   schedule->header = find_header(*text);
   if (schedule->header.empty() && schedule->faults.empty() && schedule->operations.empty()) {
-    return tl::unexpected(fmt::format("{}: there is no schedule in it", file));
+    return tl::unexpected(fmt::format("{} does not contain a schedule", file));
   }
   return schedule;
 }

@@ -9,6 +9,6 @@ namespace harness {
 bool destroys_too_much(const nemesis::Nemesis& nemesis, const RunSettings& settings);
 
 // The reason that RunSettings::nemeses_left_out gives for such a nemesis.
-inline constexpr const char* kNotSurvived = "the store does not promise to survive that";
+inline constexpr const char* kNotSurvived = "the store does not promise to survive it";
 
 }  // namespace harness

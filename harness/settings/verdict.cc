@@ -1,23 +1,40 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <charconv>
 
 #include "checkers/transactions/models.h"
+#include "harness/base/comma_list.h"
 #include "harness/settings/subjects.h"
 
 namespace harness {
 namespace {
 
-Checked read_availability(RunSettings& settings, const std::string& text) {
+Checked read_availability(RunSettings& settings, const std::string& typed) {
+  const std::string text = typed == "total" ? "1" : typed;  // as Maelstrom says it
   double share = 0;
   const char* end = text.data() + text.size();
   const auto [rest, error] = std::from_chars(text.data(), end, share);
   if (error != std::errc() || rest != end) {
-    return tl::unexpected(fmt::format("--require-availability \"{}\": write a share from 0 to 1, as 0.95", text));
+    return tl::unexpected(
+        fmt::format("--require-availability \"{}\": expected a fraction from 0 to 1, such as 0.95", text));
   }
   settings.require_availability = share;
   return {};
+}
+
+// Takes a list too, as Maelstrom's --consistency-models does.
+FlagRow<ClusterSettings> model_flag() {
+  auto flag = rows::text(
+      {"model", "NAME", kVerdictFlags,
+       "transactions: the isolation level to check, such as snapshot-isolation (default: what the target declares)"},
+      &ClusterSettings::isolation);
+  flag.read = [read = flag.read](ClusterSettings& cluster, const std::string& typed) {
+    if (typed.find(',') == std::string::npos) return read(cluster, typed);
+    return strongest_model(typed).and_then([&](const std::string& model) { return read(cluster, model); });
+  };
+  return flag;
 }
 
 FlagRow<ClusterSettings> conflicts_flag() {
@@ -25,11 +42,13 @@ FlagRow<ClusterSettings> conflicts_flag() {
   return {.name = "conflicts",
           .argument = "RULE",
           .group = kVerdictFlags,
-          .help = "last-write-wins: wrong clocks may cost a register its later write (default: as the target declares)",
+          .help =
+              "last-write-wins: allow a register to lose its latest write if clocks are skewed (default: what the "
+              "target declares)",
           .read =
               [](ClusterSettings& cluster, const std::string& typed) {
                 cluster.declared.last_write_wins = true;
-                return check_word("way to resolve conflicts", typed, {kRule});
+                return check_word("conflict rule", typed, {kRule});
               },
           .write =
               [](const ClusterSettings& cluster) {
@@ -42,37 +61,45 @@ Checked check_isolation(const RunSettings& s, const System& system) {
   if (model == system.settings_for(s.workload).isolation) return {};
   const auto& known = checkers::transactions::model_names();
   if (!checkers::transactions::model_named(model)) {
-    return tl::unexpected(fmt::format("unknown model \"{}\": there are {}", model, fmt::join(known, ", ")));
+    return tl::unexpected(fmt::format("unknown model \"{}\": choose from {}", model, fmt::join(known, ", ")));
   }
   if (has_transactions(s)) return {};
-  return tl::unexpected(
-      fmt::format("--model {} has no effect: the workload is {}, and it is for transactions", model, s.workload));
+  return tl::unexpected(fmt::format(
+      "--model {} has no effect: the workload is {}, and this flag is only for transactions", model, s.workload));
 }
 
 }  // namespace
 
+tl::expected<std::string, std::string> strongest_model(const std::string& list) {
+  using namespace checkers::transactions;
+  const std::vector<std::string> names = comma_list(list);
+  for (const std::string& name : names) {
+    if (!model_named(name)) {
+      return tl::unexpected(fmt::format("unknown model \"{}\": choose from {}", name, fmt::join(model_names(), ", ")));
+    }
+  }
+  for (const std::string& name : names) {
+    const auto follows = [&name](const std::string& other) { return implies(*model_named(name), *model_named(other)); };
+    if (std::all_of(names.begin(), names.end(), follows)) return name;
+  }
+  return tl::unexpected(
+      fmt::format("none of the models \"{}\" implies all the others: test each one separately", list));
+}
+
 std::vector<RunFlag> verdict_flags() {
   std::vector<RunFlag> table;
-  rows::append(
-      table,
-      std::vector{
-          rows::text(
-              {"model", "NAME", kVerdictFlags,
-               "transactions: how they must be isolated, as in snapshot-isolation (default: as the target promises)"},
-              &ClusterSettings::isolation),
-          conflicts_flag()},
-      &RunSettings::cluster);
+  rows::append(table, std::vector{model_flag(), conflicts_flag()}, &RunSettings::cluster);
   rows::append(
       table,
       {
-          rows::duration(
-              {"convergence-limit", "TIME", kVerdictFlags,
-               "time for replicas to agree at the end (default 30s; Maelstrom's nodes 5s; or settle_seconds)"},
-              &RunSettings::convergence_limit),
+          rows::duration({"convergence-limit", "TIME", kVerdictFlags,
+                          "time for replicas to converge at the end (default 30s; 5s for Maelstrom nodes; a target "
+                          "file's settle_seconds)"},
+                         &RunSettings::convergence_limit),
           {.name = "require-availability",
            .argument = "SHARE",
            .group = kVerdictFlags,
-           .help = "least share of operations that must be answered, 0 to 1 (default: reported only)",
+           .help = "fraction of operations that must be answered, 0 to 1 (default: reported only)",
            .read = read_availability,
            .write =
                [](const RunSettings& s) {
@@ -81,16 +108,19 @@ std::vector<RunFlag> verdict_flags() {
                }},
           {.name = "live",
            .group = kVerdictFlags,
-           .help = "check what can be checked while the run goes on, not only at its end",
+           .help = "also check during the run, as far as possible",
            .read = [](RunSettings& s, const std::string& /*typed*/) -> Checked {
              s.live = true;
              return {};
            },
            .write = [](const RunSettings& s) { return s.live && !s.fail_fast ? rows::Written("") : std::nullopt; }},
-          rows::choice({"fail-fast", "", kVerdictFlags, "the same, and stop the run at the first violation"},
-                       &RunSettings::fail_fast, true),
+          rows::choice(
+              {"fail-fast", "", kVerdictFlags,
+               "like --live, and stop at the first violation; with --runs, stop after the first run that is not valid"},
+              &RunSettings::fail_fast, true),
           rows::unwritten(rows::duration({"time-budget", "TIME", kVerdictFlags,
-                                          "a search for an order that takes longer ends as unknown (default 60s)"},
+                                          "time limit for expensive checks such as linearizability; the result is "
+                                          "unknown if it runs out (default 60s)"},
                                          &RunSettings::time_budget)),
       });
   return table;

@@ -21,38 +21,42 @@ Checked check_real_redis(Storage storage, const std::string& program) {
 Checked check_simulated_redis(Storage storage, const std::string& /*program*/) {
   if (storage == Storage::kRedis) return {};
   return tl::unexpected(
-      fmt::format("--sim: storage {} is not simulated: take redis, lmdb or memory", to_string(storage)));
+      fmt::format("--sim: storage {} cannot be simulated: use redis, lmdb or memory", to_string(storage)));
 }
 
 // Where `lacks` names one of the features below, its message is kept.
 WorldKind real_time_world(TestbedKind testbed, const HostsKind& hosts, Lacks lacks) {
   // A pipelined request counts as invoked when the node starts on it, which the harness cannot see on a real node.
   lacks.insert({{Feature::kSendAhead, "--send-ahead needs --sim"},
-                {Feature::kTrace, "--trace writes the events of a simulated run: it needs --sim"}});
+                {Feature::kTrace, "--trace needs --sim: only simulated runs have a trace"}});
   return {testbed, hosts, check_real_redis, std::move(lacks)};
 }
 
 WorldKind virtual_time_world(TestbedKind testbed, const HostsKind& hosts, Lacks lacks) {
-  lacks.insert({{Feature::kUpgrade, "--upgrade-from: simulated nodes run no program of their own"},
-                {Feature::kLiveCheckers, "--live: a simulated run takes seconds, and is judged at its end"},
-                {Feature::kDashboard, "--dashboard: a simulated run takes seconds, and has no nodes to look at"},
-                {Feature::kKeepRunning, "--keep-running: a simulated cluster is gone when it is judged"},
-                {Feature::kSshHosts, "simulated nodes run inside the harness, and on no other hosts"}});
+  lacks.insert(
+      {{Feature::kUpgrade,
+        "--upgrade-from cannot be combined with --sim: simulated nodes cannot switch to another program"},
+       {Feature::kLiveCheckers, "--live and --fail-fast need a real run: a simulated run is checked only at its end"},
+       {Feature::kDashboard, "--dashboard cannot be combined with --sim: there are no real nodes to watch"},
+       {Feature::kKeepRunning, "--keep-running cannot be combined with --sim: a simulated cluster ends with its run"},
+       {Feature::kSshHosts, "--sim cannot be combined with ssh hosts: simulated nodes run inside the harness"}});
   // A schedule records whole milliseconds, and must record the times exactly.
   return {testbed, hosts, check_simulated_redis, std::move(lacks), {}, Millis(1)};
 }
 
 constexpr Lacks::value_type kNoDiskRules = {Feature::kDiskRules, "the disks of {} are simulated"};
 constexpr Lacks::value_type kNoMaelstromFlags = {Feature::kMaelstromFlags,
-                                                 "the flags for Maelstrom's nodes have no effect: the target is {}"};
+                                                 "the flags for Maelstrom nodes have no effect: the target is {}"};
 
 struct Worlds {
   WorldKind real, simulated;
 };
 
 Worlds worlds_of_dynamo() {
-  const Lacks real = {kNoMaelstromFlags, {Feature::kTriggers, "only simulated hosts show their messages: add --sim"}};
-  const Lacks simulated = {kNoMaelstromFlags, kNoDiskRules, {Feature::kTargetCheck, "--sim: {} is no target file"}};
+  const Lacks real = {kNoMaelstromFlags,
+                      {Feature::kTriggers, "messages can trigger faults only in simulation: add --sim"}};
+  const Lacks simulated = {
+      kNoMaelstromFlags, kNoDiskRules, {Feature::kTargetCheck, "--sim needs a target file here, and {} is not one"}};
   Worlds worlds{real_time_world(TestbedKind::kReal, kRealHosts, real),
                 virtual_time_world(TestbedKind::kBuiltIn, kSimulatedHosts, simulated)};
   // Searches use keys that are seldom or never read on purpose; the dumps still show them.
@@ -61,7 +65,9 @@ Worlds worlds_of_dynamo() {
 }
 
 Worlds worlds_of_servers() {
-  const Lacks own = {kNoMaelstromFlags, {Feature::kTriggers, "the messages of {} have no types"}};
+  const Lacks own = {
+      kNoMaelstromFlags,
+      {Feature::kTriggers, "a message cannot trigger a fault, because the harness cannot decode the messages of {}"}};
   Worlds worlds{real_time_world(TestbedKind::kReal, kRealHosts, own),
                 virtual_time_world(TestbedKind::kServers, kServerHosts, own)};
   worlds.real.idle_flags = worlds.simulated.idle_flags = {{"send-ahead", "gets one request at a time"}};
@@ -72,13 +78,14 @@ Worlds worlds_of_servers() {
 
 // The harness delivers the messages of these nodes, so their hosts are simulated even in real time.
 Worlds worlds_of_maelstrom_nodes() {
-  const Lacks own = {kNoDiskRules,
-                     {Feature::kTargetCheck, "{} is no target file: it needs harness run --bin"},
-                     {Feature::kDashboard, "--dashboard: nodes of {} are asked through their standard input alone"},
-                     {Feature::kSshHosts, "nodes of {} talk through the harness, and run on no other hosts"}};
+  const Lacks own = {
+      kNoDiskRules,
+      {Feature::kTargetCheck, "{} is not a target file: test a Maelstrom node with harness run --bin"},
+      {Feature::kDashboard, "--dashboard cannot show {} nodes, because they use only standard input and output"},
+      {Feature::kSshHosts, "{} nodes cannot run on ssh hosts, because the harness delivers their messages"}};
   Worlds worlds{real_time_world(TestbedKind::kMaelstrom, kSimulatedHosts, own),
                 virtual_time_world(TestbedKind::kMaelstrom, kSimulatedHosts, own)};
-  worlds.real.lacks[Feature::kWrongClocks] = "needs --sim: only there do nodes of {} read wrong clocks";
+  worlds.real.lacks[Feature::kWrongClocks] = "needs --sim: the clocks of {} nodes can be changed only in simulation";
   return worlds;
 }
 

@@ -34,7 +34,7 @@ export function opinions() {
         ...nodes.map((by) => h("tr", {}, h("th", { scope: "row" }, by.name), ...nodes.map((of) => cell(by, of.name)))),
       ),
     ),
-    h("p", { class: "faint" }, "A row is one node's view: ✓ up, ✗ down, ≠ unreachable from this node only, … refills a lost disk, · no answer"),
+    h("p", { class: "faint" }, "Each row is one node's view: ✓ up, ✗ down, ≠ unreachable from this node only, … refilling a lost disk, · no answer"),
   ]);
   return {
     place,

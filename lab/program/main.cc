@@ -431,6 +431,8 @@ CarryOut add_lab(CLI::App& app) {
       grade submissions, with a seed of your own
   harness lab gradescope 2 autograder.zip
       write an autograder for Gradescope
+  harness lab autograde 2 /autograder/submission --seed-file seed.txt
+  harness lab export handout
 )");
   const auto number = [&f](CLI::App* command) {
     return command

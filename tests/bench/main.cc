@@ -12,6 +12,7 @@ namespace {
 
 CarryOut add_bench(CLI::App& app) {
   app.require_subcommand(1);
+  app.footer("Examples\n  harness bench checkers\n  harness bench sim --speed\n");
   auto flags = std::make_shared<BenchFlags>();
   BenchFlags& f = *flags;
   std::vector<std::pair<const CLI::App*, int (*)(const BenchFlags&)>> all;

@@ -1,10 +1,11 @@
 #!/usr/bin/env python3
-"""Generates the tables of docs/commands.md from the program's own --help, so that the two cannot disagree.
+"""Generates the tables of docs/commands.md from the program's own --help-all, so that the two cannot disagree.
 
     commands.py PROGRAM PAGE           exits with 1 and a diff if the page differs from the help
     commands.py PROGRAM PAGE --renew   rewrites the tables
 
-It also fails if a line of any help, that of dynamo-node too, is wider than 80 columns.
+It also fails if a line of any help, that of dynamo-node too, is wider than 80 columns, or if the --help of any command
+is longer than 50 lines or does not start with examples.
 In the page each table stands between `<!-- harness COMMAND --help -->` and `<!-- end -->`. Other text is left alone.
 """
 
@@ -22,36 +23,44 @@ EXIT_CODES = "exit codes of harness --help"
 
 class Entry(NamedTuple):
     left: str  # "--jobs COUNT"
-    right: str  # "processes (default: one for each processor)"
+    right: str  # "parallel runs (default: one per processor)"
 
 
 @functools.cache
-def help_of(program: str, command: str) -> str:
-    text = subprocess.run([program, *command.split(), "--help"], check=True, capture_output=True).stdout.decode()
+def help_of(program: str, command: str, flag: str = "--help-all") -> str:
+    text = subprocess.run([program, *command.split(), flag], check=True, capture_output=True).stdout.decode()
     wide = [line for line in text.splitlines() if len(line) > 80]
-    assert not wide, f"{program} {command} --help is wider than 80 columns: {wide}"
+    assert not wide, f"{program} {command} {flag} is wider than 80 columns: {wide}"
     return text
 
 
 def groups_of(text: str) -> dict[str, list[Entry]]:
-    """The entries of a help text by heading ("Options", "Subcommands", "The cluster" …), up to its examples."""
+    """The entries of a help text by heading ("Options", "Commands", "The cluster" …)."""
     groups: dict[str, list[Entry]] = {}
-    group: list[Entry] = []
-    for line in text.partition("\nExamples")[0].splitlines():
-        if re.fullmatch(r"[A-Z][\w ]*:", line):
-            group = groups.setdefault(line[:-1], [])
-        elif line.startswith(" " * COLUMN):
-            left, right = group.pop()
-            group.append(Entry(left, f"{right} {line.strip()}".strip()))
-        elif line.startswith("  "):
-            left, _, right = line.strip().partition("  ")
-            group.append(Entry(left, right.strip()))
+    for heading, lines in re.findall(r"\n\n([A-Z].*):((?:\n  .*)+)", text):
+        group = groups.setdefault(heading, [])
+        for line in lines.strip("\n").splitlines():
+            if line.startswith(" " * COLUMN):
+                left, right = group.pop()
+                group.append(Entry(left, f"{right} {line.strip()}".strip()))
+            else:
+                left, _, right = line.strip().partition("  ")
+                group.append(Entry(left, right.strip()))
     return groups
+
+
+def check_short_help(program: str, command: str) -> None:
+    name = f"harness {command}".strip()
+    text = help_of(program, command, "--help")
+    lines = text.splitlines()
+    assert len(lines) <= 50, f"{name} --help has {len(lines)} lines"
+    assert text.split("\n\n")[1].startswith(f"Examples\n  {name}"), f"{name} --help does not start with examples"
+    assert text == help_of(program, command) or f"{name} --help-all" in lines[-1], f"{name} --help hides its other flags"
 
 
 def commands_below(program: str, command: str) -> list[str]:
     found = []
-    for entry in groups_of(help_of(program, command)).get("Subcommands", []):
+    for entry in groups_of(help_of(program, command)).get("Commands", []):
         name = f"{command} {entry.left}".strip()
         found += [name, *commands_below(program, name)]
     return found
@@ -62,11 +71,10 @@ def table(head: str, rows: list[str]) -> str:
 
 
 def tables(program: str, command: str) -> str:
-    heads = {"Options": "flag", "Positionals": "argument", "Subcommands": "command"}
+    heads = {"Options": "flag", "Arguments": "argument", "Commands": "command"}
     made = []
     for group, entries in groups_of(help_of(program, command)).items():
-        if rows := [f"| `{left}` | {right} |" for left, right in entries if not left.startswith("-h,")]:
-            made.append(table(heads.get(group, group.lower()), rows))
+        made.append(table(heads.get(group, group), [f"| `{left}` | {right} |" for left, right in entries]))
     return "\n".join(made) or "No flags.\n"
 
 
@@ -80,7 +88,7 @@ def main() -> int:
     program, page = sys.argv[1], Path(sys.argv[2])
     text = page.read_text("utf-8")
     named: list[str] = []
-    help_of(str(Path(program).with_name("dynamo-node")), "")
+    help_of(str(Path(program).with_name("dynamo-node")), "", "--help")
 
     def renew(match: re.Match[str]) -> str:
         named.append(match[1])
@@ -95,6 +103,8 @@ def main() -> int:
 
     # `version` has no flags; `bench` is not listed in the help.
     commands = {*commands_below(program, ""), "bench", *commands_below(program, "bench")} - {"version"}
+    for command in (*commands, "", "version", "text"):
+        check_short_help(program, command)
     wanted = {EXIT_CODES, "harness --help", *(f"harness {command} --help" for command in commands)}
     for absent in sorted(wanted - set(named)):
         print(f"{page} lacks a part <!-- {absent} -->")

@@ -167,7 +167,7 @@ expect_completions() { # usage: expect_completions LINE WORD…
   [[ ${COMPREPLY[*]:-} == "${*:2}" ]] || fail "$1: offered are ${COMPREPLY[*]:-none}"
 }
 
-# Every flag of --help is in the manual page, and bash completes it.
+# Every flag of --help-all is in the manual page, and bash completes it.
 TheManualAndTheCompletionHaveEveryFlag() {
   local command flag count=0
   # shellcheck disable=SC1091
@@ -179,7 +179,7 @@ TheManualAndTheCompletionHaveEveryFlag() {
         fail "not in the manual: $flag"
       [[ " ${COMPREPLY[*]} " == *" $flag "* ]] || fail "not offered: harness $command $flag"
       count=$((count + 1))
-    done < <(xargs "$installed/bin/harness" <<<"$command --help" | grep -oE '^  --[a-z-]+' | tr -d ' ')
+    done < <(xargs "$installed/bin/harness" <<<"$command --help-all" | grep -oE '^  --[a-z-]+' | tr -d ' ')
   done
   ((count > 80)) || fail "only $count flags were seen"
 }

@@ -72,7 +72,7 @@ TEST_F(Check, TooLittleMemoryIsSaid) {
   write("h.edn", "{:type :invoke, :process 0, :f :read, :value \"" + std::string(50'000'000, 'x') + "\"}\n");
   const Ended ended = shell("ulimit -v 200000; bin/harness check h.edn");
   EXPECT_EQ(ended.exit_code, 255) << ended.errors;
-  EXPECT_NE(ended.errors.find("too little memory"), std::string::npos) << ended.errors;
+  EXPECT_NE(ended.errors.find("out of memory"), std::string::npos) << ended.errors;
 }
 
 TEST_F(Check, ExplainsWithTheLinesThatContradictEachOther) {
@@ -190,7 +190,7 @@ class LongCheck : public Check {
     EXPECT_NE(check.await_output(" states tried)  ", std::chrono::seconds(60)), "");
     check.signal(SIGINT);
     std::string text =
-        check.await_output("interrupted by SIGINT: this is what was known by then", std::chrono::seconds(60));
+        check.await_output("interrupted by SIGINT: these results are incomplete", std::chrono::seconds(60));
     EXPECT_EQ(check.await_end(std::chrono::seconds(60)), exit_code) << text;
     EXPECT_TRUE(std::regex_search(text, std::regex(R"(perhaps\s+not\s+all)"))) << text;
     return text;

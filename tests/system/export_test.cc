@@ -221,7 +221,7 @@ TEST_F(Exports, WhatOnlyDumpsShowNeedsTheTestEdn) {
            "partition", "--time-limit", "8s", "--nemesis-interval", "2s", "--convergence-limit", "5s"},
           1));
   expect_round_trip("invalid", "valid");
-  EXPECT_NE(workshop_.run({"check", "alone.edn"}).output.find("convergence is not judged"), std::string::npos);
+  EXPECT_NE(workshop_.run({"check", "alone.edn"}).output.find("convergence was not checked"), std::string::npos);
 }
 
 // This run's settings allow stale reads, so by default its exported history is not rejected. It is rejected only if

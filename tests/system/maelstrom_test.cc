@@ -324,9 +324,9 @@ TEST_F(HarnessTest, BadFlagsAreNamed) {
       {{"--latency-dist", "normal"}, "constant, uniform, exponential"},
       {{"--latency", "soon"}, "--latency"},
       {{"--rate", "0"}, "--rate 0"},
-      {{"--availability", "most"}, "a share from 0 to 1"},
+      {{"--availability", "most"}, "a fraction from 0 to 1"},
       {{"--consistency-models", "strong"}, "unknown model \"strong\""},
-      {{"-w", "echo", "--require-max-latency", "5"}, "no stable latencies"},
+      {{"-w", "echo", "--require-max-latency", "5"}, "latency limits apply only"},
       {{"--nodecount", "3"}, "unknown argument"},
   };
   for (const auto& [flags, words] : bad) {
@@ -555,7 +555,7 @@ TEST(Targets, ASearchInWhichNothingSucceedsIsUnknown) {
   const Ended ended = workshop.run({"fuzz", "--target", "maelstrom", "--bin", node, "--workload", "g-counter",
                                     "--nemesis", "partition", "--runs", "2"});
   EXPECT_EQ(ended.exit_code, 2) << ended.output << ended.errors;
-  EXPECT_NE(ended.errors.find("no seed had evidence"), std::string::npos) << ended.errors;
+  EXPECT_NE(ended.errors.find("anything to check"), std::string::npos) << ended.errors;
 }
 
 }  // namespace

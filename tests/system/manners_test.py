@@ -15,6 +15,11 @@ os.environ["PATH"] = f"{Path(sys.argv.pop(1)).resolve().parent}:{os.environ['PAT
 RUN = "harness run --sim --time-limit 1s --rate 100 --seed 1"
 FUZZ = "harness fuzz --workload cart --nemesis kill --time-limit 1s --jobs 1"
 REPLAYS = ("harness run --sim --schedule .", "harness shrink .")
+WRONG_ECHO = """import json, sys
+for m in map(json.loads, sys.stdin):
+    body = {"type": m["body"]["type"] + "_ok", "in_reply_to": m["body"]["msg_id"], "echo": "wrong"}
+    print(json.dumps({"src": m["dest"], "dest": m["src"], "body": body}), flush=True)
+"""
 
 
 class InFolder(unittest.TestCase):
@@ -49,8 +54,8 @@ class ReceivedSchedules(InFolder):
         for setting, shown in (("mend=./a.so", "a.so"), ("upgrade-from=./old", "old"), ("target=t.toml", "true x")):
             self.receive(setting)
             code = 255 if "target" in setting else 254  # its node ends at once; the other files are missing
-            self.assertRegex(self.shell(REPLAYS[0], code), rf"your rights:\n(  .*\n)*  .*{shown}")
-            self.assertNotIn("your rights", self.shell(f"{REPLAYS[0]} --{setting}", code))
+            self.assertRegex(self.shell(REPLAYS[0], code), rf"your permissions:\n(  .*\n)*  .*{shown}")
+            self.assertNotIn("your permissions", self.shell(f"{REPLAYS[0]} --{setting}", code))
 
     def test_shrink_writes_through_no_link(self) -> None:
         self.receive("nodes=3")
@@ -68,6 +73,20 @@ class ReceivedSchedules(InFolder):
                 self.assertRegex(read_to_end(keyboard), rb"/usr/bin/touch .*\s+Run it\?")
                 self.assertEqual(mark.exists(), answer == "y\n")
             mark.unlink()
+
+    def test_only_the_users_own_run_is_replayed_unannounced(self) -> None:
+        (self.folder / "node.py").write_text(WRONG_ECHO)
+        node = "--bin 'python3 node.py' -w echo --nodes 1 --time-limit 1s --rate 5 --sim --seed 1"
+        for command in (f"run {node}", f"fuzz {node} --nemesis none --runs 1 --shrink-time 1ms"):
+            self.shell(f"harness {command}", 1)
+            self.assertNotIn("your permissions", self.shell("harness shrink --time 1ms", 1))
+        replay = "harness run --sim --schedule"
+        for foreign in (
+            f"cp -a store/latest/ copy && {replay} copy",
+            f"mkdir other && cp node.py other && cd other && {replay} ../store/latest",
+            f"sed 's/python3 node/python3 -B node/' copy/schedule.txt >store/latest/edited.txt && {replay} store/latest/edited.txt",
+        ):
+            self.assertIn("your permissions", self.shell(foreign, 1))
 
 
 class Manners(InFolder):

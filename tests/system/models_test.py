@@ -179,7 +179,7 @@ class Programs(InFolder):
 
     def test_a_broken_model_is_told(self) -> None:
         for functions, told in (
-            ("def step(s, op): return [1 / (op['f'] != 'get')]", r'ended instead of answering \S*:\[\[0,{"f":"get"[^{]*$'),
+            ("def step(s, op): return [1 / (op['f'] != 'get')]", r'exited without answering \S*:\[\[0,{"f":"get"[^{]*$'),
             ("def step(s, op): return True", "must be a list of states"),
             ("def step(s, op): print('hello'); return [s]", "log to standard error"),
             ("import random\ndef step(s, op): return [random.randrange(2)]", "not deterministic"),

@@ -57,7 +57,8 @@ class RunawayNodes : public testing::Test {
 TEST_F(RunawayNodes, ThatExceedTheBudgetAreJudgedInRealTime) {
   const Ended ended = test("greets", {"--sim", "--time-limit", "0.5"});
   EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
-  EXPECT_THAT(ended.output, AllOf(HasSubstr("its budget"), HasSubstr("again in real time"), Not(HasSubstr("INVALID"))));
+  EXPECT_THAT(ended.output,
+              AllOf(HasSubstr("its budget"), HasSubstr("the run in real time"), Not(HasSubstr("INVALID"))));
 }
 
 using LongRunawayNodes = RunawayNodes;
@@ -66,14 +67,14 @@ TEST_F(LongRunawayNodes, AreAViolationInAScheduleWhichHasNoRunInRealTime) {
   ASSERT_EQ(test("greets", {"--time-limit", "0.5"}).exit_code, 0);
   const Ended ended = workshop_.run({"run", "--sim", "--schedule", "store/latest/schedule.txt"});
   EXPECT_EQ(ended.exit_code, 1) << ended.output << ended.errors;
-  EXPECT_THAT(ended.output, AllOf(HasSubstr("exceeded its budget"), Not(HasSubstr("again in real time"))));
+  EXPECT_THAT(ended.output, AllOf(HasSubstr("exceeded its budget"), Not(HasSubstr("the run in real time"))));
 }
 
 TEST_F(LongRunawayNodes, ThatWriteTooMuchInOneStepWhileTheyStartAreJudgedInRealTime) {
   if (!harness::vtime::why_unavailable().empty()) GTEST_SKIP() << harness::vtime::why_unavailable();
   const Ended ended = test("bursts", {"--sim", "--time-limit", "0.5"});
   EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
-  EXPECT_THAT(ended.output, AllOf(HasSubstr("more than 64 MiB"), HasSubstr("again in real time")));
+  EXPECT_THAT(ended.output, AllOf(HasSubstr("more than 64 MiB"), HasSubstr("the run in real time")));
 }
 
 TEST_F(LongRunawayNodes, ThatWouldFillTheMemoryInRealTimeEndTheRunWithoutAVerdict) {

@@ -80,7 +80,7 @@ TEST(ShrinkReal, TakesLinesAwayAndSaysHowOftenTheRestFails) {
   lines << small.rdbuf();
   EXPECT_EQ(lines.str().find("set:1 "), std::string::npos) << lines.str();
   EXPECT_NE(lines.str().find("set:3"), std::string::npos) << lines.str();
-  EXPECT_NE(lines.str().find("/2 plays"), std::string::npos) << lines.str();
+  EXPECT_NE(lines.str().find("/2 runs"), std::string::npos) << lines.str();
   EXPECT_TRUE(std::filesystem::exists(workshop.path() / "shrunk" / "run" / "history.jsonl"));
   EXPECT_FALSE(std::filesystem::exists(workshop.path() / "shrunk" / "plays"));
 }
@@ -96,7 +96,7 @@ TEST(ShrinkReal, SaysWhenItsTimeWasUp) {
   const Ended ended =
       workshop.run({"shrink", file.string(), "--real", "--repeats", "2", "--time", "1ms", "--bug", "reuse-actor"});
   EXPECT_EQ(ended.exit_code, 1) << ended.errors;
-  EXPECT_NE(ended.output.find("the time was up"), std::string::npos) << ended.output;
+  EXPECT_NE(ended.output.find("ran out of time"), std::string::npos) << ended.output;
 }
 
 }  // namespace

@@ -76,7 +76,8 @@ class TargetCheck : public testing::Test {
 TEST_F(TargetCheck, SaysWhatTheClientOrTheFileGetsWrong) {
   const Ended wrong = check(kRedis, "[client]\nprotocol = \"redis\"\ncounter = {add = \"INCR {key} {value}\"}\n");
   EXPECT_EQ(wrong.exit_code, 254) << wrong.output << wrong.errors;
-  EXPECT_NE(wrong.errors.find("counter: no node carried out \"add\"; n1 said: ERR wrong number"), std::string::npos)
+  EXPECT_NE(wrong.errors.find("counter: the operation \"add\" failed on every node; n1 replied: ERR wrong number"),
+            std::string::npos)
       << wrong.errors;
   const Ended ended = check(kRedis, "[client]\ncommand = [\"false\"]\n", kSoon);
   EXPECT_EQ(ended.exit_code, 254) << ended.output << ended.errors;
@@ -87,7 +88,7 @@ TEST_F(TargetCheck, SaysWhatTheClientOrTheFileGetsWrong) {
 TEST_F(TargetCheck, FindsNodesThatAreNoCluster) {
   const Ended ended = check(kRedis);
   EXPECT_EQ(ended.exit_code, 254) << ended.output << ended.errors;
-  EXPECT_NE(ended.errors.find("counter: without any fault "), std::string::npos) << ended.errors;
+  EXPECT_NE(ended.errors.find("although no fault was injected"), std::string::npos) << ended.errors;
 }
 
 TEST_F(TargetCheck, ShowsTheLastWordsOfANodeThatFails) {
@@ -97,7 +98,7 @@ TEST_F(TargetCheck, ShowsTheLastWordsOfANodeThatFails) {
   EXPECT_NE(dead.errors.find("out of luck"), std::string::npos) << dead.errors;
   const Ended deaf = check("echo I rest; exec sleep 60", "", kSoon);
   EXPECT_EQ(deaf.exit_code, 255) << deaf.output << deaf.errors;
-  EXPECT_NE(deaf.errors.find("Nothing listens at "), std::string::npos) << deaf.errors;
+  EXPECT_NE(deaf.errors.find("Nothing is listening at "), std::string::npos) << deaf.errors;
   EXPECT_NE(deaf.errors.find("I rest"), std::string::npos) << deaf.errors;
 }
 

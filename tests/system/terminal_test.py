@@ -24,6 +24,11 @@ from terminal import read_to_end
 HARNESS, README = os.path.abspath(sys.argv[1]), Path(sys.argv[2]).resolve()
 SHORT = "run --sim --time-limit 1s --rate 100 --nemesis-interval 400ms"
 BUG = "--time-limit 2s --rate 200 --workload counter --nemesis drop-acks --bug double-increment"
+ECHO = """import json, sys
+for m in map(json.loads, sys.stdin):
+    body = {**m["body"], "type": m["body"]["type"] + "_ok", "in_reply_to": m["body"]["msg_id"]}
+    print(json.dumps({"src": m["dest"], "dest": m["src"], "body": body}), flush=True)
+"""
 # Matches lines with commands and paths, which are never wrapped.
 TO_COPY = re.compile(r"  (again|story|store|report) ")
 
@@ -125,7 +130,7 @@ class Terminal(unittest.TestCase):
         self.assertIsNotNone(ElementTree.parse(self.folder / "h.xml").find(".//failure"))
 
     def test_a_typing_error_gets_the_nearest_name(self) -> None:
-        slips = {"rnu": "run", "run --nemsis=kill": "--nemesis", "run --node-count 3": "--nodes", "lab strat": "start"}
+        slips = {"rnu": "run", "run --nemsis=kill": "--nemesis", "run --node-cuont 3": "--node-count", "lab strat": "start"}
         for typed, meant in {**slips, "run --workload countr": "counter", "run --nemesis partion": "partition"}.items():
             self.assertIn(f"did you mean {meant}?", self.harness(typed, 254).text)
 
@@ -134,9 +139,12 @@ class Terminal(unittest.TestCase):
             "run cart": "did you mean --workload cart?",
             "run --nemesis partition kill": "did you mean --nemesis partition,kill?",
             "--sim run": "as in harness run --sim",
-            "fuzz --runs 0": "not in range 1 to 1000000000 (",
+            "fuzz --runs 0": '--runs must be a number from 1 to 1000000000, not "0"',
             "story": "there is no run in store/ yet",
-            "check ''": "the name is empty",
+            "check ''": "the path is empty",
+            "run --jobs 2": "it is a flag of harness fuzz",
+            "fuzz --jobs": "--jobs needs a value",
+            "lab": "a command must follow: list, start",
         }.items():
             self.assertIn(advice, self.harness(typed, 254).text)
 
@@ -146,7 +154,25 @@ class Terminal(unittest.TestCase):
         shown = self.harness(f"{SHORT} --seed 1 --nemesis kill --nemesis pause,kill")
         self.assertIn("--nemesis kill,pause ", shown.fact("again"))
         self.assertIn("✓ valid no violation", self.harness("analyze").text)
-        self.assertIn("Jepsen's test is harness run", self.harness("test --nemesis partition", 254).text)
+        self.assertIn("as with Jepsen, use harness run", self.harness("test --nemesis partition", 254).text)
+
+    def test_run_test_and_fuzz_accept_each_others_spellings(self) -> None:
+        own = self.harness(f"{SHORT} --seed 1 --workload set --nodes 3 --keys 2 --strict --require-availability 1")
+        other = self.harness(f"{SHORT} --seed 1 -w set --node-count=3 --key-count 2 --mode strict --availability total --runs 1")
+        self.assertEqual(other.fact("again"), own.fact("again"))
+        # They override the header of a schedule, too.
+        self.assertIn("4 nodes of dynamo", self.harness("run --sim --schedule store/latest --node-count 4").text)
+
+        self.harness("fuzz --sim --bug double-increment -w counter --nodes 2 --strict --test-count 50 --fail-fast --shrink-time 1ms", 1)
+        [found] = self.folder.glob("store/latest-fuzz/counter-*/original.txt")
+        self.assertRegex(found.read_text(), r" nodes=2 .* strict ")
+
+        (self.folder / "echo.py").write_text(ECHO)
+        echo = "--bin 'python3 echo.py' -w echo --sim --time-limit 1500ms --seed 1"
+        own = self.harness(f"test {echo} --node-count 2 --test-count 1 --availability total")
+        self.assertEqual(self.harness(f"test {echo} --nodes 2 --runs 1 --require-availability 1").fact("again"), own.fact("again"))
+        self.assertIn("--target maelstrom", self.harness(f"run {echo} --nodes 1").fact("again"))
+        self.assertIn('unknown workload "--runs"', self.harness("run -w --runs", 254).text, "a value is never respelled")
 
     def test_another_store_is_not_described_in_the_words_of_dynamo(self) -> None:
         shown = self.harness("run --target redis --workload register --time-limit 500ms -v --junit out.xml")

@@ -100,7 +100,7 @@ TEST_F(OwnTimers, PausesAndWrongClocksReachTheProgram) {
   EXPECT_THAT(logs_under("clock"), HasSubstr("jumped"));
 }
 
-// If a node is nondeterministic, the harness must discard the simulated run's verdict and run again in real time. To
+// If a node is nondeterministic, the harness must discard the simulated run's verdict and run the run in real time. To
 // make the two verdicts differ, the test node gossips only in real time. It recognizes the simulator by the date, which
 // there is in 2023.
 TEST_F(OwnTimers, AVerdictThatDoesNotCountIsNotPrinted) {
@@ -109,7 +109,7 @@ TEST_F(OwnTimers, AVerdictThatDoesNotCountIsNotPrinted) {
     while time.time() > 1_750_000_000:)");
   const Ended ended = workshop_.run(simulated(program, {"--convergence-limit", "3s"}));
   EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
-  EXPECT_THAT(ended.output, HasSubstr("again in real time"));
+  EXPECT_THAT(ended.output, HasSubstr("the run in real time"));
   EXPECT_THAT(ended.output, Not(HasSubstr("INVALID")));
 }
 
@@ -119,7 +119,7 @@ TEST_F(OwnTimers, AMachineThatRefusesTracingSaysSoAndUsesRealTime) {
     command.insert(command.begin(), {RESTRICTED, refused, workshop_.harness()});
     const Ended ended = run_program(command, workshop_.path());
     EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
-    EXPECT_THAT(ended.output, testing::AllOf(HasSubstr(refused), HasSubstr("again in real time")));
+    EXPECT_THAT(ended.output, testing::AllOf(HasSubstr(refused), HasSubstr("the run in real time")));
     EXPECT_THAT(ended.output, Not(HasSubstr("INVALID")));
   }
 }
@@ -133,7 +133,7 @@ threading.Thread(target=spin, daemon=True).start()
 def handle()");
   const Ended ended = workshop_.run(simulated(program, {"--nodes", "1"}));
   EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
-  EXPECT_THAT(ended.output, testing::AllOf(HasSubstr("n1 is still busy"), HasSubstr("again in real time")));
+  EXPECT_THAT(ended.output, testing::AllOf(HasSubstr("n1 is still busy"), HasSubstr("the run in real time")));
 }
 
 TEST_F(LongOwnTimers, ANodeThatGossipsOnlyForAWhileIsFound) {

@@ -137,7 +137,7 @@ test("a node joins and leaves", async () => {
 test("another site can neither see nor change it", async () => {
   const answer = await fetch(`${cluster.url}act`, { method: "POST", body: new URLSearchParams({ action: "kill", nodes: "n1" }) });
   assert.equal(answer.status, 403);
-  assert.match(await answer.text(), /needs the token/);
+  assert.match(await answer.text(), /token is missing/);
 });
 
 test("a run is shown while it happens, and keeps its buttons to itself", async () => {

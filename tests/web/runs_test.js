@@ -1,7 +1,7 @@
 // Tests the web page that lists all saved runs.
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { after, before, test } from "node:test";
 import { accessible, close, open } from "./browser.js";
@@ -25,32 +25,47 @@ test("thousands of runs are listed, newest first", async () => {
   await open(server.url, async (page) => {
     const first = page.locator("tbody tr").first();
     await first.waitFor();
-    assert.match((await first.textContent()) ?? "", /✓ valid2026-01-03 01:59:00cartkill3 × dynamostrict, N=3 R=2 W=2simulated/);
-    await page.getByText("3,000 of 3,000 runs").waitFor();
+    assert.match((await first.textContent()) ?? "", /✓ valid cart faults: killdynamo 3 nodes · strict, N=3 R=2 W=2 · simulated.*01:59:00 2026-01-03/);
+    await page.getByText("3,000 of 3,000 match").waitFor();
   });
 });
 
 test("runs are found by their words, and their files are there", async () => {
   await open(server.url, async (page) => {
-    await page.getByText("3,000 of 3,000 runs").waitFor();
+    await page.getByText("3,000 of 3,000 match").waitFor();
     await page.getByLabel("Filter").fill("invalid cart");
-    await page.getByText("1 of 3,000 runs").waitFor();
-    await page.getByText("files", { exact: true }).locator("visible=true").last().click();
-    const download = page.waitForEvent("download");
-    await page.getByRole("link", { name: "results.json" }).click();
-    const file = await (await download).path();
-    assert.equal(JSON.parse(readFileSync(file, "utf8")).verdict, "invalid");
+    await page.getByText("1 of 3,000 match").waitFor();
+    await page.getByRole("button", { name: "Details" }).click();
+    const file = await page.getByRole("link", { name: "results.json" }).getAttribute("href");
+    assert.equal((await (await fetch(new URL(file ?? "", server.url))).json()).verdict, "invalid");
   });
 });
 
-test("a search is listed by its findings, with what broke", async () => {
+test("runs and searches are listed together, and a finding has all that explains it", async () => {
   const searched = mkdtempSync(`${tmpdir()}/searched-`);
-  const search = "fuzz --bug double-increment -w counter --first-only --jobs 1 --shrink-time 1s --store";
-  assert.equal(spawnSync(process.env.HARNESS ?? "harness", [...search.split(" "), searched]).status, 1);
+  for (const [command, code] of /** @type {const} */ ([
+    ["fuzz --bug double-increment -w counter --first-only --jobs 1 --shrink-time 1s", 1],
+    ["fuzz -w cart --nemesis kill --time-limit 1s --runs 2", 0],
+    ["run --sim --merge last-write-wins --time-limit 3s --seed 4", 0],
+  ])) {
+    assert.equal(spawnSync(process.env.HARNESS ?? "harness", [...command.split(" "), "--store", searched]).status, code);
+  }
   const site = await start(["serve", "--store", searched, "--listen", "127.0.0.1:0"]);
   await open(site.url, async (page) => {
-    await page.getByText("1 of 1 runs").waitFor();
-    assert.match((await page.locator("tbody tr").textContent()) ?? "", /✗ invalid.*counter: impossible sum/);
+    await page.getByText("3 of 3 match").waitFor();
+    const [lossy, clean, failed] = await page.locator("tbody").allTextContents();
+    assert.match(lossy, /^! valid, with losses\d+ acknowledged additions? w\w+ lost/);
+    assert.match(clean, /^✓ validno failure.*2 runs/);
+    assert.match(failed, /^✗ invalid.*counter: impossible sum1 of \d+ runs?/);
+
+    await page.getByRole("button", { name: "counter: impossible sum" }).click();
+    await page.getByText("1 of 3 match").waitFor();
+    await page.locator(".finding", { hasText: "impossible sum" }).getByRole("button").click();
+    await page.reload(); // the address now names the finding
+    for (const text of [/run --sim --schedule .*schedule.txt/, /@.* counter.add /]) await page.getByText(text).waitFor();
+    await page.getByRole("heading", { name: "Story" }).waitFor();
+    await page.getByRole("link", { name: "history.jsonl" }).waitFor();
+    await accessible(page);
   });
   assert.equal(await site.stop(), 0);
   rmSync(searched, { recursive: true });
@@ -80,7 +95,7 @@ test("it is usable in light and dark, wide and narrow", async () => {
         server.url,
         async (page) => {
           await page.getByLabel("Filter").fill("invalid");
-          await page.getByText("1 of 3,000 runs", { exact: true }).waitFor();
+          await page.getByText("1 of 3,000 match", { exact: true }).waitFor();
           await accessible(page);
           assert.ok((await page.evaluate(() => document.documentElement.scrollWidth)) <= width);
         },

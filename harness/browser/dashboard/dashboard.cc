@@ -153,7 +153,7 @@ void Dashboard::act(const http::Request& request, const http::Server::Reply& rep
     return reply(switch_load(request.field("action") == "start-load"));
   if (request.field("action") == "undo-all") {
     cluster_.phases.faults().undo_all();
-    return reply({.body = "everything is undone\n"});
+    return reply({.body = "all faults are undone\n"});
   }
   const auto fault = fault_of(request);
   if (!fault) return reply(http::refusal(400, fault.error()));
@@ -180,7 +180,7 @@ http::Answer Dashboard::switch_load(bool on) {
     if (on) clients.start();
     note(on ? "the load starts" : "the load stops");
   }
-  return {.body = on ? "the clients are working\n" : "the clients have stopped\n"};
+  return {.body = on ? "the clients are running\n" : "the clients have stopped\n"};
 }
 
 // Parses the fault that an HTTP request asks for. It accepts:
@@ -204,9 +204,9 @@ tl::expected<FaultEvent, std::string> Dashboard::fault_of(const http::Request& r
   const bool takes_nodes = action->operands == Operands::kNodes || changes || cuts;
   const bool whole = action->operands == Operands::kNone && !action->by_runner;
   if (!kRealHosts.why_not(action->id).empty() || !(takes_nodes || whole))
-    return tl::unexpected(fmt::format("{} cannot be done by hand", name));
+    return tl::unexpected(fmt::format("{} is not available from the dashboard", name));
   if (takes_nodes == fault.nodes.empty())
-    return tl::unexpected(fmt::format("{} {}", name, takes_nodes ? "needs nodes" : "takes no nodes"));
+    return tl::unexpected(fmt::format("{} {}", name, takes_nodes ? "needs nodes" : "does not take any nodes"));
   if (changes && cluster_.system.traits().membership == nullptr)
     return tl::unexpected(fmt::format("nodes of {} cannot join or leave", cluster_.system.name()));
   if (cuts && !cluster_.why_whole.empty()) return tl::unexpected(cluster_.why_whole);
@@ -247,8 +247,9 @@ void Dashboard::add_node(const http::Server::Reply& reply) {
     return !cluster_.phases.roster().has(host.name) && !faults.changing(host.name) && cleared_.count(host.name) == 0;
   });
   if (free == cluster_.hosts.end()) {
-    return reply(
-        http::refusal(409, fmt::format("all {} hosts have a node; start with more --nodes", cluster_.hosts.size())));
+    return reply(http::refusal(
+        409, fmt::format("no node can be added, because all {} hosts are in use; restart with a larger --nodes",
+                         cluster_.hosts.size())));
   }
   const FaultEvent join = nemesis::event_of({}, FaultEvent::Action::kJoin, {free->name});
   reply({.body = to_text(join) + "\n"});
@@ -265,10 +266,10 @@ void Dashboard::try_value(const http::Request& request, const http::Server::Repl
   const Inspector* inspector = cluster_.system.traits().inspector;
   const auto host = std::ranges::find(cluster_.hosts, request.field("node"), &Host::name);
   const std::string key = request.field("key");
-  if (inspector == nullptr) return reply(http::refusal(400, "this store has no values to try by hand"));
+  if (inspector == nullptr) return reply(http::refusal(400, "the dashboard cannot read or write this store's values"));
   if (host == cluster_.hosts.end())
     return reply(http::refusal(400, fmt::format("there is no node \"{}\"", request.field("node"))));
-  if (key.empty()) return reply(http::refusal(400, "a key has at least one character"));
+  if (key.empty()) return reply(http::refusal(400, "the key is empty"));
   auto attempt = std::make_shared<Try>();
   const bool writes = request.fields.count("value") > 0;
   attempt->requests =

@@ -78,7 +78,8 @@ tl::expected<Listener, std::string> Listener::open(const std::string& typed) {
     const std::string text = typed.empty() ? fmt::format("127.0.0.1:{}", kPort + tried) : typed;
     std::optional<Address> address = parse(text);
     if (!address) {
-      return tl::unexpected(fmt::format("\"{}\" is no address: write IP:PORT, as in 127.0.0.1:{}", text, kPort));
+      return tl::unexpected(
+          fmt::format("\"{}\" is not an address: expected IP:PORT, such as 127.0.0.1:{}", text, kPort));
     }
     Fd fd(socket(address->bytes.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
     const int on = 1;

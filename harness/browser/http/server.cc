@@ -121,7 +121,7 @@ Answer refusal(int status, std::string sentence) { return {.status = status, .bo
 Server::Server(event_base* base, Listener listener)
     : listener_(std::move(listener)), token_(drawn_token()), http_(evhttp_new(base)) {
   if (http_ == nullptr || evhttp_accept_socket(http_, listener_.release()) != 0)
-    throw std::system_error(errno, std::generic_category(), "cannot make an HTTP server");
+    throw std::system_error(errno, std::generic_category(), "cannot create an HTTP server");
   evhttp_set_allowed_methods(http_, EVHTTP_REQ_GET | EVHTTP_REQ_HEAD | EVHTTP_REQ_POST);
   evhttp_set_max_headers_size(http_, kMostHeaders);
   evhttp_set_max_body_size(http_, kMostBody);
@@ -137,14 +137,14 @@ Server::~Server() { evhttp_free(http_); }
 // Checks a request's host, method and token. Returns an answer with status 200 if all three are acceptable.
 Answer Server::answer(const Request& request, bool post, const std::string& host, const std::string& token) const {
   if (!listener_.answers_to(host)) {
-    return refusal(403, fmt::format("this server answers at {} alone, not as \"{}\"", url(), host));
+    return refusal(403, fmt::format("this server accepts requests only for {}, not for the host \"{}\"", url(), host));
   }
   if (post && token != token_) {
-    return refusal(403, "a change needs the token of a page of this server: load the page again");
+    return refusal(403, "the request's token is missing or out of date: reload the page");
   }
   const bool action = posts_.count(request.path) > 0;
-  if (action && !post) return refusal(405, fmt::format("{} changes something, and needs a POST", request.path));
-  if (post && !action) return refusal(404, fmt::format("there is nothing to change at {}", request.path));
+  if (action && !post) return refusal(405, fmt::format("{} accepts only POST requests", request.path));
+  if (post && !action) return refusal(404, fmt::format("{} does not accept POST requests", request.path));
   return {};
 }
 
@@ -163,7 +163,7 @@ void Server::take(evhttp_request* from) {
   }
   if (request.path == stream_) return begin_stream(from);
   const auto handler = find_handler(gets_, request.path);
-  if (handler == gets_.end()) return send(from, refusal(404, fmt::format("there is no {}", request.path)));
+  if (handler == gets_.end()) return send(from, refusal(404, fmt::format("{} was not found", request.path)));
   send(from, handler->second(request));
 }
 

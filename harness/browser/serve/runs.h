@@ -1,5 +1,5 @@
-// Gives access to the runs that are saved in an output folder (the "store"). Listing the runs reads only directories. A
-// run's files are read when that run is first requested.
+// Gives access to the runs and searches in a results folder. Listing them reads only directories; the files of one are
+// read when it is first requested.
 #pragma once
 
 #include <filesystem>
@@ -16,12 +16,12 @@ class Runs {
  public:
   explicit Runs(std::filesystem::path store) : store_(std::move(store)) {}
 
-  // Returns the folders of the saved runs, newest first. An example is "cart-partition/20261122T151033.042Z".
-  // A search is listed by the runs of its findings, such as "fuzz/20261122T151033.042Z/cart-lost-addition".
+  // The folders of runs and searches, newest first: "cart-partition/20261122T151033.042Z", "fuzz/20261122T151002.511Z".
   std::vector<std::string> list() const;
-  // Describes a run as a map {run, workload, nemesis, seed, system, mode, world, nodes, bug, verdict, broke,
-  // operations, report}. `verdict` is null until the run has ended; `report` says whether there is a report.html.
-  const checkers::Value& about(const std::string& run);
+  // The summary of one of these (summaries.h), with its folder in the field `run`.
+  checkers::Value about(const std::string& run);
+  // The details of a run or a finding, with its `files`. Null for a folder outside the results folder.
+  checkers::Value details(const std::string& run) const;
   // Lists the run's files as [{name, bytes}], sorted by name. The nodes' data is left out.
   checkers::List files(const std::string& run) const;
 
@@ -36,7 +36,7 @@ class Runs {
   bool holds(const std::filesystem::path& path) const;
 
   std::filesystem::path store_;
-  std::map<std::string, checkers::Value> known_;
+  std::map<std::string, checkers::Value> ended_;  // the summaries of runs that have a verdict
 };
 
 }  // namespace harness

@@ -46,13 +46,14 @@ void add_runs(http::Server& server, Runs& runs, const std::string& store) {
   server.get("/", [&runs, store](const http::Request&) {
     Map data = batch(runs, "");
     data.emplace_back("store", store);
-    return http::html(web::page("Runs in " + store, "runs", checkers::to_json(data)));
+    return http::html(web::page("Runs and searches in " + store, "runs", checkers::to_json(data)));
   });
   server.get("/runs", [&runs](const auto& request) {
     return http::json(checkers::to_json(batch(runs, request.field("after"))));
   });
-  server.get("/files",
-             [&runs](const auto& request) { return http::json(checkers::to_json(runs.files(request.field("run")))); });
+  server.get("/details", [&runs](const auto& request) {
+    return http::json(checkers::to_json(runs.details(request.field("run"))));
+  });
   server.get(std::string(kFiles), [&runs](const http::Request& request) {
     const std::string name = request.path.substr(kFiles.size());
     const auto file = runs.open(name);

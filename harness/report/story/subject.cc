@@ -68,17 +68,6 @@ void add_conclusions(checkers::Judgement& judgement, const std::vector<WitnessSt
   }
 }
 
-std::vector<std::filesystem::path> findings_in(const std::filesystem::path& search) {
-  std::vector<std::filesystem::path> findings;
-  std::error_code error, ignored;
-  for (std::filesystem::directory_iterator entry(search, error), end; !error && entry != end; entry.increment(error)) {
-    if (!entry->is_symlink(ignored) && std::filesystem::exists(entry->path() / "results.json", ignored))
-      findings.push_back(entry->path());
-  }
-  std::ranges::sort(findings);
-  return findings;
-}
-
 Value recorded_results(const std::filesystem::path& run) {
   const Value results = checkers::parse_json(read_file(run / "results.json").value_or("")).value_or(Value());
   return results.is_map() ? results : Value();

@@ -31,8 +31,6 @@ void add_conclusions(checkers::Judgement& judgement, const std::vector<WitnessSt
 // The content of results.json in a run's folder; null if there is none.
 checkers::Value recorded_results(const std::filesystem::path& run);
 
-// Lists the runs that a search has kept in its folder, one for each finding, in the order of their names.
-std::vector<std::filesystem::path> findings_in(const std::filesystem::path& search);
 checkers::Nanos clock_zero(const checkers::Value& results);
 
 }  // namespace harness

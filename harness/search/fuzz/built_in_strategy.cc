@@ -33,6 +33,7 @@ std::string any_workload(const System& system, Random& random) {
 void draw_cluster(RunSettings& s, const SwarmFrame& frame, Random& random) {
   ClusterSettings& c = s.cluster;
   s.nodes = static_cast<int>(3 + random.below(4));
+  (void)read_flags(frame.flags, s);  // they may fix the number of nodes
   const uint64_t most_replicas = std::min<uint64_t>(5, static_cast<uint64_t>(s.nodes));
   // Favour N=3, the usual setting in practice. Also favour N=1 and N=2, where other replicas are less likely to mask a
   // node's data loss.
@@ -134,6 +135,8 @@ class BuiltInStrategy : public SearchStrategy {
     auto s = fixed_by(frame, typed);
     if (!s) return s;
     provide_storage(*s);
+    s->cluster.replicas = std::min(s->cluster.replicas, s->nodes);  // each seed chooses its own N, R and W
+    s->cluster.read_quorum = s->cluster.write_quorum = majority(s->cluster.replicas);
     if (frame.mode) s->cluster.set_mode(*frame.mode);
     if (frame.mode == Mode::kLin && frame.workload.empty()) s->workload = "register";
     return s;

@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 #include <stdexcept>
 
+#include "harness/base/shell.h"
 #include "harness/report/terminal.h"
 #include "harness/search/fuzz/finding.h"
 
@@ -120,6 +121,7 @@ SearchFile search_in(const SearchJson& json, const std::filesystem::path& path) 
                                version, kSearchFormatVersion));
   }
   SearchFile file{path, task_in(json), state_in(json)};
+  if (json.contains("verdict")) file.verdict = text_field(json, "verdict");
   if (file.task.runs > 0 && file.state.consecutive_seeds > file.task.runs) {
     throw BadField(
         fmt::format(R"("finished" is {}, more than "runs", {})", file.state.consecutive_seeds, file.task.runs));
@@ -130,7 +132,7 @@ SearchFile search_in(const SearchJson& json, const std::filesystem::path& path) 
 }  // namespace
 
 tl::expected<void, std::string> write_search_file(const std::filesystem::path& path, const SearchTask& task,
-                                                  const CampaignState& state) {
+                                                  const CampaignState& state, const std::string& verdict) {
   SearchJson found = SearchJson::array();
   for (const FoundClass& each : state.found) {
     found.push_back({{"checker", each.failure.checker},
@@ -166,8 +168,15 @@ tl::expected<void, std::string> write_search_file(const std::filesystem::path& p
                            {"protected_from_removal", state.protected_from_removal},
                            {"protected_from_change", state.protected_from_change},
                            {"not_repeatable", state.difference},
-                           {"error", state.error}};
+                           {"error", state.error},
+                           {"verdict", verdict}};
   return replace_file(path, json.dump(2, ' ', false, SearchJson::error_handler_t::replace) + "\n");
+}
+
+std::string fuzz_command_line(const std::vector<std::string>& arguments, uint64_t seed, int64_t runs) {
+  std::string command = program_name() + " fuzz";
+  for (const std::string& argument : arguments) command += " " + shell_quoted(defused(argument));
+  return command + fmt::format(" --seed {} --runs {}", seed, runs);
 }
 
 tl::expected<SearchFile, std::string> read_search_file(const std::filesystem::path& path) {

@@ -26,12 +26,16 @@ struct SearchTask {
 struct SearchFile {
   std::filesystem::path path;
   SearchTask task;
-  CampaignState state;  // without the results of shrinking, and without the counts `seeds` and `failed_seeds`
+  CampaignState state;       // without the results of shrinking, and without the counts `seeds` and `failed_seeds`
+  std::string verdict = {};  // empty until the search has ended
 };
 
 // Replaces the file in one step, so that a search that is killed leaves a complete file.
 tl::expected<void, std::string> write_search_file(const std::filesystem::path& path, const SearchTask& task,
-                                                  const CampaignState& state);
+                                                  const CampaignState& state, const std::string& verdict = "");
+
+// The command line that runs `runs` seeds, starting at `seed`. `arguments` is SearchTask::arguments.
+std::string fuzz_command_line(const std::vector<std::string>& arguments, uint64_t seed, int64_t runs);
 
 // The error names the file and what is wrong with it.
 tl::expected<SearchFile, std::string> read_search_file(const std::filesystem::path& path);

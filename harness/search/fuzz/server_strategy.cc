@@ -35,7 +35,9 @@ RunSettings draw_for_servers(const SwarmFrame& frame, const System& system, uint
   constexpr Likely kUsual[] = {{"partition", 60},  {"kill", 25},       {"pause", 25},
                                {"power-loss", 30}, {"slow-links", 10}, {"reset-connections", 10}};
   const std::string workload = frame.workload.empty() ? one_of(system.traits().data, random) : frame.workload;
-  RunSettings s = settings_of({{"sim", ""}, {"workload", workload}}, system).value_or(simulated_run(system, workload));
+  TypedFlags typed = {{"sim", ""}, {"workload", workload}};
+  if (frame.flags.contains("nodes")) typed["nodes"] = frame.flags.at("nodes");  // the quorums follow from it
+  RunSettings s = settings_of(typed, system).value_or(simulated_run(system, workload));
   s.cluster.seed = seed;
   s.require_availability = frame.require_availability;
   s.nemeses = named_or(kUsual, frame, random);
@@ -61,6 +63,7 @@ class ServerStrategy : public SearchStrategy {
 
   tl::expected<RunSettings, std::string> sample(const SwarmFrame& frame, TypedFlags typed) const override {
     if (!frame.workload.empty()) typed["workload"] = frame.workload;  // each may have guarantees of its own
+    if (frame.flags.contains("nodes")) typed["nodes"] = frame.flags.at("nodes");
     auto s = fixed_by(frame, typed);
     if (!s) return s;
     if (frame.mode) return mode_has_no_effect(frame);

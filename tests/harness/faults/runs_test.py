@@ -334,7 +334,7 @@ class TargetFiles(Run):
 
     def test_target_check_names_the_leader_or_fails(self) -> None:
         self.target(more=LEADER_AND_FAULTS)
-        for leader, code, said in (("n1", VALID, "[leader] n1"), ("nobody", BAD_INPUT, "[leader] succeeded for no node")):
+        for leader, code, said in (("n1", VALID, "[leader] n1"), ("nobody", BAD_INPUT, "[leader] command did not succeed on any node")):
             (self.folder / "leader").write_text(leader + "\n")
             check = subprocess.run([HARNESS, "target", "check", "store.toml"], cwd=self.folder, capture_output=True, text=True)
             self.assertEqual(check.returncode, code, check.stdout + check.stderr)
@@ -376,8 +376,8 @@ class TargetFiles(Run):
 
     def test_what_cannot_run_is_refused_with_the_reason(self) -> None:
         for flags, schedule, reason in (
-            ("--nemesis kill --aim leader", "", "needs a target file with a command [leader]"),
-            ("", "@0s kill leader", "needs a target file with a command [leader]"),
+            ("--nemesis kill --aim leader", "", "needs a target file with a [leader] command"),
+            ("", "@0s kill leader", "needs a target file with a [leader] command"),
             ("--nemesis kill --aim most", "", "majority"),
             ("--nemesis bad-network --aim one", "", "has no effect"),
             ("--nemesis pause --fault-length 1ms", "", "10ms"),
@@ -385,7 +385,7 @@ class TargetFiles(Run):
             (f"{self.flags} --nemesis custom --custom compact", "", "hand-over"),
             (self.flags, "@0s begin compact n1", "hand-over"),
             ("--sim --nemesis damaged-files", "", "only real hosts"),
-            ("--storage memory --nemesis power-loss", "", "nothing on a disk"),
+            ("--storage memory --nemesis power-loss", "", "nothing on disk"),
         ):
             self.assertIn(reason, " ".join(self.expect(BAD_INPUT, flags, schedule).split()))
 

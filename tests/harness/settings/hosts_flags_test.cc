@@ -36,11 +36,11 @@ TEST_F(HostsFlags, AreInTheCommandThatRepeatsARunAndNotInItsSchedule) {
 
 TEST_F(HostsFlags, WhatDoesNotFitIsRefused) {
   const std::pair<TypedFlags, const char*> cases[] = {
-      {{{"nodes", "three"}}, "write a whole number"},
-      {{{"hosts", file_}, {"nodes", "5"}}, "5 nodes need 5 hosts, not 4"},
-      {{{"hosts", file_}, {"nodes", "a,b,c"}}, "both name hosts"},
-      {{{"hosts", file_}, {"nemesis", "membership"}}, "4 nodes and 2 that join need 6 hosts, not 4"},
-      {{{"hosts", file_}, {"sim", ""}}, "on no other hosts"},
+      {{{"nodes", "three"}}, "expected a whole number"},
+      {{{"hosts", file_}, {"nodes", "5"}}, "5 nodes need 5 hosts, but only 4 are listed"},
+      {{{"hosts", file_}, {"nodes", "a,b,c"}}, "both list hosts"},
+      {{{"hosts", file_}, {"nemesis", "membership"}}, "4 nodes and 2 that join later need 6 hosts, but only 4"},
+      {{{"hosts", file_}, {"sim", ""}}, "cannot be combined with ssh hosts"},
       {{{"hosts", file_}, {"ssh-lease", "10ms"}}, "ssh-lease"},
       {{{"hosts", file_ + "-missing"}}, "No such file"},
       {{{"ssh-config", file_}}, "--ssh-config has no effect without --hosts"},

@@ -58,7 +58,7 @@ TEST_F(SettingsTest, ModeLinTakesMajoritiesAndKeepsOneValueAKey) {
   EXPECT_FALSE(test_info(settings_, system_).has("contexts"));
   EXPECT_EQ(test_info(settings_, system_).mode, "lin");
   settings_.cluster.read_quorum = 1;
-  EXPECT_EQ(error(), "read_quorum 1 and write_quorum 2 have no effect: mode lin takes majorities, 2 of 3 replicas");
+  EXPECT_EQ(error(), "read_quorum 1 and write_quorum 2 have no effect: --lin always uses a majority, 2 of 3 replicas");
 }
 
 // Tests what `--nemesis all` selects for each store, in real and in simulated runs.
@@ -92,23 +92,23 @@ TEST(PossibleNemeses, AreAllThatFitTogether) {
 TEST_F(SettingsTest, UnknownNamesAreRefusedWithThoseThatThereAre) {
   settings_.nemeses = {"partition", "meteor"};
   EXPECT_EQ(error(),
-            "unknown nemesis \"meteor\": there are none, partition, kill, pause, lose-disk, drop-acks, kill-ackers, "
+            "unknown nemesis \"meteor\": choose from none, partition, kill, pause, lose-disk, drop-acks, kill-ackers, "
             "membership, change-at-ack, kill-storage, lose-many-disks, bad-network, slow-links, clock, disk, old-disk, "
             "upgrade, bad-storage, power-loss, full-disk, damaged-files, narrow-links, reset-connections, "
             "cut-clients, strobe-clock, custom, messages");
   settings_.nemeses = {"none"};
   settings_.workload = "cartt";
   EXPECT_EQ(error(),
-            "unknown workload \"cartt\": there are cart, counter, register, set, broadcast, g-set, "
+            "unknown workload \"cartt\": choose from cart, counter, register, set, broadcast, g-set, "
             "g-counter, pn-counter, lin-kv, retried-counter, quorum-kv, echo, unique-ids, lock, queue, append, "
             "txn-register, txn-list-append, txn-rw-register, bank, kafka, log, custom; did you mean cart?");
 }
 
 TEST_F(SettingsTest, NemesesThatContradictOneAnotherAreRefused) {
   settings_.nemeses = {"none", "kill"};
-  EXPECT_EQ(error(), "nemesis none excludes the others in none,kill");
+  EXPECT_EQ(error(), "--nemesis none,kill: none cannot be combined with other nemeses");
   settings_.nemeses = {"kill", "kill"};
-  EXPECT_EQ(error(), "nemesis kill is named twice");
+  EXPECT_EQ(error(), "nemesis kill is listed twice");
   settings_.nemeses = {};
   EXPECT_NE(error(), "");
 }
@@ -130,7 +130,7 @@ TEST_F(SettingsTest, APluginPartIsALibrary) {
 
 TEST_F(SettingsTest, AnUpgradeNeedsTheProgramBefore) {
   settings_.nemeses = {"upgrade"};
-  EXPECT_EQ(error(), "nemesis upgrade needs --upgrade-from PROGRAM: what the nodes run before");
+  EXPECT_EQ(error(), "nemesis upgrade needs --upgrade-from PROGRAM, the version that the nodes run before the upgrade");
   settings_.upgrade_from = "/nowhere/dynamo-node";
   EXPECT_EQ(error(), "--upgrade-from /nowhere/dynamo-node: No such file or directory");
   settings_.upgrade_from = "/bin/sh";
@@ -145,7 +145,8 @@ TEST_F(SettingsTest, NemesesThatFindNothingToHurtAreRefused) {
   settings_.cluster.storage = Storage::kRedis;
   EXPECT_EQ(error(), "");
   settings_.nemeses = {"kill-ackers"};
-  EXPECT_EQ(error(), "nemesis kill-ackers needs replies that name who acknowledged, and those of fake do not");
+  EXPECT_EQ(error(),
+            "nemesis kill-ackers needs to know which replicas acknowledged a write, and fake does not report that");
   system_.add(Capability::kAcks);
   EXPECT_EQ(error(), "");
 }
@@ -268,14 +269,14 @@ TEST_F(SettingsTest, ASimulatedRunRefusesWhatItCannotSimulate) {
   system_.add(Capability::kSimulation);
   EXPECT_EQ(error(), "");
   settings_.cluster.storage = Storage::kRedisEverysec;
-  EXPECT_EQ(error(), "--sim: storage redis-everysec is not simulated: take redis, lmdb or memory");
+  EXPECT_EQ(error(), "--sim: storage redis-everysec cannot be simulated: use redis, lmdb or memory");
   settings_.cluster.storage = Storage::kMemory;
   settings_.keep_running = true;
-  EXPECT_EQ(error(), "--keep-running: a simulated cluster is gone when it is judged");
+  EXPECT_EQ(error(), "--keep-running cannot be combined with --sim: a simulated cluster ends with its run");
   settings_.keep_running = false;
   settings_.sim = false;
   settings_.trace = "trace";
-  EXPECT_EQ(error(), "--trace writes the events of a simulated run: it needs --sim");
+  EXPECT_EQ(error(), "--trace needs --sim: only simulated runs have a trace");
 }
 
 TEST_F(SettingsTest, FaultsThatOnlyASimulatedWorldCanHaveNeedOne) {
@@ -320,7 +321,7 @@ TEST(DynamoSettings, AnExperimentNeedsWhatItMeasuresToBeLeftAlone) {
     return valid ? "" : valid.error();
   };
   settings.cluster.dynamo.experiment = "shrinking";
-  EXPECT_EQ(error(), "unknown experiment \"shrinking\": there are non-expanding");
+  EXPECT_EQ(error(), "unknown experiment \"shrinking\": choose from non-expanding");
   settings.cluster.dynamo.experiment = "non-expanding";
   EXPECT_EQ(error(),
             "experiment non-expanding needs --strict, --no-hints and --no-anti-entropy: otherwise repairs hide the "
@@ -332,7 +333,7 @@ TEST(DynamoSettings, AnExperimentNeedsWhatItMeasuresToBeLeftAlone) {
 
 TEST_F(SettingsTest, ALayoutIsOneOfCartsAndARingOneOfDynamo) {
   EXPECT_EQ(read_flags({{"cart-layout", "scattered"}}, settings_).error(),
-            "unknown cart layout \"scattered\": there are object, segregated");
+            "unknown cart layout \"scattered\": choose from object, segregated");
   settings_.cluster.cart_layout = workloads::CartLayout::kSegregated;
   EXPECT_EQ(error(), "");
   EXPECT_TRUE(test_info(settings_, system_).segregated_carts);
@@ -401,8 +402,7 @@ TEST_F(SettingsTest, IncrementsAreSentAgainToWhoIsToldTheirIds) {
   EXPECT_FALSE(counts());
   const auto redis = make_redis("redis-server");
   EXPECT_EQ(settings_of({{"workload", "retried-counter"}}, *redis).error(),
-            "workload retried-counter sends increments again, and nodes of redis cannot recognise one that they "
-            "already have");
+            "workload retried-counter retries increments, but redis cannot detect duplicate requests");
 }
 
 TEST_F(SettingsTest, OneRedisServerIsJudgedForLinearizability) {
@@ -455,10 +455,10 @@ TEST(Shell, WordsAreDividedAsAShellDoes) {
 
 TEST_F(SettingsTest, OnlyClientsOfASystemWithRoutesCanCoordinate) {
   EXPECT_EQ(read_flags({{"coordination", "both"}}, settings_).error(),
-            "unknown coordination \"both\": there are client, server");
+            "unknown coordination \"both\": choose from client, server");
   settings_.coordination = Coordination::kClient;
   settings_.target = "fake";
-  EXPECT_EQ(error(), "--coordination client: the target is fake, whose clients cannot route by themselves");
+  EXPECT_EQ(error(), "--coordination client: the target is fake, whose clients cannot work out which nodes hold a key");
   const auto dynamo = make_dynamo("dynamo-node", "");
   RunSettings settings = default_settings(*dynamo);
   settings.coordination = Coordination::kClient;
@@ -474,12 +474,12 @@ TEST_F(SettingsTest, AScheduleMustFitIntoTheRun) {
     return error();
   };
   EXPECT_EQ(with("@1s kill n1\n@2s p1 cart.read cart:1 via n5"), "");
-  EXPECT_EQ(with("@1s kill n6"), "schedule: \"@1.000s kill n6\" names n6, and the nodes are n1 to n5");
+  EXPECT_EQ(with("@1s kill n6"), "schedule: \"@1.000s kill n6\" refers to n6, but the nodes are n1 to n5");
   EXPECT_EQ(with("@1s partition mine n1>x"),
-            "schedule: \"@1.000s partition mine n1>x\" names x, and the nodes are n1 to n5");
-  EXPECT_EQ(with("@22s heal"), "schedule: \"@22.000s heal\" comes after the main phase, which lasts 20s");
+            "schedule: \"@1.000s partition mine n1>x\" refers to x, but the nodes are n1 to n5");
+  EXPECT_EQ(with("@22s heal"), "schedule: \"@22.000s heal\" comes after the end of the run, whose --time-limit is 20s");
   EXPECT_EQ(with("@1s p1 counter.read c"),
-            "schedule: \"@1.000s p1 counter.read c\" is no operation of the workload cart");
+            "schedule: \"@1.000s p1 counter.read c\" is not an operation of the workload cart");
 }
 
 }  // namespace

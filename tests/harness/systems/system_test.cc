@@ -79,10 +79,10 @@ TEST(Dynamo, ASettingThatDoesNotFitIsNamedWithItsLimit) {
   EXPECT_EQ(refusal(*dynamo_system(), good, "queue", 5), "workload queue: dynamo takes cart, counter, register, set");
   ClusterSettings bad = good;
   EXPECT_EQ(bad.choose_storage("aof").error(),
-            "unknown storage \"aof\": there are memory, lmdb, redis, redis-everysec");
+            "unknown storage \"aof\": choose from memory, lmdb, redis, redis-everysec");
   bad = good;
   bad.dynamo.ring = "round:5";
-  EXPECT_EQ(refusal(*dynamo_system(), bad, "cart", 5), "unknown ring \"round\": there are tokens, equal");
+  EXPECT_EQ(refusal(*dynamo_system(), bad, "cart", 5), "unknown ring \"round\": choose from tokens, equal");
   bad = good;
   bad.dynamo.bug = "eat-my-data";
   EXPECT_NE(refusal(*dynamo_system(), bad, "cart", 5), "accepted");
@@ -128,7 +128,7 @@ TEST(Redis, WhatOneServerCannotDoIsRefusedWithTheReason) {
   bad.set_mode(Mode::kSloppy);
   EXPECT_EQ(refusal(*redis(), bad, "register", 1), "--sloppy has no effect: a single redis-server is linearizable");
   bad = good;
-  EXPECT_EQ(bad.choose_storage("lmdb").error(), "unknown storage \"lmdb\": there are aof, memory");
+  EXPECT_EQ(bad.choose_storage("lmdb").error(), "unknown storage \"lmdb\": choose from aof, memory");
 }
 
 TEST(Systems, EveryListedOneCanBeMadeAndAcceptsItsOwnDefaults) {

@@ -101,7 +101,7 @@ TEST_F(HttpServer, AnswersUnderItsOwnAddressAlone) {
        {"Host: shop.example" + port, std::string("Host: 127.0.0.1"), std::string("X-None: 1")}) {
     const std::string refused = ask(request("GET /", host + "\r\n"));
     EXPECT_THAT(refused, StartsWith("HTTP/1.1 403")) << host;
-    EXPECT_THAT(refused, HasSubstr("answers at http://" + address_ + "/ alone"));
+    EXPECT_THAT(refused, HasSubstr("requests only for http://" + address_ + "/,"));
   }
 }
 
@@ -171,7 +171,7 @@ TEST(HttpListener, NamesTheAddressThatItCannotHave) {
   for (const char* wrong : {"8420", "127.0.0.1", "127.0.0.1:", "here:80", "::1:80", "127.0.0.1:99999"}) {
     const auto listener = Listener::open(wrong);
     ASSERT_FALSE(listener) << wrong;
-    EXPECT_THAT(listener.error(), HasSubstr(std::string("\"") + wrong + "\" is no address"));
+    EXPECT_THAT(listener.error(), HasSubstr(std::string("\"") + wrong + "\" is not an address"));
   }
   const auto first = Listener::open("127.0.0.1:0");
   ASSERT_TRUE(first);

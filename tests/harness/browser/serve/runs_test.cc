@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "harness/search/fuzz/search_file.h"
 #include "harness/session/store.h"
 #include "tests/harness/run/fakes.h"
 
@@ -43,10 +44,53 @@ TEST_F(RunsTest, AreListedNewestFirstWithWhatCameOfThem) {
 
   ASSERT_THAT(runs_.list(), testing::ElementsAre("set-none/20261123T000000.000Z", "cart-kill/20261122T151033.042Z"));
   EXPECT_EQ(to_json(runs_.about("cart-kill/20261122T151033.042Z")),
-            R"({"run":"cart-kill/20261122T151033.042Z","workload":"cart","nemesis":"kill, pause",)"
-            R"("seed":"9223372036854775808","system":"dynamo","mode":"","world":"",)"
-            R"("bug":"","nodes":2,"verdict":"invalid",)"
-            R"("broke":"","operations":"12","report":false})");
+            R"({"workload":"cart","nemesis":"kill, pause","seed":"9223372036854775808","system":"dynamo","mode":"",)"
+            R"("world":"","bug":"","nodes":2,"verdict":"invalid","broke":[],"losses":"","exempted":"",)"
+            R"("operations":"12","report":false,"run":"cart-kill/20261122T151033.042Z"})");
+}
+
+TEST_F(RunsTest, AValidRunNamesItsAllowedLossesButNotItsStaleReads) {
+  put("a/b/results.json", R"({"verdict":"valid","results":[
+      {"verdict":"valid","details":{"lost writes":2},"exemptions":[{"count":2,"witness":{"anomaly":"lost write"}}]},
+      {"verdict":"reported","exemptions":[{"count":9,"witness":{"anomaly":"stale read"}}]}]})");
+  EXPECT_THAT(runs_.about("a/b")["losses"].string(), testing::StartsWith("2 acknowledged writes were lost"));
+  EXPECT_EQ(runs_.about("a/b")["exempted"].string(), "2 lost writes");
+}
+
+TEST_F(RunsTest, ASearchHasAVerdictOnceItHasEndedOrFoundAFailure) {
+  const auto about = [this](const CampaignState& state, const std::string& verdict) {
+    fs::create_directories(store_ / "fuzz/t");
+    EXPECT_TRUE(write_search_file(store_ / "fuzz/t/search.json", {"1", {"--workload", "set"}}, state, verdict));
+    return runs_.about("fuzz/t");
+  };
+  CampaignState state;
+  state.consecutive_seeds = 40;
+  EXPECT_TRUE(about(state, "")["verdict"].is_null());
+  EXPECT_EQ(about(state, "unknown")["verdict"].string(), "unknown");
+  EXPECT_EQ(about(state, "valid")["runs"].integer(), 40);
+
+  for (const auto& [anomaly, seeds] : {std::pair("rare", "2"), {"common", "5-7,42"}}) {
+    FoundClass& found = state.found.emplace_back();
+    found.failure = {"set", anomaly};
+    found.seeds = *parse_seeds(seeds);
+  }
+  put("fuzz/t/set-common/results.json", "{}");
+  const checkers::Value search = about(state, "");
+  EXPECT_EQ(search["verdict"].string(), "invalid");
+  EXPECT_EQ(search["runs"].integer(), 41);
+  const checkers::List& findings = search["findings"].list();
+  ASSERT_EQ(findings.size(), 2u);
+  EXPECT_EQ(findings[0]["folder"].string(), "set-common");
+  EXPECT_EQ(findings[0]["seeds"].integer(), 4);
+  EXPECT_EQ(findings[1]["folder"].string(), "");
+  EXPECT_THAT(findings[1]["command"].string(), testing::EndsWith(" fuzz --workload set --seed 2 --runs 1"));
+}
+
+TEST_F(RunsTest, ASearchWithABrokenFileStillShowsItsFindings) {
+  put("fuzz/t/search.json", "{");
+  put("fuzz/t/set-lost/results.json", "{}");
+  EXPECT_THAT(runs_.about("fuzz/t")["problem"].string(), testing::HasSubstr("search.json"));
+  EXPECT_EQ(runs_.about("fuzz/t")["findings"].list().size(), 1u);
 }
 
 TEST_F(RunsTest, ARunThatHadNoVerdictIsLookedAtAgain) {
@@ -75,9 +119,10 @@ TEST_F(RunsTest, OnlyFilesInsideTheStoreAreGiven) {
   for (const std::string& name : {std::string("../secret"), std::string("a/../../secret"), std::string("link"),
                                   std::string("up/secret"), (scratch_.path() / "secret").string(), std::string("pipe"),
                                   std::string("a"), std::string(""), std::string("a/b/history.jsonl\0x", 19)}) {
-    EXPECT_EQ(read(name), "there is no file \"" + name + "\" in the store");
+    EXPECT_EQ(read(name), "there is no file \"" + name + "\" in the results folder");
   }
   EXPECT_THAT(runs_.files(".."), testing::IsEmpty());
+  EXPECT_TRUE(runs_.details("..").is_null());
 }
 
 TEST_F(RunsTest, NamesTheFilesOfARunButNotTheDataOfItsNodes) {

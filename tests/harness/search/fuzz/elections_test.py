@@ -140,7 +140,7 @@ class Searches(InFolder):
 
     def test_a_search_that_ends_before_its_first_seed_is_unknown(self) -> None:
         said = self.harness((UNKNOWN,), "fuzz", "-w", "lin-kv", "--bin", f"{NODE} lin-kv", "--time", "1ms")
-        self.assertIn("no seed came to its end", said)
+        self.assertIn("no run finished in time", said)
 
     def test_a_crash_is_told_with_the_end_of_the_log(self) -> None:
         (self.folder / "node.sh").write_text(f"head -n 1 | {NODE} lin-kv; read -r line; echo 'out of \033[31mluck' >&2; exit 3")

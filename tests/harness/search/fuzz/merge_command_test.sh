@@ -55,9 +55,9 @@ with_arguments() {
   sed -i "s|\"--bug\",|$1, &|" edited/fuzz/*/search.json
 }
 with_arguments '"--bin", "./node.py"'
-expect 1 "give merge --bin too" harness fuzz merge edited
+expect 1 "pass --bin to fuzz merge too" harness fuzz merge edited
 with_arguments '"--mend=part.so"'
-expect 1 "give merge --mend too" harness fuzz merge edited
+expect 1 "pass --mend to fuzz merge too" harness fuzz merge edited
 with_arguments '"--store", "elsewhere"'
 expect 254 "the flags in edited/" harness fuzz merge edited
 
@@ -65,4 +65,4 @@ mkdir empty
 expect 254 "no search.json was found" harness fuzz merge empty
 expect 254 "cannot read the folder nowhere" harness fuzz merge parts nowhere
 expect 254 "different flags" harness fuzz merge parts c
-expect 254 "--runs stands before" harness fuzz --runs 5 merge c
+expect 254 "--runs must come after" harness fuzz --runs 5 merge c

@@ -74,17 +74,17 @@ class Targets(InFolder):
         self.write_target('workloads = ["register", "counter"]\nnodes = 1',
                           '[client.counter]\nread = "GET /counter/{key}"\nadd = "POST /counter/{key}/{value}"\n')
         said = self.search(UNKNOWN, "--nemesis", "none", "--runs", 4)
-        self.assertRegex(said, r"[123] of them without evidence", "some seeds are valid")
+        self.assertRegex(said, r"[123] of them ended as unknown", "some seeds are valid")
         for text in said, self.harness(UNKNOWN, "fuzz", "merge", "store"):
-            self.assertRegex(text, r"never tested counter of the workload counter: .* seed \d .* --seed \d --runs 1")
+            self.assertRegex(text, r"never tested checker counter \(workload counter\): .* seed \d .* --seed \d --runs 1")
             self.assertIn("--time-limit", text)
-            self.assertNotIn("of the workload register", text)
+            self.assertNotIn("(workload register)", text)
 
     def test_faults_that_the_store_does_not_survive_are_left_out_and_named(self) -> None:
         self.write_target('workloads = ["register"]\nnodes = 1')
         said = self.search(VALID, "--runs", 6)
-        self.assertIn("not tested in 6 of them: nemesis kill (the store does not promise to survive that)", said)
-        self.assertNotIn("without evidence", said)
+        self.assertIn("not tested in 6 of them: nemesis kill (the store does not promise to survive it)", said)
+        self.assertNotIn("ended as unknown", said)
 
     def test_members_change_on_as_many_nodes_as_replicas(self) -> None:
         self.write_target('workloads = ["register"]\nnodes = 3\nreplicas = 3', '[members]\njoin = ["true"]\nleave = ["true"]\n')
