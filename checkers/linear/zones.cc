@@ -366,7 +366,7 @@ Finding Register::out_of_order(uint32_t head, uint32_t later) const {
   add_proofs({later}, cast);
   const Letters letters(operations_, cast);
   return {"replaced value seen", letters.cast(),
-          fmt::format("{} by {} from the value of {}, directly or in several steps, so that older value cannot be read "
+          fmt::format("{} by {} from the value of {}, directly or in several steps, so the older value cannot be read "
                       "again. Yet {}.{}",
                       second == made ? fmt::format("{} derived its value", letters.of(made))
                                      : fmt::format("The value of {}, which {} wrote, was derived", letters.of(second),

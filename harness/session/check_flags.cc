@@ -67,7 +67,7 @@ tl::expected<std::filesystem::path, std::string> history_in(const std::filesyste
     if (std::filesystem::exists(folder / name, ignored)) return folder / name;
   }
   return tl::unexpected(
-      fmt::format("{} contains no history: {} is missing", folder.string(), fmt::join(kNames, ", no ")));
+      fmt::format("{} contains no history: there is no {}", folder.string(), fmt::join(kNames, ", no ")));
 }
 
 bool is_of_etcd_client(const std::filesystem::path& file) {

@@ -49,7 +49,7 @@ TEST(RunsOfTransactions, SayWhichModelWasPromised) {
   const std::vector<Promise> promises = derive_promises(write_skew("snapshot-isolation").history.test);
   ASSERT_FALSE(promises.empty());
   EXPECT_EQ(promises.front().checker, "list-append");
-  EXPECT_EQ(promises.front().text, "transactions satisfy snapshot-isolation demands");
+  EXPECT_EQ(promises.front().text, "transactions satisfy snapshot-isolation");
 }
 
 }  // namespace

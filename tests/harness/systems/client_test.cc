@@ -146,7 +146,7 @@ TEST_F(ClientTest, ASilentServerThatIsToBeGreetedMeansNotSent) {
   Client c = client(silent.port(), {{"SESSION", "META", "ON"}});
   const Client::Outcome outcome = ask(c, {"INCR", "n"}, kSoon);
   EXPECT_EQ(outcome.loss, Loss::kNotSent);
-  EXPECT_NE(outcome.why.find("greeting"), std::string::npos) << outcome.why;
+  EXPECT_NE(outcome.why.find("handshake"), std::string::npos) << outcome.why;
   EXPECT_EQ(silent.received().find("INCR"), std::string::npos);
 }
 

@@ -76,7 +76,8 @@ TEST(Dynamo, ModeLinIsForRegisters) {
 TEST(Dynamo, ASettingThatDoesNotFitIsNamedWithItsLimit) {
   const ClusterSettings good;
   EXPECT_EQ(refusal(*dynamo_system(), good, "cart", 5), "accepted");
-  EXPECT_EQ(refusal(*dynamo_system(), good, "queue", 5), "workload queue: dynamo takes cart, counter, register, set");
+  EXPECT_EQ(refusal(*dynamo_system(), good, "queue", 5),
+            "workload queue is not supported: dynamo supports cart, counter, register, set");
   ClusterSettings bad = good;
   EXPECT_EQ(bad.choose_storage("aof").error(),
             "unknown storage \"aof\": choose from memory, lmdb, redis, redis-everysec");
@@ -122,7 +123,8 @@ TEST(Redis, WhatOneServerCannotDoIsRefusedWithTheReason) {
   EXPECT_EQ(refusal(*redis(), good, "register", 1), "accepted");
   EXPECT_EQ(refusal(*redis(), good, "counter", 1), "accepted");
   EXPECT_EQ(refusal(*redis(), good, "set", 1), "accepted");
-  EXPECT_EQ(refusal(*redis(), good, "cart", 1), "workload cart: redis takes register, counter, set");
+  EXPECT_EQ(refusal(*redis(), good, "cart", 1),
+            "workload cart is not supported: redis supports register, counter, set");
   EXPECT_EQ(refusal(*redis(), good, "register", 5), "nodes 5: the target redis always runs a single redis-server");
   ClusterSettings bad = good;
   bad.set_mode(Mode::kSloppy);

@@ -190,7 +190,7 @@ TEST(ReconcileFile, WhatIsWrongWithItIsSaid) {
   EXPECT_EQ(parse_history(
                 file_with(R"({"do":"update","at":1,"operation":1,"count":900},{"do":"update","at":1,"operation":1})"))
                 .error(),
-            "step 2: a history may have 900 updates");
+            "step 2: a history may have at most 900 updates");
   EXPECT_EQ(parse_history(file_with(R"({"do":"merge","at":1,"from":3})")).error(),
             "step 1: \"from\" must be a number from 1 to 2");
   EXPECT_EQ(parse_history(file_with(R"({"do":"persist","at":1},{"do":"update","at":1})")).error(),

@@ -172,7 +172,7 @@ TEST_F(TargetFileTest, EachWorkloadMayHaveAPromiseOfItsOwn) {
   EXPECT_EQ((*system)->settings_for("g-set").declared.order, Order::kEventual);
   EXPECT_TRUE((*system)->check({}, "g-set", 3));
   EXPECT_EQ((*system)->check({}, "set", 3).error(),
-            "workload set: " + file_.stem().string() + " takes register, append, g-set");
+            "workload set is not supported: " + file_.stem().string() + " supports register, append, g-set");
   EXPECT_EQ(error_of(rest + "lock = 'eventual'"),
             "line 5: unknown field promises.lock: choose from register, append, g-set");
   EXPECT_TRUE(
