@@ -462,7 +462,7 @@ class Etcd(Case):
                 (INVALID, "wrong state", [etcd_range(2)]),
                 (INVALID, "wrong state", [etcd_range(2, "b", 2)]),
                 (INVALID, "wrong state", [etcd_txn(b, 0, 0), etcd_range(3, "b", 3)]),
-                (INVALID, "denies", [etcd_txn(b, 2, 2, refused=True)])):
+                (INVALID, "which contradicts A's response", [etcd_txn(b, 2, 2, refused=True)])):
             self.expect(code, {
                 f"client-{i}/operations.json": json.dumps({"ClientId": i, **one, "Call": 2 * i, "Return": 2 * i + 1},
                                                           indent=2).encode()

@@ -140,7 +140,7 @@ ROWS = {
     "Help.Throws": wrong("faulty.py throws", "--kind counter", 2, "exited without answering", "RuntimeError"),
     "Help.Hangs": wrong("faulty.py hangs", "--kind counter --timeout 2s", 2, "did not answer within"),
     "Help.Prints": wrong("faulty.py prints", "--kind counter", 2, "that is not a JSON object"),
-    "Help.Nests": wrong("faulty.py nests", "--kind counter", 2, "nested more than 1000 deep"),
+    "Help.Nests": wrong("faulty.py nests", "--kind counter", 2, "nested more than 1000 levels deep"),
     "Help.NeverReads": Row("faulty.py never-reads", "--kind counter --timeout 500ms", 1, ["does it flush"]),
     "Help.Spins": Row("faulty.py spins", "--kind counter --timeout 300ms", 1, ["did not answer within"]),
     "Help.DescribesLate": Row("faulty.py describes-late", "--kind counter --timeout 1s", 2, ['did not answer "describe"']),
