@@ -128,7 +128,8 @@ class KeyValue(InFolder):
         for version in (0, 17):
             self.assertIn("version", self.check(UNKNOWN, [("put", at("a", 0), None), ("get", None, at("a", version))]))
         self.assertIn("returns false", self.check(UNKNOWN, [("acquire", None, True), ("acquire", None, False)], "--model=mutex"))
-        self.assertIn('not tested operations with the field "table"', self.check(VALID, [(*PUT, {"table": 1}), GET], "--model=kv"))
+        self.assertIn('not tested operations with the field "table"',
+                      self.check(VALID, [(*PUT, {"table": 1}), GET], "--model=kv"))
         self.check(VALID, [(*PUT, {"node": "n1", "latencyMs": 3, "request_id": 7}), GET])
 
 
