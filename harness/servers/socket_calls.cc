@@ -169,13 +169,13 @@ Handled on_transfer(Kernel& kernel, const Call& call) {
   if (socket == nullptr || !source) return {};
   const SocketCall it{kernel, call, near, *socket};
   pollfd room{near.get(), POLLOUT, 0}, input{source.get(), POLLIN, 0};
-  if (::poll(&input, 1, 0) == 0) {
+  if (::poll(&input, 1, 0) <= 0) {
     const bool hurries = call.tracee.call() == SYS_splice && (call.tracee.argument(5) & SPLICE_F_NONBLOCK) != 0;
     if (hurries || (::fcntl(source.get(), F_GETFL) & O_NONBLOCK) != 0) return call.answer_in_vain(-EAGAIN);
     return it.repeat_when(POLLIN, 0, EAGAIN, kSource);
   }
   kernel.tcp.collect(*socket);
-  if (::poll(&room, 1, 0) == 0) {
+  if (::poll(&room, 1, 0) <= 0) {  // -1 if nothing is ready and a tick of the supervisor comes
     return it.ends(it.blocks() ? it.repeat_when(POLLOUT, SO_SNDTIMEO, EAGAIN, kSocket) : call.answer_in_vain(-EAGAIN));
   }
   kernel.waiting_until.erase(call.tracee.id());
