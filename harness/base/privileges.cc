@@ -132,7 +132,10 @@ std::string why_no_fuse(int error) {
 }
 
 std::string container_remedy(std::string_view flags) {
-  return in_container() ? fmt::format(". Start the container with `{}` (Docker, Podman)", flags) : "";
+  if (!in_container()) return "";
+  const bool compose_lacks_it = flags.starts_with("--device") || flags.starts_with("--security-opt");
+  return fmt::format(". Start the container with `{}` (Docker, Podman){}", flags,
+                     compose_lacks_it ? ", or by `docker compose run --rm dynamocs-full`" : "");
 }
 
 std::string tracing_remedy(std::string_view error) {
