@@ -92,7 +92,10 @@ tl::expected<std::unique_ptr<Testbed>, RunError> make_server_testbed(const RunSe
       .on_exit = std::move(on_exit)};
   std::error_code ignored;  // a folder that is missing is noticed when its files are opened
   std::filesystem::create_directory(setup.logs, ignored);
-  auto sandbox = servers::Sandbox::create(setup.names, plan);
+  // What a store leaves in /tmp or in the home folder would change its next seed.
+  std::optional<GuardPlan> forgetful = plan;
+  if (forgetful) forgetful->kept = {std::filesystem::canonical(system.traits().folder, ignored), plan->results};
+  auto sandbox = servers::Sandbox::create(setup.names, forgetful);
   if (!sandbox) return tl::unexpected(RunError{kBadArguments, "--sim: " + sandbox.error()});
   return std::make_unique<ServerTestbed>(settings, system, std::move(*sandbox), std::move(setup), std::move(scratch));
 }

@@ -80,6 +80,7 @@ FileGuard FileGuard::adopt(pid_t maker, const std::string& descriptors, const Gu
   for (size_t i = 2; i < copies.size(); i += 2)
     guard.view_.of_nodes.push_back({std::move(copies[i]), std::move(copies.at(i + 1))});
   guard.results_ = plan.results;
+  guard.kept_ = plan.kept;
   ::clock_gettime(CLOCK_REALTIME, &guard.began_);
   return guard;
 }
@@ -129,8 +130,13 @@ std::vector<ProtectedPath> FileGuard::protected_paths() const {
 void FileGuard::keep_new_files() const {
   std::string error;
   for (const Overlay& overlay : overlays()) {
-    // A folder that somebody else has removed meanwhile stays removed.
-    if (entry_status(overlay.path)) copy_missing(overlay.upper, overlay.path, error);
+    for (const std::filesystem::path& kept : kept_) {
+      const bool is_part = is_within(kept, overlay.path) && kept != overlay.path;
+      if (!is_part && !is_within(overlay.path, kept)) continue;
+      const Overlay from = is_part ? Overlay{overlay.upper / kept.lexically_relative(overlay.path), kept} : overlay;
+      // A folder that somebody else has removed meanwhile stays removed.
+      if (entry_status(from.path)) copy_missing(from.upper, from.path, error);
+    }
   }
   if (!error.empty()) std::fprintf(stderr, "cannot track a file that a node created: %s\n", on_one_line(error).c_str());
 }

@@ -41,7 +41,7 @@ class FileGuard {
   const View& view() const { return view_; }
 
   std::vector<ProtectedPath> protected_paths() const;  // sorted; a removed folder stands for all that is in it
-  // Copies what the machine lacks, except sockets. Prints the first failure on standard error.
+  // Copies what the machine lacks in GuardPlan::kept, except sockets. Prints the first failure on standard error.
   void keep_new_files() const;
 
  private:
@@ -55,6 +55,7 @@ class FileGuard {
 
   View view_;
   std::filesystem::path results_;
+  GuardPlan::Paths kept_;
   timespec began_ = {};
   std::string why_unavailable_;
 };

@@ -13,6 +13,7 @@ struct GuardPlan {
   std::filesystem::path results;  // protected even inside `may_change`; empty if the run stores nothing
   Paths used;                     // the folders in which programs are expected to write, such as the working directory
   Paths sockets;                  // the Unix sockets of the machine's services
+  Paths kept = {"/"};             // new files in these folders are copied to the machine after the run
 
   // Resolves the paths, drops those that do not exist, and adds what the machine itself tells. Call it before this
   // process leaves the machine's network namespace.

@@ -5,6 +5,7 @@ import os
 import shutil
 import socket
 import subprocess
+import tempfile
 import unittest
 from pathlib import Path
 from typing import Any
@@ -161,6 +162,13 @@ class Real(Guarded):
         self.assertEqual((sparse.st_size, sparse.st_blocks), (1 << 30, 0))
         self.assertEqual((self.folder / "heard").read_text(), "hi")
         self.assertEqual(self.protected(), {})
+
+    def test_a_simulated_run_leaves_nothing_outside_the_folder_of_its_target(self) -> None:
+        elsewhere = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="faults-test-")))
+        elsewhere.chmod(0o777)
+        self.store(f"touch {elsewhere}/left", ready=f"[ -e {elsewhere}/left ]")
+        self.harness(VALID, self.flags())
+        self.assertEqual((elsewhere / "left").exists(), not self.simulated)
 
     def test_a_socket_of_the_machine_is_reached(self) -> None:
         with socket.socket(socket.AF_UNIX) as service:
