@@ -1,10 +1,10 @@
 #include "harness/vtime/calls.h"
 
-#include <sys/syscall.h>
-
 #include <algorithm>
 #include <array>
+#include <cerrno>
 
+#include "harness/vtime/call_table.h"
 #include "harness/vtime/injection.h"
 
 namespace harness::vtime {
@@ -37,7 +37,12 @@ long Call::run_instead(long number, std::initializer_list<uint64_t> arguments) c
   return tracee.run_instead(changed);
 }
 
-Fd Call::descriptor(int argument) const { return borrow_descriptor(process.pidfd, tracee.int_argument(argument)); }
+Fd Call::descriptor(int argument) const {
+  if (argument == 0 && first_copy) return std::move(first_copy);
+  return borrow_descriptor(process.pidfd, tracee.int_argument(argument));
+}
+
+const Fd& Call::first_descriptor() const { return first_copy = descriptor(0); }
 
 Nanos Call::after(Nanos time) const {
   if (time == kNever) return kNever;
@@ -74,30 +79,33 @@ siginfo_t Call::with_shown_sender(siginfo_t signal) const {
 }
 
 std::vector<Handler> all_handlers() {
-  constexpr long kFutexWake = 454, kFutexWait = 455, kFutexRequeue = 456;  // since Linux 6.7
-  // These calls, or the objects that they make, wait in real time or show real ids.
-  constexpr long kUnsupported[] = {SYS_signalfd,  SYS_signalfd4,        SYS_semget,  SYS_semtimedop,
-                                   SYS_msgget,    SYS_shmget,           SYS_mq_open, SYS_io_setup,
-                                   SYS_recvmmsg,  SYS_futex_waitv,      kFutexWake,  kFutexWait,
-                                   kFutexRequeue, SYS_timer_getoverrun, SYS_ptrace,  SYS_perf_event_open};
   std::vector<Handler> all;
-  for (const long number : kUnsupported) all.push_back({number, [](const Call&) { return Outcome::kUnsupported; }});
   for (const auto some : {descriptor_handlers(), id_handlers(), process_handlers(), time_handlers()}) {
     all.insert(all.end(), some.begin(), some.end());
   }
   return all;
 }
 
-Outcome handle_call(const Call& call) {
+Handler::Function handler_of(long call) {
   static const auto kByNumber = [] {
-    std::array<Outcome (*)(const Call&), 512> table{};
+    std::array<Handler::Function, kCallNumbers> table{};
     for (const Handler& handler : all_handlers()) table.at(static_cast<size_t>(handler.number)) = handler.handle;
     return table;
   }();
-  // A system call without a handler is passed to the kernel. Such a call is intercepted only if the supervised program
-  // has installed a seccomp filter of its own.
-  const auto number = static_cast<size_t>(call.tracee.call());
-  return number < kByNumber.size() && kByNumber[number] != nullptr ? kByNumber[number](call) : Outcome::kPassed;
+  return call >= 0 && call < kCallNumbers ? kByNumber[static_cast<size_t>(call)] : nullptr;
+}
+
+bool is_denied(long call) {
+  const Treatment treatment = treatment_of(call);
+  return handler_of(call) == nullptr && (treatment == Treatment::kForbidden || treatment == Treatment::kMissing);
+}
+
+Outcome handle_call(const Call& call) {
+  if (const auto handle = handler_of(call.tracee.call())) return handle(call);
+  const Treatment treatment = treatment_of(call.tracee.call());
+  if (treatment == Treatment::kPassed) return Outcome::kPassed;  // an extension has stopped it, or the program's filter
+  if (treatment == Treatment::kRefused) return Outcome::kUnsupported;
+  return call.answer(treatment == Treatment::kForbidden ? -EPERM : -ENOSYS);
 }
 
 }  // namespace harness::vtime

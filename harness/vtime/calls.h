@@ -1,5 +1,5 @@
-// The system calls that the supervisor intercepts, and their handlers. All other calls go straight to the kernel, so
-// files, memory and writes are real. If such a call blocks, as for a file lock, the watchdog refuses the program.
+// The system calls that the supervisor simulates, and their handlers. call_table.h has all other calls. Most of those
+// go straight to the kernel, so files, memory and writes are real.
 #pragma once
 
 #include <csignal>
@@ -26,6 +26,7 @@ struct Call {
   Tracee& tracee = thread.tracee;
   Process& process = *thread.process;
   mutable std::pair<Address, timespec> time_read = {};  // a read of the program's memory costs a system call
+  mutable Fd first_copy = {};                           // and so does the copy of a descriptor
 
   Outcome answer(long result) const;
   Outcome park(Wait wait) const;
@@ -34,7 +35,8 @@ struct Call {
   Outcome answer_in_vain(long result) const;
   Outcome repeat_after(Wait wait) const;  // the thread waits, and then makes its call again
   long run_instead(long number, std::initializer_list<uint64_t> arguments) const;  // as Tracee::run_instead()
-  Fd descriptor(int argument) const;  // a copy of the one that this argument names
+  Fd descriptor(int argument) const;   // a copy of the one that this argument names
+  const Fd& first_descriptor() const;  // the same for argument 0, lent until the next descriptor(0)
 
   // These functions turn a duration into a deadline on the monotonic clock.
   Nanos after(Nanos time) const;
@@ -52,8 +54,9 @@ struct Call {
 //
 //   {SYS_sched_setaffinity, [](const Call& call) { return call.answer(0); }},
 struct Handler {
+  using Function = Outcome (*)(const Call&);
   long number;
-  Outcome (*handle)(const Call&);
+  Function handle;
   std::span<const int> commands = {};  // if there are any, it stops only calls whose second argument is among them
 };
 
@@ -74,6 +77,8 @@ std::span<const Handler> id_handlers();          // id_calls.cc
 std::span<const Handler> process_handlers();     // process_calls.cc
 std::span<const Handler> time_handlers();        // time_calls.cc
 std::vector<Handler> all_handlers();
+Handler::Function handler_of(long call);  // null if it has none
+bool is_denied(long call);                // it fails, and the program runs on
 
 Outcome handle_call(const Call& call);
 

@@ -18,6 +18,7 @@
 #include <memory>
 
 #include "harness/base/call_filter.h"
+#include "harness/vtime/call_table.h"
 #include "harness/vtime/calls.h"
 #include "harness/vtime/environment.h"
 
@@ -33,9 +34,12 @@ std::vector<CallRule> supervising_rules(const std::vector<CallRule>* more) {
     for (const int command : handler.commands) rules.push_back(stop_at_command(handler.number, command));
     add_unless_ruled(handler.number, SCMP_ACT_TRACE(0));
   }
-  // Libraries try these calls at their start, and do without them, as they must on many kernels. They could block, or
-  // expose the real machine, without the supervisor noticing.
+  // Libraries try these at each start, so they fail without a stop.
   for (const long call : {SYS_io_uring_setup, SYS_rseq}) add_unless_ruled(call, SCMP_ACT_ERRNO(ENOSYS));
+  for (long call = 0; call < kCallNumbers; ++call) {
+    const bool is_unassigned = call > SYS_rseq && call < SYS_pidfd_send_signal;
+    if (!is_unassigned && treatment_of(call) != Treatment::kPassed) add_unless_ruled(call, SCMP_ACT_TRACE(0));
+  }
   return rules;
 }
 

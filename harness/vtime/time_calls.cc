@@ -5,6 +5,7 @@
 #include <sys/time.h>
 #include <sys/timerfd.h>
 #include <sys/times.h>
+#include <sys/timex.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -41,6 +42,18 @@ Outcome on_time(const Call& call) {
   const time_t now = to_timespec(call.scheduler.read_clock(CLOCK_REALTIME)).tv_sec;
   call.tracee.put(call.tracee.argument(0), now);
   return call.answer(now);
+}
+
+// adjtimex(2) and clock_adjtime(2) show a clock that is synchronised, and let nobody change it.
+template <int kState>
+Outcome on_adjtimex(const Call& call) {
+  const auto modes = call.tracee.get<unsigned>(call.tracee.argument(kState));
+  if (modes != 0 && modes != ADJ_OFFSET_SS_READ) return call.answer(-EPERM);
+  timex state{};
+  state.time = to_timeval(to_timespec(call.scheduler.read_clock(CLOCK_REALTIME)));
+  state.tick = 10'000;
+  call.tracee.put(call.tracee.argument(kState), state);
+  return call.answer(TIME_OK);
 }
 
 Outcome on_times(const Call& call) {
@@ -186,6 +199,8 @@ constexpr Handler kTimeHandlers[] = {
     {SYS_clock_gettime, on_clock_gettime},
     {SYS_gettimeofday, on_gettimeofday},
     {SYS_time, on_time},
+    {SYS_adjtimex, on_adjtimex<0>},
+    {SYS_clock_adjtime, on_adjtimex<1>},
     {SYS_times, on_times},
     {SYS_getrusage, on_getrusage},
     {SYS_nanosleep, with_timespec<0, on_nanosleep>},
