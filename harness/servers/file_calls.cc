@@ -32,37 +32,27 @@ uint64_t argument_or(const Call& call, int index, uint64_t otherwise) {
 
 off_t size_of(const faults::SharedFile& file) { return ::lseek(file->fd.get(), 0, SEEK_END); }
 
+bool is_writable(const Fd& descriptor) { return (::fcntl(descriptor.get(), F_GETFL) & O_ACCMODE) != O_RDONLY; }
+
 void touch(Disk& disk, const Call& call, std::optional<ino_t> inode) {
   if (inode) disk.touch(*inode, vtime::to_timespec(call.scheduler.read_clock(CLOCK_REALTIME)));
 }
 
 // ---- Contents
 
-// `offset` is negative for the descriptor's own position. `flags` are those of pwritev2(2).
-Handled log_write(Kernel& kernel, const Call& call, int argument, off_t offset, uint64_t size, uint64_t flags = 0) {
-  Disk& disk = *kernel.disk;
-  const Fd descriptor = call.descriptor(argument);
-  const std::optional<ino_t> inode = disk.inode_of(descriptor);
-  touch(disk, call, inode);
-  const faults::SharedFile file = inode && disk.logs() ? disk.file_of(descriptor) : nullptr;
-  if (!file || size == 0) return {};
-  const int mode = ::fcntl(descriptor.get(), F_GETFL);
-  const auto length = static_cast<off_t>(std::min<uint64_t>(size, INT_MAX));
-  if ((mode & O_APPEND) != 0 || (flags & RWF_APPEND) != 0) offset = size_of(file);
-  if (offset < 0) offset = ::lseek(descriptor.get(), 0, SEEK_CUR);
-  const bool syncs = (mode & O_DSYNC) != 0 || (flags & (RWF_DSYNC | RWF_SYNC)) != 0;
-  if (offset > size_of(file) - length && disk.disturbs_by(Condition::kFillDisk)) return call.answer(-ENOSPC);
-  if (offset > std::numeric_limits<off_t>::max() - length) return {};  // the kernel rejects it
-  disk.before_change(file, offset, length);
-  if (!syncs) return {};
+Handled on_any_write(Kernel& kernel, const Call& call, int argument, off_t offset, uint64_t size, uint64_t flags = 0) {
+  const auto synced = log_write(*kernel.disk, call, {call.descriptor(argument), offset, size, flags});
+  if (!synced) return call.answer(-synced.error());
+  if (!*synced) return {};
   if (call.tracee.call() == SYS_splice) return kernel.refuse("splices into a file that is open with O_DSYNC");
   const long written = call.tracee.run_instead(call.tracee);
-  return written <= 0 ? Outcome::kAnswered : begin_sync(kernel, call, {.files = {file->inode}, .result = written});
+  return written <= 0 ? Outcome::kAnswered : begin_sync(kernel, call, {.files = {(*synced)->inode}, .result = written});
 }
 
 template <int kSize, int kOffset>
 Handled on_write(Kernel& kernel, const Call& call) {
-  return log_write(kernel, call, 0, static_cast<off_t>(argument_or(call, kOffset, ~0ul)), call.tracee.argument(kSize));
+  return on_any_write(kernel, call, 0, static_cast<off_t>(argument_or(call, kOffset, ~0ul)),
+                      call.tracee.argument(kSize));
 }
 
 template <int kOffset, int kFlags>
@@ -70,13 +60,13 @@ Handled on_writev(Kernel& kernel, const Call& call) {
   uint64_t size = 0;
   for (const vtime::Buffer& part : vtime::buffers_in(call.tracee, {call.tracee.argument(1), call.tracee.argument(2)}))
     size += part.size;
-  return log_write(kernel, call, 0, static_cast<off_t>(argument_or(call, kOffset, ~0ul)), size,
-                   argument_or(call, kFlags, 0));
+  return on_any_write(kernel, call, 0, static_cast<off_t>(argument_or(call, kOffset, ~0ul)), size,
+                      argument_or(call, kFlags, 0));
 }
 
 Handled on_copy(Kernel& kernel, const Call& call) {
   const vtime::Address offset = call.tracee.argument(3);
-  return log_write(kernel, call, 2, offset == 0 ? -1 : call.tracee.get<off_t>(offset), call.tracee.argument(4));
+  return on_any_write(kernel, call, 2, offset == 0 ? -1 : call.tracee.get<off_t>(offset), call.tracee.argument(4));
 }
 
 Handled log_new_size(Disk& disk, const Call& call, const faults::SharedFile& file, off_t size) {
@@ -99,7 +89,7 @@ Handled on_fallocate(Kernel& kernel, const Call& call) {
   const faults::SharedFile file = kernel.disk->file_of(call.descriptor(0));
   const auto offset = static_cast<off_t>(tracee.argument(2)),
              end = static_cast<off_t>(tracee.argument(2) + tracee.argument(3));
-  if (!file || offset < 0 || end <= offset) return {};
+  if (!file || offset < 0 || end <= offset || !is_writable(call.descriptor(0))) return {};
   if ((tracee.int_argument(1) & ~FALLOC_FL_KEEP_SIZE) != 0) {
     if (kernel.disk->logs()) kernel.disk->before_change(file, offset, end - offset);
     return {};
@@ -148,10 +138,12 @@ std::string path_in(const Call& call, int argument) { return call.tracee.text_at
 
 // The entry of a folder that a call names. It has no folder if that is not on the disk.
 struct Entry : faults::Name {
-  struct stat status = {};  // zeros if it does not exist
+  struct stat status = {};      // zeros if it does not exist
+  bool must_be_folder = false;  // the path ends in a slash
 
   Entry(Disk& disk, const Call& call, int folder_argument, int path_argument) {
     std::string given = path_in(call, path_argument);
+    must_be_folder = given.ends_with('/');
     const std::filesystem::path path = given.erase(given.find_last_not_of('/') + 1);
     name = path.filename();
     if (name.empty() || name == "." || name == "..") return;
@@ -214,7 +206,7 @@ Handled on_remove(Kernel& kernel, const Call& call) {
   if (!entry.folder && entry.name != ".")
     note_removal_of_disk(kernel, open_as(call, kFolder, path_in(call, kPath), false));
   const bool of_folder = call.tracee.call() == SYS_rmdir || (argument_or(call, kFlags, 0) & AT_REMOVEDIR) != 0;
-  if (!entry.exists() || entry.is_folder() != of_folder) return {};
+  if (!entry.exists() || entry.is_folder() != of_folder || (entry.must_be_folder && !of_folder)) return {};
   touch(*kernel.disk, call, entry.folder->inode);
   if (!kernel.disk->logs()) return {};
   return call.answer(-kernel.disk->unsynced().remove(entry, of_folder));
@@ -225,6 +217,7 @@ Handled on_rename(Kernel& kernel, const Call& call) {
   const Entry from(*kernel.disk, call, kOldFolder, kOld), to(*kernel.disk, call, kNewFolder, kNew);
   const auto flags = static_cast<unsigned>(argument_or(call, kFlags, 0));
   if (!from.exists() || !to.folder || from.status.st_ino == to.status.st_ino) return {};
+  if ((from.must_be_folder || to.must_be_folder) && !from.is_folder()) return {};
   for (const Entry* entry : {&from, &to}) touch(*kernel.disk, call, entry->folder->inode);
   if (!kernel.disk->logs()) return {};
   if (flags > RENAME_NOREPLACE) return kernel.refuse("exchanges the names of two files");
@@ -309,5 +302,21 @@ constexpr KernelHandler kFileHandlers[] = {
 }  // namespace
 
 std::span<const KernelHandler> file_handlers() { return kFileHandlers; }
+
+tl::expected<faults::SharedFile, int> log_write(Disk& disk, const Call& call, FileWrite write) {
+  auto& [descriptor, offset, size, flags] = write;
+  const std::optional<ino_t> inode = disk.inode_of(descriptor);
+  touch(disk, call, inode);
+  const faults::SharedFile file = inode && disk.logs() ? disk.file_of(descriptor) : nullptr;
+  if (!file || size == 0 || !is_writable(descriptor)) return nullptr;
+  const int mode = ::fcntl(descriptor.get(), F_GETFL);
+  const auto length = static_cast<off_t>(std::min<uint64_t>(size, INT_MAX));
+  if ((mode & O_APPEND) != 0 || (flags & RWF_APPEND) != 0) offset = size_of(file);
+  if (offset < 0) offset = ::lseek(descriptor.get(), 0, SEEK_CUR);
+  if (offset > size_of(file) - length && disk.disturbs_by(Condition::kFillDisk)) return tl::unexpected(ENOSPC);
+  if (offset > std::numeric_limits<off_t>::max() - length) return nullptr;  // the kernel rejects it
+  disk.before_change(file, offset, length);
+  return (mode & O_DSYNC) != 0 || (flags & (RWF_DSYNC | RWF_SYNC)) != 0 ? file : nullptr;
+}
 
 }  // namespace harness::servers

@@ -56,10 +56,7 @@ Handled on_signalfd(Kernel& kernel, const Call& call) {
   if (call.tracee.int_argument(0) >= 0 || (signals & kNotByKill) != 0) return Outcome::kUnsupported;
   if ((signals & (kernel.signals_of_timers | vtime::signal_state_of(call.tracee.id()).pending)) != 0)
     return kernel.refuse(kSignalNotByKill);
-  std::erase_if(kernel.signal_descriptors, [](const auto& each) {
-    pollfd closed{each.second.far.get(), 0, 0};
-    return ::poll(&closed, 1, 0) > 0;
-  });
+  std::erase_if(kernel.signal_descriptors, [](const auto& each) { return events_of(each.second.far) != 0; });
   if (kernel.signal_descriptors.contains(call.process.id)) return kernel.refuse("opens a second signalfd");
   kernel.signal_descriptors[call.process.id] = {
       signals, kernel.sandbox.far_end_of(return_unix_socket(call, call.tracee.int_argument(3)))};
@@ -69,7 +66,7 @@ Handled on_signalfd(Kernel& kernel, const Call& call) {
 uint64_t bit_or_nothing(int signal) { return signal < 1 || signal > 64 ? 0 : vtime::signal_bit(signal); }
 
 // For a signal that would reach the kernel, where no signalfd of ours shows it.
-Handled refuse_if_awaited(const Kernel& kernel, int signal) {
+Handled refuse_if_awaited(Kernel& kernel, int signal) {
   const auto awaits = [signal](const auto& each) { return (each.second.signals & bit_or_nothing(signal)) != 0; };
   return std::ranges::any_of(kernel.signal_descriptors, awaits) ? Handled(kernel.refuse(kSignalNotByKill)) : Handled();
 }
@@ -121,11 +118,11 @@ Handled on_lock(Kernel& /*kernel*/, const Call& call) {
 }
 
 constexpr KernelHandler kMachineHandlers[] = {
+    {SYS_open, hide_the_machine<0>},
+    {SYS_openat, hide_the_machine<1>},
     {SYS_io_uring_setup, on_io_uring},
     {SYS_flock, on_lock},
     {SYS_fcntl, on_lock},
-    {SYS_open, hide_the_machine<0>},
-    {SYS_openat, hide_the_machine<1>},
     {SYS_signalfd4, on_signalfd},
     {SYS_kill, on_signal<1>},
     {SYS_tgkill, on_signal<2>},
@@ -138,21 +135,33 @@ constexpr KernelHandler kMachineHandlers[] = {
     {SYS_shmget, [](Kernel&, const Call&) -> Handled { return Outcome::kPassed; }},  // the sandbox has its own
 };
 
-std::vector<CallRule> rules_for(std::initializer_list<std::span<const KernelHandler>> tables) {
+// In the order in which they see a call.
+std::vector<KernelHandler> handlers_for(bool has_disk) {
+  std::vector<KernelHandler> all;
+  const auto add = [&all](std::initializer_list<std::span<const KernelHandler>> tables) {
+    for (const auto table : tables) all.insert(all.end(), table.begin(), table.end());
+  };
+  add({kMachineHandlers, datagram_handlers(), socket_handlers(), option_handlers(),
+       stream_handlers()});
+  if (has_disk) add({file_handlers(), sync_handlers()});
+  std::ranges::stable_sort(all, {}, &KernelHandler::number);
+  return all;
+}
+
+std::vector<CallRule> rules_for(const std::vector<KernelHandler>& handlers) {
   // A stop costs more than most calls. So these frequent ones stop only with the arguments that matter.
   std::vector<CallRule> rules = {{SYS_epoll_wait, SCMP_ACT_TRACE(0), {{3, SCMP_CMP_NE, 0, 0}}},
                                  {SYS_epoll_pwait, SCMP_ACT_TRACE(0), {{3, SCMP_CMP_NE, 0, 0}}},
                                  {SYS_mmap, SCMP_ACT_TRACE(0), {{3, SCMP_CMP_MASKED_EQ, MAP_SHARED, MAP_SHARED}}},
                                  {SYS_mprotect, SCMP_ACT_TRACE(0), {{2, SCMP_CMP_MASKED_EQ, PROT_WRITE, PROT_WRITE}}},
-                                 {SYS_sendto, SCMP_ACT_TRACE(0), {{4, SCMP_CMP_NE, 0, 0}}},
+                                 vtime::stop_at_command(SYS_ioctl, SIOCGIFADDR),
+                                 vtime::stop_at_command(SYS_ioctl, SIOCGIFNETMASK),
                                  vtime::stop_at_command(SYS_ioctl, SIOCOUTQ),
                                  vtime::stop_at_command(SYS_fcntl, F_SETLKW),
                                  vtime::stop_at_command(SYS_fcntl, F_OFD_SETLKW)};
-  for (const auto table : tables) {
-    for (const KernelHandler& handler : table) {
-      if (std::ranges::find(rules, handler.number, &CallRule::call) == rules.end())
-        rules.push_back({handler.number, SCMP_ACT_TRACE(0)});
-    }
+  for (const KernelHandler& handler : handlers) {
+    if (std::ranges::find(rules, handler.number, &CallRule::call) == rules.end())
+      rules.push_back({handler.number, SCMP_ACT_TRACE(0)});
   }
   return rules;
 }
@@ -160,23 +169,20 @@ std::vector<CallRule> rules_for(std::initializer_list<std::span<const KernelHand
 }  // namespace
 
 const std::vector<CallRule>& Kernel::rules() const {
-  static const auto kOfClients = rules_for({kMachineHandlers, datagram_handlers(), socket_handlers()});
-  static const auto kOfNodes =
-      rules_for({kMachineHandlers, datagram_handlers(), socket_handlers(), file_handlers(), sync_handlers()});
+  static const auto kOfClients = rules_for(handlers_for(false)), kOfNodes = rules_for(handlers_for(true));
   return disk == nullptr ? kOfClients : kOfNodes;
 }
 
 Handled Kernel::handle(const Call& call) {
-  using Table = std::span<const KernelHandler>;
+  static const auto kOfClients = handlers_for(false), kOfNodes = handlers_for(true);
   ++calls;
   if (const Handled syncs_on = continue_sync(*this, call)) return syncs_on;
-  const auto on_disk = [this](Table table) { return disk == nullptr ? Table() : table; };
-  for (const Table table : {Table(kMachineHandlers), datagram_handlers(), socket_handlers(), on_disk(file_handlers()),
-                            on_disk(sync_handlers())}) {
-    const auto handler = std::ranges::find(table, call.tracee.call(), &KernelHandler::number);
-    if (handler == table.end()) continue;
-    if (const Handled handled = handler->handle(*this, call)) return handled;
+  const long number = call.tracee.call();
+  for (const KernelHandler& handler :
+       std::ranges::equal_range(disk == nullptr ? kOfClients : kOfNodes, number, {}, &KernelHandler::number)) {
+    if (const Handled handled = handler.handle(*this, call)) return handled;
   }
+  if (vtime::is_denied(number)) withhold(vtime::name_of_call(number));
   return {};
 }
 

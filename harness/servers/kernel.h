@@ -4,11 +4,14 @@
 
 #include <sys/socket.h>
 
+#include <chrono>
 #include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <span>
+#include <string>
+#include <tl/expected.hpp>
 #include <utility>
 #include <vector>
 
@@ -57,7 +60,7 @@ struct Kernel : vtime::Extension {
   const std::shared_ptr<SocketUser> user = std::make_shared<SocketUser>();
 
   uint64_t calls = 0;
-  bool listens_on_unix = false, connects_to_unix = false, uses_udp = false;
+  bool listens_on_unix = false, connects_to_unix = false, uses_tcp = false, uses_udp = false;
   std::map<pid_t, Duration> waiting_until;  // by thread that will repeat its call; on the program's clock
   // By thread and stack pointer, since a signal handler may make calls while its thread waits.
   std::map<std::pair<pid_t, uint64_t>, Sync> syncs;
@@ -75,8 +78,20 @@ struct KernelHandler {
 };
 std::span<const KernelHandler> datagram_handlers();  // datagram_calls.cc
 std::span<const KernelHandler> socket_handlers();    // socket_calls.cc
-std::span<const KernelHandler> file_handlers();      // file_calls.cc; only for a program with a disk
-std::span<const KernelHandler> sync_handlers();      // sync_calls.cc; the same
+std::span<const KernelHandler> option_handlers();    // socket_options.cc
+std::span<const KernelHandler> stream_handlers();    // stream_calls.cc
+// These are only for a program with a disk.
+std::span<const KernelHandler> file_handlers();  // file_calls.cc
+std::span<const KernelHandler> sync_handlers();  // sync_calls.cc
+
+// A write to a descriptor. `offset` is negative for the descriptor's own position. `flags` are those of pwritev2(2).
+struct FileWrite {
+  const Fd& descriptor;
+  off_t offset;
+  uint64_t size, flags = 0;
+};
+// Call it before the write is made. Returns the file if the write must also sync it, or else null; or an errno.
+tl::expected<faults::SharedFile, int> log_write(Disk& disk, const vtime::Call& call, FileWrite write);
 
 // The thread waits for the disk by making its call again and again, and continue_sync() answers the last one.
 vtime::Outcome begin_sync(Kernel& kernel, const vtime::Call& call, Sync sync);

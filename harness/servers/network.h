@@ -12,16 +12,20 @@
 
 namespace harness::servers {
 
+// No host has an IPv6 address. But a socket of that family can be bound to [::], and use IPv4 through mapped addresses.
 struct Endpoint {
   uint32_t ip = 0;  // in the order of the host, as the port is
   uint16_t port = 0;
+  bool takes_ipv4 = true, takes_ipv6 = false;
 
   static Endpoint of(const sockaddr_in& address) { return {ntohl(address.sin_addr.s_addr), ntohs(address.sin_port)}; }
   sockaddr_in address() const { return {AF_INET, htons(port), {htonl(ip)}, {}}; }
   bool is_loopback() const { return ip >> 24 == IN_LOOPBACKNET; }
   // True if sockets of one host that are bound to these would get the same packets.
   bool overlaps(Endpoint other) const {
-    return port == other.port && (ip == other.ip || ip == INADDR_ANY || other.ip == INADDR_ANY);
+    const bool in_ipv4 =
+        takes_ipv4 && other.takes_ipv4 && (ip == other.ip || ip == INADDR_ANY || other.ip == INADDR_ANY);
+    return port == other.port && (in_ipv4 || (takes_ipv6 && other.takes_ipv6));
   }
   bool operator==(const Endpoint&) const = default;
 };

@@ -33,6 +33,7 @@ void skip(const Fd& socket, size_t bytes) { ::recv(socket.get(), scratch, bytes,
 void close_far_end(Socket& socket) {
   socket.watch.reset();
   socket.room.reset();
+  if (!socket.far) return;  // what has arrived waits for accept(2)
   socket.far.close();
   std::string().swap(socket.received);
 }
@@ -44,14 +45,16 @@ int Socket::option(int level, int name, int otherwise) const {
   return found == options.end() ? otherwise : found->second;
 }
 
+timeval Socket::timeout(int name) const {
+  const long milliseconds = option(SOL_SOCKET, name);
+  return {milliseconds / 1000, milliseconds % 1000 * 1000};
+}
+
 bool Socket::shares_flag(const Socket& other, int name) const {
   return option(SOL_SOCKET, name) != 0 && other.option(SOL_SOCKET, name) != 0;
 }
 
-bool Socket::is_held() const {
-  pollfd closed{far.get(), 0, 0};
-  return far && ::poll(&closed, 1, 0) <= 0;
-}
+bool Socket::is_held() const { return far && events_of(far) == 0; }
 
 int Socket::why_not_bound_to(Endpoint address) const {
   if (local.port != 0) return EINVAL;
@@ -61,6 +64,11 @@ int Socket::why_not_bound_to(Endpoint address) const {
 ino_t inode_of_socket(const Fd& near) {
   struct stat status {};
   return ::fstat(near.get(), &status) == 0 && S_ISSOCK(status.st_mode) ? status.st_ino : 0;
+}
+
+short events_of(const Fd& descriptor, short events) {
+  pollfd asked{descriptor.get(), events, 0};
+  return ::poll(&asked, 1, 0) > 0 ? asked.revents : short{0};
 }
 
 // ---- The calls of programs
@@ -112,16 +120,18 @@ bool Tcp::is_in_use(const Socket& by, Endpoint address) {
 int Tcp::bind(Socket& socket, Endpoint local) {
   if (const int error = socket.why_not_bound_to(local)) return error;
   if (local.port != 0 && is_in_use(socket, local)) return EADDRINUSE;
-  if (local.port == 0) local.port = ephemeral_port(ports_used_[socket.user->host]++);
+  while (local.port == 0) {
+    local.port = ephemeral_port(ports_used_[socket.user->host]++);
+    if (listener_at(socket.user->host, local) != nullptr) local.port = 0;
+  }
   socket.local = local;
   return 0;
 }
 
 int Tcp::listen(Socket& socket) {
   if (socket.state != State::kNew) return socket.state == State::kListening ? 0 : EINVAL;
-  bind(socket, {});
-  if (listener_at(socket.user->host, socket.local) != nullptr && socket.option(SOL_SOCKET, SO_REUSEPORT) == 0)
-    return EADDRINUSE;
+  if (socket.local.port != 0 && is_in_use(socket, socket.local)) return EADDRINUSE;
+  bind(socket, {.takes_ipv4 = socket.option(IPPROTO_IPV6, IPV6_V6ONLY) == 0, .takes_ipv6 = socket.is_ipv6});
   socket.state = State::kListening;
   listeners_.push_back(&socket);
   return 0;
@@ -132,7 +142,8 @@ int Tcp::connect(Socket& socket, const Fd& near, Endpoint remote) {
   if (remote.ip == INADDR_ANY) remote.ip = INADDR_LOOPBACK;
   if (!network_.reaches(remote)) return ENETUNREACH;
   bind(socket, {});
-  if (socket.local.ip == INADDR_ANY) socket.local.ip = remote.is_loopback() ? INADDR_LOOPBACK : socket.user->host;
+  if (socket.local.ip == INADDR_ANY)
+    socket.local = {remote.is_loopback() ? INADDR_LOOPBACK : socket.user->host, socket.local.port};
   socket.remote = remote;
   socket.state = State::kConnecting;
   socket.owes_result = true;
@@ -149,7 +160,8 @@ Socket& Tcp::accept(Socket& listener, const Fd& near_of_listener, const Fd& near
   listener.backlog.pop_front();
   if (listener.backlog.empty()) skip(near_of_listener, sizeof scratch);
   attach(socket, near);
-  socket.state == State::kClosed ? close_far_end(socket) : hand_over(socket);
+  hand_over(socket);
+  if (socket.state == State::kClosed) close_far_end(socket);
   keep_alive(socket);
   return socket;
 }
@@ -157,6 +169,13 @@ Socket& Tcp::accept(Socket& listener, const Fd& near_of_listener, const Fd& near
 void Tcp::set_option(Socket& socket, int level, int name, int value) {
   socket.options[{level, name}] = value;
   keep_alive(socket);
+}
+
+int Tcp::take_error(const Socket& socket, const Fd& near) {
+  int unreported = 0;
+  socklen_t size = sizeof unreported;
+  ::getsockopt(near.get(), SOL_SOCKET, SO_ERROR, &unreported, &size);
+  return unreported == 0 ? 0 : socket.error;
 }
 
 // ---- From one near end to the other
@@ -173,11 +192,12 @@ void Tcp::collect(Socket& socket) {
     wake(socket, seen > 4096 ? 0ms : 100ms);  // it may wait for room, if hardly after so little
   }
   if ((socket.events & EPOLLRDHUP) == 0) return;
-  const bool aborts = closed && ((socket.events & EPOLLERR) != 0 || !socket.received.empty() ||
-                                 socket.option(SOL_SOCKET, SO_LINGER, -1) == 0);
+  const bool drops_input = (socket.events & EPOLLERR) != 0 || !socket.received.empty();
+  const bool aborts = closed && socket.is_connected() && (drops_input || socket.option(SOL_SOCKET, SO_LINGER, -1) == 0);
   if (aborts && socket.retries > 0) return fail(socket, ECONNABORTED);
   if (!aborts && !socket.sent_fin && !socket.got_fin) socket.time_wait_until = world_.time() + 60s;
-  if (aborts || !std::exchange(socket.sent_fin, true)) send(socket, {aborts ? Kind::kReset : Kind::kFin});
+  if ((socket.is_shut || !aborts) && !std::exchange(socket.sent_fin, true)) send(socket, {Kind::kFin});
+  if (aborts) send(socket, {Kind::kReset});
   if (!closed) return;
   skip(socket.far, 1);
   close_far_end(socket);
@@ -250,6 +270,7 @@ bool Tcp::arrive(Socket& from, Segment& segment) {
     if (listener == nullptr) return false;
     Socket& made = *listener->backlog.emplace_back(from.peer = &sockets_.emplace_back());
     made.user = listener->user;
+    made.is_ipv6 = listener->is_ipv6;
     made.options = listener->options;
     made.state = State::kOpen;
     made.local = from.remote;
@@ -327,8 +348,9 @@ void Tcp::fail(Socket& socket, int error) {
   for (Socket* waiting : std::exchange(socket.backlog, {})) {
     if (waiting->state == State::kOpen) send(*waiting, {Kind::kReset});
   }
-  socket.state = State::kClosed;
-  socket.error = error;
+  // A peer that has sent its FIN may have read all that it wanted, so Linux reports its reset as a broken pipe.
+  if (std::exchange(socket.state, State::kClosed) != State::kClosed)
+    socket.error = error == ECONNRESET && socket.got_fin && !socket.is_shut ? EPIPE : error;
   socket.unacknowledged.clear();
   if (socket.far) wake(socket);
   close_far_end(socket);

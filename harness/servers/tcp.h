@@ -5,6 +5,8 @@
 // time-outs and keep-alive. Not modelled: bandwidth, congestion, and limits of the backlog.
 #pragma once
 
+#include <sys/time.h>
+
 #include <deque>
 #include <list>
 #include <map>
@@ -38,8 +40,10 @@ struct Socket {
 
   std::shared_ptr<SocketUser> user;
   State state = State::kNew;
+  bool is_ipv6 = false;
   Endpoint local, remote;
-  int error = 0;                               // for SO_ERROR
+  int error = 0;                               // why it was closed; see Tcp::take_error()
+  bool is_spent = false;                       // connect() has reported a failure
   bool owes_result = false;                    // connect() has not yet said how it went
   std::map<std::pair<int, int>, int> options;  // by level and name
   std::list<Socket*> backlog;                  // the near end is readable unless it is empty
@@ -55,16 +59,24 @@ struct Socket {
   Instant failing_since{0}, last_heard{0};
   Instant time_wait_until{0};  // the side that closes first keeps its port for a minute
   std::string received;        // what the near end had no room for
+  bool is_shut = false;        // by shutdown(2), for writing
+  unsigned writes = 0;
   bool sent_fin = false, got_fin = false, is_stalled = false, is_kept_alive = false;
 
   int option(int level, int name, int otherwise = 0) const;
+  timeval timeout(int name) const;  // SO_RCVTIMEO or SO_SNDTIMEO, which `options` holds in milliseconds
   bool shares_flag(const Socket& other, int name) const;  // both have set this option of SOL_SOCKET
   bool is_held() const;  // false once the near end is closed, which the running program may have done just now
+  bool is_connected() const { return state == State::kOpen && !(is_shut && got_fin); }
   bool is_bound_to(uint32_t host, Endpoint address) const { return user->host == host && local.overlaps(address); }
   int why_not_bound_to(Endpoint address) const;  // an errno or 0, whatever other sockets there are
 };
 
 ino_t inode_of_socket(const Fd& near);  // 0 if it is no socket
+// Which of poll(2)'s `events` a descriptor has now, and whether it has a hang-up or an error. The result of poll()
+// itself would depend on real time: with nothing ready it is -1 if a tick of the supervisor comes
+// (harness/vtime/watchdog.h).
+short events_of(const Fd& descriptor, short events = 0);
 inline uint16_t ephemeral_port(uint32_t number) { return static_cast<uint16_t>(32'768 + number % 28'232); }
 
 class Tcp {
@@ -80,6 +92,8 @@ class Tcp {
   int connect(Socket& socket, const Fd& near, Endpoint remote);
   Socket& accept(Socket& listener, const Fd& near_of_listener, const Fd& near);
   void set_option(Socket& socket, int level, int name, int value);
+  // Returns the error of a failed socket once, and then 0. The near end remembers whether a call has reported it.
+  static int take_error(const Socket& socket, const Fd& near);
   // Takes what the near end has written, and notices that it was closed. Between turns that happens by itself.
   void collect(Socket& socket);
 

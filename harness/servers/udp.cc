@@ -21,20 +21,21 @@ Endpoint source_of(const Socket& socket, Endpoint remote) {
 
 }  // namespace
 
-void Udp::open(const Fd& near, std::shared_ptr<SocketUser> user) {
+UdpSocket& Udp::open(const Fd& near, std::shared_ptr<SocketUser> user) {
   const auto is_closed = [](const Shared& each) { return !each->far; };
   std::erase_if(sockets_, is_closed);
   std::erase_if(by_inode_, [&](const auto& each) { return is_closed(each.second); });
   UdpSocket& socket = *(by_inode_[inode_of_socket(near)] = sockets_.emplace_back(std::make_shared<UdpSocket>()));
   socket.user = std::move(user);
   socket.far = sandbox_.far_end_of(near);
-  if (!socket.far) return world_.refuse(errno_text("the harness cannot make one more socket"));
+  if (!socket.far) world_.refuse(errno_text("the harness cannot make one more socket"));
   socket.watch = world_.watch(socket.far.get(), EPOLLIN | EPOLLET, [this, &socket](uint32_t events) {
     collect(socket);
     if ((events & EPOLLHUP) == 0) return;
     socket.watch.reset();
     socket.far.close();
   });
+  return socket;
 }
 
 UdpSocket* Udp::find(const Fd& near) {
@@ -58,7 +59,7 @@ int Udp::route(UdpSocket& socket, Endpoint& remote) {
   collect(socket);
   if (remote.ip == INADDR_ANY) remote.ip = INADDR_LOOPBACK;
   if (!network_.reaches(remote)) return ENETUNREACH;
-  bind(socket, {});
+  bind(socket, {.takes_ipv6 = socket.is_ipv6});
   return 0;
 }
 
@@ -76,7 +77,7 @@ int Udp::send(UdpSocket& socket, Endpoint remote, std::string bytes) {
   return 0;
 }
 
-// Sends what the program has written without naming an address. The harness does not stop those calls.
+// Sends what has reached the near end unseen, as by sendfile(2).
 void Udp::collect(UdpSocket& socket) {
   static char written[kLargest];
   for (ssize_t size = 0; (size = ::recv(socket.far.get(), written, sizeof written, MSG_DONTWAIT)) > 0;) {
@@ -95,8 +96,9 @@ void Udp::transmit(UdpSocket& socket, Endpoint remote, std::string bytes) {
   world_.at(due, [this, link, remote, drawn, sender = *own,
                   datagram = Datagram{source_of(socket, remote), std::move(bytes)}] {
     if (!network_.passes(link, sim::mix(drawn)) || deliver(link.second, remote, datagram)) return;
-    // Only a connected socket learns that the port is closed.
-    if (sender->state != Socket::State::kOpen || !network_.passes({link.second, link.first}, Network::kNeverLost))
+    // Only a socket that is connected to the port learns that it is closed.
+    if (sender->state != Socket::State::kOpen || sender->remote != remote ||
+        !network_.passes({link.second, link.first}, Network::kNeverLost))
       return;
     signal(*sender);
     sender->error = ECONNREFUSED;

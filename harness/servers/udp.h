@@ -33,7 +33,7 @@ class Udp {
   Udp(World& world, const Sandbox& sandbox, Network& network) : world_(world), sandbox_(sandbox), network_(network) {}
 
   // The calls of programs. An int is 0 or an errno.
-  void open(const Fd& near, std::shared_ptr<SocketUser> user);
+  UdpSocket& open(const Fd& near, std::shared_ptr<SocketUser> user);
   UdpSocket* find(const Fd& near);
   int bind(UdpSocket& socket, Endpoint local);
   int connect(UdpSocket& socket, Endpoint remote);

@@ -62,7 +62,7 @@ Outcome on_read(const Call& call) {
                                                    : 0;
   if ((flags & (MSG_OOB | MSG_ERRQUEUE)) != 0) return Outcome::kPassed;  // these never wait
   Wait wait{.what = Wait::For::kDescriptors};
-  if (!wait.add_descriptor(call.process, tracee.int_argument(0), POLLIN)) return Outcome::kPassed;
+  if (!wait.add_descriptor(call.descriptor(0), POLLIN)) return Outcome::kPassed;
   const int descriptor = wait.borrowed.front().get();
   if (waits_for_all(descriptor, flags)) {
     if (tracee.call() != SYS_recvfrom || (flags & MSG_PEEK) != 0) return Outcome::kUnsupported;

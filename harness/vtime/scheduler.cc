@@ -32,7 +32,10 @@ bool any_ready(std::vector<pollfd>& descriptors) {
 }  // namespace
 
 bool Wait::add_descriptor(const Process& process, int descriptor, short events) {
-  Fd copy = borrow_descriptor(process.pidfd, descriptor);
+  return add_descriptor(borrow_descriptor(process.pidfd, descriptor), events);
+}
+
+bool Wait::add_descriptor(Fd copy, short events) {
   if (!copy) return false;
   descriptors.push_back({copy.get(), events, 0});
   borrowed.push_back(std::move(copy));
@@ -329,6 +332,7 @@ Thread* Scheduler::next(Nanos horizon) {
         note_changed_descriptors();
         continue;
       }
+      if (thread->wait.on_ready) thread->wait.on_ready(thread->tracee, thread->wait.borrowed.front());
       report_time_left(*thread);
       thread->vain_calls = 0;
     }

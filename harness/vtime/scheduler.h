@@ -11,6 +11,7 @@
 
 #include <chrono>
 #include <deque>
+#include <functional>
 #include <list>
 #include <map>
 #include <memory>
@@ -59,6 +60,8 @@ struct Wait {
   std::vector<pollfd> descriptors = {};  // the supervisor's copies of the descriptors waited for
   // For a call that returns only when all bytes are moved: moves more, and returns false if the thread must wait again.
   bool (*move_rest)(Tracee&, Wait&) = nullptr;
+  // Called just before the thread goes on with its call, which it may answer instead.
+  std::function<void(Tracee&, const Fd& first)> on_ready = nullptr;
   bool ends_after_stop = false;  // with EINTR, when the process was stopped and continues
 
   std::optional<uint64_t> blocked_signals = {};  // the signal mask during the system call, if the call sets one
@@ -68,6 +71,7 @@ struct Wait {
 
   // Adds a descriptor to wait for. Returns false if the process has no such descriptor.
   bool add_descriptor(const Process& process, int descriptor, short events);
+  bool add_descriptor(Fd copy, short events);
   bool has_ready_descriptor();
 };
 
@@ -118,6 +122,7 @@ class Scheduler {
   // Removes all other threads of this thread's process. Call this after exec, which has ended those threads.
   void leave_alone(Thread& thread);
   std::list<Process>& processes() { return processes_; }
+  const std::list<Thread>& threads() const { return threads_; }
   Process* find_process(pid_t id);
   size_t count_threads(const Process& process) const;
 

@@ -1,5 +1,6 @@
 """The stores of target files in the simulated world (harness/servers/), held to what real hosts do."""
 
+import errno
 import json
 import os
 import re
@@ -225,6 +226,12 @@ class Limits(Simulated):
         ):
             self.assertIn(said, self.expect(BAD_INPUT, self.store_that(does)))
         self.assertIn(said, self.harness(BAD_INPUT, "fuzz", "--target", "store.toml", "--runs", 1))
+
+    def test_a_call_without_a_row_is_denied_by_name(self) -> None:
+        calls = "import ctypes; c = ctypes.CDLL(None, use_errno=True); [print(c.syscall(n, 0, 0, 0), ctypes.get_errno()) for n in (103, 500)]"
+        self.expect(VALID, self.store_that("pass", f"{calls}; sys.stdout.flush()"))
+        self.assertIn(f"-1 {errno.EPERM}\n-1 {errno.ENOSYS}\n", self.log("n1"))
+        self.assertRegex((self.latest / "nodes/timeline.txt").read_text(), "asks for syslog.*\n.*asks for system call 500")
 
     def test_an_outage_after_a_denial_is_unknown(self) -> None:
         for file, code in ("/proc/loadavg", UNKNOWN), ("/no/such/file", INVALID):
