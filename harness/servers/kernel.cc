@@ -186,8 +186,8 @@ Handled Kernel::handle(const Call& call) {
   return {};
 }
 
-Outcome Kernel::refuse(const std::string& what) const {
-  world.refuse(user->name + " " + what + ", which the simulated world does not provide");
+Outcome Kernel::refuse(const std::string& what) {
+  refusal = what + ", which the simulated world does not provide";
   return Outcome::kUnsupported;
 }
 

@@ -45,7 +45,8 @@ struct Kernel : vtime::Extension {
     return std::chrono::milliseconds(socket == nullptr ? 0 : socket->option(SOL_SOCKET, SO_SNDTIMEO));
   }
 
-  vtime::Outcome refuse(const std::string& what) const;  // "uses io_uring"
+  vtime::Outcome refuse(const std::string& what);  // "uses io_uring"
+  std::string refusal;                             // to put after the program's name
   // Notes on the time line what a node was denied. Returns true the first time.
   std::function<bool(const std::string&)> withhold = [](const std::string&) { return false; };
   // Notes that a node tried to remove the folder above its {data}, or something on another node's disk.

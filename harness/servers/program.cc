@@ -69,7 +69,11 @@ void Program::take_turn() {
   const auto rest =
       started_->supervisor->run({monotonic, clock_.wall(world.time()) + monotonic % std::chrono::milliseconds(1)},
                                 [this] { return std::exchange(kernel_.user->has_sent, false); });
-  if (!rest.refusal.empty()) return world.refuse(kernel_.user->name + " " + rest.refusal);
+  if (!rest.refusal.empty()) {
+    const std::string thread = started_->supervisor->describe_last_thread();
+    return world.refuse(kernel_.user->name + " " + (kernel_.refusal.empty() ? rest.refusal : kernel_.refusal) +
+                        (thread.empty() ? "" : " (" + thread + ")"));
+  }
   kernel_.user->busy_until = clock_.when(rest.reached);
   if (kernel_.calls != calls) wake_neighbours();
   if (!started_->supervisor->is_alive()) {

@@ -25,6 +25,7 @@ class Program : public Io::Program {
   Subprocess::End kill() override;
   std::string why_not_executed() override;
   void wake() override { wake_by(kernel_.world.time()); }
+  std::vector<std::string> describe_threads() { return started_->supervisor->describe_threads(); }
   bool set_paused(bool paused);  // returns whether that was a change
 
   std::function<void()> on_end;  // called if it ends by itself

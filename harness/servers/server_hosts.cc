@@ -39,6 +39,15 @@ ServerHosts::ServerHosts(World& world, Sandbox sandbox, Setup setup)
   }
 }
 
+// If the run ends before its main phase, some node may be stuck. So the time line shows what each thread waits in.
+ServerHosts::~ServerHosts() {
+  for (const auto& [name, process] : processes_) {
+    if (main_began_ || !process.runs()) continue;
+    for (const std::string& thread : process.program->describe_threads())
+      add_to_timeline("WORLD", fmt::format("{} still has {}", name, thread));
+  }
+}
+
 // ---- Programs
 
 std::unique_ptr<servers::Program> ServerHosts::make_program(const std::string& name, Machine& machine) {

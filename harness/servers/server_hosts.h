@@ -34,6 +34,7 @@ class ServerHosts : public Hosts, public Io {
     std::function<void(const ProcessEnd&)> on_exit;
   };
   ServerHosts(World& world, Sandbox sandbox, Setup setup);
+  ~ServerHosts() override;
 
   std::string describe() const override { return "simulated: the real programs, on virtual time"; }
   const std::vector<Host>& hosts() const override { return hosts_; }

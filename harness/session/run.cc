@@ -57,6 +57,7 @@ class Run {
   tl::expected<RunResult, RunError> execute(const RunSettings& asked, const Fallback& fallback);
 
  private:
+  void keep_schedule_of_refusal();
   Session::Status prepare(const RunSettings& asked);
   Phases::Watcher watcher();
   Session::Status start_nodes();
@@ -95,6 +96,7 @@ tl::expected<RunResult, RunError> Run::execute(const RunSettings& asked, const F
     if (!why.empty()) return tl::unexpected(RunError{kBadArguments, why, true});
   }
   if (!done) {
+    if (done.error().needs_real_time) keep_schedule_of_refusal();
     const std::string note = protection_note(session_->testbed().protected_paths());
     if (!note.empty()) done.error().message += "\n" + note;
     return tl::unexpected(done.error());
@@ -104,6 +106,12 @@ tl::expected<RunResult, RunError> Run::execute(const RunSettings& asked, const F
   auto result = conclude(fallback);
   if (stay) keep_running();
   return result;
+}
+
+// The refusal matters more than a failure to write this file.
+void Run::keep_schedule_of_refusal() {
+  const auto schedule = executed_schedule(settings(), session_->recorder().settled(), phases().faults().executed());
+  (void)write_file(directory_ / "schedule.txt", nemesis::to_text(schedule));
 }
 
 Session::Status Run::prepare(const RunSettings& asked) {

@@ -13,6 +13,7 @@
 #include <csignal>
 #include <thread>
 
+#include "harness/base/printable.h"
 #include "harness/base/privileges.h"
 #include "harness/vtime/calls.h"
 #include "harness/vtime/injection.h"
@@ -80,6 +81,19 @@ bool is_writing_call(long call) {
   return call == SYS_write || call == SYS_writev || call == SYS_sendto || call == SYS_sendmsg || call == SYS_sendfile;
 }
 
+// Threads are numbered within their process, since their ids differ between runs.
+std::string describe(const Thread& thread, const Scheduler& scheduler) {
+  int number = 0;
+  for (const Thread& each : scheduler.threads()) {
+    number += each.process == thread.process;
+    if (&each == &thread) break;
+  }
+  const std::string own = name_of_thread(thread.tracee.id()), program = name_of_thread(thread.process->id);
+  const long call = sleeping_call_of(thread.tracee.id()).value_or(thread.tracee.call());
+  return on_one_line("thread " + std::to_string(number) + (own == program ? "" : " (\"" + own + "\")") + " of " +
+                     program + (call < 0 ? "" : ", last call " + name_of_call(call)));
+}
+
 class PtraceSupervisor final : public Supervisor {
  public:
   // clock_error_ is a small clock offset derived from the seed. Without it all nodes would start at the same
@@ -109,6 +123,18 @@ class PtraceSupervisor final : public Supervisor {
   bool has_ticker() const { return static_cast<bool>(ticker_); }
   void continue_after_stop() override { scheduler_.continue_after_stop(); }
   bool is_alive() override { return scheduler_.find_process(first_) != nullptr; }
+
+  std::string describe_last_thread() override {
+    const auto is_last = [this](const Thread& each) { return each.tracee.id() == last_thread_; };
+    const auto found = std::ranges::find_if(scheduler_.threads(), is_last);
+    return found == scheduler_.threads().end() ? "" : describe(*found, scheduler_);
+  }
+
+  std::vector<std::string> describe_threads() override {
+    std::vector<std::string> all;
+    for (const Thread& thread : scheduler_.threads()) all.push_back(describe(thread, scheduler_));
+    return all;
+  }
 
   Rest run(const Clocks& clocks, const std::function<bool()>& exchange_bytes) override {
     assert(std::this_thread::get_id() == tracer_ && "the kernel lets only one thread trace a program");
@@ -157,6 +183,7 @@ class PtraceSupervisor final : public Supervisor {
 
   void take_turn(Thread& thread) {
     signal_to_deliver_ = 0;
+    last_thread_ = thread.tracee.id();
     for (int answers = 0; answers < kAnswersPerTurn;) {
       if (const uint64_t most = extension_ == nullptr ? kMostStopsWithoutRest : kServersMostStops;
           ++stops_without_rest_ > most) {
@@ -356,6 +383,7 @@ class PtraceSupervisor final : public Supervisor {
   Nanos tick_ = kTick;
   const std::function<bool()>* exchange_ = nullptr;
   int signal_to_deliver_ = 0;  // the signal that the running thread gets when it is resumed
+  pid_t last_thread_ = 0;
   uint64_t stops_without_rest_ = 0;
   std::string refusal_;
 };

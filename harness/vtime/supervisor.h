@@ -4,6 +4,7 @@
 //   launch.h      traces the program; a seccomp filter stops it at calls that block or depend on the machine
 //   injection.h   makes the program read its clocks from a page that the supervisor writes
 //   calls.h       emulates sleeps, timers, futexes, random numbers and process ids
+//   call_table.h  passes, denies or refuses every other call, and says why
 //   scheduler.h   runs one thread at a time, until it waits; advances time when all threads wait
 //   watchdog.h    detects a thread that never waits
 //
@@ -74,6 +75,11 @@ class Supervisor {
 
   // Call it when a pause is over. As after SIGSTOP and SIGCONT, threads that wait in epoll_wait(2) get EINTR.
   virtual void continue_after_stop() = 0;
+
+  // Describe threads for people, as in `thread 2 ("raft") of etcd, last call futex`. The first is for the thread that
+  // ran last, and is empty if that has ended.
+  virtual std::string describe_last_thread() = 0;
+  virtual std::vector<std::string> describe_threads() = 0;
 
   // Whether the process that start() launched still exists.
   virtual bool is_alive() = 0;

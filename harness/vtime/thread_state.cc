@@ -20,11 +20,6 @@ std::string short_file(const std::string& path) {
   return text;
 }
 
-std::string proc_file(pid_t thread, const char* name) {
-  const std::string id = std::to_string(thread);
-  return short_file("/proc/" + id + "/task/" + id + "/" + name);
-}
-
 // The text that follows `name` in a thread's status file from /proc; empty if the file has no line with that name.
 const char* status_field(const std::string& status, std::string_view name) {
   const size_t at = status.find(name);
@@ -34,6 +29,16 @@ const char* status_field(const std::string& status, std::string_view name) {
 char state_letter(pid_t thread) { return *status_field(proc_file(thread, "status"), "\nState:\t"); }
 
 }  // namespace
+
+std::string proc_file(pid_t thread, const char* name) {
+  const std::string id = std::to_string(thread);
+  return short_file("/proc/" + id + "/task/" + id + "/" + name);
+}
+
+std::string name_of_thread(pid_t thread) {
+  const std::string line = proc_file(thread, "comm");
+  return line.substr(0, line.find('\n'));
+}
 
 SignalState signal_state_of(pid_t thread) {
   // The signals that have no effect by default. This includes the stop signals, because the supervisor suppresses them.

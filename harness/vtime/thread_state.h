@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <optional>
+#include <string>
 
 namespace harness::vtime {
 
@@ -27,6 +28,10 @@ std::optional<long> sleeping_call_of(pid_t thread);
 std::filesystem::path descriptor_info(pid_t process, int descriptor);
 // The number that such a file gives to an eventfd, the same for all its descriptors; -1 for anything else.
 int event_id_in(const std::filesystem::path& info);
+
+// The first 4 kB of one of the thread's files, such as "status".
+std::string proc_file(pid_t thread, const char* name);
+std::string name_of_thread(pid_t thread);  // that of its program, unless it has chosen one
 
 // Whether the thread has ended, or is a zombie.
 bool has_ended(pid_t thread);

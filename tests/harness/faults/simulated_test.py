@@ -227,6 +227,20 @@ class Limits(Simulated):
             self.assertIn(said, self.expect(BAD_INPUT, self.store_that(does)))
         self.assertIn(said, self.harness(BAD_INPUT, "fuzz", "--target", "store.toml", "--runs", 1))
 
+    def test_a_refusal_names_the_thread_and_keeps_the_schedule_and_the_logs(self) -> None:
+        calls = "c = ctypes.CDLL(None); c.prctl(15, b'worker'); print('last words', flush=True); c.msgget(0, 0)"
+        flags = self.store_that(f"import ctypes, threading; threading.Timer(0, exec, [{calls!r}, locals()]).start()")
+        said = self.expect(BAD_INPUT, flags, f"@0s {WRITE}; @0.5s {WRITE}")
+        self.assertRegex(said, r'thread 2 \("worker"\) of python.*, last call msgget')
+        self.assertIn("last words", self.log("n1"))
+        self.assertIn("last call msgget", self.harness(BAD_INPUT, "run", "--sim", "--schedule", self.latest))
+
+    def test_a_stuck_start_shows_what_each_thread_waits_in(self) -> None:
+        flags = self.store_that("pass", "import signal; signal.pause()")
+        self.change("nodes = 1", "nodes = 1\nstart_seconds = 1")
+        self.expect(255, flags)
+        self.assertRegex((self.latest / "nodes/timeline.txt").read_text(), "n1 still has thread 1 of python.*, last call pause")
+
     def test_a_call_without_a_row_is_denied_by_name(self) -> None:
         calls = "import ctypes; c = ctypes.CDLL(None, use_errno=True); [print(c.syscall(n, 0, 0, 0), ctypes.get_errno()) for n in (103, 500)]"
         self.expect(VALID, self.store_that("pass", f"{calls}; sys.stdout.flush()"))
