@@ -12,7 +12,6 @@
 #include <algorithm>
 #include <cerrno>
 #include <csignal>
-#include <string_view>
 
 #include "harness/vtime/calls.h"
 #include "harness/vtime/launch.h"
@@ -23,24 +22,6 @@ namespace {
 
 using vtime::Call;
 using vtime::Outcome;
-
-// Servers send figures from these files to each other, and do without the files.
-template <int kPath>
-Handled hide_the_machine(Kernel& kernel, const Call& call) {
-  constexpr char kDigits[] = "0123456789";
-  const std::string path = call.tracee.text_at(call.tracee.argument(kPath));
-  if (path != "/proc" && !path.starts_with("/proc/") && !path.starts_with("/sys/")) return {};
-  for (const std::string_view needed : {"/fd", "/exe", "/maps", "_map", "/setgroups", "/cmdline", "/auxv"}) {
-    if (path.find(needed) != std::string::npos) return {};
-  }
-  if (Sandbox::makes_up(path)) return {};
-  std::string general = path;  // the same for every process and thread
-  for (size_t at = 0; (at = general.find_first_of(kDigits, at)) != std::string::npos; ++at) {
-    if (general[at - 1] == '/') general.replace(at, general.find_first_not_of(kDigits, at) - at, "N");
-  }
-  kernel.withhold(general);
-  return call.answer(-ENOENT);
-}
 
 // A node that asks for it at its start has shown that it can do without. Any other might fail for our reasons.
 Handled on_io_uring(Kernel& kernel, const Call& call) {
@@ -118,8 +99,6 @@ Handled on_lock(Kernel& /*kernel*/, const Call& call) {
 }
 
 constexpr KernelHandler kMachineHandlers[] = {
-    {SYS_open, hide_the_machine<0>},
-    {SYS_openat, hide_the_machine<1>},
     {SYS_io_uring_setup, on_io_uring},
     {SYS_flock, on_lock},
     {SYS_fcntl, on_lock},
@@ -141,7 +120,7 @@ std::vector<KernelHandler> handlers_for(bool has_disk) {
   const auto add = [&all](std::initializer_list<std::span<const KernelHandler>> tables) {
     for (const auto table : tables) all.insert(all.end(), table.begin(), table.end());
   };
-  add({kMachineHandlers, datagram_handlers(), socket_handlers(), option_handlers(),
+  add({kMachineHandlers, proc_handlers(), datagram_handlers(), socket_handlers(), option_handlers(),
        stream_handlers()});
   if (has_disk) add({file_handlers(), sync_handlers()});
   std::ranges::stable_sort(all, {}, &KernelHandler::number);

@@ -77,6 +77,7 @@ struct KernelHandler {
   long number;
   Handled (*handle)(Kernel&, const vtime::Call&);
 };
+std::span<const KernelHandler> proc_handlers();      // proc_files.cc
 std::span<const KernelHandler> datagram_handlers();  // datagram_calls.cc
 std::span<const KernelHandler> socket_handlers();    // socket_calls.cc
 std::span<const KernelHandler> option_handlers();    // socket_options.cc

@@ -42,7 +42,9 @@ Status mount_disks(const std::vector<std::string>& hosts) {
 const std::map<std::string, std::string> kMadeUpFiles = {
     {"/proc/cpuinfo",
      "processor\t: 0\nmodel name\t: simulated\ncpu MHz\t\t: 1000.000\nphysical id\t: 0\ncore id\t\t: 0\n\n"},
-    {"/proc/meminfo", "MemTotal: 8388608 kB\nMemFree: 4194304 kB\nMemAvailable: 4194304 kB\n"},
+    {"/proc/meminfo",
+     "MemTotal: 8388608 kB\nMemFree: 4194304 kB\nMemAvailable: 4194304 kB\nBuffers: 0 kB\nCached: 0 kB\n"
+     "SwapTotal: 0 kB\nSwapFree: 0 kB\n"},
     {"/sys/devices/system/cpu/online", "0\n"},
     {"/sys/devices/system/cpu/possible", "0\n"}};
 
@@ -65,7 +67,7 @@ void make_files_up(const std::vector<std::string>& hosts) {
 void give_an_address() {
   ifreq request{};
   std::string_view("lo").copy(request.ifr_name, IFNAMSIZ);
-  const sockaddr_in address{AF_INET, 0, {htonl(INADDR_LOOPBACK + 1)}, {}};
+  const sockaddr_in address{AF_INET, 0, {htonl(Sandbox::kInterfaceAddress)}, {}};
   std::memcpy(&request.ifr_addr, &address, sizeof address);
   ::ioctl(Fd(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0)).get(), SIOCSIFADDR, &request);
 }
@@ -156,6 +158,25 @@ tl::expected<Sandbox, std::string> Sandbox::create(const std::vector<std::string
 }
 
 bool Sandbox::makes_up(const std::string& file) { return kMadeUpFiles.contains(file); }
+
+std::string Sandbox::show(const std::map<std::string, std::string>& files) const {
+  const auto known = static_cast<size_t>(std::ranges::find(shown_, files) - shown_.begin());
+  const bool serves_again = known < shown_.size() && files.contains("");  // an old folder might vanish while it is open
+  const size_t place = serves_again ? known : times_written_++ % shown_.size();
+  const std::string name = fmt::format("/.shown{}", place);
+  if (serves_again) return kFolder + name;
+  shown_[place] = files;
+  const std::string own = fmt::format("/proc/self/fd/{}{}", folder_.get(), name);
+  std::error_code ignored;  // the program then fails to open it
+  std::filesystem::remove_all(own, ignored);
+  const mode_t mask = ::umask(022);  // a program may have changed its user
+  for (const auto& [rest, text] : files) {
+    std::filesystem::create_directories(std::filesystem::path(own + rest).parent_path(), ignored);
+    std::ofstream(own + rest) << text;
+  }
+  ::umask(mask);
+  return kFolder + name;
+}
 
 bool Sandbox::enter(std::optional<size_t> host) const {
   if (!std::ranges::all_of(namespaces_, [](const Fd& each) { return ::setns(each.get(), 0) == 0; })) return false;

@@ -3,6 +3,8 @@
 // behind. A FileGuard protects all other files. The harness stays outside.
 #pragma once
 
+#include <array>
+#include <cstdint>
 #include <filesystem>
 #include <map>
 #include <optional>
@@ -18,12 +20,16 @@ namespace harness::servers {
 class Sandbox {
  public:
   static constexpr char kFolder[] = "/dev/shm";
+  static constexpr uint32_t kInterfaceAddress = 0x7f000002;  // 127.0.0.2
   static std::string ip_of(size_t host) { return "10.0.0." + std::to_string(host + 1); }
 
   // Each of `hosts` gets the folder kFolder/NAME, and a line in /etc/hosts.
   static tl::expected<Sandbox, std::string> create(const std::vector<std::string>& hosts,
                                                    const std::optional<GuardPlan>& plan);
   static bool makes_up(const std::string& file);  // such as /proc/meminfo
+  // Writes a file, or a folder of files, that programs can read, and returns their path to it. The keys of `files` are
+  // what follows that path. It lasts until many others have been written, and serves again meanwhile.
+  std::string show(const std::map<std::string, std::string>& files) const;
   // For Subprocess::Options::before_exec. `host` is an index of `hosts`, or nothing for clients and commands.
   bool enter(std::optional<size_t> host) const;
   const FileGuard& guard() const { return guard_; }
@@ -37,6 +43,8 @@ class Sandbox {
   std::vector<Fd> namespaces_;
   FileGuard guard_;
   Fd folder_;
+  mutable std::array<std::map<std::string, std::string>, 64> shown_;
+  mutable size_t times_written_ = 0;
   struct Door {
     Fd listener;
     Fd file;  // still leads to the door after a node has removed its name

@@ -217,8 +217,8 @@ class Disk(Simulated):
 class Limits(Simulated):
     def test_what_cannot_be_simulated_gets_no_verdict(self) -> None:
         for does, said in (
-            ("os.system('cat /proc/loadavg') and os._exit(1)", "asked for /proc/loadavg"),
-            ("os.system('cat /proc/loadavg') and os.abort()", "asked for /proc/loadavg"),
+            ("os.system('cat /proc/vmstat') and os._exit(1)", "asked for /proc/vmstat"),
+            ("os.system('cat /proc/vmstat') and os.abort()", "asked for /proc/vmstat"),
             ("import ctypes; [ctypes.CDLL(None).signalfd(-1, bytes(128), 0) for _ in 'ab']", "second signalfd"),
             *((f"import ctypes; c = ctypes.CDLL(None); c.signalfd(-1, b'\\1' + bytes(127), 0); {sends}", "not sent to it by kill")
               for sends in ("os.killpg(0, 1)", "c.sigqueue(os.getpid(), 1, 0)", "c.timer_create(1, bytes(8) + b'\\1' + bytes(55), bytes(8))")),
@@ -248,20 +248,20 @@ class Limits(Simulated):
         self.assertRegex((self.latest / "nodes/timeline.txt").read_text(), "asks for syslog.*\n.*asks for system call 500")
 
     def test_an_outage_after_a_denial_is_unknown(self) -> None:
-        for file, code in ("/proc/loadavg", UNKNOWN), ("/no/such/file", INVALID):
+        for file, code in ("/proc/vmstat", UNKNOWN), ("/no/such/file", INVALID):
             flags = self.store_that(f"os.system('cat {file}') and time.sleep(1000)")
             self.assertEqual("but n1 asked for" in self.expect(code, f"{flags} --require-availability 0.9"), code == UNKNOWN)
             self.harness(code, "check", "store/latest")
 
     def test_a_denial_that_a_node_gets_over_excuses_no_outage(self) -> None:
         hangs = "os.listdir('keys') and time.sleep(1000)"
-        for file, kill in ("/proc/sys/vm/overcommit_memory", 0.3), ("/proc/loadavg", 2.3):
+        for file, kill in ("/proc/sys/vm/overcommit_memory", 0.3), ("/proc/vmstat", 2.3):
             flags = self.store_that(f"os.system('cat {file}')", hangs).replace("--time-limit 1s", "--time-limit 3s")
             writes = f"@0s {WRITE}; " + f"@2s {WRITE}; " * (kill > 2)
             self.assertIn("no recovery", self.expect(INVALID, flags, f"{writes}@{kill}s kill n1; @2.5s restart n1"))
 
     def test_what_a_node_did_without_at_its_start_hides_no_crash(self) -> None:
-        flags = self.store_that("pass", "os.system('cat /proc/$$/stat'); os.listdir('keys') and os.abort()")
+        flags = self.store_that("pass", "os.system('cat /proc/$$/io'); os.listdir('keys') and os.abort()")
         self.expect(INVALID, flags, f"@0s {WRITE}; @0.3s kill n1; @0.5s restart n1")
 
     def test_endless_output_does_not_stop_the_clock(self) -> None:
@@ -312,6 +312,15 @@ class Runs(Simulated):
         flags = self.store_that("print('hour', time.gmtime().tm_hour, flush=True)")
         self.carry_out(flags, f"@0s {WRITE}; @0.2s skew-clock -3600000 n1; @0.5s {WRITE}")
         self.assertEqual(set(re.findall("hour (.*)", self.log("n1"))), {"22", "21"})
+
+    def test_proc_shows_the_processes_of_a_node(self) -> None:
+        child = "import subprocess; child = subprocess.Popen(['sleep', '9']); time.sleep(1); me = str(os.getpid())"
+        listed = "print('listed', sorted(filter(str.isdigit, os.listdir('/proc'))) == [me, str(child.pid)])"
+        stat = "fields = open(f'/proc/{child.pid}/stat').read().split(); print(len(fields), *fields[1:3], fields[3] == me)"
+        ended = "child.kill(); child.wait(); print('ended', os.system(f'cat /proc/{child.pid}/stat 2>&-') != 0)"
+        uptime = "print('uptime', float(open('/proc/uptime').read().split()[0]) == int(time.monotonic()), flush=True)"
+        self.expect(VALID, self.store_that("pass", f"{child}; {listed}; {stat}; {ended}; {uptime}"))
+        self.assertIn("listed True\n52 (sleep) S True\nended True\nuptime True\n", self.log("n1"))
 
     def test_seeds_vary_the_order_of_threads(self) -> None:
         self.store_that("pass", "os.system('for each in a b c d; do printf $each & done; wait; echo')")
