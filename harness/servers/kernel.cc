@@ -122,7 +122,7 @@ std::vector<KernelHandler> handlers_for(bool has_disk) {
   };
   add({kMachineHandlers, proc_handlers(), datagram_handlers(), socket_handlers(), option_handlers(),
        stream_handlers()});
-  if (has_disk) add({file_handlers(), sync_handlers()});
+  if (has_disk) add({file_handlers(), sync_handlers(), aio_handlers()});
   std::ranges::stable_sort(all, {}, &KernelHandler::number);
   return all;
 }

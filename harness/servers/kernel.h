@@ -34,6 +34,8 @@ struct Sync {
   Duration until{0};  // on the program's clock
 };
 
+struct AioContext;  // aio_calls.cc
+
 struct Kernel : vtime::Extension {
   Kernel(World& its_world, const Sandbox& its_sandbox, Tcp& its_tcp, Udp& its_udp, Disk* its_disk)
       : world(its_world), sandbox(its_sandbox), tcp(its_tcp), udp(its_udp), disk(its_disk) {}
@@ -71,6 +73,7 @@ struct Kernel : vtime::Extension {
   };
   std::map<pid_t, SignalDescriptor> signal_descriptors;  // by process
   uint64_t signals_of_timers = 0;
+  std::map<std::pair<pid_t, uint64_t>, std::shared_ptr<AioContext>> aio_contexts;  // by process and address
 };
 
 struct KernelHandler {
@@ -85,6 +88,7 @@ std::span<const KernelHandler> stream_handlers();    // stream_calls.cc
 // These are only for a program with a disk.
 std::span<const KernelHandler> file_handlers();  // file_calls.cc
 std::span<const KernelHandler> sync_handlers();  // sync_calls.cc
+std::span<const KernelHandler> aio_handlers();   // aio_calls.cc
 
 // A write to a descriptor. `offset` is negative for the descriptor's own position. `flags` are those of pwritev2(2).
 struct FileWrite {
@@ -98,6 +102,8 @@ tl::expected<faults::SharedFile, int> log_write(Disk& disk, const vtime::Call& c
 // The thread waits for the disk by making its call again and again, and continue_sync() answers the last one.
 vtime::Outcome begin_sync(Kernel& kernel, const vtime::Call& call, Sync sync);
 Handled continue_sync(Kernel& kernel, const vtime::Call& call);
+long end_sync(Disk& disk, const Sync& sync);  // makes it durable, and returns the result of its call
+inline constexpr std::chrono::milliseconds kLookAtHungDisk{50};
 
 // Makes the call return a new Unix socket, and returns a copy of that. `flags` are those of accept4(2).
 Fd return_unix_socket(const vtime::Call& call, int flags, int type = SOCK_STREAM);

@@ -34,6 +34,7 @@ tl::expected<void, std::string> Program::start(const std::vector<std::string>& a
 }
 
 Subprocess::End Program::kill() {
+  kernel_.aio_contexts.clear();  // their syncs must not end after a power cut
   killed_ = killed_ || (!has_ended() && started_->supervisor->is_alive());
   started_->supervisor.reset();
   Subprocess::End end = started_->program.kill();

@@ -105,14 +105,17 @@ Handled continue_sync(Kernel& kernel, const Call& call) {
   if (found == kernel.syncs.end() || found->second.call != call.tracee.call()) return {};
   Disk& disk = *kernel.disk;
   Duration& until = found->second.until;
-  if (disk.condition() == Disk::Condition::kHangDisk) until = call.after(std::chrono::milliseconds(50));
+  if (disk.condition() == Disk::Condition::kHangDisk) until = call.after(kLookAtHungDisk);
   if (until > call.scheduler.now) return call.repeat_after({.until = until});
-  const Sync sync = std::move(kernel.syncs.extract(found).mapped());
+  return call.answer(end_sync(disk, kernel.syncs.extract(found).mapped()));
+}
+
+long end_sync(Disk& disk, const Sync& sync) {
   // sync(2) cannot report an error.
-  if (sync.call != SYS_sync && disk.disturbs_by(Disk::Condition::kFailDisk)) return call.answer(-EIO);
+  if (sync.call != SYS_sync && disk.disturbs_by(Disk::Condition::kFailDisk)) return -EIO;
   if (sync.files.empty()) disk.unsynced().write_back(sync.before);
   for (const ino_t inode : sync.files) disk.unsynced().sync(inode, sync.before);
-  return call.answer(sync.result);
+  return sync.result;
 }
 
 }  // namespace harness::servers

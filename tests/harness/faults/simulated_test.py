@@ -137,9 +137,7 @@ class Disk(Simulated):
                 flags = f"--sim {self.target()} {Syncing.FLAGS}"
                 self.change("-IS", "-BES")
                 self.change("store.py", f'syncing_store.py", "{way}')
-                if "aio" in way:
-                    self.assertIn("calls io_setup", self.expect(BAD_INPUT, flags, Syncing.SCHEDULE))
-                elif "io_uring" in way:
+                if "io_uring" in way:
                     self.assertIn("io_uring", self.expect(BAD_INPUT, flags, Syncing.SCHEDULE))
                 else:
                     self.expect(VALID if way in HONEST else INVALID, flags, Syncing.SCHEDULE)
