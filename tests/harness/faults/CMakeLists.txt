@@ -34,6 +34,14 @@ endforeach()
 set_tests_properties(SimulatedStores.Runs PROPERTIES TIMEOUT 1800 COST 30)
 set_tests_properties(SimulatedStores.Long PROPERTIES LABELS long TIMEOUT 2400 COST 270)
 
+add_executable(call_player call_player.cc)
+foreach(subject Sequences Differences Long)
+  add_test(NAME Conformance.${subject} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/conformance_test.py -v ${subject})
+  set_tests_properties(Conformance.${subject} PROPERTIES LABELS system TIMEOUT 600 SKIP_REGULAR_EXPRESSION "OK \\(skipped="
+    ENVIRONMENT "HARNESS_FAULTS=$<TARGET_FILE:harness-faults>;CALL_PLAYER=$<TARGET_FILE:call_player>")
+endforeach()
+set_tests_properties(Conformance.Long PROPERTIES LABELS long)
+
 foreach(subject Real Simulated RealAsUser SimulatedAsUser Commands)
   add_test(NAME FileGuard.${subject} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/file_guard_test.py -v ${subject})
   set_tests_properties(FileGuard.${subject} PROPERTIES LABELS system TIMEOUT 300
