@@ -36,6 +36,14 @@ std::string end_of(const Value& value) {
   return out + "]";
 }
 
+// Says where two lists differ. That may be long before the ends that end_of() shows.
+std::string first_difference(const List& one, const List& other) {
+  const auto [mine, theirs] = std::ranges::mismatch(one, other);
+  if (mine == one.end() || theirs == other.end()) return "";
+  return fmt::format(": element {} is {} in the first, and {} in the second", mine - one.begin() + 1, text_of(*mine),
+                     text_of(*theirs));
+}
+
 // Builds the text of a proof. It names the transactions A, B …, and tracks which of their reads and writes are
 // mentioned.
 class Proof {
@@ -493,9 +501,11 @@ Witness prove(const Steps& steps, const Anomaly& anomaly) {
       const auto read = std::find_if(all.begin(), all.end(), [&](const Step& step) {
         return !step.write && step.key == key && step.what == longest.list->size();
       });
-      because = fmt::format(
-          "{} is not a prefix of {}, nor the other way round: a list that only grows cannot have held both.",
-          proof.read(a, anomaly.step), proof.read(longest.reader, static_cast<uint32_t>(read - all.begin())));
+      const std::string one = proof.read(a, anomaly.step);
+      const std::string other = proof.read(longest.reader, static_cast<uint32_t>(read - all.begin()));
+      because =
+          fmt::format("Neither of {} and {} is a prefix of the other{}. A list that only grows cannot have held both.",
+                      one, other, first_difference(steps.words(a, anomaly.step)[2].list(), *longest.list));
       break;
     }
     case AnomalyKind::kLostUpdate:

@@ -247,8 +247,10 @@ int check_command(CheckFlags flags, const std::string& junit) {
   if (flags.report) {
     const auto zero = clock_zero(recorded_results(flags.history));
     const auto stories = tell_witnesses(history, judgement, flags.history, zero);
-    const auto written =
-        write_file(*flags.report, html_report(history, judgement, {.title = name, .notes = notes, .stories = stories}));
+    const auto written = write_file(
+        *flags.report,
+        html_report(history, judgement,
+                    {.title = name, .notes = notes, .stories = stories, .logs = read_log_lines(flags.history, zero)}));
     if (!written) exit_code = complain(kHarnessFailed, "--report: " + written.error());
     print_facts(terminal, {{"report", written ? *flags.report : ""}});
   }

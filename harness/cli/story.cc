@@ -20,16 +20,17 @@ namespace {
 
 constexpr const char* kStoryExamples = R"(Examples
   harness story
-      what went wrong in the newest run or finding: its first violation
+      explain the first violation of the newest run or finding
   harness story --witness 2
-      the second one
+      explain the second violation
   harness story store/latest --key cart:17 --item milk
+      show all that happened to one item
   harness story --op 1204
-      the operation of event 1204 of the history
+      follow the write of event 1204 of the history
   harness story --html story.html
-      as a picture: a page for the browser
+      also draw the story on an HTML page
 
-For the built-in store a story shows each change at each node, for Maelstrom's
+For the built-in store a story shows the changes at each node, for Maelstrom
 nodes their messages, and for other histories what the clients saw.
 )";
 
@@ -37,9 +38,11 @@ struct StoryFlags {
   std::string run;
   std::string key;
   std::string item;
+  std::string checker;
   std::optional<int64_t> operation;
   std::optional<int64_t> witness;
   std::optional<std::string> html;
+  bool all = false;
   bool json = false;
 };
 
@@ -71,7 +74,10 @@ tl::expected<Subject, std::string> subject_of(const StoryFlags& flags, const che
                                             : fmt::format("--key {}: no operation is about it; there are {}", flags.key,
                                                           some_keys(operations)));
   }
-  const std::vector<Subject> subjects = subjects_of(results);
+  const std::vector<Subject> subjects = subjects_of(results, flags.checker);
+  if (subjects.empty() && !flags.checker.empty())
+    return tl::unexpected(
+        fmt::format("--checker {}: no checker of that name found a violation in an operation", flags.checker));
   if (subjects.empty()) {
     return tl::unexpected(fmt::format("{}, with --key; there are {}",
                                       results["verdict"].string() == "invalid"
@@ -98,8 +104,9 @@ int story_command(StoryFlags flags) {
   checkers::Value results = recorded_results(flags.run);
   if (results.is_null()) results = checkers::to_value(checkers::judge(history));
   const Background background(history, flags.run);
-  const auto subject = subject_of(flags, results, background.operations);
+  auto subject = subject_of(flags, results, background.operations);
   if (!subject) return complain(kBadArguments, subject.error());
+  subject->unfolded = flags.all;
   const auto lives = read_lives(flags.run, stored_keys(background, subject->key), clock_zero(results));
   if (!lives) return complain(kBadArguments, lives.error());
   const Story story = tell(background, *subject, lives->empty() ? nullptr : &*lives);
@@ -112,7 +119,7 @@ int story_command(StoryFlags flags) {
   if (flags.json) print_json(value);
   if (!flags.json) print_story(terminal, story);
   if (lives->empty() && background.messages.empty() && !history.test.workload.empty())
-    terminal.print_line("\n  This is what the clients saw. The store does not log what its nodes did.");
+    terminal.print_line("\n  This is what the clients saw. The harness cannot see inside this store's nodes.");
   return 0;
 }
 
@@ -126,12 +133,14 @@ CarryOut add_story(CLI::App& app) {
   app.add_option("RUN", f.run, "the folder of a run or a search, or a history (default: the newest in store/)")
       ->check(why_no_name)
       ->type_name("");
-  app.add_option("--key", f.key, "what happened to this key")->type_name("KEY");
-  app.add_option("--item", f.item, "only to this item of it")->type_name("ITEM");
-  app.add_option("--op", f.operation, "to what the operation of this event wrote")->type_name("EVENT");
-  app.add_option("--witness", f.witness, "to what this violation is about (default: the first)")->type_name("NUMBER");
-  app.add_option("--html", f.html, "write it as a page with a picture, too")->type_name("FILE");
-  app.add_flag("--json", f.json, "the story on standard output, everything else on standard error");
+  app.add_option("--key", f.key, "show all that happened to this key")->type_name("KEY");
+  app.add_option("--item", f.item, "with --key: show only this item")->type_name("ITEM");
+  app.add_option("--op", f.operation, "follow the write that has this event number")->type_name("EVENT");
+  app.add_option("--witness", f.witness, "explain this violation (default: 1)")->type_name("NUMBER");
+  app.add_option("--checker", f.checker, "count only the violations of this checker")->type_name("NAME");
+  app.add_flag("--all", f.all, "show up to 200 rows of a violation, not 25");
+  app.add_option("--html", f.html, "also write an HTML page with a diagram")->type_name("FILE");
+  app.add_flag("--json", f.json, "print the story as JSON");
   return [flags] { return story_command(*flags); };
 }
 

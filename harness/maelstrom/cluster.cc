@@ -184,6 +184,7 @@ void Node::give_up(Effects& effects, const std::string& why, int code) {
     std::ofstream(log(), std::ios::app) << why << '\n';  // people look for the reason in the node's log, too
     words = words.empty() ? why : fmt::format("{}. The end of its standard error:\n{}", why, words);
   }
+  cluster_.on_step(name());
   cluster_.last_words(name()) = words;
   effects.push_back(node::Halt{code, why});
 }
@@ -345,6 +346,7 @@ void Node::due(Instant now) {
 }
 
 void Node::take_lines(Instant now, Effects& effects) {
+  cluster_.on_step(name());
   for (const std::string& line : std::exchange(lines_, {})) route(line, now, effects);
   const Instant alarm =
       std::min(own_alarm_.value_or(Instant::max()), later_.empty() ? Instant::max() : later_.begin()->first);

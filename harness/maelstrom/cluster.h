@@ -76,6 +76,8 @@ class Cluster {
 
   // Called with each line that a node writes ("send") or is handed ("receive").
   std::function<void(std::string_view type, std::string_view line)> on_message = [](auto, auto) {};
+  // Called whenever a node has run.
+  std::function<void(const std::string& name)> on_step = [](const std::string&) {};
 
   // Returns the lines that the nodes have written, in order. They are recorded only on virtual time, and only for the
   // beginning of a long run.

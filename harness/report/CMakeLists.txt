@@ -2,24 +2,34 @@ target_sources(harness_lib PRIVATE
   fault_bands.cc
   page/columns.cc
   page/html_report.cc
+  page/node_logs.cc
   story/causes.cc
+  story/contradiction.cc
   story/counts.cc
   story/divergence.cc
+  story/folding.cc
+  story/message_rows.cc
   story/messages.cc
   story/origin.cc
   story/replica_life.cc
+  story/replica_rows.cc
   story/selection.cc
   story/story.cc
   story/subject.cc
-  story/trace.cc)
+  story/trace.cc
+  story/trail.cc)
 cold_sources(harness_lib
   check_progress.cc
+  findings.cc
   junit.cc
   operations_table.cc
   progress.cc
   proofs.cc
+  story/client_rows.cc
+  story/fault_rows.cc
   story/output.cc
   story/phrases.cc
+  story/sentence.cc
   terminal.cc
   text.cc
   wording.cc)

@@ -32,7 +32,7 @@ constexpr Meaning kMeanings[] = {
     {Effect::kPaused, Effect::kPaused, false, "paused"},
     {Effect::kResumed, Effect::kPaused, true, ""},
     {Effect::kDiskLost, Effect::kDown, false, "down, disk lost"},
-    {Effect::kRemoved, Effect::kDown, false, "dead for good"},
+    {Effect::kRemoved, Effect::kDown, false, "removed permanently"},
     {Effect::kStorageLost, Effect::kStorageLost, false, "its storage server lost everything"},
     {Effect::kStorageBack, Effect::kStorageLost, true, ""},
     {Effect::kJoins, Effect::kJoins, false, "joins"},
@@ -41,7 +41,7 @@ constexpr Meaning kMeanings[] = {
     {Effect::kRepliesHeard, Effect::kRepliesLost, true, ""},
     {Effect::kClientsCut, Effect::kClientsCut, false, "cut off from clients"},
     {Effect::kClientsBack, Effect::kClientsCut, true, ""},
-    {Effect::kSlow, Effect::kSlow, false, "slow or disordered"},
+    {Effect::kSlow, Effect::kSlow, false, "slow or reordered"},
     {Effect::kFast, Effect::kSlow, true, ""},
     {Effect::kClockOff, Effect::kClockOff, false, "clock wrong"},
     {Effect::kClockTrue, Effect::kClockOff, true, ""},
@@ -158,7 +158,7 @@ class Bands {
         return some.empty() ? "nobody" : checkers::join(some);
       };
       begin("cut", node, event,
-            heard == hearing ? fmt::format("in touch with {}", names(heard))
+            heard == hearing ? fmt::format("reaches {}", names(heard))
                              : fmt::format("hears {}, is heard by {}", names(heard), names(hearing)),
             sides.contains(node) ? std::optional(sides.at(node)) : std::nullopt);
     }

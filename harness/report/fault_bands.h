@@ -14,7 +14,7 @@ struct FaultBand {
   std::string kind;  // the name of the effect ("cut", "down", "paused" …), or "fault" if it is unknown
   const checkers::Event* from = nullptr;
   const checkers::Event* to = nullptr;  // the event that ends the band; null: the band lasts until the end
-  std::string text;                     // for people: "in touch with n2"
+  std::string text;                     // for people: "reaches n2"
   // Which side of a partition the node is on; the largest side has the lowest number. Empty if the partition has no
   // separate sides, as with a bridge.
   std::optional<int> side = {};

@@ -48,7 +48,7 @@ std::vector<JunitCase> cases_of(const JunitSuite& suite) {
   }
   const auto is_unknown = [](const JunitCase& each) { return each.verdict == "unknown"; };
   if (suite.results["verdict"].string() == "unknown" && std::none_of(cases.begin(), cases.end(), is_unknown))
-    cases.push_back({"run", "unknown", "no verdict: the run was cut short, or no checker could judge it"});
+    cases.push_back({"run", "unknown", "no verdict: the run was cut short, or no checker reached one"});
   for (const Value& line : suite.results["not_tested"].list())
     cases.push_back({"not tested", "reported", line.string()});
   return cases;

@@ -105,8 +105,7 @@ void print_places(Terminal& terminal, const Value& places) {
     table.add({place, with_commas(row["operations"].integer()), with_commas(row["answered"].integer()),
                percent(row["answered"].integer(), row["operations"].integer())});
   }
-  if (places.map().size() > 1)
-    table.add({"all together", with_commas(all), with_commas(answered), percent(answered, all)});
+  if (places.map().size() > 1) table.add({"total", with_commas(all), with_commas(answered), percent(answered, all)});
   table.print(terminal);
 }
 
@@ -139,7 +138,7 @@ void print_seconds(Terminal& terminal, const Value& seconds) {
   }
   terminal.print_line("");
   const std::string legend =
-      (width == 1 ? "by the second" : fmt::format("by {} seconds", width)) + (lowest < 1 ? ", least " + least : "");
+      (width == 1 ? "per second" : fmt::format("per {} seconds", width)) + (lowest < 1 ? ", lowest " + least : "");
   const bool fits = 14 + width_of(line) + width_of(legend) <= terminal.width();
   terminal.print_line("  " + terminal.paint(Colour::kDim, "answered") + "  " + line + (fits ? "  " : pad("\n", 13)) +
                       legend);

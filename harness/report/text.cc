@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "harness/base/duration.h"
+#include "harness/report/findings.h"
 #include "harness/report/operations_table.h"
 #include "harness/report/wording.h"
 
@@ -49,7 +50,7 @@ Look look_of(Promise::Status status) {
     case Promise::Status::kExpected:
       return {"", "expected", Colour::kYellow};
     case Promise::Status::kNotJudged:
-      return {"", "not judged", Colour::kDim};
+      return {"", "not checked", Colour::kDim};
   }
   return {};
 }
@@ -113,11 +114,22 @@ std::string where(const checkers::Witness& witness) {
   return fmt::format("{}", fmt::join(parts, " · "));
 }
 
+// One line for each checker that saw the same as the leading one. Their proofs are in the report and in results.json.
+void print_others(Terminal& terminal, const Finding& finding, const checkers::TestInfo& test) {
+  if (!finding.others.empty()) terminal.print_line("\n  On the same keys or operations:");
+  for (const checkers::Result* other : finding.others) {
+    const checkers::Witness& witness = other->witnesses.front();
+    const std::string line = fmt::format("{} {} too ({}): {}.", shown_name(other->checker, test),
+                                         other->verdict == Verdict::kInvalid ? "is violated" : "saw an anomaly",
+                                         witness.anomaly, conclusion_of(witness));
+    terminal.print_line("     " + wrap(on_one_line(line), 5, terminal.width()));
+  }
+}
+
 void print_witnesses(Terminal& terminal, const checkers::Result& result, const std::string& name) {
   const bool invalid = result.verdict == Verdict::kInvalid;
   const int width = terminal.width();
-  if (result.witnesses.empty()) return;
-  heading(terminal, fmt::format("{} {}", name, invalid ? "is violated" : "saw this, but could not judge it"));
+  heading(terminal, fmt::format("{} {}", name, invalid ? "is violated" : "saw an anomaly, but reached no verdict"));
   if (!result.promise.empty())
     terminal.print_line("  " + terminal.paint(Colour::kDim, wrap("promise: " + result.promise, 2, width)));
   constexpr int kShown = 2;  // how many example violations to print; the report and results.json have more
@@ -164,7 +176,7 @@ void print_promises(Terminal& terminal, const std::vector<Promise>& promises, co
 }
 
 void print_judgement(Terminal& terminal, const checkers::Judgement& judgement, const std::vector<std::string>& notes,
-                     const checkers::TestInfo& test, Detail detail) {
+                     const checkers::TestInfo& test, Detail detail, const std::string& sentence) {
   heading(terminal, "Verdict");
   for (const checkers::Result& result : judgement.results) {
     const bool is_table = result.checker == "stats" || (result.checker == "availability" && detail == Detail::kFull);
@@ -174,9 +186,15 @@ void print_judgement(Terminal& terminal, const checkers::Judgement& judgement, c
   if (detail == Detail::kFull) print_operations_table(terminal, judgement);
   // Details of "unknown" verdicts are shown only if no checker found a violation.
   const bool any_invalid = judgement.verdict == Verdict::kInvalid;
-  for (const checkers::Result& result : judgement.results) {
-    if (result.verdict == Verdict::kInvalid || (!any_invalid && result.verdict == Verdict::kUnknown))
-      print_witnesses(terminal, result, shown_name(result.checker, test));
+  if (any_invalid && !sentence.empty()) {
+    heading(terminal, "What went wrong");
+    terminal.print_line("  " + wrap(sentence, 2, terminal.width()));
+  }
+  for (const Finding& finding : findings_of(judgement)) {
+    const Verdict verdict = finding.lead->verdict;
+    if (verdict != Verdict::kInvalid && (any_invalid || verdict != Verdict::kUnknown)) continue;
+    print_witnesses(terminal, *finding.lead, shown_name(finding.lead->checker, test));
+    print_others(terminal, finding, test);
   }
   print_headline(terminal, judgement.verdict, allowed_losses(judgement, test));
   const auto print_lines = [&terminal](std::string_view label, Colour colour, const std::vector<std::string>& lines) {

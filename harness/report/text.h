@@ -23,8 +23,9 @@ void print_promises(Terminal& terminal, const std::vector<checkers::Promise>& pr
                     const checkers::TestInfo& test = {});
 
 // Prints a row for each checker, the first examples of each violation, the overall verdict, and `notes`. Detail::kFull
-// adds the evidence and the tables of operations, and shortens no summary.
+// adds the evidence and the tables of operations, and shortens no summary. `sentence` explains the first violation.
 void print_judgement(Terminal& terminal, const checkers::Judgement& judgement, const std::vector<std::string>& notes,
-                     const checkers::TestInfo& test = {}, Detail detail = Detail::kFull);
+                     const checkers::TestInfo& test = {}, Detail detail = Detail::kFull,
+                     const std::string& sentence = "");
 
 }  // namespace harness

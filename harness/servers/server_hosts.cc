@@ -102,6 +102,7 @@ void ServerHosts::copy_to_logs(const std::string& name) {
   const ssize_t size = ::read(process.output.reader.get(), bytes, sizeof bytes);
   if (size <= 0) return;
   (void)!::write(process.log.get(), bytes, static_cast<size_t>(size));
+  on_output(name);
   process.program->wake();
   for (const char byte : std::string_view(bytes, static_cast<size_t>(size))) {
     if (byte != '\n') process.unfinished_line += byte;

@@ -35,6 +35,7 @@ class ServerHosts : public Hosts, public Io {
   };
   ServerHosts(World& world, Sandbox sandbox, Setup setup);
   ~ServerHosts() override;
+  std::function<void(const std::string& name)> on_output = [](const std::string&) {};  // after each write to a log
 
   std::string describe() const override { return "simulated: the real programs, on virtual time"; }
   const std::vector<Host>& hosts() const override { return hosts_; }

@@ -1,5 +1,6 @@
 target_sources(harness_lib PRIVATE
   artifacts.cc
+  log_times.cc
   maelstrom_testbed.cc
   run_plan.cc
   server_testbed.cc

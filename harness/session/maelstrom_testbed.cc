@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "checkers/cluster/messages.h"
+#include "checkers/common/looks.h"
 #include "checkers/common/over_budget.h"
 #include "harness/maelstrom/cluster.h"
 #include "harness/run/recorder.h"
@@ -66,6 +67,7 @@ class MaelstromTestbed : public SimulatedTestbed {
   sim::Simulation& simulation() const override { return *simulation_; }
   tl::expected<void, RunError> log_to(const std::filesystem::path& directory) override {
     for (const std::string& name : cluster_.setup().names) logs_[name] = directory / (name + ".log");
+    cluster_.on_step = [this](const std::string& name) { on_output(name); };
     return {};
   }
 

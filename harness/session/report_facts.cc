@@ -44,6 +44,10 @@ ReportFacts report_facts(const RunSettings& settings, const System& system,
   faults.faults = executed;
   ReportFacts facts;
   facts.title = title_of(settings);
+  // All of Maelstrom's nodes are one kind of store, and only their program tells them apart.
+  std::vector<std::string> program = settings.cluster.program;
+  for (std::string& word : program) word = std::filesystem::path(word).filename();
+  facts.store = program.empty() ? std::string(system.name()) : fmt::to_string(fmt::join(program, " "));
   facts.facts = {{"again", command_line(settings, system)}, {"seed", std::to_string(settings.cluster.seed)}};
   facts.schedule = nemesis::to_text(faults);
   facts.ring = ring_of(settings, system);

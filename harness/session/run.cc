@@ -214,7 +214,7 @@ tl::expected<RunResult, RunError> Run::conclude(const Fallback& fallback) {
                              allowed_losses(judgement, history->test).empty() ? "" : ", with losses");
     dashboard->show_now(over);
   }
-  print_judgement(terminal_, judgement, notes(), history->test, detail_);
+  print_judgement(terminal_, judgement, notes(), history->test, detail_, leading_sentence(judgement, stories));
   terminal_.print_line("");
   print_facts(
       terminal_,
@@ -236,6 +236,7 @@ std::string Run::write_report(const checkers::History& history, const checkers::
   facts.facts.push_back({"hosts", session_->environment().hosts.describe()});
   facts.notes = notes();
   facts.stories = stories;
+  facts.logs = read_log_lines(directory_, session_->recorder().clock_zero().time_since_epoch());
   const std::filesystem::path file = directory_ / "report.html";
   const auto written = write_file(file, html_report(history, judgement, facts));
   return written ? shown(file) : written.error();

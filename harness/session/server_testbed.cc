@@ -36,6 +36,7 @@ class ServerTestbed : public Testbed {
         connector_(system.connector(hosts_, hosts_.hosts(), settings.cluster)),
         worker_(hosts_, world_) {
     add_logs_of(hosts_);
+    hosts_.on_output = [this](const std::string& name) { on_output(name); };
     world_.tracer = std::bind_front(&ServerTestbed::note, this);
   }
 

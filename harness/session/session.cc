@@ -3,12 +3,14 @@
 #include <fmt/format.h>
 
 #include <cassert>
+#include <functional>
 #include <utility>
 
 #include "checkers/durability/recovery.h"
 #include "harness/base/signals.h"
 #include "harness/browser/dashboard/dashboard.h"
 #include "harness/run/node_log.h"
+#include "harness/session/log_times.h"
 #include "harness/session/maelstrom_testbed.h"
 #include "harness/session/plan.h"
 #include "harness/session/possible_faults.h"
@@ -32,7 +34,9 @@ tl::expected<std::unique_ptr<Session>, RunError> Session::create(RunSettings set
 
 Session::Session(RunSettings settings, const System& system) : settings_(std::move(settings)), system_(system) {}
 
-Session::~Session() = default;
+Session::~Session() {
+  if (log_times_) testbed_->on_output = [](const std::string&) {};  // the testbed outlives log_times_
+}
 
 Session::Status Session::make_testbed(const Options& options) {
   const auto on_exit = [this](const ProcessEnd& end) { node_ended(end); };
@@ -75,6 +79,7 @@ Session::Status Session::set_up(Options options) {
   if (!testbed_->trace())
     return tl::unexpected(RunError{kBadArguments, errno_text("--trace: cannot write " + settings_.trace.string())});
   const Environment& environment = environment_.emplace(testbed_->environment());
+  if (!options.history.empty() && !options.nodes.empty()) record_log_times(options.nodes);
 
   const auto refusals = leave_out_impossible(settings_, options.schedule, environment.hosts);
   if (!refusals) return tl::unexpected(RunError{kBadArguments, refusals.error()});
@@ -105,6 +110,12 @@ Session::Status Session::set_up(Options options) {
                          .playground = options.playground},
       std::move(*listener));
   return {};
+}
+
+void Session::record_log_times(const std::filesystem::path& folder) {
+  log_times_ = std::make_unique<LogTimes>(environment_->loop, folder);
+  testbed_->on_output = std::bind_front(&LogTimes::look_at, log_times_.get());
+  if (real_loop_ != nullptr) log_times_->poll(testbed_->logs());
 }
 
 // Returns `watcher` with the callbacks that every session needs. They end the run on ctrl-C, or when the testbed cannot
@@ -169,6 +180,7 @@ void Session::stop_nodes() {
 
 tl::expected<checkers::History, RunError> Session::finish() {
   environment_->loop.on_tick(nullptr);
+  if (log_times_) log_times_->finish();
   for (checkers::NodeExit& broken : testbed_->broken_rules()) recorder_->add(std::move(broken));
   record_late_crash_reports();
   for (checkers::Event& event : testbed_->closing_events()) recorder_->add(std::move(event));

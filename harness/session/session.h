@@ -22,6 +22,7 @@ namespace harness {
 
 class Dashboard;
 class EventLoop;
+class LogTimes;
 
 class Session {
  public:
@@ -69,6 +70,7 @@ class Session {
  private:
   Status set_up(Options options);
   Status make_testbed(const Options& options);
+  void record_log_times(const std::filesystem::path& folder);
   Phases::Watcher extend(Phases::Watcher watcher);
   RunError failure(std::string message) const;
   void node_ended(const ProcessEnd& end);
@@ -82,6 +84,7 @@ class Session {
   std::unique_ptr<Testbed> testbed_;
   EventLoop* real_loop_ = nullptr;  // that of a RealTestbed, which is the only one that can have a dashboard
   std::optional<Environment> environment_;
+  std::unique_ptr<LogTimes> log_times_;  // null unless the run is stored
   std::unique_ptr<Recorder> recorder_;
   std::unique_ptr<Phases> phases_;
   std::unique_ptr<Dashboard> dashboard_;

@@ -28,7 +28,7 @@ class DynamoTestbed : public SimulatedTestbed {
  private:
   sim::Simulation& simulation() const override { return *simulation_; }
 
-  // Real nodes write their change logs themselves.
+  // Real nodes write their logs themselves.
   tl::expected<void, RunError> log_to(const std::filesystem::path& directory) override {
     for (int node = 0; node < world().size(); ++node) {
       const auto path = directory / (sim::World::name(node) + ".changes");
@@ -37,6 +37,11 @@ class DynamoTestbed : public SimulatedTestbed {
         return tl::unexpected(RunError{kHarnessFailed, errno_text("cannot write " + path.string())});
     }
     world().log_changes([this](int node, std::string_view bytes) { changes_[static_cast<size_t>(node)] << bytes; });
+    world().log_lines([this, directory](int node, const std::string& line) {
+      const std::string name = sim::World::name(node);
+      std::ofstream(directory / (name + ".log"), std::ios::app) << line << '\n';  // nodes log a few lines in a run
+      on_output(name);
+    });
     return {};
   }
 

@@ -377,6 +377,8 @@ void World::carry_out(int node, node::Effects effects) {
       schedule(m.clock.when(alarm->at), Event::Kind::kAlarm, node).number = ++m.alarm;
     } else if (auto* end = std::get_if<node::Halt>(&effect)) {
       halt = std::move(*end);
+    } else if (auto* line = std::get_if<node::LogLine>(&effect); line != nullptr && write_line_) {
+      write_line_(node, line->text);
     }
   }
   if (halt) {

@@ -162,6 +162,8 @@ class World {
   // Passes each node's change log (node/change_log.h) to `write`. The log's timestamps are the queue's time, not the
   // node's clock. Call this before starting nodes.
   void log_changes(std::function<void(int node, std::string_view bytes)> write) { write_changes_ = std::move(write); }
+  // Passes on the lines that a real node would write to its log.
+  void log_lines(std::function<void(int node, const std::string& line)> write) { write_line_ = std::move(write); }
 
  private:
   struct Machine {
@@ -274,6 +276,7 @@ class World {
   std::function<void(const node::Persist&)> disk_watcher_;
   std::function<void(int, const node::Halt&)> on_halt_;
   std::function<void(int, std::string_view)> write_changes_;
+  std::function<void(int, const std::string&)> write_line_;
   std::vector<std::string> violations_;
   Audit audit_;
   Quorums quorums_;

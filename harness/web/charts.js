@@ -84,7 +84,7 @@ function chartsOf(history, view) {
       options: { logscale: true },
     },
     {
-      title: "Operations a second",
+      title: "Operations per second",
       labels: ["ok", "failed", "unknown"],
       colours: outcomes.map(({ colour }) => colour),
       rows: stretches.map(({ time, seconds, counts }) => [

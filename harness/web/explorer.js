@@ -2,6 +2,7 @@
 
 import { h, withCommas } from "dom";
 import { factsOf } from "history";
+import { logList } from "logs";
 import { queryOfKey, search } from "search";
 import { timeline } from "timeline";
 
@@ -15,6 +16,7 @@ export function explorer(run, view) {
   const { history } = run;
   const chosen = h("div", { class: "card chosen", role: "status" }, "Click an operation to see its details.");
   const lanes = timeline(run, view, choose);
+  const logs = logList(run.logs, view, lanes.showLogs);
   const query = /** @type {HTMLInputElement} */ (
     h("input", {
       type: "search",
@@ -119,12 +121,16 @@ export function explorer(run, view) {
       h("span", { class: "good" }, "▬ ok"),
       h("span", { class: "bad" }, "█ failed"),
       h("span", { class: "unsure" }, "═ unknown: it may have happened"),
+      run.logs.length > 0 && h("span", { class: "logged" }, "▪ a log line"),
       run.contradicting.size > 0 && h("span", { class: "bad" }, "✗ in a circle: shows a violation"),
-      "Drag to move, Ctrl and wheel to zoom, double-click to zoom in. Keys: ← → + − Home, N and P for the next and the previous operation.",
+      "Drag to pan, Ctrl and wheel to zoom, double-click to zoom in. Keys: ← → + − Home, N and P for the next and the previous operation.",
       history.values.some((value) => value.endsWith("…")) &&
-        ` Values are cut after ${history.longest} characters; the history has them whole.`,
+        ` Values are cut after ${history.longest} characters; the history file has the full values.`,
+      history.count > history.with_extras &&
+        ` Extra fields are shown for the first ${withCommas(history.with_extras)} operations, and for those of violations.`,
     ),
     chosen,
+    logs,
   );
   find();
   return { section, show, findKey };

@@ -3,8 +3,8 @@
 
 /**
  * Element i of each typed array belongs to operation i. `start` and `end` are in microseconds, or are indices of events if the
- * history has no times. `outcome` is a position in `outcomes`. `f`, `key`, `value`, `error` and `node` are positions in the
- * tables of texts. `invoked` and `returned` are the indices of the operation's two events, and are equal if it never ended.
+ * history has no times. `outcome` is a position in `outcomes`. `f`, `key`, `value`, `error`, `node` and `extra` are positions
+ * in the tables of texts. `invoked` and `returned` are the indices of the operation's two events, and are equal if it never ended.
  * @typedef {object} History
  * @property {number} count
  * @property {number} left_out how many operations at the end of a very large history are missing
@@ -20,6 +20,8 @@
  * @property {Int32Array} value
  * @property {Int32Array} error
  * @property {Int32Array} node
+ * @property {Int32Array} extra the other fields of the operation's events
+ * @property {number} with_extras only so many operations have those, and the operations of violations
  * @property {Float64Array} invoked
  * @property {Float64Array} returned
  * @property {string[]} names
@@ -27,6 +29,7 @@
  * @property {string[]} values
  * @property {string[]} errors
  * @property {string[]} nodes
+ * @property {string[]} extras
  */
 
 export const outcomes = [
@@ -89,6 +92,7 @@ export function unpackHistory(packed) {
     value: small("value"),
     error: small("error"),
     node: small("node"),
+    extra: small("extra"),
   };
 }
 
@@ -162,5 +166,6 @@ export function factsOf(history, i) {
     open ? `event ${history.invoked[i]}` : `events ${history.invoked[i]} and ${history.returned[i]}`,
     node === "" ? "" : `through ${node}`,
     error,
+    history.extras[history.extra[i]],
   ].filter((text) => text !== "");
 }

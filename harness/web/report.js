@@ -4,6 +4,7 @@ import { charts } from "charts";
 import { data, h, withCommas } from "dom";
 import { explorer } from "explorer";
 import { unpackHistory } from "history";
+import { unpackLogs } from "logs";
 import { differingTable, dumpsTable, scrolling } from "replicas";
 import { ringPicture } from "ring";
 import { stalenessTable } from "staleness";
@@ -59,32 +60,45 @@ const verdicts = /** @type {Record<string, {sign: string, look: string, says: st
   reported: { sign: "·", look: "faint", says: "" },
 });
 
+/** The results that have witnesses, grouped by what they saw. The plainest comes first. @type {Result[][]} */
+const findings = report.findings.map((/** @type {string[]} */ names) =>
+  names.map((name) => results.find(({ checker }) => checker === name)),
+);
+/** The violation that the page begins with. */
+const leading = findings[0]?.[0].verdict === "invalid" ? findings[0][0] : undefined;
+
 function verdictSection() {
   const { verdict } = report.judgement;
   const { sign, look, says } = verdicts[verdict];
-  const failed = results.filter((result) => result.verdict === "invalid");
   const lossy = verdict === "valid" && losses !== "";
-  const order = Object.keys(verdicts);
-  const sorted = [...results].sort((a, b) => order.indexOf(a.verdict) - order.indexOf(b.verdict));
+  const failed = leading ?? results.find((result) => result.verdict === "invalid");
+  const sentence = storyOf.get(leading?.witnesses[0])?.sentence ?? (failed && `${nameOf(failed.checker)}: ${failed.summary}`);
   return h(
     "section",
     { class: "verdict" },
-    h("h1", {}, h("span", { class: lossy ? "unsure" : look }, lossy ? "! valid, with losses:" : `${sign} ${verdict}`), ` ${report.title}`),
-    losses !== "" && h("p", { class: "headline unsure" }, `${losses}.`),
-    failed.length === 0 && !lossy && h("p", { class: "headline" }, says),
-    ...failed.map(({ checker, summary, witnesses }) =>
-      h(
-        "p",
-        { class: "headline" },
-        h("strong", {}, nameOf(checker)),
-        `: ${summary}`,
-        ...(storyOf.get(witnesses[0])?.conclusions ?? []).slice(0, 1).flatMap((why) => [h("br"), `For example: ${why}`]),
-      ),
+    h(
+      "h1",
+      {},
+      h("span", { class: lossy ? "unsure" : look }, lossy ? "! valid, with losses:" : `${sign} ${verdict}`),
+      ...(report.store === "" ? [` ${report.title}`] : [` ${report.store}`, h("span", { class: "faint" }, ` · ${report.title}`)]),
     ),
+    !lossy && h("p", { class: "headline" }, sentence ?? says),
+    losses !== "" && h("p", { class: lossy ? "headline unsure" : "unsure" }, `${losses}.`),
+    ...(leading ? findingParts(findings[0]) : []),
     ...labelled("Allowed", "faint", verdict === "invalid" ? [] : report.judgement.allowed),
     ...labelled("Not tested", "unsure", report.judgement.not_tested),
     ...labelled("Next step", "unsure", report.judgement.advice),
     ...report.notes.map((/** @type {string} */ note) => h("p", { class: "faint" }, note)),
+  );
+}
+
+function checkersSection() {
+  const order = Object.keys(verdicts);
+  const sorted = [...results].sort((a, b) => order.indexOf(a.verdict) - order.indexOf(b.verdict));
+  return h(
+    "section",
+    {},
+    h("h2", {}, "Checkers"),
     scrolling(
       "What each checker found",
       h(
@@ -142,32 +156,34 @@ const last = Math.max(
 );
 const view = new View(first, last + (last - first) * 0.03); // leaves room for the last time marker's label
 
-const explored = explorer({ history, nodes: report.nodes, bands, moments: report.moments, contradicting }, view);
+const logs = unpackLogs(report.logs ?? [], view);
+const explored = explorer({ history, nodes: report.nodes, bands, moments: report.moments, contradicting, logs }, view);
 
-function witnessSection() {
-  const withWitnesses = results.filter((result) => result.witnesses.length > 0);
-  if (withWitnesses.length === 0) return null;
+/**
+ * The first violation of a finding in full, and beneath it, closed, all others.
+ * @param {Result[]} finding
+ */
+function findingParts([lead, ...others]) {
   const run = { history, nodes: report.nodes, bands };
-  const card = (/** @type {Witness} */ witness) => witnessCard(run, witness, storyOf.get(witness), explored);
-  return h(
-    "section",
-    {},
-    h("h2", {}, results.some((result) => result.verdict === "invalid") ? "What went wrong" : "What was seen"),
-    ...withWitnesses.map(({ checker, violations, witnesses: [first, ...others] }) =>
-      h(
-        "div",
-        {},
-        h(
-          "p",
-          { class: "faint" },
-          `${nameOf(checker)}, ${withCommas(violations)} ${violations === 1 ? "violation" : "violations"}`,
-        ),
-        card(first),
-        others.length > 0 &&
-          h("details", {}, h("summary", {}, `${others.length} more of ${nameOf(checker)}`), ...others.map(card)),
-      ),
+  const card = (/** @type {Witness} */ witness) =>
+    witnessCard(run, witness, storyOf.get(witness), explored, witness === leading?.witnesses[0]);
+  const closed = (/** @type {string} */ label, /** @type {Witness[]} */ witnesses) =>
+    h("details", { class: "also" }, h("summary", {}, label), ...witnesses.map(card));
+  const [first, ...more] = lead.witnesses;
+  return [
+    h("p", { class: "also faint" }, h("strong", {}, nameOf(lead.checker)), `: ${lead.summary}`),
+    ...others.map(({ checker, witnesses }) =>
+      closed(`${nameOf(checker)} reports the same keys or operations: ${witnesses[0].anomaly}`, witnesses),
     ),
-  );
+    card(first),
+    more.length > 0 && closed(`${more.length} more from ${nameOf(lead.checker)}`, more),
+  ];
+}
+
+function otherFindingsSection() {
+  const rest = findings.slice(leading ? 1 : 0);
+  if (rest.length === 0) return null;
+  return h("section", {}, h("h2", {}, leading ? "Other anomalies" : "Anomalies"), ...rest.flatMap(findingParts));
 }
 
 function replicasSection() {
@@ -195,7 +211,7 @@ function runSection() {
       ]),
     ),
     report.schedule !== "" &&
-      h("details", {}, h("summary", {}, "Schedule of the faults"), h("pre", { tabindex: 0 }, report.schedule)),
+      h("details", {}, h("summary", {}, "Fault schedule"), h("pre", { tabindex: 0 }, report.schedule)),
     report.promises.length > 0 &&
       h(
         "details",
@@ -223,11 +239,12 @@ function runSection() {
 }
 
 const overTime = charts(history, view, bands, report.polls, report.dumps, results, contradicting);
-const shading = bands.length > 0 && h("p", { class: "faint" }, "Grey: a fault was in force. Drag over a chart to zoom in.");
+const shading = bands.length > 0 && h("p", { class: "faint" }, "Grey: a fault was active. Drag over a chart to zoom in.");
 const sections = [
   verdictSection(),
-  witnessSection(),
-  history.count > 0 && explored.section,
+  checkersSection(),
+  otherFindingsSection(),
+  (history.count > 0 || logs.length > 0) && explored.section,
   history.count > 0 && history.timed && h("section", {}, h("h2", {}, "Over time"), shading, overTime.element),
   replicasSection(),
   runSection(),

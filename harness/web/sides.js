@@ -15,7 +15,7 @@ export const sideLook = (side) => `side${side % COLOURS}`;
 export const shadeOf = ({ kind, side }) => (side === null ? kind : sideLook(side));
 
 /**
- * The label on the bar of a fault, such as "side 2, in touch with n2".
+ * The label on the bar of a fault, such as "side 2, reaches n2".
  * @param {{text: string, side: number | null}} band
  */
 export const labelOf = ({ text, side }) => (side === null ? text : `side ${sideNumber(side)}, ${text}`);

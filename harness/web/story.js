@@ -11,7 +11,7 @@ import { labelOf, shadeOf, sideNumber } from "sides";
  *             write?: number, hint?: boolean }} Moment
  * @typedef {import("./bands.js").Band} Band
  * @typedef {{ title: string, nodes: string[], homes: { from: number, nodes: string[] }[], bands: Band[], moments: Moment[],
- *             cycle?: import("./cycle.js").Step[], conclusions: string[], among_clients?: boolean }} Story
+ *             cycle?: import("./cycle.js").Step[], sentence?: string, conclusions: string[], among_clients?: boolean }} Story
  *   As harness/report/story/output.cc writes it.
  */
 
@@ -64,10 +64,10 @@ export function storyView(story) {
   const view = h(
     "div",
     { class: "story" },
-    ...story.conclusions.map((text) => h("p", { class: "conclusion" }, text)),
     story.cycle && cycleGraph(story.cycle),
     picture,
     legend(story),
+    ...story.conclusions.map((text) => h("p", { class: "conclusion" }, text)),
   );
   // The rows change their height when their text wraps, so the drawing follows the layout.
   const redraw = () => {
@@ -83,13 +83,13 @@ function legend(story) {
   const looks = new Set(story.moments.map((_, i) => lookAfter(story, i)));
   const lines = story.among_clients
     ? [
-        ["has", "from the call to the answer"],
+        ["has", "from request to response"],
         ["failed", "failed"],
         ["wrong", "returned a wrong value"],
         ["keeps", "no definite answer: it may take effect at any time"],
       ]
     : [
-        ["has", "has it"],
+        ["has", "has the write"],
         ["keeps", "has it as a hint for another node"],
       ];
   const shades = new Map(shadedBands(story).map((band) => [shadeOf(band), meaningOf(band)]));
@@ -104,7 +104,7 @@ function legend(story) {
 /** @param {Band} band */
 function meaningOf({ kind, side }) {
   if (side !== null) return `side ${sideNumber(side)} of a partition`;
-  return kind === "cut" ? "hears only some of the others" : kind;
+  return kind === "cut" ? "reaches only some of the others" : kind;
 }
 
 /**
@@ -157,7 +157,7 @@ function names(story, x) {
       { x: x(node), y: 14, class: "name" },
       node,
       (story.among_clients || homes.has(node)) &&
-        s("tspan", { x: x(node), dy: 13, class: "faint" }, story.among_clients ? "process" : "home"),
+        s("tspan", { x: x(node), dy: 13, class: "faint" }, story.among_clients ? "process" : "replica"),
     ),
   );
 }

@@ -4,4 +4,6 @@ import { data, h } from "dom";
 import { storyView } from "story";
 
 const story = data();
-document.querySelector("main")?.append(h("h1", {}, `The story of ${story.title}`), storyView(story));
+document
+  .querySelector("main")
+  ?.append(h("h1", {}, `The story of ${story.title}`), story.sentence ? h("p", { class: "sentence" }, story.sentence) : "", storyView(story));

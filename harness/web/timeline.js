@@ -1,5 +1,5 @@
-// The whole history in one picture: a lane for each node with its faults, a lane for each client with its operations, time
-// from left to right.
+// The whole history in one picture: a lane for each node with its faults, one for each log, and one for each client with
+// its operations. Time runs from left to right.
 //
 // Every frame is drawn from scratch. Operations that share a pixel are drawn as one, with the worst outcome among them, so that
 // a million operations take no more rectangles than the picture has pixels.
@@ -8,6 +8,7 @@ import { bandText, linesOf, rowsOf } from "bands";
 import { h } from "dom";
 import { actionText, factsOf, lowerBound, outcomes } from "history";
 import { inLanes } from "lanes";
+import { linesBetween } from "logs";
 import { labelOf, shadeOf } from "sides";
 
 /** @typedef {import("./history.js").History} History */
@@ -16,10 +17,12 @@ import { labelOf, shadeOf } from "sides";
 /** @typedef {{time: number, name: string}} Moment A named point in time. Lists of moments are sorted by time. */
 /** @typedef {{operation: number, letter: string}} Mark */
 /** @typedef {import("./lanes.js").Lane} Lane */
+/** @typedef {import("./logs.js").Log} Log */
 
 const gutter = 76;
 const axisHeight = 34;
 const lineHeight = 18;
+const logHeight = 14;
 const mostNodes = 12; // in a larger cluster only nodes with faults get a lane
 const longBar = 4; // pixels; a bar that is wider than this is never merged with its neighbours
 
@@ -40,16 +43,18 @@ const otherBand = { colour: "--other", lines: 0 };
 
 /**
  * Returns the picture and its controls. `picked` is called with the operation that the reader chooses.
- * @param {{history: History, nodes: string[], bands: Band[], moments: Moment[], contradicting: Set<number>}} run
+ * @param {{history: History, nodes: string[], bands: Band[], moments: Moment[], contradicting: Set<number>, logs: Log[]}} run
  * @param {View} view
  * @param {(operation: number) => void} picked
  */
-export function timeline({ history, nodes, bands, moments, contradicting }, view, picked) {
+export function timeline({ history, nodes, bands, moments, contradicting, logs }, view, picked) {
   const { lanes, atOnce, order, start, end } = inLanes(history);
   const faulty = nodes.filter((name) => bands.some((band) => band.node === name));
   const rows = rowsOf(bands, nodes.length > mostNodes ? faulty : nodes);
   const laneHeight = Math.min(Math.max(Math.floor(440 / Math.max(lanes.length, 1)), 5), 20);
-  const operationsTop = axisHeight + linesOf(rows) * lineHeight + 6;
+  const logsTop = axisHeight + linesOf(rows) * lineHeight;
+  let logLanes = logs.filter((log) => log.timed.length > 0);
+  const operationsTop = logsTop + logLanes.length * logHeight + 6;
   const height = operationsTop + lanes.length * laneHeight + 4;
 
   const canvas = /** @type {HTMLCanvasElement} */ (h("canvas", { "aria-hidden": "true" }));
@@ -128,6 +133,7 @@ export function timeline({ history, nodes, bands, moments, contradicting }, view
     for (const row of rows) {
       for (const { band, line } of row.bands) drawBand(band, axisHeight + line * lineHeight);
     }
+    logLanes.forEach((log, row) => drawLog(log, logsTop + row * logHeight));
     lanes.forEach((lane, row) => drawOperations(lane, operationsTop + row * laneHeight));
     for (const operation of contradicting) drawMark({ operation, letter: "✗" });
     for (const mark of marks) drawMark(mark);
@@ -140,6 +146,7 @@ export function timeline({ history, nodes, bands, moments, contradicting }, view
     context.fillStyle = colours["--faint"];
     for (const { name, line } of rows)
       context.fillText(fitted(name, gutter - 10), 4, axisHeight + (line + 0.5) * lineHeight);
+    logLanes.forEach(({ name }, row) => context.fillText(fitted(`${name}.log`, gutter - 10), 4, logsTop + (row + 0.5) * logHeight));
     const every = Math.ceil(13 / laneHeight);
     lanes.forEach((lane, row) => {
       if (row % every === 0)
@@ -206,6 +213,33 @@ export function timeline({ history, nodes, bands, moments, contradicting }, view
       context.restore();
     }
     if (wide > 30) context.fillText(fitted(labelOf(band), wide - 8), left + 5, top + lineHeight / 2);
+  }
+
+  /**
+   * @param {Log} log
+   * @param {number} top
+   */
+  function drawLog(log, top) {
+    context.fillStyle = colours["--ink"];
+    let drawn = -1;
+    for (const { at } of linesBetween(log, view.from, view.to)) {
+      const x = Math.min(Math.round(xOf(at)), width - 4);
+      if (x > drawn) context.fillRect(x, top + 4, 4, logHeight - 8);
+      drawn = x;
+    }
+  }
+
+  /**
+   * The texts of the log lines around a time.
+   * @param {Log} log
+   * @param {number} time
+   * @param {number} near
+   */
+  function logTexts(log, time, near) {
+    const shown = 5;
+    const lines = linesBetween(log, time - near, time + near);
+    const texts = lines.slice(0, shown).map(({ when, text }) => `${log.name}, ${when}: ${text}`);
+    return lines.length > shown ? [...texts, `and ${lines.length - shown} more lines`] : texts;
   }
 
   // Adjacent pixels of the same style, drawn as one rectangle. `only` is their operation, or -1 if they cover several.
@@ -339,13 +373,15 @@ export function timeline({ history, nodes, bands, moments, contradicting }, view
   }
 
   /**
-   * The operation or the faults at a point of the picture.
+   * The operation, the faults or the log lines at a point of the picture.
    * @param {number} x
    * @param {number} y
    */
   function at(x, y) {
     const time = timeAt(x);
     const near = 4 / scale();
+    const log = logLanes[Math.floor((y - logsTop) / logHeight)];
+    if (log !== undefined) return { operation: -1, texts: logTexts(log, time, near) };
     if (y < operationsTop) {
       const line = Math.floor((y - axisHeight) / lineHeight);
       const row = rows.find((each) => each.line <= line && line < each.line + each.lines);
@@ -483,6 +519,11 @@ export function timeline({ history, nodes, bands, moments, contradicting }, view
     find(found) {
       seen = found;
       highlight(found);
+    },
+    /** @param {Log[]} filtered all logs, each with the lines that pass the filter */
+    showLogs(filtered) {
+      logLanes = filtered.filter((_, i) => logs[i].timed.length > 0);
+      redraw();
     },
     /** @param {Mark[]} letters */
     mark(letters) {

@@ -76,10 +76,11 @@ export function contradictingOf(history, witness, story) {
 /**
  * @param {{history: History, nodes: string[], bands: Band[]}} run
  * @param {Witness} witness
- * @param {Story | undefined} story  what the nodes did
+ * @param {Story | undefined} story  the events that led to the violation
  * @param {{show: (marks: Mark[]) => void, findKey: (key: string) => void}} acts
+ * @param {boolean} leads  the page has already printed the sentence of this violation
  */
-export function witnessCard(run, witness, story, { show, findKey }) {
+export function witnessCard(run, witness, story, { show, findKey }, leads) {
   const marks = operationsOf(run.history, witness);
   const { conclusion, letters, argument } = parseExplanation(witness.explanation);
   const card = h("article", { class: "card witness" });
@@ -98,7 +99,8 @@ export function witnessCard(run, witness, story, { show, findKey }) {
         "data-letter": letter,
         "aria-label": `${letter}: show it in the picture`,
         onpointerenter: () => light(letter),
-        onpointerleave: () => light(""),
+        // A click scrolls the button away from under the pointer, and its operation must stay lit.
+        onpointerleave: () => light(document.activeElement?.getAttribute("data-letter") ?? ""),
         onfocus: () => light(letter),
         onblur: () => light(""),
         onclick: () => {
@@ -113,18 +115,10 @@ export function witnessCard(run, witness, story, { show, findKey }) {
     .split(/("(?:[^"\\…]|\\[^…])*(?:"|…)|\b[A-Z]\b)/)
     .map((part) => (known.has(part) ? link(part) : part));
 
-  card.append(
-    h(
-      "h3",
-      {},
-      witness.anomaly,
-      witness.key === "" ? "" : " of ",
-      witness.key === "" ? "" : h("code", {}, witness.key),
-    ),
-  );
-  if (conclusion !== "") card.append(h("p", {}, h("strong", {}, conclusion)));
-  if (story !== undefined && story.nodes.length > 0) card.append(storyView(story));
-  card.append(h("p", {}, ...linked));
+  const heading = h("h3", {}, witness.anomaly, ...(witness.key === "" ? [] : [" · ", h("code", {}, witness.key)]));
+  const proof = h("p", {}, conclusion !== "" && h("strong", {}, `${conclusion} `), ...linked);
+  const told = story === undefined ? [] : [!leads && h("p", { class: "sentence" }, story.sentence), storyView(story), h("h4", {}, "Proof")];
+  card.append(heading, ...told.filter((part) => part !== false), proof);
   if (marks.length > 0)
     card.append(
       h(

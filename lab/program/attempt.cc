@@ -93,9 +93,10 @@ Words with_flags(Words words, const Step& step, const Words& more) {
   return words;
 }
 
-void add_story(const StepContext& context, const fs::path& run, Attempt& attempt) {
+// The story is of the same checker as the explanation that the student gets.
+void add_story(const StepContext& context, const fs::path& run, const std::string& checker, Attempt& attempt) {
   const fs::path picture = run / "story.html";
-  const ChildResult story = run_harness(context, {"story", run, "--html", picture});
+  const ChildResult story = run_harness(context, {"story", run, "--checker", checker, "--html", picture});
   if (story.exit_code != 0) return;
   attempt.story = story.output;
   attempt.picture = text_of(picture);
@@ -143,7 +144,7 @@ Attempt shrink_and_explain(const StepContext& context, const Step& step, const c
   attempt.why = without_last_newline(text_of(folder / "explanation.txt"));
   attempt.unfinished = found["smallest"]["unfinished"].boolean();
   if (found["checker"].string() == "crashes") return attempt;  // for a crash, the message is enough; skip the timeline
-  add_story(context, folder, attempt);
+  add_story(context, folder, found["checker"].string(), attempt);
   return attempt;
 }
 
@@ -200,7 +201,7 @@ Attempt try_given(const StepContext& context, const Step& step, const std::strin
       if (result["checker"].string() == "crashes") return attempt;
       attempt.why += purpose_of(schedule);
       if (command == play) {
-        add_story(context, run, attempt);
+        add_story(context, run, result["checker"].string(), attempt);
       } else {
         attempt.checker = step.checker;
       }

@@ -27,6 +27,15 @@ for line in sys.stdin:
     reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"], "messages": seen}
     print(json.dumps({"src": message["dest"], "dest": message["src"], "body": reply}), flush=True)
 """
+# A node that logs each broadcast, and as many more lines at its start as its argument says.
+TALKER = LONER.replace("seen = []", "seen = []\nprint('starting\\n' * int(sys.argv[1]), file=sys.stderr, flush=True)").replace(
+    "    reply =", "    if body.get('message'): print('got', body['message'], file=sys.stderr, flush=True)\n    reply ="
+)
+# Only the final read misses the write, which a store that acknowledges too early lost in a kill.
+LOST_WRITE = (
+    "# workload=register nodes=3 strict bug=persist-late time-limit=1s seed=1\n"
+    "@0.5s p0 register.write x via n1\n@0.6s kill n1 n2 n3\n"
+)
 
 
 class Case(unittest.TestCase):
@@ -44,6 +53,18 @@ class Case(unittest.TestCase):
         (self.folder / "given.txt").write_text(schedule)
         self.harness(f"run --schedule given.txt {flags}")
         return self.harness("story")
+
+    def report(self, path: str = "store/latest/report.html") -> Any:
+        return json.loads((self.folder / path).read_text().partition('id="data">')[2].partition("</script>")[0])
+
+    def logs_of_talker(self, lines_at_start: int) -> dict[str, Any]:
+        (self.folder / "node.py").write_text(TALKER)
+        (self.folder / "given.txt").write_text(
+            "# workload=broadcast target=maelstrom nodes=2 time-limit=1s convergence-limit=1s seed=1\n"
+            "@0.250s p0 set.add broadcast 5 via n1\n@0.730s p0 set.add broadcast 6 via n1\n"
+        )
+        self.harness("run --sim --schedule given.txt --bin", f"{sys.executable} node.py {lines_at_start}")
+        return {log["name"]: log for log in self.report()["logs"]}
 
     def proofs(self, words: str, *more: object) -> int:
         """Holds each proof of a command to the rules, and counts them."""
@@ -92,6 +113,68 @@ class Short(Case):
         (self.folder / "failed.jsonl").write_text("".join(lines))
         self.assertRegex(self.harness("check failed.jsonl --explain"), "may come from process 77's write.* process 77 fail write 3")
 
+    def test_a_proof_shows_where_two_long_lists_differ(self) -> None:
+        one, other = list(range(1, 11)), [1, 3, 2, *range(4, 11)]
+        transactions = [[["append", "x", n] for n in one], [["r", "x", one]], [["r", "x", other]]]
+        events = [{"process": 0, "type": kind, "f": "txn", "value": each} for each in transactions for kind in ("invoke", "ok")]
+        (self.folder / "lists.jsonl").write_text("".join(json.dumps(event) + "\n" for event in events))
+        self.assertRegex(self.harness("check lists.jsonl --explain"), "element 2 is [23] in the first, and [23] in the second")
+
+    def test_a_lost_write_is_told_once_and_by_the_plainest_checker(self) -> None:
+        (self.folder / "given.txt").write_text(LOST_WRITE)
+        said = self.harness("run --sim --schedule given.txt")
+        self.assertRegex(said, "siblings is violated promise.* 1. lost write .* On the same keys or operations: quorum-reads is violated too")
+        self.assertEqual(said.count("Let A ="), 1, said)
+        self.assertEqual(self.report()["findings"][0][:2], ["siblings", "quorum-reads"])
+        sentence = json.loads(self.harness("story --json"))["sentence"]
+        self.assertRegex(sentence, "^The write of .* was acknowledged at 0.5.* returned nothing: .*; all nodes were killed at 0.600 s")
+        self.assertIn(sentence, said)
+        self.assertTrue(self.harness("story").startswith(sentence))
+
+    def test_a_violation_in_a_final_read_is_not_summed_up_as_none_stale(self) -> None:
+        (self.folder / "given.txt").write_text(LOST_WRITE)
+        results = json.loads(self.harness("run --sim --schedule given.txt --json"))["results"]
+        (summary,) = [each["summary"] for each in results if each["checker"] == "quorum-reads"]
+        self.assertIn("violation", summary)
+        self.assertNotIn("stale", summary, "only final reads miss the write, and they are not counted as stale")
+
+    def test_what_a_story_leaves_out_is_counted_and_can_be_shown(self) -> None:
+        events = [(0, kind, "add", 1) for _ in range(18) for kind in ("invoke", "ok")] + [(1, "invoke", "read", 0), (1, "ok", "read", 17)]
+        lines = [json.dumps(dict(zip(("process", "type", "f", "value"), event))) + "\n" for event in events]
+        (self.folder / "sum.jsonl").write_text("".join(lines))
+        short, whole = (json.loads(self.harness(f"story sum.jsonl --json {flag}"))["moments"] for flag in ("", "--all"))
+        self.assertEqual((len(short), len(whole)), (25, 38))
+        self.assertEqual(short[-1]["text"], "not shown: 7 other operations")
+
+    def test_a_stale_sum_is_traced_to_the_increment_that_its_replicas_lack(self) -> None:
+        story = self.story(
+            "# workload=counter nodes=3 strict bug=acknowledge-early concurrency=3 time-limit=2s seed=1\n"
+            "@0.1s partition some n1>n2 n1>n3\n@0.11s p0 counter.add c 5 via n1\n@0.12s p1 counter.add c 2 via n2\n"
+            "@0.2s p2 counter.read c via n2\n"
+        )
+        self.assertRegex(story, r"^The addition of \+5 to c .* returned 2, which lacks it .* had not reached n[23] and n[23]")
+
+    def test_log_lines_have_the_virtual_time_at_which_they_were_written(self) -> None:
+        (start, _), *lines = self.logs_of_talker(1)["n1"]["lines"]
+        self.assertLessEqual(start, 0)
+        self.assertEqual([(time // 10_000, text) for time, text in lines], [(25, "got 5"), (73, "got 6")])
+        (self.folder / "store/latest/nodes/log-times.txt").unlink()
+        self.harness("check store/latest --report again.html")
+        self.assertEqual(self.report("again.html")["logs"][0]["lines"], [[None, "starting"], [None, "got 5"], [None, "got 6"]])
+
+    def test_a_huge_log_keeps_its_beginning_and_its_end(self) -> None:
+        log = self.logs_of_talker(200_000)["n1"]
+        self.assertEqual({text for _, text in log["lines"]}, {"starting", "got 5", "got 6"})
+        self.assertLess(len(log["lines"]), 120_000)
+        self.assertEqual(log["cut_bytes"], len("starting\n") * (200_002 - len(log["lines"])))
+        self.assertEqual(log["lines"][-1][0] // 10_000, 73)
+
+    def test_the_built_in_node_logs_in_real_and_in_simulated_runs(self) -> None:
+        for world in ("--sim --nemesis membership --time-limit 8s", "--nodes 3 --time-limit 200ms"):
+            self.harness(f"run --seed 1 {world}")
+            times = [time for log in self.report()["logs"] for time, _ in log["lines"]]
+            self.assertTrue(any(time is not None for time in times), world)
+
     def test_a_cart_that_wins_by_its_clock_is_traced_to_the_cut_that_made_it(self) -> None:
         flags = "--workload cart --merge last-write-wins --concurrency 1 --nodes 4 --replicas 2 --keys 20 --rate 50"
         for seed in (7, 11, 222, 707, 3333):
@@ -106,13 +189,13 @@ class Short(Case):
         self.harness("run --sim --schedule given.txt")
         story = self.harness("story --key cart:1")
         self.assertIn("n1 stores a newer hint for n3, without 1 x milk", story)
-        self.assertNotIn("no node ever stored it", story)
+        self.assertNotIn("no node had stored it", story)
 
     def test_story_shrink_and_check_take_the_finding_of_a_search(self) -> None:
         self.harness("run --sim --time-limit 1s --seed 1")
         self.harness("fuzz --bug double-increment -w counter --first-only --jobs 1 --shrink-time 1s")
         for named in ("", "store/latest-fuzz"):
-            self.assertRegex(self.harness(f"story {named}"), "^The story of .*counter")
+            self.assertRegex(self.harness(f"story {named}"), "The story of .*counter")
             self.assertEqual(json.loads(self.harness(f"check {named} --json"))["verdict"], "invalid")
         self.harness("shrink --time 1s --out small")
         self.assertIn("counter.add", (self.folder / "small/schedule.txt").read_text())
@@ -120,11 +203,12 @@ class Short(Case):
         self.assertEqual(json.loads(self.harness("check --json"))["verdict"], "valid")
 
     def test_a_divergence_shows_both_rivals_and_only_the_cut_between_them(self) -> None:
-        story = self.story(
+        self.story(
             "# workload=set nodes=2 replicas=2 read-quorum=1 write-quorum=1 strict no-hints bug=no-anti-entropy "
             "time-limit=5s convergence-limit=1s seed=1\n@0.1s partition some n1>n2 n2>n1\n"
             "@2s p0 set.add door milk via n1\n@2s p1 set.add door soap via n2\n@3s heal\n@4s pause n1\n@4.1s resume n1\n"
         )
+        story = self.harness("story --checker convergence")
         for part in ("milk is on n1, and not on n2", "soap is on n2, and not on n1", "the network is cut"):
             self.assertIn(part, story)
         self.assertNotIn("paused", story)

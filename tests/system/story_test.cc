@@ -61,12 +61,12 @@ const std::vector<std::string> kForgotten = {"--sim",
 
 TEST_F(Story, SaysWhoKeptTheLastCopyAndWhatBecameOfIt) {
   const std::string story = told(kForgotten, 1, {"--witness", "2"});
-  EXPECT_TRUE(has(story, "which does not answer"));
+  EXPECT_TRUE(has(story, "as a hint for n"));
   EXPECT_TRUE(has(story, "is missing"));
   EXPECT_TRUE(has(story, "all nodes are killed"));
-  EXPECT_TRUE(has(story, " never reached n"));
-  EXPECT_TRUE(has(story, "which is still on its disk"));
-  EXPECT_TRUE(has(verdict, "has forgotten its hint for n")) << "the verdict tells the same";
+  EXPECT_TRUE(has(story, " had not reached n"));
+  EXPECT_TRUE(has(story, "which was still on its disk"));
+  EXPECT_TRUE(has(verdict, "had forgotten its hint for n")) << "the verdict tells the same";
 }
 
 TEST_F(Story, SaysThatATombstoneWasForgotten) {
@@ -75,8 +75,8 @@ TEST_F(Story, SaysThatATombstoneWasForgotten) {
             "partition", "--partition", "one-way", "--nemesis-interval", "500ms", "--time-limit", "60s"},
            1);
   EXPECT_TRUE(has(story, "it drops the tombstone"));
-  EXPECT_TRUE(has(story, "was forgotten by n"));
-  EXPECT_FALSE(has(story, "other nodes now own"));
+  EXPECT_TRUE(has(story, "dropped the tombstone"));
+  EXPECT_FALSE(has(story, "drops its copy"));
 }
 
 TEST_F(Story, OfTransactionsTellsWhatTheyReadAndTheirCycle) {
@@ -89,13 +89,13 @@ TEST_F(Story, OfTransactionsTellsWhatTheyReadAndTheirCycle) {
   EXPECT_TRUE(has(story, "A is before B: B read what A wrote (wr)"));
   EXPECT_TRUE(has(story, "C is before A"));
   EXPECT_TRUE(has(of("la-g-single-realtime.jsonl"), "began (realtime)"));
-  EXPECT_TRUE(has(of("la-g1a.jsonl"), "is told that it failed")) << "its witness names a key";
+  EXPECT_TRUE(has(of("la-g1a.jsonl"), "gets an error")) << "its witness names a key";
 }
 
 TEST_F(Story, KnowsWhichKeyHoldsAnItemOfASegregatedCart) {
   std::vector<std::string> run = kForgotten;
   run.insert(run.end(), {"--cart-layout", "segregated", "--seed", "3"});
-  EXPECT_TRUE(has(told(run, 1), "which is still on its disk"));
+  EXPECT_TRUE(has(told(run, 1), "which was still on its disk"));
 }
 
 TEST_F(Story, SaysWhoCountedAnIncrementTwice) {
@@ -107,14 +107,14 @@ TEST_F(Story, SaysWhoCountedAnIncrementTwice) {
     const std::string story = told({"--sim", "--seed", seed, "--bug", "double-increment", "--workload", "counter",
                                     "--nemesis", "pause", "--time-limit", "8s", "--nemesis-interval", "2s"},
                                    1);
-    EXPECT_TRUE(has(story, "was asked for once, and counted twice: by n")) << seed;
+    EXPECT_TRUE(has(story, "was counted twice: by n")) << seed;
     EXPECT_TRUE(has(story, "becomes"));
   }
 }
 
 TEST_F(Story, SaysWhichWriteTookAnItemAwayThatLastWriteWinsLoses) {
   const std::string story = told({"--sim", "--seed", "4", "--merge", "last-write-wins", "--time-limit", "5s"}, 0);
-  EXPECT_TRUE(has(story, "is on no node any more"));
+  EXPECT_TRUE(has(story, "last-write-wins kept a version that n"));
   EXPECT_TRUE(has(story, "gets process"));
   EXPECT_TRUE(has(story, "is no longer there"));
 }
@@ -139,15 +139,15 @@ TEST_F(Story, SaysThatARequestWasRepeated) {
                              "@2.100s heal\n"
                              "@2.200s p1 set.remove door milk unseen via n2\n";
   const std::string story = told({"--sim", "--schedule", schedule}, 2, {"--key", "door"});
-  EXPECT_TRUE(has(story, "stores milk and replicates it: the client has repeated its request"));
-  EXPECT_FALSE(has(story, "no node ever stored it")) << "this removal names nothing, so nobody can tell";
+  EXPECT_TRUE(has(story, "stores milk and replicates it: the client has retried"));
+  EXPECT_FALSE(has(story, "no node had stored it")) << "this removal names nothing, so nobody can tell";
 }
 
 TEST_F(Story, TellsOfRealNodesToo) {
   const std::string story = told({"--time-limit", "1s", "--seed", "3"}, 0, {"--key", "cart:1"});
   EXPECT_TRUE(has(story, "stores"));
   EXPECT_TRUE(has(story, "gets"));
-  EXPECT_TRUE(has(story, "its homes are n"));
+  EXPECT_TRUE(has(story, "Replicas: n"));
 }
 
 TEST_F(Story, OfABroadcastShowsTheMessagesAndFindsTheElement) {
@@ -170,7 +170,7 @@ TEST_F(Story, OfAHistoryFromElsewhereTellsWhatClientsSaw) {
   const Ended story = workshop.run({"story", "lost.edn"});
   EXPECT_EQ(story.exit_code, 0) << story.errors;
   EXPECT_TRUE(has(story.output, "process 0 writes 3"));
-  EXPECT_TRUE(has(story.output, "Process 1 finds nothing after process 0 had written 3."));
+  EXPECT_TRUE(has(story.output, "Process 1 found nothing after process 0 had written 3."));
 }
 
 TEST_F(Story, WhatCannotBeToldIsRefusedByName) {

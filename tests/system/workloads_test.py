@@ -48,7 +48,7 @@ class Short(WithHarness):
             with open(self.folder / "store/latest/history.jsonl") as history:
                 self.assertEqual(json.loads(history.readline())["mode"], mode)
         self.assertEqual((self.folder / "peers").read_text(), "n1,n2,n3\n")
-        self.assertRegex(self.harness("story", "store/latest").stdout, r"appends r\d+ through(.|\n)* r\d+ is missing")
+        self.assertRegex(self.harness("story", "store/latest").stdout, r"appends r\d+ through(.|\n)* r\d+\s+is\s+missing")
 
 
 class Long(WithHarness):

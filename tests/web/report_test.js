@@ -51,8 +51,10 @@ before(() =>
 
 test("says first what went wrong, and shows it", () =>
   open(broken, async (page) => {
-    assert.match(await page.locator("h1").innerText(), /^✗ invalid/);
-    assert.match(await page.locator(".headline").first().innerText(), /cart: .* lost[^]*its hint for n\d/);
+    assert.match(await page.locator("h1").innerText(), /^✗ invalid dynamo/);
+    assert.match(await page.locator(".headline").first().innerText(), /was acknowledged at .* its hint for n\d/);
+    const picture = await page.locator(".story .picture").first().boundingBox();
+    assert.ok(picture && picture.y + picture.height <= 800, "the picture is on the first screen");
     const witness = page.locator(".witness").first();
     const lines = await witness.locator(".contradiction .operation").count();
     assert.ok(lines >= 2, "the operations that contradict each other");
@@ -134,8 +136,29 @@ test("tells what lies under the pointer", () =>
     for (let x = 100; x < box.width && !(await page.locator(".bubble").isVisible()); x += 5) {
       await page.mouse.move(box.x + x, box.y + box.height - 8);
     }
-    assert.match(await page.locator(".bubble").innerText(), /process \d+/);
+    assert.match(await page.locator(".bubble").innerText(), /process \d+[^]*acks: \["n\d"\]/);
   }));
+
+test("shows the log lines of nodes as text, filters them, and says which have no time", async () => {
+  harness("run", "--sim", "--seed", "1", "--time-limit", "1s", "--store", "logged");
+  const run = join(folder, "logged", "latest");
+  const zero = JSON.parse(readFileSync(join(run, "results.json"), "utf8")).run.clock_zero_ns;
+  writeFileSync(join(run, "nodes", "n1.log"), "elected <img src=x>\nheartbeat\nlast words\n");
+  writeFileSync(join(run, "nodes", "log-times.txt"), `n1 20 ${zero + 25e7}\nn1 30 ${zero + 5e8}\n`);
+  harness("check", run, "--report", "logged.html");
+  await open(join(folder, "logged.html"), async (page) => {
+    const lines = async () => (await page.locator(".logs li", { hasText: /n1/ }).allTextContents()).join("|");
+    const picture = () => page.locator(".timeline canvas").evaluate((canvas) => /** @type {HTMLCanvasElement} */ (canvas).toDataURL());
+    await page.getByLabel("Filter log lines").fill("n1.log");
+    assert.equal(await lines(), "0.250 sn1elected <img src=x>|0.500 sn1heartbeat|no timen1last words");
+    assert.equal(await page.locator("img").count(), 0);
+    await accessible(page);
+    const before = await picture();
+    await page.getByLabel("Filter log lines").fill("n1.log -HEART -words");
+    assert.equal(await lines(), "0.250 sn1elected <img src=x>");
+    await page.waitForFunction((old) => /** @type {HTMLCanvasElement} */ (document.querySelector(".timeline canvas")).toDataURL() !== old, before);
+  });
+});
 
 for (const [name, options] of /** @type {const} */ ([
   ["light and wide", {}],

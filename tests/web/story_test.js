@@ -36,7 +36,7 @@ test("shows who kept what, and the faults around it", async () => {
     await open(
       join(folder, "story.html"),
       async (page) => {
-        assert.match(await page.locator(".conclusion").first().innerText(), /never reached n\d: n\d has forgotten its hint for n\d/);
+        assert.match(await page.locator(".sentence").innerText(), /not reached n\d, and n\d had forgotten its hint for n\d/);
         await page.locator("svg .life.keeps").first().waitFor({ state: "attached" });
         assert.ok((await page.locator("svg .band.down").count()) > 0);
         assert.ok((await page.locator("svg .band.side0").count()) > 0);
@@ -62,7 +62,7 @@ test("draws what clients did where the history names no nodes", async () => {
   writeFileSync(join(folder, "clients.jsonl"), all.join("\n"));
   harness("story clients.jsonl --html clients.html");
   await open(join(folder, "clients.html"), async (page) => {
-    await page.getByText("Process 2 finds 1 after process 1 had written 2, and nothing since then can have brought 1 back.").waitFor();
+    await page.getByText("The write of 2 was acknowledged, but a read by process 2 returned 1.").waitFor();
     assert.equal(await page.locator("svg .life.has").count(), 2, "a green bar for each write");
     assert.equal(await page.locator("svg .life.wrong").count(), 1, "and a red one for the read");
     await accessible(page);
@@ -96,7 +96,7 @@ test("shows the duplicate message that is the bug of exercise 3", async () => {
   );
   harness("run --sim --schedule twice.txt --store twice");
   await open(join(folder, "twice", "latest", "report.html"), async (page) => {
-    const story = page.locator(".story").first();
+    const story = page.locator(".verdict > .witness .story");
     await story.getByText('n2 receives sold {"delta":3} from n1 again').waitFor();
     await story.locator(".arrow.repeated").waitFor({ state: "attached" });
     assert.equal(await story.locator(".arrow").count(), 2);

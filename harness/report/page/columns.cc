@@ -129,15 +129,33 @@ void append_brief(std::string& out, const Value& value, size_t longest) {
   }
 }
 
+// The fields of an operation that have no column of their own, as "acks: [\"n1\"], r: 2".
+std::string extra_fields(const Event& began, const Event& ended, size_t longest) {
+  std::string text;
+  const auto add = [&](const std::string& name, const Value& value) {
+    if (name == "node" || name == "error" || name == "final" || text.size() > longest) return;
+    append_brief(((text += text.empty() ? "" : ", ") += name) += ": ", value, longest);
+  };
+  for (const auto& [name, value] : ended.fields.map()) add(name, value);
+  for (const auto& [name, value] : began.fields.map()) {
+    if (ended.fields[name].is_null()) add(name, value);
+  }
+  return cut_after(std::move(text), longest);
+}
+
 }  // namespace
+
+std::string cut_after(std::string text, size_t longest) {
+  if (text.size() <= longest) return text;
+  size_t end = longest;
+  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xC0) == 0x80) --end;
+  return text.substr(0, end) + "…";
+}
 
 std::string brief_json(const Value& value, size_t longest) {
   std::string out;
   append_brief(out, value, longest);
-  if (out.size() <= longest) return out;
-  size_t end = longest;
-  while (end > 0 && (static_cast<unsigned char>(out[end]) & 0xC0) == 0x80) --end;
-  return out.substr(0, end) + "…";
+  return cut_after(std::move(out), longest);
 }
 
 Axis::Axis(const checkers::History& history)
@@ -149,10 +167,11 @@ std::string columns_json(const checkers::History& history, const Axis& axis, con
   const checkers::Operations operations(history);
   const size_t longest = longest_value(std::min(operations.all().size(), most));
   size_t drawn = 0, left_out = 0;
-  Column start, length, lane, process, outcome, name, key, value, error, node, invoked, returned;
-  TextTable names, keys, values, errors, nodes;
+  Column start, length, lane, process, outcome, name, key, value, error, node, extra, invoked, returned;
+  TextTable names, keys, values, errors, nodes, extras;
   Lanes lanes;
   errors.number_of("");
+  extras.number_of("");
   for (const Operation& operation : operations.all()) {
     const int64_t its_lane = lanes.of(operation);
     if (drawn >= most && events.count(operation.invoked) == 0) {
@@ -174,11 +193,13 @@ std::string columns_json(const checkers::History& history, const Axis& axis, con
     const Value& why = ended.fields["error"];
     error.add(why.is_null() ? 0 : errors.number_of(why.is_string() ? why.string() : brief_json(why, longest)));
     node.add(nodes.number_of(ended.fields["node"].is_string() ? ended.fields["node"].string() : operation.node()));
+    const bool with_extras = drawn <= kMaxWithExtraFields || events.contains(operation.invoked);
+    extra.add(with_extras ? extras.number_of(extra_fields(began, ended, longest)) : 0);
     invoked.add(began.index);
     returned.add(operation.completion != nullptr ? ended.index - began.index : 0);
   }
-  std::string json =
-      fmt::format("{{\"count\":{},\"left_out\":{},\"timed\":{},\"longest\":{}", drawn, left_out, axis.timed(), longest);
+  std::string json = fmt::format("{{\"count\":{},\"left_out\":{},\"timed\":{},\"longest\":{},\"with_extras\":{}", drawn,
+                                 left_out, axis.timed(), longest, kMaxWithExtraFields);
   const auto text = [&json](std::string_view title, const Column& column) {
     json += fmt::format(",\"{}\":\"{}\"", title, web::base64(column.bytes()));
   };
@@ -192,6 +213,7 @@ std::string columns_json(const checkers::History& history, const Axis& axis, con
   text("value", value);
   text("error", error);
   text("node", node);
+  text("extra", extra);
   text("invoked", invoked);
   text("returned", returned);
   const auto list = [&json](std::string_view title, const TextTable& table) {
@@ -202,6 +224,7 @@ std::string columns_json(const checkers::History& history, const Axis& axis, con
   list("values", values);
   list("errors", errors);
   list("nodes", nodes);
+  list("extras", extras);
   return json + "}";
 }
 

@@ -25,6 +25,8 @@ class Axis {
 
 // A browser cannot draw more operations than this. The later ones are left out.
 inline constexpr size_t kMostDrawn = 3'000'000;
+// Only so many operations carry their extra fields, which often differ for each and would double a large page.
+inline constexpr size_t kMaxWithExtraFields = 50'000;
 
 // Returns the operations of a history as a JSON object, whose fields are described in harness/web/history.js. It
 // includes the first `most` operations. A later operation is included only if the index of its invocation is in
@@ -32,7 +34,8 @@ inline constexpr size_t kMostDrawn = 3'000'000;
 std::string columns_json(const checkers::History& history, const Axis& axis, const std::set<int64_t>& events = {},
                          size_t most = kMostDrawn);
 
-// The value as JSON, cut after `longest` bytes, but never inside a character.
+// These cut a text, or a value as JSON, after `longest` bytes, but never inside a character.
+std::string cut_after(std::string text, size_t longest);
 std::string brief_json(const checkers::Value& value, size_t longest);
 
 }  // namespace harness

@@ -9,6 +9,7 @@
 #include <unordered_set>
 
 #include "harness/report/fault_bands.h"
+#include "harness/report/findings.h"
 #include "harness/report/page/columns.h"
 #include "harness/report/wording.h"
 #include "harness/web/page.h"
@@ -115,12 +116,23 @@ Value differing_of(const History& history) {
   return differing;
 }
 
+// For each finding the names of its checkers, the leading one first.
+Value checkers_by_finding(const checkers::Judgement& judgement) {
+  List findings;
+  for (const Finding& finding : findings_of(judgement)) {
+    List names(1, finding.lead->checker);
+    for (const checkers::Result* other : finding.others) names.emplace_back(other->checker);
+    findings.emplace_back(std::move(names));
+  }
+  return findings;
+}
+
 Value promises_of(const History& history) {
   List promises;
   for (const checkers::Promise& promise : history.test.promises) {
     const char* status = promise.status == checkers::Promise::Status::kPromised   ? "promised"
                          : promise.status == checkers::Promise::Status::kExpected ? "expected"
-                                                                                  : "not judged";
+                                                                                  : "not checked";
     promises.emplace_back(Map{{"checker", promise.checker}, {"status", status}, {"text", promise.text}});
   }
   return promises;
@@ -142,6 +154,9 @@ std::string report_json(const History& history, const checkers::Judgement& judge
   }
   Value report;
   report.set("title", facts.title);
+  report.set("store", facts.store.empty() && !history.test.promises.empty() ? history.test.system : facts.store);
+  report.set("findings", checkers_by_finding(judgement));
+  report.set("logs", facts.logs);
   report.set("judgement", checkers::to_value(judgement));
   const std::string losses = allowed_losses(judgement, history.test);
   List lossy_checkers;

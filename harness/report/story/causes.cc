@@ -1,14 +1,11 @@
 #include "harness/report/story/causes.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <map>
 #include <set>
+#include <tuple>
 
 #include "checkers/common/effects.h"
-#include "checkers/explain.h"
-#include "harness/report/story/origin.h"
 #include "harness/report/story/trace.h"
 
 namespace harness {
@@ -32,7 +29,7 @@ class Suspects {
     for (const Moment& moment : story.moments) {
       begin_ = std::min(begin_, moment.time);
       if (moment.event < 0) nodes_.insert({moment.node, moment.peer});
-      lost_messages_ = lost_messages_ || moment.kind == Moment::Kind::kUndelivered;
+      lost_messages_ |= moment.kind == Moment::Kind::kUndelivered && moment.weight != Moment::Weight::kContext;
     }
     for (const Operation* operation : clues.operations) {
       if (operation->final()) continue;  // it comes after all faults
@@ -63,7 +60,7 @@ class Suspects {
     if (!in_force(band, begin_, clues_.settled)) return false;
     const Effect effect = checkers::effect_of(*band.from);
     if (!clues_.logged) return effect != Effect::kCut || may_have_lost_a_message(band);
-    if (!strikes_the_nodes(band)) return false;
+    if (!hits_the_nodes(band)) return false;
     if (!clues_.explained || outages_.contains(&band)) return true;
     switch (effect) {
       case Effect::kJoins:
@@ -81,8 +78,18 @@ class Suspects {
     }
   }
 
- private:
-  bool strikes_the_nodes(const FaultBand& band) const {
+  // Lower is more relevant.
+  std::tuple<int, bool, Nanos> rank_of(const FaultBand& band) const {
+    const Effect effect = checkers::effect_of(*band.from);
+    const bool destroys = effect == Effect::kDiskLost || effect == Effect::kStorageLost || band.from->f == "cut-power";
+    const bool severs = band.kind == "down" || band.kind == "cut";
+    const int severity = outages_.contains(&band) ? 0 : destroys ? 1 : silences_.contains(&band) ? 2 : severs ? 3 : 4;
+    const auto [start, end] = clues_.focus;
+    const bool over = !in_force(band, start, Nanos::max());
+    return {severity, over, over ? start - band.to->time : std::max(band.from->time - end, Nanos{0})};
+  }
+
+  bool hits_the_nodes(const FaultBand& band) const {
     if (band.kind != "cut") return band.node.empty() || nodes_.contains(band.node);
     const checkers::List& cuts = band.from->value["cuts"].list();
     return std::any_of(cuts.begin(), cuts.end(), [&](const Value& cut) {
@@ -91,12 +98,13 @@ class Suspects {
     });
   }
 
+ private:
   // The fault that explains a hint at `time`, or null. A node counts as silent for a while after the fault is over.
   const FaultBand* last_silence(const std::vector<FaultBand>& bands, Nanos time) const {
     const FaultBand* last = nullptr;
     for (const FaultBand& band : bands) {
       const bool silences = band.kind == "cut" || band.kind == "down" || band.kind == "paused" || band.kind == "slow";
-      if (!silences || !in_force(band, time - std::chrono::seconds(1), time) || !strikes_the_nodes(band)) continue;
+      if (!silences || !in_force(band, time - std::chrono::seconds(1), time) || !hits_the_nodes(band)) continue;
       if (in_force(band, time, time)) return &band;
       last = &band;
     }
@@ -113,7 +121,8 @@ class Suspects {
 
   bool meets(const FaultBand& band, Moment::Kind kind) const {
     return std::any_of(story_.moments.begin(), story_.moments.end(), [&](const Moment& moment) {
-      return moment.kind == kind && in_force(band, moment.time, moment.time + kUnderWay);
+      return moment.kind == kind && moment.weight != Moment::Weight::kContext &&
+             in_force(band, moment.time, moment.time + kUnderWay);
     });
   }
 
@@ -139,34 +148,31 @@ class Suspects {
 
 }  // namespace
 
-std::vector<FaultBand> faults_with_a_part(const Background& background, const Story& story, const Clues& clues) {
+std::vector<const checkers::Event*> faults_with_a_part(const Background& background, const Story& story,
+                                                       const Clues& clues) {
   const Suspects suspects(background, story, clues);
-  std::set<const checkers::Event*> faults;
+  std::vector<const FaultBand*> bands;
   for (const FaultBand& band : background.bands) {
-    if (suspects.had_a_part(band)) faults.insert(band.from);
+    if (suspects.had_a_part(band)) bands.push_back(&band);
   }
-  std::vector<FaultBand> bands = background.bands;  // a fault is shown on all its nodes
-  std::erase_if(bands, [&](const FaultBand& band) { return !faults.contains(band.from); });
-  return bands;
+  std::ranges::stable_sort(bands, {}, [&](const FaultBand* band) { return suspects.rank_of(*band); });
+  std::set<const checkers::Event*> known;
+  std::vector<const checkers::Event*> faults;
+  for (const FaultBand* band : bands) {
+    if (known.insert(band->from).second) faults.push_back(band->from);
+  }
+  return faults;
 }
 
-std::string likely_cause(const checkers::TestInfo& test, const Story& story, const Clues& clues,
-                         const Operation& write) {
-  bool wrong_clock = false, outage = false;
-  for (const FaultBand& band : story.bands) {
-    if (band.from->f == "cut-power" && band.from->time >= write.end()) {
-      return fmt::format("A power cut came {} after the write was acknowledged: it may not have been synced to disk.",
-                         checkers::duration(band.from->time - write.end()));
-    }
-    wrong_clock =
-        wrong_clock || (checkers::effect_of(*band.from) == Effect::kClockOff && band.from->time <= write.end());
-    outage = outage || band.kind == "down";
+const checkers::Event* last_fault_before(const Background& background, const Story& story, const Clues& clues) {
+  const Suspects suspects(background, story, clues);
+  const FaultBand *last = nullptr, *last_nearby = nullptr;
+  for (const FaultBand& band : background.bands) {
+    if (band.from->time > clues.focus.second) break;
+    last = &band;
+    if (suspects.hits_the_nodes(band)) last_nearby = &band;
   }
-  if (std::find(story.nodes.begin(), story.nodes.end(), "lww-kv") != story.nodes.end())
-    return "The nodes use lww-kv, where last-write-wins keeps only one of two concurrent writes.";
-  const bool declared = test.guarantees && test.guarantees->last_write_wins;
-  if (!wrong_clock || !value_written(write) || (outage && !declared && !clues.logged)) return "";
-  return "A clock was wrong, which points to last-write-wins: an earlier write with a later timestamp wins.";
+  return last_nearby != nullptr ? last_nearby->from : last != nullptr ? last->from : nullptr;
 }
 
 Nanos known_as_lost(const Operation& write, const std::vector<const Operation*>& reads) {

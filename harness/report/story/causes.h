@@ -1,5 +1,5 @@
-// Chooses the faults that a story shows. A fault is left out if it struck other nodes than those of the story, or at a
-// time when nothing that the story tells was at stake. Where the story does not know what happened, faults stay in.
+// Chooses the faults that a story shows. A fault is left out if it hit other nodes than those of the story, or at a
+// time when nothing in the story was at stake. Where the story does not know what happened, faults stay in.
 #pragma once
 
 #include <string>
@@ -10,25 +10,28 @@
 
 namespace harness {
 
-// What the teller of a story knows beyond its moments.
+// What is known about a story beyond its rows.
 struct Clues {
   using NodeAt = std::pair<std::string, checkers::Nanos>;
 
   std::vector<const checkers::Operation*> operations;
-  checkers::Nanos settled{0};    // from then on, no fault changes the outcome
-  bool logged = false;           // the story shows what each node held
-  bool explained = false;        // and that shows what went wrong
-  bool clocks = false;           // a write lost against another, which a clock may have decided
-  std::vector<NodeAt> restarts;  // a node came up without a write: its last outage had a part
-  std::vector<NodeAt> unsafe;    // a node took a write that it did not keep: its next outage had a part
+  checkers::Nanos settled{0};                         // from then on, no fault changes the outcome
+  std::pair<checkers::Nanos, checkers::Nanos> focus;  // the start and the end of the write in question
+  bool logged = false;                                // the story shows what each node held
+  bool explained = false;                             // and that shows what went wrong
+  bool clocks = false;                                // a write lost against another, which a clock may have decided
+  std::vector<NodeAt> restarts;                       // a node came up without a write: its last outage had a part
+  std::vector<NodeAt> unsafe;  // a node took a write that it did not keep: its next outage had a part
 };
 
-std::vector<FaultBand> faults_with_a_part(const Background& background, const Story& story, const Clues& clues);
+// Returns the events that begin these faults. First come those that the logs point to, then those that destroy most,
+// then those nearest to Clues::focus.
+std::vector<const checkers::Event*> faults_with_a_part(const Background& background, const Story& story,
+                                                       const Clues& clues);
 
-// A sentence on the power cut or the last-write-wins that can explain why a read misses `write`, or "". It looks at the
-// story's own faults only.
-std::string likely_cause(const checkers::TestInfo& test, const Story& story, const Clues& clues,
-                         const checkers::Operation& write);
+// A fault can leave damage that shows only later, such as a node that has forgotten its counters. Returns the event
+// that begins the last fault before Clues::focus ends, preferably on the story's nodes; null if there is none.
+const checkers::Event* last_fault_before(const Background& background, const Story& story, const Clues& clues);
 
 // When every node that is ever read had shown that it lacks `write` for good; Nanos::max() if that never happened.
 checkers::Nanos known_as_lost(const checkers::Operation& write, const std::vector<const checkers::Operation*>& reads);

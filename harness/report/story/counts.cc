@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <map>
 
+#include "harness/report/story/trace.h"
+
 namespace harness {
 namespace {
 
@@ -84,6 +86,24 @@ std::vector<Count> counts_of(const KeyLife& life, const std::vector<const Operat
     }
   }
   return counts;
+}
+
+const Operation* increment_missed_by(const Operation& read, const KeyLife& life,
+                                     const std::vector<const Operation*>& writes) {
+  const std::vector<std::string> asked = read.acks();
+  if (asked.empty()) return nullptr;
+  std::map<std::pair<std::string, std::string>, const Change*> states;  // by node and the home of its hint
+  for (const Change& change : life.changes) {
+    if (change.time <= read.end() && std::ranges::count(asked, change.node) > 0)
+      states[{change.node, change.home}] = &change;
+  }
+  const auto missed = std::find_if(writes.rbegin(), writes.rend(), [&](const Operation* write) {
+    const Trace trace(*write);
+    const auto has_it = [&trace](const auto& state) { return trace.in(state.second->record, state.second->versions); };
+    const bool due = write->ok() && write->returned < read.invoked && write->argument().integer() != 0;
+    return due && trace.readable() && std::ranges::none_of(states, has_it);
+  });
+  return missed == writes.rend() ? nullptr : *missed;
 }
 
 }  // namespace harness

@@ -21,4 +21,9 @@ struct Count {
 // invocation.
 std::vector<Count> counts_of(const KeyLife& life, const std::vector<const checkers::Operation*>& writes);
 
+// The sum of a counter does not show which increment it lacks. Returns the latest one that was acknowledged before
+// `read` began, and that none of the nodes that answered `read` had when it ended; null if there is none.
+const checkers::Operation* increment_missed_by(const checkers::Operation& read, const KeyLife& life,
+                                               const std::vector<const checkers::Operation*>& writes);
+
 }  // namespace harness

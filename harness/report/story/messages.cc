@@ -148,17 +148,33 @@ Messages read_messages(const std::filesystem::path& run) {
   return read_messages(file);
 }
 
-Deliveries deliveries_for(const Messages& log, const std::vector<const Operation*>& operations, Nanos end) {
+std::vector<const Message*> messages_about(const Messages& log, const std::vector<const Operation*>& operations) {
   Nanos begin = Nanos::max();
   std::set<size_t> requests;
-  std::set<const Message*> repeated_requests;
   std::vector<std::string> elements;
   for (const Operation* operation : operations) {
     begin = std::min(begin, operation->start());
-    const std::vector<size_t> its = requests_of(log, *operation);
-    requests.insert(its.begin(), its.end());
-    for (size_t i = 1; i < its.size(); ++i) repeated_requests.insert(&log[its[i]]);
+    for (const size_t request : requests_of(log, *operation)) requests.insert(request);
     if (!item_of(*operation).empty()) elements.push_back(item_of(*operation));
+  }
+  std::vector<const Message*> messages;
+  for (const Message& each : log) {
+    const auto is_named = [&each](const std::string& element) { return names_value(each.fields, element); };
+    const bool caused = each.request && requests.contains(*each.request);
+    if (caused || (each.sent >= begin && !each.from_client && std::ranges::any_of(elements, is_named)))
+      messages.push_back(&each);
+  }
+  return messages;
+}
+
+Deliveries deliveries_for(const Messages& log, const std::vector<const Operation*>& operations, Nanos end,
+                          const std::vector<const Message*>& wanted) {
+  Nanos begin = Nanos::max();
+  std::set<const Message*> repeated_requests;
+  for (const Operation* operation : operations) {
+    begin = std::min(begin, operation->start());
+    const std::vector<size_t> its = requests_of(log, *operation);
+    for (size_t i = 1; i < its.size(); ++i) repeated_requests.insert(&log[its[i]]);
   }
   std::vector<const Message*> messages;
   for (const Message& each : log) {
@@ -172,12 +188,7 @@ Deliveries deliveries_for(const Messages& log, const std::vector<const Operation
   std::stable_sort(messages.begin(), messages.end(), arrives_earlier);
   std::vector<Delivery> shown = without_long_repeats(messages);
   if (shown.size() > kMostDeliveries) {
-    std::erase_if(shown, [&](const Delivery& each) {
-      const Message& message = *each.message;
-      const auto is_named = [&](const std::string& element) { return names_value(message.fields, element); };
-      const bool caused = message.request && requests.contains(*message.request);
-      return !caused && std::none_of(elements.begin(), elements.end(), is_named);
-    });
+    std::erase_if(shown, [&](const Delivery& each) { return !std::ranges::binary_search(wanted, each.message); });
     shown.resize(std::min(shown.size(), kMostDeliveries));
   }
   const size_t left_out = all - shown.size();

@@ -41,14 +41,18 @@ struct Deliveries {
   size_t left_out = 0;
 };
 
+// The messages that `operations` caused, or that mention an item of theirs (such as a set element), in the log's order.
+std::vector<const Message*> messages_about(const Messages& log,
+                                           const std::vector<const checkers::Operation*>& operations);
+
 // deliveries_for() selects the messages to show for `operations`: those between the start of the first operation and
 // `end`. Of the clients' requests, it includes only retries of `operations`. Equal messages appear at most twice.
 //
-// If there are more than kMostDeliveries, it keeps only messages that `operations` caused, or that mention an item of
-// theirs (such as a set element). It then cuts the list to kMostDeliveries.
+// If there are more than kMostDeliveries, it keeps only those in `wanted`, a result of messages_about(). It then cuts
+// the list to kMostDeliveries.
 inline constexpr size_t kMostDeliveries = 40;
 Deliveries deliveries_for(const Messages& log, const std::vector<const checkers::Operation*>& operations,
-                          checkers::Nanos end);
+                          checkers::Nanos end, const std::vector<const Message*>& wanted);
 
 // A message as text, such as `sold {"delta":3}`. A long text is cut.
 std::string text_of(const Message& message);

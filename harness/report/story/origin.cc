@@ -97,9 +97,9 @@ Origin sum_behind(const Operation& found, const KeyOperations& all) {
   if (origin.operations.size() > kShown) origin.operations.clear();
   const int64_t value = found.result().integer();
   if (value >= least && value <= most) return origin;
-  const std::string sum = least == most ? std::to_string(least) : fmt::format("between {} and {}", least, most);
-  origin.conclusion = fmt::format("Process {} finds {}, but the increments so far add up to {}.",
-                                  found.invocation->process, value, sum);
+  origin.sum = least == most ? std::to_string(least) : fmt::format("between {} and {}", least, most);
+  origin.conclusion = fmt::format("Process {} read {}, but the increments so far add up to {}.",
+                                  found.invocation->process, value, origin.sum);
   return origin;
 }
 
@@ -129,18 +129,18 @@ std::optional<Origin> origin_of(const Operation& found, const KeyOperations& all
   const Operation* last = last_without(*value, found, all);
   if (last == nullptr) return origin;
   const auto process = [](const Operation* operation) { return operation->invocation->process; };
-  origin.operations.push_back(last);
+  origin.operations.push_back(origin.newer = last);
   origin.conclusion =
-      fmt::format("Process {} finds {} after process {} had {} {}", process(&found), text_of(*value), process(last),
+      fmt::format("Process {} found {} after process {} had {} {}", process(&found), text_of(*value), process(last),
                   value_written(*last) ? "written" : "found", text_of(*value_shown(*last)));
   if (refused != nullptr && refused->invoked > last->invoked) {
-    origin.operations.push_back(refused);
-    origin.conclusion += fmt::format(". Only process {} wrote {} since then, and was told that it failed.",
-                                     process(refused), text_of(*value));
+    origin.operations.push_back(origin.refused = refused);
+    origin.conclusion +=
+        fmt::format(". Only process {} wrote {} since then, and that write failed.", process(refused), text_of(*value));
   } else if (value->is_null()) {
     origin.conclusion += ".";
   } else {
-    origin.conclusion += fmt::format(", and nothing since then can have brought {} back.", text_of(*value));
+    origin.conclusion += fmt::format(", and no later write could have restored {}.", text_of(*value));
   }
   return origin;
 }

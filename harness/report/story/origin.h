@@ -14,6 +14,11 @@ struct Origin {
   // shows that the value was replaced. For a counter, they are the earlier increments, unless there are too many.
   std::vector<const checkers::Operation*> operations;
   std::string conclusion;  // why the value is wrong; empty if there is no simple reason
+  // What the conclusion rests on. For a register: the operation that wrote or saw another value, and the failed write
+  // that alone can have brought the old one back. For a counter: what the increments add up to, as text.
+  const checkers::Operation* newer = nullptr;
+  const checkers::Operation* refused = nullptr;
+  std::string sum;
 };
 
 // The value that a write or a cas puts in a register; empty for other operations.

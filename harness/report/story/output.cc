@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include "checkers/explain.h"
+#include "harness/report/story/phrases.h"
 #include "harness/report/story/story.h"
 #include "harness/report/terminal.h"
 
@@ -29,12 +30,13 @@ Sign sign_of(Moment::Kind kind) {
 
 void print_story(Terminal& terminal, const Story& story) {
   constexpr int kIndent = 14;
-  terminal.print_line(terminal.paint(Colour::kBold, "The story of " + on_one_line(story.title)));
-  for (const Homes& homes : story.homes) {
-    terminal.print_line(fmt::format("{:>9}  its homes are {}",
-                                    homes.from.count() <= 0 ? "" : checkers::seconds(homes.from),
-                                    checkers::join(homes.nodes)));
-  }
+  const std::string anomaly = story.anomaly.empty() ? "" : " (" + story.anomaly + ")";
+  if (!story.sentence.empty()) terminal.print_line(terminal.paint(Colour::kBold, wrap(story.sentence, 0)) + "\n");
+  terminal.print_line(terminal.paint(Colour::kBold, on_one_line("The story of " + story.title + anomaly)));
+  std::vector<std::string> replicas;
+  for (const Homes& homes : story.homes)
+    replicas.push_back(all_of(homes.nodes) + (replicas.empty() ? "" : " from " + checkers::seconds(homes.from)));
+  if (!replicas.empty()) terminal.print_line(wrap("Replicas: " + checkers::join(replicas, "; "), 0));
   terminal.print_line("");
   for (const Moment& moment : story.moments) {
     const Sign sign = sign_of(moment.kind);
@@ -42,9 +44,7 @@ void print_story(Terminal& terminal, const Story& story) {
                                     terminal.paint(sign.colour, wrap(moment.text, kIndent))));
   }
   if (!story.conclusions.empty()) terminal.print_line("");
-  for (const std::string& conclusion : story.conclusions) {
-    terminal.print_line("  " + terminal.paint(Colour::kBold, wrap(conclusion, 2)));
-  }
+  for (const std::string& conclusion : story.conclusions) terminal.print_line("  " + wrap(conclusion, 2));
 }
 
 std::string_view to_string(Moment::Kind kind) {
@@ -95,6 +95,7 @@ Value to_value(const Story& story) {
   }
   Value value;
   value.set("title", story.title);
+  if (!story.sentence.empty()) value.set("sentence", story.sentence);
   value.set("nodes", list(story.nodes));
   if (story.among_clients) value.set("among_clients", true);
   value.set("homes", std::move(homes));

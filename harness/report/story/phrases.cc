@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdlib>
+#include <map>
 
 #include "checkers/common/effects.h"
 #include "checkers/explain.h"
@@ -24,14 +26,27 @@ std::vector<std::string> strings_of(const Value& list) {
   return strings;
 }
 
+// Some cut links as text: "n4 does not hear n1 and n2".
+std::string text_of_links(const checkers::List& cuts) {
+  constexpr size_t kMaxNamed = 2;
+  std::map<std::string, std::vector<std::string>> unheard;
+  for (const Value& cut : cuts) {
+    if (cut.list().size() == 2) unheard[cut.list()[1].string()].push_back(cut.list()[0].string());
+  }
+  if (unheard.empty() || unheard.size() > kMaxNamed) return "each node hears only some of the others";
+  std::vector<std::string> clauses;
+  clauses.reserve(unheard.size());
+  for (const auto& [node, others] : unheard)
+    clauses.push_back(fmt::format("{} does not hear {}", node, all_of(others)));
+  return checkers::join(clauses, ", and ");
+}
+
 // A partition as text: "n4 | n1 n2", or for a one-way partition "n1 n2 do not hear n4".
 std::string text_of_cut(const Value& cut) {
   std::vector<std::string> sides;
   for (const Value& side : cut["sides"].list()) sides.push_back(checkers::join(strings_of(side), " "));
   const checkers::List& cuts = cut["cuts"].list();
-  if (cuts.size() == 1 && cuts[0].list().size() == 2)
-    return fmt::format("{} does not hear {}", cuts[0].list()[1].string(), cuts[0].list()[0].string());
-  if (sides.size() < 2) return "each node hears only some of the others";
+  if (cuts.size() == 1 || sides.size() < 2) return text_of_links(cuts);
   const auto is_cut_off = [&cuts](const Value& node) {
     return std::any_of(cuts.begin(), cuts.end(),
                        [&](const Value& each) { return !each.list().empty() && each.list()[0] == node; });
@@ -50,28 +65,40 @@ std::string text_of_cut(const Value& cut) {
   return fmt::format("{} {} not hear {}", deaf, deaf.find(' ') == std::string::npos ? "does" : "do", unheard);
 }
 
-std::string holders_of(const Operation& write) {
-  std::vector<std::string> having = write.acks(), keeping;
-  if (having.empty()) return "it succeeded";
-  if (write.field("hints").integer() > 0) {
-    const std::vector<std::string> homes = strings_of(write.field("homes"));
-    const auto others = std::stable_partition(having.begin(), having.end(), [&](const std::string& node) {
-      return std::find(homes.begin(), homes.end(), node) != homes.end();
-    });
-    keeping.assign(others, having.end());
-    having.erase(others, having.end());
-  }
-  const std::string has = fmt::format("{} {} it", all_of(having), having.size() == 1 ? "has" : "have");
-  const std::string keeps = fmt::format("{} {} it as a hint", all_of(keeping), keeping.size() == 1 ? "has" : "have");
-  return having.empty() ? keeps : keeping.empty() ? has : has + ", and " + keeps;
+std::string names_of_targets(const Event& event, size_t all) {
+  const std::vector<std::string> nodes = strings_of(event.value["nodes"]);
+  return nodes.empty() ? "some nodes" : nodes.size() > 1 && nodes.size() == all ? "all nodes" : all_of(nodes);
+}
+
+// How a clock is wrong: "22.6 s ahead", "to run 14 % slow", or just "wrong".
+std::string skew_of(const Event& event) {
+  if (const int64_t drift = event.value["millionths"].integer(); drift != 0)
+    return fmt::format("to run {:.3g} % {}", static_cast<double>(std::abs(drift)) / 1e4, drift > 0 ? "fast" : "slow");
+  const int64_t milliseconds = event.f == "skew-clock" ? event.value["milliseconds"].integer() : 0;
+  if (milliseconds == 0) return "wrong";
+  return checkers::duration(std::chrono::milliseconds(std::abs(milliseconds))) +
+         (milliseconds > 0 ? " ahead" : " behind");
+}
+
+std::string text_of_element(const Value& element) {
+  const std::string item = item_in(element);
+  if (item.empty()) return text_of(element);
+  return checkers::excerpt(element["quantity"].is_int() ? fmt::format("{} x {}", element["quantity"].integer(), item)
+                                                        : item);
 }
 
 // The steps of a transaction as text: "[append x 1, r y […,3,4,5]]". Only the end of a long list is shown.
-std::string text_of_steps(const Value& steps, bool answered) {
+std::string text_of_steps(const Value& steps, bool answered, const std::string& key = "") {
   constexpr size_t kMostSteps = 12;
   constexpr std::ptrdiff_t kLastElements = 3;
   std::vector<std::string> texts;
+  const auto is_of_key = [&key](const Value& step) { return step.list().size() > 1 && text_of(step.list()[1]) == key; };
+  const bool only_key = std::ranges::any_of(steps.list(), is_of_key);
   for (const Value& step : steps.list()) {
+    if (only_key && !is_of_key(step)) {
+      if (texts.empty() || texts.back() != "…") texts.emplace_back("…");
+      continue;
+    }
     if (texts.size() == kMostSteps) return fmt::format("[{}, …]", checkers::join(texts));
     std::vector<std::string> words;
     for (const Value& word : step.list()) {
@@ -105,19 +132,18 @@ std::string text_of_messages(const Value& rule) {
 
 std::string text_of_fault(const Event& event, size_t all) {
   const std::vector<std::string> nodes = strings_of(event.value["nodes"]);
-  std::string who = nodes.empty() ? "some nodes" : all_of(nodes);
-  if (nodes.size() > 1 && nodes.size() == all) who = "all nodes";
+  const std::string who = names_of_targets(event, all);
   const bool one = nodes.size() == 1;
   // These faults are more than their effect says.
   static constexpr std::pair<std::string_view, std::string_view> kByName[] = {
       {"cut-power", "power cut at {}: what was not synced to disk may be lost"},
       {"unplug", "the host of {} is unplugged"},
       {"old-disk", "the disk of {} is replaced by an old backup"},
-      {"flip-bit", "a bit flips in a file of {}, after a kill"},
-      {"truncate-file", "a file of {} loses its end, after a kill"},
+      {"flip-bit", "a kill of {}, and a bit is flipped in a file"},
+      {"truncate-file", "a kill of {}, and a file is truncated"},
       {"slow-links", "some links become slow"},
       {"fast-links", "the links are fast again"},
-      {"pass-messages", "all messages pass again"},
+      {"pass-messages", "all messages are delivered again"},
   };
   for (const auto& [name, text] : kByName) {
     if (event.f == name) return fmt::format(fmt::runtime(text), who);
@@ -141,23 +167,62 @@ std::string text_of_fault(const Event& event, size_t all) {
     case Effect::kDiskLost:
       return fmt::format("{} {} killed, and the disk is lost", who, one ? "is" : "are");
     case Effect::kRepliesLost:
-      return fmt::format("some answers of {} to clients are lost", who);
+      return fmt::format("some replies of {} to clients are lost", who);
     case Effect::kRepliesHeard:
-      return "answers are no longer lost";
+      return "replies are no longer lost";
     case Effect::kJoins:
-      return who + (succeeded ? " has joined" : done ? " has not managed to join" : " asks to join");
+      return who + (succeeded ? " has joined" : done ? " has failed to join" : " asks to join");
     case Effect::kLeaves:
-      return who + (succeeded ? " has left" : done ? " has not managed to leave" : " asks to leave");
+      return who + (succeeded ? " has left" : done ? " has failed to leave" : " asks to leave");
     case Effect::kClockOff:
-      return fmt::format("the {} of {} {} wrong", one ? "clock" : "clocks", who, one ? "goes" : "go");
+      return fmt::format("the {} of {} {} set {}", one ? "clock" : "clocks", who, one ? "is" : "are", skew_of(event));
     case Effect::kClockTrue:
-      return fmt::format("the {} of {} {} right again", one ? "clock" : "clocks", who, one ? "is" : "are");
+      return fmt::format("the {} of {} {} correct again", one ? "clock" : "clocks", who, one ? "is" : "are");
     case Effect::kDiskBad:
       return fmt::format("the storage of {} has a fault: {}", who, event.f);
     case Effect::kDiskGood:
       return fmt::format("the storage of {} works again", who);
     default:
       return nodes.empty() ? event.f : fmt::format("{}: {}", event.f, who);
+  }
+}
+
+std::string past_of_fault(const Event& event, size_t all) {
+  const std::string who = names_of_targets(event, all);
+  const bool one = event.value["nodes"].list().size() == 1, failed = event.fields["error"].is_string();
+  const char* was = one ? "was" : "were";
+  static constexpr std::pair<std::string_view, std::string_view> kByName[] = {
+      {"cut-power", "{} lost power"},
+      {"old-disk", "the disk of {} was restored from an old backup"},
+      {"flip-bit", "a bit was flipped in a file of {}"},
+      {"truncate-file", "a file of {} was truncated"},
+      {"slow-links", "some links became slow"},
+      {"lose-messages", "the network began to lose messages"},
+      {"hold-messages", "the network began to hold back messages"},
+  };
+  for (const auto& [name, text] : kByName) {
+    if (event.f == name) return fmt::format(fmt::runtime(text), who);
+  }
+  switch (checkers::effect_of(event)) {
+    case Effect::kCut:
+      return fmt::format("the network was partitioned ({})", text_of_cut(event.value));
+    case Effect::kDown:
+      return fmt::format("{} {} killed", who, was);
+    case Effect::kPaused:
+      return fmt::format("{} {} paused", who, was);
+    case Effect::kDiskLost:
+      return fmt::format("the disk of {} was lost", who);
+    case Effect::kRepliesLost:
+      return fmt::format("{} began to lose replies to clients", who);
+    case Effect::kJoins:
+      return who + (failed ? " failed to join" : " began to join");
+    case Effect::kLeaves:
+      return who + (failed ? " failed to leave" : " began to leave");
+    case Effect::kClockOff:
+      return fmt::format("the {} of {} {} set {}", one ? "clock" : "clocks", who, was, skew_of(event));
+    default:
+      return fmt::format("the fault {} was injected{}", event.f,
+                         event.value["nodes"].list().empty() ? "" : " on " + who);
   }
 }
 
@@ -169,17 +234,18 @@ std::string capital(std::string text) {
 std::string request_of(const Operation& write) {
   if (write.f() == "txn") return "begins " + text_of_steps(write.argument(), false);
   if (const auto value = value_written(write); value && write.f() == "cas")
-    return fmt::format("replaces {} by {}", text_of(write.argument().list().front()), text_of(*value));
+    return fmt::format("replaces {} with {}", text_of(write.argument().list().front()), text_of(*value));
   static constexpr std::pair<std::string_view, std::string_view> kVerbs[] = {
       {"write", "writes"},        {"add", "adds"},
-      {"remove", "asks for the"}, {"acquire", "takes the lock as"},
+      {"remove", "requests the"}, {"acquire", "takes the lock as"},
       {"enqueue", "enqueues"},    {"release", "releases the lock as"},
-      {"dequeue", "dequeues"},    {"generate", "asks for an id"},
-      {"append", "appends"},
+      {"dequeue", "dequeues"},    {"generate", "requests an id"},
+      {"append", "appends"},      {"send", "sends"},
+      {"poll", "polls"},
   };
   const auto* const verb =
       std::find_if(std::begin(kVerbs), std::end(kVerbs), [&](const auto& each) { return each.first == write.f(); });
-  const std::string words(verb == std::end(kVerbs) ? write.f() : verb->second);
+  const std::string words(verb == std::end(kVerbs) ? "calls " + write.f() : std::string(verb->second));
   return write.argument().is_null() ? words : fmt::format("{} {}", words, name_of(write));
 }
 
@@ -193,17 +259,55 @@ std::string ways_of(const Operation& operation) {
   return nodes.empty() ? first : fmt::format("{}, then {}", first, all_of(nodes));
 }
 
-std::string answer_of(const Operation& write) {
-  if (write.f() == "txn") return "commits " + text_of_steps(write.result(), true);
-  if (write.f() == "generate" || write.f() == "dequeue" || write.f() == "echo")
-    return "gets " + text_of(write.result());
-  if (const Value& offset = write.field("offset"); offset.is_int())
-    return fmt::format("is told that {} is at offset {}", name_of(write), offset.integer());
-  return "is told that " + holders_of(write);
+bool returns_a_value(const Operation& operation) {
+  const std::string& f = operation.f();
+  if (!operation.ok() || f == "remove") return false;
+  return f == "generate" || f == "dequeue" || f == "echo" ||
+         (!operation.result().is_null() && operation.result() != operation.argument());
 }
 
-std::string steps_of(const Operation& transaction) {
-  return text_of_steps(transaction.ok() ? transaction.result() : transaction.argument(), transaction.ok());
+std::string holders_of(const Operation& write) {
+  std::vector<std::string> having = write.acks(), keeping;
+  if (having.empty()) return "";
+  if (write.field("hints").integer() > 0) {
+    const std::vector<std::string> homes = strings_of(write.field("homes"));
+    const auto others = std::stable_partition(having.begin(), having.end(), [&](const std::string& node) {
+      return std::find(homes.begin(), homes.end(), node) != homes.end();
+    });
+    keeping.assign(others, having.end());
+    having.erase(others, having.end());
+  }
+  for (const std::string& node : keeping) having.push_back(node + " (as a hint)");
+  return all_of(having);
+}
+
+std::string answer_of(const Operation& write, const std::string& key) {
+  if (write.f() == "txn") return "commits " + steps_of(write, key);
+  if (returns_a_value(write)) return "gets " + text_of(write.result());
+  if (const Value& offset = write.field("offset"); offset.is_int())
+    return fmt::format("gets OK: {} is at offset {}", name_of(write), offset.integer());
+  return write.acks().empty() ? "gets OK" : "gets OK, acknowledged by " + holders_of(write);
+}
+
+std::string steps_of(const Operation& transaction, const std::string& key) {
+  return text_of_steps(transaction.ok() ? transaction.result() : transaction.argument(), transaction.ok(), key);
+}
+
+std::string value_read(const Operation& read, const std::vector<std::string>& first) {
+  constexpr size_t kNamed = 4;
+  const Value& result = read.result();
+  if (!result.is_list()) return text_of(result);
+  if (result.list().empty()) return "nothing";
+  std::vector<const Value*> elements;
+  for (const Value& element : result.list()) elements.push_back(&element);
+  std::ranges::stable_partition(elements, [&](const Value* each) {
+    return std::ranges::count(first, item_in(*each).empty() ? text_of(*each) : item_in(*each)) > 0;
+  });
+  const size_t named = elements.size() > kNamed ? kNamed - 1 : elements.size();
+  std::vector<std::string> names;
+  for (size_t i = 0; i < named; ++i) names.push_back(text_of_element(*elements[i]));
+  if (named < elements.size()) names.push_back(fmt::format("{} more", elements.size() - named));
+  return all_of(names);
 }
 
 std::string why_before(const std::string& first, const std::string& next, const std::string& edge) {
@@ -211,13 +315,6 @@ std::string why_before(const std::string& first, const std::string& next, const 
          : edge == "wr" ? fmt::format("{} read what {} wrote", next, first)
          : edge == "rw" ? fmt::format("{} did not see what {} wrote", first, next)
                         : fmt::format("{} ended before {} began", first, next);
-}
-
-std::string why_absent(const std::vector<std::string>& forgetful, const std::vector<std::string>& unreached) {
-  std::vector<std::string> parts;
-  if (!forgetful.empty()) parts.push_back("was forgotten by " + all_of(forgetful));
-  if (!unreached.empty()) parts.push_back("never reached " + all_of(unreached));
-  return checkers::join(parts, ", and ");
 }
 
 }  // namespace harness

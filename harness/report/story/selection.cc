@@ -33,6 +33,7 @@ void choose_cited(Selection& s, const Subject& subject, const checkers::KeyOpera
     return is(operation.invocation) || is(operation.completion);
   };
   for (const Operation* operation : of_key.operations) {
+    s.all.push_back(operation);
     if (!is_read(*operation)) s.writes.push_back(operation);
     if (is_read(*operation) && operation->ok()) s.reads.push_back(operation);
     if (is_read(*operation) && operation->final() && operation->ok()) s.final_read = operation;
@@ -52,8 +53,8 @@ void choose_instead(Selection& s, const std::vector<const Operation*>& writes) {
 void choose_rivals(Selection& s, const Subject& subject) {
   const bool logged = s.life != nullptr;
   std::vector<const Operation*> writes;
-  for (const auto& [write, having, lacking] :
-       logged ? rivals_on(homes_at(*s.life, s.end), *s.life, s.end, s.writes) : rivals_in(s.reads, s.writes)) {
+  s.sides = logged ? rivals_on(homes_at(*s.life, s.end), *s.life, s.end, s.writes) : rivals_in(s.reads, s.writes);
+  for (const auto& [write, having, lacking] : s.sides) {
     writes.push_back(write);
     if (logged) continue;  // the story follows the write through the logs
     s.conclusions.push_back(fmt::format("In the end, reads show {} through {}, and not through {}.",
@@ -75,39 +76,62 @@ void choose_counted_twice(Selection& s) {
   choose_instead(s, twice);
 }
 
+// The checker can only guess which increment a sum lacks, and the logs know.
+void choose_missed_increment(Selection& s) {
+  const auto read = std::find_if(s.cited.rbegin(), s.cited.rend(),
+                                 [](const Operation* each) { return is_read(*each) && each->result().is_int(); });
+  if (read != s.cited.rend()) s.missed_increment = increment_missed_by(**read, *s.life, s.writes);
+  if (s.missed_increment != nullptr) choose_instead(s, {s.missed_increment});
+}
+
 // If only reads of a register are cited, adds the writes of what they found.
 void add_writers(Selection& s) {
-  const std::vector<const Operation*>& reads = s.chosen;
+  const std::vector<const Operation*> reads = s.chosen;
   if (!std::all_of(reads.begin(), reads.end(), [](const Operation* each) { return is_read(*each); })) return;
   for (const Operation* write : s.writes) {
     const auto shows = [write](const Operation* each) { return Trace(*write).in(*each); };
     if (!value_written(*write) || std::none_of(reads.begin(), reads.end(), shows)) continue;
-    s.writers.push_back(write);
+    s.chosen.push_back(write);
   }
 }
 
-// Adds the writes that explain the values that reads of a register or counter returned. Used when the nodes left no
-// change logs.
+// Explains the values that reads of a register or counter returned. If the nodes left no change logs, the story also
+// gets the writes that these explanations name.
 void add_origins(Selection& s, const checkers::KeyOperations& of_key) {
   const std::vector<const Operation*> witnesses = s.chosen;
   std::set<std::string> explained;  // the values that were explained already; many reads may return the same one
   for (const Operation* operation : witnesses) {
     const std::optional<Origin> origin = origin_of(*operation, of_key);
     if (!origin) continue;
+    if (!origin->conclusion.empty()) s.wrong.emplace(operation, *origin);
+    if (s.life != nullptr) continue;
     for (const Operation* other : origin->operations) {
       if (std::find(s.chosen.begin(), s.chosen.end(), other) == s.chosen.end()) s.chosen.push_back(other);
     }
-    if (origin->conclusion.empty()) continue;
-    s.wrong.insert(operation);
-    if (explained.insert(checkers::to_json(operation->result())).second) s.conclusions.push_back(origin->conclusion);
+    if (!origin->conclusion.empty() && explained.insert(checkers::to_json(operation->result())).second)
+      s.conclusions.push_back(origin->conclusion);
   }
   std::sort(s.chosen.begin(), s.chosen.end(), [](const auto* a, const auto* b) { return a->invoked < b->invoked; });
 }
 
+// A proof may cite operations that are filed under another key, such as a poll of several logs.
+void add_cited_of_other_keys(Selection& s, const Subject& subject, const checkers::Operations& operations) {
+  for (const int64_t event : subject.events) {
+    const auto found = std::ranges::lower_bound(operations.all(), event, {}, &Operation::invoked);
+    if (found == operations.all().end() || found->invoked != event || std::ranges::count(s.chosen, &*found) > 0)
+      continue;
+    s.chosen.push_back(&*found);
+    s.cited.push_back(&*found);
+  }
+}
+
 Nanos end_of_story(const Selection& s, const Subject& subject, const checkers::History& history) {
+  // If a proof cites only writes, they contradict each other, unless one of them is missed at the end of the run.
+  const bool among_writes = !subject.found.empty() && !subject.found.starts_with("lost") && !subject.of_replicas;
   Nanos end{0};
   for (const Operation* operation : s.chosen) {
-    if (is_read(*operation)) end = std::max(end, operation->end());
+    if (is_read(*operation) || (among_writes && s.life == nullptr) || s.of_transactions)
+      end = std::max(end, operation->end());
   }
   for (const checkers::Dump& dump : history.dumps) {
     if (subject.of_replicas && dump.stage == "before-reads") end = dump.time;
@@ -121,20 +145,23 @@ Selection select_operations(const Background& background, const Subject& subject
   Selection s;
   for (const checkers::KeyOperations& of_key : background.operations.by_key()) {
     // Transactions are filed under the empty key, so they are looked up there even if the anomaly names a key.
-    s.of_transactions = of_key.key.empty() && of_key.operations.front()->f() == "txn";
-    if (of_key.key != subject.key && !(s.of_transactions && !subject.events.empty())) continue;
+    const bool transactions = of_key.key.empty() && of_key.operations.front()->f() == "txn";
+    if (of_key.key != subject.key && !(transactions && !subject.events.empty())) continue;
+    s.of_transactions = s.of_transactions || transactions;
     choose_cited(s, subject, of_key);
+    // A loss that is allowed has no proof that cites a read.
+    if (s.final_read != nullptr && subject.found.starts_with("lost,")) s.chosen.push_back(s.final_read);
+    s.cited = s.chosen;
     if (!s.writes.empty()) s.life = life_of(background.history, lives, *s.writes.front());
-    if (s.life == nullptr && !subject.events.empty()) add_origins(s, of_key);
+    if (!subject.events.empty()) add_origins(s, of_key);
   }
-  // A loss that is allowed has no proof that cites a read.
-  if (s.life == nullptr && s.final_read != nullptr && subject.found.starts_with("lost,"))
-    s.chosen.push_back(s.final_read);
+  add_cited_of_other_keys(s, subject, background.operations);
   s.end = end_of_story(s, subject, background.history);
   if (is_divergence(subject.found)) choose_rivals(s, subject);
   if (s.life == nullptr || subject.found.empty()) return s;
   if (subject.found.starts_with("sum too") || subject.found.find("counted") != std::string::npos)
     choose_counted_twice(s);
+  if (subject.found.starts_with("stale") || subject.found.starts_with("lost")) choose_missed_increment(s);
   add_writers(s);
   return s;
 }

@@ -1,22 +1,27 @@
-// Chooses the operations that a story tells of: those that a checker cites, and those that explain them.
+// Chooses the operations of a story: those that a checker cites, and those that explain them.
 #pragma once
 
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
 
+#include "harness/report/story/divergence.h"
+#include "harness/report/story/origin.h"
 #include "harness/report/story/story.h"
 
 namespace harness {
 
 struct Selection {
   using Operation = checkers::Operation;
-  std::vector<const Operation*> writes, reads;  // all writes and all answered reads of the key
-  std::vector<const Operation*> chosen;         // the operations that the story explains
-  std::vector<const Operation*> writers;        // if only reads of a register are chosen: the writes of what they found
-  std::set<const Operation*> wrong;             // those of `chosen` that returned a wrong value
-  std::set<const Operation*> rivals;            // writes that replaced one of `chosen`
-  std::vector<std::string> conclusions;         // what the clients' operations alone show
+  std::vector<const Operation*> all, writes, reads;  // of the key: all operations, all writes, all answered reads
+  std::vector<const Operation*> cited;               // the operations of the proof
+  std::vector<const Operation*> chosen;              // those, and the operations that explain them
+  std::map<const Operation*, Origin> wrong;          // those of `cited` whose value is wrong for a simple reason
+  std::vector<Rival> sides;                          // the writes in which the nodes differ at the end
+  std::set<const Operation*> rivals;                 // writes that replaced one of `chosen`
+  std::vector<std::string> conclusions;              // what the clients' operations alone show
+  const Operation* missed_increment = nullptr;       // for a wrong sum: one that the logs show to be missing
   const Operation* final_read = nullptr;
   const KeyLife* life = nullptr;  // life_of() the first write
   bool of_transactions = false;

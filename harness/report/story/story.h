@@ -1,5 +1,6 @@
-// Builds a story: a timeline that explains what happened to one key, or to one item in it. It shows who wrote the data,
+// Builds a story: the events that led to one violation, or all that happened to one key. It shows who wrote the data,
 // how the data spread between nodes, and what was lost in faults. Its sources are the history and the nodes' logs.
+// draft.h lists the steps.
 #pragma once
 
 #include <filesystem>
@@ -25,6 +26,8 @@ struct Subject {
   std::string found = {};    // the anomaly that a checker found: "lost addition"
   bool of_replicas = false;  // the checker found the anomaly by comparing replicas, not in a read
   std::vector<checkers::Dependency> cycle = {};
+  std::string conclusion = {};  // the first sentence of the checker's proof
+  bool unfolded = false;        // allows kMaxUnfoldedRows for a violation too
 };
 
 struct Moment {
@@ -43,7 +46,14 @@ struct Moment {
     kDelivered,    // `node` receives a message from `peer`
     kRepeated,     // `node` receives the same message again
     kUndelivered,  // a message from `peer` to `node` is lost
-    kRemark,       // a note about the story itself, such as that entries were left out
+    kRemark,       // a note about the story itself, the count of what was left out
+  };
+  // How much a row adds to the story. The last of these are folded first.
+  enum class Weight {
+    kEssential,  // the sentence speaks of it
+    kCause,      // the rest of the proof, the rival write, a loss
+    kCarrier,    // how the value travelled
+    kContext,    // it happened at the same time
   };
   checkers::Nanos time{0};
   Kind kind = Kind::kAsked;
@@ -53,6 +63,8 @@ struct Moment {
   int64_t event = -1;    // the index of this entry's event in the history; -1 if it has none
   int about = -1;        // for a change at a node: the index of the write that it concerns, among the timeline's writes
   bool of_hint = false;  // the change concerns a hint, not the node's own copy
+  int64_t operation = -1;  // for a request or an answer: the index of the operation's invocation
+  Weight weight = Weight::kCarrier;
 };
 std::string_view to_string(Moment::Kind kind);
 
@@ -65,7 +77,9 @@ struct CycleStep {
 };
 
 struct Story {
-  std::string title;  // "2 x apples in cart:2"
+  std::string title;     // "2 x apples in cart:2"
+  std::string anomaly;   // Subject::found
+  std::string sentence;  // what was acknowledged, what was read instead, and why; empty if there is no violation
   // The columns of the picture: nodes and services. If `among_clients` is set, the columns are client processes, named
   // by their numbers.
   std::vector<std::string> nodes;
@@ -78,8 +92,8 @@ struct Story {
   std::vector<std::string> conclusions;  // where the write was in the end, and what became of it
 };
 
-// The most entries in a timeline. A longer one loses entries in the middle, and gets a remark that says so.
-inline constexpr size_t kMostMoments = 200;
+// The limits of Story::moments: for a violation, and for any other story.
+inline constexpr size_t kMaxRows = 25, kMaxUnfoldedRows = 200;
 
 // A history plus precomputed data about it, shared by all timelines (stories) that are built from that history.
 struct Background {

@@ -4,33 +4,64 @@
 
 #include "checkers/formats/json.h"
 #include "harness/base/read_file.h"
+#include "harness/report/findings.h"
 
 namespace harness {
 
 using checkers::Value;
 
-std::vector<Subject> subjects_of(const Value& results) {
-  std::vector<Subject> subjects, expected;
+namespace {
+
+Subject subject_of_witness(const checkers::Witness& witness) {
+  return {.key = witness.key,
+          .events = witness.events,
+          .found = witness.anomaly,
+          .of_replicas = !witness.replicas.empty(),
+          .cycle = witness.cycle,
+          .conclusion = conclusion_of(witness)};
+}
+
+// Reads back as much of a result in results.json as stories need.
+checkers::Result recorded_result(const Value& value) {
+  checkers::Result result;
+  result.checker = value["checker"].string();
+  if (value["verdict"].string() == "invalid") result.verdict = checkers::Verdict::kInvalid;
+  for (const Value& each : value["witnesses"].list()) {
+    checkers::Witness& witness = result.witnesses.emplace_back();
+    witness.anomaly = each["anomaly"].string();
+    witness.key = each["key"].string();
+    witness.explanation = each["explanation"].string();
+    for (const Value& event : each["events"].list()) witness.events.push_back(event.integer());
+    for (const Value& node : each["replicas"].list()) witness.replicas.push_back(node.string());
+    for (const Value& step : each["cycle"].list())
+      witness.cycle.push_back({step["name"].string(), step["event"].integer(), step["edge"].string()});
+  }
+  return result;
+}
+
+}  // namespace
+
+std::vector<Subject> subjects_of(const Value& results, const std::string& checker) {
+  checkers::Judgement judgement;
+  std::vector<Subject> subjects, allowed;
   for (const Value& result : results["results"].list()) {
-    for (const Value& witness : result["witnesses"].list()) {
-      if (witness["events"].list().empty()) continue;
-      Subject subject{witness["key"].string()};
-      for (const Value& event : witness["events"].list()) subject.events.push_back(event.integer());
-      subject.found = witness["anomaly"].string();
-      subject.of_replicas = !witness["replicas"].list().empty();
-      for (const Value& each : witness["cycle"].list()) {
-        subject.cycle.push_back({each["name"].string(), each["event"].integer(), each["edge"].string()});
-      }
-      subjects.push_back(std::move(subject));
-    }
+    if (!checker.empty() && result["checker"].string() != checker) continue;
+    judgement.results.push_back(recorded_result(result));
     for (const Value& lost : result["details"]["lost"].list()) {
       if (!lost["event"].is_int()) continue;
-      expected.push_back(
+      allowed.push_back(
           {lost["key"].string(), "", {lost["event"].integer()}, "lost, which the settings of this run allow"});
     }
   }
-  if (subjects.empty()) subjects = std::move(expected);
-  return subjects;
+  for (Finding& finding : findings_of(judgement)) {
+    finding.others.insert(finding.others.begin(), finding.lead);
+    for (const checkers::Result* result : finding.others) {
+      for (const checkers::Witness& witness : result->witnesses) {
+        if (!witness.events.empty()) subjects.push_back(subject_of_witness(witness));
+      }
+    }
+  }
+  return subjects.empty() ? allowed : subjects;
 }
 
 std::vector<WitnessStory> tell_witnesses(const checkers::History& history, const checkers::Judgement& judgement,
@@ -50,11 +81,19 @@ std::vector<WitnessStory> tell_witnesses(const checkers::History& history, const
     for (size_t i = 0; i < result.witnesses.size(); ++i) {
       const checkers::Witness& witness = result.witnesses[i];
       if (witness.events.empty()) continue;
-      const Subject subject{witness.key, "", witness.events, witness.anomaly, !witness.replicas.empty(), witness.cycle};
+      const Subject subject = subject_of_witness(witness);
       stories.push_back({result.checker, i, tell(background, subject, lives && !lives->empty() ? &*lives : nullptr)});
     }
   }
   return stories;
+}
+
+std::string leading_sentence(const checkers::Judgement& judgement, const std::vector<WitnessStory>& stories) {
+  const std::vector<Finding> findings = findings_of(judgement);
+  const auto first = std::ranges::find_if(stories, [&](const WitnessStory& each) {
+    return !findings.empty() && each.checker == findings.front().lead->checker && each.witness == 0;
+  });
+  return first == stories.end() ? "" : first->story.sentence;
 }
 
 void add_conclusions(checkers::Judgement& judgement, const std::vector<WitnessStory>& stories) {

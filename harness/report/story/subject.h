@@ -12,9 +12,10 @@
 
 namespace harness {
 
-// Returns the violations that the checkers found, in the order of the checkers. If there are none, returns the cases of
-// data loss that the run's settings allow. `results` is the content of results.json.
-std::vector<Subject> subjects_of(const checkers::Value& results);
+// Returns the violations that the checkers found, in the order of findings_of(). If there are none, returns the cases
+// of data loss that the run's settings allow. `results` is the content of results.json. If `checker` is given, only its
+// results count.
+std::vector<Subject> subjects_of(const checkers::Value& results, const std::string& checker = "");
 
 struct WitnessStory {
   std::string checker;
@@ -25,6 +26,8 @@ struct WitnessStory {
 // is the run's folder. `zero` is the start of the history, on the nodes' clock.
 std::vector<WitnessStory> tell_witnesses(const checkers::History& history, const checkers::Judgement& judgement,
                                          const std::filesystem::path& run, checkers::Nanos zero);
+// The sentence of the violation that the verdict leads with, or "" if that has no story.
+std::string leading_sentence(const checkers::Judgement& judgement, const std::vector<WitnessStory>& stories);
 // Appends each story's conclusions to the checker's explanation of the same violation.
 void add_conclusions(checkers::Judgement& judgement, const std::vector<WitnessStory>& stories);
 

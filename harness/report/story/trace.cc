@@ -6,6 +6,7 @@
 
 #include "checkers/common/register_writes.h"
 #include "checkers/explain.h"
+#include "harness/report/story/origin.h"
 
 namespace harness {
 
@@ -32,8 +33,9 @@ bool shows(const Value& element, const std::string& tag, const std::string& item
 
 }  // namespace
 
-std::string item_of(const Operation& operation) {
-  const Value& value = operation.argument();
+std::string item_of(const Operation& operation) { return item_in(operation.argument()); }
+
+std::string item_in(const Value& value) {
   return value["item"].is_string() ? value["item"].string() : value["member"].string();
 }
 
@@ -82,14 +84,25 @@ bool Trace::in(const node::Record& record, const checkers::Versions& versions) c
   return any([&](const Value& version) { return version["value"] == value_; });
 }
 
+bool Trace::shows_in(const Operation& read) const {
+  if (read.key() != write_->key()) return false;
+  if (value_written(*write_)) return !read.result().is_map();
+  const std::string& f = write_->f();
+  return read.result().is_list() && (f == "add" || f == "remove" || f == "append" || f == "write");
+}
+
 bool Trace::in(const Operation& read) const {
-  const checkers::List& found = read.result().list();
-  const auto is_value = [this](const Value& each) {  // a read of a log returns [offset, record] pairs
-    return each == value_ || (write_->f() == "append" && !each.list().empty() && each.list().back() == value_);
-  };
-  if (tags_.empty()) return std::any_of(found.begin(), found.end(), is_value);
-  return std::any_of(found.begin(), found.end(),
-                     [&](const Value& element) { return shows(element, tags_.front(), item_of(*write_)); });
+  const Value& result = read.result();
+  if (!result.is_list()) return !value_.is_null() && result == value_;
+  const std::string item = item_of(*write_);
+  const Value& wanted = value_.is_null() ? write_->argument() : value_;
+  return std::ranges::any_of(result.list(), [&](const Value& each) {
+    if (each.is_string() && !item.empty()) return each.string() == item;
+    if (!tags_.empty())
+      return std::ranges::any_of(tags_, [&](const std::string& tag) { return shows(each, tag, item); });
+    // A read of a log returns [offset, record] pairs.
+    return each == wanted || (write_->f() == "append" && !each.list().empty() && each.list().back() == wanted);
+  });
 }
 
 std::string whose(const Trace& trace) {

@@ -16,6 +16,7 @@ std::string text_of(const checkers::Value& value);
 std::string name_of(const checkers::Operation& write);
 // The item of a cart or the member of a set; empty for other operations.
 std::string item_of(const checkers::Operation& operation);
+std::string item_in(const checkers::Value& value);  // the same for an argument, or an element of a read
 
 class Trace {
  public:
@@ -28,8 +29,10 @@ class Trace {
   // Returns true if the record contains the write. If the write is a removal, the record's causal context must cover
   // the removed additions, and the record must hold none of them.
   bool in(const node::Record& record, const checkers::Versions& versions) const;
-  // Does the result of a read show the write? Always false for a counter.
+  // Does the result of a read show the write? For a removal: does it show what was removed?
   bool in(const checkers::Operation& read) const;
+  // False if `read` could not show the write even if it had it, as with the sum of a counter.
+  bool shows_in(const checkers::Operation& read) const;
   bool removal() const { return removal_; }
   // True for a write to a register. A later write may replace it, so a correct read need not show it.
   bool replaceable() const { return !value_.is_null(); }

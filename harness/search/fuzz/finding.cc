@@ -64,6 +64,7 @@ tl::expected<Played, std::string> play_and_keep(const RunSettings& settings, con
   facts.facts = {{"again", again}, {"store", shown(directory)}};
   if (!played->protected_paths.empty()) facts.notes.push_back(protection_note(played->protected_paths));
   facts.stories = tell_witnesses(played->history, judgement, directory, played->clock_zero);
+  facts.logs = read_log_lines(directory, played->clock_zero);
   auto kept = write_file(directory / "report.html", html_report(played->history, judgement, facts));
   add_conclusions(judgement, facts.stories);
   checkers::Value results = checkers::to_value(judgement);

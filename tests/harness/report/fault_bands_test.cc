@@ -50,7 +50,7 @@ TEST(FaultBands, OfNobodyInParticularNameNoNode) {
             R"({"index":0,"time":1,"type":"info","process":"nemesis","f":"x","value":{"lost_percent":5},"effect":"slow"}
 {"index":1,"time":2,"type":"info","process":"nemesis","f":"y","value":null,"effect":"fast","done":true}
 )"),
-      ElementsAre(" slow 0-1 slow or disordered"));
+      ElementsAre(" slow 0-1 slow or reordered"));
 }
 
 TEST(FaultBands, SayWhoHearsWhom) {
@@ -61,7 +61,7 @@ TEST(FaultBands, SayWhoHearsWhom) {
 {"index":1,"time":2,"type":"info","process":"nemesis","f":"x","effect":"cut","value":{"cuts":[["n1","n2"]]}}
 {"index":2,"time":3,"type":"info","process":"nemesis","f":"y","effect":"whole","done":true}
 )"),
-      ElementsAre("n1 cut 0-1 in touch with nobody", "n2 cut 0-1 in touch with n3", "n3 cut 0-1 in touch with n2",
+      ElementsAre("n1 cut 0-1 reaches nobody", "n2 cut 0-1 reaches n3", "n3 cut 0-1 reaches n2",
                   "n1 cut 1-2 hears n2, n3, is heard by n3", "n2 cut 1-2 hears n3, is heard by n1, n3"));
 }
 
@@ -91,7 +91,7 @@ TEST(FaultBands, AreReadFromJepsensNemesisToo) {
 {:type :info, :f :stop, :process :nemesis, :time 7, :index 6}
 {:type :info, :f :stop, :process :nemesis, :time 8, :index 7}
 )"),
-              ElementsAre("n1 cut 1-3 in touch with nobody", "n2 cut 1-3 in touch with nobody", " fault 4-7 start"));
+              ElementsAre("n1 cut 1-3 reaches nobody", "n2 cut 1-3 reaches nobody", " fault 4-7 start"));
 }
 
 }  // namespace

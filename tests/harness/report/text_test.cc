@@ -127,7 +127,7 @@ TEST_F(TextTest, AvailabilityIsALineOfBlocks) {
   result.details.set("seconds",
                      Value(Map{{"operations", List{10, 10, 10, 0, 11}}, {"answered", List{10, 0, 9, 0, 11}}}));
   const std::string text = printed({Verdict::kValid, {result}, {}});
-  EXPECT_NE(text.find("answered  █▁▇ █  by the second, least 0.0 % at 1 s\n"), std::string::npos) << text;
+  EXPECT_NE(text.find("answered  █▁▇ █  per second, lowest 0.0 % at 1 s\n"), std::string::npos) << text;
 }
 
 }  // namespace

@@ -38,7 +38,9 @@ class StoryMessages : public testing::Test {
     const checkers::Operations operations(*history);
     const Messages messages = read_messages(log_);
     std::vector<std::string> texts;
-    for (const Delivery& each : deliveries_for(messages, {&operations.all().front()}, checkers::Nanos(time_)).shown) {
+    const std::vector<const checkers::Operation*> add = {&operations.all().front()};
+    const Deliveries deliveries = deliveries_for(messages, add, checkers::Nanos(time_), messages_about(messages, add));
+    for (const Delivery& each : deliveries.shown) {
       const Message& message = *each.message;
       texts.push_back(fmt::format("{}>{} {}{}{}", message.from, message.to, text_of(message),
                                   each.repeated ? " again" : "", message.received ? "" : " lost"));

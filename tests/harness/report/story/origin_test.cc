@@ -34,7 +34,7 @@ constexpr const char* kOneIsRead = R"(
 
 TEST(Origin, NamesTheWriteThatHadReplacedTheValue) {
   EXPECT_EQ(said_of_the_last_read(std::string(kWritten) + kOneIsRead),
-            "Process 2 finds 1 after process 1 had written 2, and nothing since then can have brought 1 back.");
+            "Process 2 found 1 after process 1 had written 2, and no later write could have restored 1.");
 }
 
 TEST(Origin, NamesTheReadThatNoLongerFoundIt) {
@@ -47,7 +47,7 @@ TEST(Origin, NamesTheReadThatNoLongerFoundIt) {
 {:process 4, :type :ok, :f :read, :value 2}
 )";
   EXPECT_EQ(said_of_the_last_read(seen + kOneIsRead),
-            "Process 2 finds 1 after process 4 had found 2, and nothing since then can have brought 1 back.");
+            "Process 2 found 1 after process 4 had found 2, and no later write could have restored 1.");
 }
 
 TEST(Origin, NamesTheWriteThatWasSaidToHaveFailed) {
@@ -56,7 +56,7 @@ TEST(Origin, NamesTheWriteThatWasSaidToHaveFailed) {
 {:process 5, :type :fail, :f :write, :value 1}
 )";
   EXPECT_EQ(said_of_the_last_read(kWritten + failed + kOneIsRead),
-            "Process 2 finds 1 after process 1 had written 2. Only process 5 wrote 1 since then, and was told that it "
+            "Process 2 found 1 after process 1 had written 2. Only process 5 wrote 1 since then, and that write "
             "failed.");
 }
 
@@ -88,8 +88,8 @@ TEST(Origin, OfACounterIsTheSumOfItsIncrements) {
   };
   EXPECT_EQ(read(30), "");
   EXPECT_EQ(read(34), "") << "nobody knows whether the second one has counted";
-  EXPECT_EQ(read(64), "Process 3 finds 64, but the increments so far add up to between 30 and 34.");
-  EXPECT_EQ(read(0), "Process 3 finds 0, but the increments so far add up to between 30 and 34.");
+  EXPECT_EQ(read(64), "Process 3 read 64, but the increments so far add up to between 30 and 34.");
+  EXPECT_EQ(read(0), "Process 3 read 0, but the increments so far add up to between 30 and 34.");
 }
 
 }  // namespace

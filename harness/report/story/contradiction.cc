@@ -1,0 +1,99 @@
+#include "harness/report/story/contradiction.h"
+
+#include <algorithm>
+#include <functional>
+#include <optional>
+
+#include "harness/report/story/trace.h"
+
+namespace harness {
+namespace {
+
+using checkers::Operation;
+using Clash = Contradiction::Kind;
+
+// The operations that ended, the latest first.
+std::vector<const Operation*> latest_first(std::vector<const Operation*> operations) {
+  std::erase_if(operations, [](const Operation* each) { return each->completion == nullptr; });
+  std::ranges::sort(operations, std::greater(), [](const Operation* each) { return each->completion->index; });
+  return operations;
+}
+
+Contradiction by_origin(const Operation& read, const Origin& origin) {
+  if (origin.refused != nullptr) return {Clash::kFailedSeen, &read, origin.refused};
+  if (value_written(*origin.newer)) return {Clash::kMissing, &read, origin.newer};
+  return {Clash::kWentBack, &read, nullptr, origin.newer};
+}
+
+// A register need not show a write if it shows another one that may have come later.
+bool may_be_replaced(const Operation& write, const Operation& read, const Selection& selection) {
+  return value_written(write) && std::ranges::any_of(selection.writes, [&](const Operation* other) {
+           return other->returned > write.invoked && !other->failed() && Trace(*other).in(read);
+         });
+}
+
+std::optional<Contradiction> by_writes(const Operation& read, const Subject& subject, const Selection& selection) {
+  const bool known_missing = subject.found.starts_with("lost") || subject.found.starts_with("stale");
+  std::optional<Contradiction> missing;
+  for (const Operation* write : latest_first(selection.chosen)) {
+    const Trace trace(*write);
+    if (is_read(*write) || !trace.shows_in(read)) continue;
+    const bool shown = trace.in(read), before = write->ok() && write->returned < read.invoked;
+    if (write->failed() && shown && subject.found.find("failed") != std::string::npos)
+      return Contradiction{Clash::kFailedSeen, &read, write};
+    if (before && trace.removal() && shown) return Contradiction{Clash::kBack, &read, write};
+    if (missing || !before || trace.removal() || shown) continue;
+    if (known_missing || !may_be_replaced(*write, read, selection)) missing = {Clash::kMissing, &read, write};
+  }
+  return missing;
+}
+
+// True if `read` shows a write to the register that began after `write`.
+bool shows_a_later_write(const Operation& write, const Operation& read, const Selection& selection) {
+  return value_written(write) && std::ranges::any_of(selection.chosen, [&](const Operation* other) {
+           return other->invoked > write.invoked && !is_read(*other) && Trace(*other).in(read);
+         });
+}
+
+std::optional<Contradiction> by_reads(const Operation& read, const std::vector<const Operation*>& reads,
+                                      const Selection& selection) {
+  for (const Operation* earlier : reads) {
+    if (earlier->returned > read.invoked) continue;
+    for (const Operation* write : selection.chosen) {
+      const Trace trace(*write);
+      if (is_read(*write) || trace.removal() || !trace.shows_in(read) || !trace.shows_in(*earlier)) continue;
+      if (trace.in(*earlier) && !trace.in(read) && !shows_a_later_write(*write, read, selection))
+        return Contradiction{Clash::kWentBack, &read, write, earlier};
+    }
+  }
+  return {};
+}
+
+}  // namespace
+
+Contradiction contradiction_of(const Subject& subject, const Selection& selection) {
+  if (subject.found.empty() || !subject.cycle.empty()) return {};
+  const std::vector<const Operation*> cited = latest_first(selection.cited);
+  for (const Operation* each : cited) {
+    const auto origin = selection.wrong.find(each);
+    if (origin != selection.wrong.end() && origin->second.newer != nullptr) return by_origin(*each, origin->second);
+    const Operation* increment = is_read(*each) && each->ok() ? selection.missed_increment : nullptr;
+    if (origin != selection.wrong.end() || increment != nullptr) return {Clash::kSum, each, increment};
+  }
+  std::vector<const Operation*> reads = cited;
+  std::erase_if(reads, [](const Operation* each) { return !is_read(*each) || !each->ok(); });
+  for (const Operation* read : reads) {
+    if (const auto found = by_writes(*read, subject, selection)) return *found;
+  }
+  for (const Operation* read : reads) {
+    if (const auto found = by_reads(*read, reads, selection)) return *found;
+  }
+  const Operation* read = reads.empty() ? nullptr : reads.front();
+  if (!selection.sides.empty()) return {Clash::kDiverged, read, selection.sides.back().write};
+  if (cited.size() == 1 && read == nullptr && subject.found.starts_with("lost"))
+    return cited.front()->f() == "enqueue" ? Contradiction{Clash::kMissing, nullptr, cited.front()} : Contradiction{};
+  if (read == nullptr && !subject.of_replicas && !cited.empty()) read = cited.front();
+  return {Clash::kOther, read};
+}
+
+}  // namespace harness

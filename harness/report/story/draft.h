@@ -1,0 +1,48 @@
+// A story while it is being written, and the steps that write it. story.cc calls the steps in the order of this file.
+#pragma once
+
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "harness/report/story/causes.h"
+#include "harness/report/story/contradiction.h"
+#include "harness/report/story/selection.h"
+#include "harness/report/story/story.h"
+
+namespace harness {
+
+struct Draft {
+  Draft(const Background& background, const Subject& subject, const Lives* lives);
+
+  // The result is valid until the next row is added.
+  Moment& add(Moment::Weight weight, checkers::Nanos time, Moment::Kind kind, const std::string& node,
+              std::string text);
+  checkers::Nanos last_time() const;
+  bool is_violation() const { return !subject.found.empty(); }
+
+  const Background& background;
+  const checkers::History& history;
+  const Subject& subject;
+  const Lives* const lives;
+  Selection selection;
+  const Contradiction contradiction;
+  Story story;
+  Clues clues;
+  // Why the contradiction came about, as a clause. It is set only from what the nodes' logs or messages record.
+  std::string reason;
+  std::vector<const checkers::Event*> faults;  // those of the story, the most relevant first
+  bool faults_came_before = false;             // no fault overlaps the story, so `faults` has the last one before it
+  int64_t other_messages = 0;                  // those of the story's period that never became rows
+};
+
+void add_operation(Draft& draft, const checkers::Operation& operation);  // client_rows.cc
+void add_replica_changes(Draft& draft);                                  // replica_rows.cc
+void add_messages(Draft& draft);                                         // message_rows.cc
+void add_faults(Draft& draft);                                           // fault_rows.cc
+void add_cycle(Draft& draft);                                            // client_rows.cc
+std::string sentence_of(const Draft& draft);                             // sentence.cc
+void fold(Draft& draft);                                                 // folding.cc
+
+}  // namespace harness

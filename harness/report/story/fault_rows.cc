@@ -1,0 +1,91 @@
+// The rows of a story for the faults that causes.h has chosen.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "checkers/common/effects.h"
+#include "checkers/explain.h"
+#include "harness/report/story/draft.h"
+#include "harness/report/story/phrases.h"
+#include "harness/report/story/trace.h"
+
+namespace harness {
+namespace {
+
+using checkers::Event;
+using checkers::Operation;
+
+void gather_clues(Draft& draft, checkers::Nanos end) {
+  const Selection& selection = draft.selection;
+  const Operation* write = draft.contradiction.write;
+  Clues& clues = draft.clues;
+  clues.operations = selection.chosen;
+  clues.operations.insert(clues.operations.end(), selection.rivals.begin(), selection.rivals.end());
+  clues.logged = selection.life != nullptr;
+  clues.settled = end;
+  const auto first_write =
+      std::ranges::find_if_not(selection.chosen, [](const Operation* each) { return is_read(*each); });
+  const Operation* focus = write != nullptr                        ? write
+                           : first_write != selection.chosen.end() ? *first_write
+                                                                   : draft.contradiction.read;
+  clues.focus = focus != nullptr ? std::pair(focus->start(), focus->end()) : std::pair(end, end);
+  // Only a read of a whole collection shows that an addition is gone.
+  if (!clues.logged && draft.contradiction.kind == Contradiction::Kind::kMissing && write->f() == "add" &&
+      draft.subject.found.starts_with("lost"))
+    clues.settled = std::min(end, known_as_lost(*write, selection.reads));
+}
+
+// States the circumstances of a missing write that a reader may overlook. They are facts, and not called its cause.
+void note_circumstances(Draft& draft) {
+  if (draft.contradiction.kind != Contradiction::Kind::kMissing) return;
+  const Operation& write = *draft.contradiction.write;
+  std::vector<std::string>& notes = draft.story.conclusions;
+  const auto power_cut = std::ranges::find_if(
+      draft.faults, [&](const Event* each) { return each->f == "cut-power" && each->time >= write.end(); });
+  if (power_cut != draft.faults.end()) {
+    notes.push_back(fmt::format("A power cut came {} after the write was acknowledged.",
+                                checkers::duration((*power_cut)->time - write.end())));
+  }
+  const auto uses_lww = [](const Moment& each) { return each.node == "lww-kv"; };
+  if (std::ranges::any_of(draft.story.moments, uses_lww))
+    notes.emplace_back("The nodes use lww-kv, where last-write-wins keeps only one of two concurrent writes.");
+  const auto is_wrong_clock = [&](const Event* each) {
+    return checkers::effect_of(*each) == checkers::Effect::kClockOff && each->time <= write.end();
+  };
+  if (value_written(write) && std::ranges::any_of(draft.faults, is_wrong_clock))
+    notes.emplace_back("A clock was wrong, which matters if the store resolves conflicts by last-write-wins.");
+}
+
+}  // namespace
+
+void add_faults(Draft& draft) {
+  constexpr size_t kEssentialFaults = 2, kLikelyFaults = 4;
+  // A loss that no read shows, such as that of a queue's element, may have happened until the run ended.
+  const bool unseen = draft.subject.found.starts_with("lost") && draft.contradiction.read == nullptr;
+  const checkers::Nanos end = draft.subject.of_replicas || unseen ? draft.selection.end : draft.last_time();
+  gather_clues(draft, end);
+  draft.faults = faults_with_a_part(draft.background, draft.story, draft.clues);
+  if (draft.faults.empty() && draft.is_violation()) {
+    if (const Event* last = last_fault_before(draft.background, draft.story, draft.clues)) draft.faults = {last};
+    draft.faults_came_before = true;
+  }
+  std::set<const Event*> told;
+  const auto add = [&](const Event* event, Moment::Weight weight) {
+    if (event == nullptr || event->time > end || !told.insert(event).second) return;
+    draft.add(weight, event->time, Moment::Kind::kFault, "", text_of_fault(*event, draft.background.nodes.size()))
+        .event = event->index;
+  };
+  for (size_t i = 0; i < draft.faults.size(); ++i) {
+    const auto weight = i < kLikelyFaults ? Moment::Weight::kCarrier : Moment::Weight::kContext;
+    add(draft.faults[i], i < kEssentialFaults ? Moment::Weight::kEssential : weight);
+    for (const FaultBand& band : draft.background.bands) {  // a fault is shown on all its nodes
+      if (band.from != draft.faults[i]) continue;
+      draft.story.bands.push_back(band);
+      add(band.to, i < kEssentialFaults ? Moment::Weight::kCause : weight);
+    }
+  }
+  note_circumstances(draft);
+}
+
+}  // namespace harness

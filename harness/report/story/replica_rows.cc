@@ -1,0 +1,260 @@
+// The rows of a story that come from the change logs: which node stored a write, where from, and which one lost it.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <optional>
+
+#include "checkers/explain.h"
+#include "harness/report/story/counts.h"
+#include "harness/report/story/divergence.h"
+#include "harness/report/story/phrases.h"
+#include "harness/report/story/trail.h"
+
+namespace harness {
+namespace {
+
+using checkers::Operation;
+
+// How a change came to its node: " from n2 by read repair".
+std::string route_of(const Change& change) {
+  using Why = node::Cause::Kind;
+  const std::string from = change.cause.peer.empty() ? "" : " from " + change.cause.peer;
+  switch (change.cause.kind) {
+    case Why::kCopy:
+      return from;
+    case Why::kHandoff:
+      return from + " by hinted handoff";
+    case Why::kRepair:
+      return from + " by read repair";
+    case Why::kSync:
+      return from + " by anti-entropy";
+    case Why::kRefill:
+      return from + " while refilling its empty disk";
+    case Why::kTransfer:
+      return from + " as a new replica";
+    case Why::kWrite:
+    case Why::kReap:
+    case Why::kOther:
+      break;
+  }
+  return "";
+}
+
+std::string text_of_gain(const Trace& trace, const Change& change, bool first) {
+  const std::string it = trace.removal() ? "the " + trace.name() : trace.name();
+  const std::string& node = change.node;
+  if (change.restart)
+    return fmt::format("{} restarts with {}{}", node, it, change.home.empty() ? "" : " as a hint for " + change.home);
+  if (!change.home.empty()) {
+    const std::string from = change.cause.peer.empty() ? "" : " from " + change.cause.peer;
+    return fmt::format("{} stores {}{} as a hint for {}", node, it, from, change.home);
+  }
+  if (change.cause.kind != node::Cause::Kind::kWrite) return fmt::format("{} gets {}{}", node, it, route_of(change));
+  const bool retried = !first && trace.write().field("attempts").list().size() > 1;
+  return fmt::format("{} stores {} and replicates it{}", node, it, retried ? ": the client has retried" : "");
+}
+
+// Follows one write through the logs of all nodes.
+class Follower {
+ public:
+  Follower(Draft& draft, const Operation& write, const KeyLife& life, int number)
+      : draft_(draft), trail_{Trace(write), life}, number_(number) {}
+
+  Trail follow() {
+    const Operation* read = draft_.contradiction.read;
+    std::map<Trail::Place, const Change*> before;
+    for (const Change& change : trail_.life.changes) {
+      if (change.time > draft_.selection.end || !trail_.trace.readable()) break;
+      const Trail::Place place{change.node, change.home};
+      const Change* earlier = std::exchange(before[place], &change);
+      const bool now = trail_.trace.in(change.record, change.versions), first = trail_.copies.empty();
+      if (now == (trail_.copies.contains(place) && trail_.copies[place].held)) continue;
+      trail_.copies[place].held = now;
+      if (now) {
+        add(change, change.home.empty() ? Moment::Kind::kTaken : Moment::Kind::kKept, change.cause.peer,
+            text_of_gain(trail_.trace, change, first));
+      } else {
+        lose(change, earlier);
+      }
+      if (read != nullptr && change.time <= read->start()) trail_.before_read[place] = trail_.copies[place];
+    }
+    if (loss_row_ && is_central()) draft_.story.moments[*loss_row_].weight = Moment::Weight::kEssential;
+    return std::move(trail_);
+  }
+
+ private:
+  struct Loss {
+    std::string row, clause;
+    bool normal = false;  // a node is meant to drop a copy in this way
+    std::string peer = {};
+  };
+
+  bool is_central() const {
+    return draft_.contradiction.write == nullptr || draft_.contradiction.write == &trail_.trace.write();
+  }
+
+  Moment& add(const Change& change, Moment::Kind kind, const std::string& peer, std::string text) {
+    const bool plain = kind == Moment::Kind::kTaken || kind == Moment::Kind::kDropped;
+    const auto weight = !is_central() ? (plain ? Moment::Weight::kContext : Moment::Weight::kCarrier)
+                                      : (plain ? Moment::Weight::kCarrier : Moment::Weight::kCause);
+    Moment& row = draft_.add(weight, change.time, kind, change.node, std::move(text));
+    row.peer = peer;
+    row.about = number_;
+    return row;
+  }
+
+  void lose(const Change& change, const Change* earlier) {
+    if (trail_.replacer == nullptr && trail_.winner == nullptr) tell_the_winner(change);
+    const Loss loss = change.home.empty() ? loss_of_copy(change, earlier) : loss_of_hint(change);
+    add(change, loss.normal ? Moment::Kind::kDropped : Moment::Kind::kLost, loss.peer, loss.row).of_hint =
+        !change.home.empty();
+    trail_.copies[{change.node, change.home}].loss = loss.clause;
+    if (loss.normal) return;
+    if (change.restart || !replaced_) {
+      loss_row_ = draft_.story.moments.size() - 1;
+      trail_.loss = fmt::format("at {} {}", checkers::seconds(change.time), loss.clause);
+      replaced_ = !change.restart && change.home.empty();
+    }
+    suspect_an_outage(change);
+  }
+
+  std::string it() const { return trail_.trace.removal() ? "the " + trail_.trace.name() : trail_.trace.name(); }
+
+  Loss loss_of_hint(const Change& change) const {
+    const std::string &node = change.node, &home = change.home;
+    if (change.restart) {
+      return {fmt::format("{} restarts without its hint for {}: {}", node, home, it()),
+              fmt::format("{} restarted without its hint for {}", node, home)};
+    }
+    const bool there = holds(trail_.copies, home);
+    if (!change.record.empty()) {
+      return {fmt::format("{} stores a newer hint for {}, without {}", node, home, it()),
+              fmt::format("{} replaced its hint for {} with one that lacked it", node, home), there};
+    }
+    if (there) return {fmt::format("{} drops its hint for {}, which now has {}", node, home, it()), "", true};
+    return {fmt::format("{} drops its hint for {}, although {} does not have {}", node, home, home, it()),
+            fmt::format("{} dropped its hint for {}, although {} did not have it", node, home, home)};
+  }
+
+  Loss loss_of_copy(const Change& change, const Change* earlier) {
+    const std::string& node = change.node;
+    if (change.restart) return {fmt::format("{} restarts without {}", node, it()), node + " restarted without it"};
+    if (change.cause.kind == node::Cause::Kind::kReap)
+      return {fmt::format("{} forgets {}: it drops the tombstone", node, it()), node + " dropped the tombstone", true};
+    if (change.versions.empty() && change.record.empty()) {
+      const bool replica = std::ranges::count(homes_at(trail_.life, change.time), node) > 0;
+      return {fmt::format("{} drops its copy{}", node, replica ? "" : "; it is not a replica of " + draft_.subject.key),
+              node + " dropped its copy", true};
+    }
+    const Operation* rival = brought_by(change, earlier);
+    const std::string news = (rival == nullptr ? "another version" : whose(Trace(*rival))) + route_of(change);
+    // A write of a register records which versions its client had read.
+    const checkers::Value& parents = rival == nullptr ? checkers::Value() : rival->field("parents");
+    const bool unrelated = parents.is_list() && parents.list().empty();
+    return {fmt::format("{} gets {}, and {} is no longer there", node, news, whose(trail_.trace)),
+            fmt::format("{} replaced it with {}{}", node, news, unrelated ? ", a write that was not based on it" : ""),
+            false, change.cause.peer};
+  }
+
+  // The write that `change` brought to the node, or null. `earlier` is the node's state before the change.
+  const Operation* brought_by(const Change& change, const Change* earlier) {
+    for (const Operation* write : draft_.selection.writes) {
+      if (write->start() > change.time) break;
+      const Trace trace(*write);
+      if (!trace.readable() || !trace.in(change.record, change.versions)) continue;
+      if (earlier != nullptr && trace.in(earlier->record, earlier->versions)) continue;
+      if (is_central() && trail_.replacer == nullptr) draft_.selection.rivals.insert(write);
+      if (trail_.replacer == nullptr) trail_.replacer = write;
+      return write;
+    }
+    return nullptr;
+  }
+
+  // If `loss` is the work of last-write-wins, shows where the winning cart came from. That may have been long before,
+  // because both carts stay on disk until the next write.
+  void tell_the_winner(const Change& loss) {
+    if (draft_.history.test.merge != "last-write-wins" || !draft_.subject.found.starts_with("lost")) return;
+    const Change* birth = trail_.winner = birth_of_winner(trail_.life, trail_.trace.write(), loss);
+    if (birth == nullptr) return;
+    const auto makes_it = [birth](const Operation* each) {
+      return each->start() <= birth->time && birth->time <= each->end() && !each->failed() &&
+             (Trace(*each).removal() || Trace(*each).in(birth->record, birth->versions));
+    };
+    const std::vector<const Operation*>& writes = draft_.selection.writes;
+    const auto write = std::find_if(writes.rbegin(), writes.rend(), makes_it);
+    if (write != writes.rend()) draft_.selection.rivals.insert(trail_.replacer = *write);
+    const std::string hint = birth->home.empty() ? "" : fmt::format(", as a hint for {}", birth->home);
+    draft_.add(Moment::Weight::kEssential, birth->time,
+               birth->home.empty() ? Moment::Kind::kTaken : Moment::Kind::kKept, birth->node,
+               fmt::format("{} has never seen {}, and stores a second version of {} without it{}", birth->node,
+                           trail_.trace.name(), draft_.subject.key, hint));
+  }
+
+  // A hint that the first restart took stays on disk until another one overwrites it.
+  void suspect_an_outage(const Change& loss) {
+    if (loss.restart) draft_.clues.restarts.emplace_back(loss.node, loss.time);
+    if (loss.restart || loss.home.empty() || draft_.history.test.merge == "last-write-wins") return;
+    const checkers::Nanos since = trail_.trace.write().start();
+    const bool was_down = std::ranges::any_of(draft_.background.bands, [&](const FaultBand& band) {
+      return band.kind == "down" && band.node == loss.node && band.from->time >= since && band.from->time <= loss.time;
+    });
+    if (was_down) draft_.clues.unsafe.emplace_back(loss.node, since);
+  }
+
+  Draft& draft_;
+  Trail trail_;
+  const int number_;
+  std::optional<size_t> loss_row_;  // the row of Trail::loss
+  bool replaced_ = false;
+};
+
+// Increments without an id leave no trail. The logs show only how the totals grew.
+void add_counts(Draft& draft, const std::vector<const Operation*>& increments) {
+  if (increments.empty()) return;
+  std::map<const Operation*, std::vector<std::string>> counted_by;
+  for (const Operation* write : increments) counted_by[write];
+  for (const auto& [change, amount, sum, write] : counts_of(*draft.selection.life, draft.selection.writes)) {
+    if (!counted_by.contains(write)) continue;
+    counted_by[write].push_back(fmt::format("{} at {}", change->node, checkers::seconds(change->time)));
+    const std::string text = fmt::format("{} counts {:+}: {} becomes {}", change->node, amount, sum - amount, sum);
+    draft.add(Moment::Weight::kCause, change->time, Moment::Kind::kTaken, change->node, text).peer = change->cause.peer;
+  }
+  for (auto& [write, by] : counted_by) {
+    if (by.size() < 2) continue;
+    const std::string often = by.size() == 2 ? "twice" : fmt::format("{} times", by.size());
+    by.erase(std::unique(by.begin(), by.end()), by.end());
+    const std::string it = whose(Trace(*write));
+    draft.story.conclusions.push_back(
+        fmt::format("{} (event {}) was counted {}: by {}.", capital(it), write->invoked, often, all_of(by)));
+    draft.clues.explained = true;
+    const bool retried = write->field("attempts").list().size() > 1;
+    if (draft.reason.empty())
+      draft.reason = fmt::format("{} was {}counted {}, by {}", it, retried ? "retried and " : "", often, all_of(by));
+  }
+}
+
+}  // namespace
+
+void add_replica_changes(Draft& draft) {
+  if (draft.selection.life == nullptr) return;
+  std::vector<const Operation*> writes = draft.selection.chosen, uncounted;
+  std::erase_if(writes, [](const Operation* each) { return is_read(*each); });
+  // The picture draws the lines of the first write.
+  const Operation* central = draft.contradiction.write;
+  std::ranges::stable_partition(writes, [central](const Operation* each) { return each == central; });
+  int number = 0;
+  for (const Operation* write : writes) {
+    const KeyLife* life = life_of(draft.history, draft.lives, *write);
+    if (life == nullptr) continue;
+    const Trail trail = Follower(draft, *write, *life, number++).follow();
+    if (trail.copies.empty() && write->argument().is_int()) {
+      if (!write->failed()) uncounted.push_back(write);
+    } else if (std::string fate = tell_fate(draft, trail); write == central) {
+      draft.reason = std::move(fate);
+    }
+  }
+  add_counts(draft, uncounted);
+}
+
+}  // namespace harness

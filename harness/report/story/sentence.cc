@@ -1,0 +1,171 @@
+// The sentence with which a story begins: what was acknowledged, what was read instead, and why.
+//
+// What follows a colon is a reason, and comes from the nodes' logs or messages. Faults are only named, after a
+// semicolon, because no record says that a fault was the cause.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "checkers/explain.h"
+#include "harness/report/story/draft.h"
+#include "harness/report/story/phrases.h"
+#include "harness/report/story/trace.h"
+
+namespace harness {
+namespace {
+
+using checkers::Operation;
+
+class Sentence {
+ public:
+  explicit Sentence(const Draft& draft) : draft_(draft), key_(checkers::excerpt(draft.subject.key)) {}
+
+  std::string what_happened() const {
+    const auto& [kind, read, write, earlier] = draft_.contradiction;
+    switch (kind) {
+      case Contradiction::Kind::kMissing:
+        return fmt::format("{}, but {}", outcome(*write),
+                           read == nullptr ? "no dequeue ever returned it" : misses(*read, *write));
+      case Contradiction::Kind::kBack:
+        return fmt::format("{}, but {} still returned {}", outcome(*write), a_read(*read), item_of(*write));
+      case Contradiction::Kind::kFailedSeen:
+        return fmt::format("{}, but {}", outcome(*write),
+                           value_written(*write) ? observed(*read) : a_read(*read) + " returned it");
+      case Contradiction::Kind::kWentBack:
+        if (write != nullptr && !value_written(*write))
+          return fmt::format("{} returned {}{}, but {}", a_read(*earlier), name_of(*write), of_key(" in "),
+                             misses(*read, *write));
+        return fmt::format("{}{}, but later {}", observed(*earlier), of_key(" for "), observed(*read));
+      case Contradiction::Kind::kSum:
+        return wrong_sum(*read, write);
+      case Contradiction::Kind::kDiverged: {
+        const Rival& side = draft_.selection.sides.back();
+        return fmt::format("{}, but at the end of the run {} had it, and {} did not", outcome(*write),
+                           all_of(side.having), all_of(side.lacking));
+      }
+      case Contradiction::Kind::kOther:
+        break;
+    }
+    return by_the_proof();
+  }
+
+  // The two most relevant faults, in the order of time.
+  std::string faults() const {
+    std::vector<const checkers::Event*> faults;
+    // A fault explains neither an earlier read, nor why the store had refused a write and applied it.
+    const auto& [kind, read, write, earlier] = draft_.contradiction;
+    const Operation* last = kind == Contradiction::Kind::kFailedSeen ? write : read;
+    for (const checkers::Event* each : draft_.faults) {
+      if (last != nullptr && last->completion != nullptr && each->index > last->completion->index) continue;
+      if (faults.empty() || (faults.size() == 1 && faults.front()->f != each->f)) faults.push_back(each);
+    }
+    std::ranges::sort(faults, {}, &checkers::Event::index);
+    std::vector<std::string> clauses;
+    clauses.reserve(faults.size());
+    for (const checkers::Event* each : faults)
+      clauses.push_back(past_of_fault(*each, draft_.background.nodes.size()) + at(each->time));
+    const char* lead = draft_.faults_came_before ? "; in the last fault before that, " : "; ";
+    if (!clauses.empty()) return lead + checkers::join(clauses, ", and ");
+    // Only the history of a run is known to record all faults.
+    const std::vector<FaultBand>& bands = draft_.background.bands;
+    const bool none = bands.empty() || bands.front().from->time > draft_.last_time();
+    return none && !draft_.history.test.promises.empty() ? "; no fault had been injected" : "";
+  }
+
+ private:
+  std::string at(checkers::Nanos time) const { return draft_.story.timed ? " at " + checkers::seconds(time) : ""; }
+  std::string of_key(std::string_view preposition) const { return key_.empty() ? "" : std::string(preposition) + key_; }
+
+  // "the write of 3 to x was acknowledged at 1.200 s"
+  std::string outcome(const Operation& write) const {
+    const std::string name = name_of(write);
+    const std::string& f = write.f();
+    const std::string noun = f == "add" ? "addition" : f == "append" || f == "enqueue" ? f : "write";
+    const std::string it = f == "remove" ? fmt::format("the {}{}", name, of_key(" from "))
+                                         : fmt::format("the {} of {}{}", noun, name, of_key(" to "));
+    if (write.ok()) return it + " was acknowledged" + at(write.end());
+    return write.failed() ? it + " was reported as failed" + at(write.end()) : it + " got no definite answer";
+  }
+
+  std::string a_read(const Operation& read) const {
+    const std::string name = !is_read(read)                  ? "a compare-and-set"
+                             : read.final()                  ? "the final read"
+                             : read.field("ahead").boolean() ? "a pipelined read"
+                                                             : "a read";
+    const std::string node =
+        read.node().empty() ? fmt::format(" by process {}", read.invocation->process) : " through " + read.node();
+    return name + node + (read.final() ? "" : at(read.end()));
+  }
+
+  std::string observed(const Operation& read) const {
+    if (is_read(read)) return fmt::format("{} returned {}", a_read(read), value_read(read));
+    return fmt::format("{} succeeded in replacing {}", a_read(read), text_of(read.argument().list().front()));
+  }
+
+  std::string misses(const Operation& read, const Operation& write) const {
+    return value_written(write) || read.values_read().empty() ? observed(read) : a_read(read) + " did not return it";
+  }
+
+  std::string wrong_sum(const Operation& read, const Operation* missed) const {
+    const auto origin = draft_.selection.wrong.find(&read);
+    const std::string sum = origin == draft_.selection.wrong.end() ? "" : origin->second.sum;
+    if (missed == nullptr)
+      return fmt::format("the increments{} add up to {}, but {}", of_key(" of "), sum, observed(read));
+    return fmt::format("{}, but {}, which lacks it{}", outcome(*missed), observed(read),
+                       sum.empty() ? "" : fmt::format(" (the increments add up to {})", sum));
+  }
+
+  // Any operation with its outcome: "process 1's dequeue returned 5".
+  std::string did(const Operation& operation) const {
+    if (is_read(operation) && draft_.subject.found == "wrong total") {
+      double total = 0;  // a store may answer with numbers whose sum overflows
+      for (const auto& [account, balance] : operation.result().map()) total += static_cast<double>(balance.integer());
+      if (operation.result().is_map()) return fmt::format("{} returned a total of {}", a_read(operation), total);
+    }
+    if (is_read(operation) && operation.ok()) return observed(operation);
+    const int64_t process = operation.invocation->process;
+    const char* ended = operation.ok() ? "succeeded" : operation.failed() ? "failed" : "got no definite answer";
+    if (operation.f() == "txn") {
+      return fmt::format("process {}'s transaction {} {}", process, steps_of(operation, draft_.subject.key),
+                         operation.ok() ? "committed" : ended);
+    }
+    const std::string it =
+        fmt::format("process {}'s {}{}", process, operation.f(),
+                    operation.argument().is_null() || operation.result().is_map() ? "" : " of " + name_of(operation));
+    if (operation.ok() && !operation.acks().empty())
+      return fmt::format("{} was acknowledged by {}", it, holders_of(operation));
+    return returns_a_value(operation) ? fmt::format("{} returned {}", it, text_of(operation.result()))
+                                      : fmt::format("{} {}", it, ended);
+  }
+
+  // The checker's conclusion, and the evidence for it in brackets.
+  std::string by_the_proof() const {
+    const Subject& subject = draft_.subject;
+    const std::string conclusion = subject.conclusion.empty() ? subject.found : subject.conclusion;
+    std::vector<std::string> evidence;
+    constexpr size_t kMaxEdges = 4;
+    for (const CycleStep& step : draft_.story.cycle) evidence.push_back(step.reason);
+    if (evidence.size() > kMaxEdges) evidence = {fmt::format("a cycle of {}", evidence.size())};
+    const Operation* read = draft_.contradiction.read;
+    if (read != nullptr && !conclusion.starts_with("Process ")) {  // such a conclusion names the read itself
+      std::vector<const Operation*> others = draft_.selection.cited;
+      std::erase(others, read);
+      if (!others.empty() && draft_.reason.empty()) evidence.push_back(did(*others.back()));
+      evidence.push_back(did(*read));
+    }
+    return evidence.empty() ? conclusion : fmt::format("{} ({})", conclusion, checkers::join(evidence, ", and "));
+  }
+
+  const Draft& draft_;
+  const std::string key_;
+};
+
+}  // namespace
+
+std::string sentence_of(const Draft& draft) {
+  const Sentence sentence(draft);
+  return fmt::format("{}{}{}{}.", capital(sentence.what_happened()), draft.reason.empty() ? "" : ": ", draft.reason,
+                     sentence.faults());
+}
+
+}  // namespace harness

@@ -1,0 +1,187 @@
+#include "harness/report/story/trail.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "checkers/explain.h"
+#include "harness/report/story/phrases.h"
+
+namespace harness {
+namespace {
+
+using checkers::Operation;
+
+void conclude(Draft& draft, const std::string& text) {
+  draft.story.conclusions.push_back(capital(text) + ".");
+  draft.clues.explained = !draft.subject.events.empty();
+}
+
+// A write that no log shows was thrown away at once, or was not yet stored when its nodes went down.
+std::string never_stored(Draft& draft, const Trail& trail) {
+  const Operation& write = trail.trace.write();
+  // A whole cart shows that an item is gone, but not which removal took it.
+  const bool whole_carts = draft.history.test.merge == "union" || draft.history.test.merge == "last-write-wins";
+  if (!trail.trace.readable() || (trail.trace.removal() && whole_carts)) return "";
+  if (!write.ok()) return "no node had stored it";
+  conclude(draft, whose(trail.trace) + " was acknowledged, but no node had stored it");
+  draft.clues.clocks = true;
+  for (const std::string& node : write.acks()) {
+    const bool handled = std::ranges::any_of(trail.life.changes, [&](const Change& change) {
+      return change.node == node && change.time >= write.start() && change.time <= write.end();
+    });
+    if (!handled) draft.clues.unsafe.emplace_back(node, write.start());
+  }
+  return "no node had stored it" +
+         (write.acks().empty() ? "" : ", although " + all_of(write.acks()) + " acknowledged it");
+}
+
+// Names last-write-wins if it took an addition away, which neither a restart nor a client can have done.
+std::string dropped_by_the_merge(Draft& draft, const Trail& trail) {
+  const Operation& write = trail.trace.write();
+  if (draft.history.test.merge != "last-write-wins" || trail.loss.empty()) return "";
+  if (trail.trace.removal() || item_of(write).empty()) return "";
+  const bool maybe_wanted = std::ranges::any_of(draft.selection.writes, [&](const Operation* each) {
+    return each != &write && each->returned > write.invoked && item_of(*each) == item_of(write);
+  });
+  if (!draft.subject.found.starts_with("lost") && (maybe_wanted || trail.replacer == nullptr)) return "";
+  if (trail.replacer == nullptr && !draft.clues.restarts.empty()) return "";
+  draft.clues.clocks = true;
+  const std::string rival =
+      trail.replacer == nullptr ? "another version" : "the version with " + whose(Trace(*trail.replacer));
+  conclude(draft, fmt::format("Last-write-wins dropped {}: {} lacked it, and had the later timestamp",
+                              whose(trail.trace), rival));
+  if (trail.winner == nullptr) return "last-write-wins replaced it with a concurrent version that lacked it";
+  return fmt::format("last-write-wins kept a version that {} wrote without having seen it", trail.winner->node);
+}
+
+// Returns the write that beat this one under last-write-wins, or null. The loser may still be on disk although reads no
+// longer return it, because only the next write removes it.
+const Operation* hidden_by(const Draft& draft, const Trail& trail) {
+  const Trace& loser = trail.trace;
+  const Operation* read = draft.selection.final_read;
+  if (draft.history.test.merge != "last-write-wins" || read == nullptr || loser.in(*read)) return nullptr;
+  const auto last = std::find_if(trail.life.changes.rbegin(), trail.life.changes.rend(), [&](const Change& change) {
+    return change.home.empty() && loser.in(change.record, change.versions);
+  });
+  if (last == trail.life.changes.rend() || last->versions.size() < 2) return nullptr;
+  checkers::List with_it;
+  for (const checkers::Value& version : last->versions) {
+    if (loser.in(last->record, checkers::List(1, version))) with_it.push_back(version);
+  }
+  const checkers::Versions losing(std::move(with_it));
+  const std::vector<const Operation*>& writes = draft.selection.writes;
+  const auto winner = std::find_if(writes.rbegin(), writes.rend(), [&](const Operation* write) {
+    const Trace trace(*write);
+    if (!trace.readable() || write->failed() || life_of(draft.history, draft.lives, *write) != &trail.life)
+      return false;
+    if (trace.in(last->record, losing)) return false;
+    return trace.removal() ? !trace.in(*read) && write->end() > loser.write().start() : trace.in(*read);
+  });
+  return winner != writes.rend() ? *winner : nullptr;
+}
+
+// Returns the node's last dump if that dump lacks the hint `place`, and otherwise null.
+const checkers::Dump* dump_without(const Draft& draft, const Trail::Place& place) {
+  const checkers::Dump* last = nullptr;
+  for (const checkers::Dump& dump : draft.history.dumps) {
+    if (dump.node == place.first && dump.error.empty() && dump.time <= draft.selection.end) last = &dump;
+  }
+  const auto is_it = [&](const checkers::Record& hint) {
+    return hint.key == draft.subject.key && hint.home == place.second;
+  };
+  return last == nullptr || std::ranges::any_of(last->hints, is_it) ? nullptr : last;
+}
+
+// A clause for each hint that still holds the write.
+std::vector<std::string> remaining_hints(Draft& draft, const Trail& trail) {
+  std::vector<std::string> hints;
+  for (const auto& [place, copy] : trail.copies) {
+    const auto& [node, home] = place;
+    if (!copy.held || home.empty()) continue;
+    const checkers::Dump* const dump = dump_without(draft, place);
+    if (dump == nullptr) {
+      hints.push_back(fmt::format("{} had not handed off its hint for {}", node, home));
+      continue;
+    }
+    draft.clues.unsafe.emplace_back(node, trail.trace.write().start());
+    draft.add(Moment::Weight::kCause, dump->time, Moment::Kind::kLost, node,
+              fmt::format("{} has forgotten its hint for {}: {}", node, home, trail.trace.name()));
+    hints.push_back(fmt::format("{} had forgotten its hint for {}, which was still on its disk", node, home));
+  }
+  return hints;
+}
+
+// Why `nodes` lack the write: "it had not reached n2, and n1 had not handed off its hint for n2".
+std::string why_absent(const Trail::Copies& copies, const std::vector<std::string>& nodes,
+                       const std::vector<std::string>& hints, std::string_view it) {
+  std::vector<std::string> clauses, unreached;
+  for (const std::string& node : nodes) {
+    const auto copy = copies.find({node, ""});
+    if (copy == copies.end()) {
+      unreached.push_back(node);
+    } else if (clauses.empty()) {
+      clauses.push_back(copy->second.loss);
+    }
+  }
+  if (!unreached.empty()) {
+    clauses.push_back(fmt::format("{} had not reached {}", it, all_of(unreached)));
+    const auto lost_hint = std::ranges::find_if(copies, [&](const auto& each) {
+      return !each.second.held && !each.second.loss.empty() && std::ranges::count(unreached, each.first.second) > 0;
+    });
+    if (lost_hint != copies.end() && hints.empty()) clauses.push_back(lost_hint->second.loss);
+  }
+  if (!hints.empty()) clauses.push_back(hints.front());
+  return checkers::join(clauses, ", and ");
+}
+
+// What the replicas that answered the wrong read held when it began.
+std::string state_behind_the_read(const Draft& draft, const Trail& trail) {
+  const Operation* read = draft.contradiction.read;
+  if (read == nullptr || !is_read(*read) || read->final() || read->acks().empty()) return "";
+  std::vector<std::string> having = read->acks();
+  std::erase_if(having, [&](const std::string& node) { return !holds(trail.before_read, node); });
+  if (having.empty()) {
+    return fmt::format("the read was answered by {}, and {}", all_of(read->acks()),
+                       why_absent(trail.before_read, read->acks(), {}, "the write"));
+  }
+  return fmt::format("{} had stored the write, and took part in the read", all_of(having));
+}
+
+}  // namespace
+
+std::string tell_fate(Draft& draft, const Trail& trail) {
+  if (trail.copies.empty()) return never_stored(draft, trail);
+  if (std::string merge = dropped_by_the_merge(draft, trail); !merge.empty()) return merge;
+  const std::vector<std::string> hints = remaining_hints(draft, trail);
+  const std::vector<std::string> homes = homes_at(trail.life, draft.selection.end);
+  std::vector<std::string> holders, without;
+  for (const auto& [place, copy] : trail.copies) {
+    if (copy.held && place.second.empty()) holders.push_back(place.first);
+  }
+  std::ranges::set_difference(homes, holders, std::back_inserter(without));
+  const std::string it = whose(trail.trace), &key = draft.subject.key;
+  const std::string at_the_read = state_behind_the_read(draft, trail);
+  if (holders.empty() && hints.empty() && !trail.loss.empty()) {
+    conclude(draft, fmt::format("{} is on no node any more: {}", it, trail.loss));
+    return trail.loss + ", and no node kept a copy";
+  }
+  if (!without.empty()) {
+    const std::string why = why_absent(trail.copies, without, hints, "it");
+    const std::string where = holders.empty() ? "on no replica of " + key
+                                              : fmt::format("on {}, and not on {}", all_of(holders), all_of(without));
+    conclude(draft, fmt::format("{} is {}: {}", it, where, why));
+    return at_the_read.empty() ? why : at_the_read;
+  }
+  if (const Operation* winner = trail.trace.removal() ? nullptr : hidden_by(draft, trail)) {
+    draft.selection.rivals.insert(winner);
+    draft.clues.clocks = true;
+    conclude(draft, fmt::format("{} is in one version of {}, and {} in another. They were concurrent, and "
+                                "last-write-wins shows only the later one",
+                                it, key, whose(Trace(*winner))));
+    return "last-write-wins preferred a concurrent version, with " + whose(Trace(*winner));
+  }
+  return at_the_read;
+}
+
+}  // namespace harness

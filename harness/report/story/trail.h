@@ -1,0 +1,40 @@
+// The way of one write through the replicas, as their change logs record it.
+#pragma once
+
+#include <map>
+#include <string>
+#include <utility>
+
+#include "harness/report/story/draft.h"
+#include "harness/report/story/trace.h"
+
+namespace harness {
+
+struct Trail {
+  using Place = std::pair<std::string, std::string>;  // a node, and the home of its hint (empty: its own copy)
+  struct Copy {
+    bool held = false;
+    std::string loss = {};  // how it last went away, as a clause: "n1 restarted without it"
+  };
+  using Copies = std::map<Place, Copy>;  // each replica or hint that has ever held the write
+
+  Trace trace;
+  const KeyLife& life;
+  Copies copies = {};       // at the end of the story
+  Copies before_read = {};  // when the wrong read began
+  // The loss that matters, as a clause with its time: the first replacement by another write, unless a restart came
+  // last.
+  std::string loss = {};
+  const checkers::Operation* replacer = nullptr;  // the first write that took its place
+  const Change* winner = nullptr;                 // the change that made the cart that won by last-write-wins
+};
+
+inline bool holds(const Trail::Copies& copies, const std::string& node) {
+  return copies.contains({node, ""}) && copies.at({node, ""}).held;
+}
+
+// Adds a conclusion on where the write was in the end. Returns the same as a clause for the story's sentence, or "" if
+// the logs show nothing that is wrong.
+std::string tell_fate(Draft& draft, const Trail& trail);
+
+}  // namespace harness
