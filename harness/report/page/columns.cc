@@ -130,10 +130,11 @@ void append_brief(std::string& out, const Value& value, size_t longest) {
 }
 
 // The fields of an operation that have no column of their own, as "acks: [\"n1\"], r: 2".
-std::string extra_fields(const Event& began, const Event& ended, size_t longest) {
+std::string extra_fields(const Event& began, const Event& ended, bool with_quorums, size_t longest) {
   std::string text;
   const auto add = [&](const std::string& name, const Value& value) {
     if (name == "node" || name == "error" || name == "final" || text.size() > longest) return;
+    if (!with_quorums && (name == "r" || name == "w" || name == "mode")) return;
     append_brief(((text += text.empty() ? "" : ", ") += name) += ": ", value, longest);
   };
   for (const auto& [name, value] : ended.fields.map()) add(name, value);
@@ -170,6 +171,7 @@ std::string columns_json(const checkers::History& history, const Axis& axis, con
   Column start, length, lane, process, outcome, name, key, value, error, node, extra, invoked, returned;
   TextTable names, keys, values, errors, nodes, extras;
   Lanes lanes;
+  const bool with_quorums = !history.test.guarantees;  // they mean nothing to a store that declares its guarantees
   errors.number_of("");
   extras.number_of("");
   for (const Operation& operation : operations.all()) {
@@ -194,7 +196,7 @@ std::string columns_json(const checkers::History& history, const Axis& axis, con
     error.add(why.is_null() ? 0 : errors.number_of(why.is_string() ? why.string() : brief_json(why, longest)));
     node.add(nodes.number_of(ended.fields["node"].is_string() ? ended.fields["node"].string() : operation.node()));
     const bool with_extras = drawn <= kMaxWithExtraFields || events.contains(operation.invoked);
-    extra.add(with_extras ? extras.number_of(extra_fields(began, ended, longest)) : 0);
+    extra.add(with_extras ? extras.number_of(extra_fields(began, ended, with_quorums, longest)) : 0);
     invoked.add(began.index);
     returned.add(operation.completion != nullptr ? ended.index - began.index : 0);
   }
