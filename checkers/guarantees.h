@@ -35,6 +35,9 @@ struct Guarantees {
   std::string merge = "observed-remove";
   std::optional<int> copies = {};   // how many nodes hold each key; if the store does not say, all of them
   bool survives_power_loss = true;  // if false, a node whose power is cut counts as a lost disk
+  // With `last_write_wins`: the clocks are Lamport clocks or version counters, so an earlier write may also win against
+  // a later one that had not seen it.
+  bool logical_clocks = false;
 
   bool linearizable() const { return order == Order::kLinearizable; }
   // Up to how many lost disks a loss is a violation. Unless the store says more, that is a minority if its reads are

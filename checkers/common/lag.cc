@@ -185,6 +185,20 @@ std::optional<Cause> Lag::behind(const Operation& write, const Operation& observ
   return std::nullopt;
 }
 
+std::optional<Cause> Lag::unseen(const Operation& earlier, const Operation& later) const {
+  std::optional<Cause> cause = behind(earlier, later);
+  if (!cause || had_reached_every_node(earlier, later)) return forgotten(earlier, later);
+  return cause->kind != Cause::kFault && share_a_replica(earlier, later) ? std::nullopt : cause;
+}
+
+std::optional<Cause> Lag::why_clocks_may_prefer(const Operation& earlier, const Operation& later) const {
+  if (!input_.promises.by_clock) return std::nullopt;
+  if (const Event* fault = wrong_clock(input_, earlier, later)) return Cause{Cause::kWrongClock, fault, &earlier};
+  std::optional<Cause> cause = input_.promises.guarantees.logical_clocks ? unseen(earlier, later) : std::nullopt;
+  if (cause) cause->rival = &earlier;
+  return cause;
+}
+
 // The errors of all faults so far are added up, because a hybrid clock passes an error on, and keeps it until real time
 // has caught up. The clock of a single node cannot swap two writes unless it changes between them.
 const Event* wrong_clock(const CheckerInput& input, const Operation& earlier, const Operation& later) {

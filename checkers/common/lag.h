@@ -36,6 +36,11 @@ class Lag {
   // The fault by which so many nodes lost `write` that even a quorum may have lacked it for `observer`, while others
   // kept it.
   std::optional<Cause> forgotten(const Operation& write, const Operation& observer) const;
+  // Why the write `later` may have been made without knowledge of `earlier`, so that a logical clock can order them
+  // either way; nullopt if it must have seen it.
+  std::optional<Cause> unseen(const Operation& earlier, const Operation& later) const;
+  // Why the clocks that the store has declared may have let the write `earlier` of a register win against `later`.
+  std::optional<Cause> why_clocks_may_prefer(const Operation& earlier, const Operation& later) const;
   Nanos next_fault_after(Nanos time) const;  // or Nanos::max()
   // A fault that was in force at some time between `from` and `until`, and can keep replicas apart; or null.
   const Event* fault_during(Nanos from, Nanos until) const;

@@ -173,6 +173,10 @@ std::vector<Promise> durability_promises(const TestInfo& test, const Promises& p
     rows.push_back({"durability", kExpected,
                     "with clock skew, an earlier write may win over a later one; such writes are counted"});
   }
+  if (test.workload != "append" && test.workload != "bank" && promises.by_clock && promises.guarantees.logical_clocks) {
+    rows.push_back({"durability", kExpected,
+                    "an earlier write may win over a later one that had not seen it; such writes are counted"});
+  }
   return rows;
 }
 
@@ -217,8 +221,11 @@ Result check_durability(const CheckerInput& input) {
   result.leave_out(LostDisks::kExcusedWrites, excused_writes(input));
   if (tally.in_doubt || !tally.unfit.empty()) result.doubt();
   if (tally.in_doubt) result.summary += "; some nodes are behind, but " + starvation_of(input.history);
-  if (tally.clocks_may_explain && input.promises.guarantees.order == Guarantees::Order::kEventual)
-    result.summary += "; if the store resolves conflicts by timestamp, declare that with --conflicts last-write-wins";
+  if (!tally.rule_to_suggest.empty() && input.promises.guarantees.order == Guarantees::Order::kEventual) {
+    result.summary += fmt::format("; if the store resolves conflicts by {}, declare that with --conflicts {}",
+                                  input.promises.by_clock ? "Lamport clocks or version counters" : "timestamp",
+                                  tally.rule_to_suggest);
+  }
   tally.exemptions.move_into(result);
   tally.findings.move_into(result);
   return result;

@@ -33,6 +33,35 @@ bool must_replace(const Access& last, const Access& write, const Operation& read
   return earlier.returned < later.invoked && !same_time;
 }
 
+// A write that is missing from a final read, and the write whose value the read shows instead.
+struct Loss {
+  const Access* lost = nullptr;
+  const Access* shown = nullptr;  // null for the initial value
+  std::optional<Cause> cause = {};
+};
+
+// Clocks excuse the loss of `last` only if they can have preferred `shown` to every write that had to replace it.
+Loss loss_in(const Operation& read, const Access& last, const Access* shown, const KeyEnd& end,
+             const DurabilityTally& tally) {
+  if (shown == nullptr) return {&last};
+  const auto why = [&](const Access& later) {
+    return tally.lag.why_clocks_may_prefer(*shown->operation, *later.operation);
+  };
+  const std::optional<Cause> cause = why(last);
+  if (!cause) return {&last, shown};
+  const auto refutes = std::ranges::find_if(end.writes, [&](const Access& write) {
+    return write.operation != shown->operation && tally.must_last(*write.operation, read) &&
+           must_replace(write, *shown, read, tally) && !why(write);
+  });
+  return refutes == end.writes.end() ? Loss{&last, shown, cause} : Loss{&*refutes, shown};
+}
+
+// Names the declaration under which the store could have chosen `older` over `lost`, if there is one.
+std::string_view rule_that_allows(const Operation& older, const Operation& lost, const DurabilityTally& tally) {
+  if (!tally.input.promises.by_clock) return tally.input.clocks_may_swap(older, lost) ? "last-write-wins" : "";
+  return !tally.input.promises.guarantees.logical_clocks && tally.lag.unseen(older, lost) ? "logical-clocks" : "";
+}
+
 }  // namespace
 
 void judge_register_end(const std::string& key, const KeyEnd& end, DurabilityTally& tally) {
@@ -44,9 +73,9 @@ void judge_register_end(const std::string& key, const KeyEnd& end, DurabilityTal
   tally.judged += any_must_last;
 
   std::vector<const Operation*> missed;
-  const Operation* older = nullptr;  // the write whose stale value the read missed.front() returned
+  Loss first;  // in the read missed.front()
   bool phantom = false;
-  std::optional<std::pair<const Operation*, Cause>> by_wrong_clock;  // a read, and why it may show an older value
+  std::optional<std::pair<const Operation*, Cause>> by_clocks;  // a read, and why it may show an older value
   for (const Access& read : end.reads) {
     const Value* shown = value_shown(read);
     const Access* source = nullptr;  // the latest write of the shown value, preferring one that did not fail
@@ -60,22 +89,22 @@ void judge_register_end(const std::string& key, const KeyEnd& end, DurabilityTal
       phantom = true;
     } else if (!any_must_last || (source != nullptr && !must_replace(*last, *source, *read.operation, tally))) {
       continue;
-    } else if (const Event* fault = source != nullptr && tally.input.promises.by_clock
-                                        ? wrong_clock(tally.input, *source->operation, *last->operation)
-                                        : nullptr) {
-      by_wrong_clock = {read.operation, {Cause::kWrongClock, fault, source->operation}};
+    } else if (const Loss loss = loss_in(*read.operation, *last, source, end, tally); loss.cause) {
+      by_clocks = {read.operation, *loss.cause};
     } else {
-      if (missed.empty() && source != nullptr && source->operation != last->operation) older = source->operation;
+      if (missed.empty()) first = loss;
       missed.push_back(read.operation);
     }
   }
-  if (by_wrong_clock && missed.empty()) {
+  if (by_clocks && missed.empty()) {
     ++tally.lost_as_expected;
-    tally.exemptions.add("lost write", *last->operation, *by_wrong_clock->first, by_wrong_clock->second);
+    tally.exemptions.add("lost write", *last->operation, *by_clocks->first, by_clocks->second);
   }
   if (missed.empty()) return;
-  tally.clocks_may_explain |= older != nullptr && tally.input.clocks_may_swap(*older, *last->operation);
-  tally.add_loss(key, *last->operation, fmt::format("wrote {} to key {}", excerpt(to_json(*last->value)), key), missed,
+  const Operation& lost = *first.lost->operation;
+  const Operation* older = first.shown != nullptr && first.shown->operation != &lost ? first.shown->operation : nullptr;
+  if (older != nullptr && tally.rule_to_suggest.empty()) tally.rule_to_suggest = rule_that_allows(*older, lost, tally);
+  tally.add_loss(key, lost, fmt::format("wrote {} to key {}", excerpt(to_json(*first.lost->value)), key), missed,
                  end.reads.size(), older);
 }
 

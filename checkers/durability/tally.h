@@ -4,6 +4,7 @@
 
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "checkers/common/lag.h"
@@ -41,7 +42,7 @@ struct DurabilityTally {
   int64_t lost_in_places = 0;    // those of `lost` that some final reads do show
   int64_t lost_as_expected = 0;  // lost writes that the run's settings allow
   bool in_doubt = false;
-  bool clocks_may_explain = false;    // a lost write would be excused if the store declared last-write-wins
+  std::string_view rule_to_suggest;   // a value of --conflicts under which a lost write would be allowed
   std::set<const Operation*> losers;  // the operations with at least one lost write
   std::string unfit;                  // why nothing can be judged; empty if judging is possible
 };

@@ -123,6 +123,7 @@ Guarantees read_guarantees(Fields& test, const Value& declared) {
   fields.optional_text("merge", guarantees.merge);
   fields.optional_bool("survives_power_loss", guarantees.survives_power_loss);
   fields.optional_bool("last_write_wins", guarantees.last_write_wins);
+  fields.optional_bool("logical_clocks", guarantees.logical_clocks);
   fields.optional_bool("converges", guarantees.converges);
   if (fields.failed()) test.fail("guarantees", "in \"guarantees\": " + fields.reason);
   return guarantees;

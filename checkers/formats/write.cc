@@ -83,6 +83,7 @@ Value declaration_of(const Guarantees& guarantees) {
   if (guarantees.survives_lost_disks) out.set("survives_lost_disks", *guarantees.survives_lost_disks);
   if (!guarantees.survives_power_loss) out.set("survives_power_loss", false);
   out.set("last_write_wins", guarantees.last_write_wins);
+  if (guarantees.logical_clocks) out.set("logical_clocks", true);
   out.set("converges", guarantees.converges);
   if (guarantees.merge != Guarantees().merge) out.set("merge", guarantees.merge);
   if (guarantees.copies) out.set("copies", *guarantees.copies);

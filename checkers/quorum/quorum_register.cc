@@ -147,8 +147,7 @@ void RegisterReads::note(const RegisterRead& read, size_t position, Missed& miss
 std::optional<Cause> RegisterReads::why_stale(const RegisterRead& read, const Operation& write) const {
   for (const size_t sibling : read.siblings) {
     const Operation& shown = *history_.writes()[sibling].operation;
-    const Event* fault = input_.promises.by_clock ? wrong_clock(input_, shown, write) : nullptr;
-    if (fault != nullptr) return Cause{Cause::kWrongClock, fault, &shown};
+    if (const std::optional<Cause> cause = tally_.lag.why_clocks_may_prefer(shown, write)) return cause;
   }
   if (const std::optional<Cause> cause = tally_.lag.behind(write, *read.operation)) return cause;
   for (const size_t sibling : read.siblings) {

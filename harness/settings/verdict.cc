@@ -38,7 +38,7 @@ FlagRow<ClusterSettings> model_flag() {
 }
 
 FlagRow<ClusterSettings> conflicts_flag() {
-  static constexpr char kRule[] = "last-write-wins";
+  static constexpr char kByTime[] = "last-write-wins", kByCounters[] = "logical-clocks";
   return {.name = "conflicts",
           .argument = "RULE",
           .group = kVerdictFlags,
@@ -48,11 +48,13 @@ FlagRow<ClusterSettings> conflicts_flag() {
           .read =
               [](ClusterSettings& cluster, const std::string& typed) {
                 cluster.declared.last_write_wins = true;
-                return check_word("conflict rule", typed, {kRule});
+                cluster.declared.logical_clocks = typed == kByCounters;
+                return check_word("conflict rule", typed, {kByTime, kByCounters});
               },
           .write =
               [](const ClusterSettings& cluster) {
-                return cluster.declared.last_write_wins ? rows::Written(kRule) : std::nullopt;
+                const char* rule = cluster.declared.logical_clocks ? kByCounters : kByTime;
+                return cluster.declared.last_write_wins ? rows::Written(rule) : std::nullopt;
               }};
 }
 

@@ -123,6 +123,7 @@ std::optional<Guarantees> StoreRules::guarantees(const Cluster& c, const RunCond
   // Quorums and time stamps give read-after-write only as long as the clocks are right.
   held.last_write_wins =
       held.last_write_wins && (held.order == Order::kEventual || (!held.linearizable() && run.wrong_clocks));
+  held.logical_clocks = held.logical_clocks && held.last_write_wins && held.order == Order::kEventual;
   if (c.declares_merge && has_items(run.data) && !held.linearizable()) held.merge = to_string(c.merge);
   return held;
 }

@@ -63,6 +63,13 @@ DECLARATIONS: dict[str, tuple[str, list[Store]]] = {
         Store("keeps-first", "", "--workload register", INVALID, "lost write"),
         Store("forgets-three", "", f"--workload register {KILL}", INVALID, "lost write"),
         Store("keeps-nothing", "", "--workload register --nemesis clock", INVALID, "lost write"),
+        Store("counts-versions", "settle_seconds = 2", "--workload register", INVALID, "--conflicts logical-clocks"),
+    ]),
+    "logical-clocks": ('conflicts = "logical-clocks"; settle_seconds = 2', [
+        Store("counts-versions", "", "--workload register", VALID, r"allowed .*lost writes?.*the earlier write"),
+        Store("keeps-first", "", "--workload register", INVALID, "lost write"),
+        Store("keeps-first", "", "--workload register --nemesis partition", INVALID, "lost write"),
+        Store("keeps-nothing", "", "--workload register", INVALID, "lost write"),
     ]),
     "survives-nothing": ('survives = "nothing"; nodes = 1', [
         Store("forgets-all", 'promises = "linearizable"', f"--workload lin-kv {KILL}", VALID, "lost their data: n1 at"),

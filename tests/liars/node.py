@@ -34,7 +34,9 @@ turn = threading.Lock()
 dumps = itertools.count()
 SLOW_START = 4  # seconds
 LOADS = {"loads-slowly": SLOW_START, "loads-shards": SLOW_START, "always-loads": SLOW_START, "loads-shards-unseen": 2.5}
-old_copy = Data([]) if lie in ("catches-up-slowly", "starts-slowly", "rewrites-old-carts", *LOADS) else None
+LAGGING = ("catches-up-slowly", "starts-slowly", "rewrites-old-carts", "counts-versions", *LOADS)
+old_copy = Data([]) if lie in LAGGING else None
+own_versions: dict[str, int] = {}
 loading = lie == "always-loads" or (lie in LOADS and restarts > 0)
 
 
@@ -92,6 +94,10 @@ def answer(operation: Json) -> Json:
         return Data([]).apply(operation)
     if lie in ("rewrites-carts", "rewrites-old-carts", "merges-by-union") and writes(operation):
         return rewrite(operation)
+    if lie == "counts-versions" and writes(operation) and old_copy:
+        key = operation["key"]
+        own_versions[key] = max(own_versions.get(key, 0), old_copy.versions.get(key, [0])[0]) + 1
+        return in_turn(operation | {"version": [own_versions[key], name]})
     if restarts == 0 and lie == "forgets-all" and operation["f"] == "release":
         return refusal("not now")  # to forget free locks would do no harm
     if restarts > 0 and lie == "hangs":

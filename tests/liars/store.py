@@ -57,6 +57,7 @@ class Data:
 
     def __init__(self, operations: list[Json]) -> None:
         self.values: dict[Any, Any] = {}
+        self.versions: dict[str, list[Any]] = {}  # of registers: a counter, and the name of a node
         self.accounts = {str(account): 100 for account in range(1, 9)}
         for operation in operations:
             self.apply(operation)
@@ -80,6 +81,9 @@ class Data:
                 return OK | {"value": values.get(key), "context": values.get(key)}
             case "register", "write" if SIBLINGS:
                 values[key] = [each for each in values.get(key, []) if each not in operation.get("context", [])] + [value]
+            case "register", "write" if "version" in operation:
+                if operation["version"] > self.versions.get(key, []):
+                    self.versions[key], values[key] = operation["version"], value
             case _, "rewrite":  # `value` is a cart or set, and replaces `replaced` or else all that the key has
                 kept = {name: each for name, each in values.get(key, {}).items() if name not in operation.get("replaced", [name])}
                 values[key] = kept | value

@@ -359,8 +359,9 @@ void read_guarantees(Fields& top, TargetFile& target) {
   int lost_disks = 0;
   top.number("survives_lost_disks", 0, target.nodes - 1, lost_disks);
   if (top.has("survives_lost_disks")) guarantees.survives_lost_disks = lost_disks;
-  top.one_of("conflicts", {"last-write-wins", "siblings"}, conflicts);
-  guarantees.last_write_wins = conflicts == "last-write-wins";
+  top.one_of("conflicts", {"last-write-wins", "logical-clocks", "siblings"}, conflicts);
+  guarantees.logical_clocks = conflicts == "logical-clocks";
+  guarantees.last_write_wins = conflicts == "last-write-wins" || guarantees.logical_clocks;
   target.siblings = conflicts == "siblings";
 
   target.settings = ClusterSettings::declaring(guarantees);

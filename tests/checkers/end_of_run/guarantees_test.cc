@@ -60,6 +60,31 @@ TEST(Guarantees, WrongClocksExcuseOnlyWhereDeclaredAndOnlyByHowWrongTheyWere) {
   EXPECT_EQ(finding(std::nullopt, 5), "valid") << "an older history keeps its meaning";
 }
 
+TEST(Guarantees, AWrongClockDoesNotExcuseAWriteThatWasLostBeforeIt) {
+  Scenario s = declaring("register", {.last_write_wins = true});
+  s.invoke(0, "write", "k", "a").ok(0).invoke(0, "write", "k", "b").ok(0);
+  strike(s, "clock-off", {"n1"}, -50);
+  s.invoke(0, "write", "k", "c").ok(0);
+  Scenario right = s;
+  EXPECT_EQ(finding_of(right.final_read(9, "k", "n1", texts({"b"})), "durability"), "valid");
+  EXPECT_EQ(finding_of(s.final_read(9, "k", "n1", texts({"a"})), "durability"), "lost write");
+}
+
+TEST(Guarantees, LogicalClocksMayPreferOnlyAWriteThatTheLaterOneHadNotSeen) {
+  using std::chrono::seconds;
+  const auto finding = [](bool logical, const char* second_node, seconds gap) {
+    Scenario s = declaring("register", {.last_write_wins = true, .logical_clocks = logical});
+    s.history.test.convergence_limit = seconds(5);
+    s.invoke(0, "write", "k", "a", through("n1")).ok(0).wait(gap);
+    s.invoke(0, "write", "k", "b", through(second_node)).ok(0);
+    return finding_of(s.final_read(9, "k", "n1", texts({"a"})), "durability");
+  };
+  EXPECT_EQ(finding(true, "n2", seconds(1)), "valid");
+  EXPECT_EQ(finding(false, "n2", seconds(1)), "lost write");
+  EXPECT_EQ(finding(true, "n1", seconds(1)), "lost write") << "a node has seen its own write";
+  EXPECT_EQ(finding(true, "n2", seconds(10)), "lost write") << "the first write had its time to settle";
+}
+
 TEST(Guarantees, WrongClocksExcuseOnlyTheStaleReadsThatTheyCanCause) {
   const auto finding = [](int skew, const std::vector<std::string>& shown) {
     Scenario s("register", "strict");
