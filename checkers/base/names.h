@@ -33,6 +33,14 @@ inline constexpr std::string_view kBookkeepingWords =
     "logger metadata mode node note notes parents peer phase pid port process r region replica request req retries "
     "retry seq server session span step test thread tid time timestamp trace ts unnamed uuid w worker zone ";
 
+// Words in the names of fields that surely matter: conditions, lifetimes and answers.
+inline constexpr std::string_view kConditionWords =
+    " version ver rev revision etag expect expected if prev previous old ttl live match lease expire expires expiry "
+    "fence token nx xx found exists swapped applied result output ";
+
+// True for a folded word by which programs print that they have no value.
+inline bool says_null(const std::string& word) { return is_word_of(word, " nil null none "); }
+
 // True for a folded error by which a store says that it has no such key.
 inline bool says_not_found(const std::string& error) {
   return is_word_of(error,

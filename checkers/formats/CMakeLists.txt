@@ -26,6 +26,7 @@ add_library(history_formats STATIC
   read.cc
   repeats.cc
   row_fields.cc
+  row_leftovers.cc
   row_names.cc
   row_outcomes.cc
   row_places.cc

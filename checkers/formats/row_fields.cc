@@ -26,7 +26,7 @@ constexpr std::string_view kColumnNames[kRoleCount] = {
     " key inputkey k ",
     " input in argument arguments arg args inputvalue writevalue ",
     " output out result response reply return returned ret returnvalue outputvalue readvalue observed ",
-    " value ",
+    " value v ",
     " expected expect expectedvalue old oldvalue from ",
     " new newvalue to ",
     " outcome status type state statuscode httpstatus code result response ",
@@ -80,8 +80,10 @@ class FieldGuess {
   RowFields guess() {
     find_times();
     for (const FieldRole role : {kProcess, kOperation, kKey}) by_name(role, RowTable::kTop);
+    choose(kOperation, RowTable::kTop, [](const Column& column) { return has_verbs(column) ? 0 : kUnfit; });
     find_result_that_is_an_outcome();
     for (const FieldRole role : {kInput, kOutput, kValue}) by_name(role, RowTable::kTop);
+    find_events_without_words();
     // Beside a value, `request` is more likely a number than the input.
     if (!fields_.has(kValue))
       choose(kInput, RowTable::kTop, [](const Column& one) { return rank_in(" request ", one); });
@@ -107,6 +109,11 @@ class FieldGuess {
   }
   static bool has_outcomes(const Column& column) {
     return std::ranges::any_of(column.samples, [](const Value& value) { return outcome_named(value).has_value(); });
+  }
+  static bool has_verbs(const Column& column) {
+    return column.samples.size() > 1 && std::ranges::all_of(column.samples, [](const Value& word) {
+             return key_value_verb(word.string()).has_value();
+           });
   }
   bool is_free(FieldRole role) const { return !given_.fields.contains(role); }
 
@@ -178,6 +185,26 @@ class FieldGuess {
     by_name(kId, RowTable::kTop);
     if (const uint32_t event = fields_[kEvent][0]; is_free(kOutcome) && has_outcomes(columns_[event]))
       claim(kOutcome, event);
+  }
+
+  // Rows with an id and a single time, none of which has both an input and an output: those with an input are calls.
+  void find_events_without_words() {
+    const auto has_both = [this](const RowTable::Row& row) {
+      return fields_.cell(row, kInput) != nullptr && fields_.cell(row, kOutput) != nullptr;
+    };
+    if (!is_free(kEvent) || fields_.has(kEvent) || fields_.has(kStart) || !fields_.has(kTime) || !fields_.has(kInput) ||
+        std::ranges::any_of(table_.rows(), has_both))
+      return;
+    const auto in_calls = [this](uint32_t duration) {
+      return std::ranges::any_of(table_.rows(), [&](const RowTable::Row& row) {
+        return row.find(duration) != nullptr && fields_.cell(row, kInput) != nullptr;
+      });
+    };
+    if (std::ranges::any_of(fields_[kDuration], in_calls)) return;
+    by_name(kId, RowTable::kTop);
+    if (!fields_.has(kId)) return;
+    fields_[kEvent] = {fields_[kInput].front()};
+    fields_[kDuration].clear();
   }
 
   bool some_row(const std::function<bool(const RowTable::Row&, std::optional<KeyValueVerb>)>& test) const {

@@ -93,6 +93,42 @@ RowOutcomes::RowOutcomes(RowAccount& account) : account_(account), table_(*accou
     if (column != RowTable::kTop) columns_.push_back(column);
   }
   survey_flags();
+  for (const uint32_t column : account.fields[FieldRole::kOutcome]) find_word_of_answers(column);
+}
+
+Verb RowOutcomes::verb_named(const std::string& name) const { return key_value_verb(account_.common_name(name)); }
+
+// Null if the row of a read has no value of its own.
+const Value& RowOutcomes::value_read(const RowTable::Row& row) const {
+  static const Value none;
+  const Value& output = account_.fields.value(row, FieldRole::kOutput);
+  const Value& value = says_nothing(output) ? account_.fields.value(row, FieldRole::kValue) : output;
+  return says_nothing(value) || value.is_map() || value == Value(0) ? none : value;
+}
+
+// If all reads that return a written value have one status, such as "found", that status means success.
+void RowOutcomes::find_word_of_answers(uint32_t column) {
+  const auto is_uncommon = [](const Value& word) { return word.is_string() && !outcome_named(word); };
+  const RowFields& fields = account_.fields;
+  if (std::ranges::none_of(table_.columns()[column].samples, is_uncommon) ||
+      fields[FieldRole::kEvent] == std::vector{column})
+    return;
+  std::set<std::string> written;
+  std::vector<const RowTable::Row*> reads;
+  for (const auto& [call, answer] : account_.pairs) {
+    const RowTable::Row& row = table_.rows()[call];
+    if (verb_named(fields.operation(row)) != KeyValueVerb::kGet) {
+      for (const FieldRole role : {FieldRole::kInput, FieldRole::kValue, FieldRole::kNew})
+        written.insert(text_of_cell(fields.value(row, role)));
+    } else if (answer != RowPair::kNoReturn && !value_read(table_.rows()[answer]).is_null()) {
+      reads.push_back(&table_.rows()[answer]);
+    }
+  }
+  std::erase_if(reads, [&](const RowTable::Row* row) { return !written.contains(text_of_cell(value_read(*row))); });
+  if (reads.empty()) return;
+  const Value& word = (*reads.front())[column];
+  if (is_uncommon(word) && std::ranges::all_of(reads, [&](const RowTable::Row* row) { return (*row)[column] == word; }))
+    words_of_answers_[column] = word;
 }
 
 RowOutcomes::FlagUse RowOutcomes::use_of(uint32_t column) const {
@@ -107,10 +143,6 @@ RowOutcomes::FlagUse RowOutcomes::use_of(uint32_t column) const {
 }
 
 void RowOutcomes::survey_flags() {
-  const auto verb_named = [this](const std::string& name) {
-    const auto renamed = account_.renamed.find(name);
-    return key_value_verb(renamed != account_.renamed.end() ? renamed->second : name);
-  };
   const auto conditional = [&](const std::string& name) { return is_conditional(verb_named(name)); };
   const auto deletes = [&](const std::string& name) { return verb_named(name) == KeyValueVerb::kDelete; };
   const auto reads = [&](const std::string& name) { return verb_named(name) == KeyValueVerb::kGet; };
@@ -149,6 +181,8 @@ std::optional<RowOutcomes::Outcome> RowOutcomes::by_rules(const RowTable::Row& r
   for (const FieldRule& rule : rules_) {
     const bool negative = rule.meaning == Meaning::kAbsent || rule.meaning == Meaning::kRefused;
     if ((negative && verb && negative_answer(verb) != rule.meaning) || !fits(rule, row)) continue;
+    const auto flag = flags_.find(rule.column);
+    if (flag != flags_.end() && flag->second.conditions_only && verb && !is_conditional(verb)) continue;
     return Outcome{rule.meaning, rule.column == RowTable::kTop
                                      ? rule.pattern
                                      : table_.columns()[rule.column].path + "=" + rule.pattern};
@@ -164,7 +198,8 @@ RowOutcomes::Outcome RowOutcomes::by_status(uint32_t column, const RowTable::Row
     const FlagUse& use = flag->second;
     const bool left_out = status.is_null() && use.never_false &&
                           (use.conditions_only || use.true_for.contains(account_.fields.operation(row)));
-    if (is_set(status) || (status.is_null() && !left_out) || (use.conditions_only && !is_conditional(verb))) return {};
+    if (is_set(status)) return {.says_yes = verb == KeyValueVerb::kCas && (use.conditions_only || use.writes_only)};
+    if ((status.is_null() && !left_out) || (use.conditions_only && !is_conditional(verb))) return {};
     if (use.writes_only && verb == KeyValueVerb::kGet) return {};
     const std::string said = about.path + "=" + text_of_cell(status);
     if (use.conditions_only || (use.writes_only && is_conditional(verb)))
@@ -174,8 +209,10 @@ RowOutcomes::Outcome RowOutcomes::by_status(uint32_t column, const RowTable::Row
   }
   if (says_nothing(status)) return {};
   const std::optional<Meaning> named = outcome_named(status);
-  if (named == kOk) return {};
+  const auto of_answers = words_of_answers_.find(column);
+  if (named == kOk || (of_answers != words_of_answers_.end() && of_answers->second == status)) return {};
   const std::string said = text_of_cell(status);
+  if (verb == KeyValueVerb::kGet && says_null(folded(said)) && value_read(row).is_null()) return {kAbsent, said};
   if (!named) {
     if (std::ranges::count(account_.fields[FieldRole::kEvent], column) > 0) return {};  // a word such as "return"
     return {.meaning = kUnknown,
@@ -243,13 +280,14 @@ RowOutcomes::Outcome RowOutcomes::by_found(const RowTable::Row& row, Verb verb) 
 RowOutcomes::Outcome RowOutcomes::guess(const RowTable::Row& row, Verb verb, const std::string& key) const {
   const RowFields& fields = account_.fields;
   Outcome outcome;
-  bool says_ok = false;
+  bool says_ok = false, says_yes = false;
   for (const uint32_t column : fields[FieldRole::kOutcome]) {
     Outcome one = by_status(column, row, verb);
     says_ok |= one.meaning == Meaning::kOk && !says_nothing(fields.value(row, FieldRole::kError)) &&
                folded(table_.columns()[column].name) == "outcome" && !says_nothing(row[column]);
     // A word says more than a flag, and "not found" more than a word that only calls it a failure.
     const bool overrides = outcome.meaning != Meaning::kAbsent && !flags_.contains(column);
+    says_yes |= one.says_yes;
     if (one.meaning != Meaning::kOk && (outcome.meaning == Meaning::kOk || overrides)) outcome = std::move(one);
   }
   for (const uint32_t column : fields[FieldRole::kError]) {
@@ -257,7 +295,8 @@ RowOutcomes::Outcome RowOutcomes::guess(const RowTable::Row& row, Verb verb, con
   }
   // The error stays a field, for the checkers to decide whether it matters.
   if (says_ok && outcome.meaning == Meaning::kUnknown && !outcome.error.is_null()) return {.error = outcome.error};
-  return outcome.meaning == Meaning::kOk && !outcome.error_is_answer ? by_found(row, verb) : outcome;
+  if (outcome.meaning != Meaning::kOk || outcome.error_is_answer) return outcome;
+  return says_yes ? Outcome{.says_yes = true} : by_found(row, verb);
 }
 
 RowOutcomes::Outcome RowOutcomes::of(const RowTable::Row& row, Verb verb, const std::string& key) {

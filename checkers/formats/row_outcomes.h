@@ -27,7 +27,7 @@ class RowOutcomes {
     std::string said = {};  // as a rule would have it; empty if the row says nothing
     Value error = {};
     bool error_is_answer = false;
-    bool says_yes = false;              // a delete found its key
+    bool says_yes = false;              // a delete found its key, or the condition of a write held
     std::optional<Meaning> other = {};  // what it may mean instead
   };
 
@@ -53,6 +53,9 @@ class RowOutcomes {
     std::set<std::string> true_for;
   };
 
+  std::optional<KeyValueVerb> verb_named(const std::string& name) const;
+  const Value& value_read(const RowTable::Row& row) const;
+  void find_word_of_answers(uint32_t column);
   FlagUse use_of(uint32_t column) const;
   void survey_flags();
   bool fits(const FieldRule& rule, const RowTable::Row& row) const;
@@ -69,6 +72,7 @@ class RowOutcomes {
   std::vector<uint32_t> columns_;
   std::map<uint32_t, FlagUse> flags_;
   uint32_t found_by_deletes_ = RowTable::kTop;  // the column in which some delete says that it found its key
+  std::map<uint32_t, Value> words_of_answers_;  // by column: an uncommon status under which reads return values
   std::set<std::string> errors_of_writes_;
   struct Doubted {
     Meaning as_read, other;

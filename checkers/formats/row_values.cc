@@ -194,7 +194,7 @@ class RowValues {
   void explain(const std::string& text) {
     const std::string word = folded(text);
     if (text == "ErrNoKey") return;  // the model of key-value stores knows it
-    if (says_not_found(word) || is_word_of(word, " nil null none ")) return give_meaning(text, Meaning::kAbsent);
+    if (says_not_found(word) || says_null(word)) return give_meaning(text, Meaning::kAbsent);
     if (outcome_named(text) == Meaning::kUnknown && !std::ranges::all_of(text, is_digit))
       return give_meaning(text, Meaning::kUnknown);
     if (resembles_written(text)) return;

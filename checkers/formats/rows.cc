@@ -29,7 +29,7 @@ class EventPairs {
       return fields_.value(rows_[account_.pairs[pair].call], FieldRole::kProcess);
     });
     const std::string_view name = by_id ? "id" : "process";
-    if (is_call(fields_.value(row, FieldRole::kEvent))) {
+    if (is_call(row)) {
       if (own != open.end())
         return fmt::format("a second call with the {} \"{}\" is open; {}", name, id, kPairingAdvice);
       open.push_back(account_.pairs.size());
@@ -49,7 +49,10 @@ class EventPairs {
   static constexpr std::string_view kPairingAdvice =
       "--field id=NAME names the field that pairs them, --call TEXT the word for a call";
 
-  bool is_call(const Value& event) const {
+  bool is_call(const RowTable::Row& row) const {
+    const uint32_t column = fields_[FieldRole::kEvent].front();
+    if (std::ranges::count(fields_[FieldRole::kInput], column) > 0) return row.find(column) != nullptr;
+    const Value& event = fields_.value(row, FieldRole::kEvent);
     bool named = false;
     for (const auto& [text, meaning] : account_.given.rules) {
       named |= meaning == Meaning::kCall;
@@ -157,6 +160,7 @@ class RowInterpreter {
     long double unit = 1;
     if (auto error = read_times(account_, intervals_, unit)) return tl::unexpected(std::move(*error));
     read_values(account_, intervals_);
+    account_for_leftovers(account_, left_, intervals_);
     account_.meanings[Meaning::kOk][""] = std::ranges::count(intervals_, EventType::kOk, &Interval::outcome);
     return history_of(std::move(intervals_), unit, builder_, how_, &account_.origins)
         .map_error([](const ReadError& error) {
@@ -230,9 +234,7 @@ class RowInterpreter {
       }
     }
     outcomes.add_doubts();
-    for (uint32_t column = 0; column < table_.columns().size(); ++column) {
-      if (cells.left()[column] > 0) note_ignored(table_.columns()[column], cells.left()[column]);
-    }
+    left_ = cells.left();
     return std::nullopt;
   }
 
@@ -241,8 +243,7 @@ class RowInterpreter {
     const auto [entry, fresh] = names_.try_emplace(fields_.operation(row));
     Name& name = entry->second;
     if (fresh) {
-      const auto renamed = account_.renamed.find(entry->first);
-      name.f = renamed != account_.renamed.end() ? renamed->second : entry->first.empty() ? "call" : entry->first;
+      name.f = account_.common_name(entry->first);
       name.verb = key_value_verb(name.f);
       name.value_is_output = is_word_of(folded(name.f), " get read dequeue deq pop poll peek take drain generate ");
     }
@@ -310,38 +311,11 @@ class RowInterpreter {
     }
     if (outcome.meaning == kAbsent) interval.output = Value();
     if (outcome.meaning == kRefused) interval.output = false;
-    if (outcome.says_yes && interval.output.is_null()) interval.output = true;
+    // Beside a flag that says yes, the value that a compare-and-set expected or left is no news.
+    if (outcome.says_yes &&
+        (interval.output.is_null() || std::ranges::count(interval.invocation.value.list(), interval.output) > 0))
+      interval.output = true;
     if (outcome.meaning != kOk) ++account_.meanings[outcome.meaning][outcome.said];
-  }
-
-  // A field without a role may be the key, or tell of the outcome, unless its name says otherwise.
-  void note_ignored(const RowTable::Column& column, int64_t rows) {
-    constexpr size_t kMaxOutcomes = 4;
-    const std::string& path = column.path;
-    account_.ignored[path] = rows;
-    const auto named_by = [&](std::string_view others) {
-      return std::ranges::all_of(words_in_name(column.name), [&](const std::string& word) {
-        return !is_word_of(word, others) &&
-               (is_word_of(word, kBookkeepingWords) || word == "id" || word == "is" || nanos_in(word) != 0);
-      });
-    };
-    // The model of key-value stores uses a version itself.
-    if (account_.given.for_program || column.maps + column.lists > 0 || folded(column.name) == "version") return;
-    const auto doubt = [&](std::string_view role, ReadingFlag other) {
-      account_.doubts.push_back({ReadingDoubt::Effect::kRescue,
-                                 fmt::format("the field \"{}\" may be {}", path, role),
-                                 {{"ignore", path}},
-                                 {std::move(other)}});
-    };
-    const bool in_all = std::cmp_greater_equal(rows, account_.pairs.size()), varies = column.samples.size() > 1;
-    const bool may_be_key = fields_.has(kKey)
-                                ? !named_by("")
-                                : folded(column.name) == "id" || !named_by(" address addr index region zone ");
-    if (in_all && varies && column.repeats && may_be_key)
-      doubt(fields_.has(kKey) ? "a part of the key" : "the key",
-            {"field", "key=" + path + (fields_.has(kKey) ? "," + account_.paths(kKey) : "")});
-    if (named_by(" error exception ") || column.samples.size() > kMaxOutcomes || (in_all && !varies)) return;
-    for (const Value& value : column.samples) doubt("the outcome", {"unknown", path + "=" + text_of_cell(value)});
   }
 
   void number_names() {
@@ -363,11 +337,17 @@ class RowInterpreter {
   const Reading& how_;
   HistoryBuilder builder_;
   std::deque<Interval> intervals_;
+  std::vector<int64_t> left_;                         // as RowCells::left()
   std::map<std::string, Name> names_;                 // by the name in the file
   std::map<std::string, std::vector<size_t>> named_;  // the intervals of each process that has no number
 };
 
 }  // namespace
+
+std::string RowAccount::common_name(const std::string& in_file) const {
+  const auto found = renamed.find(in_file);
+  return found != renamed.end() ? found->second : in_file.empty() ? "call" : in_file;
+}
 
 std::string RowAccount::paths(FieldRole role) const {
   std::string list;

@@ -34,7 +34,8 @@ struct RowAccount {
   std::vector<ReadingDoubt> doubts;
   ReadingFlags suggested;  // for operations whose names mean nothing to the checkers
 
-  std::string paths(FieldRole role) const;  // as --field takes them
+  std::string common_name(const std::string& in_file) const;  // of an operation, for the checkers
+  std::string paths(FieldRole role) const;                    // as --field takes them
 };
 
 // A row that is refused.
@@ -59,5 +60,7 @@ void name_operations(RowAccount& account);  // row_names.cc
 std::optional<RowError> read_times(RowAccount& account, std::deque<Interval>& intervals,
                                    long double& unit);                   // row_times.cc
 void read_values(RowAccount& account, std::deque<Interval>& intervals);  // row_values.cc
+// In row_leftovers.cc. `rows` counts, for each column, the rows in which it had no role.
+void account_for_leftovers(RowAccount& account, const std::vector<int64_t>& rows, std::deque<Interval>& intervals);
 
 }  // namespace checkers

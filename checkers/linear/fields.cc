@@ -8,11 +8,6 @@
 namespace checkers::linear {
 namespace {
 
-constexpr std::string_view kConditionWords =
-    " version ver rev revision etag expect expected if prev previous old ttl live match lease expire expires expiry "
-    "fence token "
-    "nx xx found exists swapped applied result output ";
-
 // Mostly bookkeeping too, but a user's model may need them.
 constexpr std::string_view kAmbiguousNames =
     " addr address id index level mode phase region req request seq step zone ";

@@ -13,7 +13,7 @@ import sys
 import tempfile
 import unittest
 from pathlib import Path
-from typing import Any, Iterable
+from typing import Any, Callable, Iterable
 
 HARNESS = sys.argv.pop(1)
 VALID, INVALID, UNKNOWN, REFUSED = 0, 1, 2, 254
@@ -202,10 +202,39 @@ class Readings(Case):
                  for i, one in enumerate(rows) for kind in (False, True)],
                 [{"type": kind, "client": 1, "op": one["op"], "key": "x", "value": one["value"], "ts": one[at]}
                  for one in rows for kind, at in (("invoke", "start"), ("return", "end"))],
-                [{"op": one["op"], "value": one["value"], "ts_start": one["start"], "latency": 4} for one in rows]]
+                [{"op": one["op"], "value": one["value"], "ts_start": one["start"], "latency": 4} for one in rows],
+                [one | {"status": "found" if one["op"] == "get" else "ok"} for one in rows],
+                [{"t": one["op"], "k": "x", "v": one["value"]} | times(one) for one in rows],
+                [part for i, one in enumerate(rows) for part in ({"id": i, "at": one["start"], "input": asked(one, one["op"])},
+                                                                 {"id": i, "at": one["end"], "output": seen(one)})]]
             for shape in shapes:
                 self.expect(code, json.dumps(shape))
             self.expect(code, lines([{"seed": 7}, *rows]), "1 skipped")
+
+    def test_a_field_is_bookkeeping_if_its_values_show_that(self) -> None:
+        def history(last: int, field: Callable[[int, Row], Row]) -> str:
+            rows = calls(*(one for value in range(1, 21) for one in (put(value), get(value))), get(last))
+            return lines(one | field(at, one) for at, one in enumerate(rows))
+
+        for code, last in ((VALID, 20), (INVALID, 19)):
+            self.expect(code, history(last, lambda at, _: {"target": f"n{at % 5}", "pos": at}), '"target" in 41')
+        # An argument of writes, a word that only writes have, a lifetime, and a kind of read.
+        self.expect(UNKNOWN, history(19, lambda at, one: {"keep": at} if one["op"] == "put" else {}), "--ignore keep")
+        self.expect(UNKNOWN, history(19, lambda at, _: {"rc": 9 if at == 38 else at % 5}), "--ignore rc")
+        self.expect(UNKNOWN, history(19, lambda at, _: {"ttl": 5}), "--ignore ttl")
+        self.expect(UNKNOWN, history(19, lambda at, _: {"how": "weak" if at in (0, 40) else "strong"}), "how=weak")
+        blocks = calls(*(make(block, offset=block) for make in (put, get) for block in range(1, 21)))
+        self.expect(UNKNOWN, lines(blocks), "key=offset,key")
+
+    def test_a_status_that_only_some_answered_reads_have_stays_in_doubt(self) -> None:
+        self.expect(UNKNOWN, lines(calls(put("a"), put("b"), get("b", status="ok"), get("a", status="cached"))), "--ok cached")
+        self.expect(INVALID, lines(calls(put("a", status="ok"), get(status="nil"))), "1 of them absent")
+
+    def test_a_swap_may_return_the_value_that_it_left(self) -> None:
+        swap = {"op": "cas", "expected": "a", "new": "b", "swapped": True, "output": "b"}
+        refused = {"op": "cas", "expected": "z", "new": "c", "output": "b"}
+        for code, last in ((VALID, "b"), (INVALID, "a")):
+            self.expect(code, lines(calls(put("a"), swap, refused, {"op": "get", "output": last})))
 
     def test_a_flag_of_writes_says_nothing_of_reads(self) -> None:
         swap = {"op": "cas", "key": "x", "expected": "z", "value": "c", "applied": False, "outcome": "ok"}
