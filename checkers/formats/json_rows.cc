@@ -169,11 +169,9 @@ bool are_jepsens_events(const Value& first, JsonReader& rest) {
   const std::string& type = first["type"].string();
   if (type != "invoke")
     return type == "test" || (event_type(type) && !fields_in(first).has(FieldRole::kEnd) && !first["time"].is_null());
-  const bool renames = std::ranges::any_of(first.map(), [&first](const auto& field) {
-    const std::string name = folded(field.first);
-    return (first["f"].is_null() && is_word_of(name, " op operation ")) ||
-           (first["process"].is_null() && is_word_of(name, " client clientid thread worker processid id opid "));
-  });
+  const RowFields fields = fields_in(first);
+  const bool renames = (first["f"].is_null() && fields.has(FieldRole::kOperation)) ||
+                       (first["process"].is_null() && (fields.has(FieldRole::kProcess) || fields.has(FieldRole::kId)));
   for (int i = 0; i < kLookedAt && (rest.skip(',') || rest.peek() == '{'); ++i) {
     if (is_word_of(fields_of_next(rest)["type"].string(), " return response complete ")) return false;
   }

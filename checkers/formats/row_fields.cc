@@ -24,11 +24,11 @@ constexpr std::string_view kColumnNames[kRoleCount] = {
     " process processid client clientid thread threadid worker workerid proc pid tid session sessionid ",
     " f op operation optype operationtype opname opkind method function action command cmd kind type call inputop ",
     " key inputkey k ",
-    " input in argument arguments arg args inputvalue writevalue ",
-    " output out result response reply return returned ret returnvalue outputvalue readvalue observed ",
-    " value v ",
-    " expected expect expectedvalue old oldvalue from ",
-    " new newvalue to ",
+    " input in argument arguments arg args writevalue ",
+    " output out result response reply return returned ret observed got readvalue ",
+    " value v data payload ",
+    " expected expect old from ",
+    " new to ",
     " outcome status type state statuscode httpstatus code result response ",
     " error err exception errormessage errormsg errmsg errorcode errcode errortype iserror haserror outputerr ",
     "",
@@ -83,12 +83,15 @@ class FieldGuess {
     choose(kOperation, RowTable::kTop, [](const Column& column) { return has_verbs(column) ? 0 : kUnfit; });
     find_result_that_is_an_outcome();
     for (const FieldRole role : {kInput, kOutput, kValue}) by_name(role, RowTable::kTop);
+    choose(kOutput, RowTable::kTop,
+           [](const Column& one) { return one.maps > 0 ? rank_in(" outcome ", one) : kUnfit; });
     find_events_without_words();
     // Beside a value, `request` is more likely a number than the input.
     if (!fields_.has(kValue))
       choose(kInput, RowTable::kTop, [](const Column& one) { return rank_in(" request ", one); });
     find_signals(RowTable::kTop);
     open_structs();
+    if (!given_.for_program) find_nested_operation();
     if (!given_.for_program) find_parts_of_calls();
     return fields_;
   }
@@ -100,12 +103,22 @@ class FieldGuess {
   static constexpr size_t kUnfit = std::string_view::npos;
 
   static std::string_view names_of(FieldRole role) { return kColumnNames[static_cast<size_t>(role)]; }
-  // "write_val" counts as "writevalue", and "cas_old" as "old".
+  // "write_val" counts as "writevalue", and "cas_old" as "old". "response_value" fits where "response" does, but less
+  // well.
   static size_t rank_in(std::string_view list, const Column& column) {
+    constexpr std::string_view kValue = "value";
     std::string name;
     for (const std::string& word : words_in_name(column.name))
       name += word == "val" ? "value" : word == "cas" ? "" : folded(word);
-    return find_word(name, list);
+    const size_t rank = find_word(name, list);
+    if (rank != kUnfit || !name.ends_with(kValue) || name == kValue) return rank;
+    const size_t of_stem = find_word(name.substr(0, name.size() - kValue.size()), list);
+    return of_stem == kUnfit ? kUnfit : list.size() + of_stem;
+  }
+  // A few words, one of which says that an operation succeeded.
+  static bool has_word_of_success(const Column& column) {
+    const auto says_ok = [](const Value& word) { return word.is_string() && outcome_named(word) == Meaning::kOk; };
+    return column.samples.size() < RowTable::kSamples && std::ranges::any_of(column.samples, says_ok);
   }
   static bool has_outcomes(const Column& column) {
     return std::ranges::any_of(column.samples, [](const Value& value) { return outcome_named(value).has_value(); });
@@ -151,7 +164,8 @@ class FieldGuess {
       if (role > kTime) return rank_in(names_of(role), column);
       if (after_start && rank_in(names_of(kOutput), column) != kUnfit) return kUnfit;
       const bool is_time = column.filled == 0 || column.samples.empty() || !column.samples[0].is_bool();
-      return is_time ? find_word(stem_and_unit(column.name).first, names_of(role)) : kUnfit;
+      const size_t rank = is_time ? find_word(stem_and_unit(column.name).first, names_of(role)) : kUnfit;
+      return rank == kUnfit || column.maps == 0 ? rank : rank + names_of(role).size();  // an object is seldom a time
     });
   }
 
@@ -180,6 +194,15 @@ class FieldGuess {
                                             return word.is_string() && is_call_word(word);
                                           });
       return fits ? rank_in(names_of(kEvent), column) : kUnfit;
+    });
+    // Under any other name fewer words count, and none if the rows have durations.
+    const bool has_duration = std::ranges::any_of(
+        columns_, [](const Column& one) { return is_word_of(stem_and_unit(one.name).first, names_of(kDuration)); });
+    choose(kEvent, RowTable::kTop, [has_duration](const Column& column) {
+      const auto says_call = [](const Value& word) {
+        return is_word_of(folded(word.string()), " call invoke invocation ");
+      };
+      return !has_duration && std::ranges::any_of(column.samples, says_call) ? 0 : kUnfit;
     });
     if (!fields_.has(kEvent)) return;
     by_name(kId, RowTable::kTop);
@@ -239,8 +262,10 @@ class FieldGuess {
       const Column& column = columns_[i];
       const std::string name = folded(column.name);
       const bool flag = is_flag(column) && !given_.for_program;
-      const bool is_status =
-          is_word_of(name, names_of(kOutcome)) && (parent == RowTable::kTop || !is_word_of(name, names_of(kOutput)));
+      const bool is_status = (is_word_of(name, names_of(kOutcome)) || has_word_of(column.name, " status ")) &&
+                             (parent == RowTable::kTop || !is_word_of(name, names_of(kOutput)));
+      const bool shows_status = parent == RowTable::kTop && !given_.for_program && has_word_of_success(column) &&
+                                !has_word_of(column.name, kBookkeepingWords);
       FieldRole role = kIgnored;
       if (flag && (says_not_found(name) || has_word_of(column.name, kTroubleWords))) {
         role = kError;
@@ -248,9 +273,9 @@ class FieldGuess {
         role = kError;
       } else if (flag && has_word_of(column.name, " found exists existed exist present ")) {
         role = kFound;
-      } else if (flag ? is_word_of(name, kSuccessWords) || has_word_of(column.name, kConditionHeldWords) ||
+      } else if (flag ? has_word_of(column.name, kSuccessWords) || has_word_of(column.name, kConditionHeldWords) ||
                             (is_status && column.samples[0].is_bool())
-                      : name == "outcome" || (is_status && has_outcomes(column))) {
+                      : name == "outcome" || shows_status || (is_status && has_outcomes(column))) {
         role = kOutcome;
       }
       if (role != kIgnored && is_free(role)) claim(role, i);
@@ -296,7 +321,8 @@ class FieldGuess {
       input_struct_ = input;
     }
     uint32_t output = first_map({kOutput});
-    const bool plain_values = !had_input_maps && !has_part(output, " version ") && is_of_store();
+    const bool answers_read = !given_.for_program && has_part(output, " found ") && has_part(output, names_of(kValue));
+    const bool plain_values = !had_input_maps && !has_part(output, " version ") && (answers_read || is_of_store());
     for (; output != RowTable::kTop && (opened || plain_values);) {
       find_signals(output);
       const auto inner =
@@ -337,6 +363,14 @@ class FieldGuess {
     });
     const bool has_key = fields_.has(kKey) ? columns_[fields_[kKey][0]].parent == input : has_part(input, " key ");
     return has_key || (others.empty() && has_part(input, names_of(kValue)));
+  }
+
+  void find_nested_operation() {
+    for (uint32_t i = 0; i < columns_.size() && is_free(kOperation) && !fields_.has(kOperation); ++i) {
+      if (claimed_[i] || !has_verbs(columns_[i])) continue;
+      claim(kOperation, i);
+      by_name(kKey, columns_[i].parent);
+    }
   }
 
   void find_parts_of_calls() {

@@ -30,12 +30,13 @@ bool has_name_of_bookkeeping(const RowTable::Column& column, std::string_view ex
 bool is_bookkeeping_by_its_values(const RowTable::Column& column, const std::deque<Interval>& intervals) {
   constexpr size_t kEnough = 8;  // reads, and writes
   const bool has_many_values = column.samples.size() == RowTable::kSamples;
+  const std::string name = name_in_events(column);
   std::set<std::string> of_answered_reads, of_others;
   size_t reads = 0, writes = 0, blanks = 0;
   for (const Interval& interval : intervals) {
     if (interval.outcome != EventType::kOk) continue;
     const std::optional<KeyValueVerb> verb = key_value_verb(interval.invocation.f);
-    const Value &asked = interval.invocation.fields[column.name], &answered = interval.fields[column.name];
+    const Value &asked = interval.invocation.fields[name], &answered = interval.fields[name];
     const Value& value = says_nothing(answered) ? asked : answered;
     if (!verb) return false;
     blanks += says_nothing(value) || value == Value(0);
@@ -62,9 +63,10 @@ bool drop_if_bookkeeping(const RowTable::Column& column, std::deque<Interval>& i
   if (has_booleans || models_know_it || is_named_by(column, kConditionWords) ||
       !is_bookkeeping_by_its_values(column, intervals))
     return false;
+  const std::string name = name_in_events(column);
   for (Interval& interval : intervals) {
-    remove_field(interval.invocation.fields, column.name);
-    remove_field(interval.fields, column.name);
+    remove_field(interval.invocation.fields, name);
+    remove_field(interval.fields, name);
   }
   return true;
 }
@@ -93,6 +95,10 @@ void add_doubts(RowAccount& account, const RowTable::Column& column, bool in_all
 }
 
 }  // namespace
+
+std::string name_in_events(const RowTable::Column& column) {
+  return is_word_of(column.name, " type index time process f key value test ") ? "other_" + column.name : column.name;
+}
 
 void account_for_leftovers(RowAccount& account, const std::vector<int64_t>& rows, std::deque<Interval>& intervals) {
   for (size_t i = 0; i < rows.size(); ++i) {

@@ -48,10 +48,12 @@ std::map<std::string, Cargo> cargo_of(const RowAccount& account) {
         row == RowPair::kNoReturn ? nullptr : account.fields.cell(account.table->rows()[row], role);
     return cell == nullptr || cell->nested > 0 || cell->value == Value(0) ? "" : text_of_cell(cell->value);
   };
+  const bool value_is_input = !account.fields.has(FieldRole::kInput) && account.fields.has(FieldRole::kOutput);
+  const FieldRole takes = value_is_input ? FieldRole::kValue : FieldRole::kInput;
   std::map<std::string, Cargo> all;
   for (const auto& [call, answer] : account.pairs) {
     Cargo& cargo = all[account.fields.operation(account.table->rows()[call])];
-    if (std::string input = carried(call, FieldRole::kInput); !input.empty()) cargo.inputs.insert(std::move(input));
+    if (std::string input = carried(call, takes); !input.empty()) cargo.inputs.insert(std::move(input));
     if (std::string output = carried(answer, FieldRole::kOutput); !output.empty())
       cargo.repeats_output |= !cargo.outputs.insert(std::move(output)).second;
   }
@@ -84,7 +86,7 @@ void name_by_cargo(RowAccount& account, const std::set<std::string>& names, bool
   }
   ReadingFlags as_store, as_queue;
   for (const std::string& name : names) {
-    as_store.push_back({"operation", name + "=" + guessed[name]});
+    if (!key_value_verb(name)) as_store.push_back({"operation", name + "=" + guessed[name]});
     as_queue.push_back({"operation", name + (name == get ? "=dequeue" : "=enqueue")});
   }
   const auto is_explained = [&](const std::string& output) {

@@ -59,7 +59,7 @@ class RowValues {
       if (fresh) entry->second = key_value_verb(interval.invocation.f);
       verbs_.push_back(entry->second);
       const Value& unused = entry->second == kPut ? interval.output : interval.invocation.value;
-      has_zeros_ |= unused.is_int() && unused.integer() == 0;
+      has_zeros_ |= unused.is_int() ? unused.integer() == 0 : unused.is_string() && unused.string().empty();
       if (!entry->second && interval.invocation.process != kNemesisProcess) of_store_ = false;
     }
     return of_store_ && !account_.given.for_program;
@@ -79,7 +79,7 @@ class RowValues {
     }
   }
 
-  // A struct has 0 as the input of every read, and as the output of every plain write.
+  // A struct has 0 or "" as the input of every read, and as the output of every plain write.
   void drop_zero_values() {
     for (const KeyValueVerb verb : {kGet, kDelete, kPut}) {
       const auto part = [verb](Interval& interval) -> Value& {

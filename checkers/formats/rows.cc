@@ -47,7 +47,8 @@ class EventPairs {
 
  private:
   static constexpr std::string_view kPairingAdvice =
-      "--field id=NAME names the field that pairs them, --call TEXT the word for a call";
+      "--field id=NAME names the field that pairs them, --call TEXT the word for a call, "
+      "and --skip FIELD=TEXT rows that are neither";
 
   bool is_call(const RowTable::Row& row) const {
     const uint32_t column = fields_[FieldRole::kEvent].front();
@@ -116,11 +117,8 @@ class RowCells {
         continue;
       }
       if (!taken_[i] && !used_[column] && !value.is_null()) {
-        const std::string& name = columns_[column].name;
         ++left_[column];
-        (i < answer_until ? of_answer : of_call)
-            .set(is_word_of(name, " type index time process f key value test ") ? "other_" + name : name,
-                 table_.whole(row_->cells[i]));
+        (i < answer_until ? of_answer : of_call).set(name_in_events(columns_[column]), table_.whole(row_->cells[i]));
       }
       i += nested;
     }

@@ -60,7 +60,9 @@ void name_operations(RowAccount& account);  // row_names.cc
 std::optional<RowError> read_times(RowAccount& account, std::deque<Interval>& intervals,
                                    long double& unit);                   // row_times.cc
 void read_values(RowAccount& account, std::deque<Interval>& intervals);  // row_values.cc
-// In row_leftovers.cc. `rows` counts, for each column, the rows in which it had no role.
+// In row_leftovers.cc. A field without a role must not take a name that an event has for itself.
+std::string name_in_events(const RowTable::Column& column);
+// `rows` counts, for each column, the rows in which it had no role.
 void account_for_leftovers(RowAccount& account, const std::vector<int64_t>& rows, std::deque<Interval>& intervals);
 
 }  // namespace checkers

@@ -100,7 +100,8 @@ class OtherReadings {
 // For a verdict that is unknown anyway: the flags that may help, or "".
 std::string advice_on_reading(const RowAccount& account, const Judgement& judgement) {
   if (judgement.data_type.name.empty() && !account.suggested.empty())
-    return "specify what the operations mean, for example with " + as_typed(account.suggested);
+    return fmt::format("specify what the operations mean, for example with {} (--skip NAME leaves one out)",
+                       as_typed(account.suggested));
   for (const auto& [path, rows] : account.ignored) {
     const std::string name = path.substr(path.rfind('.') + 1) + "\"";
     const auto names_it = [&](const Result& result) {
@@ -119,7 +120,8 @@ std::string advice_on_reading(const RowAccount& account, const Judgement& judgem
     return "specify what that answer means: --refused TEXT if the store rejected the operation, --failed TEXT or "
            "--unknown TEXT for an error";
   if (judgement.data_type.name.empty() && !account.ignored.empty())
-    return "if an ignored field holds what is written or read, name it with --field input=PATH or --field output=PATH";
+    return "name the fields that are written and read with --field input=PATH and --field output=PATH, and the "
+           "operations with --operation NAME=put or =get; to use your own model, pass --model ./PROGRAM";
   const auto stricter = std::ranges::find(account.doubts, ReadingDoubt::Effect::kStricter, &ReadingDoubt::effect);
   return stricter == account.doubts.end() ? ""
                                           : fmt::format("{}: if so, pass {}", stricter->why, as_typed(stricter->other));

@@ -204,6 +204,16 @@ class Readings(Case):
                  for one in rows for kind, at in (("invoke", "start"), ("return", "end"))],
                 [{"op": one["op"], "value": one["value"], "ts_start": one["start"], "latency": 4} for one in rows],
                 [one | {"status": "found" if one["op"] == "get" else "ok"} for one in rows],
+                [{"op": one["op"], "input_value": asked(one, 0)["Value"], "response_value": seen(one)["Value"],
+                  "verdict": "SUCCESS", "final_success": True} | times(one) for one in rows],
+                [{"Kind": int(one["op"] == "get"), "Key": "x", "Value": asked(one, 0)["Value"], "Outcome": seen(one)}
+                 | times(one) for one in rows],
+                [{"invoke": {"op": {"kind": one["op"], "key": "x"}}, "value": one["value"], "invoke_time": one["start"],
+                  "ret_time": one["end"]} for one in rows],
+                [{"op": {"get": "read", "put": "write"}[one["op"]], "input": asked(one, 0)["Value"], "output": seen(one)["Value"]}
+                 | times(one) for one in rows],
+                *([{"proc": 1, name: kind, "f": one["op"], "data": one["value"]} for one in rows for kind in kinds]
+                  for name, kinds in (("type", ("invoke", "ok")), ("action", ("call", "return")))),
                 [{"t": one["op"], "k": "x", "v": one["value"]} | times(one) for one in rows],
                 [part for i, one in enumerate(rows) for part in ({"id": i, "at": one["start"], "input": asked(one, one["op"])},
                                                                  {"id": i, "at": one["end"], "output": seen(one)})]]
