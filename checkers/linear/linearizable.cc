@@ -232,11 +232,8 @@ Result check_linearizable(const CheckerInput& input) {
                                                      : ": no violation found");
     if (!answer.undecided.empty()) result.doubt(answer.advice);
     if (input.data_type.name == "reentrant-mutex" && input.options.model.empty()) {
-      result.doubt(
-          "say whether the lock is reentrant with --model mutex or --model reentrant-mutex");  // the lock was only
-                                                                                               // guessed to be
-                                                                                               // reentrant; the user
-                                                                                               // did not say so
+      // The lock was only guessed to be reentrant.
+      result.doubt("say whether the lock is reentrant with --model mutex or --model reentrant-mutex");
       result.summary +=
           " if the holder may acquire the lock again: pass --model reentrant-mutex if it may, --model mutex if not";
     }
