@@ -43,8 +43,8 @@ FlagRow<ClusterSettings> conflicts_flag() {
           .argument = "RULE",
           .group = kVerdictFlags,
           .help =
-              "last-write-wins: allow a register to lose its latest write if clocks are skewed (default: what the "
-              "target declares)",
+              "last-write-wins: a register may lose its latest write if clocks are skewed; logical-clocks: also to an "
+              "earlier write that it had not seen (default: what the target declares)",
           .read =
               [](ClusterSettings& cluster, const std::string& typed) {
                 cluster.declared.last_write_wins = true;
