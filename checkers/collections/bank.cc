@@ -166,7 +166,7 @@ void Banks::judge_read(const Operation& read, const Accounts& accounts) {
     });
   } else if (const Map& shown = read.result().map(); !accounts_.empty() && !shown.empty()) {
     if (std::none_of(shown.begin(), shown.end(), [this](const auto& each) { return accounts_.contains(each.first); }))
-      found("unexpected account", "It shows none of the accounts that the first read or any transfer names.");
+      found("unexpected account", "It shows none of the accounts that occur in the first read or in any transfer.");
   }
   if (accounts.negative().empty() || input_.options.negative_balances) return;
   ++overdrawn_;

@@ -214,7 +214,7 @@ void CartChecker::check_lost(const CartHistory& cart, const Addition& addition) 
     const std::string hidden =
         cart.removals_of(addition.item) == 0
             ? fmt::format("no removal of {} can have taken effect", addition.item)
-            : fmt::format("no removal of {} named {} or could have hidden it", addition.item, addition.tag);
+            : fmt::format("no removal of {} listed {} or could have removed it", addition.item, addition.tag);
     return make_witness(
         "lost addition", {&add, &read},
         fmt::format("Let A = {}, B = {}. Then A happened before B, because {}, and {}; yet {}.{}{}",

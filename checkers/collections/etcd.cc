@@ -263,7 +263,9 @@ class EtcdJudge {
     judged += shown.empty();
     if (full) ++left_out["key counts of range requests that reached their limit"];
     if (next != shown.end() || (!full && answer["Count"].integer() != std::ssize(shown)))
-      report("malformed range", call, nullptr, "Its keys are out of order or out of range, or differ from its count");
+      report("malformed range", call, nullptr,
+             "The keys that it returned are unsorted or outside the requested range, or their number differs from the "
+             "count in the response");
   }
 
   // A revocation of the key's lease that may have happened by revision `at`: an answered one if there is any.

@@ -177,7 +177,8 @@ Result check_kafka(const CheckerInput& input) {
   result.leave_out("messages that were polled once but are missing at the end", dropped);
   for (const auto& [what, number] : logs.left_out) result.leave_out(what, number);
   if (!killed && unjudged > 0)
-    result.doubt("let the final polls reach the end of each log; if nodes are only slow, raise --convergence-limit");
+    result.doubt(
+        "the final polls must reach the end of each log; if the nodes are merely slow, raise --convergence-limit");
   findings.move_into(result);
   return result;
 }

@@ -235,7 +235,7 @@ class WholeLogJudge {
 std::string log_summary(const LogTally& tally) {
   std::vector<std::string> parts = {tally.judged > 0          ? lost_of(tally.lost, tally.judged, "record")
                                     : tally.acknowledged == 0 ? "no append was acknowledged"
-                                                              : "no final read had to show a record"};
+                                                              : "no record was required to appear in a final read"};
   if (tally.on_some_nodes > 0) parts.push_back(fmt::format("{} missing at some nodes", tally.on_some_nodes));
   for (const auto& [anomaly, times] : tally.anomalies) parts.push_back(fmt::format("{}: {}", anomaly, times));
   if (tally.stale_reads > 0)
@@ -280,7 +280,8 @@ Result check_log(const CheckerInput& input) {
   result.conclude({"records that had to be there at the end", tally.judged});
   result.leave_out("logs that may have been lost when nodes lost their data", tally.excused_logs);
   result.leave_out("records of unknown outcome that only some final reads show", tally.late);
-  if (tally.late > 0) result.doubt("give late appends more time with --convergence-limit");
+  if (tally.late > 0)
+    result.doubt("raise --convergence-limit, so that late appends have more time to reach every node");
   if (tally.unread_logs > 0 || in_doubt) result.doubt();
   tally.exemptions.move_into(result);
   tally.losses.move_into(result);

@@ -240,7 +240,8 @@ void Queues::summarize() {
   result_.details.set("unexpected", std::move(unexpected_values_));
   result_.details.set("duplicated", std::move(duplicated_values_));
   result_.details.set("recovered", std::move(recovered_values_));
-  result_.conclude(total_ ? Evidence{"elements that had to come out", acknowledged_ - undone_ - excused_}
+  result_.conclude(total_ ? Evidence{"acknowledged elements that a dequeue or the final drain had to return",
+                                     acknowledged_ - undone_ - excused_}
                           : Evidence{"elements taken out", taken_});
   result_.leave_out(LostDisks::kExcusedWrites, undone_);
   result_.leave_out("missing elements that unanswered dequeues may have removed", excused_);

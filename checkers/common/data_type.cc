@@ -367,7 +367,8 @@ DataType data_type_of(const History& history, const std::string& model) {
 DataType data_type_of(const History& history, const std::vector<std::string_view>& names, const std::string& model) {
   // The data type "queue" promises no order, but the model of that name does.
   if (!model.empty()) return {model == "queue" ? "fifo-queue" : model, "it was chosen with --model"};
-  if (!history.test.workload.empty()) return {data_type_of_run(history.test.workload), "its test record says so"};
+  if (!history.test.workload.empty())
+    return {data_type_of_run(history.test.workload), "the history's first line says so"};
   const Names seen(names.begin(), names.end());
   if (seen.empty()) return {"", "it has no operations"};
   const std::string why = "its operations are " + join(std::vector<std::string>(seen.begin(), seen.end()));

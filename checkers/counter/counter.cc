@@ -147,10 +147,10 @@ void CounterChecker::report_final(const CounterHistory& counter, const Operation
       text +=
           fmt::format("No other increment could have been applied, so B must be {}, yet it is {}", must.total(), value);
     } else {
-      text += fmt::format("{} may or may not have been applied{}, so B must be {} {} and {}, yet it is {}",
-                          count(static_cast<int64_t>(final.optional.size()), "further increment"),
-                          open.empty() ? "" : ": " + open, off != 0 ? "between" : "a sum of some of them, between",
-                          final.low(), final.high(), value);
+      text += fmt::format(
+          "{} may or may not have been applied{}, so B must be {} {} and {}, yet it is {}",
+          count(static_cast<int64_t>(final.optional.size()), "further increment"), open.empty() ? "" : ": " + open,
+          off != 0 ? "between" : "the sum of a subset of them, between", final.low(), final.high(), value);
     }
     text += off == 0 ? "." : fmt::format(": {} {}.", std::abs(off), off < 0 ? "less" : "more");
     if (in_dump)

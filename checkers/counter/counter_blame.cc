@@ -44,7 +44,7 @@ CounterBlame blame(const CounterHistory& counter, const CounterFault& fault) {
   const auto same_way = [above](const Operation& add) { return (add.argument().integer() > 0) == above; };
   CounterMistake repeated{more + " counted twice", fault.may_repeat
                                                        ? "one was applied twice"
-                                                       : "one that was sent more than once counted more than once"};
+                                                       : "one that was retried was counted more than once"};
   CounterMistake failed{"failed " + more + " counted", "one that was reported as failed took effect"};
   CounterMistake lost{"lost " + less, fmt::format("an acknowledged {} was lost", less)};
   for (const Operation* add : counter.adds()) {

@@ -206,7 +206,7 @@ void Sweep::report(const Operation& read, const Under& under, const CounterInter
             describe_with_end(read), read.invoked, must,
             open.empty() ? "No add was concurrent with A."
                          : "These adds were concurrent with A and may have counted: " + open + ".",
-            outside ? "between" : "the sum of that and of some of these, between", interval.low, interval.high, value,
+            outside ? "between" : "that sum plus a subset of these, between", interval.low, interval.high, value,
             guess.words));
   });
 }

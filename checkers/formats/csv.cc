@@ -253,7 +253,8 @@ std::optional<ReadError> add_csv_rows(RowTable& table, std::string_view text, co
     const int64_t line = csv.line;
     const size_t left = csv.text.size();
     const auto refuse = [line](std::string why) { return ReadError{line, 1, std::move(why)}; };
-    if (!csv.next()) return refuse("a cell that begins with a quote must end with one, and double those inside");
+    if (!csv.next())
+      return refuse("a cell that begins with a quote must end with one, and quotes inside it must be doubled");
     if (!progress.advance(left - csv.text.size())) return refuse("interrupted while it was read");
     const bool blank = std::ranges::all_of(csv.cells, [](const std::string& cell) { return cell.empty(); });
     if (blank || csv.cells == header->below.cells) continue;

@@ -188,7 +188,7 @@ tl::expected<PackedHistory, ReadError> HistoryBuilder::finish() {
   if (backwards_ > 0) {
     times.line = first_backwards_;
     times.note = fmt::format(
-        "time runs backwards at {} line{}, first at line {}, by {} ns at most: the order of the file counts",
+        "time runs backwards at {} line{}, first at line {}, by at most {} ns; the order of the lines is used instead",
         backwards_, backwards_ == 1 ? "" : "s", first_backwards_, most_backwards_.count());
   }
   for (Open& open : open_) {

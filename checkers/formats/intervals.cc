@@ -162,8 +162,8 @@ tl::expected<PackedHistory, ReadError> history_of(std::deque<Interval> intervals
   if (origins != nullptr) *origins = std::move(moments);
   if (spare.overlaps > 0) {
     builder.history.notes.push_back(
-        fmt::format("operations that touch or overlap another of their process count as concurrent with it, and are "
-                    "shown under spare processes: {}",
+        fmt::format("operations that overlap or touch the previous one of their own process: {}. They count as "
+                    "concurrent with it, and are shown under new process numbers",
                     spare.overlaps));
   }
   return builder.finish();

@@ -126,7 +126,9 @@ class LogReader {
     // other operation, such extra text means that the value is malformed.
     const bool went_wrong = event_.type == EventType::kFail || event_.type == EventType::kInfo;
     if (!went_wrong && line[end] != '\t')
-      return error(behind, "expected the end of the line after the value: several parts are one as [1 2]");
+      return error(
+          behind,
+          "expected the end of the line after the value; write a value with several parts as a list, such as [1 2]");
     event_.fields.set("error", error_in(line.substr(behind)));
     return std::nullopt;
   }

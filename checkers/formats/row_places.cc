@@ -176,7 +176,7 @@ std::vector<std::pair<std::string, std::string>> reading_in_words(const RowAccou
                                                                         : "a row for each operation"};
   if (!account.table->rows_path.empty()) how[0] += ", in " + to_json(Value(account.table->rows_path));
   if (account.fields.has(FieldRole::kEvent) && !account.fields.has(FieldRole::kTime))
-    how.emplace_back("the order of the rows is that of time");
+    how.emplace_back("the rows are taken to be in chronological order");
   how.insert(how.end(), account.conventions.begin(), account.conventions.end());
   std::vector<std::string> fields, names, outcomes;
   for (size_t i = 0; i + 1 < kRoleCount; ++i) {

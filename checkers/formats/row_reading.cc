@@ -21,15 +21,16 @@ constexpr ReadingFlagHelp kReadingFlags[] = {
     {"ignore", "PATH", "a field that does not matter"},
     {"operation", "NAME=F", "what an operation is, as 0=get"},
     {"absent", "TEXT", "the error, status or output of a read that found nothing; or FIELD=TEXT; * matches anything"},
-    {"refused", "TEXT", "likewise: a cas, put-if-absent or delete answered no"},
-    {"ok", "TEXT", "likewise: the operation succeeded"},
-    {"failed", "TEXT", "likewise: it surely had no effect"},
-    {"unknown", "TEXT", "likewise: it may have had an effect"},
-    {"skip", "TEXT", "likewise: the row is no operation"},
-    {"call", "TEXT", "what the field for the role event says in a call; all other rows are returns"},
+    {"refused", "TEXT", "like --absent, for a cas, put-if-absent or delete whose condition did not hold"},
+    {"ok", "TEXT", "like --absent, for an operation that succeeded"},
+    {"failed", "TEXT", "like --absent, for an operation that certainly had no effect"},
+    {"unknown", "TEXT", "like --absent, for an operation that may have had an effect"},
+    {"skip", "TEXT", "like --absent, for rows that are not operations"},
+    {"call", "TEXT", "the value of the event field that marks a call; all other rows are returns"},
     {"values", "HOW", "exact, or text: 1 and \"1\" are the same value"},
-    {"times", "HOW", "exact, or rounded: a duration may be one tick too short. Both accept coarse times"},
-    {"unit", "ROLE=UNIT", "of start or duration: ns, us, ms or s"},
+    {"times", "HOW",
+     "exact, or rounded if a duration may be one tick too short; either value also accepts coarse timestamps"},
+    {"unit", "ROLE=UNIT", "the unit of start or duration, as in duration=ms: ns, us, ms or s"},
 };
 
 std::vector<std::string> paths_in(std::string_view list) {
@@ -42,7 +43,7 @@ std::vector<std::string> paths_in(std::string_view list) {
 // Sets a flag whose argument is LEFT=RIGHT.
 std::string set_pair(RowReading& reading, const ReadingFlag& flag) {
   const size_t equals = flag.argument.find('=');
-  if (equals == std::string::npos) return "expected a name, = and its meaning";
+  if (equals == std::string::npos) return "expected NAME=MEANING";
   const std::string left = flag.argument.substr(0, equals), right = flag.argument.substr(equals + 1);
   if (flag.name == "operation") {
     reading.operations[left] = right;
@@ -53,7 +54,7 @@ std::string set_pair(RowReading& reading, const ReadingFlag& flag) {
   if (flag.name == "unit") {
     reading.units[role] = nanos_in(right);
     const bool good = (role == FieldRole::kStart || role == FieldRole::kDuration) && nanos_in(right) != 0;
-    return good ? "" : "expected start or duration, = and one of ns, us, ms, s";
+    return good ? "" : "expected start=UNIT or duration=UNIT, where UNIT is ns, us, ms or s";
   }
   if (role == FieldRole::kIgnored) return fmt::format("the roles are {}", fmt::join(names, ", "));
   reading.fields[role] = paths_in(right);

@@ -147,7 +147,7 @@ class RowTimes {
     day_first_ = clear ? *seconds.rbegin() <= 12 : firsts.size() > 1;
     return clear || firsts.size() == 1 || seconds.size() == 1
                ? ""
-               : "the dates may have the day or the month first: write them as 2026-01-31";
+               : "it is unclear whether the dates put the day or the month first: write them as 2026-01-31";
   }
 
   std::optional<Stamp> stamp(const Value& written) const {

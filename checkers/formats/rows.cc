@@ -31,7 +31,8 @@ class EventPairs {
     const std::string_view name = by_id ? "id" : "process";
     if (is_call(row)) {
       if (own != open.end())
-        return fmt::format("a second call with the {} \"{}\" is open; {}", name, id, kPairingAdvice);
+        return fmt::format("a second call with the {} \"{}\" begins before the first has returned; {}", name, id,
+                           kPairingAdvice);
       open.push_back(account_.pairs.size());
       account_.pairs.push_back({number, RowPair::kNoReturn});
       return "";

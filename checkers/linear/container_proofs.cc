@@ -62,7 +62,7 @@ class ContainerProof {
       text += fmt::format(
           "{} was in the {} from {}{}. ", value(stay), noun(),
           stay.in.position == kNoNumber ? "the beginning" : "the end of " + letter(stay.in.position),
-          stay.was_returned() ? " to the start of " + letter(stay.out.position) : " on, and no answer has it");
+          stay.was_returned() ? " to the start of " + letter(stay.out.position) : " on, and no response returned it");
     }
     if (const size_t more = conflict_.stays.size() - shown_.size(); more > 0)
       text += fmt::format("The proof needs {} more, not shown here. ", count(static_cast<int64_t>(more), "element"));
@@ -83,7 +83,8 @@ class ContainerProof {
     const std::string yet =
         first.was_returned()
             ? fmt::format("{} ended before {} began", letter(second.out.position), letter(first.out.position))
-            : fmt::format("{} took {}, and no answer has {}", letter(second.out.position), value(second), value(first));
+            : fmt::format("{} took {}, and no response returned {}", letter(second.out.position), value(second),
+                          value(first));
     return fmt::format("{0} was ahead of {1} in the queue, because {2}. So {0} had to come out first. Yet {3}.",
                        value(first), value(second), why, yet);
   }
@@ -103,8 +104,8 @@ class ContainerProof {
                                     at_push ? "push" : "pop", value(stay)));
     }
     return fmt::format(
-        "{}Whichever of them was pushed first can have been pushed and popped only while no other was "
-        "there. Yet {}.",
+        "{}The one that was pushed first must have been pushed and popped while none of the others was on the stack. "
+        "Yet {}.",
         presence(), join(reasons, "; and "));
   }
 

@@ -131,7 +131,7 @@ class Texts {
                           letters.of(positions_[i]), letters.of(append))};
     }
     return {"append seen in two places", letters.cast(),
-            fmt::format("{} and {} show the text of {} after different beginnings, and it was appended only once.",
+            fmt::format("{} and {} show the text of {} after different prefixes, although it was appended only once.",
                         letters.of(positions_[other]), letters.of(positions_[i]), letters.of(append))};
   }
 

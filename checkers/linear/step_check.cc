@@ -220,8 +220,8 @@ class StepCheck {
     return make_witness(
         "no order", operations,
         fmt::format(
-            "Process {0}'s {1} was impossible at event {2}, when {3} could have held {4}. Let {5}. The operations that "
-            "returned before {6} have an order that the model allows, but no such order has a place for {6}.",
+            "Process {0}'s {1} was impossible at event {2}, when {3} could have held {4}. Let {5}. The model allows an "
+            "order of the operations that returned before {6}, but {6} cannot be added to any such order.",
             operations.back()->invocation->process, operations.back()->f(), stuck.returned,
             name.is_null() ? "the state" : excerpt(to_json(name)), possible_states(model, answer), join(names),
             names.back().front()));

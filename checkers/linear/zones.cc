@@ -310,7 +310,7 @@ Finding Register::never_there(uint32_t cluster) const {
   std::vector<uint32_t> cast = {writer, proof};
   const Letters letters(operations_, cast);
   return {finding.anomaly, letters.cast(),
-          fmt::format("{} replaced a value that no write wrote, except perhaps one that failed.{}", letters.of(writer),
+          fmt::format("{} replaced a value that no successful write had written.{}", letters.of(writer),
                       shown(letters, {cluster}))};
 }
 
@@ -341,8 +341,8 @@ Finding Register::circular(uint32_t cluster) const {
   }
   return {
       "values out of each other", letters.cast(),
-      fmt::format("{}{} each replaced, by {}, a value that another of them wrote, in a cycle; nobody else wrote these "
-                  "values, so that none of them can have been the first.{}",
+      fmt::format("{}{} form a cycle: each used {} to replace a value that another of them wrote. Nobody else wrote "
+                  "these values, so none of these operations can have come first.{}",
                   letters.list(circle),
                   length > circle.size() ? fmt::format(" and {} more", length - circle.size()) : "", made_by_, shows)};
 }
@@ -436,7 +436,7 @@ Finding Register::contradiction(uint32_t x, uint32_t y) const {
   };
   return {is_stale ? "stale read" : "new value, then old", letters.cast(),
           fmt::format("{}, {}; each value was written only once, so it cannot return after another one. Yet {}, and "
-                      "{}: neither value can come wholly before the other.{}",
+                      "{}: neither value can have come before the other.{}",
                       of_one_value(of_x), of_one_value(of_y), letters.before(of_x.first_over, of_y.last_called),
                       letters.before(of_y.first_over, of_x.last_called), shown(letters, to_show))};
 }

@@ -190,11 +190,11 @@ void RegisterReads::report(const RegisterRead& read, const Missed& missed) {
         if (write.plain) {
           yet += write.operation->returned < a.invoked ? "completed before A began" : "was written without a context";
         } else {
-          yet += parents.empty() ? "was written on top of nothing"
+          yet += parents.empty() ? "was written without having seen any value"
                                  : fmt::format("was written on top of {}", excerpt(join(parents)));
         }
       }
-      yet += ", and A's value is not among these or what they were built on";
+      yet += ", and A's value is neither among these nor superseded by them";
     }
     return make_witness("stale read", operations,
                         fmt::format("Let A = {}, B = {}. Then A happened before B, because {}, and B had to show A's "

@@ -36,8 +36,8 @@ Witness witness_of(const ReadFacts& facts) {
   }
   const Operation& shown = *facts.shown;
   return make_witness("stale read", {&shown, &missed, &read},
-                      fmt::format("Let A = {}, B = {}, C = {}. Then B lies between, because {} and {}; yet C shows the "
-                                  "value of A, which nobody wrote later.",
+                      fmt::format("Let A = {}, B = {}, C = {}. B came after A and before C, because {} and {}; yet C "
+                                  "shows the value of A, which nobody wrote later.",
                                   describe_with_end(shown), describe_with_end(missed), describe_with_end(read),
                                   before("A", shown, "B", missed), before("B", missed, "C", read)));
 }

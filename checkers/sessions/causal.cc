@@ -88,7 +88,9 @@ Witness Causal::cyclic_co(const CausalFlaw& flaw) const {
     links += fmt::format("{}{} read what {} wrote, and {} came after {} in its session", i == 0 ? "" : "; ", letter(i),
                          letter(i + 1), letter(i + 1), next);
   }
-  return make_witness("CyclicCO", operations, fmt::format("Let {}. {}: each happened before itself.", letters, links));
+  return make_witness(
+      "CyclicCO", operations,
+      fmt::format("Let {}. {}: that is a cycle, in which each would have happened before itself.", letters, links));
 }
 
 Witness Causal::not_latest(const CausalFlaw& flaw) const {
@@ -130,7 +132,7 @@ Witness Causal::cyclic_cf(const CausalFlaw& flaw) const {
     }
     const Operation& read = operation(flaw.reads[i]);
     operations.push_back(&read);
-    links += fmt::format("{} must come before {}, because {} knew {}, yet showed {}'s value", letter(i), next,
+    links += fmt::format("{} must come before {}, because {} had seen {}, yet showed {}'s value", letter(i), next,
                          describe_with_end(read), letter(i), next);
   }
   return make_witness(

@@ -172,7 +172,7 @@ void judge_origins(const CheckerInput& input, Result& result) {
       findings.add([&] {
         return make_witness(
             "value from nowhere", {&transaction},
-            fmt::format("Let A = {}. It shows {} in key {}, which no transaction wrote that may have committed.",
+            fmt::format("Let A = {}. It shows {} in key {}, but no transaction that may have committed wrote that.",
                         describe_with_end(transaction), excerpt(to_json(*odd)), step.key));
       });
     }

@@ -362,8 +362,9 @@ class Argument {
       if (chain.first == chain.last) continue;
       show_members(chain);
       const std::string first = proof_.write(chain.first);
-      say(fmt::format("From {} to {} each writer had read the value that it replaced: no other write is between", first,
-                      proof_.write(chain.last)));
+      say(fmt::format(
+          "From {} to {} each writer had read the value that it replaced, so no other write can lie between them",
+          first, proof_.write(chain.last)));
     }
     const int last = last_side(one);
     for (const int side : {1 - last, last}) {
@@ -371,7 +372,7 @@ class Argument {
       const std::string first = proof_.write(earlier);
       const std::string order = fmt::format("{} precedes {}", first, proof_.write(later));
       say((side == last ? "That cannot be, so " : "Suppose that ") + order,
-          (side == last ? "that cannot be, so again " : "suppose again that ") + order);
+          (side == last ? "that is impossible, so again " : "suppose again that ") + order);
       reason_.suppose(earlier, later);
       explain(one.if_first[side]);
       reason_.forget();
@@ -485,8 +486,9 @@ Witness prove(const Steps& steps, const Anomaly& anomaly) {
                                                    : steps.words(a, anomaly.step)[2]));
       break;
     case AnomalyKind::kG1b:
-      because = fmt::format("{} shows {}, which {} itself replaced later: a state in the middle of a transaction.",
-                            proof.read(a, anomaly.step), proof.write(anomaly.version), proof.letter(anomaly.second));
+      because =
+          fmt::format("{} shows {}, which {} itself replaced later: that is an intermediate state of a transaction.",
+                      proof.read(a, anomaly.step), proof.write(anomaly.version), proof.letter(anomaly.second));
       break;
     case AnomalyKind::kFutureRead:
       for (uint32_t i = 0; i <= anomaly.step; ++i) {

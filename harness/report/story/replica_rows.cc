@@ -72,6 +72,7 @@ class Follower {
       if (now == (trail_.copies.contains(place) && trail_.copies[place].held)) continue;
       trail_.copies[place].held = now;
       if (now) {
+        gained_[place] = change.time;
         add(change, change.home.empty() ? Moment::Kind::kTaken : Moment::Kind::kKept, change.cause.peer,
             text_of_gain(trail_.trace, change, first));
       } else {
@@ -89,6 +90,20 @@ class Follower {
     bool normal = false;  // a node is meant to drop a copy in this way
     std::string peer = {};
   };
+
+  // How much a loss says about its cause. The sentence names the first replacement that says most.
+  enum class Telling { kAny, kReplaced, kReplacedByKnownMeans };
+  Telling telling_of(const Change& change) const {
+    if (change.restart || !change.home.empty()) return Telling::kAny;
+    const bool is_vague = change.cause.kind == node::Cause::Kind::kCopy && trail_.replacer == nullptr;
+    return is_vague ? Telling::kReplaced : Telling::kReplacedByKnownMeans;
+  }
+
+  bool was_down_between(const std::string& node, checkers::Nanos from, checkers::Nanos to) const {
+    return std::ranges::any_of(draft_.background.bands, [&](const FaultBand& band) {
+      return band.kind == "down" && band.node == node && band.from->time >= from && band.from->time <= to;
+    });
+  }
 
   bool is_central() const {
     return draft_.contradiction.write == nullptr || draft_.contradiction.write == &trail_.trace.write();
@@ -111,10 +126,11 @@ class Follower {
         !change.home.empty();
     trail_.copies[{change.node, change.home}].loss = loss.clause;
     if (loss.normal) return;
-    if (change.restart || !replaced_) {
+    const Telling telling = telling_of(change);
+    if (change.restart || telling_ == Telling::kAny || telling > telling_) {
       loss_row_ = draft_.story.moments.size() - 1;
       trail_.loss = fmt::format("at {} {}", checkers::seconds(change.time), loss.clause);
-      replaced_ = !change.restart && change.home.empty();
+      telling_ = telling;
     }
     suspect_an_outage(change);
   }
@@ -129,8 +145,10 @@ class Follower {
     }
     const bool there = holds(trail_.copies, home);
     if (!change.record.empty()) {
+      const bool restarted = !there && was_down_between(node, gained_.at({node, home}), change.time);
+      const char* since = restarted ? ", which had crashed and restarted while it held the hint," : "";
       return {fmt::format("{} stores a newer hint for {}, without {}", node, home, it()),
-              fmt::format("{} replaced its hint for {} with one that lacked it", node, home), there};
+              fmt::format("{}{} replaced its hint for {} with one that lacked it", node, since, home), there};
     }
     if (there) return {fmt::format("{} drops its hint for {}, which now has {}", node, home, it()), "", true};
     return {fmt::format("{} drops its hint for {}, although {} does not have {}", node, home, home, it()),
@@ -196,17 +214,15 @@ class Follower {
     if (loss.restart) draft_.clues.restarts.emplace_back(loss.node, loss.time);
     if (loss.restart || loss.home.empty() || draft_.history.test.merge == "last-write-wins") return;
     const checkers::Nanos since = trail_.trace.write().start();
-    const bool was_down = std::ranges::any_of(draft_.background.bands, [&](const FaultBand& band) {
-      return band.kind == "down" && band.node == loss.node && band.from->time >= since && band.from->time <= loss.time;
-    });
-    if (was_down) draft_.clues.unsafe.emplace_back(loss.node, since);
+    if (was_down_between(loss.node, since, loss.time)) draft_.clues.unsafe.emplace_back(loss.node, since);
   }
 
   Draft& draft_;
   Trail trail_;
   const int number_;
-  std::optional<size_t> loss_row_;  // the row of Trail::loss
-  bool replaced_ = false;
+  std::map<Trail::Place, checkers::Nanos> gained_;  // when each place last got the write
+  std::optional<size_t> loss_row_;                  // the row of Trail::loss
+  Telling telling_ = Telling::kAny;                 // of Trail::loss
 };
 
 // Increments without an id leave no trail. The logs show only how the totals grew.

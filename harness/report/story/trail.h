@@ -22,7 +22,7 @@ struct Trail {
   const KeyLife& life;
   Copies copies = {};       // at the end of the story
   Copies before_read = {};  // when the wrong read began
-  // The loss that matters, as a clause with its time: the first replacement by another write, unless a restart came
+  // The loss that matters, as a clause with its time: a replacement by another version, unless a restart came
   // last.
   std::string loss = {};
   const checkers::Operation* replacer = nullptr;  // the first write that took its place

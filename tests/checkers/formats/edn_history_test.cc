@@ -214,7 +214,7 @@ TEST(JepsenHistory, TimesThatRunBackwardsAreTold) {
   ASSERT_TRUE(h.has_value());
   ASSERT_EQ(h->notes.size(), 1u);
   EXPECT_EQ(h->notes[0],
-            "time runs backwards at 1 line, first at line 2, by 10 ns at most: the order of the file counts");
+            "time runs backwards at 1 line, first at line 2, by at most 10 ns; the order of the lines is used instead");
 }
 
 TEST(JepsenHistory, TextThatIsNoUtf8IsRefused) {

@@ -264,7 +264,7 @@ TEST(HistoryFile, TimesOfHistoriesFromElsewhereMayRunBackwards) {
   ASSERT_TRUE(h.has_value()) << to_string(h.error(), "h");
   ASSERT_EQ(h->notes.size(), 1u);
   EXPECT_EQ(h->notes[0],
-            "time runs backwards at 1 line, first at line 2, by 2 ns at most: the order of the file counts");
+            "time runs backwards at 1 line, first at line 2, by at most 2 ns; the order of the lines is used instead");
 }
 
 TEST(HistoryFile, ErrorsQuoteNoMoreThanCanBeRead) {

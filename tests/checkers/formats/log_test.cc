@@ -125,7 +125,8 @@ TEST(JepsenLog, MalformedLinesAreNamedByLineAndColumn) {
   EXPECT_EQ(error_of(kFirst + "INFO  jepsen.util - 1\t:ok\t:write\t4\n"),
             "h:2:21: process 1 completes write without an invocation");
   EXPECT_EQ(error_of(kFirst + "INFO  jepsen.util - 0\t:ok\t:write\t4 5 6\n"),
-            "h:2:36: expected the end of the line after the value: several parts are one as [1 2]");
+            "h:2:36: expected the end of the line after the value; write a value with several parts as a list, such as "
+            "[1 2]");
 }
 
 }  // namespace
