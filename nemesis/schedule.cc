@@ -104,7 +104,8 @@ Parsed parse_network(FaultEvent event, Words operands) {
   const auto lost = operands.size() == 2 ? parse_int(operands[0], 0, 100) : std::nullopt;
   const auto doubled = operands.size() == 2 ? parse_int(operands[1], 0, 100) : std::nullopt;
   if (!lost || !doubled)
-    return expected("bad-network", "LOST and DOUBLED in percent, optionally followed by disordered");
+    return expected("bad-network",
+                    "the percentages of lost and of duplicated messages, and optionally the word disordered");
   event.lost_percent = *lost;
   event.doubled_percent = *doubled;
   return event;

@@ -53,8 +53,9 @@ Result check_answers(const CheckerInput& input) {
   findings.move_into(result);
   // Answers of the right kind may still be wrong, so they make no run valid.
   result.conclude({"answers", answers}, false);
-  result.leave_out(fmt::format("lines from a client program or node that answer no request, such as {}", first_stray),
-                   strays);
+  result.leave_out(
+      fmt::format("output lines of a client program or node that match no pending request, such as {}", first_stray),
+      strays);
   for (const Event* record : input.operations.faults()) {
     for (const auto& [what, times] : record->fields["unjudged"].map()) result.leave_out(what, times.integer());
     if (!record->fields["doubt"].is_string()) continue;

@@ -82,7 +82,7 @@ Result check_stats(const CheckerInput& input) {
     }
   }
   if (input.promises.foreign && by_f.contains("cas"))
-    result.leave_out("whether failed cas operations were right to fail", by_f["cas"].fail);
+    result.leave_out("whether failed cas operations should have succeeded", by_f["cas"].fail);
   if (input.history.test.has(kNoFinalReads) && by_f.contains("txn"))
     result.leave_out("the durability of commits, because there are no final reads", by_f["txn"].ok);
   if (ok > 0) result.summary += never;

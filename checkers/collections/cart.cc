@@ -169,8 +169,9 @@ void CartChecker::check_contents(const CartHistory& cart, const Operation& read)
     });
     const int64_t shown = entry["quantity"].integer();
     if (collection_ == Collection::kCart && shown != std::max<int64_t>(0, sum)) {
-      violation("wrong quantity", nullptr,
-                fmt::format("A's additions of {} add up to {}, yet A shows the quantity {}.", item, sum, shown));
+      violation(
+          "wrong quantity", nullptr,
+          fmt::format("The additions of {} that A lists add up to {}, yet A shows the quantity {}.", item, sum, shown));
     }
   }
 }
@@ -211,10 +212,10 @@ void CartChecker::check_lost(const CartHistory& cart, const Addition& addition) 
     const std::string everywhere = without.size() == finals_.size()
                                        ? "neither B nor any other final read shows it"
                                        : fmt::format("the final reads through {} do not show it", join(without));
-    const std::string hidden =
-        cart.removals_of(addition.item) == 0
-            ? fmt::format("no removal of {} can have taken effect", addition.item)
-            : fmt::format("no removal of {} listed {} or could have removed it", addition.item, addition.tag);
+    const std::string hidden = cart.removals_of(addition.item) == 0
+                                   ? fmt::format("no removal of {} can have taken effect", addition.item)
+                                   : fmt::format("no removal of {} listed the tag {} or could have removed that tag",
+                                                 addition.item, addition.tag);
     return make_witness(
         "lost addition", {&add, &read},
         fmt::format("Let A = {}, B = {}. Then A happened before B, because {}, and {}; yet {}.{}{}",
@@ -239,10 +240,10 @@ void CartChecker::check_returned(const Addition& addition) {
   violations_.add([&] {
     return make_witness(
         "returned item", {&add, &removal, &read},
-        fmt::format("Let A = {}, B = {}, C = {}. B named A's tag {} as removed, and B happened before C, because {}; "
-                    "yet C shows {}.{}",
-                    describe_with_end(add), describe_with_end(removal), describe_with_end(read), addition.tag,
-                    before("B", removal, "C", read), addition.tag, merges_.no_cause_of_return(add, read)));
+        fmt::format(
+            "Let A = {}, B = {}, C = {}. B removed A's tag {}, and B happened before C, because {}; yet C shows {}.{}",
+            describe_with_end(add), describe_with_end(removal), describe_with_end(read), addition.tag,
+            before("B", removal, "C", read), addition.tag, merges_.no_cause_of_return(add, read)));
   });
 }
 
@@ -404,8 +405,8 @@ void CartChecker::summarize() {
         fmt::format("; {} of these cannot be explained by {}", violations_.count(), expected_of("union"));
   exemptions_.move_into(result_);
   if (dishonest_.count() > 0)
-    result_.summary += fmt::format("; {} {} that nobody added, duplicated or with a wrong quantity", dishonest_.count(),
-                                   dishonest_.count() == 1 ? "entry" : "entries");
+    result_.summary += fmt::format("; {} {} with an unexpected item, a duplicate or a wrong quantity",
+                                   dishonest_.count(), dishonest_.count() == 1 ? "entry" : "entries");
 }
 
 }  // namespace

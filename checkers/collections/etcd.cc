@@ -308,8 +308,8 @@ class EtcdJudge {
       return;
     }
     report("wrong state of a key", call, state.by,
-           fmt::format("At revision {}, A found {} in \"{}\", yet it held {}", at, in_words(modified, value), name,
-                       in_words(state)));
+           fmt::format("At revision {}, A found {} in \"{}\", yet at that revision the key held {}", at,
+                       in_words(modified, value), name, in_words(state)));
   }
 
   // `call` found anything but what found() stands for.

@@ -90,7 +90,8 @@ class KafkaJudge {
         findings_.add([&] {
           return offsets_.witness(
               kKafkaWords.append_goes_back, {send.operation},
-              fmt::format("A sent to offset {}, and then to the lower offset {}", last.offset, placed->offset));
+              fmt::format("A sent a message that got offset {}, and then one that got the lower offset {}", last.offset,
+                          placed->offset));
         });
       }
       last = {send.operation, placed->offset};
@@ -116,10 +117,10 @@ class KafkaJudge {
         offsets_.first_after(later == log_.commits.begin() ? -1 : std::prev(later)->offset);
     if (next == nullptr || next->offset >= listed) return;
     findings_.add([&] {
-      return offsets_.witness(
-          "offset that nobody committed", {&assignment, next->by},
-          fmt::format("A lists {} as the committed offset, yet B has a message at {} that nobody had committed", listed,
-                      next->offset));
+      return offsets_.witness("offset that nobody committed", {&assignment, next->by},
+                              fmt::format("A lists {} as the committed offset, yet B has a message at the lower offset "
+                                          "{}, which no client had committed",
+                                          listed, next->offset));
     });
   }
 
@@ -168,8 +169,8 @@ Result check_kafka(const CheckerInput& input) {
     result.summary += "; transactions poll each other's messages";
     findings.add([&] {
       return make_witness("G1c", logs.cycle,
-                          "Each of these transactions polls a message that the next one sends, and the last one a "
-                          "message of the first. So one of them saw a message that was not committed yet.");
+                          "Each of these transactions polls a message that the next one sends, and the last one polls "
+                          "a message that the first sends. So one of them saw a message that was not committed yet.");
     });
   }
   result.conclude({"messages that had to be polled", judged});

@@ -181,9 +181,9 @@ std::string Merges::no_cause_of_loss(const Operation& add, const Operation& read
   const Event* crash = crash_losses().crash_that_took(add, read);
   if (crash == nullptr) return no_rival("A", quiet_read(add, true, read));
   return fmt::format(
-      " Last-write-wins does not explain this: before {}, the last read through every node showed A. Such an addition "
-      "was lost in {} of the {} cases in which a key went through a crash, which is far too often to be caused by "
-      "merging.",
+      " Last-write-wins does not explain this: before {}, the last read through every node showed A. Additions that "
+      "every node had shown were lost after a crash in {} of {} cases (one per key and crash), far more often than "
+      "merging can explain.",
       describe_fault(*crash), crash_losses().losses(), crash_losses().trials());
 }
 

@@ -189,8 +189,8 @@ void Queues::report_early(const Element& element, size_t k, size_t before) {
       if (!element.in.empty() && !began_after(*element.in.front(), out)) operations.push_back(element.in.front());
       return make_witness(
           "duplicate element", operations,
-          fmt::format("Let A = {}. When A returned, only {} of {} had started and not failed, yet counting A it was "
-                      "dequeued {} times.",
+          fmt::format("Let A = {}. When A returned, only {} of {} had started and not failed, yet that element was "
+                      "dequeued {} times, including by A.",
                       describe_with_end(out), count(static_cast<int64_t>(before), "enqueue"), value, before + 1));
     }
     if (const Operation* failed = element.failed; failed != nullptr && !began_after(*failed, out)) {
@@ -265,7 +265,8 @@ void Queues::summarize() {
     if (emptied_ == 0 || left_ > 0)
       result_.summary += fmt::format("; {} may still be in the queue, which was not drained", left_);
     if (excused_ > 0)
-      result_.summary += fmt::format(", of which dequeues of unknown outcome may have taken {}", excused_);
+      result_.summary +=
+          fmt::format(", but dequeues of unknown outcome may have taken {} of the missing elements", excused_);
   }
   findings_.move_into(result_);
 }

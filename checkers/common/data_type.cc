@@ -235,7 +235,8 @@ class Shapes {
     if (asks_for_something(asked("read")) && !(asked("read") == shown))
       return "reads have an argument, which may select a part of the set; pass --checker set-full to ignore it";
     if (const Value* twice = added_and_listed_twice(add))
-      return fmt::format("{} is added twice and listed twice, as in a bag or a log", in_words(*twice));
+      return fmt::format("{} is added twice and appears twice in a read, so this may be a multiset or a log",
+                         in_words(*twice));
     return "";
   }
 
@@ -368,7 +369,7 @@ DataType data_type_of(const History& history, const std::vector<std::string_view
   // The data type "queue" promises no order, but the model of that name does.
   if (!model.empty()) return {model == "queue" ? "fifo-queue" : model, "it was chosen with --model"};
   if (!history.test.workload.empty())
-    return {data_type_of_run(history.test.workload), "the history's first line says so"};
+    return {data_type_of_run(history.test.workload), "the history's first line names the workload"};
   const Names seen(names.begin(), names.end());
   if (seen.empty()) return {"", "it has no operations"};
   const std::string why = "its operations are " + join(std::vector<std::string>(seen.begin(), seen.end()));

@@ -155,13 +155,14 @@ void CounterChecker::report_final(const CounterHistory& counter, const Operation
     text += off == 0 ? "." : fmt::format(": {} {}.", std::abs(off), off < 0 ? "less" : "more");
     if (in_dump)
       text += fmt::format(
-          " Before the final reads a replica held {:+d} and {:+d}; clients had sent {:+d} and {:+d} in all.",
+          " Before the final reads, a replica's increments and decrements totalled {:+d} and {:+d}; those that clients "
+          "had sent totalled {:+d} and {:+d}.",
           in_dump->up, in_dump->down, must.up + may.up, must.down + may.down);
     text += guess.words;
     if (const Operation* missing = off != 0 && fault.shortage ? unheld(counter, read, off < 0) : nullptr) {
       if (missing != last) operations.push_back(missing);
-      text +=
-          fmt::format(" In the dumps before the final reads no replica had counted {}.", describe_with_end(*missing));
+      text += fmt::format(" The dumps taken before the final reads show that no replica had applied {}.",
+                          describe_with_end(*missing));
     }
     return make_witness(guess.anomaly, operations, std::move(text));
   });
@@ -396,8 +397,7 @@ void CounterChecker::summarize() {
                           ? fmt::format("{} consistent with the increments", count(judged, "read"))
                           : fmt::format("{} in {}", count(findings_.count(), "violation"), count(judged, "read"));
     if (reads_ > 0)
-      result_.summary +=
-          fmt::format("; {} before the final reads, which are allowed to be stale", count(reads_, "read"));
+      result_.summary += fmt::format("; {} preceded the final reads and may legally be stale", count(reads_, "read"));
     if (perhaps_at_first_ != 0)
       result_.summary += fmt::format("; if the counter started at {0}, pass --initial {0}", perhaps_at_first_);
     findings_.move_into(result_);

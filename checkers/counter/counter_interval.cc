@@ -200,14 +200,13 @@ void Sweep::report(const Operation& read, const Under& under, const CounterInter
     if (more > 0) open += fmt::format(" and {} more", more);
     return make_witness(
         outside ? guess.anomaly : "impossible sum", few,
-        fmt::format(
-            "Let A = {}. What was acknowledged before A began (event {}) adds up to {}. {} So A must be {} {} and "
-            "{}, yet it is {}.{}",
-            describe_with_end(read), read.invoked, must,
-            open.empty() ? "No add was concurrent with A."
-                         : "These adds were concurrent with A and may have counted: " + open + ".",
-            outside ? "between" : "that sum plus a subset of these, between", interval.low, interval.high, value,
-            guess.words));
+        fmt::format("Let A = {}. The increments acknowledged before A began (event {}) add up to {}. {} So A must be "
+                    "{} {} and {}, yet it is {}.{}",
+                    describe_with_end(read), read.invoked, must,
+                    open.empty() ? "No add was concurrent with A."
+                                 : "These adds were concurrent with A and may have counted: " + open + ".",
+                    outside ? "between" : "that sum plus a subset of these, between", interval.low, interval.high,
+                    value, guess.words));
   });
 }
 

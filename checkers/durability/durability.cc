@@ -38,7 +38,7 @@ std::string durability_summary(const DurabilityTally& tally) {
   std::string summary = lost_of(tally.lost, tally.judged, "write");
   if (!tally.losers.empty() && (*tally.losers.begin())->f() == "txn")
     summary += ", of " + count(static_cast<int64_t>(tally.losers.size()), "committed transaction");
-  if (tally.lost_in_places > 0) summary += fmt::format("; {} of them only on some nodes", tally.lost_in_places);
+  if (tally.lost_in_places > 0) summary += fmt::format("; {} of them missing on only some nodes", tally.lost_in_places);
   if (tally.lost_as_expected > 0) summary += fmt::format("; {} lost as expected", tally.lost_as_expected);
   if (const int64_t others = tally.findings.count() - tally.lost; others > 0)
     summary += fmt::format("; {} that should not be there", count(others, "value"));
@@ -170,12 +170,14 @@ std::vector<Promise> durability_promises(const TestInfo& test, const Promises& p
          "some nodes may miss a write that others show: Maelstrom's transaction workloads do not require convergence"});
   }
   if (test.workload != "append" && test.workload != "bank" && promises.by_clock && expects(test, Effect::kClockOff)) {
-    rows.push_back({"durability", kExpected,
-                    "with clock skew, an earlier write may win over a later one; such writes are counted"});
+    rows.push_back(
+        {"durability", kExpected,
+         "with clock skew, an earlier write may win over a later one; such losses are counted but are not violations"});
   }
   if (test.workload != "append" && test.workload != "bank" && promises.by_clock && promises.guarantees.logical_clocks) {
     rows.push_back({"durability", kExpected,
-                    "an earlier write may win over a later one that had not seen it; such writes are counted"});
+                    "an earlier write may win over a later one that had not seen it; such losses are counted but are "
+                    "not violations"});
   }
   return rows;
 }

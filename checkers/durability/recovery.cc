@@ -183,8 +183,9 @@ void note_unread(const CheckerInput& input, const std::set<std::string>& answeri
   }
   if (input.history.test.workload == "custom")
     result.leave_out("whether nodes accept writes after the last fault", std::ssize(answering));
-  result.leave_out("the settle time, which was restarted because some keys became readable late; restarts",
-                   std::ssize(input.history.final_read_rounds()) - 1);
+  result.leave_out(
+      "convergence within the original settle time; number of times it was restarted because keys became readable late",
+      std::ssize(input.history.final_read_rounds()) - 1);
   // For a lock, nodes without an answer are normal: only the first node that is asked can grant the lock.
   if (input.history.test.workload == "lock")
     return result.leave_out("locks that may still be held at the end", other_keys);

@@ -101,14 +101,14 @@ std::optional<std::string> HistoryBuilder::supply_invocation(const Event& event)
       (event.f == "txn" || (event.key.empty() && is_list_of_steps(event.value)))) {
     completions_alone_ = true;
     history.notes.emplace_back(
-        "the history has only completions: it does not say when transactions began, so no real-time order is demanded "
-        "of them");
+        "the history has only completions: it does not say when transactions began, so their real-time order is not "
+        "checked");
   }
   if (!completions_alone_) return std::nullopt;
   if (event.type == EventType::kInvoke) {
     return fmt::format(
         "process {} invokes {}, but the history began with a completion without an invocation: all transactions must "
-        "have one, or none",
+        "have an invocation, or none may",
         shown_process(event.process), event.f);
   }
   Event invocation = supplied_invocation(event);

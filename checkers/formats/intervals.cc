@@ -162,8 +162,8 @@ tl::expected<PackedHistory, ReadError> history_of(std::deque<Interval> intervals
   if (origins != nullptr) *origins = std::move(moments);
   if (spare.overlaps > 0) {
     builder.history.notes.push_back(
-        fmt::format("operations that overlap or touch the previous one of their own process: {}. They count as "
-                    "concurrent with it, and are shown under new process numbers",
+        fmt::format("operations that start before or exactly when the previous operation of their process ends: {}. "
+                    "They count as concurrent with that operation, and are shown under new process numbers",
                     spare.overlaps));
   }
   return builder.finish();

@@ -268,7 +268,7 @@ bool JsonReader::no_character() {
   const ptrdiff_t length = first >= 0xF0 ? 4 : first >= 0xE0 ? 3 : 2;
   if (first >= 0xC2 && first < 0xF5 && end_ - next_ < length) {  // the text ends inside the character
     next_ = end_;
-    return fail("expected the rest of a character, found the end of the line");
+    return fail("expected the remaining bytes of a UTF-8 character, found the end of the line");
   }
   return fail(fmt::format("{} is not UTF-8", found()));
 }

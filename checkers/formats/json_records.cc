@@ -82,8 +82,9 @@ std::vector<Promise> read_promises(Fields& fields, const Value& rows) {
     } else if (status == "not judged") {
       promise.status = Promise::Status::kNotJudged;
     } else if (status != "promised") {
-      fields.fail("promises",
-                  fmt::format("a promise's status must be promised, expected or not judged, found \"{}\"", status));
+      fields.fail(
+          "promises",
+          fmt::format("a promise's status must be \"promised\", \"expected\" or \"not judged\", found \"{}\"", status));
     }
     promises.push_back(std::move(promise));
   }

@@ -152,7 +152,8 @@ std::optional<ReadError> add_wrapped(RowTable& table, std::string_view text, con
   if (chosen.size() > 1 && !given.rows)
     return ReadError{1, 1, "several arrays may hold the operations" + choices + "; a * in the path joins arrays"};
   if (!wrapper.json.end())
-    return error_in(text, wrapper.json.offset(), "expected the end of the file after the object around the rows");
+    return error_in(text, wrapper.json.offset(),
+                    "expected the end of the file after the JSON object that contains the rows");
   table.rows_path = given.rows.value_or(chosen[0].path);
   table.beside = std::move(wrapper.others);
   std::erase_if(table.beside, [&](const std::string& path) { return matches(table.rows_path, path); });

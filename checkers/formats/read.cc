@@ -100,7 +100,7 @@ const Known kKnown[] = {
      looks_like_edn,
      read_edn,
      "{:process 0, :type :invoke, :f :write, :value 1}"},
-    {{"kv", "such maps with :key in each, as Porcupine's tests of key-value stores"},
+    {{"kv", "EDN operation maps that each have a :key, as in Porcupine's key-value tests"},
      nullptr,
      read_edn,
      R"({:process 0, :type :invoke, :f :put, :key "k", :value "a"})"},

@@ -443,7 +443,8 @@ tl::expected<RowFields, std::string> guess_fields(const RowTable& table, const R
   if (missing.empty()) return guess.guess();
   std::vector<std::string_view> paths;
   for (const RowTable::Column& column : table.columns()) paths.push_back(column.path);
-  return tl::unexpected(fmt::format("no row has the field \"{}\": there are {}", missing, fmt::join(paths, ", ")));
+  return tl::unexpected(
+      fmt::format("no row has the field \"{}\": the available fields are {}", missing, fmt::join(paths, ", ")));
 }
 
 RowFields guess_fields(const std::vector<std::string>& names, const RowReading& given) {

@@ -16,10 +16,10 @@ constexpr std::string_view kRoleNames[kRoleCount] = {"start",    "end",       "d
 constexpr std::string_view kMeaningNames[] = {"ok", "absent", "refused", "failed", "unknown", "skip", "call"};
 
 constexpr ReadingFlagHelp kReadingFlags[] = {
-    {"rows", "PATH", "the array that holds the rows, as run.ops"},
-    {"field", "ROLE=PATH", "the field for a role, as key=Input.Key or duration=latency_ms; key= for none"},
+    {"rows", "PATH", "the array that holds the rows, such as run.ops"},
+    {"field", "ROLE=PATH", "which field has a role, such as key=Input.Key or duration=latency_ms; key= means no key"},
     {"ignore", "PATH", "a field that does not matter"},
-    {"operation", "NAME=F", "what an operation is, as 0=get"},
+    {"operation", "NAME=F", "maps an operation name in the file to a known one, such as 0=get"},
     {"absent", "TEXT", "the error, status or output of a read that found nothing; or FIELD=TEXT; * matches anything"},
     {"refused", "TEXT", "like --absent, for a cas, put-if-absent or delete whose condition did not hold"},
     {"ok", "TEXT", "like --absent, for an operation that succeeded"},
@@ -29,7 +29,7 @@ constexpr ReadingFlagHelp kReadingFlags[] = {
     {"call", "TEXT", "the value of the event field that marks a call; all other rows are returns"},
     {"values", "HOW", "exact, or text: 1 and \"1\" are the same value"},
     {"times", "HOW",
-     "exact, or rounded if a duration may be one tick too short; either value also accepts coarse timestamps"},
+     "exact, or rounded if a duration may be one clock tick too short; with this flag, coarse timestamps are accepted"},
     {"unit", "ROLE=UNIT", "the unit of start or duration, as in duration=ms: ns, us, ms or s"},
 };
 

@@ -233,10 +233,11 @@ class RowTimes {
   void allow_for_rounding() {
     const std::string time = account_.paths(from_);
     if (from_ == FieldRole::kTime && !account_.given.fields.contains(FieldRole::kTime)) {
-      account_.doubts.push_back({ReadingDoubt::Effect::kEither,
-                                 fmt::format("\"{}\" may be the end of an operation", time),
-                                 {{"field", "start=" + time}},
-                                 {{"field", "end=" + time}}});
+      account_.doubts.push_back(
+          {ReadingDoubt::Effect::kEither,
+           fmt::format("\"{}\" may be either the start time or the end time of an operation", time),
+           {{"field", "start=" + time}},
+           {{"field", "end=" + time}}});
     }
     const bool is_date = clock_ != Stamp::Kind::kNumber;
     const auto tick = std::min<int64_t>(std::max(start_tick_.size, end_tick_.size), is_date ? 1'000'000'000 : 1);
@@ -282,8 +283,8 @@ class RowTimes {
     }
     if (ties < 2 || 4 * ties < intervals_.size()) return std::nullopt;
     return RowError{account_.pairs[first].call,
-                    fmt::format("the times are too coarse to order a client's operations: {} of {} start and end at "
-                                "the same time as the one before; {}",
+                    fmt::format("the times are too coarse to order a client's operations: {} of {} have the same start "
+                                "and end times as the client's previous operation; {}",
                                 ties, intervals_.size(), kFix)};
   }
 

@@ -48,8 +48,8 @@ class EventPairs {
 
  private:
   static constexpr std::string_view kPairingAdvice =
-      "--field id=NAME names the field that pairs them, --call TEXT the word for a call, "
-      "and --skip FIELD=TEXT rows that are neither";
+      "use --field id=NAME for the field that pairs calls with returns, --call TEXT for the value that marks a call, "
+      "and --skip FIELD=TEXT to ignore other rows";
 
   bool is_call(const RowTable::Row& row) const {
     const uint32_t column = fields_[FieldRole::kEvent].front();
@@ -178,7 +178,9 @@ class RowInterpreter {
   std::optional<RowError> find_pairs() {
     if (!fields_.has(kStart) && !fields_.has(kEvent) &&
         !(fields_.has(kDuration) && (fields_.has(kTime) || fields_.has(kEnd))))
-      return RowError{0, "the operation has no start: name its field with --field start=NAME, and others likewise"};
+      return RowError{0,
+                      "the operation has no start time: name that field with --field start=NAME, and other fields with "
+                      "--field ROLE=NAME"};
     const RowOutcomes rules(account_);
     EventPairs events(account_);
     for (uint32_t i = 0; i < table_.rows().size(); ++i) {

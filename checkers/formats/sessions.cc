@@ -267,7 +267,9 @@ tl::expected<PackedHistory, std::string> read_cobra_logs(const std::vector<Clien
   }
   auto history = history_of_sessions(sessions, how);
   if (!history) return tl::unexpected(to_string(history.error(), files.at(0).name));
-  history->rest.notes.emplace_back("values are shown as WRITE:HASH; the hashes of initial values are not compared");
+  history->rest.notes.emplace_back(
+      "each value is shown as WRITE:HASH, the id of its write and its hash; the hashes of initial values are not "
+      "compared");
   return std::move(*history);
 }
 

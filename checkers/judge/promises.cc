@@ -82,8 +82,9 @@ Promise power_cycle_row(const TestInfo& test, const Promises& promises) {
     return {"convergence", Status::kNotJudged,
             "whether data survives a restart of all nodes: the store cannot dump its replicas"};
   if (test.guarantees)
-    return {"convergence", Status::kNotJudged,
-            "whether data survives a restart of all nodes: only a nemesis tests that for this store"};
+    return {
+        "convergence", Status::kNotJudged,
+        "whether data survives a restart of all nodes: for this store, that is tested only if a nemesis restarts them"};
   if (test.storage == "memory") {
     return {"convergence", Status::kNotJudged,
             "whether data survives a restart of all nodes: memory storage does not persist anything"};
@@ -192,9 +193,10 @@ std::string limit_of_writes(const TestInfo& test, const Promises& promises) {
     return fmt::format(", until {} or more have {}", count(survived + 1, "node"),
                        kills ? "been killed (nodes keep nothing on disk)" : "lost their disks");
   }
-  return fmt::format(
-      ", as long as at most W-1 = {} of the nodes that acknowledged it {}; other writes are not checked", survived,
-      kills ? "are killed afterwards (a kill loses memory storage)" : "lose their disks or are removed afterwards");
+  return fmt::format(", as long as at most W-1 = {} of the nodes that acknowledged it {}; other writes are not checked",
+                     survived,
+                     kills ? "are killed afterwards (with memory storage, a killed node loses its data)"
+                           : "lose their disks or are removed afterwards");
 }
 
 // Returns the clause that limits a guarantee about the whole history, such as linearizability. An example is ", until
@@ -310,7 +312,7 @@ Promises::Promises(const TestInfo& test)
                       "removed " + item + "s may come back: the " +
                           (union_merge ? "union of two " + bag + "s still contains what only one of them removed"
                                        : bag + " that wins may be the one without the removal") +
-                          "; such cases are counted, and one without that cause is a violation"};
+                          "; such cases are only counted, but coming back for any other reason is a violation"};
   } else if (!finals_complete) {
     returned_items = {bag, Status::kExpected, "final reads may show removed " + item + "s: " + behind};
   } else if (bag == "set" && guarantees.copies && guarantees.order == Guarantees::Order::kEventual) {

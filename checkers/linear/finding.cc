@@ -57,9 +57,8 @@ Finding unwritten(const std::vector<Operation>& operations, std::span<const uint
 Finding from_the_future(const std::vector<Operation>& operations, uint32_t reader, uint32_t write) {
   return {"value from the future",
           {reader},
-          fmt::format(
-              "A returned at event {}, yet it found what cannot have been there before a write that began at event {}.",
-              operations[reader].returned, operations[write].called)};
+          fmt::format("A returned at event {}, yet its result depends on a write that did not begin until event {}.",
+                      operations[reader].returned, operations[write].called)};
 }
 
 std::string how_far(int64_t keys, const std::string& shortage, const std::string& key, const Undecided& first) {

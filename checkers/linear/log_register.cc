@@ -114,7 +114,7 @@ class Texts {
   Finding nowhere(uint32_t i, size_t from) const {
     return {"value from nowhere",
             {positions_[i]},
-            fmt::format("A returned a text whose part from byte {} on nobody wrote{}.", from,
+            fmt::format("A returned a string that, starting at byte {}, contains text that nobody wrote{}.", from,
                         from > 0 ? " or appended" : "")};
   }
 

@@ -161,12 +161,12 @@ Finding explain_search(const History& history, std::span<const uint32_t> positio
   std::vector<uint32_t> shown = cast;
   shown.push_back(answer.stuck);
   const Letters letters(history.operations, shown);
-  return {"no order", letters.cast(),
-          fmt::format("The {0} operations that began before {1} returned at event {2} have no order that explains what "
-                      "they found; {3} "
-                      "of them suffice to show that. Without {1} they have one, but in no such order can {1} {4}{5}.",
-                      excerpt.size(), letters.of(answer.stuck), stuck.returned, enough, found_by(stuck),
-                      cast.empty() ? "" : fmt::format(", with or without the concurrent {}", letters.list(cast)))};
+  return {
+      "no order", letters.cast(),
+      fmt::format("The {0} operations that began before {1} returned at event {2} cannot be linearized; {3} of them "
+                  "suffice to show this. Without {1} they can be linearized, but no linearization lets {1} {4}{5}.",
+                  excerpt.size(), letters.of(answer.stuck), stuck.returned, enough, found_by(stuck),
+                  cast.empty() ? "" : fmt::format(", with or without the concurrent {}", letters.list(cast)))};
 }
 
 }  // namespace checkers::linear

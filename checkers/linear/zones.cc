@@ -412,12 +412,11 @@ Finding Register::contradiction(uint32_t x, uint32_t y) const {
     std::vector<uint32_t> cast = {of_x.last_called, of_y.first_over};
     add_proofs(to_show, cast);
     const Letters letters(operations_, cast);
-    return {
-        "stale read", letters.cast(),
-        fmt::format("{}; the value of {} was written and so came after the initial one, which comes first and is never "
-                    "written again. Yet {} still found the initial value{}.{}",
-                    letters.before(of_y.first_over, of_x.last_called), letters.of(of_y.first_over),
-                    letters.of(of_x.last_called), made(of_x), shown(letters, to_show))};
+    return {"stale read", letters.cast(),
+            fmt::format("{}; the value of {} came from a write, so the initial value had been overwritten, and nobody "
+                        "wrote the initial value again. Yet {} still found the initial value{}.{}",
+                        letters.before(of_y.first_over, of_x.last_called), letters.of(of_y.first_over),
+                        letters.of(of_x.last_called), made(of_x), shown(letters, to_show))};
   }
   std::vector<uint32_t> cast = {of_x.first_over, of_x.last_called, of_y.first_over, of_y.last_called};
   add_proofs(to_show, cast);
@@ -435,8 +434,8 @@ Finding Register::contradiction(uint32_t x, uint32_t y) const {
                        one ? "is" : "are", made(block));
   };
   return {is_stale ? "stale read" : "new value, then old", letters.cast(),
-          fmt::format("{}, {}; each value was written only once, so it cannot return after another one. Yet {}, and "
-                      "{}: neither value can have come before the other.{}",
+          fmt::format("{}, {}; each value was written only once, so it cannot reappear once it is overwritten. Yet {}, "
+                      "and {}: neither value can have come before the other.{}",
                       of_one_value(of_x), of_one_value(of_y), letters.before(of_x.first_over, of_y.last_called),
                       letters.before(of_y.first_over, of_x.last_called), shown(letters, to_show))};
 }

@@ -124,11 +124,11 @@ void LiveLinearizable::judge(const Operation& operation, Key& key, const std::st
     return violated([&, theirs = shown(name), last = other] {
       return make_witness(
           "new value, then old", {&operation},
-          fmt::format(
-              "Let A = {}. An operation on A's value, {}, returned at event {}, before one on {} began at event {}; "
-              "and one on {} returned at event {}, before one on {} began at event {}: neither value can come first.",
-              describe_with_end(operation), shown(value), own.first_returned, theirs, last.last_invoked, theirs,
-              last.first_returned, shown(value), own.last_invoked));
+          fmt::format("Let A = {}. A read or write of A's value, {}, returned at event {}, before a read or write of "
+                      "{} began at event {}. But a read or write of {} also returned at event {}, before one of {} "
+                      "began at event {}. So neither value can have come first.",
+                      describe_with_end(operation), shown(value), own.first_returned, theirs, last.last_invoked, theirs,
+                      last.first_returned, shown(value), own.last_invoked));
     });
   }
 }

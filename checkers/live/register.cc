@@ -102,11 +102,10 @@ void LiveRegister::judge(const Operation& read, const Key& key) {
     const auto found = key.writes.find(value.string());
     if (found == key.writes.end()) {
       return violated([&] {
-        return make_witness(
-            "stale read", {&read},
-            fmt::format(
-                "Let A = {}. Nobody wrote {}, or a later write had replaced it and was acknowledged before A began.",
-                describe_with_end(read), to_json(value)));
+        return make_witness("stale read", {&read},
+                            fmt::format("Let A = {}. A returned {}, but either nobody wrote that value, or a write "
+                                        "that replaced it was acknowledged before A began.",
+                                        describe_with_end(read), to_json(value)));
       });
     }
     until = std::max(until, found->second.returned);

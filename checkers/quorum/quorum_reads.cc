@@ -109,10 +109,10 @@ Result check_quorum_reads(const CheckerInput& input) {
   if (tally.stale == 0) {
     if (tally.findings.count() == 0) result.summary += ", none stale";  // `stale` does not count final reads
   } else {
-    result.summary += fmt::format(", {} stale of {} ({}): behind by a median of {} (at most {}) and of {} (at most {})",
-                                  tally.stale, tally.reads, percent(tally.stale, tally.reads),
-                                  count(versions["p50"].integer(), "version"), versions["max"].integer(),
-                                  duration(Nanos(nanos["p50"].integer())), duration(Nanos(nanos["max"].integer())));
+    result.summary += fmt::format(
+        ", {} stale of {} ({}): the median lag is {} (at most {}), or in time {} (at most {})", tally.stale,
+        tally.reads, percent(tally.stale, tally.reads), count(versions["p50"].integer(), "version"),
+        versions["max"].integer(), duration(Nanos(nanos["p50"].integer())), duration(Nanos(nanos["max"].integer())));
   }
   if (!quorums_known) result.summary += "; not checked, because N, R and W are unknown (pass --quorums N,R,W)";
   tally.findings.move_into(result);

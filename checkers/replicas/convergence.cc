@@ -429,8 +429,9 @@ void Convergence::judge(const Stage& stage) {
     result_.doubt(
         "let the run wait for the whole --convergence-limit; it stops waiting early if a node is down or it is "
         "interrupted");
-    result_.summary += fmt::format("; {}, but only {} had passed since the heal, and they have {} to converge", differ,
-                                   duration(waited), duration(history_.test.convergence_limit));
+    result_.summary +=
+        fmt::format("; {}, but only {} had passed since the last fault ended, and replicas are allowed {} to converge",
+                    differ, duration(waited), duration(history_.test.convergence_limit));
   } else {
     differing_.move_into(result_);
     result_.summary += fmt::format("; {}, {} after the heal", differ, duration(waited));

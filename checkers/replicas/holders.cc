@@ -90,11 +90,12 @@ Result check_holders(const CheckerInput& input) {
         findings.add([&] {
           std::vector<const Operation*> operations = {write};
           if (last != nullptr) operations.push_back(last);
-          return make_witness("more homes than replicas", operations,
-                              fmt::format("Let A = {}. Only the {} home nodes of \"{}\" count, and membership did not "
-                                          "change, yet including A, {} nodes have acknowledged writes of it: {}.",
-                                          describe_with_end(*write), most, key.key, homes.size(),
-                                          join(std::vector<std::string>(homes.begin(), homes.end()))));
+          return make_witness(
+              "more homes than replicas", operations,
+              fmt::format("Let A = {}. Only the {} home replicas of \"{}\" may count toward a quorum, and membership "
+                          "did not change, yet {} different nodes acknowledged A or earlier writes of that key: {}.",
+                          describe_with_end(*write), most, key.key, homes.size(),
+                          join(std::vector<std::string>(homes.begin(), homes.end()))));
         });
       }
       last = write;

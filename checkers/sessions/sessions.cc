@@ -79,8 +79,8 @@ Witness Sessions::witness(const SessionFlaw& flaw) const {
   const std::string r = describe_with_end(read), w = describe_with_end(missed);
   if (flaw.read_before != kInitialWrite) {
     return make_witness(name, {&step(flaw.read_before), &known, &read},
-                        fmt::format("Let A = {}, B = {}, C = {}. Process {} did them in this order: the value that A "
-                                    "showed had been replaced when B showed another, yet C shows it again.",
+                        fmt::format("Let A = {}, B = {}, C = {}. Process {} ran A, B and C in that order. B showed "
+                                    "that A's value had been overwritten, yet C shows A's value again.",
                                     describe_with_end(step(flaw.read_before)), describe_with_end(known), r, process));
   }
   switch (flaw.guarantee) {

@@ -180,9 +180,9 @@ std::string Account::summary() const {
   }
   if (standing_.is_open(asked_)) {
     text += fmt::format("; whether {} holds is not known: {}", name_of(asked_),
-                        cut_short_.empty()
-                            ? "there is no direct check for it, and the stronger and weaker models do not decide it"
-                            : cut_short_);
+                        cut_short_.empty() ? "this model is not checked directly, and the results for stronger and "
+                                             "weaker models do not imply an answer"
+                                           : cut_short_);
   } else if (!open.empty()) {
     text += "; not decided: " + names_of(open);
   }

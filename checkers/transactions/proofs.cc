@@ -254,7 +254,7 @@ class Reason {
         const auto [reader, read] = first_to_show(one.key, std::max(place, next));
         const std::string writes = fmt::format("{} precedes {}", proof_.write(one.what), proof_.write(other.what));
         return fmt::format("{}, as {} {}", writes, proof_.read(reader, read),
-                           next > 0 ? "shows" : "shows: it has only the first");
+                           next > 0 ? "shows" : "shows by containing the first element but not the second");
       }
     }
     return "of what was written";
@@ -445,11 +445,12 @@ class Argument {
     for (size_t i = 0; i < std::min(all.size(), kMostNamed); ++i) {
       for (uint32_t step = 0; step < steps_.of(all[i]).size(); ++step) proof_.step(all[i], step);
     }
-    return fmt::format("These transactions{} break {} in every order of their writes{}.",
-                       all.size() > kMostNamed ? fmt::format(" and {} more", all.size() - kMostNamed) : "",
-                       name_of(refutation_.model),
-                       sizes_.empty() ? ", whether reads of the initial value show the initial state or a write of it"
-                                      : "; the cases are too many to be listed here");
+    return fmt::format(
+        "These transactions{} break {} in every order of their writes{}.",
+        all.size() > kMostNamed ? fmt::format(" and {} more", all.size() - kMostNamed) : "", name_of(refutation_.model),
+        sizes_.empty()
+            ? ", no matter whether a read of the initial value saw the initial state or a later write of the same value"
+            : "; the cases are too many to be listed here");
   }
 
   const Steps& steps_;
@@ -494,7 +495,7 @@ Witness prove(const Steps& steps, const Anomaly& anomaly) {
       for (uint32_t i = 0; i <= anomaly.step; ++i) {
         if (steps.of(a)[i].key == key) proof.step(a, i);
       }
-      because = fmt::format("{} read what it had not written yet: {} came after the read that shows it.",
+      because = fmt::format("{} read its own future write: {} came after the read that returned its value.",
                             proof.letter(a), proof.write(anomaly.version));
       break;
     case AnomalyKind::kIncompatibleOrder: {

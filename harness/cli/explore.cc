@@ -85,8 +85,8 @@ int explore_all(size_t most_states, Terminal& terminal, bool json) {
   terminal.print_line(
       "  " +
       wrap(fmt::format(
-               "states: visited in all cases that were tried; depth: steps to the violation, or else the greatest "
-               "depth reached; events: operations and faults among these steps{}",
+               "states: total visited over all cases tried; depth: number of steps to the violation or, if none was "
+               "found, the greatest depth reached; events: how many of those steps are operations or faults{}",
                stopped ? fmt::format("; at most {} states were tried per case (--states)", counted(most_states)) : ""),
            2));
   if (json) print_json(std::move(results));

@@ -81,7 +81,7 @@ void add_challenge_flags(CLI::App& app, FuzzFlags& f) {
   };
   TestFlags& test = f.challenge;
   add("--node-count", test.node_count, "COUNT",
-      "number of nodes; with --bin, it also selects the node names and rules of harness test (default: random)")
+      "number of nodes; with --bin, this flag also makes node names and rules follow harness test (default: random)")
       ->check(from_one_to(kMaxNodes));
   add("--rate", test.rate, "RATE", "total operations per second (default: random)");
   add("--concurrency", test.concurrency, "COUNT", "number of clients; 2n means two per node (default: random)");
@@ -169,7 +169,7 @@ Checked complete_frame(SwarmFrame& frame, const FuzzFlags& flags, const SearchSt
     return tl::unexpected(schedule.error());
   if (can_draw_swarm(frame, strategy)) return {};
   return tl::unexpected(
-      std::string("no fault fits into a run with these flags: try a longer --time-limit, or more nodes"));
+      std::string("no fault can be scheduled with these flags: try a longer --time-limit, or more nodes"));
 }
 
 tl::expected<CampaignSettings, std::string> campaign_of(const FuzzFlags& flags, const SearchStrategy& strategy) {

@@ -200,9 +200,12 @@ Exit codes
           ->type_name("COUNT")
           ->check(from_one_to(1'000'000'000));
   app.add_option("--seed", f.seed, "the first seed expected")->type_name("NUMBER")->capture_default_str()->needs(runs);
-  app.add_option("--target", f.target, "for shrinking: the searches' target file on this machine")->type_name("FILE");
-  app.add_option("--bin", f.program, "for shrinking: the searches' program on this machine")->type_name("PROGRAM");
-  app.add_option("--plugin,--mend", f.plugin_file, "for shrinking: the searches' library on this machine")
+  app.add_option("--target", f.target, "local path of the target file that the searches used; needed for shrinking")
+      ->type_name("FILE");
+  app.add_option("--bin", f.program, "local path of the program that the searches tested; needed for shrinking")
+      ->type_name("PROGRAM");
+  app.add_option("--plugin,--mend", f.plugin_file,
+                 "local path of the plugin that the searches used; needed for shrinking")
       ->type_name("FILE");
   app.add_option("--shrink-time", f.shrink_time,
                  "time to shrink each kind of failure; 0s turns shrinking off (default 30s, or 3m with a target file)")

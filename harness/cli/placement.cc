@@ -118,7 +118,7 @@ write such a program.
       ->type_name("SHARES")
       ->check(CLI::Range(1.0, 100.0));
   app.add_option("--seed", search.seed, "the seed of all random choices")->type_name("NUMBER")->capture_default_str();
-  app.add_flag("--pure", flags->pure, "ask a fresh process about each cluster too, to detect hidden state");
+  app.add_flag("--pure", flags->pure, "repeat queries in a new process for each cluster, to detect hidden state");
   app.add_option("--time-limit", flags->time_limit, "stop after this time, with exit code 2 (default: no limit)")
       ->type_name("TIME");
   app.add_flag("--json", flags->json, "print the results as JSON; other output goes to stderr");

@@ -85,8 +85,8 @@ std::string hint_at_limits(const KindReport& report) {
                                     !other_than(plain, reconcile::names_in(taken.step.operation)).empty());
   };
   if (std::ranges::none_of(report.found.smallest.steps, is_unusual)) return "";
-  return "If your program does not support such names or so many updates, declare its \"limits\" "
-         "(docs/reconcile.md).";
+  return "If your program does not support the item names or the number of updates in this history, declare its "
+         "\"limits\" (docs/reconcile.md).";
 }
 
 // Returns a hint if the program may be correct by other rules than those of its kind, or "". Types differ in what they

@@ -71,17 +71,17 @@ tl::expected<Subject, std::string> subject_of(const StoryFlags& flags, const che
         std::any_of(keys.begin(), keys.end(), [&](const auto& of_key) { return of_key.key == flags.key; });
     if (known) return Subject{flags.key, flags.item};
     return tl::unexpected(flags.key.empty() ? fmt::format("--item {}: name its key too, with --key", flags.item)
-                                            : fmt::format("--key {}: no operation is about it; there are {}", flags.key,
-                                                          some_keys(operations)));
+                                            : fmt::format("--key {}: no operation uses this key; the keys are {}",
+                                                          flags.key, some_keys(operations)));
   }
   const std::vector<Subject> subjects = subjects_of(results, flags.checker);
   if (subjects.empty() && !flags.checker.empty())
     return tl::unexpected(
         fmt::format("--checker {}: no checker of that name found a violation in an operation", flags.checker));
   if (subjects.empty()) {
-    return tl::unexpected(fmt::format("{}, with --key; there are {}",
+    return tl::unexpected(fmt::format("{} with --key; the keys are {}",
                                       results["verdict"].string() == "invalid"
-                                          ? "no violation is about an operation: name a key"
+                                          ? "no violation refers to a specific operation: name a key"
                                           : "nothing went wrong with any key: name one",
                                       some_keys(operations)));
   }
@@ -138,7 +138,7 @@ CarryOut add_story(CLI::App& app) {
   app.add_option("--op", f.operation, "follow the write that has this event number")->type_name("EVENT");
   app.add_option("--witness", f.witness, "explain this violation (default: 1)")->type_name("NUMBER");
   app.add_option("--checker", f.checker, "count only the violations of this checker")->type_name("NAME");
-  app.add_flag("--all", f.all, "show up to 200 rows of a violation, not 25");
+  app.add_flag("--all", f.all, "show up to 200 rows for a violation instead of 25");
   app.add_option("--html", f.html, "also write an HTML page with a diagram")->type_name("FILE");
   app.add_flag("--json", f.json, "print the story as JSON");
   return [flags] { return story_command(*flags); };

@@ -36,7 +36,8 @@ Disk::~Disk() {
 }
 
 tl::expected<void, std::string> Disk::attach(Fd device) {
-  if (!device) return tl::make_unexpected(std::string("no FUSE device came with the order"));
+  if (!device)
+    return tl::make_unexpected(std::string("the command did not include a file descriptor for the FUSE device"));
   auto mount = Mount::create(*this, folder_, std::move(device));
   if (!mount) return tl::make_unexpected(mount.error());
   mounts_.push_back(std::move(*mount));

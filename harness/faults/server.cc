@@ -52,7 +52,7 @@ Answer set_disk(Engines& engines, const Disk::Behaviour& behaviour) { return cou
 Answer set_clock(Engines& engines, const WrongClock::Setting& setting) {
   constexpr int64_t kLargestDrift = 500'000;
   if (std::abs(setting.drift_millionths) <= kLargestDrift) return count_text(engines.clock.set(setting) ? 1 : 0);
-  return tl::make_unexpected(fmt::format("a drift may be {} millionths at most", kLargestDrift));
+  return tl::make_unexpected(fmt::format("clock drift must not exceed {} parts per million", kLargestDrift));
 }
 
 Answer impair(Engines& engines, const std::string& name, const Impairment& impairment) {
@@ -78,9 +78,9 @@ constexpr OrderKind kOrders[] = {
     {"fail-disk", "every sync fails with EIO", [](Engines& e, Operands&) { return set_disk(e, {.sync_error = EIO}); }},
     {"fill-disk", "making or growing a file fails with ENOSPC",
      [](Engines& e, Operands&) { return set_disk(e, {.full = true}); }},
-    {"tear-disk MS", "as slow-disk, and the end of the node is a power cut that tears unsynced writes",
+    {"tear-disk MS", "like slow-disk; when the node exits, a simulated power cut tears its unsynced writes",
      [](Engines& e, Operands& o) { return set_disk(e, {.sync_time = milliseconds(o.numbers[0]), .tears = true}); }},
-    {"good-disk", "ends those five; counts the calls that they disturbed",
+    {"good-disk", "ends the five disk faults above; counts the calls that they affected",
      [](Engines& e, Operands&) { return set_disk(e, {}); }},
     {"write-back", "makes everything durable",
      [](Engines& e, Operands&) {
@@ -92,14 +92,16 @@ constexpr OrderKind kOrders[] = {
     {"flip-bit", "flips one bit of one file", [](Engines& e, Operands&) { return damage_text(e.damage.flip_bit()); }},
     {"truncate-file", "cuts up to 4 KiB of data off one file",
      [](Engines& e, Operands&) { return damage_text(e.damage.truncate_file()); }},
-    {"repair-files", "undoes those two where the node has not written since",
+    {"repair-files", "undoes flip-bit and truncate-file, except where the node has written since",
      [](Engines& e, Operands&) { return count_text(e.damage.repair()); }},
-    {"delay MS JITTER_MS ADDRESS...", "packets from there are late by MS to MS + JITTER_MS, in order",
+    {"delay MS JITTER_MS ADDRESS...",
+     "delays packets from these addresses by MS plus up to JITTER_MS, without reordering",
      [](Engines& e, Operands& o) {
        return impair(e, "delay",
                      {.from = o.addresses, .delay = milliseconds(o.numbers[0]), .jitter = milliseconds(o.numbers[1])});
      }},
-    {"disturb LOST DOUBLED JITTER_MS ADDRESS...", "percent of packets lost and doubled; jitter reorders them",
+    {"disturb LOST DOUBLED JITTER_MS ADDRESS...",
+     "drops LOST percent of packets and duplicates DOUBLED percent; jitter reorders packets",
      [](Engines& e, Operands& o) {
        return impair(e, "disturb",
                      {.from = o.addresses,
@@ -112,17 +114,17 @@ constexpr OrderKind kOrders[] = {
      [](Engines& e, Operands& o) {
        return impair(e, "limit", {.from = o.addresses, .kilobits_per_second = static_cast<uint64_t>(o.numbers[0])});
      }},
-    {"reset ADDRESS...", "resets and counts the TCP connections with them",
+    {"reset ADDRESS...", "resets and counts the TCP connections with these addresses",
      [](Engines&, Operands& o) { return reset_connections(o.addresses).and_then(count_text); }},
-    {"skew-clock [-]MS", "the wall clock is ahead by so much",
+    {"skew-clock [-]MS", "shifts the wall clock by MS milliseconds",
      [](Engines& e, Operands& o) { return set_clock(e, {.skew = milliseconds(o.numbers[0])}); }},
-    {"strobe-clock [-]MS PERIOD_MS", "the same, but only in every second period",
+    {"strobe-clock [-]MS PERIOD_MS", "like skew-clock, but switches the shift on or off every PERIOD_MS",
      [](Engines& e, Operands& o) {
        return set_clock(e, {milliseconds(o.numbers[0]), milliseconds(o.numbers[1])});
      }},
     {"drift-clock [-]MILLIONTHS", "all clocks run too fast",
      [](Engines& e, Operands& o) { return set_clock(e, {.drift_millionths = o.numbers[0]}); }},
-    {"true-clock", "ends those three, which replace each other; all four count 1 if they changed the clock",
+    {"true-clock", "ends skew, strobe or drift (only one is active); clock commands return 1 if they changed the clock",
      [](Engines& e, Operands&) { return set_clock(e, {}); }},
     {"send-clock", "",  // sent by `harness-faults run-with-clock`
      [](Engines& e, Operands& o) {

@@ -36,7 +36,7 @@ ClockError changed_error(const ClockError& old, clockid_t clock, const WrongCloc
 
 tl::expected<std::shared_ptr<ClockErrorPage>, std::string> map_clock_errors(const Fd& file) {
   void* page = mmap(nullptr, sizeof(ClockErrorPage), PROT_READ | PROT_WRITE, MAP_SHARED, file.get(), kClockErrorPageAt);
-  if (page == MAP_FAILED) return errno_error("mapping the error of the clock");
+  if (page == MAP_FAILED) return errno_error("mapping the shared memory that holds the clock offset");
   return std::shared_ptr<ClockErrorPage>(static_cast<ClockErrorPage*>(page),
                                          [](ClockErrorPage* own) { munmap(own, sizeof *own); });
 }

@@ -40,7 +40,7 @@ std::string why_not_for_servers(nemesis::FaultEvent::Action action) {
   if (!why_not_real(action).empty())
     return fmt::format("{} is not supported for a store from a target file", nemesis::to_string(action));
   if (std::ranges::count(kOnlyReal, action) == 0) return "";
-  return fmt::format("only real hosts can do {} to this store: leave out --sim", nemesis::to_string(action));
+  return fmt::format("for this store, the fault {} needs real hosts: leave out --sim", nemesis::to_string(action));
 }
 
 }  // namespace

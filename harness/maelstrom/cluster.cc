@@ -266,7 +266,7 @@ std::string Node::why_unanswered() const {
   if (instead_.empty()) return what + process_->why_silent();
   return what + fmt::format(R"(it wrote {}, but the answer needs "dest":"{}", and "in_reply_to":{} in its body{})",
                             instead_, kHarness, of_init ? kInitId : kTopologyId,
-                            held_.empty() ? "" : "; messages from other nodes are held until it is");
+                            held_.empty() ? "" : "; messages from other nodes are held until the node answers");
 }
 
 std::string Node::why_not_ready(Instant now) const {

@@ -238,7 +238,8 @@ void Clients::send(Worker& worker) {
       if (auto end = system_.on_garbled(worker.open->operation, outcome.why)) return finish(worker, *end);
     }
     if (!may_be_cut(worker, outcome.reply)) return answered(worker, outcome);
-    answered(worker, {.reply = {}, .loss = Script::Loss::kNoAnswer, .why = "the node was killed while it answered"});
+    answered(worker,
+             {.reply = {}, .loss = Script::Loss::kNoAnswer, .why = "the node was killed while it was replying"});
   };
   if (std::exchange(worker.under_way, false)) return connection->await_behind(timeout, done);
   if (worker.behind && open.attempts.empty()) {

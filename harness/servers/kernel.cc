@@ -28,7 +28,7 @@ Handled on_io_uring(Kernel& kernel, const Call& call) {
   return kernel.withhold("io_uring") && kernel.disk->logs() ? kernel.refuse("uses io_uring") : call.answer(-ENOSYS);
 }
 
-constexpr char kSignalNotByKill[] = "reads a signal from a signalfd that is not sent to it by kill";
+constexpr char kSignalNotByKill[] = "uses a signalfd to read a signal that was not sent to it by kill()";
 
 // Only its owner can poll a signalfd. So it becomes a socket, and kill() writes to that.
 Handled on_signalfd(Kernel& kernel, const Call& call) {

@@ -58,9 +58,9 @@ Outcome on_listen(const SocketCall& it) { return it.call.answer(-it.kernel.tcp.l
 
 Outcome on_connect(const SocketCall& it) {
   Socket& socket = it.socket;
-  if (socket.is_spent) return it.kernel.refuse("connects a socket again whose connection has failed");
+  if (socket.is_spent) return it.kernel.refuse("calls connect() again on a socket whose connection has failed");
   if (it.tracee.get<sa_family_t>(it.tracee.argument(1)) == AF_UNSPEC)
-    return it.kernel.refuse("dissolves a TCP connection by AF_UNSPEC");
+    return it.kernel.refuse("disconnects a TCP socket by calling connect() with AF_UNSPEC");
   if (socket.state == Socket::State::kNew) {
     const auto remote = it.destination(it.tracee.argument(1), it.tracee.argument(2));
     const int error = remote ? it.kernel.tcp.connect(socket, it.near, *remote) : remote.error();

@@ -84,7 +84,7 @@ Socket& Tcp::open(const Fd& near, std::shared_ptr<SocketUser> user) {
 void Tcp::attach(Socket& socket, const Fd& near) {
   by_inode_[inode_of_socket(near)] = &socket;
   socket.far = sandbox_.far_end_of(near);
-  if (!socket.far) return world_.refuse(errno_text("the harness cannot make one more socket"));
+  if (!socket.far) return world_.refuse(errno_text("the harness cannot create another socket"));
   for (const int end : {near.get(), socket.far.get()})
     ::setsockopt(end, SOL_SOCKET, SO_SNDBUF, &kSendBuffer, sizeof kSendBuffer);
   ::send(near.get(), scratch, 1, MSG_DONTWAIT);

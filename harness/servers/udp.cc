@@ -28,7 +28,7 @@ UdpSocket& Udp::open(const Fd& near, std::shared_ptr<SocketUser> user) {
   UdpSocket& socket = *(by_inode_[inode_of_socket(near)] = sockets_.emplace_back(std::make_shared<UdpSocket>()));
   socket.user = std::move(user);
   socket.far = sandbox_.far_end_of(near);
-  if (!socket.far) world_.refuse(errno_text("the harness cannot make one more socket"));
+  if (!socket.far) world_.refuse(errno_text("the harness cannot create another socket"));
   socket.watch = world_.watch(socket.far.get(), EPOLLIN | EPOLLET, [this, &socket](uint32_t events) {
     collect(socket);
     if ((events & EPOLLHUP) == 0) return;

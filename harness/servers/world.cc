@@ -38,7 +38,7 @@ std::unique_ptr<Io::Watch> World::watch(int descriptor, uint32_t events, std::fu
   auto made = std::make_unique<Watched>(*this, ::fcntl(descriptor, F_DUPFD_CLOEXEC, 0));
   epoll_event event{events, {.u64 = made->number}};
   if (!made->descriptor || ::epoll_ctl(epoll_.get(), EPOLL_CTL_ADD, made->descriptor.get(), &event) != 0)
-    refuse(errno_text("the harness cannot watch one more descriptor"));
+    refuse(errno_text("the harness cannot add another file descriptor to epoll"));
   watched_[made->number] = std::move(call);
   return made;
 }

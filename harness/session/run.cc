@@ -283,7 +283,9 @@ std::vector<std::string> Run::notes() const {
   for (const std::string& lost : session_->lost()) notes.push_back("The verdict is unknown, because " + lost);
   if (!protected_.empty()) notes.push_back(protection_note(protected_));
   if (session_->testbed().over_budget()) {
-    notes.emplace_back("The run exceeded its budget (docs/fuzzing.md), and was checked only up to that point.");
+    notes.emplace_back(
+        "The run exceeded its budget of simulated events or memory (docs/fuzzing.md), and was checked only up to that "
+        "point.");
   }
   if (std::string why = session_->testbed().malformed_answer(); !why.empty()) notes.push_back(std::move(why));
   if (settings().live) notes.push_back(live_note(session_->recorder().live(), phases().stopped_early()));

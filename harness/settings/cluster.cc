@@ -154,8 +154,8 @@ std::vector<RunFlag> node_count_flags() {
       rows::unwritten({"ssh-config", "FILE", kClusterFlags, "with --hosts: use this file instead of ~/.ssh/config"},
                       &SshSettings::config),
       rows::unwritten(rows::duration({"ssh-lease", "TIME", kClusterFlags,
-                                      "with --hosts: a host that is out of contact for this long counts as lost, and "
-                                      "stops its node (default 15s)"},
+                                      "with --hosts: after this long without contact, the harness considers a host "
+                                      "lost, and the host stops its node (default 15s)"},
                                      &SshSettings::lease))};
   rows::append(table, ssh, &RunSettings::ssh);
   return table;
@@ -182,8 +182,8 @@ std::vector<RunFlag> cluster_flags() {
       {.name = "sim-drawn",
        .argument = "PART/OF",
        .group = kClusterFlags,
-       .help = "with --sim: split messages and fsyncs into OF groups; only group PART gets random delays, the rest the "
-               "minimum. Used by shrinking (default 0/1)",
+       .help = "with --sim: used by shrinking; 3/8 gives random delays only to group 3 of 8 groups of messages and "
+               "fsyncs, and the minimum delay to the rest (default 0/1)",
        .read = read_share,
        .write = [](const RunSettings& s) -> rows::Written {
          const sim::Share& drawn = s.world.drawn;

@@ -19,9 +19,9 @@ std::vector<FlagRow<workloads::Shape>> shape_flags() {
       rows::number({"key-life", "COUNT", kLoadFlags,
                     "maximum operations on a key before a new key replaces it (default: a few hundred)"},
                    &Shape::key_life),
-      rows::number(
-          {"items", "COUNT", kLoadFlags, "carts and sets: number of different items, 1 or more (default: all)"},
-          &Shape::items),
+      rows::number({"items", "COUNT", kLoadFlags,
+                    "carts and sets: number of different items, 1 or more (default: all that the workload has)"},
+                   &Shape::items),
       rows::number({"unidentified", "PERCENT", kLoadFlags,
                     "counters: percentage of increments that have no ID and are never retried (default 0)"},
                    &Shape::unidentified_percent),
@@ -114,8 +114,8 @@ std::vector<RunFlag> load_flags() {
   };
   rows::append(table, shape_flags(), &RunSettings::shape);
   table.push_back(rows::one_of({"coordination", "WHO", kLoadFlags,
-                                "server: each client sends all requests to one node; client: it sends each to a "
-                                "replica of the key (default server)"},
+                                "server: each client sends all requests to one node; client: each request goes "
+                                "directly to a replica of its key (default server)"},
                                &RunSettings::coordination, "coordination"));
   return table;
 }

@@ -39,7 +39,7 @@ std::vector<FlagRow<ProgramSettings>> program_rows() {
           {"latency", "MILLIS", kProgramFlags, "mean delay of messages among nodes and services (default 0)"},
           &ProgramSettings::latency),
       rows::text({"latency-dist", "TYPE", kProgramFlags,
-                  "distribution of that delay: constant, uniform or exponential (default constant)"},
+                  "distribution of message delays: constant, uniform or exponential (default constant)"},
                  &ProgramSettings::latency_dist),
       rows::number({"require-msgs-per-op", "COUNT", kProgramFlags,
                     "maximum messages between servers per operation (default: reported only)"},

@@ -43,8 +43,8 @@ FlagRow<ClusterSettings> conflicts_flag() {
           .argument = "RULE",
           .group = kVerdictFlags,
           .help =
-              "last-write-wins: a register may lose its latest write if clocks are skewed; logical-clocks: also to an "
-              "earlier write that it had not seen (default: what the target declares)",
+              "last-write-wins: an earlier write may win over a later one if clocks are skewed; logical-clocks: also "
+              "if the later write had not seen it (default: what the target declares)",
           .read =
               [](ClusterSettings& cluster, const std::string& typed) {
                 cluster.declared.last_write_wins = true;
@@ -101,7 +101,7 @@ std::vector<RunFlag> verdict_flags() {
           {.name = "require-availability",
            .argument = "SHARE",
            .group = kVerdictFlags,
-           .help = "fraction of operations that must be answered, 0 to 1 (default: reported only)",
+           .help = "fraction of operations that must be answered, 0 to 1 (default: no minimum)",
            .read = read_availability,
            .write =
                [](const RunSettings& s) {

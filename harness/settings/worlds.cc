@@ -55,8 +55,9 @@ struct Worlds {
 Worlds worlds_of_dynamo() {
   const Lacks real = {kNoMaelstromFlags,
                       {Feature::kTriggers, "messages can trigger faults only in simulation: add --sim"}};
-  const Lacks simulated = {
-      kNoMaelstromFlags, kNoDiskRules, {Feature::kTargetCheck, "--sim needs a target file here, and {} is not one"}};
+  const Lacks simulated = {kNoMaelstromFlags,
+                           kNoDiskRules,
+                           {Feature::kTargetCheck, "with --sim, this command needs a target file, and {} is not one"}};
   Worlds worlds{real_time_world(TestbedKind::kReal, kRealHosts, real),
                 virtual_time_world(TestbedKind::kBuiltIn, kSimulatedHosts, simulated)};
   // Searches use keys that are seldom or never read on purpose; the dumps still show them.

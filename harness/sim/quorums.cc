@@ -254,7 +254,7 @@ void Quorums::on_answer(int node, const node::Words& request, const std::string&
   // and match only because their causal context includes this write.
   if (!is_on_quorum(write)) std::for_each(sent.begin(), recent, add_copy);
   if (!is_on_quorum(write)) {
-    return broke_(node, reads ? "returned a value in MODE lin that is not stored on a majority"
+    return broke_(node, reads ? "answered a linearizable read with a value that is not stored on a majority"
                               : "acknowledged a write that more than N-W owners lack");
   }
   // Keep checking the write, unless every disk that had it was lost before the acknowledgement.

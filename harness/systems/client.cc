@@ -183,7 +183,7 @@ struct Client::Impl {
       } else if (open && written) {
         return answered(std::move(reply));
       } else {
-        return lose("the node sent a reply without a request");
+        return lose("the node sent a reply when no request was pending");
       }
     }
   }

@@ -67,7 +67,7 @@ Attempt check_fate(const StepContext& context, const std::string& question, cons
   });
   const checkers::List& moments = story.results["moments"].list();
   const Value* gone = last_of(moments, "lost");
-  if (gone == nullptr) return {false, "the story of that item does not show that it was lost", "", "", ""};
+  if (gone == nullptr) return {false, "`harness story` does not show that this item was lost", "", "", ""};
   if (question == "last_on") {
     const bool right = (*gone)["node"].string() == answer;
     return {right, right ? "" : fmt::format("{} was not the last node that had the item", answer), "", "", ""};

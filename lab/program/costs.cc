@@ -234,7 +234,7 @@ Cost::Count sync_bytes(const plugin::Plug* part) {
   if (scene.held(2, 0) != scene.held(0, 0)) return tl::unexpected<std::string>("After 5 s n3 still lacks it.");
   if (!finds_all_differences(part)) {
     return tl::unexpected<std::string>(
-        "That difference is repaired. But when n3 has missed 100 writes, it still lacks some of them after 5 s.");
+        "The one missed write is repaired. But when n3 has missed 100 writes, it still lacks some of them after 5 s.");
   }
   return bytes;
 }
@@ -263,8 +263,7 @@ const char* join_that_stalls(const plugin::Plug* part) {
   scene.world().start(3);
   scene.time().run_for(5s);
   if (scene.lacked_by(0, kSceneKeys).empty()) return nullptr;
-  return "When the join cannot finish, n1 erases records during the change, although it is still one of their "
-         "replicas.";
+  return "When the join cannot finish, n1 erases records during the change, although it is still a replica for them.";
 }
 
 const char* join_that_one_misses(const plugin::Plug* part) {
@@ -323,7 +322,8 @@ const char* records_left_behind(const plugin::Plug* part) {
       return "When n1 has the only copy of a moved record, it erases that copy before every new replica has it on "
              "disk.";
     }
-    if (scene.held(home, old) != new_state) return "When n1 hands over an old state, a replica loses a newer write.";
+    if (scene.held(home, old) != new_state)
+      return "When n1 hands over an outdated version of a record, a replica loses a newer write.";
   }
   return nullptr;
 }
@@ -336,7 +336,7 @@ Cost::Count copies_kept(const plugin::Plug* part) {
   scene.time().run_for(20s);
   bool moved = false;
   for (int number = 0; number < kSceneKeys; ++number) moved = moved || !scene.held(3, number).empty();
-  if (!moved) return tl::unexpected<std::string>("After 20 s it holds none of them.");
+  if (!moved) return tl::unexpected<std::string>("After 20 s the new node holds none of the keys.");
   const int64_t copies = scene.items(Table::kRecords);
   if (copies > int64_t{3} * kSceneKeys) return copies;
   for (const auto variant : {join_that_stalls, join_that_one_misses, records_left_behind}) {

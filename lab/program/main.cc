@@ -270,7 +270,7 @@ int check_work(LabFlags flags) {
   if (const int failed = keep_failure(terminal, *work, last); failed != 0) return failed;
   if (grade.prediction.empty())
     terminal.print_line("\n  prediction.txt has no answer yet; any answer earns a point, right or wrong");
-  if (last.kept) terminal.print_line("\n  All promises kept, in a few runs each. Grading uses more runs.");
+  if (last.kept) terminal.print_line("\n  All promises kept. Each was tested in only a few runs; grading uses more.");
   if (last.undecided)
     terminal.print_line(fmt::format(
         "\n  This check was inconclusive; it did not fail. To give it more time, run: {} lab grade", program_name()));

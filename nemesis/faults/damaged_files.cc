@@ -32,7 +32,9 @@ void draw_damage(ScheduleBuilder& builder) {
 
 Nemesis damaged_files() {
   return {.name = "damaged-files",
-          .what = "kills a minority, flips a bit or truncates a file, and restarts it (the node may refuse to start)",
+          .what =
+              "kills a minority of nodes, flips a bit in a file or truncates it, and restarts them (they may refuse to "
+              "start)",
           .draw = draw_damage,
           .actions = {Id::kFlipBit, Id::kTruncateFile},
           .takes_aim = true,

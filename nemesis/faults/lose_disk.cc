@@ -72,8 +72,8 @@ std::string why_no_losses(const Settings& settings) {
 
 std::string why_no_old_disks(const Settings& settings) {
   if (std::count(settings.nemeses.begin(), settings.nemeses.end(), kLoseMany) > 0)
-    return "lose-many-disks and old-disk cannot be combined: no node might be left that can recognize a restored disk "
-           "as outdated";
+    return "lose-many-disks and old-disk cannot be combined: together they could wipe every node that can recognize a "
+           "restored disk as outdated";
   return why_no_losses<kOldDisk>(settings);
 }
 

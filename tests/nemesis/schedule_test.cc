@@ -108,9 +108,11 @@ TEST(Schedule, FaultsOfTheSimulatedWorldAreWrittenAsTheyWereRead) {
   ASSERT_TRUE(schedule) << schedule.error();
   EXPECT_EQ(to_text(*schedule), text);
   EXPECT_EQ(error_of("@1s bad-network 10"),
-            "line 1: bad-network: expected LOST and DOUBLED in percent, optionally followed by disordered");
+            "line 1: bad-network: expected the percentages of lost and of duplicated messages, and optionally the word "
+            "disordered");
   EXPECT_EQ(error_of("@1s bad-network 101 0"),
-            "line 1: bad-network: expected LOST and DOUBLED in percent, optionally followed by disordered");
+            "line 1: bad-network: expected the percentages of lost and of duplicated messages, and optionally the word "
+            "disordered");
   EXPECT_EQ(error_of("@1s slow-links n1>n2"),
             "line 1: slow-links: expected MILLISECONDS, at most 10000, and from>to …");
   EXPECT_EQ(error_of("@1s slow-links 5 n1"), "line 1: \"n1\" is not a link: expected from>to");

@@ -176,8 +176,9 @@ TEST_F(Story, OfAHistoryFromElsewhereTellsWhatClientsSaw) {
 TEST_F(Story, WhatCannotBeToldIsRefusedByName) {
   told({"--sim", "--seed", "3", "--time-limit", "1s"}, 0, {"--key", "cart:1"});
   EXPECT_TRUE(
-      has(workshop.run({"story"}).errors, "nothing went wrong with any key: name one, with --key; there are cart:"));
-  EXPECT_TRUE(has(workshop.run({"story", "--key", "cart"}).errors, "--key cart: no operation is about it; there are"));
+      has(workshop.run({"story"}).errors, "nothing went wrong with any key: name one with --key; the keys are cart:"));
+  EXPECT_TRUE(
+      has(workshop.run({"story", "--key", "cart"}).errors, "--key cart: no operation uses this key; the keys are"));
   EXPECT_TRUE(has(workshop.run({"story", "--op", "99999999"}).errors, "--op 99999999: no operation"));
   EXPECT_TRUE(has(workshop.run({"story", "--item", "milk"}).errors, "name its key too"));
   EXPECT_EQ(workshop.run({"story", "nowhere"}).exit_code, 254);

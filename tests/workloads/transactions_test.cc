@@ -88,7 +88,8 @@ TEST(OperationWords, ATransactionsStepsAreAKeyEach) {
   const auto parsed = parse_operation({"append.txn", "r", "3", "append", "4"});
   ASSERT_TRUE(parsed) << parsed.error();
   EXPECT_EQ(to_json(make_workload("append", {})->bind(0, *parsed).value), R"([["r",3,null],["append",4,1]])");
-  const std::string expected = "append.txn: expected r KEY or append KEY, up to 100 of them, keys from 0";
+  const std::string expected =
+      "append.txn: expected up to 100 operations, each r KEY or append KEY, where KEY is 0 or more";
   for (const std::vector<std::string>& wrong : std::vector<std::vector<std::string>>{{"append.txn"},
                                                                                      {"append.txn", "r"},
                                                                                      {"append.txn", "w", "3"},

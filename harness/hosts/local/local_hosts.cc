@@ -127,7 +127,8 @@ tl::expected<std::unique_ptr<LocalHosts>, std::string> make_this_way(Way way, st
   if (const Status entered = (*namespace_host)->enter_hub(way); !entered) return tl::make_unexpected(entered.error());
 
   const std::string why_no_firewall = fmt::format(
-      "{}. Until then all nodes share one network, which cannot be partitioned; a simulated run (--sim) works anywhere",
+      "{}. Without network namespaces, all nodes share one network, which cannot be partitioned; a simulated run "
+      "(--sim) works anywhere",
       refused.empty() ? "network namespaces were not requested" : refused);
   std::vector<RealHosts::Site> sites;
   for (const Host& host : hosts) {

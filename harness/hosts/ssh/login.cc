@@ -203,7 +203,7 @@ std::string SshLogin::complaints() const {
 std::string SshLogin::why_refused(Channel::Failure failure) {
   constexpr int kSshFailed = 255;
   if (failure == Channel::Failure::kSilent) {
-    return fmt::format("the login was silent for {} s: does the shell's start-up file wait for input?",
+    return fmt::format("the ssh session produced no output for {} s: does the shell's start-up file wait for input?",
                        kLoginLimit.count());
   }
   const std::optional<int> code = await_exit(kLastWordsLimit);

@@ -33,7 +33,7 @@ std::string text_of_links(const checkers::List& cuts) {
   for (const Value& cut : cuts) {
     if (cut.list().size() == 2) unheard[cut.list()[1].string()].push_back(cut.list()[0].string());
   }
-  if (unheard.empty() || unheard.size() > kMaxNamed) return "each node hears only some of the others";
+  if (unheard.empty() || unheard.size() > kMaxNamed) return "each node receives messages from only some of the others";
   std::vector<std::string> clauses;
   clauses.reserve(unheard.size());
   for (const auto& [node, others] : unheard)
@@ -139,8 +139,8 @@ std::string text_of_fault(const Event& event, size_t all) {
       {"cut-power", "power cut at {}: what was not synced to disk may be lost"},
       {"unplug", "the host of {} is unplugged"},
       {"old-disk", "the disk of {} is replaced by an old backup"},
-      {"flip-bit", "a kill of {}, and a bit is flipped in a file"},
-      {"truncate-file", "a kill of {}, and a file is truncated"},
+      {"flip-bit", "a bit is flipped in a file after killing {}"},
+      {"truncate-file", "a file is truncated after killing {}"},
       {"slow-links", "some links become slow"},
       {"fast-links", "the links are fast again"},
       {"pass-messages", "all messages are delivered again"},
@@ -167,7 +167,7 @@ std::string text_of_fault(const Event& event, size_t all) {
     case Effect::kDiskLost:
       return fmt::format("{} {} killed, and the disk is lost", who, one ? "is" : "are");
     case Effect::kRepliesLost:
-      return fmt::format("some replies of {} to clients are lost", who);
+      return fmt::format("some replies from {} to clients are lost", who);
     case Effect::kRepliesHeard:
       return "replies are no longer lost";
     case Effect::kJoins:

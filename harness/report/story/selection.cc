@@ -57,7 +57,7 @@ void choose_rivals(Selection& s, const Subject& subject) {
   for (const auto& [write, having, lacking] : s.sides) {
     writes.push_back(write);
     if (logged) continue;  // the story follows the write through the logs
-    s.conclusions.push_back(fmt::format("In the end, reads show {} through {}, and not through {}.",
+    s.conclusions.push_back(fmt::format("In the end, {} is visible in reads from {}, but not in reads from {}.",
                                         whose(Trace(*write)), all_of(having), all_of(lacking)));
   }
   if (subject.found != "stale replica") return choose_instead(s, writes);

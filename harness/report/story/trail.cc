@@ -163,7 +163,7 @@ std::string tell_fate(Draft& draft, const Trail& trail) {
   const std::string it = whose(trail.trace), &key = draft.subject.key;
   const std::string at_the_read = state_behind_the_read(draft, trail);
   if (holders.empty() && hints.empty() && !trail.loss.empty()) {
-    conclude(draft, fmt::format("{} is on no node any more: {}", it, trail.loss));
+    conclude(draft, fmt::format("{} is no longer stored on any node: {}", it, trail.loss));
     return trail.loss + ", and no node kept a copy";
   }
   if (!without.empty()) {

@@ -76,8 +76,8 @@ tl::expected<void, std::string> validate(const ExploreSettings& settings) {
   for (const TinyStep& step : settings.script) {
     if (step.kind != TinyStep::Kind::kRetry || workload == TinyWorkload::kCounter || workload == TinyWorkload::kCart)
       continue;
-    return tl::unexpected(
-        fmt::format("writes of a {} have no operation id here, so they cannot be retried", to_string(workload)));
+    return tl::unexpected(fmt::format("writes in the {} workload have no operation id, so the script cannot retry them",
+                                      to_string(workload)));
   }
   return {};
 }

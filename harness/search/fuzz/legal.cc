@@ -59,7 +59,7 @@ std::string why_illegal(const RunSettings& candidate, const RunSettings& origina
     return "the guarantees of a run without faults";
 
   const bool limited = has_performance_limits(candidate);
-  if (limited && !has_same_pace(candidate, original)) return "the same performance of another cluster";
+  if (limited && !has_same_pace(candidate, original)) return "the same performance from a different cluster";
   if (limited && !keeps_enough_operations(candidate, original)) return "the same performance for other operations";
   if ((limited || std::ranges::any_of(faults, nemesis::needs_calm, &nemesis::FaultEvent::action)) &&
       nemesis::lasts_longer(faults, before, candidate.time_limit))

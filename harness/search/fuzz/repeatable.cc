@@ -52,8 +52,8 @@ std::string difference_between(const Said* first, const Said* again) {
   if (first->node == again->node && first->at == again->at) return before + ", but in the second run " + after;
   const std::chrono::duration<double, std::micro> later = again->at - first->at;
   if (first->node == again->node && first->line == again->line && std::chrono::abs(later).count() < 1000) {
-    return before + fmt::format(", and the same in the second run, but {:.3f} µs {}", std::chrono::abs(later).count(),
-                                later.count() > 0 ? "later" : "earlier");
+    return before + fmt::format("; the second run had the same output, but {:.3f} µs {}",
+                                std::chrono::abs(later).count(), later.count() > 0 ? "later" : "earlier");
   }
   return before + fmt::format("; in the second run, the next output came from {} at {:.3f} s: {}", again->node,
                               seconds(*again), after);

@@ -6,7 +6,7 @@ std::string statement_of(const std::string& law) {
   if (law == kIdempotence) return "merging a state with itself must change nothing";
   if (law == kCommutativity) return "merge(a, b) must equal merge(b, a)";
   if (law == kAssociativity) return "merge(merge(a, b), c) must equal merge(a, merge(b, c))";
-  if (law == kGrowth) return "merging a state with an earlier one of its replica must change nothing";
+  if (law == kGrowth) return "merging a state with an earlier state of the same replica must change nothing";
   return "replicas that have received the same updates must have the same value";
 }
 

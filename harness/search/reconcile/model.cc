@@ -426,7 +426,7 @@ const std::vector<KindInfo>& kinds() {
   static const std::vector<KindInfo> all = {
       {"values", "Dynamo's siblings: a write replaces what its client had read", "values", kDefault, false,
        make<SiblingsModel>},
-      {"cart", "Dynamo's cart: a removal names the additions that its client had read", "items", kDefault, false,
+      {"cart", "Dynamo's cart: a removal undoes only the additions that its client had read", "items", kDefault, false,
        make_cart},
       {"counter", "the sum of all increments", "total", kOptional, true, make_counter<false>},
       {"grow-only-counter", "the sum of all increments, which are never negative", "total", kOptional, true,
@@ -438,7 +438,8 @@ const std::vector<KindInfo>& kinds() {
        make<SetModel, Bias::kRemoveWins>},
       {"two-phase-set", "a removed element can never be added again", "value", kNever, true,
        make<SetModel, Bias::kRemovedForEver>},
-      {"mv-register", "all writes that no later write has seen", "value", kNever, true, make<MultiValueModel>},
+      {"mv-register", "keeps all concurrent writes; a write replaces those that it saw", "value", kNever, true,
+       make<MultiValueModel>},
       {"register", "one of the concurrent writes, the same at all replicas", "value", kNever, true,
        make<OneValueModel>},
       {"lww-register", "the write with the latest timestamp", "value", kNever, true, make_last_write},

@@ -75,7 +75,8 @@ tl::expected<Rules, std::string> rules_for(const std::string& kind, const Wishes
   if (const std::string why = check_amounts(rules.amounts); !why.empty()) return tl::unexpected(why);
   if (rules.replicas > 1 && !rules.merges && rules.deltas == Deltas::kNone) {
     return tl::unexpected<std::string>(
-        "the program does not implement merge, so its replicas need deltas: causal or any");
+        "the program does not implement merge, so its replicas must exchange deltas: use --deltas causal or --deltas "
+        "any");
   }
   if (is_laws(kind) && rules.replicas == 1)
     return tl::unexpected<std::string>("--kind laws needs two replicas or more");
@@ -137,7 +138,8 @@ tl::expected<Plan, std::string> make_plan(Reconciler& reconciler, const Wishes& 
     const auto known = kind_named(kind);
     if (!known) return tl::unexpected(fmt::format("--kind \"{}\": {}, all", kind, known.error()));
     if (wishes.local == false && updates_are_local(**known, false)) {
-      return tl::unexpected(fmt::format("--contexts: updates of {} are always local", kind));
+      return tl::unexpected(fmt::format(
+          "--contexts cannot be used with {}: its updates always apply to the replica's current state", kind));
     }
   }
   const auto program = parse_description(reconciler.describe());

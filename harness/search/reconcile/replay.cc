@@ -343,8 +343,8 @@ class Replay {
     ++coverage_.equal_times;
     if (changed || !states_.ignores_second_write(write, previous["value"])) return;
     throw Failure{.cause = Failure::Cause::kWrongValue,
-                  .text = fmt::format("then {} has dropped {}: of its own two writes with the same timestamp it keeps "
-                                      "the first, regardless of their values",
+                  .text = fmt::format("then {} has dropped {}: when two of its own writes have the same timestamp, it "
+                                      "keeps the first, regardless of their values",
                                       state.name, printed_name(write["value"])),
                   .state = state.json,
                   .expected = write["value"],

@@ -139,7 +139,7 @@ std::vector<Json> States::own_operations(const State& state) {
   const Json answer = ask(text, "operations");
   const Json& listed = answer["operations"];
   if (!listed.is_array() || std::find(listed.begin(), listed.end(), nullptr) != listed.end()) {
-    throw bad_answer(answer, text, "\"operations\" must be a list without null");
+    throw bad_answer(answer, text, "\"operations\" must be a list with no null elements");
   }
   return listed.get<std::vector<Json>>();
 }

@@ -204,8 +204,8 @@ Checked check_dynamo_faults(const ClusterSettings& cluster, std::vector<std::str
   if (!kill_targets.empty()) std::erase(nemeses, "kill");
   if (in_memory && any(&Nemesis::kills) && cluster.write_quorum < 2) {
     return tl::unexpected(
-        fmt::format("with storage memory, nemesis kill loses data, and write_quorum {} tolerates no lost node: use "
-                    "storage lmdb or a write_quorum of 2, or choose the nodes with --kill",
+        fmt::format("with in-memory storage, a killed node loses its data, and with write_quorum {} that may be the "
+                    "only copy: use storage lmdb or a write_quorum of 2, or choose the nodes with --kill",
                     cluster.write_quorum));
   }
   return {};

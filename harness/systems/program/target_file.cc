@@ -311,7 +311,7 @@ void read_quorums(Fields& top, const checkers::Guarantees& guarantees, TargetFil
   if (!named) return;
   c.rules = &rules_of_named_quorums();
   if (promises(Order::kReadAfterWrite) && c.read_quorum + c.write_quorum <= c.replicas) {
-    top.refuse("promises", fmt::format("read-after-write needs R+W = {}+{} to exceed replicas = {}", c.read_quorum,
+    top.refuse("promises", fmt::format("read-after-write needs R+W > N, but R={}, W={} and N={}", c.read_quorum,
                                        c.write_quorum, c.replicas));
   }
   if (guarantees.survives_lost_disks.value_or(0) >= c.write_quorum)

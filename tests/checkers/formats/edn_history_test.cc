@@ -124,7 +124,7 @@ TEST(JepsenHistory, CompletionsAloneAreWrittenBackWithoutInvocations) {
   EXPECT_EQ(back, text);
   EXPECT_EQ(error_of(text + "{:type :invoke, :process 1, :f :txn, :value [[:r :x nil]]}\n"),
             "h:3:1: process 1 invokes txn, but the history began with a completion without an invocation: all "
-            "transactions must have one, or none");
+            "transactions must have an invocation, or none may");
 }
 
 TEST(JepsenHistory, WhatWeWriteComesBack) {

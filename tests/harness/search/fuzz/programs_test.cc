@@ -161,8 +161,8 @@ TEST_F(Programs, WhereTwoRunsDifferIsSaidInWords) {
   const maelstrom::Said first{1500ms, "n1", R"({"dest":"n2","body":{"type":"a"}})"};
   maelstrom::Said again = first;
   again.at += 2us;
-  EXPECT_EQ(difference_between(&first, &again),
-            "1.500 s after the start, n1 wrote " + first.line + ", and the same in the second run, but 2.000 µs later");
+  EXPECT_EQ(difference_between(&first, &again), "1.500 s after the start, n1 wrote " + first.line +
+                                                    "; the second run had the same output, but 2.000 µs later");
   again = first;
   again.line = R"({"dest":"n2","body":{"type":"b"}})";
   EXPECT_EQ(difference_between(&first, &again),

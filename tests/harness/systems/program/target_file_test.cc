@@ -68,7 +68,7 @@ TEST_F(TargetFileTest, RefusesQuorumsThatContradictThePromises) {
   EXPECT_EQ(error("read_quorum = 1"),
             "line 1: read_quorum: this field also needs replicas, the number of copies of each key");
   EXPECT_EQ(error("replicas = 3\nread_quorum = 1\npromises = 'read-after-write'"),
-            "line 3: promises: read-after-write needs R+W = 1+2 to exceed replicas = 3");
+            "line 3: promises: read-after-write needs R+W > N, but R=1, W=2 and N=3");
   EXPECT_EQ(error("replicas = 3\nread_quorum = 1\npromises = 'linearizable'"),
             "line 2: read_quorum: linearizable needs majority quorums, 2 of 3");
   EXPECT_EQ(error("replicas = 3\nsurvives_lost_disks = 2"),
