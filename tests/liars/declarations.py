@@ -41,7 +41,7 @@ DECLARATIONS: dict[str, tuple[str, list[Store]]] = {
         Store("drops-writes", FRESH, "--workload cart", INVALID, NO_RIVAL),
         Store("drops-removals", FRESH, "--workload cart", INVALID, "returned item"),
         Store("forgets-last", ONE, f"--workload cart {POWER}", INVALID, "does not explain this"),
-        Store("forgets-all", "settle_seconds = 5", f"--workload cart {POWER} {BUSY}", INVALID, "far too often"),
+        Store("forgets-all", "settle_seconds = 5", f"--workload cart {POWER} {BUSY}", INVALID, "far more often than merging"),
         Store("rewrites-old-carts", "settle_seconds = 2", f"--workload cart {POWER} {BUSY}", VALID, "allowed"),
         Store("rewrites-old-carts", f"{FRESH}; settle_seconds = 2", "--workload cart", INVALID, "stale read"),
     ]),

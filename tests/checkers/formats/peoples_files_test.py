@@ -318,7 +318,7 @@ class Readings(Case):
             self.expect(code, history, "", *flags)
         plain = lines(calls(put("a"), get("a")))
         for says, flag in (("no row has the field", "--field=key=k"), ("the roles are", "--field=keys=key"),
-                           ("no such array", "--rows=a"), ("exact or text", "--values=7"), ("ns, us, ms, s", "--unit=start=days")):
+                           ("no such array", "--rows=a"), ("exact or text", "--values=7"), ("ns, us, ms or s", "--unit=start=days")):
             self.expect(REFUSED, plain, says, flag)
         self.expect(REFUSED, "{:process 0 :type :invoke :f :read}\n", "apply only to", "--absent=0")
         self.expect(REFUSED, json.dumps({"a": calls(put("a")), "b": calls(get("a"))}), "--rows a, --rows b")
