@@ -83,12 +83,17 @@ const std::vector<Checker>& table_of_checkers() {
       {{"sessions", "read your writes, monotonic reads, monotonic writes, writes follow reads"},
        {"register"},
        check_sessions},
-      {{"causal", "every session of a register sees causes before effects (CC)"}, {kElsewhere}, check_causal},
+      {{"causal",
+        "causal consistency (CC) of registers: a client that sees a write also sees the writes that causally precede "
+        "it"},
+       {kElsewhere},
+       check_causal},
       {{"causal-convergent",
         "every session sees causes before effects, and all sessions agree on the order of concurrent writes (CCv)"},
        {kElsewhere},
        check_causal_convergent},
-      {{"quorum-reads", "a strict read reflects every strict write acknowledged before it began, where R+W > N"},
+      {{"quorum-reads",
+        "with strict quorums and R+W > N, a read reflects every write that was acknowledged before the read began"},
        {std::begin(kStored), std::end(kStored)},
        check_quorum_reads},
       {.info = {"linearizable",
@@ -130,8 +135,8 @@ const std::vector<Checker>& table_of_checkers() {
        .check = check_staleness,
        .only_by_name = true},
       {.info = {"holders",
-                "the reply to every acknowledged write names W different nodes that store it; with strict quorums, "
-                "only its replicas"},
+                "the reply to every acknowledged write names W different nodes that store the write; with strict "
+                "quorums, all must be replicas of its key"},
        .check = check_holders,
        .has_material = names_any_holders},
       {.info = {"routing", "nodes in the same epoch have the same routing table"},
@@ -150,8 +155,8 @@ const std::vector<Checker>& table_of_checkers() {
        .has_material = has_patterns},
       {.info = {"faults", kFaultsPromise}, .check = check_fault_effects, .has_material = has_measured_faults},
       {.info = {"messages",
-                "reports messages per operation and stable latencies of Maelstrom nodes, and checks them if a "
-                "--require flag sets a limit"},
+                "for Maelstrom nodes: reports messages per operation and the time until a value is visible on all "
+                "nodes; flags such as --require-msgs-per-op set limits"},
        .check = check_messages,
        .has_material = has_counted_messages},
       {{"clock", "reports the offset of each node's clock, for a plot"}, {kElsewhere}, check_clock},

@@ -65,9 +65,7 @@ class CasRegisters : public Workload {
 
 WorkloadInfo lin_kv() {
   return {.name = "lin-kv",
-          .what =
-              "linearizable registers: like the workload register with --lin, plus compare-and-set if the store "
-              "supports it",
+          .what = "linearizable registers: read, write, and compare-and-set if the store supports it",
           .data = Operation::Kind::kRegister,
           .make = [](const Load& load) -> std::unique_ptr<Workload> {
             auto registers = make_workload("register", load);

@@ -281,9 +281,8 @@ Result check_availability(const CheckerInput& input) {
       witness.anomaly = "unavailable";
       witness.events = std::move(refused);
       witness.explanation = fmt::format(
-          "{} of {} operations were answered ({}), but {:.4g} % were required: {}. The operations shown are {}.",
-          all.answered, all.all, percent(all.answered, all.all), *history.test.require_availability * 100,
-          join(shares, "; "),
+          "{} of {} operations were answered ({}), but {:.4g} % were required: {}. This report lists {}.", all.answered,
+          all.all, percent(all.answered, all.all), *history.test.require_availability * 100, join(shares, "; "),
           all.all - all.answered > static_cast<int64_t>(kUnansweredShown) ? "some of the unanswered operations"
                                                                           : "the unanswered operations");
       result.witnesses.push_back(std::move(witness));

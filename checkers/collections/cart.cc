@@ -401,8 +401,8 @@ void CartChecker::summarize() {
                         : fmt::format(" (expected with {}){}", expected_of("union"), example(returned_names_)));
   }
   if (!returned_judged && violations_.count() > 0)
-    result_.summary +=
-        fmt::format("; {} of these cannot be explained by {}", violations_.count(), expected_of("union"));
+    result_.summary += fmt::format("; {} of these anomalies cannot be explained by merging with {}",
+                                   violations_.count(), expected_of("union"));
   exemptions_.move_into(result_);
   if (dishonest_.count() > 0)
     result_.summary += fmt::format("; {} {} with an unexpected item, a duplicate or a wrong quantity",

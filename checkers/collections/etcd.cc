@@ -208,8 +208,8 @@ class EtcdJudge {
       const EtcdCall* earlier = later == highest.begin() ? nullptr : std::prev(later)->second;
       if (earlier != nullptr && call.revision - call.writes < earlier->revision) {
         report("revision goes back", call, earlier->operation,
-               fmt::format("B had revision {} before A began, yet A found revision {}", earlier->revision,
-                           call.revision - call.writes));
+               fmt::format("B returned revision {} before A began, yet A found the store at the older revision {}",
+                           earlier->revision, call.revision - call.writes));
       }
       if (highest.empty() || highest.rbegin()->second->revision < call.revision) highest[call.known_at] = &call;
     }

@@ -161,7 +161,8 @@ Result check_kafka(const CheckerInput& input) {
   if (killed) {
     result.summary += fmt::format("; checked only until {}, when a node lost its in-memory state", seconds(*killed));
   } else if (unjudged > 0) {
-    result.summary += fmt::format("; no final poll reached {}", count(unjudged, "other message"));
+    result.summary +=
+        fmt::format("; {} could not be checked, because no final poll read that far", count(unjudged, "other message"));
   }
   if (const int64_t others = findings.count() - lost; others > 0)
     result.summary += "; " + count(others, "contradiction") + " about offsets";

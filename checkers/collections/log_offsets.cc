@@ -129,8 +129,9 @@ void LogOffsets::judge_read_order(const LogHistory::Read& read, const std::set<s
       skipped = first_after(skipped->offset);
     if (skipped != nullptr && skipped->offset < entry.first) {
       return report(words_.read_skips, {read.operation, skipped->by}, [&] {
-        return fmt::format("A shows offset {} but not offset {} before it, where B has the {} {}", entry.first,
-                           skipped->offset, words_.record, excerpt(skipped->record));
+        return fmt::format(
+            "A returned offset {} but skipped the earlier offset {}, which according to B holds the {} {}", entry.first,
+            skipped->offset, words_.record, excerpt(skipped->record));
       });
     }
     last = entry.first;

@@ -256,8 +256,9 @@ void Queues::summarize() {
     result_.doubt("look in the report for why the final dequeues failed: every node must answer them");
   if (total_ && emptied_ == 0 && !input_.operations.all().empty())
     result_.verdict = imported ? Verdict::kReported : Verdict::kUnknown;
-  result_.summary = fmt::format("{} enqueued, {} dequeued: {} unexpected, {} duplicated, {} without an acknowledgement",
-                                count(put_in_, "element"), taken_, unexpected_, duplicated_, recovered_);
+  result_.summary =
+      fmt::format("{} enqueued, {} dequeued: {} unexpected, {} duplicated, {} whose enqueue was never acknowledged",
+                  count(put_in_, "element"), taken_, unexpected_, duplicated_, recovered_);
   if (unexpected_ > 0 && !input_.options.initial && imported)
     result_.summary += "; if the queue was not empty at first, list its elements with --initial";
   if (total_) {

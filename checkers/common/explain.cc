@@ -71,7 +71,7 @@ std::string describe_with_end(const Operation& operation) {
     return text + fmt::format(", which returned {}", excerpt(to_json(operation.result())));
   }
   if (operation.f() == "remove" && operation.result()["removed"].is_list()) {
-    text += fmt::format(", which named {}", excerpt(to_json(operation.result()["removed"])));
+    text += fmt::format(", which named the tags {} as removed", excerpt(to_json(operation.result()["removed"])));
   }
   if (operation.failed()) return text + ", which failed";
   if (!operation.ok()) return text + ", whose outcome is unknown";

@@ -137,7 +137,7 @@ void CounterChecker::report_final(const CounterHistory& counter, const Operation
     }
     if (last != nullptr) operations.push_back(last);
     std::string text =
-        fmt::format("Let A = the {} of \"{}\" that must count (their sum is {:+d}), B = {}. ",
+        fmt::format("Let A = the {} of \"{}\" that the final value must include (sum {:+d}), B = {}. ",
                     count(final.definite_adds, "increment"), read.key(), must.total(), describe_with_end(read));
     if (last != nullptr)
       text += fmt::format(
@@ -150,7 +150,7 @@ void CounterChecker::report_final(const CounterHistory& counter, const Operation
       text += fmt::format(
           "{} may or may not have been applied{}, so B must be {} {} and {}, yet it is {}",
           count(static_cast<int64_t>(final.optional.size()), "further increment"), open.empty() ? "" : ": " + open,
-          off != 0 ? "between" : "the sum of a subset of them, between", final.low(), final.high(), value);
+          off != 0 ? "between" : "the sum of A plus some subset of these, between", final.low(), final.high(), value);
     }
     text += off == 0 ? "." : fmt::format(": {} {}.", std::abs(off), off < 0 ? "less" : "more");
     if (in_dump)

@@ -42,10 +42,9 @@ CounterBlame blame(const CounterHistory& counter, const CounterFault& fault) {
   const bool above = fault.off > 0;
   const std::string more = above ? "increment" : "decrement", less = above ? "decrement" : "increment";
   const auto same_way = [above](const Operation& add) { return (add.argument().integer() > 0) == above; };
-  CounterMistake repeated{more + " counted twice", fault.may_repeat
-                                                       ? "one was applied twice"
-                                                       : "one that was retried was counted more than once"};
-  CounterMistake failed{"failed " + more + " counted", "one that was reported as failed took effect"};
+  CounterMistake repeated{more + " counted twice", fault.may_repeat ? "an operation was applied twice"
+                                                                    : "a retried operation was counted more than once"};
+  CounterMistake failed{"failed " + more + " counted", "an operation that was reported as failed took effect"};
   CounterMistake lost{"lost " + less, fmt::format("an acknowledged {} was lost", less)};
   for (const Operation* add : counter.adds()) {
     if (fault.surplus && same_way(*add) && (fault.may_repeat || add->attempts() > 1) && add->invoked < fault.ended)

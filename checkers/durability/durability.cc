@@ -37,11 +37,12 @@ std::string durability_summary(const DurabilityTally& tally) {
   }
   std::string summary = lost_of(tally.lost, tally.judged, "write");
   if (!tally.losers.empty() && (*tally.losers.begin())->f() == "txn")
-    summary += ", of " + count(static_cast<int64_t>(tally.losers.size()), "committed transaction");
+    summary +=
+        "; the lost writes belong to " + count(static_cast<int64_t>(tally.losers.size()), "committed transaction");
   if (tally.lost_in_places > 0) summary += fmt::format("; {} of them missing on only some nodes", tally.lost_in_places);
   if (tally.lost_as_expected > 0) summary += fmt::format("; {} lost as expected", tally.lost_as_expected);
   if (const int64_t others = tally.findings.count() - tally.lost; others > 0)
-    summary += fmt::format("; {} that should not be there", count(others, "value"));
+    summary += fmt::format("; reads returned {} that they should not have", count(others, "value"));
   return summary;
 }
 
@@ -117,7 +118,7 @@ void DurabilityTally::add_loss(const std::string& key, const Operation& write, c
       text += "does not show it.";
     }
     const bool everywhere = missed.size() == reads;
-    text += everywhere ? " No final read does." : " The final reads through other nodes are correct.";
+    text += everywhere ? " No final read shows it." : " The final reads through other nodes are correct.";
     const char* loss = write.f() == "txn" ? "lost transaction" : "lost write";
     Witness witness = make_witness(everywhere ? loss : "stale replica", cast, std::move(text));
     witness.key = key;

@@ -191,7 +191,7 @@ void note_unread(const CheckerInput& input, const std::set<std::string>& answeri
     return result.leave_out("locks that may still be held at the end", other_keys);
   std::vector<std::string> idle = members_at_end(input.history);
   std::erase_if(idle, [&answering](const std::string& node) { return answering.contains(node); });
-  if (!idle.empty()) result.summary += ", none of them by " + join(idle);
+  if (!idle.empty()) result.summary += "; no final read was answered by " + join(idle);
   result.leave_out(fmt::format("nodes that answered no final read ({})", join(idle)), std::ssize(idle));
 }
 

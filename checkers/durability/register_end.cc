@@ -59,7 +59,8 @@ Loss loss_in(const Operation& read, const Access& last, const Access* shown, con
 // Names the declaration under which the store could have chosen `older` over `lost`, if there is one.
 std::string_view rule_that_allows(const Operation& older, const Operation& lost, const DurabilityTally& tally) {
   if (!tally.input.promises.by_clock) return tally.input.clocks_may_swap(older, lost) ? "last-write-wins" : "";
-  return !tally.input.promises.guarantees.logical_clocks && tally.lag.unseen(older, lost) ? "logical-clocks" : "";
+  const bool could_declare_it = tally.input.promises.declared && !tally.input.promises.guarantees.logical_clocks;
+  return could_declare_it && tally.lag.unseen(older, lost) ? "logical-clocks" : "";
 }
 
 }  // namespace
@@ -103,7 +104,8 @@ void judge_register_end(const std::string& key, const KeyEnd& end, DurabilityTal
   if (missed.empty()) return;
   const Operation& lost = *first.lost->operation;
   const Operation* older = first.shown != nullptr && first.shown->operation != &lost ? first.shown->operation : nullptr;
-  if (older != nullptr && tally.rule_to_suggest.empty()) tally.rule_to_suggest = rule_that_allows(*older, lost, tally);
+  if (older != nullptr && missed.size() == end.reads.size() && tally.rule_to_suggest.empty())
+    tally.rule_to_suggest = rule_that_allows(*older, lost, tally);
   tally.add_loss(key, lost, fmt::format("wrote {} to key {}", excerpt(to_json(*first.lost->value)), key), missed,
                  end.reads.size(), older);
 }

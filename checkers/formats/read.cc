@@ -50,7 +50,8 @@ bool looks_like_edn(std::string_view head) {
 // file, but a log's first operation may come after many lines of cluster setup.
 tl::expected<PackedHistory, ReadError> read_late_log(TextInput& in, const Reading& how) {
   const ReadError none{
-      1, 1, "expected JSON, CSV with the columns f and start, EDN or Jepsen's log, found no operation in any line"};
+      1, 1,
+      "no line of the file is an operation; expected JSON, EDN, a Jepsen log, or CSV with the columns f and start"};
   if (in.head().find('\0') != std::string_view::npos) return tl::unexpected(none);
   auto log = read_log(in, how);
   if (log && log->events == 0) return tl::unexpected(none);

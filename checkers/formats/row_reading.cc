@@ -16,21 +16,40 @@ constexpr std::string_view kRoleNames[kRoleCount] = {"start",    "end",       "d
 constexpr std::string_view kMeaningNames[] = {"ok", "absent", "refused", "failed", "unknown", "skip", "call"};
 
 constexpr ReadingFlagHelp kReadingFlags[] = {
-    {"rows", "PATH", "the array that holds the rows, such as run.ops"},
-    {"field", "ROLE=PATH", "which field has a role, such as key=Input.Key or duration=latency_ms; key= means no key"},
-    {"ignore", "PATH", "a field that does not matter"},
+    {"rows", "PATH", "path to the array of operations inside a JSON history, such as run.ops"},
+    {"field", "ROLE=PATH",
+     "which field of the history holds the key, start, end, output, etc., such as key=Input.Key or "
+     "duration=latency_ms; key= means that there is no key"},
+    {"ignore", "PATH", "ignore this field in every row of the history, such as meta.trace_id"},
     {"operation", "NAME=F", "maps an operation name in the file to a known one, such as 0=get"},
-    {"absent", "TEXT", "the error, status or output of a read that found nothing; or FIELD=TEXT; * matches anything"},
-    {"refused", "TEXT", "like --absent, for a cas, put-if-absent or delete whose condition did not hold"},
-    {"ok", "TEXT", "like --absent, for an operation that succeeded"},
-    {"failed", "TEXT", "like --absent, for an operation that certainly had no effect"},
-    {"unknown", "TEXT", "like --absent, for an operation that may have had an effect"},
-    {"skip", "TEXT", "like --absent, for rows that are not operations"},
-    {"call", "TEXT", "the value of the event field that marks a call; all other rows are returns"},
-    {"values", "HOW", "exact, or text: 1 and \"1\" are the same value"},
+    {"absent", "TEXT",
+     "the status, error or output that means a read found no value, such as 'redis: nil'; FIELD=TEXT tests any field; "
+     "* is a wildcard"},
+    {"refused", "TEXT",
+     "the status, error or output that means the condition of a cas, put-if-absent or delete was false, such as "
+     "conflict; FIELD=TEXT tests any field; * is a wildcard"},
+    {"ok", "TEXT",
+     "the status, error or output that means an operation succeeded, such as DONE; FIELD=TEXT tests any field; * is a "
+     "wildcard"},
+    {"failed", "TEXT",
+     "the status, error or output that means an operation certainly had no effect, such as rejected; FIELD=TEXT tests "
+     "any field; * is a wildcard"},
+    {"unknown", "TEXT",
+     "the status, error or output that means an operation may or may not have taken effect, such as 'timeout*'; "
+     "FIELD=TEXT tests any field; * is a wildcard"},
+    {"skip", "TEXT",
+     "ignore rows of the history that have this status, error or output; FIELD=TEXT tests any field, such as "
+     "type=heartbeat; * is a wildcard"},
+    {"call", "TEXT",
+     "if calls and returns are separate rows: the event type that marks a call, such as request; all other rows count "
+     "as returns"},
+    {"values", "HOW",
+     "how to compare values in the history: exact (1 and \"1\" differ) or text (1 and \"1\" are equal)"},
     {"times", "HOW",
-     "exact, or rounded if a duration may be one clock tick too short; with this flag, coarse timestamps are accepted"},
-    {"unit", "ROLE=UNIT", "the unit of start or duration, as in duration=ms: ns, us, ms or s"},
+     "how to read the history's times: exact (as written) or rounded (an operation may have ended one clock tick "
+     "later); either makes the check accept coarse timestamps"},
+    {"unit", "ROLE=UNIT",
+     "the unit (ns, us, ms or s) of the history's start times or durations, such as start=us or duration=ms"},
 };
 
 std::vector<std::string> paths_in(std::string_view list) {

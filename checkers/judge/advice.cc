@@ -10,7 +10,8 @@ std::string advice_for(const CheckerInput& input, const Result& result) {
   const std::vector<Operation>& all = input.operations.all();
   if (input.options.stopped()) return "run the check again without interrupting it";
   if (result.summary.starts_with("not checked"))
-    return "name the data type with --model, or choose another checker with --checker (see harness list checkers)";
+    return "tell the harness the history's data type with --model, or choose another checker with --checker (see "
+           "harness list checkers)";
   if (input.history.test.workload.empty())
     return "record a history in which reads follow acknowledged writes, or name its data type with --model or "
            "--checker";
@@ -22,7 +23,8 @@ std::string advice_for(const CheckerInput& input, const Result& result) {
                : "no operation succeeded: look at the errors in the report, and at the logs in the run's nodes/ folder";
   }
   if (input.lost_disks.beyond(input.promises.spare_disks)) return LostDisks::kAdvice;
-  return "raise --time-limit or --rate, or give the store more time between faults with --nemesis-interval";
+  return "too few operations could be checked: raise --time-limit or --rate, or give the store more time between "
+         "faults with --nemesis-interval";
 }
 
 }  // namespace checkers

@@ -136,7 +136,8 @@ void advise(const RowAccount& account, Judgement& judgement) {
     return;
   }
   Result& result = judgement.results.emplace_back(result_of(kReadingResult, kReadingPromise));
-  result.summary = "the file has fields that were not understood and may change the verdict";
+  result.summary =
+      "the history file has fields that the harness does not understand, and the verdict may depend on them";
   result.advice = advice;
 }
 
@@ -156,7 +157,10 @@ void withhold_verdict(const OtherReadings::Other& other, Judgement& judgement) {
   Result& result = judgement.results.emplace_back(result_of(kReadingResult, kReadingPromise));
   result.summary = fmt::format("{}: the history is {} with {}, and {} with {}", excerpt(join(reasons, "; ")), verdict,
                                flags, other_verdict, other_flags);
-  result.advice = fmt::format("choose the correct interpretation: pass {}, or {}", other_flags, flags);
+  result.advice = fmt::format(
+      "the history file can be read in two ways, with different verdicts (the row named reading says what is "
+      "ambiguous): pass either {} or {}, whichever matches what your client recorded",
+      other_flags, flags);
   result.details = Map{{"readings", List{Map{{"flags", flags}, {"verdict", verdict}},
                                          Map{{"flags", other_flags}, {"verdict", other_verdict}}}}};
 }

@@ -226,7 +226,7 @@ Result check_linearizable(const CheckerInput& input) {
   if (findings.count() > 0) {
     result.summary = fmt::format("{} ({})", describe_violations(answer, translation), all);
   } else if (translation.observations == 0) {
-    result.summary = all + ", none of which read a value of a written key";
+    result.summary = all + ", but nothing to check: no operation read a key that had been written";
   } else {
     result.summary = all + (answer.undecided.empty() ? (operations == 1 ? " is linearizable" : " are linearizable")
                                                      : ": no violation found");

@@ -366,8 +366,8 @@ Finding Register::out_of_order(uint32_t head, uint32_t later) const {
   add_proofs({later}, cast);
   const Letters letters(operations_, cast);
   return {"replaced value seen", letters.cast(),
-          fmt::format("{} by {} from the value of {}, directly or in several steps, so the older value cannot be read "
-                      "again. Yet {}.{}",
+          fmt::format("{} by {} (directly or in several steps) from the value of {}, so that older value was "
+                      "overwritten and cannot be seen again. Yet {}.{}",
                       second == made ? fmt::format("{} derived its value", letters.of(made))
                                      : fmt::format("The value of {}, which {} wrote, was derived", letters.of(second),
                                                    letters.of(made)),
@@ -405,7 +405,7 @@ Finding Register::contradiction(uint32_t x, uint32_t y) const {
   std::sort(to_show.begin(), to_show.end());
   to_show.erase(std::unique(to_show.begin(), to_show.end()), to_show.end());
   const auto made = [&](const Ends& block) {
-    return block.values > 1 ? fmt::format(" or a value derived from it by {}", made_by_) : "";
+    return block.values > 1 ? fmt::format(" (or a value derived from it by {})", made_by_) : "";
   };
 
   if (x == kInitial) {
@@ -430,12 +430,13 @@ Finding Register::contradiction(uint32_t x, uint32_t y) const {
   const bool is_stale = stale(x, of_x, y) || stale(y, of_y, x);
   const auto of_one_value = [&](const Ends& block) {
     const bool one = block.first_over == block.last_called;
-    return fmt::format("{} {} about one value{}", letters.list({block.first_over, block.last_called}),
+    return fmt::format("the one that {} {} writing or reading{}", letters.list({block.first_over, block.last_called}),
                        one ? "is" : "are", made(block));
   };
   return {is_stale ? "stale read" : "new value, then old", letters.cast(),
-          fmt::format("{}, {}; each value was written only once, so it cannot reappear once it is overwritten. Yet {}, "
-                      "and {}: neither value can have come before the other.{}",
+          fmt::format("Two values are involved: {}, and {}. Each was written only once, so it cannot reappear once it "
+                      "is overwritten. Yet {}, which puts the first value before the second; and {}, which puts the "
+                      "second before the first.{}",
                       of_one_value(of_x), of_one_value(of_y), letters.before(of_x.first_over, of_y.last_called),
                       letters.before(of_y.first_over, of_x.last_called), shown(letters, to_show))};
 }

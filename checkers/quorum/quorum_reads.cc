@@ -67,7 +67,7 @@ std::string why_read_must_see(const Operation& read, const Operation& write, con
   }
   if (promises.black_box && promises.guarantees.linearizable()) return "the store promises to be linearizable";
   if (promises.foreign) return "the store promises that a read reflects every acknowledged write";
-  return fmt::format("both were strict and R+W = {}+{} exceeds N = {}", read.r, write.w, promises.replicas);
+  return fmt::format("both used strict quorums and R+W = {}+{} exceeds N = {}", read.r, write.w, promises.replicas);
 }
 
 Result check_quorum_reads(const CheckerInput& input) {
@@ -101,7 +101,7 @@ Result check_quorum_reads(const CheckerInput& input) {
   } else if (imported && tally.reads == 0) {
     result.summary = "no read was answered";
   } else if (promise.status == Promise::Status::kPromised && quorums_known) {
-    result.summary = "no read began after a write that it had to reflect";
+    result.summary = "nothing to check: no read was required to see an earlier write";
   } else {
     result.verdict = Verdict::kReported;
     result.summary = fmt::format("{} answered", count(tally.reads, "read"));
@@ -110,8 +110,9 @@ Result check_quorum_reads(const CheckerInput& input) {
     if (tally.findings.count() == 0) result.summary += ", none stale";  // `stale` does not count final reads
   } else {
     result.summary += fmt::format(
-        ", {} stale of {} ({}): the median lag is {} (at most {}), or in time {} (at most {})", tally.stale,
-        tally.reads, percent(tally.stale, tally.reads), count(versions["p50"].integer(), "version"),
+        ", {} stale of {} ({}): stale reads were behind by a median of {} (maximum {}) and a median time of {} "
+        "(maximum {})",
+        tally.stale, tally.reads, percent(tally.stale, tally.reads), count(versions["p50"].integer(), "version"),
         versions["max"].integer(), duration(Nanos(nanos["p50"].integer())), duration(Nanos(nanos["max"].integer())));
   }
   if (!quorums_known) result.summary += "; not checked, because N, R and W are unknown (pass --quorums N,R,W)";

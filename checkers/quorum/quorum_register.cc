@@ -198,7 +198,7 @@ void RegisterReads::report(const RegisterRead& read, const Missed& missed) {
     }
     return make_witness("stale read", operations,
                         fmt::format("Let A = {}, B = {}. Then A happened before B, because {}, and B had to show A's "
-                                    "value or one built on it, because {}; {}.",
+                                    "value or a later one that superseded it, because {}; {}.",
                                     describe_with_end(a), describe_with_end(b), before("A", a, "B", b),
                                     why_read_must_see(b, a, input_), yet));
   });

@@ -253,7 +253,8 @@ void SiblingsChecker::summarize() {
   exemptions_.move_into(result_);
   findings_.move_into(result_);
   const int64_t others = findings_.count() - (complete() ? lost_ : 0);
-  if (others > 0) result_.summary += fmt::format("; {} that should not be there", count(others, "value"));
+  if (others > 0)
+    result_.summary += fmt::format("; reads returned {} that they should not have", count(others, "value"));
 }
 
 }  // namespace

@@ -372,7 +372,8 @@ void Convergence::describe_time(const Stage& stage) {
     const Nanos took = equal_since->time - heal;
     result_.details.set("converged_after_ns", static_cast<int64_t>(took.count()));
     result_.summary += fmt::format(", converged {} after the heal", duration(took));
-    if (first->differing > 0) result_.summary += fmt::format(" ({} differed then)", count(first->differing, "key"));
+    if (first->differing > 0)
+      result_.summary += fmt::format(" ({} differed at the heal)", count(first->differing, "key"));
   }
 }
 
@@ -427,8 +428,8 @@ void Convergence::judge(const Stage& stage) {
         fmt::format("; {}, but copies may be on {}, whose join was never confirmed", differ, join(unseen, ", "));
   } else if (waited < history_.test.convergence_limit) {
     result_.doubt(
-        "let the run wait for the whole --convergence-limit; it stops waiting early if a node is down or it is "
-        "interrupted");
+        "run the test again so that replicas get the whole --convergence-limit to converge: the wait ends early if a "
+        "node is down or the run is interrupted");
     result_.summary +=
         fmt::format("; {}, but only {} had passed since the last fault ended, and replicas are allowed {} to converge",
                     differ, duration(waited), duration(history_.test.convergence_limit));
@@ -438,7 +439,7 @@ void Convergence::judge(const Stage& stage) {
   }
   if (broken_.count() > 0) {
     broken_.move_into(result_);
-    result_.summary += fmt::format("; {} that nobody wrote or that changed when all nodes restarted",
+    result_.summary += fmt::format("; replicas held {} that either no client wrote or a restart of all nodes changed",
                                    count(broken_.count(), "version"));
   }
 }

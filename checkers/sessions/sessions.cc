@@ -50,8 +50,9 @@ std::string Sessions::why_older(const SessionFlaw& flaw) const {
   int64_t latest = history_.writes[read.write].happened;
   for (uint32_t k = 0; k < read.more_count; ++k)
     latest = std::max(latest, history_.writes[history_.siblings[read.more + k]].happened);
-  return fmt::format("{} R shows had happened by event {}, and W began at event {}",
-                     read.more_count == 0 ? "what" : "all that", latest, write(flaw.write).invoked);
+  return fmt::format(
+      "{} R returned is older than W: it had been written by event {}, and W did not begin until event {}",
+      read.more_count == 0 ? "what" : "all that", latest, write(flaw.write).invoked);
 }
 
 // Returns the earliest read (by time of return) that saw the write `number`, or null.
@@ -128,7 +129,7 @@ Result Sessions::check() {
   result_.conclude({"reads that a guarantee applied to", judged});
   if (!judge && !history_.steps.empty()) result_.verdict = Verdict::kReported;
   result_.summary =
-      judged == 0 ? "no session read a key that it had written or read before"
+      judged == 0 ? "nothing to check: no session read a key that it had written or read before"
       : violations > 0
           ? join(found)
           : fmt::format("{} of {}, none violates a session guarantee",

@@ -173,7 +173,7 @@ std::string Account::summary() const {
   std::string text;
   if (!found.empty()) {
     text = fmt::format(": {}. That rules out {}", join(found), names_of(standing_.weakest_broken()));
-    if (!left.empty()) text += "; what still holds is " + names_of(left);
+    if (!left.empty()) text += "; the history still satisfies " + names_of(left);
     if (left.empty() && open.empty()) text += "; no model holds";
   } else if (!left.empty()) {
     text = ": the history satisfies " + names_of(left);

@@ -329,7 +329,7 @@ class Argument {
     while (last->cycle.empty()) last = &refutation_.cases[last->if_first[last_side(*last)]];
     for (const Hop& hop : last->cycle) proof_.letter(hop.from);
     explain(whole);
-    say("No order has both");
+    say("No order satisfies all of these constraints");
     Witness witness = proof_.witness(name, "", text_ + ".");
     for (const Hop& hop : last->cycle)
       witness.cycle.push_back({proof_.letter(hop.from), steps_.all[hop.from].source->invoked, word_for(hop.edge)});

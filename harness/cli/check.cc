@@ -322,8 +322,8 @@ CarryOut add_check(CLI::App& app) {
       ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll)
       ->type_name("NAME,…");
   app.add_option("--model", f.model,
-                 "a data type, an isolation level, or ./PROGRAM with your own model (default: detected; for "
-                 "transactions, strict-serializable)")
+                 "what to check against: a data type, an isolation level, or your own model as ./PROGRAM (default: "
+                 "detected; for transactions, strict-serializable)")
       ->type_name("NAME");
   app.add_option("--initial", f.initial,
                  "value of a key before its first write, as JSON or EDN; for a bank, its total or its accounts")
@@ -339,7 +339,9 @@ CarryOut add_check(CLI::App& app) {
          "--time-budget", f.time_budget,
          "time limit for expensive checks such as linearizability; the result is unknown if it runs out (default 60s)")
       ->type_name("TIME");
-  app.add_option("--memory-budget", f.memory_budget, "memory limit for those checks (default 4GB)")->type_name("BYTES");
+  app.add_option("--memory-budget", f.memory_budget,
+                 "memory limit for expensive checks such as linearizability (default 4GB)")
+      ->type_name("BYTES");
   app.add_option("--log-pattern", f.log_patterns,
                  "fail if a line in a node's log matches this POSIX extended regular expression; may be repeated")
       ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll)
@@ -347,7 +349,9 @@ CarryOut add_check(CLI::App& app) {
   app.add_flag("--explain", f.explain, "print the operations involved in each violation");
   app.add_option("--report", f.report, "also write an HTML report with a timeline")->type_name("FILE");
   app.add_flag("--json", f.json, "print the results as JSON; other output goes to stderr");
-  app.add_flag("-v,--verbose", f.verbose, "for a run, also print its promises, the evidence and the latencies");
+  app.add_flag("-v,--verbose", f.verbose,
+               "when checking a run's folder, also print the guarantees that were checked, counts of what each checker "
+               "examined, and the latencies");
   auto junit = std::make_shared<std::string>();
   add_junit_flag(app, *junit);
   return [flags, junit] { return check_command(*flags, *junit); };

@@ -167,7 +167,8 @@ explored.
       ->capture_default_str()
       ->check(CLI::Range(2, 3));
   app.add_option("--script", f.script,
-                 "the operations: w (write), = (retry) or r (read), each optionally with a node number")
+                 "1 to 4 operations, separated by spaces: w (write), r (read), = (retry the write); \"w1 r3\" writes "
+                 "on node 1, then reads on node 3")
       ->type_name("TEXT")
       ->capture_default_str();
   app.add_option("--fault", f.fault, "none, crash, lose-disk or clock; injected at most once, on one node")

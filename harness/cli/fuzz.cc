@@ -81,7 +81,8 @@ void add_challenge_flags(CLI::App& app, FuzzFlags& f) {
   };
   TestFlags& test = f.challenge;
   add("--node-count", test.node_count, "COUNT",
-      "number of nodes; with --bin, this flag also makes node names and rules follow harness test (default: random)")
+      "number of nodes; with --bin, it also names the nodes n0, n1, … and runs them as Maelstrom would (default: "
+      "random)")
       ->check(from_one_to(kMaxNodes));
   add("--rate", test.rate, "RATE", "total operations per second (default: random)");
   add("--concurrency", test.concurrency, "COUNT", "number of clients; 2n means two per node (default: random)");
@@ -91,8 +92,10 @@ void add_challenge_flags(CLI::App& app, FuzzFlags& f) {
   add("--nemesis-interval", test.nemesis_interval, "TIME",
       "mean time between faults; with --bin, the duration of each fault and of the pause after it (default: random)")
       ->transform(as_seconds);
-  add("--availability", test.availability, "SHARE", "Maelstrom's name for --require-availability");
-  add("--consistency-models", test.models, "LIST", "Maelstrom's name for --model");
+  add("--availability", test.availability, "SHARE",
+      "fraction of operations that must succeed, 0 to 1 (Maelstrom's name for --require-availability)");
+  add("--consistency-models", test.models, "LIST",
+      "transactions: the isolation levels to check, such as serializable (Maelstrom's name for --model)");
   // The transformation that is added last runs first, so it sees what was typed.
   for (const ChallengeFlag& flag : kChallengeFlags) {
     const auto remember = [&f, &flag](const std::string& typed) { return f.of_test[flag.name] = typed; };
@@ -213,7 +216,9 @@ void add_seed_flags(CLI::App& app, FuzzFlags& f) {
                  "the store to test: a target file or a name from harness list systems (default dynamo)")
       ->type_name("SYSTEM");
   app.add_option("--bin", f.program, "test this Maelstrom node: a program and its arguments")->type_name("PROGRAM");
-  app.add_option("-w,--workload", f.workload, "see harness list workloads")->type_name("NAME")->capture_default_str();
+  app.add_option("-w,--workload", f.workload, "what the clients do; see harness list workloads")
+      ->type_name("NAME")
+      ->capture_default_str();
   add_nemesis_flag(app, "faults, separated by commas, or all; each seed uses some of them",
                    [&f](const std::string& list) { f.nemesis = list; })
       ->type_name("LIST")

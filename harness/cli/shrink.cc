@@ -407,7 +407,8 @@ times, and counts as failing if any of those runs fails. The final schedule runs
       ->check(why_no_name)
       ->type_name("");
   app.add_option("--failure", f.failure,
-                 "the failure to preserve, as CHECKER or CHECKER:ANOMALY (default: the first one)")
+                 "the failure that the shrunk run must still show, as CHECKER or CHECKER:ANOMALY (default: the run's "
+                 "first failure)")
       ->type_name("CLASS");
   app.add_option("--bug", f.bug, "plant a bug in every node")->type_name("NAME");
   app.add_option("--time", f.time, "how long to shrink (default 30s; 3m with a target file; 10m with real processes)")
@@ -415,8 +416,9 @@ times, and counts as failing if any of those runs fails. The final schedule runs
   const auto choose = [&f](ShrinkFlags::World world) { return [&f, world] { f.world = world; }; };
   app.add_flag_callback("--real", choose(ShrinkFlags::World::kReal),
                         "use real processes even if the run also fails in simulation");
-  app.add_flag_callback("--sim", choose(ShrinkFlags::World::kSimulated),
-                        "try simulation first, even for a real run of a target file")
+  app.add_flag_callback(
+         "--sim", choose(ShrinkFlags::World::kSimulated),
+         "try to shrink in simulation first, even if the run used real processes started from a target file")
       ->excludes("--real");
   app.add_option("--repeats", f.repeats, "with real processes: attempts to reproduce the failure with each candidate")
       ->type_name("COUNT")

@@ -135,9 +135,13 @@ CarryOut add_story(CLI::App& app) {
       ->type_name("");
   app.add_option("--key", f.key, "show all that happened to this key")->type_name("KEY");
   app.add_option("--item", f.item, "with --key: show only this item")->type_name("ITEM");
-  app.add_option("--op", f.operation, "follow the write that has this event number")->type_name("EVENT");
-  app.add_option("--witness", f.witness, "explain this violation (default: 1)")->type_name("NUMBER");
-  app.add_option("--checker", f.checker, "count only the violations of this checker")->type_name("NAME");
+  app.add_option("--op", f.operation, "show what happened to one write, given by its index in the history")
+      ->type_name("EVENT");
+  app.add_option("--witness", f.witness,
+                 "which violation to explain: 1 is the first, 2 the second, and so on (default: 1)")
+      ->type_name("NUMBER");
+  app.add_option("--checker", f.checker, "choose the violation to explain only from those that this checker found")
+      ->type_name("NAME");
   app.add_flag("--all", f.all, "show up to 200 rows for a violation instead of 25");
   app.add_option("--html", f.html, "also write an HTML page with a diagram")->type_name("FILE");
   app.add_flag("--json", f.json, "print the story as JSON");

@@ -145,7 +145,9 @@ void add_test_flags(CLI::App& app, TestFlags& f) {
   add("--max-writes-per-key", f.max_writes_per_key, "COUNT",
       "transactions and kafka: maximum writes per key (default 16)")
       ->check(from_one_to(1'000'000));
-  add("--topology", f.topology, "SHAPE", "broadcast: grid, line, total, tree, tree2, tree3 or tree4 (default grid)");
+  add("--topology", f.topology, "SHAPE",
+      "for the broadcast workload, which nodes are neighbours: grid, line, total, tree, tree2, tree3 or tree4 (default "
+      "grid)");
   add("--test-count", f.series.count, "COUNT", "number of tests; stops at the first that is not valid (default 1)")
       ->check(from_one_to(1'000'000));
   add("--seed", f.seed, "NUMBER", "seed of the first test; later tests count up from it (default: random)");

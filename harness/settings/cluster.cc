@@ -182,8 +182,8 @@ std::vector<RunFlag> cluster_flags() {
       {.name = "sim-drawn",
        .argument = "PART/OF",
        .group = kClusterFlags,
-       .help = "with --sim: used by shrinking; 3/8 gives random delays only to group 3 of 8 groups of messages and "
-               "fsyncs, and the minimum delay to the rest (default 0/1)",
+       .help = "with --sim: which messages and fsyncs get a random delay instead of the minimum; 3/8 means those whose "
+               "hash modulo 8 is 3 (default 0/1: all of them)",
        .read = read_share,
        .write = [](const RunSettings& s) -> rows::Written {
          const sim::Share& drawn = s.world.drawn;

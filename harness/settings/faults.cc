@@ -46,7 +46,7 @@ Checked check_needs(const nemesis::Nemesis& nemesis, const RunSettings& s, const
   }
   if (nemesis.needs_ackers && !system.can(Capability::kAcks)) {
     return tl::unexpected(
-        fmt::format("nemesis {} needs to know which replicas acknowledged a write, and {} does not report that",
+        fmt::format("nemesis {} needs to know which nodes acknowledged a write, and {} does not report that",
                     nemesis.name, s.target));
   }
   return {};
@@ -149,7 +149,8 @@ std::vector<RunFlag> fault_flags() {
       {.name = "fault-length",
        .argument = "TIME",
        .group = kLoadFlags,
-       .help = "mean duration of a fault (default: up to half the interval, or longer than an election)",
+       .help = "mean duration of a fault (default: up to half of --nemesis-interval, or long enough for the store to "
+               "elect a new leader)",
        .read = [](RunSettings& s, const std::string& typed) -> Checked {
          const auto time = parse_duration(typed);
          if (!time) return tl::unexpected("--fault-length: " + time.error());
@@ -164,7 +165,8 @@ std::vector<RunFlag> fault_flags() {
                   "for --nemesis custom: which of the target file's faults to inject (default: all)"},
                  &RunSettings::custom),
       rows::text({"disk-rules", "NAME", kLoadFlags,
-                  "which unsynced writes survive a power loss: linux, strict or mild (default linux)"},
+                  "how much unsynced data survives a power loss: strict (least), linux or mild (most); see "
+                  "docs/faults.md (default linux)"},
                  &RunSettings::disk_rules),
   };
 }

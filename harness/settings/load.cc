@@ -20,7 +20,8 @@ std::vector<FlagRow<workloads::Shape>> shape_flags() {
                     "maximum operations on a key before a new key replaces it (default: a few hundred)"},
                    &Shape::key_life),
       rows::number({"items", "COUNT", kLoadFlags,
-                    "carts and sets: number of different items, 1 or more (default: all that the workload has)"},
+                    "number of different items that clients add to a cart or set, 1 or more (default: the workload's "
+                    "full list of items)"},
                    &Shape::items),
       rows::number({"unidentified", "PERCENT", kLoadFlags,
                     "counters: percentage of increments that have no ID and are never retried (default 0)"},
@@ -107,7 +108,8 @@ std::vector<RunFlag> load_flags() {
        },
        .write = [](const RunSettings& s) { return rows::Written(std::to_string(s.concurrency)); }},
       rows::number({"send-ahead", "PERCENT", kLoadFlags,
-                    "with --sim: percentage of additions that are followed by a pipelined read (default 0)"},
+                    "with --sim: percentage of add operations after which the client sends a read of the same key "
+                    "without waiting for the reply (default 0)"},
                    &RunSettings::send_ahead),
       rows::number({"keys", "COUNT", kLoadFlags, "number of keys in use at a time (default: two per client)"},
                    &RunSettings::keys),

@@ -20,7 +20,8 @@ std::vector<RunFlag> output_flags() {
                       &RunSettings::dashboard),
       rows::unwritten({.name = "verbose",
                        .group = kOutputFlags,
-                       .help = "also print promises, evidence, latencies, every fault, and the nodes' command lines",
+                       .help = "also print the guarantees that were checked, counts of what each checker examined, "
+                               "latencies, every fault, and the nodes' command lines",
                        .alias = "-v"},
                       &RunSettings::verbose),
   };

@@ -27,13 +27,15 @@ FlagRow<ProgramSettings> milliseconds_of(FlagRow<ProgramSettings> flag, Millis P
 std::vector<FlagRow<ProgramSettings>> program_rows() {
   return {
       rows::choice({"as-maelstrom", "", kProgramFlags,
-                    "follow Maelstrom's rules for message fields, reads and final reads, as harness test does"},
+                    "test a node as Maelstrom does: ignore extra fields in replies, use Maelstrom's share of reads, "
+                    "and end every workload with final reads (docs/maelstrom.md)"},
                    &ProgramSettings::as_maelstrom, true),
       rows::number({"first-node", "NUMBER", kProgramFlags,
                     "number of the first node: 0 for n0, n1, … or 1 for n1, n2, … (default 1)"},
                    &ProgramSettings::first_node, 1),
       rows::text({"topology", "SHAPE", kProgramFlags,
-                  "broadcast: grid, line, total, tree, tree2, tree3 or tree4 (default total)"},
+                  "for the broadcast workload, which nodes are neighbours: grid, line, total, tree, tree2, tree3 or "
+                  "tree4 (default total)"},
                  &ProgramSettings::topology),
       milliseconds_of(
           {"latency", "MILLIS", kProgramFlags, "mean delay of messages among nodes and services (default 0)"},

@@ -43,8 +43,8 @@ FlagRow<ClusterSettings> conflicts_flag() {
           .argument = "RULE",
           .group = kVerdictFlags,
           .help =
-              "last-write-wins: an earlier write may win over a later one if clocks are skewed; logical-clocks: also "
-              "if the later write had not seen it (default: what the target declares)",
+              "when a write may lose to an earlier one: last-write-wins (under clock skew) or logical-clocks (also if "
+              "it had not seen the earlier one) (default: the target file's)",
           .read =
               [](ClusterSettings& cluster, const std::string& typed) {
                 cluster.declared.last_write_wins = true;
@@ -110,16 +110,16 @@ std::vector<RunFlag> verdict_flags() {
                }},
           {.name = "live",
            .group = kVerdictFlags,
-           .help = "also check during the run, as far as possible",
+           .help = "report violations while the run is in progress; some can still be found only at the end",
            .read = [](RunSettings& s, const std::string& /*typed*/) -> Checked {
              s.live = true;
              return {};
            },
            .write = [](const RunSettings& s) { return s.live && !s.fail_fast ? rows::Written("") : std::nullopt; }},
-          rows::choice(
-              {"fail-fast", "", kVerdictFlags,
-               "like --live, and stop at the first violation; with --runs, stop after the first run that is not valid"},
-              &RunSettings::fail_fast, true),
+          rows::choice({"fail-fast", "", kVerdictFlags,
+                        "check during the run, and stop at the first violation; with --runs, stop after the first run "
+                        "that is not valid"},
+                       &RunSettings::fail_fast, true),
           rows::unwritten(rows::duration({"time-budget", "TIME", kVerdictFlags,
                                           "time limit for expensive checks such as linearizability; the result is "
                                           "unknown if it runs out (default 60s)"},

@@ -46,7 +46,8 @@ WorldKind virtual_time_world(TestbedKind testbed, const HostsKind& hosts, Lacks 
 
 constexpr Lacks::value_type kNoDiskRules = {Feature::kDiskRules, "the disks of {} are simulated"};
 constexpr Lacks::value_type kNoMaelstromFlags = {Feature::kMaelstromFlags,
-                                                 "the flags for Maelstrom nodes have no effect: the target is {}"};
+                                                 "flags such as --latency, --latency-dist and --topology apply only to "
+                                                 "Maelstrom nodes (--bin), but the target is {}"};
 
 struct Worlds {
   WorldKind real, simulated;

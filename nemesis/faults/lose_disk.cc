@@ -101,7 +101,9 @@ Nemesis old_disk() {
 
 Nemesis lose_many_disks() {
   return {.name = kLoseMany,
-          .what = "like lose-disk, but wipes W or more nodes; only the guarantees that still apply are checked",
+          .what =
+              "kills W or more nodes, wipes their disks and restarts them; this may lose acknowledged writes, so only "
+              "the guarantees that still apply are checked",
           .draw = draw_many_losses,
           .actions = {Id::kLoseDisk},
           .loses_disks = true,

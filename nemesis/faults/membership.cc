@@ -76,8 +76,8 @@ Nemesis membership() {
 Nemesis change_at_ack() {
   return {.name = "change-at-ack",
           .what =
-              "like membership, but timed to the acknowledgement of a write; the node that leaves is one that "
-              "acknowledged it",
+              "adds or removes a node just as a write is acknowledged; a node that leaves is one that acknowledged the "
+              "write",
           .draw = [](ScheduleBuilder& builder) { draw_changes(builder, true); },
           .why_not = why_no_changes,
           .actions = {Id::kJoin, Id::kLeave, Id::kRemove},

@@ -280,7 +280,7 @@ std::vector<Brought> other_shapes() {
       {"LookUpsOfMembers", "unknown", "have an argument",
        done(0, "add", "5") + done(0, "add", "6") + done(1, "read", "5")},
       {"CounterWithZeroForNothing", "valid", "counter", done(0, "add", "5") + done(1, "read", "0", "5")},
-      {"Bag", "unknown", "bag", done(0, "add", "1") + done(0, "add", "1") + done(1, "read", "nil", "[1 1]")},
+      {"Bag", "unknown", "multiset", done(0, "add", "1") + done(0, "add", "1") + done(1, "read", "nil", "[1 1]")},
       {"SetThatIsGivenAnElementAgain", "valid", "set",
        done(0, "add", "1") + done(0, "add", "1") + done(1, "read", "nil", "[1]")},
       {"DequeuesOfBatches", "unknown", "a different type of value",

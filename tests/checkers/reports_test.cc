@@ -145,7 +145,7 @@ TEST(Convergence, TheTimeToConvergeIsCountedFromTheHeal) {
   const Result result = check(s.history, "convergence");
   EXPECT_EQ(result.verdict, Verdict::kValid);
   EXPECT_EQ(result.details["converged_after_ns"].integer(), 160'000'000) << "equal once is not yet converged";
-  EXPECT_NE(result.summary.find("converged 160 ms after the heal (3 keys differed then)"), std::string::npos)
+  EXPECT_NE(result.summary.find("converged 160 ms after the heal (3 keys differed at the heal)"), std::string::npos)
       << result.summary;
 }
 

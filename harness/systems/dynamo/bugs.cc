@@ -86,7 +86,8 @@ const std::vector<BugInfo>& all_bugs() {
       {"serve-unsynced", "a restarted node serves unsynced data from before the kill without syncing it first", "cart",
        "--sim --workload cart --replicas 1 --read-quorum 1 --write-quorum 1 --nemesis kill --kill all --sim-sync "
        "50ms-200ms --time-limit 30s --nemesis-interval 400ms"},
-      {"skip-sync", "a real node never syncs its log: it survives a kill, but not a power loss", "counter",
+      {"skip-sync",
+       "a node never fsyncs its log, so its writes survive a kill but not a power loss (only on real nodes)", "counter",
        "--workload counter --nodes 3 --nemesis power-loss --aim all --time-limit 3s"},
       {"trust-any-redis", "a node accepts a Redis that is configured to evict keys or to skip fsync", "crashes",
        kOnBadRedis},

@@ -44,8 +44,8 @@ FlagRow<ClusterSettings> experiment_flag() {
           .argument = "NAME",
           .group = kDynamoGroup,
           .help =
-              "non-expanding: send requests to only R or W random replicas; needs --strict, --no-hints and "
-              "--no-anti-entropy",
+              "the only choice is non-expanding: send each read to just R random replicas and each write to just W, "
+              "instead of all N; needs --strict, --no-hints and --no-anti-entropy",
           .read = [](ClusterSettings& cluster, const std::string& typed) -> Checked {
             DynamoSettings& own = cluster.dynamo;
             own.experiment = typed;
@@ -109,7 +109,8 @@ std::vector<FlagRow<ClusterSettings>> replication_flags() {
               .excludes = {"lin"}},
              &Cluster::plain, true),
       one_of({"merge", "NAME", kDynamoGroup,
-              "carts and sets: observed-remove, union or last-write-wins (default observed-remove)"},
+              "how concurrent versions of a cart or set are merged: observed-remove, union or last-write-wins (default "
+              "observed-remove)"},
              &Cluster::merge, "merge"),
       one_of({"cart-layout", "NAME", kDynamoGroup,
               "object: one key per cart; segregated: one key per item of a cart (default object)"},
@@ -119,20 +120,20 @@ std::vector<FlagRow<ClusterSettings>> replication_flags() {
 
 std::vector<FlagRow<DynamoSettings>> repair_flags() {
   using Own = DynamoSettings;
-  return {
-      rows::text({.name = "ring",
-                  .argument = "KIND",
-                  .group = kDynamoGroup,
-                  .help = "tokens:64, 64 virtual nodes per node; equal:256, 256 equal partitions (default tokens:64)",
-                  .only_for = "dynamo"},
-                 &Own::ring),
-      rows::choice({"no-hints", "", kDynamoGroup, "turn off hinted handoff"}, &Own::hints, false),
-      rows::choice(
-          {"no-anti-entropy", "", kDynamoGroup, "turn off anti-entropy, so that replicas never compare their data"},
-          &Own::anti_entropy, false),
-      rows::choice(
-          {"background-repair", "", kDynamoGroup, "answer reads first, and repair stale replicas in the background"},
-          &Own::repair_first, false)};
+  return {rows::text({.name = "ring",
+                      .argument = "KIND",
+                      .group = kDynamoGroup,
+                      .help = "how the hash ring is divided: tokens:64 gives each node 64 virtual nodes; equal:256 "
+                              "makes 256 partitions of equal size (default tokens:64)",
+                      .only_for = "dynamo"},
+                     &Own::ring),
+          rows::choice({"no-hints", "", kDynamoGroup, "turn off hinted handoff"}, &Own::hints, false),
+          rows::choice(
+              {"no-anti-entropy", "", kDynamoGroup, "turn off anti-entropy, so that replicas never compare their data"},
+              &Own::anti_entropy, false),
+          rows::choice({"background-repair", "", kDynamoGroup,
+                        "answer reads first, and repair stale replicas in the background"},
+                       &Own::repair_first, false)};
 }
 
 // Checks that --plain and --lin are used only with registers. Neither supports any other data type.

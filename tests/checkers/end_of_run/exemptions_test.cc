@@ -195,7 +195,7 @@ TEST(LastWriteWins, DoesNotExplainThatManyCartsLoseAtACrashWhatAllNodesHadShown)
   };
   const Result forgetful = outcome(6, 5, 3, "down");
   ASSERT_EQ(forgetful.verdict, Verdict::kInvalid);
-  EXPECT_WITNESS(forgetful.witnesses.front().explanation, "in 5 of the 6 cases");
+  EXPECT_WITNESS(forgetful.witnesses.front().explanation, "in 5 of 6 cases");
   EXPECT_EQ(outcome(6, 3, 3, "down").verdict, Verdict::kReported) << "a few may be chance";
   EXPECT_EQ(outcome(25, 5, 3, "down").verdict, Verdict::kReported);
   EXPECT_EQ(outcome(6, 5, 2, "down").verdict, Verdict::kReported) << "n3 may have held another version";

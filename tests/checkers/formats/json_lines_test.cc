@@ -187,9 +187,9 @@ TEST(HistoryFile, ReadingEndsWhereTheCallerWantsIt) {
 }
 
 TEST(HistoryFile, TheFormatIsToldByTheContentOrByTheCaller) {
-  EXPECT_EQ(
-      error_of("hello\n"),
-      "h:1:1: expected JSON, CSV with the columns f and start, EDN or Jepsen's log, found no operation in any line");
+  EXPECT_EQ(error_of("hello\n"),
+            "h:1:1: no line of the file is an operation; expected JSON, EDN, a Jepsen log, or CSV with the columns f "
+            "and start");
   EXPECT_EQ(error_of("\x1F\x8B\b"),
             "h:1:1: this file is compressed with gzip: decompress it first, as in zcat FILE | harness check -");
   EXPECT_EQ(error_of("\x28\xB5\x2F\xFD"),

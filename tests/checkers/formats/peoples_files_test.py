@@ -233,7 +233,7 @@ class Readings(Case):
         self.expect(UNKNOWN, history(19, lambda at, _: {"rc": 9 if at == 38 else at % 5}), "--ignore rc")
         self.expect(UNKNOWN, history(19, lambda at, _: {"ttl": 5}), "--ignore ttl")
         self.expect(UNKNOWN, history(19, lambda at, _: {"how": "weak" if at in (0, 40) else "strong"}), "how=weak")
-        blocks = calls(*(make(block, offset=block) for make in (put, get) for block in range(1, 21)))
+        blocks = calls(*(put(block, offset=block, op=f) for f in ("put", "get") for block in range(1, 21)))
         self.expect(UNKNOWN, lines(blocks), "key=offset,key")
 
     def test_a_status_that_only_some_answered_reads_have_stays_in_doubt(self) -> None:
@@ -292,7 +292,7 @@ class Readings(Case):
                      calls(get(-1), put(1), get(1), get("1")),
                      calls(*(one | {"key": None} for one in counter)),
                      timed):
-            results = json.loads(self.expect(UNKNOWN, lines(rows), "choose the correct interpretation", "--json"))["results"]
+            results = json.loads(self.expect(UNKNOWN, lines(rows), "can be read in two ways", "--json"))["results"]
             readings = results[-1]["details"]["readings"]
             self.assertEqual({one["verdict"] for one in readings}, {"valid", "invalid"})
             for one in readings:

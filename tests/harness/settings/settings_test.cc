@@ -146,7 +146,7 @@ TEST_F(SettingsTest, NemesesThatFindNothingToHurtAreRefused) {
   EXPECT_EQ(error(), "");
   settings_.nemeses = {"kill-ackers"};
   EXPECT_EQ(error(),
-            "nemesis kill-ackers needs to know which replicas acknowledged a write, and fake does not report that");
+            "nemesis kill-ackers needs to know which nodes acknowledged a write, and fake does not report that");
   system_.add(Capability::kAcks);
   EXPECT_EQ(error(), "");
 }

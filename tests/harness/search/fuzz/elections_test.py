@@ -96,9 +96,9 @@ class Faults(InFolder):
 
     def test_a_wrong_line_is_refused(self) -> None:
         for line, why in (("hold-messages", "a message type"), ("lose-messages n1>n2", "a message type"),
-                          ("lose-messages vote n1", "is not a link"), ("lose-messages vote n1>n9", "names n9"),
+                          ("lose-messages vote n1", "is not a link"), ("lose-messages vote n1>n9", "refers to n9"),
                           ("on", "a message type"), ("on vote", "is not an action"), ("on vote for 3 heal", "a time in seconds"),
-                          ("on vote for 3s heal", "cannot be undone"), ("kill sender", "names sender"),
+                          ("on vote for 3s heal", "cannot be undone"), ("kill sender", "refers to sender"),
                           ("partition sender", "at least one link to cut")):
             self.assertIn(why, self.play(f"@1s {line}", codes=(REFUSED,)))
         self.assertIn("add --sim", self.harness((REFUSED,), "run", "--nemesis", "messages"))

@@ -162,7 +162,7 @@ class SearchFiles : public testing::Test {
 TEST_F(SearchFiles, KeepEveryField) {
   const SearchFile first = read_with("{", "\xEF\xBB\xBF{\r\n").value();
   ASSERT_TRUE(write_search_file(path_, first.task, first.state));
-  const auto [path, task, state] = read_search_file(path_).value();
+  const auto [path, task, state, verdict] = read_search_file(path_).value();
   EXPECT_EQ(task.harness_version, "1.0");
   EXPECT_THAT(task.arguments, testing::ElementsAre("--bug", "x"));
   EXPECT_EQ(task.first_seed, 18446744073709551600u);
