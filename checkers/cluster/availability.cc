@@ -69,9 +69,13 @@ class Faults {
     for (const Value& side : partition_["sides"].list()) {
       const std::vector<std::string> members = strings(side);
       if (std::find(members.begin(), members.end(), node) != members.end()) {
+        // From five nodes on, only the middle of a bridge is alone on its side.
+        const char* alone = shape != "bridge"    ? ": the isolated node"
+                            : nodes_.size() >= 5 ? ": the node that reaches both sides"
+                                                 : ": the sides with one node";
         return {fmt::format("{}: side of {} of {}", shape, members.size(), nodes_.size()),
                 members.size() == 1
-                    ? shape + ": the isolated node"
+                    ? shape + alone
                     : fmt::format("{}: the side with {} of {} nodes", shape, members.size(), nodes_.size())};
       }
     }

@@ -422,10 +422,9 @@ void CounterChecker::summarize() {
                     count(acknowledged_, "acknowledged increment"), count(indeterminate_, "indeterminate one"));
   }
   findings_.move_into(result_);
-  if (findings_.count() > 0) {
-    result_.summary +=
-        fmt::format("; {} ({} too low, {} too high)", count(findings_.count(), "violation"), lost_, doubled_);
-  }
+  if (findings_.count() > 0) result_.summary += "; " + count(findings_.count(), "violation");
+  if (findings_.count() > 0 && lost_ + doubled_ > 0)
+    result_.summary += fmt::format(", of which {} too low and {} too high", lost_, doubled_);
   if (unread_keys_ > 0) result_.summary += fmt::format("; {} had no final read", count(unread_keys_, "counter"));
 }
 

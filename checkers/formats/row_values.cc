@@ -201,7 +201,7 @@ class RowValues {
     const bool is_error = is_lost_answer(text) || word.find("err") != std::string::npos;
     const std::string_view means = is_error ? "be an error" : "mean that the key was absent";
     account_.doubts.push_back({ReadingDoubt::Effect::kLaxer,
-                               fmt::format("nobody wrote {}, which may {}", text, means),
+                               fmt::format("reads returned {}, which nobody wrote and which may {}", text, means),
                                {{"ok", text}},
                                {{is_error ? "unknown" : "absent", text}}});
   }

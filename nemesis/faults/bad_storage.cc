@@ -35,7 +35,8 @@ void draw_bad_storage(ScheduleBuilder& builder) {
 Nemesis bad_storage() {
   return {.name = "bad-storage",
           .what =
-              "makes a node's Redis reject commands, evict keys, restart with unsafe settings or outlive the node "
+              "makes a node's Redis reject commands, evict keys, restart with unsafe settings, or keep the connection "
+              "of a dead node open "
               "(needs --storage redis)",
           .draw = draw_bad_storage,
           .actions = {Id::kStallStorage, Id::kLruStorage, Id::kLazyStorage, Id::kTightStorage, Id::kEvictStorage,

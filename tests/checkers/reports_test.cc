@@ -70,6 +70,17 @@ TEST(Availability, IsToldBySideOfThePartition) {
   EXPECT_EQ(result.details["places"]["halves: side of 2 of 3"]["answered"].integer(), 1);
 }
 
+TEST(Availability, DoesNotCallTheMiddleOfABridgeIsolated) {
+  Scenario s("register");
+  s.history.test.nodes = {"n1", "n2", "n3", "n4", "n5"};
+  s.invoke(1, "write", "k", Value("b"), Value(Map{{"node", "n1"}})).ok(1);
+  const List sides{texts({"n1", "n3"}), texts({"n2"}), texts({"n4", "n5"})};
+  s.fault("start-partition", Value(Map{{"shape", "bridge"}, {"sides", sides}}));
+  s.invoke(1, "write", "k", Value("a"), Value(Map{{"node", "n2"}})).ok(1);
+  const std::string summary = check(s.history, "availability").summary;
+  EXPECT_NE(summary.find("the node that reaches both sides"), std::string::npos) << summary;
+}
+
 // Availability per second.
 TEST(Availability, IsToldBySecond) {
   Scenario s("register");
