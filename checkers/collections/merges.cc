@@ -42,7 +42,7 @@ std::optional<Cause> Merges::why_returned(const Operation& add, const Operation&
   const Operation* quiet = quiet_read(add, false, shown.read());
   if (input_.promises.merge == kUnion) return quiet != nullptr ? std::nullopt : why_a_copy_was_kept(removal);
   if (const std::optional<Cause> rival = find_rival(removal, shown, quiet); rival || quiet != nullptr) return rival;
-  return lag_.behind(add, removal);  // the removal found nothing to remove, and so may have written nothing
+  return lag_.base_behind(add, removal);  // the removal found nothing to remove, and so may have written nothing
 }
 
 // Looks first at the changes next to `write`, since a rival that overlaps is the plainest witness. The writes before a
@@ -97,17 +97,18 @@ std::optional<Cause> Merges::why_concurrent(const Change& change, const Operatio
   return is_over ? std::nullopt : std::optional(Cause{Cause::kUnanswered});
 }
 
-// Only a store that promises fresh reads, or a time to settle, has quiet reads. A union can bring an item back from a
-// replica that fresh reads have not asked.
+// Only a store that promises fresh reads, or a time to settle, has quiet reads. A replica that fresh reads have not
+// asked can still bring an item back by a union, or be the base of a later write.
 const Operation* Merges::quiet_read(const Operation& add, bool shows, const Operation& later) {
-  const bool misses_replicas = input_.promises.merge == kUnion && input_.promises.strict && lag_.has_other_copies();
+  const bool misses_replicas = input_.promises.strict && lag_.has_other_copies() &&
+                               (input_.promises.merge == kUnion || lag_.leaves_a_replica_behind());
   return lag_.is_unbounded() || misses_replicas ? nullptr : sightings().quiet_read(add, shows, later);
 }
 
 // A fault does not take from a replica what had settled before it; that would be a missing sync, not a merge. A node
 // may pass writes on to another, and lag behind them itself, but then its reads would show that.
 std::optional<Cause> Merges::why_later_may_miss(const Operation& later, const Operation& write) {
-  const std::optional<Cause> cause = lag_.behind(write, later);
+  const std::optional<Cause> cause = lag_.base_behind(write, later);
   if (!cause || lag_.had_reached_every_node(write, later)) return std::nullopt;
   const bool keeps_own_writes =
       cause->kind == Cause::kAssumedLag || (cause->kind == Cause::kFault && effect_of(*cause->fault) == Effect::kDown);
@@ -121,7 +122,7 @@ std::optional<Cause> Merges::why_earlier_may_win(const Operation& earlier, const
   if (const Event* fault = wrong_clock(input_, earlier, write)) return Cause{Cause::kWrongClock, fault};
   if (in_one_clock_tick(earlier, write)) return Cause{Cause::kOverlap};
   if (const std::optional<Cause> forgotten = lag_.forgotten(earlier, write)) return forgotten;
-  if (!lag_.behind(earlier, write)) return std::nullopt;
+  if (!lag_.base_behind(earlier, write)) return std::nullopt;
   const Nanos undisturbed = std::min(lag_.next_fault_after(earlier.end()), write.start()) - earlier.end();
   const bool is_refuted = observed().refutes_lag(earlier.node(), write.node(), undisturbed);
   if (const Event* fault = lag_.fault_during(earlier.start(), is_refuted ? earlier.end() : write.end()))
@@ -157,9 +158,8 @@ std::optional<Cause> Merges::why_a_copy_was_kept(const Operation& removal) {
   const Nanos spread = removal.end() + Lag::kUnderLoad;
   if (const Event* fault = lag_.fault_during(removal.start(), spread)) return Cause{Cause::kFault, fault};
   if (found) return found;
-  // A write that waits for fewer than all its replicas leaves the others behind for a moment.
-  const bool leaves_one_behind = input_.promises.guarantees.copies > input_.history.test.write_quorum;
-  if (leaves_one_behind || lag_.unsettled_fault(removal.start(), spread) != nullptr) return Cause{Cause::kAssumedLag};
+  if (lag_.leaves_a_replica_behind() || lag_.unsettled_fault(removal.start(), spread) != nullptr)
+    return Cause{Cause::kAssumedLag};
   return lag_.behind(removal, removal);
 }
 

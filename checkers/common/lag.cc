@@ -172,9 +172,16 @@ Nanos Lag::next_fault_after(Nanos time) const {
   return next < disturbances_.size() ? disturbances_[next].fault->time : Nanos::max();
 }
 
-// During a fault a replica may lack a write of any age: it may be a stand-in, or have come back empty.
 std::optional<Cause> Lag::behind(const Operation& write, const Operation& observer) const {
-  if (!lags_) return std::nullopt;
+  return lags_ ? why_a_replica_lacks(write, observer) : std::nullopt;
+}
+
+std::optional<Cause> Lag::base_behind(const Operation& write, const Operation& later) const {
+  return lags_ || (replicated_ && leaves_a_replica_behind()) ? why_a_replica_lacks(write, later) : std::nullopt;
+}
+
+// During a fault a replica may lack a write of any age: it may be a stand-in, or have come back empty.
+std::optional<Cause> Lag::why_a_replica_lacks(const Operation& write, const Operation& observer) const {
   const Nanos until = latest_effect(observer);
   const bool unsettled = unsettled_fault(observer.start(), until) != nullptr;
   if (const Event* fault = fault_during(write.start(), until); fault != nullptr && unsettled)

@@ -27,6 +27,10 @@ class Lag {
   bool is_unbounded() const { return lags_ && !bounded_; }
   // Why the replica that served `observer` may have lacked the acknowledged `write`; nullopt if it must have had it.
   std::optional<Cause> behind(const Operation& write, const Operation& observer) const;
+  // True if writes wait for fewer nodes than the store's declared replicas, so that even fresh reads leave one behind.
+  bool leaves_a_replica_behind() const { return input_.promises.guarantees.copies > input_.history.test.write_quorum; }
+  // Like behind(), for a write that changes one replica's copy without asking a quorum first, as Dynamo's do.
+  std::optional<Cause> base_behind(const Operation& write, const Operation& later) const;
   // True if both went through one node, which holds every key, and no node lost its data between them.
   bool share_a_replica(const Operation& first, const Operation& second) const;
   // True if the store has declared that every node holds every key, and no fault wipes or replaces a node.
@@ -55,6 +59,7 @@ class Lag {
   };
   static std::vector<Disturbance> disturbances_in(const std::vector<const Event*>& records);
   void find_when_settled(std::vector<Disturbance>& all) const;
+  std::optional<Cause> why_a_replica_lacks(const Operation& write, const Operation& observer) const;
   bool was_busy(Nanos from, Nanos until) const;
   const Disturbance* longest_begun_by(Nanos time) const;
 

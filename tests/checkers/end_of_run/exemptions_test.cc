@@ -93,6 +93,9 @@ TEST(LastWriteWins, ALaterWriteIsARivalOnlyIfItsReplicaCanHaveBeenBehind) {
   EXPECT_EQ(outcome(3, {}, seconds(9)), "lost addition");
   EXPECT_EQ(outcome(1, {}, seconds(1)), "lost addition");
   EXPECT_EQ(outcome(3, {.copies = 1}, seconds(1)), "lost addition");
+  // Reads ask a quorum, but a write may be based on the replica that the one before has not waited for.
+  EXPECT_WITNESS(outcome(3, {.order = kFresh, .copies = 3}, seconds(1), true), "because of a partition");
+  EXPECT_EQ(outcome(3, {.order = kFresh, .copies = 3}, seconds(9)), "lost addition");
   EXPECT_EQ(outcome(3, {.order = kFresh}, seconds(1), true), "lost addition");
 }
 

@@ -41,7 +41,10 @@ void RedisServer::start() {
   _exit(127);
 }
 
-void RedisServer::signal(int number) const { ::kill(pid_, number); }
+void RedisServer::signal(int number) const {
+  ::kill(pid_, number);
+  if (number == SIGSTOP) ::waitpid(pid_, nullptr, WUNTRACED);  // until then it may still answer
+}
 
 void RedisServer::kill() {
   if (pid_ <= 0) return;

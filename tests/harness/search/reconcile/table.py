@@ -71,7 +71,7 @@ ROWS = {
     "Liar.DisableWins": wrong("right.py other-bias", "--kind disable-wins-flag", 3),
     "Liar.NestedSet": wrong("right.py other-bias", "--kind map:map:add-wins-set", 4, "under a.a"),
     "Liar.Time": wrong("right.py ignores-time", "--kind lww-register", 3, "with time"),
-    "Liar.Register": wrong("right.py last-to-arrive", "--kind register", 2, "breaks commutativity"),
+    "Liar.Register": wrong("right.py last-to-arrive", "--kind register", 2, "violates commutativity"),
     "Liar.GrowOnly": wrong("right.py deaf-to-r3", "--kind grow-only-set,grow-only-counter,mv-register", 1, "at r3"),
     "Liar.Delete": wrong("right.py delete-is-local", "--kind map:counter --deltas causal", 4, "key a is deleted"),
     "Liar.ThirdReplica": wrong("faulty.py loses-r3", "--kind counter", 1, "r3 must show 1, but it shows 0"),
