@@ -310,7 +310,8 @@ RowOutcomes::Outcome RowOutcomes::of(const RowTable::Row& row, Verb verb, const 
   Outcome outcome = guess(row, verb, key);
   const bool is_error = !outcome.error.is_null() || outcome.meaning == Meaning::kAbsent;
   if (is_error && verb && !negative_answer(verb)) errors_of_writes_.insert(outcome.said);
-  if (outcome.other) doubted_.try_emplace({outcome.said, *outcome.other}, outcome.meaning, *outcome.other, is_error);
+  if (outcome.other)
+    doubted_.try_emplace({outcome.said, *outcome.other}, Doubted{outcome.meaning, *outcome.other, is_error});
   return outcome;
 }
 

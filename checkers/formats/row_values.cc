@@ -163,7 +163,7 @@ class RowValues {
     constexpr size_t kMaxMarks = 3;  // a recorder has few words for "absent"; many are values that were there before
     std::vector<std::pair<std::string, int64_t>> marks;
     for (const auto& [text, count] : unwritten_) {
-      const auto is_ruled = [&](const RowReading::Rule& rule) { return matches(rule.text, text); };
+      const auto is_ruled = [&shown = text](const RowReading::Rule& rule) { return matches(rule.text, shown); };
       if (!texts_.contains(bare_text(text)) && std::ranges::none_of(account_.given.rules, is_ruled))
         marks.emplace_back(text, count);
     }

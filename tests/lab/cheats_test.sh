@@ -125,7 +125,7 @@ scores 0 "does not name a program"
 # Nodes must not be able to share state through a global variable in a plug-in.
 start 10
 sed -i 's/^  using Part::Part;/  explicit Hints(Node\& own) : Part(own) { static int made = 0; if (++made > 1) throw 1; }/' hints.cc
-says 1 "loses its hint" "$harness" lab check
+says 1 "drops its hint" "$harness" lab check
 
 # A plug-in that does nothing violates no guarantee, but must still fail the exercise.
 start 8

@@ -46,7 +46,7 @@ std::string finding_of(const Draft& draft, const Operation& read) {
       missing.push_back(trace.name());
     }
   }
-  const std::string found = "finds " + value_read(read, there);
+  std::string found = "finds " + value_read(read, there);
   if (central != nullptr && draft.contradiction.kind == Contradiction::Kind::kBack)
     return fmt::format("{}; {} is still there", found, item_of(*central));
   if (missing.empty()) return found;

@@ -19,7 +19,7 @@ using checkers::Operation;
 // How a change came to its node: " from n2 by read repair".
 std::string route_of(const Change& change) {
   using Why = node::Cause::Kind;
-  const std::string from = change.cause.peer.empty() ? "" : " from " + change.cause.peer;
+  std::string from = change.cause.peer.empty() ? "" : " from " + change.cause.peer;
   switch (change.cause.kind) {
     case Why::kCopy:
       return from;

@@ -161,7 +161,7 @@ std::string tell_fate(Draft& draft, const Trail& trail) {
   }
   std::ranges::set_difference(homes, holders, std::back_inserter(without));
   const std::string it = whose(trail.trace), &key = draft.subject.key;
-  const std::string at_the_read = state_behind_the_read(draft, trail);
+  std::string at_the_read = state_behind_the_read(draft, trail);
   if (holders.empty() && hints.empty() && !trail.loss.empty()) {
     conclude(draft, fmt::format("{} is no longer stored on any node: {}", it, trail.loss));
     return trail.loss + ", and no node kept a copy";
