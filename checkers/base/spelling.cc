@@ -1,5 +1,7 @@
 #include "checkers/base/spelling.h"
 
+#include <algorithm>
+
 namespace checkers {
 
 std::vector<std::string> words_in_name(std::string_view name) {
@@ -13,6 +15,10 @@ std::vector<std::string> words_in_name(std::string_view name) {
   }
   std::erase(words, "");
   return words;
+}
+
+bool has_word_of(std::string_view name, std::string_view list) {
+  return std::ranges::any_of(words_in_name(name), [list](const std::string& word) { return is_word_of(word, list); });
 }
 
 std::optional<KeyValueVerb> key_value_verb(std::string_view f) {

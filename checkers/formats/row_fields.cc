@@ -55,10 +55,6 @@ std::pair<std::string, int64_t> stem_and_unit(const std::string& name) {
   return {stem, unit};
 }
 
-bool has_word_of(const std::string& name, std::string_view list) {
-  return std::ranges::any_of(words_in_name(name), [list](const std::string& word) { return is_word_of(word, list); });
-}
-
 class FieldGuess {
  public:
   FieldGuess(const RowTable& table, const RowReading& given)

@@ -11,11 +11,6 @@
 namespace checkers {
 namespace {
 
-bool is_named_by(const RowTable::Column& column, std::string_view list) {
-  return std::ranges::any_of(words_in_name(column.name),
-                             [list](const std::string& word) { return is_word_of(word, list); });
-}
-
 // True if the whole name says who, where or when, without any of the words in `except`.
 bool has_name_of_bookkeeping(const RowTable::Column& column, std::string_view except) {
   return std::ranges::all_of(words_in_name(column.name), [except](const std::string& word) {
@@ -59,8 +54,8 @@ void remove_field(Value& fields, const std::string& name) {
 // Returns true if the field was taken away from the operations, so that the models need not refuse it.
 bool drop_if_bookkeeping(const RowTable::Column& column, std::deque<Interval>& intervals) {
   const bool has_booleans = std::ranges::any_of(column.samples, &Value::is_bool);
-  const bool models_know_it = is_named_by(column, kBookkeepingWords) || column.name == "id";
-  if (has_booleans || models_know_it || is_named_by(column, kConditionWords) ||
+  const bool models_know_it = has_word_of(column.name, kBookkeepingWords) || column.name == "id";
+  if (has_booleans || models_know_it || has_word_of(column.name, kConditionWords) ||
       !is_bookkeeping_by_its_values(column, intervals))
     return false;
   const std::string name = name_in_events(column);

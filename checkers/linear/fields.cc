@@ -25,15 +25,12 @@ bool tells_of_success(const std::string& name, const checkers::Value& value) {
 
 FieldNames::Kind FieldNames::kind_of(const std::string& name) {
   if (const auto known = kinds_.find(name); known != kinds_.end()) return known->second;
-  const std::vector<std::string> words = words_in_name(name);
-  const auto has_one_of = [&words](std::string_view list) {
-    return std::any_of(words.begin(), words.end(), [list](const std::string& word) { return is_word_of(word, list); });
-  };
   const bool places_operations =
-      words.empty() || is_word_of(folded(name), " id opid operationid msgid t tns tus tms when date now nanos millis ");
-  return kinds_[name] = has_one_of(kConditionWords)                          ? Kind::kCondition
-                        : places_operations || has_one_of(kBookkeepingWords) ? Kind::kBookkeeping
-                                                                             : Kind::kOther;
+      words_in_name(name).empty() ||
+      is_word_of(folded(name), " id opid operationid msgid t tns tus tms when date now nanos millis ");
+  return kinds_[name] = has_word_of(name, kConditionWords)                          ? Kind::kCondition
+                        : places_operations || has_word_of(name, kBookkeepingWords) ? Kind::kBookkeeping
+                                                                                    : Kind::kOther;
 }
 
 bool FieldNames::is_more_than_it_seems(const checkers::Operation& operation, const std::string& name,

@@ -65,7 +65,7 @@ class OverlappingWrites {
   std::map<int, int64_t> first_return_by_w_;
 };
 
-// Returns the reason why the read had to see the write, such as `both were strict and R+W = 2+2 exceeds N = 3`.
+// Returns why the read had to see the write, such as `both used strict quorums and R+W = 2+2 exceeds N = 3`.
 std::string why_read_must_see(const Operation& read, const Operation& write, const CheckerInput& input);
 
 void judge_register_reads(const CheckerInput& input, QuorumTally& tally);
