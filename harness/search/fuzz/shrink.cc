@@ -392,6 +392,7 @@ class Shrinker {
       assert(part < of);
       return try_settings([&](RunSettings& s) { s.world.drawn = {part, of}; });
     };
+    if (leave(settings_.world.drawn.part, std::max(kMostParts, settings_.world.drawn.of))) return;  // the usual outcome
     for (uint32_t half = settings_.world.drawn.of; 2 * half <= kMostParts; half *= 2) {  // halves the share each time
       const uint32_t part = settings_.world.drawn.part;
       if (!leave(part, 2 * half) && !leave(part + half, 2 * half)) return;
