@@ -65,12 +65,16 @@ def values_of(flags: list[str], *names: str) -> list[str]:
 
 
 def shrink(store: Store, folder: Path, world: list[str]) -> Path | None:
-    """Returns the shrunk schedule of a failure."""
+    """Returns the shrunk schedule of a failure. Short runs are tried first, so that the time for shrinking suffices to
+    reach the steps that change settings, which are the ones that could make a run illegal."""
     if store.search:
         harness(folder, "fuzz", *store.search, "--shrink-time", SHRINK_TIME)
     if found := next(folder.glob("store/fuzz/*/*/schedule.txt"), None):
         return found
-    if any(harness(folder, "run", *store.flags(folder, False), "--seed", seed).returncode == INVALID for seed in "12345"):
+    flags = store.flags(folder, False)
+    attempts = [["--seed", "1", "--rate", rate] for rate in ("10", "40") if "--rate" not in flags]
+    attempts += [["--seed", seed] for seed in "12345"]
+    if any(harness(folder, "run", *flags, *each).returncode == INVALID for each in attempts):
         harness(folder, "shrink", "store/latest", *(world or ["--real"]), "--time", SHRINK_TIME, "--out", "small")
     return next(folder.glob("small/schedule.txt"), None)
 
