@@ -4,9 +4,9 @@
 Node n1 holds the data, and the other nodes forward requests to it.
 """
 
-import json
 import sys
 
+import quick_json as json
 from store import ALARMING, OK, Json, Store, refusal
 
 FIELDS = {"generate": "id", "echo": "echo", "txn": "txn", "send": "offset", "poll": "msgs", "list_committed_offsets": "offsets"}
@@ -44,7 +44,7 @@ def answer(body: Json) -> Json:
     return store.answer(operation_of(body))
 
 
-for message in map(json.loads, sys.stdin):
+for message in map(json.loads, sys.stdin.buffer):
     body = message["body"]
     if lie == "talks":
         print(ALARMING, file=sys.stderr)

@@ -4,20 +4,21 @@ LIE selects a deliberate bug or an awkward habit. All nodes share one journal fi
 is linearizable and survives every kill without a replication protocol.
 LAYOUT says which nodes answer for a key: all, leader (followers refuse), or shards (other shards redirect). With http and
 redis all answer, in that protocol.
+
+The tests start this program many thousands of times, so it uses Python's C modules for sockets and threads, which load
+at once.
 """
 
+import _socket as socket
+import _thread
 import errno
 import fcntl
 import itertools
-import json
 import os
-import signal
-import socket
-import socketserver
 import sys
-import threading
 import time
 
+import quick_json as json
 import wires
 from store import ALARMING, OK, Data, Json, Store, key_numbers, refusal, writes
 
@@ -30,8 +31,9 @@ journal = open(journal_path, "ab+", buffering=0)
 read_until = 0
 forgotten = 0  # the number of "forget" entries in the journal; the forgets-* bugs add one per restart
 last_write = 0.0
-turn = threading.Lock()
+turn = _thread.allocate_lock()
 dumps = itertools.count()
+SIGTERM = 15
 SLOW_START = 4  # seconds
 LOADS = {"loads-slowly": SLOW_START, "loads-shards": SLOW_START, "always-loads": SLOW_START, "loads-shards-unseen": 2.5}
 LAGGING = ("catches-up-slowly", "starts-slowly", "rewrites-old-carts", "counts-versions", *LOADS)
@@ -67,7 +69,7 @@ def change_members(how: str) -> Json:
     if how == "leave" and lie == "exits-on-leaving":
         os._exit(1)
     if how == "leave" and lie == "exits-on-sigterm":
-        os.kill(os.getpid(), signal.SIGTERM)
+        os.kill(os.getpid(), SIGTERM)
     if how == "leave" and lie == "stops-at-leave":
         open(f"{journal_path}.stopped", "w").close()
         return refusal("out of order")
@@ -100,8 +102,8 @@ def answer(operation: Json) -> Json:
         return in_turn(operation | {"version": [own_versions[key], name]})
     if restarts == 0 and lie == "forgets-all" and operation["f"] == "release":
         return refusal("not now")  # to forget free locks would do no harm
-    if restarts > 0 and lie == "hangs":
-        threading.Event().wait()
+    while restarts > 0 and lie == "hangs":
+        time.sleep(3600)
     if restarts > 0 and (lie == "never-recovers" or (lie == "recovers-slowly" and time.monotonic() < started + 2)):
         return refusal("no quorum")
     if restarts > 0 and lie == "turns-read-only" and writes(operation) and operation["f"] != "dequeue":
@@ -165,7 +167,10 @@ def keep_busy(data: str, peers: str) -> None:
                 os.fsync(file)
                 file.write(b"beat\n")
             for peer in set(peers.split(",")) - {ip, *links}:
-                links[peer] = socket.create_connection((peer, int(port)), timeout=0.2)
+                link = socket.socket()
+                link.settimeout(0.2)
+                link.connect((peer, int(port)))
+                links[peer] = link
         except OSError as error:
             if lie == "quits-slowly" and error.errno in (errno.EIO, errno.ENOSPC):
                 time.sleep(2)
@@ -173,21 +178,24 @@ def keep_busy(data: str, peers: str) -> None:
         time.sleep(0.2)
 
 
-class Connection(socketserver.StreamRequestHandler):
-    disable_nagle_algorithm = True
-
-    def handle(self) -> None:
-        for first, second in {"http": wires.http, "redis": wires.redis}.get(layout, wires.lines)(self.rfile, answer):
+def serve(descriptor: int) -> None:
+    connection = socket.socket(fileno=descriptor)
+    requests = open(descriptor, "rb", closefd=False)
+    try:
+        connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        for first, second in {"http": wires.http, "redis": wires.redis}.get(layout, wires.lines)(requests, answer):
             if lie == "breaks-protocol" and store.requests % 5 == 0:
                 first = b"#?\r\n"
             if lie == "halves":
-                self.wfile.write(first)
+                connection.sendall(first)
                 time.sleep(0.05)
-            self.wfile.write(second if lie == "halves" else first + second)
+            connection.sendall(second if lie == "halves" else first + second)
+    except OSError:
+        pass  # the client has given up
+    finally:
+        connection.close()
 
 
-socketserver.ThreadingTCPServer.allow_reuse_address = socketserver.ThreadingTCPServer.daemon_threads = True
-socketserver.ThreadingTCPServer.request_queue_size = 64
 ip, port = address.split(":")
 if lie == "panics" and restarts == 0:
     print("panic: the index is broken", flush=True)
@@ -195,7 +203,12 @@ if lie == "panics" and restarts == 0:
 if lie == "starts-slowly" and restarts > 0:
     time.sleep(SLOW_START)
 if old_copy:
-    threading.Thread(target=follow_slowly).start()
+    _thread.start_new_thread(follow_slowly, ())
 if surroundings:
-    threading.Thread(target=keep_busy, args=surroundings).start()
-socketserver.ThreadingTCPServer((ip, int(port)), Connection).serve_forever()
+    _thread.start_new_thread(keep_busy, tuple(surroundings))
+listener = socket.socket()
+listener.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+listener.bind((ip, int(port)))
+listener.listen(64)
+while True:
+    _thread.start_new_thread(serve, (listener._accept()[0],))  # type: ignore[attr-defined]

@@ -23,7 +23,7 @@ from case import INVALID, UNKNOWN, VALID, Case, fault_flags, store_flags
 from table import MAELSTROM, TARGET_FILES
 
 HARNESS = str(Path(sys.argv[1]).resolve())
-SHRINK_TIME = "1m"
+SHRINK_TIME = "20s"
 
 
 @dataclass

@@ -3,8 +3,7 @@ reads the requests of one connection, and yields the bytes of each answer in two
 
 from __future__ import annotations
 
-import json
-
+import quick_json as json
 from store import Json
 
 TYPE_CHECKING = False
