@@ -3,9 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <fstream>
 #include <optional>
+#include <random>
 #include <sstream>
 
+#include "harness/settings/schedule_file.h"
 #include "lab/program/limited_run.h"
 
 namespace harness::lab {
@@ -34,12 +37,24 @@ std::string answer_to(const std::string& question) {
   return "";
 }
 
-// Runs the simulation with the student's own seed, and returns the cart items that were lost, each with the event that
+// Returns the flags that select the student's own run: a schedule if the exercise has one, and otherwise a seed.
+std::vector<std::string> personal_flags(const StepContext& context, bool with_faults) {
+  if (context.exercise.schedule.empty()) return {"--seed", std::to_string(seed_of(context.work.student))};
+  const std::filesystem::path file = context.store / kPersonalSchedule;
+  std::ofstream(file) << schedule_for(context.exercise, context.work.student);
+  if (auto schedule = read_schedule(file); schedule && !with_faults) {
+    schedule->faults.clear();
+    std::ofstream(file) << nemesis::to_text(*schedule);
+  }
+  return {"--schedule", file};
+}
+
+// Runs the student's own simulation, and returns the cart items that were lost, each with the event that
 // added it. Returns nothing if the simulation could not be run.
-std::optional<checkers::List> lost_items(const StepContext& context, const std::vector<std::string>& flags) {
-  std::vector<std::string> words{"run",     "--sim",       "--seed", std::to_string(seed_of(context.work.student)),
-                                 "--store", context.store, "--json"};
-  words.insert(words.end(), flags.begin(), flags.end());
+std::optional<checkers::List> lost_items(const StepContext& context, const Step& step) {
+  std::vector<std::string> words = personal_flags(context, step.flags.front() != "without_cut");
+  words.insert(words.begin(), {"run", "--sim", "--store", context.store, "--json"});
+  words.insert(words.end(), step.flags.begin() + 1, step.flags.end());
   const ChildResult finished = run_with_limits([&] { return context.harness(words); });
   if (finished.end != ChildResult::End::kVerdict) return std::nullopt;
   for (const Value& result : finished.results["results"].list()) {
@@ -58,7 +73,8 @@ const Value* last_of(const checkers::List& moments, std::string_view kind) {
   return last;
 }
 
-// Checks the student's answer to a follow-up question about a lost item: which node had it last, or what replaced it.
+// Checks the student's answer to a follow-up question about a lost item: where the cart that won was written, which
+// node had the item last, or what replaced it.
 Attempt check_fate(const StepContext& context, const std::string& question, const std::string& answer,
                    const Value& item) {
   const std::string event = std::to_string(item["event"].integer());
@@ -66,6 +82,11 @@ Attempt check_fate(const StepContext& context, const std::string& question, cons
     return context.harness({"story", context.store / "latest", "--op", event, "--json"});
   });
   const checkers::List& moments = story.results["moments"].list();
+  if (question == "written_on") {
+    const Value* rival = last_of(moments, "kept");
+    const bool right = rival != nullptr && (*rival)["node"].string() == answer;
+    return {right, right ? "" : fmt::format("the cart that won was not first stored on {}", answer), "", "", ""};
+  }
   const Value* gone = last_of(moments, "lost");
   if (gone == nullptr) return {false, "`harness story` does not show that this item was lost", "", "", ""};
   if (question == "last_on") {
@@ -91,11 +112,27 @@ uint64_t seed_of(const std::string& student) {
   return hash % kSeeds;
 }
 
+std::string schedule_for(const Exercise& exercise, const std::string& student) {
+  std::string text = exercise.schedule;
+  std::mt19937_64 random(seed_of(student));  // the standard fixes its sequence, so every machine chooses alike
+  for (size_t open = text.find('{'); open != std::string::npos; open = text.find('{', open)) {
+    const size_t close = text.find('}', open);
+    if (close == std::string::npos) break;
+    std::vector<std::string> alternatives(1);
+    for (const char c : text.substr(open + 1, close - open - 1)) {
+      if (c == '|') alternatives.emplace_back();
+      if (c != '|') alternatives.back() += c;
+    }
+    text.replace(open, close + 1 - open, alternatives[random() % alternatives.size()]);
+  }
+  return text;
+}
+
 Attempt check_answer(const StepContext& context, const Step& step) {
   const std::string& question = step.flags.front();
   const std::string answer = answer_to(question);
   if (answer.empty()) return {false, fmt::format("{} has no line \"{} = …\" yet", kAnswers, question), "", "", ""};
-  const auto lost = lost_items(context, {step.flags.begin() + 1, step.flags.end()});
+  const auto lost = lost_items(context, step);
   if (!lost) return {false, "the run of this exercise failed", "", "", ""};
   if (question == "without_cut") {
     const bool right = answer == std::to_string(lost->size());

@@ -40,6 +40,8 @@ std::string read(const toml::table& table, Exercise& exercise) {
   fields.one_of("kind", {"node", "merge", "placement", "plugin", "mend", "schedules", "answers"}, exercise.kind);
   if (exercise.kind == "mend") exercise.kind = "plugin";  // its earlier name
   if (exercise.kind == "plugin") fields.one_of("role", kRoles, exercise.role);
+  if (exercise.kind == "answers") fields.text("schedule", exercise.schedule);
+  fields.text("essay", exercise.essay);
   fields.words("hints", exercise.hints);
   fields.section("solutions");  // only the project's tests read this section
   std::vector<std::string> costs;

@@ -38,6 +38,9 @@ struct Exercise {
   std::string role;  // the role that the student's plug-in must have: one of kRoles; empty: any
   std::string predict;
   std::vector<std::string> hints;
+  std::string
+      schedule;       // of the run that the questions are about, with a choice at each {a|b} (answers.h); may be empty
+  std::string essay;  // a file of the work folder that the teacher reads; may be empty
   std::vector<Step> steps;
 
   std::string name() const { return folder.filename().string(); }

@@ -125,8 +125,8 @@ class Grader {
 
     const auto work = open_submission(sandbox->copy, exercise_.number);
     if (!work) return report("problem", as_handed_in(work.error()));
-    report("work",
-           Map{{"prediction", read_prediction(work->folder)}, {"student", exercise_.personal() ? work->student : ""}});
+    report("work", Map{{"prediction", read_answer(work->folder / Work::kPrediction)},
+                       {"student", exercise_.personal() ? work->student : ""}});
     std::error_code ignored;  // an error is noticed later, when the work is built
     fs::current_path(work->folder, ignored);
     if (!header.empty()) {  // overwrite the student's copy of the plug-in API header with the original

@@ -270,6 +270,8 @@ int check_work(LabFlags flags) {
   if (const int failed = keep_failure(terminal, *work, last); failed != 0) return failed;
   if (grade.prediction.empty())
     terminal.print_line("\n  prediction.txt has no answer yet; any answer earns a point, right or wrong");
+  if (!exercise->essay.empty() && lab::read_answer(work->folder / exercise->essay).empty())
+    terminal.print_line(fmt::format("\n  {} is not written yet; your teacher reads it", exercise->essay));
   if (last.kept) terminal.print_line("\n  All promises kept. Each was tested in only a few runs; grading uses more.");
   if (last.undecided)
     terminal.print_line(fmt::format(

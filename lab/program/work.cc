@@ -20,8 +20,6 @@ namespace fs = std::filesystem;
 
 namespace {
 
-constexpr const char* kPrediction = "prediction.txt";
-
 std::string read(const toml::table& table, Work& work) {
   Fields fields(table, "");
   fields.number("exercise", 1, 99, work.exercise);
@@ -85,15 +83,16 @@ tl::expected<fs::path, std::string> start_work(const Exercise& exercise, const s
   std::ofstream work(to / Work::kFile, std::ios::app);
   work << "lab = " << checkers::to_json(exercise.folder.parent_path().string()) << '\n';
   work << "student = " << checkers::to_json(student) << '\n';
-  if (exercise.kind == "answers") work << "seed = " << seed_of(student) << '\n';
-  if (auto written = write_file(to / kPrediction, question(exercise.predict)); !written) {
-    return tl::unexpected(written.error());
-  }
+  if (exercise.kind == "answers" && exercise.schedule.empty()) work << "seed = " << seed_of(student) << '\n';
+  auto written = write_file(to / Work::kPrediction, question(exercise.predict));
+  if (written && !exercise.schedule.empty())
+    written = write_file(to / kPersonalSchedule, schedule_for(exercise, student));
+  if (!written) return tl::unexpected(written.error());
   return to;
 }
 
-std::string read_prediction(const fs::path& folder) {
-  std::istringstream in(text_of(folder / kPrediction));
+std::string read_answer(const fs::path& file) {
+  std::istringstream in(text_of(file));
   std::string answer;
   for (std::string line; std::getline(in, line);) {
     const size_t begin = line.find_first_not_of(" \t\r");

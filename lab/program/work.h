@@ -11,6 +11,7 @@ namespace harness::lab {
 
 struct Work {
   static constexpr const char* kFile = "lab.toml";
+  static constexpr const char* kPrediction = "prediction.txt";
 
   std::filesystem::path folder;
   int exercise = 0;
@@ -29,7 +30,7 @@ tl::expected<std::filesystem::path, std::string> start_work(const Exercise& exer
                                                             const std::string& student,
                                                             const std::filesystem::path& folder);
 
-// The student's answer in prediction.txt, or "".
-std::string read_prediction(const std::filesystem::path& folder);
+// The lines of a file that are neither empty nor comments, joined into one; "" if it has none, or is missing.
+std::string read_answer(const std::filesystem::path& file);
 
 }  // namespace harness::lab

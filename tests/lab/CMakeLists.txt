@@ -32,6 +32,10 @@ add_test(NAME Lab.EachExerciseCatchesItsFirstMistake
   COMMAND ${mistakes} --first $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab 1 2 3 4 5 6 7 8 9 10 11 12 13 14)
 set_tests_properties(Lab.EachExerciseCatchesItsFirstMistake PROPERTIES TIMEOUT 900 COST 30)
 
+add_test(NAME Lab.PagesMatchTheirChecks
+  COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/pages_test.py $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab)
+set_tests_properties(Lab.PagesMatchTheirChecks PROPERTIES TIMEOUT 900)
+
 add_test(NAME Lab.NodesMayUseTheirOwnTimers
   COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/own_timers_test.sh $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab)
 set_tests_properties(Lab.NodesMayUseTheirOwnTimers PROPERTIES TIMEOUT 900 RUN_SERIAL TRUE SKIP_RETURN_CODE 77)

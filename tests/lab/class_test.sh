@@ -39,7 +39,7 @@ import csv
 
 rows = {row["submission"]: row for row in csv.DictReader(open("grades.csv", encoding="utf-8-sig", newline=""))}
 assert sorted(rows) == sorted(["'=1+1", "'007", "'-2", "'@sum", "'may-1", 'Müller, "Jo"', "plain"]), rows
-assert [rows["plain"][name] for name in ("student", "score", "step_1", "step_3")] == ["ben", "7", "3", "0"], rows
+assert [rows["plain"][name] for name in ("student", "score", "step_2", "step_4")] == ["ben", "7", "3", "0"], rows
 assert rows["'007"]["score"] == "0" and "no lab.toml" in rows["'007"]["problem"], rows
 PYTHON
 "$harness" lab grade 1 class/007 --lab "$lab" --seed 90417 --json >grade.json 2>said

@@ -131,6 +131,7 @@ class Follower {
       loss_row_ = draft_.story.moments.size() - 1;
       trail_.loss = fmt::format("at {} {}", checkers::seconds(change.time), loss.clause);
       telling_ = telling;
+      if (change.cause.kind == node::Cause::Kind::kRepair && is_central()) tell_the_reader(change);
     }
     suspect_an_outage(change);
   }
@@ -207,6 +208,15 @@ class Follower {
                birth->home.empty() ? Moment::Kind::kTaken : Moment::Kind::kKept, birth->node,
                fmt::format("{} has never seen {}, and stores a second version of {} without it{}", birth->node,
                            trail_.trace.name(), draft_.subject.key, hint));
+  }
+
+  // Shows the last read before `repair` through the node that sent it.
+  void tell_the_reader(const Change& repair) {
+    const std::vector<const Operation*>& reads = draft_.selection.reads;
+    const auto read = std::find_if(reads.rbegin(), reads.rend(), [&repair](const Operation* each) {
+      return each->start() <= repair.time && each->node() == repair.cause.peer;
+    });
+    if (read != reads.rend()) draft_.selection.rivals.insert(*read);
   }
 
   // A hint that the first restart took stays on disk until another one overwrites it.

@@ -19,7 +19,7 @@ struct Selection {
   std::vector<const Operation*> chosen;              // those, and the operations that explain them
   std::map<const Operation*, Origin> wrong;          // those of `cited` whose value is wrong for a simple reason
   std::vector<Rival> sides;                          // the writes in which the nodes differ at the end
-  std::set<const Operation*> rivals;                 // writes that replaced one of `chosen`
+  std::set<const Operation*> rivals;                 // what replaced one of `chosen`: writes, and reads that repaired
   std::vector<std::string> conclusions;              // what the clients' operations alone show
   const Operation* missed_increment = nullptr;       // for a wrong sum: one that the logs show to be missing
   const Operation* final_read = nullptr;
