@@ -61,8 +61,8 @@ class LostDisks {
   static constexpr const char* kLateOperations = "operations after too many nodes had lost their data";
   // For Result::doubt().
   static constexpr const char* kAdvice =
-      "choose faults that the store is declared to survive, or a lower --key-life, so that new keys follow the last "
-      "fault";
+      "more disks were lost than the store is declared to survive, so older keys cannot be checked: lose fewer disks, "
+      "or lower --key-life so that clients move on to new keys after the last fault";
 
  private:
   int replicas_ = 0;

@@ -127,7 +127,8 @@ WorkloadInfo quorum_kv() {
   WorkloadInfo info = registers();
   info.name = "quorum-kv";
   info.what =
-      "registers whose reads must reflect all earlier acknowledged writes: the workload register with majority quorums";
+      "registers whose reads must reflect all earlier acknowledged writes: like the workload named register, with "
+      "majority quorums";
   info.order = checkers::Guarantees::Order::kReadAfterWrite;
   info.make = [](const Load& load) -> std::unique_ptr<Workload> { return std::make_unique<Register>(load, false); };
   return info;

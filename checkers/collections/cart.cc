@@ -381,7 +381,7 @@ void CartChecker::summarize() {
   if (final_reads_ == 0) {
     result_.summary = "no final read succeeded";
   } else if (judged_ == 0) {
-    result_.summary = "no acknowledged addition was required to appear in the final reads";
+    result_.summary = "nothing was checked: no addition was acknowledged and still had to be there at the end";
   } else {
     result_.summary = lost_of(lost_, judged_, "addition");
     if (!lost_judged && violations_.count() == 0) {
@@ -394,15 +394,15 @@ void CartChecker::summarize() {
     result_.summary += "; every read was empty, so the store may not be storing anything";
   }
   if (returned_ > 0 || !returned_judged) {
-    result_.summary +=
-        fmt::format("; {} came back{}", count(returned_, "removed addition"),
-                    returned_judged || violations_.count() > 0
-                        ? ""
-                        : fmt::format(" (expected with {}){}", expected_of("union"), example(returned_names_)));
+    result_.summary += fmt::format(
+        "; {} came back{}", count(returned_, "removed item"),
+        returned_judged || violations_.count() > 0
+            ? ""
+            : fmt::format(" (the merge rule {} allows that){}", expected_of("union"), example(returned_names_)));
   }
   if (!returned_judged && violations_.count() > 0)
-    result_.summary += fmt::format("; {} of these anomalies cannot be explained by merging with {}",
-                                   violations_.count(), expected_of("union"));
+    result_.summary += fmt::format("; the store's merge rule ({1}) does not explain {0} of these", violations_.count(),
+                                   expected_of("union"));
   exemptions_.move_into(result_);
   if (dishonest_.count() > 0)
     result_.summary += fmt::format("; {} {} with an unexpected item, a duplicate or a wrong quantity",

@@ -223,8 +223,10 @@ void Queues::judge_lost(const std::vector<const Element*>& lost, int64_t open, b
       const Operation& in = **std::find_if(element->in.begin(), element->in.end(),
                                            [](const Operation* operation) { return operation->ok(); });
       std::string text =
-          fmt::format("Let A = {}. No later dequeue or drain returned this element, though A was acknowledged {}.",
-                      describe_with_end(in), count(element->acknowledged, "time"));
+          element->acknowledged == 1
+              ? fmt::format("Let A = {}. No later dequeue or drain returned this element.", describe_with_end(in))
+              : fmt::format("Let A = {}. This element was enqueued {} times, and dequeued less often.",
+                            describe_with_end(in), element->acknowledged);
       if (open > 0)
         text +=
             fmt::format(" {} of unknown outcome could account for some of the {} that are missing, but not for all.",
@@ -256,11 +258,9 @@ void Queues::summarize() {
     result_.doubt("look in the report for why the final dequeues failed: every node must answer them");
   if (total_ && emptied_ == 0 && !input_.operations.all().empty())
     result_.verdict = imported ? Verdict::kReported : Verdict::kUnknown;
-  result_.summary =
-      fmt::format("{} enqueued, {} dequeued: {} unexpected, {} duplicated, {} whose enqueue was never acknowledged",
-                  count(put_in_, "element"), taken_, unexpected_, duplicated_, recovered_);
-  if (unexpected_ > 0 && !input_.options.initial && imported)
-    result_.summary += "; if the queue was not empty at first, list its elements with --initial";
+  result_.summary = fmt::format("{} enqueued, {} dequeued: {} unexpected, {} duplicated", count(put_in_, "element"),
+                                taken_, unexpected_, duplicated_);
+  if (recovered_ > 0) result_.summary += fmt::format("; {} dequeued after an enqueue of unknown outcome", recovered_);
   if (total_) {
     if (emptied_ > 0) result_.summary += fmt::format("; {} lost", lost_);
     if (emptied_ == 0 || left_ > 0)
@@ -269,6 +269,8 @@ void Queues::summarize() {
       result_.summary +=
           fmt::format(", but dequeues of unknown outcome may have taken {} of the missing elements", excused_);
   }
+  if (unexpected_ > 0 && !input_.options.initial && imported)
+    result_.summary += "; if the queue was not empty at first, list its elements with --initial";
   findings_.move_into(result_);
 }
 

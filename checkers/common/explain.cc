@@ -58,7 +58,9 @@ std::string describe(const Operation& operation) {
     return fmt::format("process {}'s {}{}{} ({})", began.process, operation.final() ? "final " : "", began.f, what,
                        when);
   }
-  const std::string_view preposition = began.f == "read" ? "of" : began.f == "remove" ? "from" : "to";
+  const std::string_view preposition = began.f == "read" || began.f == "get" ? "of"
+                                       : began.f == "remove"                 ? "from"
+                                                                             : "to";
   return fmt::format("process {}'s {}{}{} {} \"{}\" ({})", began.process, operation.final() ? "final " : "", began.f,
                      what, preposition, began.key, when);
 }

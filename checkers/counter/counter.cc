@@ -397,7 +397,8 @@ void CounterChecker::summarize() {
                           ? fmt::format("{} consistent with the increments", count(judged, "read"))
                           : fmt::format("{} in {}", count(findings_.count(), "violation"), count(judged, "read"));
     if (reads_ > 0)
-      result_.summary += fmt::format("; {} preceded the final reads and may legally be stale", count(reads_, "read"));
+      result_.summary +=
+          fmt::format("; {} came before the final reads, where stale values are allowed", count(reads_, "read"));
     if (perhaps_at_first_ != 0)
       result_.summary += fmt::format("; if the counter started at {0}, pass --initial {0}", perhaps_at_first_);
     findings_.move_into(result_);
@@ -415,7 +416,7 @@ void CounterChecker::summarize() {
   } else if (acknowledged_ == 0) {
     result_.summary = "no increment was acknowledged";
   } else if (must_count_ + findings_.count() == 0) {
-    result_.summary = "no acknowledged increment was required to appear in the final reads";
+    result_.summary = "nothing was checked: no increment was acknowledged and still had to be there at the end";
   } else {
     result_.summary =
         fmt::format("{} consistent with {} and {}", findings_.count() == 0 ? "final values are" : "not all values are",

@@ -591,7 +591,8 @@ EdnReader::Read EdnReader::read_dispatch() {
     if (!skip('{')) return tl::unexpected(error(fmt::format("expected '{{' after #:{}, found {}", space, shown(at()))));
     return read_map(space);
   }
-  if (!is_letter(at())) return tl::unexpected(error(fmt::format("expected a tag after '#', found {}", shown(at()))));
+  if (!is_letter(at()))
+    return tl::unexpected(error(fmt::format("this is not valid EDN: expected a tag after '#', found {}", shown(at()))));
   const std::string_view tag = token();
   if (!std::all_of(tag.begin(), tag.end(), is_symbol_char))
     return tl::unexpected(ReadError{start.line, start.column, fmt::format("expected a tag, found #{}", tag)});

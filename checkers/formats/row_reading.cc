@@ -26,7 +26,7 @@ constexpr ReadingFlagHelp kReadingFlags[] = {
      "the status, error or output that means a read found no value, such as 'redis: nil'; FIELD=TEXT tests any field; "
      "* is a wildcard"},
     {"refused", "TEXT",
-     "the status, error or output that means the condition of a cas, put-if-absent or delete was false, such as "
+     "the status, error or output of a conditional operation (such as a cas) whose condition was false, for example "
      "conflict; FIELD=TEXT tests any field; * is a wildcard"},
     {"ok", "TEXT",
      "the status, error or output that means an operation succeeded, such as DONE; FIELD=TEXT tests any field; * is a "
@@ -46,8 +46,8 @@ constexpr ReadingFlagHelp kReadingFlags[] = {
     {"values", "HOW",
      "how to compare values in the history: exact (1 and \"1\" differ) or text (1 and \"1\" are equal)"},
     {"times", "HOW",
-     "how to read the history's times: exact (as written) or rounded (an operation may have ended one clock tick "
-     "later); either makes the check accept coarse timestamps"},
+     "a history with coarse timestamps is refused unless you say how to read them: exact (as written) or rounded (an "
+     "operation may have ended one clock tick later)"},
     {"unit", "ROLE=UNIT",
      "the unit (ns, us, ms or s) of the history's start times or durations, such as start=us or duration=ms"},
 };

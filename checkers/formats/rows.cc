@@ -39,7 +39,8 @@ class EventPairs {
     }
     if (own == open.end() && open.size() == 1) own = open.begin();
     if (own == open.end())
-      return fmt::format("the return with the {} \"{}\" has no call; {}", name, id, kPairingAdvice);
+      return fmt::format("this row is a response for {} \"{}\", but no earlier row has its call; {}", name, id,
+                         kPairingAdvice);
     account_.pairs[*own].answer = number;
     open.erase(own);
     if (open.empty()) open_.erase(id);

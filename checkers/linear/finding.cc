@@ -40,7 +40,7 @@ std::string Letters::list(const std::vector<uint32_t>& positions) const {
 Finding unwritten(const std::vector<Operation>& operations, std::span<const uint32_t> positions, uint32_t reader,
                   int64_t seen_at) {
   const bool replaced = operations[reader].kind == Kind::kCas;
-  const std::string did = replaced ? "replaced" : "returned";
+  const std::string did = replaced ? "found" : "returned";
   const Value value = replaced ? operations[reader].expected : operations[reader].value;
   for (const uint32_t position : positions) {
     const Operation& operation = operations[position];

@@ -257,8 +257,9 @@ Result check_key_value(const CheckerInput& input, linear::StepHistory history) {
   for (linear::Item& item : history.items) {
     if ((*calls)[static_cast<size_t>(item.needs)].unknown) item.returned = linear::kOpen;
   }
-  constexpr const char* kAppendWords[] = {"", "; append returns the old value", "; append returns the new value",
-                                          "; append returns the length"};
+  constexpr const char* kAppendWords[] = {"", "; assuming that append returns the old value",
+                                          "; assuming that append returns the new value",
+                                          "; assuming that append returns the length"};
   Conventions conventions = conventions_of(*calls);
   std::vector<Result> refuted;
   for (const Conventions::Append meaning : meanings_of_appends(*calls)) {
@@ -266,7 +267,9 @@ Result check_key_value(const CheckerInput& input, linear::StepHistory history) {
     KeyValueModel model(*calls, conventions);
     Result result = check_by_steps(input, history, model, List{input.options.initial.value_or(Value()), 0});
     result.summary += kAppendWords[static_cast<size_t>(meaning)];
-    if (conventions.versions) result.summary += "; a put succeeds only at the version that it names, and increments it";
+    if (conventions.versions)
+      result.summary +=
+          "; assuming that a put succeeds only if it names the key's current version, which it then increments";
     if (std::ranges::any_of(*calls, has_version, &KeyValueCall::value))
       result.summary += "; versions are treated as part of the value";
     if (result.verdict != Verdict::kInvalid) return result;

@@ -67,7 +67,8 @@ tl::expected<KeyValueCall, std::string> key_value_call(const Value& operation, b
   const Value &input = operation["input"], &output = operation["output"];
   const std::string& f = operation["f"].string();
   const auto ignored = [&f](const std::string& part, const Value& value) {
-    return tl::unexpected(fmt::format("the model would ignore the {} of {}, {}", part, f, excerpt(to_json(value))));
+    return tl::unexpected(
+        fmt::format("the built-in model would ignore the {} of {} (for example {})", part, f, excerpt(to_json(value))));
   };
   const auto verb = key_value_verb(f);
   if (!verb) return tl::unexpected("the model has no operation " + f);

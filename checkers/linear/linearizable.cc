@@ -63,8 +63,11 @@ std::string wrong_answer_of(const linear::Violation& violation, const Translatio
     return fmt::format("{} found {} {} at event {}, when it could only have been {}. ", who, it, name(wrong->found),
                        reader.returned, either);
   }
-  return fmt::format("{} found {} at event {}, when {} could have held {}{}. ", who, name(wrong->found),
-                     reader.returned, it, possible.front() == "nothing" ? "" : "only ", either);
+  const std::string state = either == "nothing"             ? "only have been empty"
+                            : possible.front() == "nothing" ? "have held " + either
+                                                            : "have held only " + either;
+  return fmt::format("{} found {} at event {}, when {} could {}. ", who, name(wrong->found), reader.returned, it,
+                     state);
 }
 
 // Returns a write that was reported as failed, although the last operation of `proof` read its value, or null. Only a
@@ -244,7 +247,9 @@ Result check_linearizable(const CheckerInput& input) {
                                              translation.keys[static_cast<size_t>(first.key)], first);
   }
   result.summary += hint_at_initial(answer, translation, input);
-  if (end) result.summary += fmt::format("; checked only until {}, when too many disks had been lost", seconds(*end));
+  if (end)
+    result.summary += fmt::format(
+        "; checked only until {}, when more disks had been lost than the store promises to survive", seconds(*end));
   if (translation.late < input.operations_after(end)) result.summary += ", and keys that were first used later";
   findings.move_into(result);
   return result;

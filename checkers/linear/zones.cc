@@ -366,8 +366,8 @@ Finding Register::out_of_order(uint32_t head, uint32_t later) const {
   add_proofs({later}, cast);
   const Letters letters(operations_, cast);
   return {"replaced value seen", letters.cast(),
-          fmt::format("{} by {} (directly or in several steps) from the value of {}, so that older value was "
-                      "overwritten and cannot be seen again. Yet {}.{}",
+          fmt::format("{} by {} (directly or in several steps) from the same value that {} has, so that older value "
+                      "was overwritten and cannot be seen again. Yet {}.{}",
                       second == made ? fmt::format("{} derived its value", letters.of(made))
                                      : fmt::format("The value of {}, which {} wrote, was derived", letters.of(second),
                                                    letters.of(made)),
@@ -429,9 +429,7 @@ Finding Register::contradiction(uint32_t x, uint32_t y) const {
   };
   const bool is_stale = stale(x, of_x, y) || stale(y, of_y, x);
   const auto of_one_value = [&](const Ends& block) {
-    const bool one = block.first_over == block.last_called;
-    return fmt::format("the one that {} {} writing or reading{}", letters.list({block.first_over, block.last_called}),
-                       one ? "is" : "are", made(block));
+    return fmt::format("the value of {}{}", letters.list({block.first_over, block.last_called}), made(block));
   };
   return {is_stale ? "stale read" : "new value, then old", letters.cast(),
           fmt::format("Two values are involved: {}, and {}. Each was written only once, so it cannot reappear once it "

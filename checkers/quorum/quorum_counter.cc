@@ -137,11 +137,11 @@ void CounterReads::judge(const Operation& read) {
     operations.push_back(last);
     return make_witness(
         "stale read", operations,
-        fmt::format("Let A = the {} with an amount {} 0 to \"{}\", acknowledged no later than event {} (sum {:+d}; the "
-                    "last of them is {}), B = {}. Then all of A happened before B, because the last of them returned "
-                    "at event {} and B began at event {}, and B had to reflect them, because {}. The other increments "
-                    "can add {:+d} at {}, so B must return at {} {}, yet it returned {}.",
-                    count(how_many, "increment"), misses_ups ? "above" : "below", read.key(), last->returned, must,
+        fmt::format("Let A = the {} of \"{}\", acknowledged no later than event {} (sum {:+d}; the last of them is "
+                    "{}), B = {}. Then all of A happened before B, because the last of them returned at event {} and B "
+                    "began at event {}, and B had to reflect them, because {}. The other increments can add {:+d} at "
+                    "{}, so B must return at {} {}, yet it returned {}.",
+                    count(how_many, misses_ups ? "increment" : "decrement"), read.key(), last->returned, must,
                     describe_with_end(*last), describe_with_end(read), last->returned, read.invoked,
                     why_read_must_see(read, *last, input_), other, misses_ups ? "least" : "most",
                     misses_ups ? "least" : "most", must + other, value));

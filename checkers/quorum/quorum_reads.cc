@@ -107,13 +107,16 @@ Result check_quorum_reads(const CheckerInput& input) {
     result.summary = fmt::format("{} answered", count(tally.reads, "read"));
   }
   if (tally.stale == 0) {
-    if (tally.findings.count() == 0) result.summary += ", none stale";  // `stale` does not count final reads
+    const bool counts_reads = tally.judged > 0 || result.verdict == Verdict::kReported;
+    if (counts_reads && tally.findings.count() == 0)
+      result.summary += ", none stale";  // `stale` does not count final reads
   } else {
     result.summary += fmt::format(
-        ", {} stale of {} ({}): stale reads were behind by a median of {} (maximum {}) and a median time of {} "
+        ", {} stale of {}{} ({}): stale reads were behind by a median of {} (maximum {}) and a median time of {} "
         "(maximum {})",
-        tally.stale, tally.reads, percent(tally.stale, tally.reads), count(versions["p50"].integer(), "version"),
-        versions["max"].integer(), duration(Nanos(nanos["p50"].integer())), duration(Nanos(nanos["max"].integer())));
+        tally.stale, tally.reads, tally.judged > tally.reads ? " before the final reads" : "",
+        percent(tally.stale, tally.reads), count(versions["p50"].integer(), "version"), versions["max"].integer(),
+        duration(Nanos(nanos["p50"].integer())), duration(Nanos(nanos["max"].integer())));
   }
   if (!quorums_known) result.summary += "; not checked, because N, R and W are unknown (pass --quorums N,R,W)";
   tally.findings.move_into(result);

@@ -188,13 +188,13 @@ void RegisterReads::report(const RegisterRead& read, const Missed& missed) {
             ", \"{}\" (events {}{}) ", write.value, write.operation->invoked,
             write.operation->completion != nullptr ? fmt::format(" and {}", write.operation->completion->index) : "");
         if (write.plain) {
-          yet += write.operation->returned < a.invoked ? "completed before A began" : "was written without a context";
+          yet += write.operation->returned < a.invoked ? "was written before A began" : "was written without a context";
         } else {
           yet += parents.empty() ? "was written without having seen any value"
                                  : fmt::format("was written on top of {}", excerpt(join(parents)));
         }
       }
-      yet += ", and A's value is neither among these nor superseded by them";
+      yet += ", so B shows neither A's value nor one that superseded it";
     }
     return make_witness("stale read", operations,
                         fmt::format("Let A = {}, B = {}. Then A happened before B, because {}, and B had to show A's "

@@ -404,8 +404,9 @@ void Convergence::judge(const Stage& stage) {
   if (differing_.count() == 0) {
     result_.conclude({"keys whose replicas were compared", compared_});
     if (compared_ == 0)
-      result_.summary = result_.left_out.empty() ? "no acknowledged key was found on any replica"
-                                                 : "nothing was checked: lost disks could explain the loss of any key";
+      result_.summary = result_.left_out.empty()
+                            ? "nothing was checked: the dumps have no key with an acknowledged write"
+                            : "nothing was checked: lost disks could explain the loss of any key";
     if (!stage.missing.empty()) {
       result_.doubt("look at the logs in the run's nodes/ folder to see why a node could not be dumped");
       result_.summary += "; not every node could be dumped: " + join(stage.missing, "; ");
@@ -439,8 +440,8 @@ void Convergence::judge(const Stage& stage) {
   }
   if (broken_.count() > 0) {
     broken_.move_into(result_);
-    result_.summary += fmt::format("; replicas held {} that either no client wrote or a restart of all nodes changed",
-                                   count(broken_.count(), "version"));
+    result_.summary += fmt::format("; replicas held {} (never written by a client, or altered by a restart)",
+                                   count(broken_.count(), "wrong version"));
   }
 }
 

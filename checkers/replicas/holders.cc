@@ -103,8 +103,9 @@ Result check_holders(const CheckerInput& input) {
   }
   result.evidence = {{"acknowledged writes", judged}, {"of which strict", strict}};
   result.conclude({"acknowledged writes", judged});
-  result.summary = findings.count() > 0 ? fmt::format("{} in {}", count(findings.count(), "violation"),
-                                                      count(judged, "acknowledged write"))
+  result.summary = findings.count() > 0
+                       ? fmt::format("{} in the lists of nodes that confirmed {}", count(findings.count(), "violation"),
+                                     count(judged, "acknowledged write"))
                    : judged > 0 ? fmt::format("{} confirmed by W nodes each", count(judged, "acknowledged write"))
                                 : "no reply named the nodes that store a write";
   findings.move_into(result);

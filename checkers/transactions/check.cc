@@ -193,7 +193,8 @@ Result judge_what_is_kept(const CheckerInput& input, bool on_lists) {
   std::copy_if(input.history.events.begin(), input.history.events.end(), std::back_inserter(before.events),
                [&](const Event& event) { return event.time < *end; });
   Result result = judge_transactions(CheckerInput(before, input.options), on_lists);
-  result.summary += fmt::format("; checked only until {}, when too many disks had been lost", seconds(*end));
+  result.summary += fmt::format(
+      "; checked only until {}, when more disks had been lost than the store promises to survive", seconds(*end));
   result.leave_out(LostDisks::kLateOperations, input.operations_after(end));
   if (result.verdict != Verdict::kInvalid && !input.options.stopped()) judge_origins(input, result);
   return result;

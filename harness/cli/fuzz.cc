@@ -227,7 +227,8 @@ void add_seed_flags(CLI::App& app, FuzzFlags& f) {
       ->type_name("MODE");
   app.add_option("--bug", f.bug, "plant a bug in every node; see harness list bugs")->type_name("NAME");
   app.add_option("--plugin,--mend", f.plugin_file,
-                 "a shared library that replaces part of every node, for the lab (node/plugin/)")
+                 "for course exercises: a shared library that replaces one component of the built-in node, such as "
+                 "read repair (see node/plugin/)")
       ->type_name("FILE");
   app.add_option("--time-limit", f.time_limit, "how long the workload runs in each seed (default: random)")
       ->type_name("TIME");
@@ -402,7 +403,7 @@ the results with harness fuzz merge.
       ->type_name("COUNT")
       ->check(CLI::Range(1, 256));
   app.add_option("--seed", f.seed, "the first seed")->type_name("NUMBER")->capture_default_str();
-  app.add_flag("--first-only", f.first_only, "stop at the first failing seed, and report only its main failure");
+  app.add_flag("--first-only", f.first_only, "stop at the first failing seed, and report only one of its violations");
   app.add_option("--shrink-time", f.shrink_time,
                  "time to shrink each kind of failure; 0s turns shrinking off (default 30s, or 3m with a target file)")
       ->type_name("TIME");

@@ -182,8 +182,8 @@ std::vector<RunFlag> cluster_flags() {
       {.name = "sim-drawn",
        .argument = "PART/OF",
        .group = kClusterFlags,
-       .help = "with --sim: which messages and fsyncs get a random delay instead of the minimum; 3/8 means those whose "
-               "hash modulo 8 is 3 (default 0/1: all of them)",
+       .help = "with --sim: delay only some messages and fsyncs at random. They are hashed into OF groups, and only "
+               "group number PART is delayed. Shrinking sets this (default 0/1: all)",
        .read = read_share,
        .write = [](const RunSettings& s) -> rows::Written {
          const sim::Share& drawn = s.world.drawn;

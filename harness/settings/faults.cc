@@ -66,8 +66,8 @@ Checked check_custom_fault(const RunSettings& s, const std::string& name) {
 
 Checked check_flag_of_nemesis(const RunSettings& s, std::string_view name, const std::string& value) {
   if (value.empty() || has_nemesis(s, name)) return {};
-  return tl::unexpected(fmt::format("--{0} {1} has no effect: {0} is not among the nemeses ({2})", name, value,
-                                    fmt::join(s.nemeses, ",")));
+  return tl::unexpected(fmt::format("--{0} {1} has no effect without --nemesis {0}; this run has --nemesis {2}", name,
+                                    value, fmt::join(s.nemeses, ",")));
 }
 
 Checked check_aims(const RunSettings& s, const System& system) {
@@ -144,7 +144,7 @@ std::vector<RunFlag> fault_flags() {
           {"kill", "TARGETS", kLoadFlags, "how many nodes to kill at once: one, minority or all (default: random)"},
           &RunSettings::kill_targets),
       rows::text({"aim", "WHOM", kLoadFlags,
-                  "which nodes faults affect: one, minority, majority, all or leader (default: random)"},
+                  "the nodes to inject faults into: one, minority, majority, all or leader (default: random)"},
                  &RunSettings::aim),
       {.name = "fault-length",
        .argument = "TIME",

@@ -14,7 +14,8 @@ std::vector<FlagRow<workloads::Shape>> shape_flags() {
   using workloads::Shape;
   return {
       rows::number({"keys-a-slot", "COUNT", kLoadFlags,
-                    "put this many keys into each hash slot, so that they share their replicas (default: random)"},
+                    "name the keys so that groups of this many share a hash slot, and so their replicas (default: keys "
+                    "are placed at random)"},
                    &Shape::keys_a_slot),
       rows::number({"key-life", "COUNT", kLoadFlags,
                     "maximum operations on a key before a new key replaces it (default: a few hundred)"},
@@ -116,8 +117,8 @@ std::vector<RunFlag> load_flags() {
   };
   rows::append(table, shape_flags(), &RunSettings::shape);
   table.push_back(rows::one_of({"coordination", "WHO", kLoadFlags,
-                                "server: each client sends all requests to one node; client: each request goes "
-                                "directly to a replica of its key (default server)"},
+                                "server: each client sticks to one node, which coordinates its requests; client: each "
+                                "request goes directly to a replica of its key (default server)"},
                                &RunSettings::coordination, "coordination"));
   return table;
 }

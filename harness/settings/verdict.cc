@@ -43,8 +43,8 @@ FlagRow<ClusterSettings> conflicts_flag() {
           .argument = "RULE",
           .group = kVerdictFlags,
           .help =
-              "when a write may lose to an earlier one: last-write-wins (under clock skew) or logical-clocks (also if "
-              "it had not seen the earlier one) (default: the target file's)",
+              "declares how the store resolves conflicting writes, so that the checkers allow the losses that this "
+              "causes: last-write-wins (by wall clocks) or logical-clocks (default: the target file's)",
           .read =
               [](ClusterSettings& cluster, const std::string& typed) {
                 cluster.declared.last_write_wins = true;
@@ -95,8 +95,8 @@ std::vector<RunFlag> verdict_flags() {
       table,
       {
           rows::duration({"convergence-limit", "TIME", kVerdictFlags,
-                          "time for replicas to converge at the end (default 30s; 5s for Maelstrom nodes; a target "
-                          "file's settle_seconds)"},
+                          "time for replicas to converge at the end (default 30s; for Maelstrom nodes 5s; with a "
+                          "target file, its settle_seconds)"},
                          &RunSettings::convergence_limit),
           {.name = "require-availability",
            .argument = "SHARE",

@@ -39,7 +39,7 @@ void draw_interceptions(ScheduleBuilder& builder) {
 
 Nemesis messages() {
   return {.name = "messages",
-          .what = "drops messages, or delays them while others pass; harness fuzz selects them by message type",
+          .what = "drops or delays selected messages between nodes; harness fuzz selects them by their type",
           .draw = draw_interceptions,
           .why_not = why_no_links,
           .actions = {Id::kLoseMessages, Id::kHoldMessages},

@@ -52,8 +52,7 @@ const std::vector<BugInfo>& all_bugs() {
        "--key-life 5 --convergence-limit 5s"},
       {"clock-decides", "a write is discarded if its timestamp is older than that of the version it replaces",
        "siblings", "--sim --workload register --nemesis clock --time-limit 10s --nemesis-interval 2s"},
-      {"stale-table",
-       "nodes serve requests from nodes with an outdated routing table, and do not send them the new one",
+      {"stale-table", "a node serves a peer whose routing table is outdated, instead of sending it the new table",
        "convergence",
        "--sim --workload counter --strict --no-hints --nemesis membership,partition --time-limit 12s "
        "--nemesis-interval 3s"},
@@ -63,14 +62,14 @@ const std::vector<BugInfo>& all_bugs() {
        "membership --time-limit 12s --nemesis-interval 3s"},
       {"begin-early", "a pipelined request starts before the previous one has finished", "quorum-reads",
        "--sim --workload counter --strict --send-ahead 50 --time-limit 10s"},
-      {"count-copies",
-       "a node counts towards W once for each hint that it stores for a write, instead of once in total", "holders",
+      {"count-copies", "a node that stands in for two replicas of a write counts twice towards W", "holders",
        "--sim --workload counter --nemesis partition,pause --partition halves --time-limit 10s --nemesis-interval 1s"},
       {"repeat-increment",
        "an increment without an operation id is retried on another replica when the first one fails", "counter",
        "--sim --workload counter --unidentified 100 --nemesis kill --kill one --nemesis-interval 400ms --rate 300 "
        "--time-limit 20s"},
-      {"digests-cancel", "anti-entropy uses digests in which equal records of two keys cancel each other out",
+      {"digests-cancel",
+       "anti-entropy's digests leave out the key, so two keys with equal records cancel out and hide a difference",
        "convergence",
        "--sim --workload counter --strict --no-hints --keys-a-slot 2 --key-life 1 --nemesis partition --partition "
        "isolate-one --time-limit 10s --nemesis-interval 1s --convergence-limit 5s"},
@@ -79,11 +78,13 @@ const std::vector<BugInfo>& all_bugs() {
        "--sim --workload register --keys 4 --sim-sync 100us-100ms --nemesis partition --time-limit 5s "
        "--nemesis-interval 1s"},
       {"trust-old-disk",
-       "a node trusts a disk that was restored from an old backup, although other nodes know that it is outdated",
+       "a node whose disk was restored from an old backup ignores its peers' evidence of that, and trusts the old data",
        "quorum-reads",
        "--sim --workload counter --strict --no-hints --read-quorum 1 --write-quorum 3 --nemesis old-disk --time-limit "
        "90s"},
-      {"serve-unsynced", "a restarted node serves unsynced data from before the kill without syncing it first", "cart",
+      {"serve-unsynced",
+       "a restarted node serves data that is still only in the page cache, so a power cut can undo what was read",
+       "cart",
        "--sim --workload cart --replicas 1 --read-quorum 1 --write-quorum 1 --nemesis kill --kill all --sim-sync "
        "50ms-200ms --time-limit 30s --nemesis-interval 400ms"},
       {"skip-sync",
@@ -92,11 +93,14 @@ const std::vector<BugInfo>& all_bugs() {
       {"trust-any-redis", "a node accepts a Redis that is configured to evict keys or to skip fsync", "crashes",
        kOnBadRedis},
       {"no-write-back", "a node does not restore the data that its Redis has lost", "crashes", kOnBadRedis},
-      {"second-image", "a node writes a second copy of its data next to the first when its Redis has restarted",
+      {"second-image",
+       "after its Redis restarts, a node writes its data there again without deleting the old copy, so stale records "
+       "can return",
        "crashes", kOnBadRedis},
       {"give-up-early", "a node exits when its Redis temporarily rejects commands", "crashes", kOnBadRedis},
-      {"wait-for-dead", "a node fails to take over its Redis from a previous instance whose host lost power", "crashes",
-       kOnBadRedis},
+      {"wait-for-dead",
+       "after a power cut, a restarted node waits for ever for the lock that its dead connection still holds in Redis",
+       "crashes", kOnBadRedis},
   };
   return kAll;
 }

@@ -17,24 +17,24 @@ constexpr std::string_view kDynamoGroup = "The built-in store";
 
 std::vector<FlagRow<DynamoSettings>> planted_flags() {
   using Own = DynamoSettings;
-  return {
-      rows::text({.name = "bug",
-                  .argument = "NAME",
-                  .group = kDynamoGroup,
-                  .help = "plant a bug in every node; see harness list bugs",
-                  .only_for = "dynamo"},
-                 &Own::bug),
-      rows::text({.name = "mend",
-                  .argument = "FILE",
-                  .group = kDynamoGroup,
-                  .help = "a shared library that replaces one component of every node, as in the lab (node/plugin/)",
-                  .alias = "--plugin",
-                  .only_for = "dynamo"},
-                 &Own::plugin_file),
-      rows::number({"rare-paths", "N", kDynamoGroup,
-                    "for tests: make nodes take rare code paths often; each number selects different paths (see "
-                    "dynamo-node --help)"},
-                   &Own::rare_paths)};
+  return {rows::text({.name = "bug",
+                      .argument = "NAME",
+                      .group = kDynamoGroup,
+                      .help = "plant a bug in every node; see harness list bugs",
+                      .only_for = "dynamo"},
+                     &Own::bug),
+          rows::text({.name = "mend",
+                      .argument = "FILE",
+                      .group = kDynamoGroup,
+                      .help = "for course exercises: a shared library that replaces one component of the built-in "
+                              "node, such as read repair (see node/plugin/)",
+                      .alias = "--plugin",
+                      .only_for = "dynamo"},
+                     &Own::plugin_file),
+          rows::number({"rare-paths", "N", kDynamoGroup,
+                        "make the built-in nodes take rare code paths often; N is the seed that selects the paths (see "
+                        "dynamo-node --help)"},
+                       &Own::rare_paths)};
 }
 
 // Defines the flag --experiment, for measuring stale reads. The flag turns off hinted handoff and anti-entropy, which
@@ -105,7 +105,8 @@ std::vector<FlagRow<ClusterSettings>> replication_flags() {
                 Mode::kLin),
       choice({.name = "plain",
               .group = kDynamoGroup,
-              .help = "use GET and SET, so that registers have one value instead of siblings",
+              .help = "write registers without version contexts (Redis' GET and SET), so that each has one value "
+                      "instead of siblings",
               .excludes = {"lin"}},
              &Cluster::plain, true),
       one_of({"merge", "NAME", kDynamoGroup,

@@ -115,10 +115,10 @@ TEST_F(SettingsTest, NemesesThatContradictOneAnotherAreRefused) {
 
 TEST_F(SettingsTest, AFlagThatCouldHaveNoEffectIsRefused) {
   settings_.partition_shape = "halves";
-  EXPECT_EQ(error(), "--partition halves has no effect: partition is not among the nemeses (none)");
+  EXPECT_EQ(error(), "--partition halves has no effect without --nemesis partition; this run has --nemesis none");
   settings_.partition_shape = "";
   settings_.kill_targets = "one";
-  EXPECT_EQ(error(), "--kill one has no effect: kill is not among the nemeses (none)");
+  EXPECT_EQ(error(), "--kill one has no effect without --nemesis kill; this run has --nemesis none");
 }
 
 TEST_F(SettingsTest, APluginPartIsALibrary) {
