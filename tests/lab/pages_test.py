@@ -67,7 +67,7 @@ class Pages(unittest.TestCase):
             page = (description.parent / "README.md").read_text()
             if "| promise | points |" in page:
                 steps = re.findall(r'^promise = "(.*)"\npoints = (\d+)', description.read_text(), re.MULTILINE)
-                listed = re.findall(r"^\| (.*) \| (\d+) \|$", page.partition("| a prediction | 1 |")[2], re.MULTILINE)
+                listed = re.findall(r"^\| ([^|]*) \| (\d+) \|", page.partition("| a prediction | 1 |")[2], re.MULTILINE)
                 self.assertEqual(listed, steps, description.parent.name)
 
 

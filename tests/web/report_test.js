@@ -160,6 +160,18 @@ test("shows the log lines of nodes as text, filters them, and says which have no
   });
 });
 
+test("shows what a real database logged after its restart, at a time after that restart", async () => {
+  const schedule = "# target=redis-everysec workload=register time-limit=2s seed=1\n@0.500s kill n1\n@1.000s restart n1\n";
+  writeFileSync(join(folder, "restart.txt"), `${schedule}@1.900s p0 register.write register:1 via n1\n`);
+  harness("run", "--target", "redis-everysec", "--schedule", "restart.txt", "--store", "real");
+  await open(join(folder, "real", "latest", "report.html"), async (page) => {
+    await page.getByLabel("Filter log lines").fill("Ready to accept");
+    const lines = await page.locator(".logs li", { hasText: /Ready to accept/ }).allTextContents();
+    const times = lines.map(Number.parseFloat);
+    assert.ok(times.length >= 2 && times[0] < times[1] && times[1] >= 1, lines.join("\n"));
+  });
+});
+
 for (const [name, options] of /** @type {const} */ ([
   ["light and wide", {}],
   ["dark", { colorScheme: "dark" }],
