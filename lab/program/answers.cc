@@ -77,10 +77,10 @@ const Value* last_of(const checkers::List& moments, std::string_view kind) {
 // node had the item last, or what replaced it.
 Attempt check_fate(const StepContext& context, const std::string& question, const std::string& answer,
                    const Value& item) {
-  const std::string event = std::to_string(item["event"].integer());
-  const ChildResult story = run_with_limits([&] {
-    return context.harness({"story", context.store / "latest", "--op", event, "--json"});
-  });
+  // Only the story of the first loss traces the cart that won.
+  std::vector<std::string> command{"story", context.store / "latest", "--json"};
+  if (question != "written_on") command.insert(command.end(), {"--op", std::to_string(item["event"].integer())});
+  const ChildResult story = run_with_limits([&] { return context.harness(command); });
   const checkers::List& moments = story.results["moments"].list();
   if (question == "written_on") {
     const Value* rival = last_of(moments, "kept");
