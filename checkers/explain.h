@@ -13,7 +13,7 @@ std::string seconds(Nanos time);   // formats a time since the start of the run,
 std::string duration(Nanos time);  // formats with three digits and a fitting unit, as in "12.5 ms"
 std::string percent(int64_t part, int64_t whole);
 std::string count(int64_t n, std::string_view noun);  // returns, for example, "1 read" or "2 reads"
-// Returns a sentence such as "2 of 340 additions that had to be there at the end are lost".
+// Returns a sentence such as "2 of 340 additions were lost".
 std::string lost_of(int64_t lost, int64_t all, std::string_view noun);
 std::string join(const std::vector<std::string>& words, std::string_view separator = ", ");
 // The maximum length of a list in a result's details.

@@ -27,7 +27,8 @@ inline constexpr const char* kAdviceForNotSimulated = "run it on real processes,
 inline constexpr const char* kAdviceForBudget =
     "raise --time-budget or --memory-budget, or use fewer concurrent clients for each key";
 inline constexpr const char* kAdviceForFailedChange =
-    "see in the report why the join or leave failed; if its command is only slow, raise start_seconds";
+    "the report says why a node failed to join or leave; if the command for that timed out, raise start_seconds in the "
+    "target file";
 
 // The disks lost during the run. An acknowledged write must survive as many of them as the store guarantees: for
 // Dynamo, fewer than W of the nodes that acknowledged it. A lost disk counts as lost until the end of the run, because
@@ -61,8 +62,8 @@ class LostDisks {
   static constexpr const char* kLateOperations = "operations after too many nodes had lost their data";
   // For Result::doubt().
   static constexpr const char* kAdvice =
-      "more disks were lost than the store is declared to survive, so older keys cannot be checked: lose fewer disks, "
-      "or lower --key-life so that clients move on to new keys after the last fault";
+      "more disks were lost than the store promises to survive, so keys written before that cannot be checked: lose "
+      "fewer disks, or lower --key-life (operations per key) so that fresh keys are used afterwards";
 
  private:
   int replicas_ = 0;

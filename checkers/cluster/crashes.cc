@@ -32,6 +32,9 @@ std::string explained(const NodeExit& exit) {
   if (breaks_rule(exit)) return exit.report + ".";
   const std::string how = exit.signal != 0 ? fmt::format("was killed by signal {}", exit.signal)
                                            : fmt::format("exited with code {}", exit.code);
+  if (exit.expected && !exit.report.empty())
+    return fmt::format("Node {} ran until the harness stopped it at {}, but its log says: {}", exit.node,
+                       seconds(exit.time), exit.report);
   return fmt::format("Node {} {} at {}, {}.{}", exit.node, how, seconds(exit.time),
                      exit.expected ? "when the harness stopped it" : "although the harness had not killed it",
                      exit.report.empty() ? "" : " Its log says: " + exit.report);

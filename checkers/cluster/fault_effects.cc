@@ -152,11 +152,12 @@ FaultEffects effects_in(const std::vector<const Event*>& records) {
 std::string summary_of_effects(const FaultEffects& effects) {
   const auto idle = static_cast<int64_t>(effects.idle.size());
   const std::string faults = count(effects.measured, effects.unmeasured > 0 ? "measured fault" : "fault");
-  std::string text = effects.effective() == 0
-                         ? "NO FAULT HAD ANY EFFECT, so this run does not show how the store tolerates faults"
-                     : effects.measured == 0 ? "the history does not record the effect of any fault"
-                     : idle > 0              ? fmt::format("{} of {} had no effect", idle, faults)
-                                             : fmt::format("{0} of {1} had an effect", effects.measured, faults);
+  std::string text =
+      effects.effective() == 0 ? "NO FAULT HAD ANY EFFECT, so this run does not show how the store tolerates faults"
+      : effects.measured == 0  ? "the history does not record the effect of any fault"
+      : idle > 0
+          ? fmt::format("{} of {} had no effect", idle, faults)
+          : fmt::format("{0} of {1} took effect, as measured on the nodes or the network", effects.measured, faults);
   constexpr size_t kNamed = 3;
   std::vector<std::string> named;
   for (const FaultEffects::Idle& fault : effects.idle) {

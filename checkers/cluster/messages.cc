@@ -48,8 +48,8 @@ Result check_messages(const CheckerInput& input) {
       input.history.test.workload == "set" && sampled ? check_set_full(input).details["stable_after_ns"] : Value();
   if (!stable.is_null()) {
     result.details.set("stable_latencies_ns", stable);
-    result.summary += fmt::format("; stable latencies: median {}, max {}", duration(Nanos(stable["p50"].integer())),
-                                  duration(Nanos(stable["max"].integer())));
+    result.summary += fmt::format("; time until every read shows a new element (stable latency): median {}, max {}",
+                                  duration(Nanos(stable["p50"].integer())), duration(Nanos(stable["max"].integer())));
   }
 
   const auto in_ms = [&stable](const char* quantile) {
@@ -77,6 +77,7 @@ Result check_messages(const CheckerInput& input) {
       if (exceeded)
         result.summary += " on a machine so busy that messages were " + duration(input.history.lateness) + " late";
     } else if (exceeded) {
+      result.summary += fmt::format("; the {} is above the limit of {:g}{}", limit.words, most.number(), limit.unit);
       findings.add([&] {
         Witness witness;
         witness.anomaly = limit.anomaly;

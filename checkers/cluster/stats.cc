@@ -77,7 +77,7 @@ Result check_stats(const CheckerInput& input) {
     }
     const Value& latency = result.details.set(f, to_value(counts))["latency_ns"];
     if (counts.ok > 0) {
-      result.summary += fmt::format("; {}: p50 {}, p99 {}", f, duration(Nanos(latency["p50"].integer())),
+      result.summary += fmt::format("; latency of {}: p50 {}, p99 {}", f, duration(Nanos(latency["p50"].integer())),
                                     duration(Nanos(latency["p99"].integer())));
     }
   }

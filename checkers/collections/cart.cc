@@ -381,10 +381,11 @@ void CartChecker::summarize() {
   if (final_reads_ == 0) {
     result_.summary = "no final read succeeded";
   } else if (judged_ == 0) {
-    result_.summary = "nothing was checked: no addition was acknowledged and still had to be there at the end";
+    result_.summary =
+        "nothing was checked: every addition was unacknowledged, or a removal or a fault could explain its absence";
   } else {
     result_.summary = lost_of(lost_, judged_, "addition");
-    if (!lost_judged && violations_.count() == 0) {
+    if (!lost_judged && lost_ > 0 && violations_.count() == 0) {
       result_.summary += fmt::format(" ({}, expected with {}){}", percent(lost_, judged_),
                                      expected_of("last-write-wins"), example(lost_names_));
     }
@@ -401,11 +402,11 @@ void CartChecker::summarize() {
             : fmt::format(" (the merge rule {} allows that){}", expected_of("union"), example(returned_names_)));
   }
   if (!returned_judged && violations_.count() > 0)
-    result_.summary += fmt::format("; the store's merge rule ({1}) does not explain {0} of these", violations_.count(),
-                                   expected_of("union"));
+    result_.summary += fmt::format("; merging by {1} allows some anomalies, but not {0} of those that occurred",
+                                   violations_.count(), expected_of("union"));
   exemptions_.move_into(result_);
   if (dishonest_.count() > 0)
-    result_.summary += fmt::format("; {} {} with an unexpected item, a duplicate or a wrong quantity",
+    result_.summary += fmt::format("; reads showed {} wrong {} (never added, duplicated, or of another quantity)",
                                    dishonest_.count(), dishonest_.count() == 1 ? "entry" : "entries");
 }
 

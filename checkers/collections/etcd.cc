@@ -366,8 +366,8 @@ Result check_etcd(const CheckerInput& input) {
   }
   ProgressMeter progress(input.options, "etcd", input.operations.all().size());
   etcd.judge(progress);
-  result.summary = fmt::format("{} in {} of a key", count(etcd.findings.count(), "contradiction"),
-                               count(etcd.judged, "observation"));
+  result.summary = fmt::format("{} of {} in responses disagreed with what the key held at that revision",
+                               etcd.findings.count(), count(etcd.judged, "value"));
   result.evidence = {{"observations of a key", etcd.judged}};
   result.conclude(result.evidence[0]);
   for (const auto& [what, number] : etcd.left_out) result.leave_out(what, number);

@@ -233,13 +233,15 @@ class WholeLogJudge {
 };
 
 std::string log_summary(const LogTally& tally) {
-  std::vector<std::string> parts = {tally.judged > 0          ? lost_of(tally.lost, tally.judged, "record")
-                                    : tally.acknowledged == 0 ? "no append was acknowledged"
-                                                              : "no record was required to appear in a final read"};
+  std::vector<std::string> parts = {
+      tally.judged > 0          ? lost_of(tally.lost, tally.judged, "record")
+      : tally.acknowledged == 0 ? "no append was acknowledged"
+                                : "nothing was checked: no acknowledged record could be compared with a final read"};
   if (tally.on_some_nodes > 0) parts.push_back(fmt::format("{} missing at some nodes", tally.on_some_nodes));
-  for (const auto& [anomaly, times] : tally.anomalies) parts.push_back(fmt::format("{}: {}", anomaly, times));
+  for (const auto& [anomaly, times] : tally.anomalies)
+    parts.push_back(fmt::format("{} of the anomaly \"{}\"", count(times, "case"), anomaly));
   if (tally.stale_reads > 0)
-    parts.push_back(fmt::format("{} of {} stale", tally.stale_reads, count(tally.reads, "read")));
+    parts.push_back(fmt::format("{} of {} lacked the newest records", tally.stale_reads, count(tally.reads, "read")));
   if (tally.unread_logs > 0) parts.push_back(fmt::format("{} not read at the end", count(tally.unread_logs, "log")));
   if (tally.excused_logs > 0)
     parts.push_back(fmt::format("{} checked only until nodes lost their data", count(tally.excused_logs, "log")));

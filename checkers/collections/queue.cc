@@ -189,8 +189,8 @@ void Queues::report_early(const Element& element, size_t k, size_t before) {
       if (!element.in.empty() && !began_after(*element.in.front(), out)) operations.push_back(element.in.front());
       return make_witness(
           "duplicate element", operations,
-          fmt::format("Let A = {}. When A returned, only {} of {} had started and not failed, yet that element was "
-                      "dequeued {} times, including by A.",
+          fmt::format("Let A = {0}. By the time A returned, the element {2} had been dequeued {3} times, but only {1} "
+                      "of it could have taken effect.",
                       describe_with_end(out), count(static_cast<int64_t>(before), "enqueue"), value, before + 1));
     }
     if (const Operation* failed = element.failed; failed != nullptr && !began_after(*failed, out)) {
@@ -261,13 +261,16 @@ void Queues::summarize() {
   result_.summary = fmt::format("{} enqueued, {} dequeued: {} unexpected, {} duplicated", count(put_in_, "element"),
                                 taken_, unexpected_, duplicated_);
   if (recovered_ > 0) result_.summary += fmt::format("; {} dequeued after an enqueue of unknown outcome", recovered_);
+  if (!total_ && taken_ == 0) result_.summary += "; with no dequeued element there is nothing to check";
   if (total_) {
-    if (emptied_ > 0) result_.summary += fmt::format("; {} lost", lost_);
-    if (emptied_ == 0 || left_ > 0)
-      result_.summary += fmt::format("; {} may still be in the queue, which was not drained", left_);
+    if (emptied_ > 0) result_.summary += fmt::format("; {} missing from drained queues", count(lost_, "element"));
+    if (left_ > 0)
+      result_.summary += fmt::format("; {} may still be in a queue that was not drained", count(left_, "element"));
+    if (emptied_ == 0 && left_ == 0) result_.summary += "; no queue was drained at the end";
     if (excused_ > 0)
       result_.summary +=
-          fmt::format(", but dequeues of unknown outcome may have taken {} of the missing elements", excused_);
+          fmt::format("; dequeues of unknown outcome may have taken {} of the missing elements", excused_);
+    if (acknowledged_ == 0) result_.summary += "; no enqueue was acknowledged, so none can be lost";
   }
   if (unexpected_ > 0 && !input_.options.initial && imported)
     result_.summary += "; if the queue was not empty at first, list its elements with --initial";

@@ -25,9 +25,8 @@ std::string percent(int64_t part, int64_t whole) {
 std::string count(int64_t n, std::string_view noun) { return fmt::format("{} {}{}", n, noun, n == 1 ? "" : "s"); }
 
 std::string lost_of(int64_t lost, int64_t all, std::string_view noun) {
-  const std::string of = fmt::format("of {} that had to be there at the end", count(all, noun));
-  return lost == 0 ? fmt::format("none {} is lost", of)
-                   : fmt::format("{} {} {} lost", lost, of, lost == 1 ? "is" : "are");
+  if (lost == 0) return fmt::format("no {} was lost ({} checked)", noun, all);
+  return fmt::format("{} of {} {} lost", lost, count(all, noun), lost == 1 ? "was" : "were");
 }
 
 std::string join(const std::vector<std::string>& words, std::string_view separator) {
@@ -43,9 +42,18 @@ std::string excerpt(std::string text) {
   return text.substr(0, end) + "…";
 }
 
+// The word between an operation and its key: a read *of*, an enqueue *to*.
+static std::string_view preposition_of(const std::string& f) {
+  if (f == "read" || f == "get" || f == "drain") return "of";
+  if (f == "acquire" || f == "release" || f == "generate") return "on";
+  return f == "remove" || f == "dequeue" ? "from" : "to";
+}
+
 std::string describe(const Operation& operation) {
   const Event& began = *operation.invocation;
-  const std::string what = began.value.is_null() ? "" : fmt::format(" of {}", excerpt(to_json(began.value)));
+  const bool by_owner = began.f == "acquire" || began.f == "release";
+  const std::string what =
+      began.value.is_null() ? "" : fmt::format(" {} {}", by_owner ? "as owner" : "of", excerpt(to_json(began.value)));
   // An imported history may have no times and no keys; the description then leaves them out.
   const bool timed = operation.end() != Nanos{0};
   std::string when = fmt::format("event {}", began.index);
@@ -58,11 +66,8 @@ std::string describe(const Operation& operation) {
     return fmt::format("process {}'s {}{}{} ({})", began.process, operation.final() ? "final " : "", began.f, what,
                        when);
   }
-  const std::string_view preposition = began.f == "read" || began.f == "get" ? "of"
-                                       : began.f == "remove"                 ? "from"
-                                                                             : "to";
   return fmt::format("process {}'s {}{}{} {} \"{}\" ({})", began.process, operation.final() ? "final " : "", began.f,
-                     what, preposition, began.key, when);
+                     what, preposition_of(began.f), began.key, when);
 }
 
 std::string describe_with_end(const Operation& operation) {
@@ -73,7 +78,9 @@ std::string describe_with_end(const Operation& operation) {
     return text + fmt::format(", which returned {}", excerpt(to_json(operation.result())));
   }
   if (operation.f() == "remove" && operation.result()["removed"].is_list()) {
-    text += fmt::format(", which named the tags {} as removed", excerpt(to_json(operation.result()["removed"])));
+    const Value& tags = operation.result()["removed"];
+    text += tags.list().empty() ? ", which found nothing to remove"
+                                : ", which removed the additions " + excerpt(to_json(tags));
   }
   if (operation.failed()) return text + ", which failed";
   if (!operation.ok()) return text + ", whose outcome is unknown";

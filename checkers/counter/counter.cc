@@ -136,28 +136,26 @@ void CounterChecker::report_final(const CounterHistory& counter, const Operation
       }
     }
     if (last != nullptr) operations.push_back(last);
-    std::string text =
-        fmt::format("Let A = the {} of \"{}\" that the final value must include (sum {:+d}), B = {}. ",
-                    count(final.definite_adds, "increment"), read.key(), must.total(), describe_with_end(read));
+    std::string text = fmt::format("Let A = the acknowledged updates of \"{}\" ({} in all, sum {:+d}), B = {}. ",
+                                   read.key(), final.definite_adds, must.total(), describe_with_end(read));
     if (last != nullptr)
-      text += fmt::format(
-          "All of A happened before B, because the last of them returned at event {} and B began at event {}. ",
-          last->returned, read.invoked);
+      text += fmt::format("A was complete at event {}, before B began at event {}. ", last->returned, read.invoked);
     if (final.optional.empty()) {
       text +=
-          fmt::format("No other increment could have been applied, so B must be {}, yet it is {}", must.total(), value);
+          fmt::format("No other update could have been applied, so B must be {}, yet it is {}", must.total(), value);
     } else {
       text += fmt::format(
           "{} may or may not have been applied{}, so B must be {} {} and {}, yet it is {}",
           count(static_cast<int64_t>(final.optional.size()), "further increment"), open.empty() ? "" : ": " + open,
-          off != 0 ? "between" : "the sum of A plus some subset of these, between", final.low(), final.high(), value);
+          off != 0 ? "between" : "the sum of A and a subset of these, which gives only certain values between",
+          final.low(), final.high(), value);
     }
     text += off == 0 ? "." : fmt::format(": {} {}.", std::abs(off), off < 0 ? "less" : "more");
     if (in_dump)
       text += fmt::format(
-          " Before the final reads, a replica's increments and decrements totalled {:+d} and {:+d}; those that clients "
-          "had sent totalled {:+d} and {:+d}.",
-          in_dump->up, in_dump->down, must.up + may.up, must.down + may.down);
+          " Before the final reads, one replica had added {} and subtracted {}, but clients had asked to add {} and "
+          "subtract {}.",
+          in_dump->up, std::abs(in_dump->down), must.up + may.up, std::abs(must.down + may.down));
     text += guess.words;
     if (const Operation* missing = off != 0 && fault.shortage ? unheld(counter, read, off < 0) : nullptr) {
       if (missing != last) operations.push_back(missing);
@@ -398,7 +396,7 @@ void CounterChecker::summarize() {
                           : fmt::format("{} in {}", count(findings_.count(), "violation"), count(judged, "read"));
     if (reads_ > 0)
       result_.summary +=
-          fmt::format("; {} came before the final reads, where stale values are allowed", count(reads_, "read"));
+          fmt::format("; {} may be stale, which is allowed before the final reads", count(reads_, "earlier read"));
     if (perhaps_at_first_ != 0)
       result_.summary += fmt::format("; if the counter started at {0}, pass --initial {0}", perhaps_at_first_);
     findings_.move_into(result_);
@@ -416,7 +414,7 @@ void CounterChecker::summarize() {
   } else if (acknowledged_ == 0) {
     result_.summary = "no increment was acknowledged";
   } else if (must_count_ + findings_.count() == 0) {
-    result_.summary = "nothing was checked: no increment was acknowledged and still had to be there at the end";
+    result_.summary = "nothing was checked: no acknowledged increment could be compared with a final read";
   } else {
     result_.summary =
         fmt::format("{} consistent with {} and {}", findings_.count() == 0 ? "final values are" : "not all values are",

@@ -30,7 +30,8 @@ std::string durability_summary(const DurabilityTally& tally) {
   if (!tally.unfit.empty()) return tally.unfit;
   if (tally.final_reads == 0) return "no final read succeeded";
   if (tally.acknowledged == 0) return "no write was acknowledged";
-  if (tally.judged == 0) return "nothing was checked: no write was acknowledged and still had to be there at the end";
+  if (tally.judged == 0)
+    return "nothing was checked: every write was unacknowledged, or a later write or a fault could explain its absence";
   if (bank) {
     return fmt::format("the final balances {} {}", tally.findings.count() == 0 ? "follow from" : "contradict",
                        count(tally.judged, "acknowledged transfer"));
@@ -42,7 +43,8 @@ std::string durability_summary(const DurabilityTally& tally) {
   if (tally.lost_in_places > 0) summary += fmt::format("; {} of them missing on only some nodes", tally.lost_in_places);
   if (tally.lost_as_expected > 0) summary += fmt::format("; {} lost as expected", tally.lost_as_expected);
   if (const int64_t others = tally.findings.count() - tally.lost; others > 0)
-    summary += fmt::format("; reads returned {} that should not be visible", count(others, "value"));
+    summary += fmt::format("; reads returned {} from a failed or superseded write, or from no write at all",
+                           count(others, "value"));
   return summary;
 }
 

@@ -74,7 +74,7 @@ class KeyRecovery {
   const Operation* last_release_ = nullptr;
 };
 
-std::string key_in_words(const std::string& key) { return key.empty() ? "the accounts" : "\"" + key + "\""; }
+std::string key_in_words(const std::string& key) { return key.empty() ? "the accounts" : "the key \"" + key + "\""; }
 
 Witness unanswered_witness(const std::string& key, const KeyRecovery& recovery, std::vector<const Operation*> failures,
                            bool others_answered, Nanos heal) {

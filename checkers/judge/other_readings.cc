@@ -151,15 +151,16 @@ void withhold_verdict(const OtherReadings::Other& other, Judgement& judgement) {
     if (each.verdict != Verdict::kValid && each.verdict != Verdict::kInvalid) continue;
     each.verdict = Verdict::kUnknown;
     each.violations = 0;
-    each.summary = "the file is ambiguous; in one interpretation, " + each.summary;
+    each.summary =
+        "the meaning of a value or field in the file is unclear (see below); with one meaning, " + each.summary;
   }
   judgement.verdict = Verdict::kUnknown;
   Result& result = judgement.results.emplace_back(result_of(kReadingResult, kReadingPromise));
   result.summary = fmt::format("{}. The verdict depends on how the file is read: it is {} with {}, and {} with {}",
                                excerpt(join(reasons, "; ")), verdict, flags, other_verdict, other_flags);
   result.advice = fmt::format(
-      "the history file can be read in two ways, with different verdicts (the row named reading says what is "
-      "ambiguous): pass either {} or {}, whichever matches what your client recorded",
+      "the verdict depends on what a value or field in your file means: pass either {} or {}, whichever is true of "
+      "your client (harness check --help-all explains these flags)",
       other_flags, flags);
   result.details = Map{{"readings", List{Map{{"flags", flags}, {"verdict", verdict}},
                                          Map{{"flags", other_flags}, {"verdict", other_verdict}}}}};

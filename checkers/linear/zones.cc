@@ -320,8 +320,8 @@ Finding Register::forked(uint32_t one, uint32_t other) const {
   add_proofs({one, other}, cast);
   const Letters letters(operations_, cast);
   return {"value replaced twice", letters.cast(),
-          fmt::format("{} both replaced the same value by {}, yet that value existed only once: the first of them "
-                      "replaced it, and nobody wrote it again.{}",
+          fmt::format("{} both started from the same old value, as if neither had seen the other. With {} that is "
+                      "impossible: whichever came second had to start from the result of the first.{}",
                       letters.list({a, b}), made_by_, shown(letters, {one, other}))};
 }
 
@@ -366,11 +366,10 @@ Finding Register::out_of_order(uint32_t head, uint32_t later) const {
   add_proofs({later}, cast);
   const Letters letters(operations_, cast);
   return {"replaced value seen", letters.cast(),
-          fmt::format("{} by {} (directly or in several steps) from the same value that {} has, so that older value "
-                      "was overwritten and cannot be seen again. Yet {}.{}",
-                      second == made ? fmt::format("{} derived its value", letters.of(made))
-                                     : fmt::format("The value of {}, which {} wrote, was derived", letters.of(second),
-                                                   letters.of(made)),
+          fmt::format("{} by {}, so the older value, which {} has, was overwritten and cannot be seen again. Yet {}.{}",
+                      second == made ? fmt::format("{} replaced an older value", letters.of(made))
+                                     : fmt::format("The value of {}, which {} wrote, replaced an older one",
+                                                   letters.of(second), letters.of(made)),
                       made_by_, letters.of(first), letters.before(second, first), shown(letters, {later}))};
 }
 
@@ -432,9 +431,8 @@ Finding Register::contradiction(uint32_t x, uint32_t y) const {
     return fmt::format("the value of {}{}", letters.list({block.first_over, block.last_called}), made(block));
   };
   return {is_stale ? "stale read" : "new value, then old", letters.cast(),
-          fmt::format("Two values are involved: {}, and {}. Each was written only once, so it cannot reappear once it "
-                      "is overwritten. Yet {}, which puts the first value before the second; and {}, which puts the "
-                      "second before the first.{}",
+          fmt::format("Let u be {}, and v {}. Each was written only once, so it cannot reappear after it is "
+                      "overwritten. Yet {}, so u came before v; and {}, so v came before u.{}",
                       of_one_value(of_x), of_one_value(of_y), letters.before(of_x.first_over, of_y.last_called),
                       letters.before(of_y.first_over, of_x.last_called), shown(letters, to_show))};
 }

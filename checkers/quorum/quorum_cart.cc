@@ -158,11 +158,12 @@ void CartReads::report(const Operation& observer, const Addition& addition, cons
             : "";
     return make_witness(
         "stale read", {&add, &observer},
-        fmt::format("Let A = {}, B = {}. Then A happened before B, because {}, no removal that could have hidden {} "
-                    "had begun before B returned, and B had to {} it, because {}; yet B does not {} it{}.{}",
-                    describe_with_end(add), describe_with_end(observer), before("A", add, "B", observer), addition.tag,
-                    observer.f() == "read" ? "show" : "find", why_read_must_see(observer, add, input_),
-                    observer.f() == "read" ? "show" : "name", more, merges_.no_cause_of_loss(add, observer)));
+        fmt::format("Let A = {}, B = {}. {}A happened before B, because {}, and no removal that could have undone A "
+                    "had begun when B returned. So B had to see it, because {}; yet B does not show it{}.{}",
+                    describe_with_end(add), describe_with_end(observer),
+                    observer.f() == "read" ? "" : "A removal first reads what is there. ",
+                    before("A", add, "B", observer), why_read_must_see(observer, add, input_), more,
+                    merges_.no_cause_of_loss(add, observer)));
   });
 }
 

@@ -135,16 +135,14 @@ void CounterReads::judge(const Operation& read) {
       ++how_many;
     }
     operations.push_back(last);
-    return make_witness(
-        "stale read", operations,
-        fmt::format("Let A = the {} of \"{}\", acknowledged no later than event {} (sum {:+d}; the last of them is "
-                    "{}), B = {}. Then all of A happened before B, because the last of them returned at event {} and B "
-                    "began at event {}, and B had to reflect them, because {}. The other increments can add {:+d} at "
-                    "{}, so B must return at {} {}, yet it returned {}.",
-                    count(how_many, misses_ups ? "increment" : "decrement"), read.key(), last->returned, must,
-                    describe_with_end(*last), describe_with_end(read), last->returned, read.invoked,
-                    why_read_must_see(read, *last, input_), other, misses_ups ? "least" : "most",
-                    misses_ups ? "least" : "most", must + other, value));
+    return make_witness("stale read", operations,
+                        fmt::format("Let A = {}, B = {}. A returned at event {}, before B began at event {}. B had to "
+                                    "reflect the {} acknowledged by then (sum {:+d}), because {}. All other updates "
+                                    "change the counter by at {} {:+d}, so B must return at {} {}, yet it returned {}.",
+                                    describe_with_end(*last), describe_with_end(read), last->returned, read.invoked,
+                                    count(how_many, misses_ups ? "increment" : "decrement"), must,
+                                    why_read_must_see(read, *last, input_), misses_ups ? "least" : "most", other,
+                                    misses_ups ? "least" : "most", must + other, value));
   });
 }
 

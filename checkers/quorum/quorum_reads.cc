@@ -114,13 +114,15 @@ Result check_quorum_reads(const CheckerInput& input) {
     result.summary += fmt::format(
         ", {} stale of {}{} ({}): stale reads were behind by a median of {} (maximum {}) and a median time of {} "
         "(maximum {})",
-        tally.stale, tally.reads, tally.judged > tally.reads ? " before the final reads" : "",
+        tally.stale, tally.reads, tally.judged > tally.reads ? " made during the workload" : "",
         percent(tally.stale, tally.reads), count(versions["p50"].integer(), "version"), versions["max"].integer(),
         duration(Nanos(nanos["p50"].integer())), duration(Nanos(nanos["max"].integer())));
   }
   if (!quorums_known) result.summary += "; not checked, because N, R and W are unknown (pass --quorums N,R,W)";
   tally.findings.move_into(result);
-  if (tally.findings.count() > 0) result.summary += fmt::format("; {}", count(tally.findings.count(), "violation"));
+  if (tally.findings.count() > 0)
+    result.summary +=
+        fmt::format("; {} broke the promise by missing an acknowledged write", count(tally.findings.count(), "read"));
   if (!imported) tally.exemptions.move_into(result);
   result.details.set("pairs looked at one by one", tally.looked_at);
   result.details.set("versions_behind", std::move(versions));

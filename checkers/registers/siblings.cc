@@ -236,11 +236,14 @@ void SiblingsChecker::summarize() {
     // checker `linearizable` already finds values that nobody wrote.
     result_.conclude({"reads of written keys", reads_of_written_},
                      !input_.promises.guarantees.linearizable() && !input_.history.test.workload.empty());
-    result_.summary = fmt::format("the values of {} were compared with what clients wrote", count(reads_, "read"));
+    result_.summary = findings_.count() == 0
+                          ? fmt::format("{} returned only values that clients wrote", count(reads_, "read"))
+                          : fmt::format("{} checked", count(reads_, "read"));
   } else if (final_reads_ == 0) {
     result_.summary = "no final read succeeded";
   } else if (judged_ == 0) {
-    result_.summary = "nothing was checked: no write was acknowledged and still had to be there at the end";
+    result_.summary =
+        "nothing was checked: every write was unacknowledged, or a later write or a fault could explain its absence";
   } else {
     result_.conclude({"writes that had to be there at the end", judged_}, complete());
     result_.summary = lost_of(lost_, judged_, "write") +
@@ -254,7 +257,8 @@ void SiblingsChecker::summarize() {
   findings_.move_into(result_);
   const int64_t others = findings_.count() - (complete() ? lost_ : 0);
   if (others > 0)
-    result_.summary += fmt::format("; reads returned {} that should not be visible", count(others, "value"));
+    result_.summary += fmt::format("; reads returned {} from a failed or superseded write, or from no write at all",
+                                   count(others, "value"));
 }
 
 }  // namespace

@@ -103,10 +103,10 @@ Result check_holders(const CheckerInput& input) {
   }
   result.evidence = {{"acknowledged writes", judged}, {"of which strict", strict}};
   result.conclude({"acknowledged writes", judged});
+  const std::string writes = count(judged, "acknowledged write");
   result.summary = findings.count() > 0
-                       ? fmt::format("{} in the lists of nodes that confirmed {}", count(findings.count(), "violation"),
-                                     count(judged, "acknowledged write"))
-                   : judged > 0 ? fmt::format("{} confirmed by W nodes each", count(judged, "acknowledged write"))
+                       ? fmt::format("{} of {} had no valid quorum of W nodes", findings.count(), writes)
+                   : judged > 0 ? fmt::format("every acknowledged write was confirmed by W nodes ({} checked)", judged)
                                 : "no reply named the nodes that store a write";
   findings.move_into(result);
   return result;

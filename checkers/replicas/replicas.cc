@@ -255,8 +255,9 @@ std::string describe_version(const Value& version) {
     return fmt::format("{} x {} ({})", version["quantity"].integer(), item.string(), tag.string());
   }
   if (version["seq"].is_int()) {
-    return fmt::format("the totals of session {0} (+{2} -{3} after update {1})", version["id"].string(),
-                       version["seq"].integer(), version["plus"].integer(), version["minus"].integer());
+    return fmt::format("session {0}'s increments of {2} and decrements of {3} (as of its update {1})",
+                       version["id"].string(), version["seq"].integer(), version["plus"].integer(),
+                       version["minus"].integer());
   }
   if (!version["value"].is_null()) return to_json(version["value"]);
   return to_json(version);

@@ -88,7 +88,7 @@ bool same_versions(const Record& a, const Record& b);
 bool is_live(const Record& record);
 
 // These functions format one version, or all versions of a record, as readable text. Examples: `2 x milk (s4:2)`,
-// `"x"`, `the totals of session s3 (+14 -2 after update 7)`.
+// `"x"`, `session s3's increments of 14 and decrements of 2 (as of its update 7)`.
 std::string describe_version(const Value& version);
 std::string describe_versions(const Record& record);
 

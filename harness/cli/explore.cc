@@ -168,9 +168,8 @@ explored.
       ->check(CLI::Range(2, 3));
   app.add_option("--script", f.script,
                  "1 to 4 operations, separated by spaces: w (write), r (read), = (retry the write); \"w1 r3\" writes "
-                 "on node 1, then reads on node 3")
-      ->type_name("TEXT")
-      ->capture_default_str();
+                 "on node 1, then reads on node 3 (default \"w =\": a write and its retry)")
+      ->type_name("TEXT");
   app.add_option("--fault", f.fault, "none, crash, lose-disk or clock; injected at most once, on one node")
       ->type_name("NAME")
       ->capture_default_str();

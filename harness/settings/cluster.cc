@@ -182,8 +182,8 @@ std::vector<RunFlag> cluster_flags() {
       {.name = "sim-drawn",
        .argument = "PART/OF",
        .group = kClusterFlags,
-       .help = "with --sim: delay only some messages and fsyncs at random. They are hashed into OF groups, and only "
-               "group number PART is delayed. Shrinking sets this (default 0/1: all)",
+       .help = "with --sim: 3/8 divides messages and fsyncs into 8 groups, and gives random delays only to group 3; "
+               "harness shrink uses this to simplify a run (default 0/1: all get them)",
        .read = read_share,
        .write = [](const RunSettings& s) -> rows::Written {
          const sim::Share& drawn = s.world.drawn;

@@ -14,8 +14,8 @@ std::vector<FlagRow<workloads::Shape>> shape_flags() {
   using workloads::Shape;
   return {
       rows::number({"keys-a-slot", "COUNT", kLoadFlags,
-                    "name the keys so that groups of this many share a hash slot, and so their replicas (default: keys "
-                    "are placed at random)"},
+                    "choose key names so that each group of this many keys is stored on the same replicas (default: "
+                    "keys are placed at random)"},
                    &Shape::keys_a_slot),
       rows::number({"key-life", "COUNT", kLoadFlags,
                     "maximum operations on a key before a new key replaces it (default: a few hundred)"},

@@ -39,23 +39,24 @@ FlagRow<ClusterSettings> model_flag() {
 
 FlagRow<ClusterSettings> conflicts_flag() {
   static constexpr char kByTime[] = "last-write-wins", kByCounters[] = "logical-clocks";
-  return {.name = "conflicts",
-          .argument = "RULE",
-          .group = kVerdictFlags,
-          .help =
-              "declares how the store resolves conflicting writes, so that the checkers allow the losses that this "
-              "causes: last-write-wins (by wall clocks) or logical-clocks (default: the target file's)",
-          .read =
-              [](ClusterSettings& cluster, const std::string& typed) {
-                cluster.declared.last_write_wins = true;
-                cluster.declared.logical_clocks = typed == kByCounters;
-                return check_word("conflict rule", typed, {kByTime, kByCounters});
-              },
-          .write =
-              [](const ClusterSettings& cluster) {
-                const char* rule = cluster.declared.logical_clocks ? kByCounters : kByTime;
-                return cluster.declared.last_write_wins ? rows::Written(rule) : std::nullopt;
-              }};
+  return {
+      .name = "conflicts",
+      .argument = "RULE",
+      .group = kVerdictFlags,
+      .help =
+          "which of two conflicting writes the store keeps: the later by wall clock (last-write-wins) or by Lamport "
+          "timestamp (logical-clocks); the checkers then allow the loss of the other (default: the target file's)",
+      .read =
+          [](ClusterSettings& cluster, const std::string& typed) {
+            cluster.declared.last_write_wins = true;
+            cluster.declared.logical_clocks = typed == kByCounters;
+            return check_word("conflict rule", typed, {kByTime, kByCounters});
+          },
+      .write =
+          [](const ClusterSettings& cluster) {
+            const char* rule = cluster.declared.logical_clocks ? kByCounters : kByTime;
+            return cluster.declared.last_write_wins ? rows::Written(rule) : std::nullopt;
+          }};
 }
 
 Checked check_isolation(const RunSettings& s, const System& system) {

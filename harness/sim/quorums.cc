@@ -255,7 +255,7 @@ void Quorums::on_answer(int node, const node::Words& request, const std::string&
   if (!is_on_quorum(write)) std::for_each(sent.begin(), recent, add_copy);
   if (!is_on_quorum(write)) {
     return broke_(node, reads ? "answered a linearizable read with a value that is not stored on a majority"
-                              : "acknowledged a write that more than N-W owners lack");
+                              : "acknowledged a write that fewer than W of its N replicas store");
   }
   // Keep checking the write, unless every disk that had it was lost before the acknowledgement.
   if (!lost(write)) acknowledged_[write.key.bytes].push_back(std::move(write));

@@ -35,8 +35,8 @@ void draw_bad_storage(ScheduleBuilder& builder) {
 Nemesis bad_storage() {
   return {.name = "bad-storage",
           .what =
-              "makes a node's Redis reject commands, evict keys, restart with unsafe settings, or keep a crashed "
-              "node's connection open, which blocks its restart (needs --storage redis)",
+              "makes a node's Redis reject commands, evict keys, restart with unsafe settings, or keep the connection "
+              "of a crashed node open, so that the node cannot restart (needs --storage redis)",
           .draw = draw_bad_storage,
           .actions = {Id::kStallStorage, Id::kLruStorage, Id::kLazyStorage, Id::kTightStorage, Id::kEvictStorage,
                       Id::kUnplug},

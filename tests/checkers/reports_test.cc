@@ -136,8 +136,7 @@ TEST(Cart, TheCostOfLastWriteWinsIsNamed) {
   const Result result = check(s.history, "cart");
   EXPECT_EQ(result.verdict, Verdict::kReported);
   EXPECT_EQ(result.details["lost additions"].integer(), 2);
-  EXPECT_NE(result.summary.find(
-                "2 of 3 additions that had to be there at the end are lost (66.7 %, expected with last-write-wins)"),
+  EXPECT_NE(result.summary.find("2 of 3 additions were lost (66.7 %, expected with last-write-wins)"),
             std::string::npos)
       << result.summary;
 }

@@ -32,7 +32,7 @@ says() {
 # Docker Desktop shows a mounted folder as root's; on Linux it keeps its owner.
 for owner in 0 1234; do
   chown -R "$owner" "$root$workdir"
-  says 0 "had an effect" "$first --time-limit 5s"
+  says 0 "took effect" "$first --time-limit 5s"
   [[ $(stat -L -c %u "$root$workdir/store/latest") == "$owner" ]]
   says 0 "lab check" "harness lab start 8 --to of-$owner"
   says 1 "✗ 0/" "harness lab check --work of-$owner/08-read-repair"

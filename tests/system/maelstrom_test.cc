@@ -50,7 +50,7 @@ class Maelstrom : public testing::TestWithParam<bool> {
 TEST_P(Maelstrom, ABroadcastThatTriesAgainReachesEverybody) {
   const Ended ended = run(example("broadcast.py"), {"--workload", "broadcast", "--nemesis", "partition"});
   EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
-  EXPECT_NE(ended.output.find("that had to be there at the end is lost"), std::string::npos) << ended.output;
+  EXPECT_NE(ended.output.find("no addition was lost"), std::string::npos) << ended.output;
   EXPECT_TRUE(workshop.processes().empty());
 }
 

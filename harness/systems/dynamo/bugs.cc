@@ -56,7 +56,8 @@ const std::vector<BugInfo>& all_bugs() {
        "convergence",
        "--sim --workload counter --strict --no-hints --nemesis membership,partition --time-limit 12s "
        "--nemesis-interval 3s"},
-      {"join-loses-range", "when two nodes join at once, the first becomes an owner before it has received its data",
+      {"join-loses-range",
+       "when two nodes join at once, the first starts to serve its key ranges before it has received their data",
        "quorum-reads",
        "--sim --workload counter --strict --read-quorum 1 --write-quorum 3 --no-hints --no-anti-entropy --nemesis "
        "membership --time-limit 12s --nemesis-interval 3s"},
