@@ -153,8 +153,8 @@ void CounterChecker::report_final(const CounterHistory& counter, const Operation
     text += off == 0 ? "." : fmt::format(": {} {}.", std::abs(off), off < 0 ? "less" : "more");
     if (in_dump)
       text += fmt::format(
-          " Before the final reads, one replica had added {} and subtracted {}, but clients had asked to add {} and "
-          "subtract {}.",
+          " Before the final reads, one replica had added {} and subtracted {}, but the requests that did not fail add "
+          "{} and subtract {}.",
           in_dump->up, std::abs(in_dump->down), must.up + may.up, std::abs(must.down + may.down));
     text += guess.words;
     if (const Operation* missing = off != 0 && fault.shortage ? unheld(counter, read, off < 0) : nullptr) {

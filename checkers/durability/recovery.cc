@@ -74,7 +74,7 @@ class KeyRecovery {
   const Operation* last_release_ = nullptr;
 };
 
-std::string key_in_words(const std::string& key) { return key.empty() ? "the accounts" : "the key \"" + key + "\""; }
+std::string key_in_words(const std::string& key) { return key.empty() ? "the accounts" : "\"" + key + "\""; }
 
 Witness unanswered_witness(const std::string& key, const KeyRecovery& recovery, std::vector<const Operation*> failures,
                            bool others_answered, Nanos heal) {
@@ -86,7 +86,8 @@ Witness unanswered_witness(const std::string& key, const KeyRecovery& recovery, 
     errors.push_back(fmt::format("{}: {}", read->node(), excerpt(read->field("error").string())));
   std::string text =
       fmt::format("Let A = {}. It began {} after the last fault, and still no node answered for {} ({}).",
-                  describe(*failures.front()), duration(waited), key_in_words(key), join(errors, "; "));
+                  describe(*failures.front()), duration(waited), (key.empty() ? "" : "the key ") + key_in_words(key),
+                  join(errors, "; "));
   if (const Operation* release = recovery.last_release()) {
     text += fmt::format(" The lock should have been free since {}.", describe_with_end(*release));
     failures.push_back(release);

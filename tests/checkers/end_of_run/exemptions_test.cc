@@ -379,7 +379,7 @@ TEST(Recovery, IsExcusedOnlyByWhatCanKeepAStoreDown) {
   EXPECT_EQ(result_after(3, "leave", "leaves", true).verdict, Verdict::kInvalid);
   EXPECT_EQ(result_after(3, "join", "joins", true).verdict, Verdict::kInvalid);
   EXPECT_EQ(result_after(1, "kill", "down", false).verdict, Verdict::kInvalid);
-  EXPECT_WITNESS(result_after(3, "kill", "down", false).advice, "declared to survive");
+  EXPECT_WITNESS(result_after(3, "kill", "down", false).advice, "promises to survive");
   EXPECT_WITNESS(result_after(3, "end", "", true).advice, "undoes the fault");
 }
 
