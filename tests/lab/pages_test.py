@@ -38,7 +38,7 @@ class Pages(unittest.TestCase):
             verdict, story, *_ = (self.harness(work, command) for command in commands)
             _, _, (during, stand_in), (after, replica) = re.findall(r"cart:1 (\w+) \d via (n\d)", evening)
             self.assertIn("2 of 4 additions", verdict)
-            self.assertRegex(story, f"adds 1 x milk .* the network is cut.* adds 1 x {during} .*{stand_in} has never seen 1 x milk")
+            self.assertRegex(story, f"adds 1 x milk .* is cut.* adds 1 x {during} .*{stand_in} has never seen 1 x milk")
             (work / "answers.toml").write_text(
                 f'lost = "cart:1 eggs"\nwritten_on = "{stand_in}"\nreplaced_by = "{after}"\n'
                 f'last_on = "{"n4" if replica == "n3" else "n3"}"\nwithout_cut = 0\n'

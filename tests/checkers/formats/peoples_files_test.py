@@ -292,7 +292,7 @@ class Readings(Case):
                      calls(get(-1), put(1), get(1), get("1")),
                      calls(*(one | {"key": None} for one in counter)),
                      timed):
-            results = json.loads(self.expect(UNKNOWN, lines(rows), "can be read in two ways", "--json"))["results"]
+            results = json.loads(self.expect(UNKNOWN, lines(rows), "depends on what a value or field", "--json"))["results"]
             readings = results[-1]["details"]["readings"]
             self.assertEqual({one["verdict"] for one in readings}, {"valid", "invalid"})
             for one in readings:
