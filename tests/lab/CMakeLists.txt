@@ -34,7 +34,7 @@ set_tests_properties(Lab.EachExerciseCatchesItsFirstMistake PROPERTIES TIMEOUT 9
 
 add_test(NAME Lab.PagesMatchTheirChecks
   COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/pages_test.py $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab)
-set_tests_properties(Lab.PagesMatchTheirChecks PROPERTIES TIMEOUT 900)
+set_tests_properties(Lab.PagesMatchTheirChecks PROPERTIES TIMEOUT 900 RUN_SERIAL TRUE)
 
 add_test(NAME Lab.NodesMayUseTheirOwnTimers
   COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/own_timers_test.sh $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab)
