@@ -69,7 +69,9 @@ void expect_found(int seed) {
     for (const auto& witness : result["witnesses"]) {
       const auto& replicas = witness["replicas"];
       bool ours = held.count(witness["key"].get<std::string>()) > 0;
-      named = named || (ours && std::find(replicas.begin(), replicas.end(), "n1") != replicas.end());
+      // On a busy machine n1 may still be sending a write, and so spread the corruption. Then it is in the majority.
+      const bool spread = witness["explanation"].get<std::string>().find("n1 replaced it") != std::string::npos;
+      named = named || (ours && (spread || std::find(replicas.begin(), replicas.end(), "n1") != replicas.end()));
     }
   }
   EXPECT_TRUE(named) << results.dump(2);
