@@ -8,6 +8,7 @@ import re
 import subprocess
 import sys
 import tempfile
+import time
 import unittest
 from pathlib import Path
 
@@ -61,6 +62,24 @@ class Pages(unittest.TestCase):
 
     def test_the_story_of_exercise_8_shows_the_read_and_its_repair(self) -> None:
         self.assertRegex(self.harness(self.start(8), "lab check"), "process 1 reads door through n1.* ○ n3 .* by read repair")
+
+    def test_the_first_check_prints_the_output_that_the_page_quotes(self) -> None:
+        shrink_seconds = 10  # the default of `fuzz reconcile --shrink-time`
+        quoting = []
+        for number in (3, 4, 5, 6, 7, 9, 10, 11, 12, 13, 14):
+            page = next(Path(LAB).glob(f"{number:02}-*/README.md")).read_text()
+            quoted = " ".join(re.findall(r"^    (?!harness |cd |cat )(\S.*)", page, re.MULTILINE)).split()
+            if not quoted:
+                continue
+            quoting.append(number)
+            with self.subTest(exercise=number):
+                work, began = self.start(number), time.monotonic()
+                output = self.harness(work, "lab check")
+                # Only histories are shrunk here, and the check does not say whether that finished.
+                if "this history fails" in output and time.monotonic() - began >= shrink_seconds:
+                    self.skipTest("the machine is so busy that shrinking may have been cut short")
+                self.assertIn(f" {' '.join(quoted)} ", output)
+        self.assertEqual(quoting, [3, 4, 5, 6, 7])
 
     def test_each_page_lists_the_steps_of_its_check_with_their_points(self) -> None:
         for description in sorted(Path(LAB).glob("*/exercise.toml")):
