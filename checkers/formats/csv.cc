@@ -87,6 +87,19 @@ void find_roles(CsvHeader& header, const RowReading& given) {
   }
 }
 
+// For a file without a header. Its separator is the one that gives the first row a cell for each name.
+std::optional<CsvHeader> given_header(std::string_view text, const RowReading& given) {
+  for (const char separator : {',', ';', '\t', '|'}) {
+    CsvCursor first{text, separator};
+    if (!first.next() || first.cells.size() != given.columns.size()) continue;
+    CsvHeader header{{text, separator, 1, given.columns}};
+    for (const std::string& name : given.columns) header.row.emplace_back(name, Value());
+    find_roles(header, given);
+    return header;
+  }
+  return std::nullopt;
+}
+
 // The header is the first line that names a time and what was done. A title may stand above it.
 std::optional<CsvHeader> csv_header(std::string_view text, const RowReading& given) {
   using enum FieldRole;
@@ -240,7 +253,11 @@ std::optional<ReadError> add_csv_rows(RowTable& table, std::string_view text, co
                                       const Reading& how) {
   if (const size_t bad = find_no_utf8(text); bad != std::string::npos)
     return error_in(text, bad, "this is not UTF-8: save the file as CSV UTF-8");
-  auto header = csv_header(text, given);
+  auto header = given.columns.empty() ? csv_header(text, given) : given_header(text, given);
+  if (!header && !given.columns.empty())
+    return ReadError{
+        1, 1,
+        fmt::format("--columns names {} columns, but this row has another number of cells", given.columns.size())};
   if (!header)
     return ReadError{1, 1, "expected a header with the columns f and start, or with those that --field names for them"};
   if (const std::string_view twice = name_twice(header->row); twice.data() != nullptr)

@@ -9,6 +9,7 @@
 #include <algorithm>
 
 #include "checkers/base/utf8.h"
+#include "checkers/formats/characters.h"
 #include "checkers/formats/edn.h"
 #include "checkers/formats/edn_operation.h"
 #include "checkers/formats/history_builder.h"
@@ -151,6 +152,11 @@ tl::expected<void, Reason> EdnHistory::add(Event&& event, int64_t line) {
 
 tl::expected<void, ReadError> EdnHistory::read_operation(EdnReader& reader) {
   const ReadError start = reader.error("");
+  Value time;  // some recorders write it in front of the map
+  if (around_ == Around::kOperations && is_digit(reader.peek())) {
+    time = reader.read().value_or(Value());
+    reader.peek();
+  }
   const EdnReader before = reader;
   begin(event_);
   tl::expected<void, Reason> done;
@@ -166,6 +172,7 @@ tl::expected<void, ReadError> EdnHistory::read_operation(EdnReader& reader) {
     if (!form) return tl::unexpected(form.error());
     done = read_form(*form, event_);
   }
+  if (done && !time.is_null()) done = set(event_, "time", std::move(time));
   if (done) done = add(std::move(event_), start.line);
   if (!done) return tl::unexpected(ReadError{start.line, start.column, done.error()});
   return {};

@@ -140,11 +140,13 @@ std::optional<int64_t> process_number(std::string_view name) {
 }
 
 tl::expected<void, std::string> set_process(Event& event, Value&& written) {
-  const std::string& name = written.string();
-  const auto number = written.is_int() ? std::optional(written.integer()) : process_number(name);
-  if (name.empty() && number.value_or(-1) < 0)
+  // Knossos takes any value for a process, and some recorders set up their data as process -1.
+  const bool is_negative = written.is_int() && written.integer() < 0;
+  const std::string name = is_negative ? std::to_string(written.integer()) : written.string();
+  const auto number = written.is_int() && !is_negative ? std::optional(written.integer()) : process_number(name);
+  if (name.empty() && !number)
     return tl::unexpected(
-        fmt::format(":process must be an integer from 0, :nemesis or a name, found {}", shown_as_edn(written)));
+        fmt::format(":process must be an integer, :nemesis or a name, found {}", shown_as_edn(written)));
   event.process = number.value_or(HistoryBuilder::kNamedProcess);
   if (!number) event.fields.set("process", name);
   return {};

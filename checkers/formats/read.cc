@@ -36,13 +36,16 @@ bool looks_like_json(std::string_view head) {
   return name != std::string_view::npos && (head[name] == '"' || head[name] == '}');
 }
 
-// True if `head` starts like EDN: with a map, a vector of maps, a tag or a comment. A log prefix such as "[main] INFO
-// …" does not count as a vector.
+// True if `head` starts like EDN: with a map, perhaps after its time, a vector of maps, a tag or a comment. A log
+// prefix such as "[main] INFO …" does not count as a vector.
 bool looks_like_edn(std::string_view head) {
   head.remove_prefix(std::min(head.find_first_not_of(kWhitespace), head.size()));
   const std::string_view line = head.substr(0, head.find('\n'));
   if (line.starts_with('[') && line.find("] ") < line.find('{') && (is_letter(line[1]) || is_digit(line[1])))
     return false;
+  if (const size_t map = line.find_first_not_of("0123456789, \t");
+      map != std::string_view::npos && line.substr(map).starts_with("{:"))
+    return true;
   return !head.empty() && std::string_view("{[(#;^").find(head[0]) != std::string_view::npos;
 }
 
@@ -127,6 +130,7 @@ const Known* format_for(const std::string& format, std::string_view head) {
 // Flags that correct a reading are about rows, whatever the file looks like without them.
 const Known* format_for(const Reading& how, const RowReading& given, std::string_view head) {
   if (!given.has_flags || !how.format.empty()) return format_for(how.format, head);
+  if (!given.columns.empty()) return format_for("csv", head);
   if (looks_like_json(head)) return format_for("operations", head);
   const Known* known = format_for("", head);
   return known != nullptr ? known : format_for("csv", head);
@@ -229,11 +233,16 @@ tl::expected<PackedHistory, std::string> read_named(std::istream& in, const std:
   // JSON without an invocation was probably meant to have a line for each operation.
   const bool unrecognized =
       known == nullptr || (known->read == read_json_lines && text.head().find("\"invoke\"") == std::string_view::npos);
+  const std::string_view first_line = text.head().substr(0, text.head().find('\n'));
+  const bool may_be_csv = known == nullptr && first_line.find_first_of(",;\t|") != std::string_view::npos;
   return read_as(known, text, how, rows).map_error([&](const ReadError& error) {
     return fmt::format(
-        "{}\na good line: {}{}", to_string(error, name), unrecognized ? kGoodRow : known->example,
+        "{}\na good line: {}{}{}", to_string(error, name), unrecognized ? kGoodRow : known->example,
         unrecognized ? "\nif the fields have other names: --field start=NAME --field end=NAME --field operation=NAME"
-                     : "");
+                     : "",
+        may_be_csv
+            ? "\nif it is CSV without a header, name its columns: --columns process,operation,key,value,start,end"
+            : "");
   });
 }
 

@@ -51,6 +51,25 @@ void remove_field(Value& fields, const std::string& name) {
   fields = rest.empty() ? Value() : Value(std::move(rest));
 }
 
+// As in an answer that names the key again.
+bool repeats_the_key(const RowTable::Column& column, const std::deque<Interval>& intervals) {
+  const std::string name = name_in_events(column);
+  return std::ranges::all_of(intervals, [&name](const Interval& interval) {
+    const auto is_key = [&](const Value& value) {
+      return value.is_null() || text_of_cell(value) == interval.invocation.key;
+    };
+    return is_key(interval.invocation.fields[name]) && is_key(interval.fields[name]);
+  });
+}
+
+void drop(const RowTable::Column& column, std::deque<Interval>& intervals) {
+  const std::string name = name_in_events(column);
+  for (Interval& interval : intervals) {
+    remove_field(interval.invocation.fields, name);
+    remove_field(interval.fields, name);
+  }
+}
+
 // Returns true if the field was taken away from the operations, so that the models need not refuse it.
 bool drop_if_bookkeeping(const RowTable::Column& column, std::deque<Interval>& intervals) {
   const bool has_booleans = std::ranges::any_of(column.samples, &Value::is_bool);
@@ -58,11 +77,7 @@ bool drop_if_bookkeeping(const RowTable::Column& column, std::deque<Interval>& i
   if (has_booleans || models_know_it || has_word_of(column.name, kConditionWords) ||
       !is_bookkeeping_by_its_values(column, intervals))
     return false;
-  const std::string name = name_in_events(column);
-  for (Interval& interval : intervals) {
-    remove_field(interval.invocation.fields, name);
-    remove_field(interval.fields, name);
-  }
+  drop(column, intervals);
   return true;
 }
 
@@ -102,6 +117,10 @@ void account_for_leftovers(RowAccount& account, const std::vector<int64_t>& rows
     account.ignored[column.path] = rows[i];
     // The model of key-value stores uses a version itself.
     if (account.given.for_program || column.maps + column.lists > 0 || folded(column.name) == "version") continue;
+    if (has_word_of(column.name, " key ") && repeats_the_key(column, intervals)) {
+      drop(column, intervals);
+      continue;
+    }
     const bool dropped = drop_if_bookkeeping(column, intervals);
     add_doubts(account, column, std::cmp_greater_equal(rows[i], account.pairs.size()), dropped);
   }

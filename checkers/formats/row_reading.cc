@@ -17,6 +17,8 @@ constexpr std::string_view kMeaningNames[] = {"ok", "absent", "refused", "failed
 
 constexpr ReadingFlagHelp kReadingFlags[] = {
     {"rows", "PATH", "path to the array of operations inside a JSON history, such as run.ops"},
+    {"columns", "NAMES",
+     "the names of the columns of a CSV file that has no header, such as process,operation,key,value,start,end"},
     {"field", "ROLE=PATH",
      "which field of the history holds the key, start, end, output, etc., such as key=Input.Key or "
      "duration=latency_ms; key= means that there is no key"},
@@ -109,6 +111,9 @@ std::string RowReading::set(const ReadingFlag& flag) {
     rules.push_back({argument, static_cast<Meaning>(meaning - std::begin(kMeaningNames))});
   } else if (name == "rows") {
     rows = argument;
+  } else if (name == "columns") {
+    columns = paths_in(argument);
+    if (columns.size() < 2) why = "expected the names of all columns, separated by commas";
   } else if (name == "ignore") {
     for (std::string& path : paths_in(argument)) fields[FieldRole::kIgnored].push_back(std::move(path));
   } else if (name == "values") {

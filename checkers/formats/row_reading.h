@@ -61,6 +61,7 @@ struct RowReading {
   enum class Times { kExact, kRounded };
 
   std::optional<std::string> rows;                       // the path of the array that holds the rows
+  std::vector<std::string> columns;                      // of a CSV file that has no header
   std::map<FieldRole, std::vector<std::string>> fields;  // paths such as "Input.Key"; none if no field has the role
   std::map<std::string, std::string> operations;         // from the name in the file to the name for the checkers
   std::vector<Rule> rules;                               // the first that matches counts

@@ -32,7 +32,7 @@ class EventPairs {
     if (is_call(row)) {
       if (own != open.end())
         return fmt::format("a second call with the {} \"{}\" begins before the first has returned; {}", name, id,
-                           kPairingAdvice);
+                           advice_for(row));
       open.push_back(account_.pairs.size());
       account_.pairs.push_back({number, RowPair::kNoReturn});
       return "";
@@ -40,7 +40,7 @@ class EventPairs {
     if (own == open.end() && open.size() == 1) own = open.begin();
     if (own == open.end())
       return fmt::format("this row is a response for {} \"{}\", but no earlier row has its call; {}", name, id,
-                         kPairingAdvice);
+                         advice_for(row));
     account_.pairs[*own].answer = number;
     open.erase(own);
     if (open.empty()) open_.erase(id);
@@ -48,9 +48,14 @@ class EventPairs {
   }
 
  private:
-  static constexpr std::string_view kPairingAdvice =
-      "use --field id=NAME for the field that pairs calls with returns, --call TEXT for the value that marks a call, "
-      "and --skip FIELD=TEXT to ignore other rows";
+  std::string advice_for(const RowTable::Row& row) const {
+    const std::string event = account_.table->columns()[fields_[FieldRole::kEvent].front()].path + "=" +
+                              text_of_cell(fields_.value(row, FieldRole::kEvent));
+    return fmt::format(
+        "use --field id=NAME for the field that pairs calls with returns, --call TEXT for the value that marks a call, "
+        "or {} if such rows are no operations",
+        as_typed({{"skip", event}}));
+  }
 
   bool is_call(const RowTable::Row& row) const {
     const uint32_t column = fields_[FieldRole::kEvent].front();

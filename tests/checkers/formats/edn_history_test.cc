@@ -30,6 +30,19 @@ TEST(JepsenHistory, AnyKeyOrderATagAnEnclosingVectorAndNoIndexOrTime) {
   EXPECT_EQ(h->events[1].fields["error"].string(), "timeout");
 }
 
+TEST(JepsenHistory, ATimeMayStandBeforeEachMap) {
+  const auto h = read("20, {:type :invoke, :process 0, :f :read}\n35, {:type :ok, :process 0, :f :read, :value 3}\n");
+  ASSERT_TRUE(h.has_value()) << to_string(h.error(), "h");
+  EXPECT_EQ(h->events[1].time, Nanos(35));
+}
+
+TEST(JepsenHistory, ANegativeProcessIsAClientAndNotTheNemesis) {
+  const auto h =
+      read("{:type :invoke, :process -1, :f :write, :value 0}\n{:type :ok, :process -1, :f :write, :value 0}");
+  ASSERT_TRUE(h.has_value()) << to_string(h.error(), "h");
+  EXPECT_GE(h->events[0].process, 0);
+}
+
 TEST(JepsenHistory, PairsAreKeysOnlyIfEveryOperationCarriesOne) {
   const auto keyed = read(
       "{:type :invoke, :process 0, :f :read, :value [\"x\" nil]}\n{:type :info, :process :nemesis, :f :start, :value "

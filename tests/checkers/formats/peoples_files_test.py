@@ -257,6 +257,21 @@ class Readings(Case):
         self.expect(UNKNOWN, history, "--refused TEXT")
         self.expect(VALID, history, "", "--refused", "mismatch")
 
+    def test_a_table_without_a_header_needs_its_columns_named(self) -> None:
+        rows = "1, put, k, a, 1, 2\n1, put, k, b, 3, 4\n2, get, k, {}, 5, 6\n"
+        flags = ("--columns", "process,operation,key,value,start,end")
+        self.expect(REFUSED, rows.format("b"), " ".join(flags))
+        self.expect(VALID, rows.format("b"), "", *flags)
+        self.expect(INVALID, rows.format("a"), "line 3", *flags)
+        self.expect(REFUSED, rows.format("b"), "names 2 columns", "--columns", "operation,start")
+
+    def test_an_answer_may_repeat_the_key_but_not_name_another(self) -> None:
+        def history(value: str, key: str) -> str:
+            return lines([{"op": "put", "key": "k", "args": {"value": "a"}, "start": 1, "end": 2, "response": {"ok": True}},
+                          {"op": "get", "key": "k", "start": 3, "end": 4, "response": {"key": key, "value": value}}])
+        self.expect(VALID, history("a", "k"))
+        self.expect(UNKNOWN, history("a", "other"), "--ignore response.key")
+
     def test_a_queue_may_have_a_word_for_empty(self) -> None:
         history = lines(calls(*({"op": f, "value": value} for f, value in (("enqueue", 1), ("poll", 1), ("poll", -1)))))
         self.expect(UNKNOWN, history, "--absent=-1", "--model", "queue")
