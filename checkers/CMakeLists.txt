@@ -28,10 +28,12 @@ add_library(checkers STATIC
   counter/counter_pairs.cc
   cluster/crashes.cc
   cluster/disk_exits.cc
+  cluster/election.cc
   collections/crash_losses.cc
   collections/echo.cc
   common/conclusions.cc
   common/earlier_names.cc
+  common/disturbances.cc
   common/effects.cc
   common/exemptions.cc
   common/explain.cc
@@ -94,6 +96,7 @@ add_library(checkers STATIC
   registers/siblings.cc
   cluster/stats.cc
   common/data_type.cc
+  common/shown_values.cc
   common/sweep.cc
   transactions/account.cc
   transactions/causality.cc

@@ -2,6 +2,7 @@
 #include <iterator>
 
 #include "checkers/cluster/checks.h"
+#include "checkers/cluster/election.h"
 #include "checkers/cluster/fault_effects.h"
 #include "checkers/cluster/messages.h"
 #include "checkers/collections/checks.h"
@@ -68,6 +69,7 @@ const std::vector<Checker>& table_of_checkers() {
       {{"etcd", kEtcdPromise}, {kElsewhere}, check_etcd, {"etcd"}},
       {{"unique-ids", "no id is generated twice"}, {"unique-ids"}, check_unique_ids, {"unique-ids"}},
       {{"echo", "each reply equals the message that was sent"}, {"echo"}, check_echo, {"echo"}},
+      {{"election", kElectionPromise}, {"election"}, check_election},
       {{"bank", "every read shows the same total balance, and no account is overdrawn"},
        {"bank"},
        check_bank,

@@ -155,7 +155,7 @@ constexpr int kLargestSkewMs = 86'400'000;
 // skew-clock MILLISECONDS node …; drift-clock MILLIONTHS node …
 Parsed parse_clock(FaultEvent event, const Words& words) {
   const bool drift = event.action == Id::kDriftClock;
-  const int most = drift ? 500'000 : kLargestSkewMs;
+  const int most = drift ? 990'000 : kLargestSkewMs;
   const auto number = words.size() > 3 ? parse_int(words[2], -most, most) : std::nullopt;
   if (!number) {
     return expected(words[1],

@@ -6,6 +6,7 @@ add_library(workloads STATIC
   counter.cc
   custom.cc
   echo.cc
+  election.cc
   key_pool.cc
   lin_kv.cc
   lock.cc

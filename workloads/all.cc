@@ -14,6 +14,7 @@ WorkloadInfo pn_counter();
 WorkloadInfo retried_counter();
 WorkloadInfo lin_kv();
 WorkloadInfo quorum_kv();
+WorkloadInfo election();
 WorkloadInfo echo();
 WorkloadInfo unique_ids();
 WorkloadInfo lock();
@@ -42,6 +43,7 @@ const std::vector<WorkloadInfo>& all_workloads() {
       // More workloads for Maelstrom's nodes, for properties that Maelstrom does not test.
       retried_counter(),
       quorum_kv(),
+      election(),
       echo(),
       unique_ids(),
       // Workloads for coordination services.

@@ -46,6 +46,7 @@ constexpr Form kForms[] = {
     {Kind::kLock, "release", "lock.release", ""},
     {Kind::kEcho, "echo", "echo.echo", ""},
     {Kind::kUniqueIds, "generate", "unique-ids.generate", ""},
+    {Kind::kElection, "read", "election.read", ""},
     {Kind::kAppend, "txn", "append.txn", "up to 100 operations, each r KEY or append KEY, where KEY is 0 or more", ""},
     {Kind::kTxnRegister, "txn", "txn-register.txn", "up to 100 operations, each r KEY or w KEY, where KEY is 0 or more",
      ""},

@@ -49,6 +49,7 @@ struct Operation {
     kBank,
     kKafka,
     kLog,
+    kElection,
     kCustom
   } kind = Kind::kRegister;
   std::string f;
@@ -141,7 +142,7 @@ enum class CartLayout { kObject, kSegregated };
 //   log.append KEY                  log.read KEY
 //   queue.enqueue KEY               queue.dequeue KEY
 //   lock.acquire KEY                lock.release KEY
-//   echo.echo KEY                   unique-ids.generate KEY
+//   echo.echo KEY                   unique-ids.generate KEY            election.read KEY
 //   append.txn r KEY append KEY …   txn-register.txn r KEY w KEY …      a transaction of these steps
 //   bank.transfer FROM TO AMOUNT    bank.read
 //   kafka.send KEY                  kafka.poll KEY …   kafka.commit KEY …   kafka.assign KEY …

@@ -395,11 +395,11 @@ void CartChecker::summarize() {
     result_.summary += "; every read was empty, so the store may not be storing anything";
   }
   if (returned_ > 0 || !returned_judged) {
-    result_.summary += fmt::format(
-        "; {} came back{}", count(returned_, "removed item"),
-        returned_judged || violations_.count() > 0
-            ? ""
-            : fmt::format(" (the merge rule {} allows that){}", expected_of("union"), example(returned_names_)));
+    result_.summary +=
+        fmt::format("; {} came back{}", count(returned_, "removed item"),
+                    returned_judged || violations_.count() > 0
+                        ? ""
+                        : fmt::format(" (expected with {}){}", expected_of("union"), example(returned_names_)));
   }
   if (!returned_judged && violations_.count() > 0)
     result_.summary += fmt::format("; merging by {1} allows some anomalies, but not {0} of those that occurred",

@@ -5,7 +5,6 @@
 #include <map>
 
 #include "checkers/common/effects.h"
-#include "checkers/common/looks.h"
 
 namespace checkers {
 namespace {
@@ -18,32 +17,6 @@ bool is_one_node(const CheckerInput& input) {
   const auto joins = [](const Event* record) { return effect_of(*record) == Effect::kJoins; };
   return input.history.test.nodes.size() == 1 && !input.history.test.has("standard-streams") &&
          std::ranges::none_of(input.operations.faults(), joins);
-}
-
-bool can_keep_replicas_apart(Effect effect) {
-  using enum Effect;
-  constexpr Effect kHarmless[] = {kWhole,    kUp,          kResumed,     kStorageBack,  kFast,      kClockTrue,
-                                  kDiskGood, kRepliesLost, kClientsBack, kRepliesHeard, kClientsCut};
-  return std::ranges::count(kHarmless, effect) == 0;
-}
-
-// True if `record` ends what `fault` has done to `node`. Other faults than these count until the end of the run.
-bool undoes(const Event& record, const Event& fault, const Value& node) {
-  using enum Effect;
-  constexpr std::pair<Effect, Effect> kOfNodes[] = {
-      {kPaused, kResumed}, {kDown, kUp}, {kDiskLost, kUp}, {kClockOff, kClockTrue}};
-  // Several faults share these effects, and each has its own end.
-  constexpr std::pair<std::string_view, std::string_view> kByName[] = {{"bad-network", "good-network"},
-                                                                       {"slow-links", "fast-links"},
-                                                                       {"narrow-links", "wide-links"},
-                                                                       {"reset-connections", "reset-connections"}};
-  const std::pair effects(effect_of(fault), effect_of(record));
-  if (effects == std::pair(kCut, kWhole)) return true;
-  if (std::ranges::count(kByName, std::pair<std::string_view, std::string_view>(fault.f, record.f)) > 0) return true;
-  const bool fits = std::ranges::count(kOfNodes, effects) > 0 ||
-                    (effects.first == kDiskBad && record.f == "good-disk") ||
-                    (fault.f == "begin" && record.f == "end" && fault.value["fault"] == record.value["fault"]);
-  return fits && std::ranges::count(record.value["nodes"].list(), node) > 0;
 }
 
 // An operation of unknown outcome, or an unanswered attempt of one that was retried, can be carried out at any time.
@@ -60,53 +33,33 @@ Lag::Lag(const CheckerInput& input)
       lags_(replicated_ && (!input.promises.declared || !input.promises.strict)),
       bounded_(input.promises.declared && input.promises.black_box &&
                input.history.test.convergence_limit < Nanos::max()),
-      patience_(bounded_ ? input.history.test.convergence_limit + kUnderLoad : Nanos(0)) {
-  std::vector<Disturbance> all = disturbances_in(input.operations.faults());
+      patience_(bounded_ ? input.history.test.convergence_limit + kUnderLoad : Nanos(0)),
+      all_disturbances_(disturbances_in(input.operations.faults())) {
+  std::vector<Unsettled> all;
+  all.reserve(all_disturbances_.size());
+  for (const Disturbance& each : all_disturbances_) all.push_back({each});
   if (bounded_) find_when_settled(all);
-  replaces_nodes_ = std::ranges::any_of(all, [](const Disturbance& each) {
+  replaces_nodes_ = std::ranges::any_of(all, [](const Unsettled& each) {
     const Effect effect = effect_of(*each.fault);
     return effect == Effect::kJoins || effect == Effect::kDiskLost || each.fault->f == "begin";
   });
   Nanos settled{0};
-  for (const Disturbance& each : all) {
+  for (const Unsettled& each : all) {
     if (disturbances_.empty() || disturbances_.back().undone < each.undone) disturbances_.push_back(each);
     disturbances_.back().settled = settled = std::max(settled, each.settled);
   }
 }
 
-std::vector<Lag::Disturbance> Lag::disturbances_in(const std::vector<const Event*>& records) {
-  std::vector<Disturbance> all;
-  std::vector<std::pair<size_t, Value>> open;  // a place in `all`, and a node that it hit
-  for (const Event* record : records) {
-    if (is_look(record->f)) continue;
-    if (record->fields["done"].boolean()) {
-      std::erase_if(open, [&](const auto& each) {
-        Disturbance& disturbance = all[each.first];
-        if (!record->fields["error"].is_null() || !undoes(*record, *disturbance.fault, each.second)) return false;
-        disturbance.undone = record->time;
-        return true;
-      });
-    } else if (record->f != "end" && can_keep_replicas_apart(effect_of(*record))) {
-      const List& nodes = record->value["nodes"].list();
-      for (const Value& node : nodes.empty() ? List{Value()} : nodes) {
-        open.emplace_back(all.size(), node);
-        all.push_back({record});
-      }
-    }
-  }
-  return all;
-}
-
 // As at the end of a run, the time to settle counts from when nodes answer again: all that have clients, and those that
 // were down. Retries back off during a fault, so they may pause for as long again as it has lasted.
-void Lag::find_when_settled(std::vector<Disturbance>& all) const {
+void Lag::find_when_settled(std::vector<Unsettled>& all) const {
   std::map<std::string, std::vector<const Operation*>> answered;
   for (const Operation& operation : input_.operations.all()) {
     if (operation.final()) continue;
     std::vector<const Operation*>& of_node = answered[operation.node()];
     if (operation.ok()) of_node.push_back(&operation);
   }
-  for (Disturbance& each : all) {
+  for (Unsettled& each : all) {
     const Effect effect = effect_of(*each.fault);
     const auto is_asked = [&answered](const Value& node) { return answered.contains(node.string()); };
     const bool restarts = effect == Effect::kDown || effect == Effect::kDiskLost;
@@ -120,19 +73,19 @@ void Lag::find_when_settled(std::vector<Disturbance>& all) const {
   }
 }
 
-const Lag::Disturbance* Lag::longest_begun_by(Nanos time) const {
+const Lag::Unsettled* Lag::longest_begun_by(Nanos time) const {
   const auto after =
-      std::ranges::upper_bound(disturbances_, time, {}, [](const Disturbance& each) { return each.fault->time; });
+      std::ranges::upper_bound(disturbances_, time, {}, [](const Unsettled& each) { return each.fault->time; });
   return after == disturbances_.begin() ? nullptr : &*std::prev(after);
 }
 
 const Event* Lag::fault_during(Nanos from, Nanos until) const {
-  const Disturbance* longest = longest_begun_by(until);
+  const Unsettled* longest = longest_begun_by(until);
   return longest != nullptr && longest->undone >= from ? longest->fault : nullptr;
 }
 
 const Event* Lag::unsettled_fault(Nanos from, Nanos until) const {
-  const Disturbance* longest = longest_begun_by(until);
+  const Unsettled* longest = longest_begun_by(until);
   return longest != nullptr && longest->settled >= from ? longest->fault : nullptr;
 }
 
@@ -167,7 +120,7 @@ std::optional<Cause> Lag::forgotten(const Operation& write, const Operation& obs
 }
 
 Nanos Lag::next_fault_after(Nanos time) const {
-  const Disturbance* before = longest_begun_by(time);
+  const Unsettled* before = longest_begun_by(time);
   const size_t next = before == nullptr ? 0 : static_cast<size_t>(before - disturbances_.data()) + 1;
   return next < disturbances_.size() ? disturbances_[next].fault->time : Nanos::max();
 }
@@ -192,16 +145,36 @@ std::optional<Cause> Lag::why_a_replica_lacks(const Operation& write, const Oper
   return std::nullopt;
 }
 
-std::optional<Cause> Lag::unseen(const Operation& earlier, const Operation& later) const {
-  std::optional<Cause> cause = behind(earlier, later);
-  if (!cause || had_reached_every_node(earlier, later)) return forgotten(earlier, later);
-  return cause->kind != Cause::kFault && share_a_replica(earlier, later) ? std::nullopt : cause;
+// When a fault begins or ends, a node may lose what it had only in memory, and requests may begin to take another way.
+// Until the store has settled, a node may also pass requests on while it catches up. When it stops doing so, it need
+// only have what was written before the fault.
+const Operation* Lag::proof_of_seeing(const std::string& key, const Operation& earlier, const Operation& later) const {
+  if (!shown_) shown_.emplace(input_.operations);
+  const Operation* proof = later.attempts() == 1 ? shown_->last_before(later, key, earlier) : nullptr;
+  if (proof == nullptr || !share_a_replica(*proof, later)) return nullptr;
+  const bool unsettled = unsettled_fault(proof->start(), later.end()) != nullptr;
+  if (unsettled && proof == &earlier) return nullptr;
+  Nanos last_began{0};
+  for (const Disturbance& each : all_disturbances_) {
+    if (each.fault->time > later.end()) break;
+    last_began = each.fault->time;
+    const bool changes = each.fault->time >= proof->start() || each.undone <= later.end();
+    if (each.undone >= proof->start() && (changes || each.node.string() == later.node())) return nullptr;
+  }
+  return unsettled && earlier.end() >= last_began ? nullptr : proof;
 }
 
-std::optional<Cause> Lag::why_clocks_may_prefer(const Operation& earlier, const Operation& later) const {
+std::optional<Cause> Lag::unseen(const std::string& key, const Operation& earlier, const Operation& later) const {
+  if (proof_of_seeing(key, earlier, later) != nullptr) return std::nullopt;
+  const std::optional<Cause> cause = behind(earlier, later);
+  return !cause || had_reached_every_node(earlier, later) ? forgotten(earlier, later) : cause;
+}
+
+std::optional<Cause> Lag::why_clocks_may_prefer(const std::string& key, const Operation& earlier,
+                                                const Operation& later) const {
   if (!input_.promises.by_clock) return std::nullopt;
   if (const Event* fault = wrong_clock(input_, earlier, later)) return Cause{Cause::kWrongClock, fault, &earlier};
-  std::optional<Cause> cause = input_.promises.guarantees.logical_clocks ? unseen(earlier, later) : std::nullopt;
+  std::optional<Cause> cause = input_.promises.guarantees.logical_clocks ? unseen(key, earlier, later) : std::nullopt;
   if (cause) cause->rival = &earlier;
   return cause;
 }

@@ -5,7 +5,9 @@
 #include <optional>
 #include <vector>
 
+#include "checkers/common/disturbances.h"
 #include "checkers/common/exemptions.h"
+#include "checkers/common/shown_values.h"
 #include "checkers/input.h"
 
 namespace checkers {
@@ -40,11 +42,14 @@ class Lag {
   // The fault by which so many nodes lost `write` that even a quorum may have lacked it for `observer`, while others
   // kept it.
   std::optional<Cause> forgotten(const Operation& write, const Operation& observer) const;
+  // The operation that proves that the node of `later` had what `earlier` wrote to the register `key`; or null.
+  const Operation* proof_of_seeing(const std::string& key, const Operation& earlier, const Operation& later) const;
   // Why the write `later` may have been made without knowledge of `earlier`, so that a logical clock can order them
   // either way; nullopt if it must have seen it.
-  std::optional<Cause> unseen(const Operation& earlier, const Operation& later) const;
+  std::optional<Cause> unseen(const std::string& key, const Operation& earlier, const Operation& later) const;
   // Why the clocks that the store has declared may have let the write `earlier` of a register win against `later`.
-  std::optional<Cause> why_clocks_may_prefer(const Operation& earlier, const Operation& later) const;
+  std::optional<Cause> why_clocks_may_prefer(const std::string& key, const Operation& earlier,
+                                             const Operation& later) const;
   Nanos next_fault_after(Nanos time) const;  // or Nanos::max()
   // A fault that was in force at some time between `from` and `until`, and can keep replicas apart; or null.
   const Event* fault_during(Nanos from, Nanos until) const;
@@ -52,25 +57,24 @@ class Lag {
   const Event* unsettled_fault(Nanos from, Nanos until) const;
 
  private:
-  struct Disturbance {
-    const Event* fault = nullptr;
-    Nanos undone = Nanos::max();
+  struct Unsettled : Disturbance {
     Nanos settled = Nanos::max();  // when all nodes had answered again, and then had their time to settle
   };
-  static std::vector<Disturbance> disturbances_in(const std::vector<const Event*>& records);
-  void find_when_settled(std::vector<Disturbance>& all) const;
+  void find_when_settled(std::vector<Unsettled>& all) const;
   std::optional<Cause> why_a_replica_lacks(const Operation& write, const Operation& observer) const;
   bool was_busy(Nanos from, Nanos until) const;
-  const Disturbance* longest_begun_by(Nanos time) const;
+  const Unsettled* longest_begun_by(Nanos time) const;
 
   const CheckerInput& input_;
   const bool replicated_;
   const bool lags_;     // an operation may be served by a replica that is behind
   const bool bounded_;  // the store has declared how long that can last
   const Nanos patience_;
+  const std::vector<Disturbance> all_disturbances_;
   bool replaces_nodes_ = false;  // some fault can leave a node without its data; a custom one can do anything
   // In the order of their beginnings. Each lasts longer than all before it, because the others add nothing.
-  std::vector<Disturbance> disturbances_;
+  std::vector<Unsettled> disturbances_;
+  mutable std::optional<ShownValues> shown_;  // made on first use
 };
 
 // The fault by which clocks were so wrong that `earlier` may have got a later timestamp than `later`, or null.

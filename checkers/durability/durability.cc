@@ -121,6 +121,13 @@ void DurabilityTally::add_loss(const std::string& key, const Operation& write, c
     }
     const bool everywhere = missed.size() == reads;
     text += everywhere ? " No final read shows it." : " The final reads through other nodes are correct.";
+    const bool counts_versions = older != nullptr && input.promises.guarantees.logical_clocks;
+    if (const Operation* proof = counts_versions ? lag.proof_of_seeing(key, *older, write) : nullptr) {
+      text += fmt::format(
+          " Logical clocks do not explain this: {} had the value of C before A began, as {} shows. (If nodes pass "
+          "requests on to other nodes, declare `replicas` in the target file.)",
+          write.node(), proof == older ? "C itself" : describe(*proof));
+    }
     const char* loss = write.f() == "txn" ? "lost transaction" : "lost write";
     Witness witness = make_witness(everywhere ? loss : "stale replica", cast, std::move(text));
     witness.key = key;

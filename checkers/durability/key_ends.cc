@@ -6,19 +6,6 @@
 
 namespace checkers {
 
-std::vector<KeyStep> steps_of(const Operation& operation) {
-  std::vector<KeyStep> steps;
-  if (operation.f() != "txn") return steps;
-  const Value& listed = operation.ok() && operation.result().is_list() ? operation.result() : operation.argument();
-  for (const Value& step : listed.list()) {
-    const List& words = step.list();
-    if (words.size() != 3) continue;
-    steps.push_back(
-        {words[1].is_string() ? words[1].string() : to_json(words[1]), words[0].string() != "r", &words[2]});
-  }
-  return steps;
-}
-
 std::map<std::string, KeyEnd> key_ends(const CheckerInput& input) {
   std::map<std::string, KeyEnd> keys;
   ProgressMeter progress(input.options, "durability", input.operations.all().size());

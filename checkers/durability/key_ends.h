@@ -7,17 +7,10 @@
 #include <string_view>
 #include <vector>
 
+#include "checkers/common/key_steps.h"
 #include "checkers/input.h"
 
 namespace checkers {
-
-struct KeyStep {
-  std::string key;
-  bool writes = false;
-  const Value* value = nullptr;  // the value written or, if the transaction committed, the value read
-};
-// The steps of a transaction. Empty for any other operation.
-std::vector<KeyStep> steps_of(const Operation& operation);
 
 struct KeyEnd {
   struct Access {

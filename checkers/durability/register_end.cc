@@ -41,11 +41,11 @@ struct Loss {
 };
 
 // Clocks excuse the loss of `last` only if they can have preferred `shown` to every write that had to replace it.
-Loss loss_in(const Operation& read, const Access& last, const Access* shown, const KeyEnd& end,
+Loss loss_in(const std::string& key, const Operation& read, const Access& last, const Access* shown, const KeyEnd& end,
              const DurabilityTally& tally) {
   if (shown == nullptr) return {&last};
   const auto why = [&](const Access& later) {
-    return tally.lag.why_clocks_may_prefer(*shown->operation, *later.operation);
+    return tally.lag.why_clocks_may_prefer(key, *shown->operation, *later.operation);
   };
   const std::optional<Cause> cause = why(last);
   if (!cause) return {&last, shown};
@@ -57,10 +57,11 @@ Loss loss_in(const Operation& read, const Access& last, const Access* shown, con
 }
 
 // Names the declaration under which the store could have chosen `older` over `lost`, if there is one.
-std::string_view rule_that_allows(const Operation& older, const Operation& lost, const DurabilityTally& tally) {
+std::string_view rule_that_allows(const std::string& key, const Operation& older, const Operation& lost,
+                                  const DurabilityTally& tally) {
   if (!tally.input.promises.by_clock) return tally.input.clocks_may_swap(older, lost) ? "last-write-wins" : "";
   const bool could_declare_it = tally.input.promises.declared && !tally.input.promises.guarantees.logical_clocks;
-  return could_declare_it && tally.lag.unseen(older, lost) ? "logical-clocks" : "";
+  return could_declare_it && tally.lag.unseen(key, older, lost) ? "logical-clocks" : "";
 }
 
 }  // namespace
@@ -90,7 +91,7 @@ void judge_register_end(const std::string& key, const KeyEnd& end, DurabilityTal
       phantom = true;
     } else if (!any_must_last || (source != nullptr && !must_replace(*last, *source, *read.operation, tally))) {
       continue;
-    } else if (const Loss loss = loss_in(*read.operation, *last, source, end, tally); loss.cause) {
+    } else if (const Loss loss = loss_in(key, *read.operation, *last, source, end, tally); loss.cause) {
       by_clocks = {read.operation, *loss.cause};
     } else {
       if (missed.empty()) first = loss;
@@ -105,7 +106,7 @@ void judge_register_end(const std::string& key, const KeyEnd& end, DurabilityTal
   const Operation& lost = *first.lost->operation;
   const Operation* older = first.shown != nullptr && first.shown->operation != &lost ? first.shown->operation : nullptr;
   if (older != nullptr && missed.size() == end.reads.size() && tally.rule_to_suggest.empty())
-    tally.rule_to_suggest = rule_that_allows(*older, lost, tally);
+    tally.rule_to_suggest = rule_that_allows(key, *older, lost, tally);
   tally.add_loss(key, lost, fmt::format("wrote {} to key {}", excerpt(to_json(*first.lost->value)), key), missed,
                  end.reads.size(), older);
 }

@@ -147,7 +147,7 @@ void RegisterReads::note(const RegisterRead& read, size_t position, Missed& miss
 std::optional<Cause> RegisterReads::why_stale(const RegisterRead& read, const Operation& write) const {
   for (const size_t sibling : read.siblings) {
     const Operation& shown = *history_.writes()[sibling].operation;
-    if (const std::optional<Cause> cause = tally_.lag.why_clocks_may_prefer(shown, write)) return cause;
+    if (const std::optional<Cause> cause = tally_.lag.why_clocks_may_prefer(write.key(), shown, write)) return cause;
   }
   if (const std::optional<Cause> cause = tally_.lag.behind(write, *read.operation)) return cause;
   for (const size_t sibling : read.siblings) {

@@ -143,7 +143,8 @@ tl::expected<void, std::string> add_challenge(const FuzzFlags& flags, SwarmFrame
 
 // True for the flags of `harness run` that `harness fuzz` accepts too. They apply to every seed.
 bool is_for_all_seeds(const RunFlag& flag) {
-  constexpr std::string_view kOthers[] = {"model", "max-txn-length", "max-writes-per-key", "convergence-limit"};
+  constexpr std::string_view kOthers[] = {"model", "max-txn-length", "max-writes-per-key", "convergence-limit",
+                                          "storage"};
   return (flag.group == kProgramFlags && flag.write != nullptr) ||
          std::find(std::begin(kOthers), std::end(kOthers), flag.name) != std::end(kOthers);
 }
@@ -160,6 +161,9 @@ Checked complete_frame(SwarmFrame& frame, const FuzzFlags& flags, const SearchSt
   frame.program = given.cluster.program;
   frame.require_availability = given.require_availability;
   frame.flags = flags.of_runs;
+  if (frame.flags.contains("storage") && flags.program.empty())
+    return tl::unexpected(
+        std::string("a search takes --storage only with --bin; for other stores it chooses the storage itself"));
   if (auto added = add_challenge(flags, frame); !added) return added;
 
   auto sample = strategy.sample(frame, typed);

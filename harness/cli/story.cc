@@ -78,6 +78,9 @@ tl::expected<Subject, std::string> subject_of(const StoryFlags& flags, const che
   if (subjects.empty() && !flags.checker.empty())
     return tl::unexpected(
         fmt::format("--checker {}: no checker of that name found a violation in an operation", flags.checker));
+  if (subjects.empty() && operations.all().empty())
+    return tl::unexpected(
+        std::string("this run has no operations for a story to follow: see its verdict with harness check"));
   if (subjects.empty()) {
     return tl::unexpected(fmt::format("{} with --key; the keys are {}",
                                       results["verdict"].string() == "invalid"
@@ -103,7 +106,7 @@ int story_command(StoryFlags flags) {
   const checkers::History history = unpack(std::move(source->packed));
   checkers::Value results = recorded_results(flags.run);
   if (results.is_null()) results = checkers::to_value(checkers::judge(history));
-  const Background background(history, flags.run);
+  const Background background(history, flags.run, clock_zero(results));
   auto subject = subject_of(flags, results, background.operations);
   if (!subject) return complain(kBadArguments, subject.error());
   subject->unfolded = flags.all;
@@ -118,7 +121,7 @@ int story_command(StoryFlags flags) {
   Terminal terminal(flags.json ? stderr : stdout);
   if (flags.json) print_json(value);
   if (!flags.json) print_story(terminal, story);
-  if (lives->empty() && background.messages.empty() && !history.test.workload.empty())
+  if (lives->empty() && background.messages.empty() && background.states.empty() && !history.test.workload.empty())
     terminal.print_line("\n  This is what the clients saw. The harness cannot see inside this store's nodes.");
   return 0;
 }

@@ -2,6 +2,7 @@ target_sources(harness_lib PRIVATE
   answer_book.cc
   cluster.cc
   dialect.cc
+  disk_service.cc
   node_process.cc
   message_log.cc
   rest_detector.cc

@@ -23,6 +23,7 @@ constexpr std::chrono::microseconds kWayToService{500};
 // How long to wait for a node's answer to `topology`. After that the node counts as ready without an answer, unless the
 // dialect requires one.
 constexpr std::chrono::seconds kTopologyTimeout{1};
+constexpr int kStorageFailed = 75;           // the exit code, as that of the built-in node
 constexpr const char* kHarness = "c0";       // the client that initialises nodes
 constexpr int kInitId = 1, kTopologyId = 2;  // the msg_ids of the init and topology requests
 // Limit on output lines kept to compare two runs; they usually differ early.
@@ -91,7 +92,8 @@ Service* Cluster::service(const std::string& name) {
 }
 
 int64_t Cluster::sent(const std::string& src, const std::string& dest) {
-  if (src != "clock" && dest != "clock")
+  const auto is_local = [](const std::string& name) { return name == "clock" || name == "disk"; };
+  if (!is_local(src) && !is_local(dest))
     ++(is_client_name(src) || is_client_name(dest) ? client_messages_ : server_messages_);
   return static_cast<int64_t>(messages_++);
 }
@@ -147,8 +149,14 @@ Effects Node::step(Instant now, node::WallTime wall, node::Input&& input) {
   Effects effects = std::exchange(too_early_, {});
   if (!cluster_.refusal().empty()) return effects;  // the run is ending
   if (stage_ == Stage::kOthers && cluster_.is_initialised()) meet_peers(now);
-  if (std::holds_alternative<node::Start>(input)) {
+  if (const auto* birth = std::get_if<node::Start>(&input)) {
+    disk_ = DiskService(birth->image);
     start(effects);
+  } else if (const auto* persisted = std::get_if<node::Persisted>(&input)) {
+    for (Value& answer : disk_.answers_for(*persisted)) tell("disk", std::move(answer));
+  } else if (const auto* failed = std::get_if<node::PersistFailed>(&input)) {
+    give_up(effects, "it was stopped, because its disk failed: " + failed->reason, kStorageFailed);
+    return effects;
   } else if (const auto* request = std::get_if<node::ClientRequest>(&input)) {
     ask(*request, now, effects);
   } else if (const auto* message = std::get_if<node::PeerMessage>(&input)) {
@@ -383,8 +391,12 @@ void Node::route(const std::string& line, Instant now, Effects& effects) {
   ++unseen_messages_;
   if (cluster_.service(dest) != nullptr && !cluster_.setup().dialect.has_stores()) {
     give_up(effects, fmt::format("it sent a message to {}, but in this workload nodes must store the data themselves, "
-                                 "and the only service is clock",
-                                 dest));
+                                 "and {}",
+                                 dest,
+                                 cluster_.setup().dialect.has_disk() ? "the only services are clock and disk"
+                                                                     : "the only service is clock"));
+  } else if (dest == "disk") {
+    use_disk(message["body"], now, effects);
   } else if (dest == "clock" || cluster_.service(dest) != nullptr) {
     serve(dest, message["body"], now);
   } else if (dest == kHarness) {
@@ -392,11 +404,24 @@ void Node::route(const std::string& line, Instant now, Effects& effects) {
   } else if (is_client_name(dest)) {
     answer(dest, message["body"], effects);
   } else {
-    give_up(effects,
-            fmt::format(
-                "it sent a message to {}, but the only destinations are {}, lin-kv, seq-kv, lww-kv, lin-tso and clock",
-                dest, fmt::join(cluster_.setup().names, ", ")));
+    give_up(effects, fmt::format("it sent a message to {}, but the only destinations are {}, {}", dest,
+                                 fmt::join(cluster_.setup().names, ", "), services()));
   }
+}
+
+std::string Node::services() const {
+  const Dialect& dialect = cluster_.setup().dialect;
+  return dialect.has_stores() ? "lin-kv, seq-kv, lww-kv, lin-tso and clock"
+         : dialect.has_disk() ? "disk and clock"
+                              : "clock";
+}
+
+void Node::use_disk(const Value& request, Instant now, Effects& effects) {
+  if (!cluster_.setup().dialect.has_disk())
+    return give_up(effects, "it sent a message to disk, but nodes have that service only with --storage disk");
+  if (request["type"].string() == "error") return;  // some nodes answer every unexpected reply with an error
+  if (Value answer = disk_.serve(request, effects); !answer.is_null())
+    later_.emplace(now + kWayToService, [this, answer = std::move(answer)](Instant) { tell("disk", answer); });
 }
 
 // Returns what is wrong with a message's envelope (the fields outside its body). `src` need not be this node, because a

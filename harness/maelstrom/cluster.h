@@ -15,6 +15,7 @@
 #include "harness/base/subprocess.h"
 #include "harness/maelstrom/answer_book.h"
 #include "harness/maelstrom/dialect.h"
+#include "harness/maelstrom/disk_service.h"
 #include "harness/maelstrom/node_process.h"
 #include "harness/maelstrom/pace.h"
 #include "harness/maelstrom/said.h"
@@ -57,7 +58,7 @@ class Cluster {
   const std::map<int, Node*>& running() const { return running_; }
 
   // These return how many messages were sent so far. server_messages() and client_messages() leave out the messages of
-  // our `clock` service, because Maelstrom has no such service.
+  // the services `clock` and `disk`, which Maelstrom does not have.
   uint64_t messages() const { return messages_; }
   uint64_t server_messages() const { return server_messages_; }
   uint64_t client_messages() const { return client_messages_; }
@@ -150,6 +151,8 @@ class Node : public sim::Program {
   std::string why_unanswered() const;
   std::string why_not_ready(node::Instant now) const;
   void serve(const std::string& service, const checkers::Value& body, node::Instant now);
+  void use_disk(const checkers::Value& request, node::Instant now, node::Effects& effects);
+  std::string services() const;
   void tell(const std::string& from, checkers::Value body);
   void deliver(const std::string& line);
   const std::string& name() const;
@@ -173,6 +176,7 @@ class Node : public sim::Program {
   std::multimap<node::Instant, std::function<void(node::Instant)>> later_;  // delayed replies of services, by due time
   std::optional<node::Instant> own_alarm_;                                  // when a timer of the program is due
   uint64_t served_ = 0;
+  DiskService disk_;
   uint64_t unseen_messages_ = 0;  // messages to services and clients since take_unseen_messages()
 };
 

@@ -61,6 +61,7 @@ struct Dialect::Field {
 Dialect::Field Dialect::field_of_answer(const std::string& asked) const {
   if (asked == "echo") return {"echo"};
   if (asked == "generate") return {"id"};
+  if (asked == "status") return {"term", is_whole, "a whole number"};
   if (asked == "txn") return {"txn", is_sequence, "a list of steps"};
   if (asked == "send") return {"offset", is_whole, "a whole number"};
   if (asked == "poll") return {"msgs", is_map_of<is_log>, "an object with a list of [offset, message] for each key"};
@@ -85,6 +86,8 @@ std::string Dialect::flaw_of(const Value& body, const std::string& asked) const 
       if (const Value* text = numbers_ ? quoted_integer_in(value) : nullptr) {
         return fmt::format("it has the string {} in place of the number {}", to_json(*text), text->string());
       }
+    } else if (election_ && name == "leader") {
+      if (!value.is_string() && !value.is_null()) return R"("leader" must be the name of a node, or null)";
     } else if (strict_ && name != "type" && name != "in_reply_to" && !(name == "msg_id" && value.is_int())) {
       return fmt::format("Maelstrom does not allow the field \"{}\":{} in it", name, to_json(value).substr(0, 40));
     }
@@ -96,13 +99,15 @@ bool Dialect::allows_in_envelope(std::string_view field, const Value& value) con
   return !strict_ || field == "src" || field == "dest" || field == "body" || (field == "id" && value.is_int());
 }
 
-Dialect::Dialect(std::string_view workload, bool strict)
+Dialect::Dialect(std::string_view workload, bool strict, bool has_disk)
     : broadcast_(workload == "broadcast"),
+      election_(workload == "election"),
       keyed_(workloads::kind_of(workload) == workloads::Operation::Kind::kRegister),
       counter_(workloads::kind_of(workload) == workloads::Operation::Kind::kCounter),
       strict_(strict),
       numbers_(broadcast_ || workload == "g-set" || workload == "lin-kv"),
-      stores_(workload != "retried-counter" && workload != "quorum-kv") {}
+      disk_(has_disk),
+      stores_(!disk_ && !election_ && workload != "retried-counter" && workload != "quorum-kv") {}
 
 // Converts a key or value, which the history stores as a string, into the integer that is sent to the node. A string
 // that is not an integer is sent unchanged; hand-written schedules may contain such strings.
@@ -125,6 +130,7 @@ Value Dialect::body_of(const Value& operation) const {
   const std::string& f = operation["f"].string();
   const Value& value = operation["value"];
   if (f == "add" && broadcast_) return Map{{"type", "broadcast"}, {"message", for_node(value)}};
+  if (election_) return Map{{"type", "status"}};
   if (f == "send") return Map{{"type", f}, {"key", value["key"]}, {"msg", value["msg"]}};
   if (f == "poll" || f == "commit") return Map{{"type", f == "poll" ? "poll" : "commit_offsets"}, {"offsets", value}};
   if (f == "assign") {
@@ -153,6 +159,10 @@ Value Dialect::outcome_of(const Value& body, const std::string& asked) const {
   lenient.strict_ = false;
   if (const std::string flaw = lenient.flaw_of(body, asked); !flaw.empty()) {
     return Map{{"type", "info"}, {"error", "malformed answer: " + flaw}, {"malformed", to_json(body)}};
+  }
+  if (body["type"].string() == "status_ok") {
+    const Value leader = body["leader"].string().empty() ? Value() : body["leader"];  // Go writes "" for none
+    return Map{{"type", "ok"}, {"value", Map{{"term", body["term"]}, {"leader", leader}}}};
   }
   if (body["type"].string() != "error") {
     const Field field = field_of_answer(asked);

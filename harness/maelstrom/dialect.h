@@ -12,8 +12,9 @@ namespace harness::maelstrom {
 class Dialect {
  public:
   // `strict` turns on three rules of Maelstrom itself: a message must have no extra fields, `topology` must be
-  // answered, and a transaction's read of 0 counts as a read of null.
-  explicit Dialect(std::string_view workload, bool strict = false);
+  // answered, and a transaction's read of 0 counts as a read of null. `has_disk` replaces the shared stores by the
+  // service `disk`.
+  explicit Dialect(std::string_view workload, bool strict = false, bool has_disk = false);
 
   checkers::Value body_of(const checkers::Value& operation) const;
   // The outcome of an operation, given the body of its answer. `asked` is the type of the request. A malformed answer
@@ -27,6 +28,7 @@ class Dialect {
   // Whether nodes may use lin-kv and Maelstrom's other stores. The stores are forbidden in workloads where the nodes
   // must implement replication themselves.
   bool has_stores() const { return stores_; }
+  bool has_disk() const { return disk_; }
 
  private:
   struct Field;
@@ -35,12 +37,14 @@ class Dialect {
   checkers::Value for_client(const checkers::Value& value) const;
 
   bool broadcast_;
+  bool election_;
   bool keyed_;
   bool counter_;
   bool strict_;
   // Whether keys, values and messages are sent as integers, although a history stores them as strings. Maelstrom sends
   // integers, and nodes in typed languages rely on that.
   bool numbers_;
+  bool disk_;
   bool stores_;
 };
 

@@ -10,6 +10,7 @@ target_sources(harness_lib PRIVATE
   story/folding.cc
   story/message_rows.cc
   story/messages.cc
+  story/node_states.cc
   story/origin.cc
   story/replica_life.cc
   story/replica_rows.cc
@@ -30,6 +31,7 @@ cold_sources(harness_lib
   story/output.cc
   story/phrases.cc
   story/sentence.cc
+  story/state_rows.cc
   terminal.cc
   text.cc
   wording.cc)

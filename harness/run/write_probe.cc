@@ -13,7 +13,8 @@ namespace harness {
 
 bool WriteProbe::is_needed(workloads::Operation::Kind data) {
   using Kind = workloads::Operation::Kind;
-  return data != Kind::kLock && data != Kind::kUniqueIds && data != Kind::kEcho && data != Kind::kCustom;
+  return data != Kind::kLock && data != Kind::kUniqueIds && data != Kind::kEcho && data != Kind::kElection &&
+         data != Kind::kCustom;
 }
 
 workloads::Operation WriteProbe::draw_write() {

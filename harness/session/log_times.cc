@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "harness/report/page/node_logs.h"
+#include "harness/report/log_growth.h"
 
 namespace harness {
 

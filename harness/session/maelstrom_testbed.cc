@@ -14,14 +14,15 @@ namespace {
 
 maelstrom::Cluster::Setup programs_setup(const RunSettings& settings, const std::filesystem::path& logs) {
   const ProgramSettings& rules = settings.programs;
-  return {.names = node_names(settings.nodes + settings.cluster.spares, rules.first_node),
-          .seed = settings.cluster.seed,
-          .logs = logs,
-          .pace = settings.sim ? maelstrom::on_virtual_time() : maelstrom::in_real_time(),
-          .dialect = maelstrom::Dialect(settings.workload, rules.as_maelstrom),
-          .limits = settings.cluster.limits,
-          .topology = rules.topology.empty() ? "total" : rules.topology,
-          .delay = sim::world_setup(settings).network.delay};
+  return {
+      .names = node_names(settings.nodes + settings.cluster.spares, rules.first_node),
+      .seed = settings.cluster.seed,
+      .logs = logs,
+      .pace = settings.sim ? maelstrom::on_virtual_time() : maelstrom::in_real_time(),
+      .dialect = maelstrom::Dialect(settings.workload, rules.as_maelstrom, settings.cluster.storage == Storage::kDisk),
+      .limits = settings.cluster.limits,
+      .topology = rules.topology.empty() ? "total" : rules.topology,
+      .delay = sim::world_setup(settings).network.delay};
 }
 
 // Records how many messages were sent, and how many were allowed (checkers/cluster/messages.h).

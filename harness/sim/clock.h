@@ -34,6 +34,7 @@ class Clock {
     skew_ = skew;
     strobe_period_ = strobe_period;
   }
+  int64_t drift() const { return drift_ppm_; }
   // From now on the clock runs fast by `ppm` parts per million, or slow if `ppm` is negative.
   void set_drift(node::Instant now, int64_t ppm) {
     shown_ = monotonic(now);

@@ -55,7 +55,6 @@ SimHosts::Status SimHosts::start(const std::string& host, const std::vector<std:
     node::Options options;
     options.name = host;
     options.peers = {{host, hosts_[static_cast<size_t>(node)].ip}};
-    forgetful_.insert(node);
     world_.configure(node, std::move(options), [this, node, argv] { return program_(node, argv); });
     world_.start(node);
     return {};
@@ -316,7 +315,7 @@ void SimHosts::set_clock(int node, const nemesis::FaultEvent& event) {
   const bool wrong = event.clock_skew.count() != 0 || event.drift_millionths != 0;
   if (wrong) measured(checkers::kChangedClocks, changed ? 1 : 0);
   world_.clock(node).set_skew(event.clock_skew, event.strobe_period);
-  world_.clock(node).set_drift(world_.queue().now(), event.drift_millionths);
+  world_.set_drift(node, event.drift_millionths);
 }
 
 void SimHosts::set_disk(int node, Action action) {

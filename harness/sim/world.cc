@@ -209,6 +209,22 @@ void World::resume(int node) {
   for (auto& [waiting, cause] : arrived) input(node, std::move(waiting), cause);
 }
 
+void World::set_alarm(int node, Instant at) {
+  Machine& m = machine(node);
+  m.alarm_at = at;
+  schedule(m.clock.when(at), Event::Kind::kAlarm, node).number = ++m.alarm;
+}
+
+// An alarm that was set by the old speed comes somewhat early or late, which does no harm. Only one that was set while
+// the clock almost stood still would be far too late.
+void World::set_drift(int node, int64_t millionths) {
+  constexpr int64_t kHalfSpeed = -500'000;
+  Machine& m = machine(node);
+  const bool was_crawling = m.clock.drift() < kHalfSpeed;
+  m.clock.set_drift(now(), millionths);
+  if (was_crawling && m.core != nullptr) set_alarm(node, std::max(m.alarm_at, m.clock.monotonic(now())));
+}
+
 void World::release_disk(int node) {
   machine(node).disk.hold(false);
   sync(node);
@@ -374,7 +390,7 @@ void World::carry_out(int node, node::Effects effects) {
       m.links = {};
       for (const auto& link : links->to) m.links.add(link.first);
     } else if (auto* alarm = std::get_if<node::SetAlarm>(&effect)) {
-      schedule(m.clock.when(alarm->at), Event::Kind::kAlarm, node).number = ++m.alarm;
+      set_alarm(node, alarm->at);
     } else if (auto* end = std::get_if<node::Halt>(&effect)) {
       halt = std::move(*end);
     } else if (auto* line = std::get_if<node::LogLine>(&effect); line != nullptr && write_line_) {

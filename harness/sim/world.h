@@ -81,6 +81,7 @@ class World {
   Disk& disk(int node) { return machine(node).disk; }
   const Disk& disk(int node) const { return machine(node).disk; }
   Clock& clock(int node) { return machine(node).clock; }
+  void set_drift(int node, int64_t millionths);
 
   // ---- Clients
   // submit() sends a request to a node. `reply` is called once, possibly before submit() returns, with the encoded
@@ -181,7 +182,8 @@ class World {
     StorageServer* server = nullptr;
     uint64_t syncs = 0;
     uint64_t last_persist = 0;
-    uint64_t alarm = 0;  // id of the latest SetAlarm; alarms with older ids are ignored
+    uint64_t alarm = 0;   // id of the latest SetAlarm; alarms with older ids are ignored
+    Instant alarm_at{0};  // by the node's clock
     Clock clock;
     std::optional<int> exit_code;
   };
@@ -234,6 +236,7 @@ class World {
   uint32_t occurrence_now(uint64_t identity);
   void answer(int node, const node::Reply& reply);
   void sync(int node);
+  void set_alarm(int node, Instant at);
   void await_sync(int node);
   Audit::DiskOf disk_of() const;
   Audit::Broke on_broken();

@@ -31,7 +31,7 @@ enum class Merge { kObservedRemove, kUnion, kLastWriteWins };
 inline std::vector<std::string> enum_names(Merge) { return {"observed-remove", "union", "last-write-wins"}; }
 
 // Where a node keeps its data. kMemory is lost with the process. kAof is Redis' own log, and kDisk is whatever the
-// store of a target file does with its folder.
+// store of a target file does with its folder, or for Maelstrom's nodes the service `disk`.
 enum class Storage { kMemory, kLmdb, kRedis, kRedisEverysec, kAof, kDisk };
 inline std::vector<std::string> enum_names(Storage) {
   return {"memory", "lmdb", "redis", "redis-everysec", "aof", "disk"};

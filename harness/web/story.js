@@ -5,13 +5,15 @@
 import { cycleGraph } from "cycle";
 import { h, s } from "dom";
 import { labelOf, shadeOf, sideNumber } from "sides";
+import { stepper } from "stepper";
 
 /**
  * @typedef {{ time: number, when: string, kind: string, text: string, node?: string, peer?: string, event?: number,
  *             write?: number, hint?: boolean }} Moment
  * @typedef {import("./bands.js").Band} Band
  * @typedef {{ title: string, nodes: string[], homes: { from: number, nodes: string[] }[], bands: Band[], moments: Moment[],
- *             cycle?: import("./cycle.js").Step[], sentence?: string, conclusions: string[], among_clients?: boolean }} Story
+ *             cycle?: import("./cycle.js").Step[], sentence?: string, conclusions: string[], among_clients?: boolean,
+ *             states?: { time: number, node: string, fields: Record<string, unknown> }[] }} Story
  *   As harness/report/story/output.cc writes it.
  */
 
@@ -34,6 +36,7 @@ const kSigns = /** @type {Record<string, [string, string]>} */ ({
   repeated: ["‼", "unsure"],
   undelivered: ["×", "unsure"],
   remark: ["…", "faint"],
+  state: ["◆", "hint"],
 });
 
 /**
@@ -65,6 +68,7 @@ export function storyView(story) {
     "div",
     { class: "story" },
     story.cycle && cycleGraph(story.cycle),
+    story.states && stepper(story, rows),
     picture,
     legend(story),
     ...story.conclusions.map((text) => h("p", { class: "conclusion" }, text)),

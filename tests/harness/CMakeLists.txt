@@ -56,6 +56,7 @@ add_executable(harness_test
   ../node/runtime/redis_server.cc
   sim/simulated_run_test.cc
   report/story/messages_test.cc
+  report/story/node_states_test.cc
   report/story/origin_test.cc
   systems/replies.cc
   browser/http/server_test.cc

@@ -26,7 +26,9 @@ class Store(NamedTuple):
 
 ONE, FRESH, ALONE = "nodes = 1", 'promises = "read-after-write"', "--concurrency 1"
 KILL, POWER = "--nemesis kill --kill all", "--nemesis power-loss"
-BUSY = "--rate 400 --keys 9 --time-limit 3s"
+BUSY, LONGER = "--rate 400 --keys 9 --time-limit 3s", "--time-limit 12s"
+SPARSE = f"{LONGER} --rate 100 --keys 60 --key-life 8"  # the writes of a key are further apart than the nodes lag
+NOT_UNSEEN = "Logical clocks do not explain this"
 NO_RIVAL, NO_COPY = "lost addition.*Last-write-wins does not explain this", "Merging by union does not explain this"
 
 DECLARATIONS: dict[str, tuple[str, list[Store]]] = {
@@ -67,6 +69,13 @@ DECLARATIONS: dict[str, tuple[str, list[Store]]] = {
     ]),
     "logical-clocks": ('conflicts = "logical-clocks"; settle_seconds = 2', [
         Store("counts-versions", "", "--workload register", VALID, r"allowed .*lost writes?.*the earlier write"),
+        Store("counts-versions", "", f"--workload register {KILL} {LONGER}", VALID, "allowed"),
+        Store("counts-versions", "", f"--workload register --nemesis partition {LONGER}", VALID, "allowed"),
+        Store("counts-versions", "", f"--workload register {SPARSE}", VALID, "allowed"),
+        Store("counts-own-versions", "", f"--workload register {SPARSE}", INVALID, "lost write"),
+        Store("counts-anew", "", f"--workload register {KILL} {LONGER}", INVALID, NOT_UNSEEN),
+        Store("prefers-names", "", f"--workload register {LONGER}", INVALID, NOT_UNSEEN),
+        Store("always-loses", "", f"--workload register {SPARSE}", INVALID, NOT_UNSEEN),
         Store("keeps-first", "", "--workload register", INVALID, "lost write"),
         Store("keeps-first", "", "--workload register --nemesis partition", INVALID, "lost write"),
         Store("keeps-nothing", "", "--workload register", INVALID, "lost write"),

@@ -36,7 +36,8 @@ dumps = itertools.count()
 SIGTERM = 15
 SLOW_START = 4  # seconds
 LOADS = {"loads-slowly": SLOW_START, "loads-shards": SLOW_START, "always-loads": SLOW_START, "loads-shards-unseen": 2.5}
-LAGGING = ("catches-up-slowly", "starts-slowly", "rewrites-old-carts", "counts-versions", *LOADS)
+COUNTING = ("counts-versions", "counts-own-versions", "counts-anew", "prefers-names", "always-loses")
+LAGGING = ("catches-up-slowly", "starts-slowly", "rewrites-old-carts", *COUNTING, *LOADS)
 old_copy = Data([]) if lie in LAGGING else None
 own_versions: dict[str, int] = {}
 loading = lie == "always-loads" or (lie in LOADS and restarts > 0)
@@ -96,10 +97,8 @@ def answer(operation: Json) -> Json:
         return Data([]).apply(operation)
     if lie in ("rewrites-carts", "rewrites-old-carts", "merges-by-union") and writes(operation):
         return rewrite(operation)
-    if lie == "counts-versions" and writes(operation) and old_copy:
-        key = operation["key"]
-        own_versions[key] = max(own_versions.get(key, 0), old_copy.versions.get(key, [0])[0]) + 1
-        return in_turn(operation | {"version": [own_versions[key], name]})
+    if lie in COUNTING and writes(operation) and old_copy:
+        return in_turn(operation | {"version": next_version(operation["key"], old_copy)})
     if restarts == 0 and lie == "forgets-all" and operation["f"] == "release":
         return refusal("not now")  # to forget free locks would do no harm
     while restarts > 0 and lie == "hangs":
@@ -114,6 +113,14 @@ def answer(operation: Json) -> Json:
         for stream in (sys.stdout, sys.stderr):
             print(ALARMING, file=stream, flush=True)
     return old_copy.apply(operation) if old_copy and not writes(operation) else in_turn(operation)
+
+
+def next_version(key: str, seen: Data) -> list[int | str]:
+    """A Lamport timestamp, after a rank that is the same for all correct nodes."""
+    ignores_others = lie == "counts-own-versions" or (lie == "counts-anew" and restarts > 0)
+    own_versions[key] = max(own_versions.get(key, 0), 0 if ignores_others else seen.versions.get(key, [0, 0])[1]) + 1
+    rank = name if lie == "prefers-names" else -1 if lie == "always-loses" and name == "n3" else 0
+    return [rank, own_versions[key], name]
 
 
 def rewrite(operation: Json) -> Json:

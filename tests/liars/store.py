@@ -57,7 +57,7 @@ class Data:
 
     def __init__(self, operations: list[Json]) -> None:
         self.values: dict[Any, Any] = {}
-        self.versions: dict[str, list[Any]] = {}  # of registers: a counter, and the name of a node
+        self.versions: dict[str, list[Any]] = {}  # of registers; the greater one wins
         self.accounts = {str(account): 100 for account in range(1, 9)}
         for operation in operations:
             self.apply(operation)

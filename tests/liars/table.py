@@ -170,8 +170,9 @@ MAELSTROM: dict[str, Row] = {
 # Stores that give too little evidence, by their rows. The verdict must be unknown.
 UNDECIDED = {"set,dumps": ("dumps-nothing", "holds-aside"), "cart,members": ("refuses-to-leave",)}
 
-# The data types that need no test cases in this table.  The liars of custom workloads are in tests/system/models_test.py.
-ELSEWHERE = ("custom",)
+# The data types that need no test cases in this table. The liars of custom workloads are in tests/system/models_test.py,
+# and those of elections in lab/15-elect-a-leader/solutions/mistakes.toml.
+ELSEWHERE = ("custom", "election")
 
 # Each nemesis, with a regular expression for the rows whose stores can take it.
 EVERY_ROW, FILES, NO_ROW = "", "^(?!maelstrom)", "^$"

@@ -93,6 +93,51 @@ for message in map(json.loads, sys.stdin):
   EXPECT_NE(wrong.output.find("INVALID   linearizable"), std::string::npos) << wrong.output << wrong.errors;
 }
 
+TEST_P(Maelstrom, ThePrivateDiskKeepsWhatItHasAcknowledged) {
+  const std::string node = script("saves.py", R"(#!/usr/bin/env python3
+import json, sys
+def send(dest, **body):
+    print(json.dumps({"src": "n1", "dest": dest, "body": body}), flush=True)
+waiting = []
+for message in map(json.loads, sys.stdin):
+    body = message["body"]
+    if message["src"] == "disk":
+        if body["type"] != "write_ok":
+            members = body.get("value", [])
+        if waiting:
+            asked = waiting.pop(0)
+            send(asked["src"], type=asked["body"]["type"] + "_ok", in_reply_to=asked["body"]["msg_id"])
+    elif body["type"] == "init":
+        waiting.append(message)
+        send("disk", type="read", key="all", msg_id=1)
+    elif body["type"] == "add":
+        members.append(body["element"])
+        send("disk", type="write", key="all", value=members, msg_id=1)
+        if "hasty" in sys.argv:
+            send(message["src"], type="add_ok", in_reply_to=body["msg_id"])
+        else:
+            waiting.append(message)
+    else:
+        send(message["src"], type="read_ok", value=members, in_reply_to=body["msg_id"])
+)");
+  const auto after = [&](const std::string& program, const std::string& faults, const std::string& storage = "disk") {
+    const std::string schedule =
+        script("schedule.txt",
+               "# workload=g-set nodes=1 time-limit=1s convergence-limit=200ms storage=" + storage +
+                   "\n@0.100s p0 set.add set 1\n@0.300s p1 set.add set 2\n@0.600s good-disk n1\n@0.700s restart n1\n" +
+                   faults);
+    std::vector<std::string> flags{"run", "--bin", program, "--schedule", schedule};
+    if (GetParam()) flags.emplace_back("--sim");
+    const Ended ended = workshop.run(flags);
+    return ended.output + ended.errors;
+  };
+  const std::string hang = "@0.200s hang-disk n1\n@0.500s kill n1\n";
+  EXPECT_THAT(after(node, "@0.500s kill n1\n"), HasSubstr("no addition was lost (2 checked)"));
+  EXPECT_THAT(after(node, hang), HasSubstr("no addition was lost (1 checked)"));
+  EXPECT_THAT(after(node + " hasty", hang), HasSubstr("1 of 2 additions"));
+  EXPECT_THAT(after(node, "@0.500s kill n1\n", "memory"), HasSubstr("only with --storage disk"));
+}
+
 TEST_P(Maelstrom, MessagesThatAreLostOrDoubledShowInTheirRecord) {
   const Ended ended = run(example("broadcast.py"), {"--workload", "broadcast", "--nemesis", "bad-network,slow-links"});
   ASSERT_EQ(ended.exit_code, 0) << ended.output << ended.errors;

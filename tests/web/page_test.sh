@@ -9,5 +9,5 @@ place=$([[ $(type -P chromium-headless-shell) ]] || { echo "chromium-headless-sh
   [[ ${CI:-} == true ]] && exit 1 # in CI a missing browser is a failure, not a skip
   exit 77
 }
-export HARNESS=$2
+export HARNESS=$2 SOURCES=$here/../..
 exec timeout 240 node --test "$place/$1_test.js"

@@ -48,6 +48,22 @@ test("shows who kept what, and the faults around it", async () => {
   }
 });
 
+test("steps through the states that nodes have reported", async () => {
+  const node = join(process.env.SOURCES ?? "", "lab/15-elect-a-leader/start/python/node.py");
+  harness(`run --sim --seed 1 --bin ${node} --workload election --nodes 3 --rate 2 --time-limit 5s --nemesis none`);
+  harness("story --html states.html");
+  await open(join(folder, "states.html"), async (page) => {
+    assert.match(await page.locator(".moment.state").first().innerText(), /n\d: term 0 → 1, role follower → leader/);
+    await page.locator(".moment.state").first().click();
+    assert.deepEqual(await page.locator(".card mark").allInnerTexts(), ["1", "leader"]);
+    await page.getByRole("slider").press("Home");
+    assert.equal(await page.locator(".card").getByText("leader").count(), 0);
+    await page.getByRole("button", { name: "Next" }).click();
+    assert.match(await page.locator(".caption").innerText(), /^Step 2 of/);
+    await accessible(page);
+  });
+});
+
 test("draws what clients did where the history names no nodes", async () => {
   const line = (/** @type {number} */ process, /** @type {string} */ type, /** @type {string} */ f, /** @type {any} */ value) =>
     JSON.stringify({ process, type, f, value });

@@ -76,7 +76,8 @@ void expect_meetings(const WorkloadInfo& info, const Shape& shape) {
 
 TEST(ReadsMeetWrites, WithFewKeysAndWithMany) {
   for (const WorkloadInfo& info : all_workloads()) {
-    if (info.data != Kind::kEcho && info.data != Kind::kUniqueIds && info.data != Kind::kCustom)
+    if (info.data != Kind::kEcho && info.data != Kind::kUniqueIds && info.data != Kind::kElection &&
+        info.data != Kind::kCustom)
       expect_meetings(info, {});
   }
 }

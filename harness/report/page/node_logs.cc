@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/report/log_growth.h"
 #include "harness/report/page/columns.h"
 
 namespace harness {
@@ -88,12 +89,8 @@ checkers::Value read_log_lines(const std::filesystem::path& run, checkers::Nanos
   std::map<std::string, LogExcerpt> logs;
   for (const auto& [path, size] : sizes)
     logs.try_emplace(path.stem().string(), path, size, kMaxLogBytes / sizes.size());
-  std::ifstream times(run / "nodes" / kLogTimesFile);
-  std::string name;
-  uintmax_t size = 0;
-  for (int64_t time = 0; times >> name >> size >> time && time >= 0;) {
-    if (const auto log = logs.find(name); log != logs.end())
-      log->second.had_reached(size, checkers::Nanos(time) - zero);
+  for (const LogGrowth& each : read_log_growth(run, zero)) {
+    if (const auto log = logs.find(each.name); log != logs.end()) log->second.had_reached(each.size, each.time);
   }
   checkers::List all;
   for (const auto& [its_name, log] : logs) all.push_back(log.to_value(its_name));

@@ -3,15 +3,10 @@
 
 #include <cstddef>
 #include <filesystem>
-#include <string_view>
 
 #include "checkers/history.h"
 
 namespace harness {
-
-// A file beside the logs. Each line is "n1 4096 1500000000": n1.log had reached 4,096 bytes at that time, in
-// nanoseconds of the clock that clock_zero_ns in results.json refers to.
-inline constexpr std::string_view kLogTimesFile = "log-times.txt";
 
 // The logs share this many bytes equally. A longer log keeps its beginning and its end.
 inline constexpr size_t kMaxLogBytes = size_t{2} << 20;

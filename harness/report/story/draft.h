@@ -41,6 +41,7 @@ void add_operation(Draft& draft, const checkers::Operation& operation);  // clie
 void add_replica_changes(Draft& draft);                                  // replica_rows.cc
 void add_messages(Draft& draft);                                         // message_rows.cc
 void add_faults(Draft& draft);                                           // fault_rows.cc
+void add_states(Draft& draft);                                           // state_rows.cc
 void add_cycle(Draft& draft);                                            // client_rows.cc
 std::string sentence_of(const Draft& draft);                             // sentence.cc
 void fold(Draft& draft);                                                 // folding.cc

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <set>
 
 #include "checkers/common/effects.h"
@@ -51,10 +52,29 @@ void note_circumstances(Draft& draft) {
   if (std::ranges::any_of(draft.story.moments, uses_lww))
     notes.emplace_back("The nodes use lww-kv, where last-write-wins keeps only one of two concurrent writes.");
   const auto is_wrong_clock = [&](const Event* each) {
-    return checkers::effect_of(*each) == checkers::Effect::kClockOff && each->time <= write.end();
+    return checkers::effect_of(*each) == checkers::Effect::kClockOff && each->f != "drift-clock" &&
+           each->time <= write.end();
   };
   if (value_written(write) && std::ranges::any_of(draft.faults, is_wrong_clock))
     notes.emplace_back("A clock was wrong, which matters if the store resolves conflicts by last-write-wins.");
+}
+
+// Any fault of a short schedule may explain why a node's state changed. Slow clocks are left out, because they
+// only decide whose timer goes off first, which the states show.
+// Returns false if there are too many faults for that.
+bool add_faults_behind_states(Draft& draft, checkers::Nanos end) {
+  constexpr size_t kFew = 6;
+  const auto is_no_drift = [](const Event* each) { return each->f != "drift-clock"; };
+  std::vector<const Event*> all;
+  for (const FaultBand& band : draft.background.bands) {
+    if (band.from->time <= end && is_no_drift(band.from) && std::ranges::count(all, band.from) == 0)
+      all.push_back(band.from);
+  }
+  if (all.empty() || all.size() > kFew) return false;
+  std::erase_if(draft.faults, std::not_fn(is_no_drift));
+  std::erase_if(all, [&draft](const Event* each) { return std::ranges::count(draft.faults, each) > 0; });
+  draft.faults.insert(draft.faults.end(), all.begin(), all.end());
+  return true;
 }
 
 }  // namespace
@@ -66,6 +86,7 @@ void add_faults(Draft& draft) {
   const checkers::Nanos end = draft.subject.of_replicas || unseen ? draft.selection.end : draft.last_time();
   gather_clues(draft, end);
   draft.faults = faults_with_a_part(draft.background, draft.story, draft.clues);
+  const bool all_matter = !draft.background.states.empty() && add_faults_behind_states(draft, end);
   if (draft.faults.empty() && draft.is_violation()) {
     if (const Event* last = last_fault_before(draft.background, draft.story, draft.clues)) draft.faults = {last};
     draft.faults_came_before = true;
@@ -77,7 +98,9 @@ void add_faults(Draft& draft) {
         .event = event->index;
   };
   for (size_t i = 0; i < draft.faults.size(); ++i) {
-    const auto weight = i < kLikelyFaults ? Moment::Weight::kCarrier : Moment::Weight::kContext;
+    const auto weight = all_matter          ? Moment::Weight::kCause
+                        : i < kLikelyFaults ? Moment::Weight::kCarrier
+                                            : Moment::Weight::kContext;
     add(draft.faults[i], i < kEssentialFaults ? Moment::Weight::kEssential : weight);
     for (const FaultBand& band : draft.background.bands) {  // a fault is shown on all its nodes
       if (band.from != draft.faults[i]) continue;

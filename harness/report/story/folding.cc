@@ -67,13 +67,17 @@ std::string what_is_left_out(const Draft& draft, const std::vector<Moment>& show
       faults.insert(band.from);
   }
   const auto is_edge = [](const Moment& row) { return row.kind == Moment::Kind::kBefore; };
-  const auto is_change = [&](const Moment& row) { return row.event < 0 && !is_message(row) && !is_edge(row); };
+  const auto is_state = [](const Moment& row) { return row.kind == Moment::Kind::kState; };
+  const auto is_change = [&](const Moment& row) {
+    return row.event < 0 && !is_message(row) && !is_edge(row) && !is_state(row);
+  };
   std::vector<std::string> parts;
   const auto count = [&parts](int64_t number, std::string_view noun) {
     if (number > 0) parts.push_back(checkers::count(number, noun));
   };
   count(other_operations, draft.selection.of_transactions ? "other transaction" : "other operation");
   count(std::ranges::count_if(folded, is_change), "replica change");
+  count(std::ranges::count_if(folded, is_state), "state change");
   count(draft.other_messages + std::ranges::count_if(folded, is_message), "message");
   count(std::ssize(faults), "fault");
   count(std::ranges::count_if(folded, is_edge), "dependency edge");

@@ -20,7 +20,9 @@ using checkers::Value;
 namespace {
 
 bool is_client_name(const std::string& name) { return name.starts_with('c') && name != "clock"; }
-bool is_service_name(const std::string& name) { return name.ends_with("-kv") || name.ends_with("-tso"); }
+bool is_service_name(const std::string& name) {
+  return name == "disk" || name.ends_with("-kv") || name.ends_with("-tso");
+}
 
 std::string other_fields(const Value& body) {
   checkers::Map fields = body.map();

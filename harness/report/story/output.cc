@@ -1,7 +1,10 @@
 // Prints a story (the timeline that explains an anomaly), and converts it to JSON for HTML pages and for `--json`.
 #include <fmt/format.h>
 
+#include <map>
+
 #include "checkers/explain.h"
+#include "harness/base/printable.h"
 #include "harness/report/story/phrases.h"
 #include "harness/report/story/story.h"
 #include "harness/report/terminal.h"
@@ -18,11 +21,11 @@ struct Sign {
   Colour colour;
 };
 Sign sign_of(Moment::Kind kind) {
-  static constexpr Sign kSigns[] = {{"→", Colour::kCyan},   {"✓", Colour::kGreen},  {"✗", Colour::kRed},
-                                    {"?", Colour::kYellow}, {"●", Colour::kNone},   {"◐", Colour::kYellow},
-                                    {"○", Colour::kDim},    {"○", Colour::kRed},    {"⚡", Colour::kYellow},
-                                    {"✗", Colour::kRed},    {"↳", Colour::kRed},    {"·", Colour::kNone},
-                                    {"‼", Colour::kYellow}, {"×", Colour::kYellow}, {"…", Colour::kDim}};
+  static constexpr Sign kSigns[] = {
+      {"→", Colour::kCyan},   {"✓", Colour::kGreen},  {"✗", Colour::kRed}, {"?", Colour::kYellow},
+      {"●", Colour::kNone},   {"◐", Colour::kYellow}, {"○", Colour::kDim}, {"○", Colour::kRed},
+      {"⚡", Colour::kYellow}, {"✗", Colour::kRed},    {"↳", Colour::kRed}, {"·", Colour::kNone},
+      {"‼", Colour::kYellow}, {"×", Colour::kYellow}, {"…", Colour::kDim}, {"◆", Colour::kNone}};
   return kSigns[static_cast<size_t>(kind)];
 }
 
@@ -43,14 +46,19 @@ void print_story(Terminal& terminal, const Story& story) {
     terminal.print_line(fmt::format("{:>9}  {} {}", when(story, moment), terminal.paint(sign.colour, sign.text),
                                     terminal.paint(sign.colour, wrap(moment.text, kIndent))));
   }
+  std::map<std::string, Value> last_states;
+  for (const NodeState& state : story.states) last_states[state.node] = state.fields;
+  if (!last_states.empty()) terminal.print_line("");
+  for (const auto& [node, fields] : last_states)
+    terminal.print_line("  " + wrap(on_one_line(fmt::format("{} is now: {}", node, changes_between({}, fields))), 4));
   if (!story.conclusions.empty()) terminal.print_line("");
   for (const std::string& conclusion : story.conclusions) terminal.print_line("  " + wrap(conclusion, 2));
 }
 
 std::string_view to_string(Moment::Kind kind) {
-  static constexpr std::string_view kNames[] = {"asked",  "answered",  "failed",   "open",        "taken",
-                                                "kept",   "dropped",   "lost",     "fault",       "found",
-                                                "before", "delivered", "repeated", "undelivered", "remark"};
+  static constexpr std::string_view kNames[] = {"asked",    "answered",    "failed", "open",  "taken",  "kept",
+                                                "dropped",  "lost",        "fault",  "found", "before", "delivered",
+                                                "repeated", "undelivered", "remark", "state"};
   return kNames[static_cast<size_t>(kind)];
 }
 
@@ -65,7 +73,7 @@ Value to_value(const Story& story) {
   const auto list = [](const std::vector<std::string>& strings) {
     return checkers::List(strings.begin(), strings.end());
   };
-  checkers::List homes, bands, moments, cycle;
+  checkers::List homes, bands, moments, cycle, states;
   for (const Homes& each : story.homes) {
     homes.push_back(checkers::Map{{"from", seconds(each.from)}, {"nodes", list(each.nodes)}});
   }
@@ -93,6 +101,8 @@ Value to_value(const Story& story) {
     cycle.push_back(
         checkers::Map{{"name", step.name}, {"text", step.text}, {"edge", step.edge}, {"reason", step.reason}});
   }
+  for (const NodeState& each : story.states)
+    states.push_back(checkers::Map{{"time", seconds(each.time)}, {"node", each.node}, {"fields", each.fields}});
   Value value;
   value.set("title", story.title);
   if (!story.sentence.empty()) value.set("sentence", story.sentence);
@@ -102,6 +112,7 @@ Value to_value(const Story& story) {
   value.set("bands", std::move(bands));
   value.set("moments", std::move(moments));
   if (!cycle.empty()) value.set("cycle", std::move(cycle));
+  if (!states.empty()) value.set("states", std::move(states));
   value.set("conclusions", list(story.conclusions));
   return value;
 }

@@ -143,6 +143,9 @@ std::string text_of_fault(const Event& event, size_t all) {
       {"truncate-file", "a file is truncated after killing {}"},
       {"slow-links", "some links become slow"},
       {"fast-links", "the links are fast again"},
+      {"bad-network", "the network begins to lose, duplicate or reorder messages"},
+      {"good-network", "the network is reliable again"},
+      {"hang-disk", "the disk of {} hangs: no write reaches it"},
       {"pass-messages", "all messages are delivered again"},
   };
   for (const auto& [name, text] : kByName) {
@@ -197,6 +200,8 @@ std::string past_of_fault(const Event& event, size_t all) {
       {"flip-bit", "a bit was flipped in a file of {}"},
       {"truncate-file", "a file of {} was truncated"},
       {"slow-links", "some links became slow"},
+      {"bad-network", "the network began to lose, duplicate or reorder messages"},
+      {"hang-disk", "the disk of {} began to hang"},
       {"lose-messages", "the network began to lose messages"},
       {"hold-messages", "the network began to hold back messages"},
   };
@@ -296,6 +301,10 @@ std::string steps_of(const Operation& transaction, const std::string& key) {
 std::string value_read(const Operation& read, const std::vector<std::string>& first) {
   constexpr size_t kNamed = 4;
   const Value& result = read.result();
+  if (const Value& term = result["term"]; term.is_int()) {  // the workload `election`
+    const Value& leader = result["leader"];
+    return fmt::format("{} in term {}", leader.is_null() ? "no leader" : text_of(leader), term.integer());
+  }
   if (!result.is_list()) return text_of(result);
   if (result.list().empty()) return "nothing";
   std::vector<const Value*> elements;

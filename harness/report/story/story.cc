@@ -24,7 +24,8 @@ std::string title_of(const Subject& subject, const Selection& selection) {
 
 // If the nodes left no logs, the history's order counts, because its times may be missing or run backwards.
 void sort_rows(Draft& draft) {
-  const bool by_event = draft.selection.life == nullptr && draft.background.messages.empty();
+  const bool by_event =
+      draft.selection.life == nullptr && draft.background.messages.empty() && draft.story.states.empty();
   std::ranges::stable_sort(draft.story.moments, [by_event](const Moment& a, const Moment& b) {
     return by_event ? a.event < b.event : a.time < b.time;
   });
@@ -47,8 +48,13 @@ void tidy(Story& story) {
 
 }  // namespace
 
-Background::Background(const checkers::History& all, const std::filesystem::path& run)
-    : history(all), operations(all), nodes(nodes_of(all)), bands(fault_bands(all)), messages(read_messages(run)) {}
+Background::Background(const checkers::History& all, const std::filesystem::path& run, Nanos zero)
+    : history(all),
+      operations(all),
+      nodes(nodes_of(all)),
+      bands(fault_bands(all)),
+      messages(read_messages(run)),
+      states(read_node_states(run, nodes, zero)) {}
 
 Draft::Draft(const Background& its_background, const Subject& its_subject, const Lives* its_lives)
     : background(its_background),
@@ -87,6 +93,7 @@ Story tell(const Background& background, const Subject& subject, const Lives* li
   }
   if (!draft.story.among_clients) add_messages(draft);
   add_faults(draft);
+  if (!draft.story.among_clients) add_states(draft);
   sort_rows(draft);
   add_cycle(draft);
   add_finding(draft);

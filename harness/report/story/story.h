@@ -13,6 +13,7 @@
 #include "checkers/verdict.h"
 #include "harness/report/fault_bands.h"
 #include "harness/report/story/messages.h"
+#include "harness/report/story/node_states.h"
 #include "harness/report/story/replica_life.h"
 
 namespace harness {
@@ -47,6 +48,7 @@ struct Moment {
     kRepeated,     // `node` receives the same message again
     kUndelivered,  // a message from `peer` to `node` is lost
     kRemark,       // a note about the story itself, the count of what was left out
+    kState,        // the state that `node` reports has changed
   };
   // How much a row adds to the story. The last of these are folded first.
   enum class Weight {
@@ -89,21 +91,25 @@ struct Story {
   std::vector<Homes> homes;
   std::vector<Moment> moments;  // in order
   std::vector<CycleStep> cycle;
+  std::vector<NodeState> states;         // for stepping through the story; about kMaxStates at most
   std::vector<std::string> conclusions;  // where the write was in the end, and what became of it
 };
 
 // The limits of Story::moments: for a violation, and for any other story.
 inline constexpr size_t kMaxRows = 25, kMaxUnfoldedRows = 200;
+inline constexpr size_t kMaxStates = 500;
 
 // A history plus precomputed data about it, shared by all timelines (stories) that are built from that history.
 struct Background {
-  // `run`: the run's folder, which may hold a log of messages.
-  Background(const checkers::History& history, const std::filesystem::path& run);
+  // `run`: the run's folder, which may hold a log of messages and the nodes' logs. `zero`: the start of the history, on
+  // the nodes' clock.
+  Background(const checkers::History& history, const std::filesystem::path& run, checkers::Nanos zero);
   const checkers::History& history;
   const checkers::Operations operations;
   const std::vector<std::string> nodes;
   const std::vector<FaultBand> bands;
   const Messages messages;
+  const std::vector<NodeState> states;
 };
 
 // Returns the storage keys that hold the data of `key`. There are several if each cart item is stored under its own

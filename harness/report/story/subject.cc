@@ -74,7 +74,7 @@ std::vector<WitnessStory> tell_witnesses(const checkers::History& history, const
   }
   std::vector<WitnessStory> stories;
   if (witness_keys.empty()) return stories;
-  const Background background(history, run);
+  const Background background(history, run, zero);
   for (const std::string& key : witness_keys) keys.merge(stored_keys(background, key));
   const auto lives = read_lives(run, keys, zero);
   for (const checkers::Result& result : judgement.results) {

@@ -160,7 +160,7 @@ class MaelstromStrategy : public SearchStrategy {
   }
 
   std::vector<std::string> remarks(const FoundClass& found, const CampaignSettings& settings) const override {
-    if (!needs_a_kill(found, settings, *this)) return {};
+    if (settings.frame.flags.contains("storage") || !needs_a_kill(found, settings, *this)) return {};
     return {fmt::format("The finding \"{}\" occurs only when a node is killed.", to_text(found.failure)),
             "The Gossip Glomers challenges do not require nodes to survive that; they use only --nemesis partition."};
   }

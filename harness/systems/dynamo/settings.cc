@@ -78,7 +78,8 @@ FlagRow<ClusterSettings> storage_flag() {
       .argument = "NAME",
       .group = kDynamoGroup,
       .help =
-          "lmdb; redis or redis-everysec (one Redis per node); or memory (lost when the process exits) (default lmdb)",
+          "lmdb (default); redis or redis-everysec (one Redis per node); or memory (lost when the process exits). For "
+          "Maelstrom nodes: memory (default), or disk, a private service that replaces the shared ones",
       .read = [](ClusterSettings& cluster, const std::string& typed) { return cluster.choose_storage(typed); },
       .write = [](const ClusterSettings& cluster) { return rows::Written(to_string(cluster.storage)); }};
 }

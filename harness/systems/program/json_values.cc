@@ -156,6 +156,7 @@ Parsed<Value> value_of_answer(const Operation& operation, const Value& value) {
     }
     case Operation::Kind::kLog:
       return read_log(value);
+    case Operation::Kind::kElection:
     case Operation::Kind::kEcho:
     case Operation::Kind::kLock:
     case Operation::Kind::kCustom:

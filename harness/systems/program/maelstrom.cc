@@ -22,18 +22,26 @@ class MaelstromRules : public StoreRules {
     held.converges = !is_transactional(run.data);
     return held;
   }
+  std::string_view why_idle(std::string_view flag, bool passed, const Cluster& cluster,
+                            const RunConditions& run) const override {
+    if (flag != "storage") return StoreRules::why_idle(flag, passed, cluster, run);
+    const bool known = cluster.storage == Storage::kMemory || cluster.storage == Storage::kDisk;
+    return known ? "" : "has only the storages memory and disk";
+  }
 };
 
 Traits maelstrom_traits() {
   static const MaelstromRules kRules;
   using enum Capability;
-  Traits traits{.name = "maelstrom",
-                .capabilities = {kSimulation, kStandardStreams, kSloppy, kRequestIds, kOrderedWrites, kCas},
-                .data = {"counter", "register", "set", "echo", "unique-ids", "append", "txn-register", "kafka"},
-                // A node has no disk, so a kill may lose acknowledged writes.
-                .settings = ClusterSettings::declaring({.survives_kill = false}),
-                .settles_within = std::chrono::seconds(5),
-                .min_convergence_limit = std::chrono::milliseconds(100)};
+  Traits traits{
+      .name = "maelstrom",
+      .capabilities = {kSimulation, kStandardStreams, kSloppy, kRequestIds, kOrderedWrites, kCas},
+      .data = {"counter", "register", "set", "echo", "unique-ids", "append", "txn-register", "kafka", "election"},
+      // Without --storage disk a node has no disk, so a kill may lose acknowledged writes.
+      .settings = ClusterSettings::declaring({.survives_kill = false}),
+      .settles_within = std::chrono::seconds(5),
+      .min_convergence_limit = std::chrono::milliseconds(100)};
+  traits.diskless = "a node without --storage disk";
   traits.has_leader = true;
   traits.may_change = {"/"};  // as in Maelstrom, no files are protected from the nodes
   traits.settings.replicas = traits.nodes;

@@ -85,6 +85,34 @@ TEST(Guarantees, LogicalClocksMayPreferOnlyAWriteThatTheLaterOneHadNotSeen) {
   EXPECT_EQ(finding(true, "n2", seconds(10)), "lost write") << "the first write had its time to settle";
 }
 
+TEST(Guarantees, AReadThroughTheWritingNodeRefutesThatItHadNotSeenTheRival) {
+  // `steps`: a digit writes a through that node, r and R read it through n2 and n3, k kills n2, and s starts it. Then
+  // b is written through n2, and loses.
+  const auto finding = [](std::string_view steps, std::optional<int> replicas = {}) {
+    Scenario s = declaring("register", {.last_write_wins = true, .logical_clocks = true});
+    s.history.test.guarantees->copies = replicas;
+    for (const char step : steps) {
+      if (step == 'k') strike(s, "down", {"n2"});
+      if (step == 's')
+        s.fault("restart", Map{{"nodes", texts({"n2"})}}, true).history.events.back().fields.set("effect", "up");
+      if (step == 'r' || step == 'R')
+        s.invoke(1, "read", "k", {}, through(step == 'r' ? "n2" : "n3")).ok(1, texts({"a"}));
+      if (step == '1' || step == '2') s.invoke(0, "write", "k", "a", through(std::string("n") + step)).ok(0);
+    }
+    s.invoke(0, "write", "k", "b", through("n2")).ok(0);
+    return finding_of(s.final_read(9, "k", "n1", texts({"a"})), "durability");
+  };
+  EXPECT_EQ(finding("1r"), "lost write");
+  EXPECT_EQ(finding("1ksr"), "lost write");
+  EXPECT_EQ(finding("1R"), "valid");
+  EXPECT_EQ(finding("1r", 3), "valid") << "another replica may have answered the read";
+  EXPECT_EQ(finding("1rks"), "valid") << "the node may have had the value only in memory";
+  EXPECT_EQ(finding("1krs"), "valid") << "the client has turned to another node";
+  EXPECT_EQ(finding("1kr"), "valid") << "the client may have turned to two other nodes";
+  EXPECT_EQ(finding("ks2"), "valid") << "the node may have passed the write on while it caught up";
+  EXPECT_EQ(finding("ks1r"), "valid") << "the node may have passed the read on while it caught up";
+}
+
 TEST(Guarantees, WrongClocksExcuseOnlyTheStaleReadsThatTheyCanCause) {
   const auto finding = [](int skew, const std::vector<std::string>& shown) {
     Scenario s("register", "strict");

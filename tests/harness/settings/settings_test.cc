@@ -98,10 +98,11 @@ TEST_F(SettingsTest, UnknownNamesAreRefusedWithThoseThatThereAre) {
             "cut-clients, strobe-clock, custom, messages");
   settings_.nemeses = {"none"};
   settings_.workload = "cartt";
-  EXPECT_EQ(error(),
-            "unknown workload \"cartt\": choose from cart, counter, register, set, broadcast, g-set, "
-            "g-counter, pn-counter, lin-kv, retried-counter, quorum-kv, echo, unique-ids, lock, queue, append, "
-            "txn-register, txn-list-append, txn-rw-register, bank, kafka, log, custom; did you mean cart?");
+  EXPECT_EQ(
+      error(),
+      "unknown workload \"cartt\": choose from cart, counter, register, set, broadcast, g-set, "
+      "g-counter, pn-counter, lin-kv, retried-counter, quorum-kv, election, echo, unique-ids, lock, queue, append, "
+      "txn-register, txn-list-append, txn-rw-register, bank, kafka, log, custom; did you mean cart?");
 }
 
 TEST_F(SettingsTest, NemesesThatContradictOneAnotherAreRefused) {

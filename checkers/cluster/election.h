@@ -1,0 +1,15 @@
+// The checker `election`, for nodes that elect leaders in numbered terms, as in Raft. Each read returns what one node
+// believes, as {"term": 3, "leader": "n2"}; the leader is null if the node knows none for that term.
+#pragma once
+
+#include "checkers/input.h"
+
+namespace checkers {
+
+inline constexpr const char* kElectionPromise =
+    "a term has at most one leader, whom a majority has elected; a majority that is left in peace agrees on a leader "
+    "among itself";
+
+Result check_election(const CheckerInput& input);
+
+}  // namespace checkers

@@ -1,0 +1,77 @@
+#include "harness/report/story/node_states.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <fstream>
+#include <map>
+
+#include "checkers/explain.h"
+#include "checkers/formats/json.h"
+#include "harness/report/log_growth.h"
+
+namespace harness {
+namespace {
+
+// Reads the states in one log, piece by piece.
+class StateReader {
+ public:
+  explicit StateReader(const std::filesystem::path& log) {
+    std::error_code ignored;
+    if (std::filesystem::symlink_status(log, ignored).type() == std::filesystem::file_type::regular) file_.open(log);
+  }
+
+  // Appends the new states in the lines that begin before `growth.size`.
+  void read(const LogGrowth& growth, std::vector<NodeState>& states) {
+    constexpr std::string_view kMark = "state {";
+    const uintmax_t end = std::min<uintmax_t>(growth.size, kMaxLogBytesForStates);
+    for (std::string line; offset_ < end && std::getline(file_, line); offset_ += line.size() + 1) {
+      if (!line.starts_with(kMark) || line.size() > kMaxStateBytes) continue;
+      const checkers::Value state = checkers::parse_json(line.substr(kMark.size() - 1)).value_or(checkers::Value());
+      if (!state.is_map() || state == last_) continue;
+      states.push_back({std::max(growth.time, checkers::Nanos(0)), growth.name, state});
+      last_ = state;
+    }
+  }
+
+ private:
+  std::ifstream file_;
+  uintmax_t offset_ = 0;
+  checkers::Value last_;
+};
+
+// A list such as a log changes at its end, so a long value keeps that.
+std::string text_of_state_field(const checkers::Value& value) {
+  constexpr size_t kLongest = 40;
+  const std::string text = value.is_string() ? value.string() : checkers::to_json(value);
+  if (text.size() <= kLongest) return text;
+  const auto begins_character = [](char byte) { return (static_cast<unsigned char>(byte) & 0xc0) != 0x80; };
+  return "…" + std::string(std::find_if(text.end() - kLongest, text.end(), begins_character), text.end());
+}
+
+}  // namespace
+
+std::vector<NodeState> read_node_states(const std::filesystem::path& run, const std::vector<std::string>& nodes,
+                                        checkers::Nanos zero) {
+  std::vector<NodeState> states;
+  std::map<std::string, StateReader> readers;
+  for (const LogGrowth& growth : read_log_growth(run, zero)) {
+    if (std::ranges::count(nodes, growth.name) == 0 || growth.name.find('/') != std::string::npos) continue;
+    readers.try_emplace(growth.name, run / "nodes" / (growth.name + ".log")).first->second.read(growth, states);
+  }
+  return states;
+}
+
+std::string changes_between(const checkers::Value& before, const checkers::Value& after) {
+  std::vector<std::string> changes;
+  for (const auto& [name, value] : after.map()) {
+    if (before.is_null()) {
+      changes.push_back(fmt::format("{} {}", name, text_of_state_field(value)));
+    } else if (before[name] != value) {
+      changes.push_back(fmt::format("{} {} → {}", name, text_of_state_field(before[name]), text_of_state_field(value)));
+    }
+  }
+  return checkers::excerpt(checkers::join(changes));
+}
+
+}  // namespace harness
