@@ -82,6 +82,7 @@ Attempt without_verdict(const ChildResult& finished) {
 }
 
 std::string runs_of(const StepContext& context, const Step& step) {
+  if (context.practice && step.check_runs > 0) return std::to_string(step.check_runs);
   // In practice mode, plug-in exercises get even fewer runs, because compiling the plug-in takes much of the time.
   const int share = context.exercise.kind == "plugin" ? 3 * kPracticeDivisor : kPracticeDivisor;
   return std::to_string(context.practice ? std::max(1, step.runs / share) : step.runs);
@@ -167,15 +168,18 @@ Attempt search(const StepContext& context, const Step& step, bool first_try = tr
   if (results.is_map() && results["seeds"].integer() < std::stoll(runs)) {
     return out_of_time(fmt::format(" after {} of {} runs, of which none failed", results["seeds"].integer(), runs));
   }
-  return has_verdict(finished, Verdict::kValid) && results.is_map() ? kept() : without_verdict(finished);
+  // A step's own number of practice runs may be too small to give every checker evidence. Its schedules gave some.
+  const bool is_sample = context.practice && step.check_runs > 0 && !step.schedules.empty();
+  const bool passed = has_verdict(finished, Verdict::kValid) || (is_sample && has_verdict(finished, Verdict::kUnknown));
+  return passed && results.is_map() ? kept() : without_verdict(finished);
 }
 
-// Turns a schedule's comment "# tries: X" into the sentence "This run tries X." Returns "" if there is no such comment.
+// Turns a schedule's comment "# tries: X" into the sentence "This run tests X." Returns "" if there is no such comment.
 std::string purpose_of(const std::string& schedule) {
   const std::string mark = "# tries: ";
   const size_t at = schedule.find(mark);
   if (at == std::string::npos) return "";
-  return fmt::format("\nThis run tests {}.",
+  return fmt::format("This run tests {}.",
                      schedule.substr(at + mark.size(), schedule.find('\n', at) - at - mark.size()));
 }
 
@@ -192,19 +196,33 @@ Attempt try_given(const StepContext& context, const Step& step, const std::strin
     const ChildResult finished = run_harness(context, command);
     const checkers::Value& results = finished.results;
     if (finished.end != End::kVerdict || results["results"].list().empty()) return without_verdict(finished);
-    for (const checkers::Value& result : results["results"].list()) {
+    checkers::List all = results["results"].list();
+    // A crash explains whatever else went wrong.
+    std::ranges::stable_partition(all,
+                                  [](const checkers::Value& each) { return each["checker"].string() == "crashes"; });
+    for (const checkers::Value& result : all) {
       if (result["verdict"].string() != "invalid") continue;
       const checkers::List& witnesses = result["witnesses"].list();
       Attempt attempt;
       attempt.why = (witnesses.empty() ? result["summary"] : witnesses.front()["explanation"]).string();
       attempt.schedule = text_of(run / "schedule.txt");
       if (result["checker"].string() == "crashes") return attempt;
-      attempt.why += purpose_of(schedule);
+      attempt.purpose = purpose_of(schedule);
       if (command == play) {
         add_story(context, run, result["checker"].string(), attempt);
       } else {
         attempt.checker = step.checker;
       }
+      return attempt;
+    }
+    // Without a search, nothing else would notice a node that breaks no rule because it does nothing.
+    const auto is_silence = [](const checkers::Value& each) {
+      return each["checker"].string() == "recovery" && each["verdict"].string() == "unknown";
+    };
+    if (step.runs == 0 && std::ranges::any_of(all, is_silence)) {
+      Attempt attempt = not_kept("When all faults were over, no node answered a request successfully.");
+      attempt.purpose = purpose_of(schedule);
+      attempt.schedule = text_of(run / "schedule.txt");
       return attempt;
     }
   }
@@ -215,7 +233,7 @@ Attempt try_nodes(const StepContext& context, const Step& step) {
   for (const std::string& schedule : step.schedules) {
     if (Attempt given = try_given(context, step, schedule); !given.kept) return given;
   }
-  return search(context, step);
+  return step.runs == 0 ? kept() : search(context, step);
 }
 
 std::string to_sentence(const Cost& cost, const Cost::Count& count, int limit) {

@@ -37,6 +37,7 @@ struct Attempt {
   std::string cost = {};     // the measured cost as a sentence, if it is within the limit
   std::string checker = {};  // the step's extra checker (Step::checker), if it found the failure
   bool undecided = false;    // the step is not kept, but nothing wrong was found either
+  std::string purpose = {};  // what `schedule` tests, as a sentence, if it is one of the exercise's own
 };
 
 inline Attempt undecided(const std::string& why) {

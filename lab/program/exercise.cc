@@ -52,7 +52,8 @@ std::string read(const toml::table& table, Exercise& exercise) {
     std::string flags;
     of_step.text("promise", step.promise);
     of_step.number("points", 0, kMostPoints, step.points);
-    of_step.number("runs", 1, kMostRuns, step.runs);
+    of_step.number("runs", exercise.kind == "node" ? 0 : 1, kMostRuns, step.runs);
+    of_step.number("check-runs", 1, kMostRuns, step.check_runs);
     of_step.text("flags", flags);
     step.flags = words_of(flags);
     if (exercise.kind == "plugin" || exercise.kind == "node") {
@@ -64,6 +65,7 @@ std::string read(const toml::table& table, Exercise& exercise) {
       of_step.number("at-most", 0, kMostCost, step.at_most);
     }
     if (std::string error = of_step.error(); !error.empty()) return error;
+    if (step.runs == 0 && step.schedules.empty()) return "a step with runs = 0 needs schedules";
   }
   if (std::string error = fields.error(); !error.empty()) return error;
   if (exercise.kind.empty()) return "kind is missing";

@@ -14,6 +14,7 @@ struct Step {
   std::string promise;
   int points = 0;
   int runs = 1;                    // how many test cases are tried: seeds, histories or cluster layouts
+  int check_runs = 0;              // how many of them `lab check` tries; 0: a fixed share
   std::vector<std::string> flags;  // further flags of the harness command that tests the step
   // Fixed fault schedules that run before the random search, to reveal mistakes that random runs seldom find. Only
   // exercises in which students write a node or a plug-in have them.
@@ -38,8 +39,8 @@ struct Exercise {
   std::string role;  // the role that the student's plug-in must have: one of kRoles; empty: any
   std::string predict;
   std::vector<std::string> hints;
-  std::string
-      schedule;       // of the run that the questions are about, with a choice at each {a|b} (answers.h); may be empty
+  // Of the run that the questions are about, with a choice at each {a|b} (answers.h); may be empty.
+  std::string schedule;
   std::string essay;  // a file of the work folder that the teacher reads; may be empty
   std::vector<Step> steps;
 

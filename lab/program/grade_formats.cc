@@ -18,7 +18,7 @@ using checkers::Value;
 
 std::string output_of(const Attempt& attempt) {
   std::string output = attempt.kept ? attempt.cost : attempt.why;
-  for (const std::string& more : {attempt.schedule, attempt.story}) {
+  for (const std::string& more : {attempt.purpose, attempt.schedule, attempt.story}) {
     if (!more.empty()) output += "\n\n" + more;
   }
   return output;

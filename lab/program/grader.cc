@@ -38,15 +38,17 @@ constexpr const char* kPartHeader = "part.h";
 // Encodes a step's result for a child process to send to the grader. The child sends one report per step, or one
 // with the error that stopped it.
 Value attempt_to_value(const Attempt& attempt) {
-  return Map{{"kept", attempt.kept},   {"why", attempt.why},         {"schedule", attempt.schedule},
-             {"story", attempt.story}, {"picture", attempt.picture}, {"unfinished", attempt.unfinished},
-             {"cost", attempt.cost},   {"checker", attempt.checker}, {"undecided", attempt.undecided}};
+  return Map{{"kept", attempt.kept},      {"why", attempt.why},         {"schedule", attempt.schedule},
+             {"story", attempt.story},    {"picture", attempt.picture}, {"unfinished", attempt.unfinished},
+             {"cost", attempt.cost},      {"checker", attempt.checker}, {"undecided", attempt.undecided},
+             {"purpose", attempt.purpose}};
 }
 
 Attempt attempt_from_value(const Value& value) {
-  return {value["kept"].boolean(), value["why"].string(),     value["schedule"].string(),
-          value["story"].string(), value["picture"].string(), value["unfinished"].boolean(),
-          value["cost"].string(),  value["checker"].string(), value["undecided"].boolean()};
+  return {value["kept"].boolean(),  value["why"].string(),     value["schedule"].string(),
+          value["story"].string(),  value["picture"].string(), value["unfinished"].boolean(),
+          value["cost"].string(),   value["checker"].string(), value["undecided"].boolean(),
+          value["purpose"].string()};
 }
 
 class Grader {

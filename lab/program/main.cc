@@ -177,11 +177,12 @@ void print_step(Terminal& terminal, const StepGrade& step) {
   if (!step.attempt.cost.empty()) print_text(terminal, "     " + step.attempt.cost);
 }
 
-// Prints a failure: its shrunk schedule, a step-by-step account of the run, and the explanation of the failure. If
+// Prints a failure: what the run tests, its schedule, a step-by-step account of it, and the explanation. If
 // there is no schedule, the explanation comes first.
 void print_failure(Terminal& terminal, const lab::Attempt& attempt) {
   const bool lines = !attempt.schedule.empty();
-  for (const std::string& text : {lines ? attempt.schedule : attempt.why, attempt.story, lines ? attempt.why : ""}) {
+  for (const std::string& text :
+       {attempt.purpose, lines ? attempt.schedule : attempt.why, attempt.story, lines ? attempt.why : ""}) {
     if (text.empty()) continue;
     terminal.print_line("");
     print_text(terminal, text);

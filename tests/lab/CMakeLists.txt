@@ -29,8 +29,13 @@ endforeach()
 set_tests_properties("Lab.13-moving-house.GetsThePointsThatItDeserves (long)" PROPERTIES COST 200)
 
 add_test(NAME Lab.EachExerciseCatchesItsFirstMistake
-  COMMAND ${mistakes} --first $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab 1 2 3 4 5 6 7 8 9 10 11 12 13 14)
+  COMMAND ${mistakes} --first $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17)
 set_tests_properties(Lab.EachExerciseCatchesItsFirstMistake PROPERTIES TIMEOUT 900 COST 30)
+
+set(test "Lab.AnotherRaftGetsAllPointsAndLosesSomeForEachBug (long)")
+add_test(NAME ${test} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/raft_bugs.py $<TARGET_FILE:harness>
+  ${CMAKE_SOURCE_DIR}/lab $<TARGET_FILE:buggy-node>)
+set_tests_properties(${test} PROPERTIES LABELS long TIMEOUT 1800 COST 40)
 
 add_test(NAME Lab.PagesMatchTheirChecks
   COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/pages_test.py $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab)

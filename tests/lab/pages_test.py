@@ -66,7 +66,7 @@ class Pages(unittest.TestCase):
     def test_the_first_check_prints_the_output_that_the_page_quotes(self) -> None:
         shrink_seconds = 10  # the default of `fuzz reconcile --shrink-time`
         quoting = []
-        for number in (3, 4, 5, 6, 7, 9, 10, 11, 12, 13, 14):
+        for number in (3, 4, 5, 6, 7, 9, 10, 11, 12, 13, 14, 15, 16, 17):
             page = next(Path(LAB).glob(f"{number:02}-*/README.md")).read_text()
             quoted = " ".join(re.findall(r"^    (?!harness |cd |cat )(\S.*)", page, re.MULTILINE)).split()
             if not quoted:
@@ -79,7 +79,7 @@ class Pages(unittest.TestCase):
                 if "this history fails" in output and time.monotonic() - began >= shrink_seconds:
                     self.skipTest("the machine is so busy that shrinking may have been cut short")
                 self.assertIn(f" {' '.join(quoted)} ", output)
-        self.assertEqual(quoting, [3, 4, 5, 6, 7])
+        self.assertEqual(quoting, [3, 4, 5, 6, 7, 15, 16, 17])
 
     def test_each_page_lists_the_steps_of_its_check_with_their_points(self) -> None:
         for description in sorted(Path(LAB).glob("*/exercise.toml")):

@@ -1,5 +1,5 @@
 // buggy-node WORKLOAD [BUG]: a node for Maelstrom that is right, unless a bug is named. Without arguments it lists the
-// bugs, for tests/bench/search.py.
+// bugs, for tests/bench/search.py. In place of a workload, `lab` runs the Raft as a solution of the lab's exercises.
 #include <algorithm>
 #include <iostream>
 
@@ -67,10 +67,12 @@ const std::map<std::string_view, std::unique_ptr<Node> (*)()> kNodes = {
     {"lin-kv", make_raft}, {"kafka", make_kafka}, {"txn-list-append", make_transactor}};
 
 std::string_view chosen_bug;
+bool in_lab = false;
 
 }  // namespace
 
 bool has_bug(std::string_view name) { return name == chosen_bug; }
+const char* store_service() { return in_lab ? "disk" : "lin-kv"; }
 
 }  // namespace buggy
 
@@ -81,11 +83,13 @@ int main(int argc, char** argv) {
       std::cout << bug.workload << '\t' << bug.name << '\t' << bug.held_out << '\t' << bug.what << '\n';
     return 0;
   }
+  in_lab = argv[1] == std::string_view("lab");
+  const std::string_view workload = in_lab ? "lin-kv" : argv[1];
   if (argc > 2) chosen_bug = argv[2];
-  const auto is_chosen = [&](const Bug& bug) { return bug.workload == argv[1] && bug.name == chosen_bug; };
-  if (argc > 3 || !kNodes.contains(argv[1]) || (argc == 3 && std::ranges::none_of(kBugs, is_chosen))) {
+  const auto is_chosen = [&](const Bug& bug) { return bug.workload == workload && bug.name == chosen_bug; };
+  if (argc > 3 || !kNodes.contains(workload) || (argc == 3 && std::ranges::none_of(kBugs, is_chosen))) {
     std::cerr << "usage: buggy-node WORKLOAD [BUG]; without arguments it lists both\n";
     return 254;
   }
-  kNodes.at(argv[1])()->run();
+  kNodes.at(workload)()->run();
 }

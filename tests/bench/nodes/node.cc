@@ -45,7 +45,7 @@ void Node::take(const Json& message) {
     std::erase(peers_, name_);
     send(from, {{"type", "init_ok"}, {"in_reply_to", body["msg_id"]}});
     start();
-  } else if (from == "lin-kv") {
+  } else if (from == store_service()) {
     asked_.extract(body["in_reply_to"].get<int64_t>()).mapped()(body);
   } else if (from.front() == 'c') {
     submit({{"client", from}, {"body", body}});
@@ -61,7 +61,7 @@ void Node::send(const std::string& to, const Json& body) {
 void Node::ask_store(Json body, std::function<void(const Json&)> then) {
   body["msg_id"] = ++questions_;
   asked_[questions_] = std::move(then);
-  send("lin-kv", body);
+  send(store_service(), body);
 }
 
 void Node::every(Millis time, const std::function<void()>& then) {

@@ -21,6 +21,7 @@ using Millis = std::chrono::milliseconds;
 
 // True if the command line has switched this bug on. Each name needs a row in main.cc.
 bool has_bug(std::string_view name);
+const char* store_service();
 
 // A replicated state machine. A subclass puts the requests of clients in one order, and calls apply() in that order.
 // A request is {"client": …, "body": …}.
@@ -36,7 +37,7 @@ class Node {
   virtual void receive(const std::string& from, const Json& body) = 0;
 
   void send(const std::string& to, const Json& body);
-  void ask_store(Json body, std::function<void(const Json&)> then);  // the service lin-kv
+  void ask_store(Json body, std::function<void(const Json&)> then);  // store_service()
   void after(Millis time, std::function<void()> then) { timers_.emplace(Clock::now() + time, std::move(then)); }
   void every(Millis time, const std::function<void()>& then);
   Millis between(Millis least, Millis most);

@@ -71,7 +71,9 @@ class Raft : public Node {
   bool is_majority(size_t nodes) const { return 2 * nodes > peers_.size() + 1; }
 
   void submit(const Json& request) override {
-    if (role_ == Role::kLeader) {
+    if (request["body"]["type"] == "status") {
+      answer(request, {{"type", "status_ok"}, {"term", term_}, {"leader", role_ == Role::kLeader ? name_ : leader_}});
+    } else if (role_ == Role::kLeader) {
       propose(request);
       flush();
     } else if (leader_.empty()) {

@@ -85,7 +85,7 @@ class Node {
     sleep(100, [=, this](const json&) { ask_again(question, answers, then, tries - 1); });
   }
 
-  // Calls `then` after that time. No other clock runs in the simulated world.
+  // Calls `then` after that time.
   void sleep(int milliseconds, std::function<void(const json&)> then) {
     ask("clock", {{"type", "sleep"}, {"ms", milliseconds}}, std::move(then));
   }

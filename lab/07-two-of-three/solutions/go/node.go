@@ -122,7 +122,7 @@ func (n *node) askMajority(question body, own body, then func([]body)) {
 	again(tries)
 }
 
-// Calls `then` after that time. No other clock runs in the simulated world.
+// Calls `then` after that time.
 func (n *node) sleep(milliseconds int, then func(body)) {
 	n.ask("clock", body{"type": "sleep", "ms": milliseconds}, then)
 }

@@ -70,7 +70,7 @@ function askMajority(question, then) {
   again(10);
 }
 
-// Calls `then` after that time. No other clock runs in the simulated world.
+// Calls `then` after that time.
 const sleep = (milliseconds, then) => ask("clock", { type: "sleep", ms: milliseconds }, then);
 
 // ---- Lines of JSON: this part is done.

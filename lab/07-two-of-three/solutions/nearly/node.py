@@ -89,7 +89,7 @@ class Node:
         again(TRIES, {})
 
     def sleep(self, milliseconds: int, then: Callable[[Body], None]) -> None:
-        """Calls `then` after that time. No other clock runs in the simulated world."""
+        """Calls `then` after that time."""
         self.ask("clock", {"type": "sleep", "ms": milliseconds}, then)
 
     # ---- Lines of JSON: this part is done.

@@ -31,7 +31,7 @@ class Node {
   // What is under `key`? null: nothing was ever written.
   void read(const json& message) { reply(message, {{"type", "read_ok"}, {"value", values_[message["body"]["key"]]}}); }
 
-  // Calls `then` after that time. No other clock runs in the simulated world.
+  // Calls `then` after that time.
   void sleep(int milliseconds, std::function<void(const json&)> then) {
     ask("clock", {{"type", "sleep"}, {"ms", milliseconds}}, std::move(then));
   }

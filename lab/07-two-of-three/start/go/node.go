@@ -40,7 +40,7 @@ func (n *node) read(m message) {
 	n.reply(m, body{"type": "read_ok", "value": n.values[m.Body["key"].(string)]})
 }
 
-// Calls `then` after that time. No other clock runs in the simulated world.
+// Calls `then` after that time.
 func (n *node) sleep(milliseconds int, then func(body)) {
 	n.ask("clock", body{"type": "sleep", "ms": milliseconds}, then)
 }

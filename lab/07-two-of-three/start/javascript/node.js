@@ -26,7 +26,7 @@ const handlers = {
   },
 };
 
-// Calls `then` after that time. No other clock runs in the simulated world.
+// Calls `then` after that time.
 const sleep = (milliseconds, then) => ask("clock", { type: "sleep", ms: milliseconds }, then);
 
 // ---- Lines of JSON: this part is done.

@@ -36,7 +36,7 @@ class Node:
         self.reply(message, {"type": "read_ok", "value": self.values.get(message["body"]["key"])})
 
     def sleep(self, milliseconds: int, then: Callable[[Body], None]) -> None:
-        """Calls `then` after that time. No other clock runs in the simulated world."""
+        """Calls `then` after that time."""
         self.ask("clock", {"type": "sleep", "ms": milliseconds}, then)
 
     # ---- Lines of JSON: this part is done.

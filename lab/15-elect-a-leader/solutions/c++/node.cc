@@ -1,0 +1,1 @@
+../../../16-one-log/start/c++/node.cc

@@ -1,0 +1,1 @@
+../../../16-one-log/start/python/node.py

@@ -1,0 +1,1 @@
+../../../17-back-from-the-disk/start/c++/node.cc

@@ -1,0 +1,222 @@
+// A node of Raft (Ongaro and Ousterhout, 2014) that elects a leader, but has no log yet.
+#include <cstdlib>
+#include <functional>
+#include <iostream>
+#include <map>
+#include <nlohmann/json.hpp>
+#include <random>
+#include <set>
+#include <stdexcept>
+#include <string>
+#include <utility>
+#include <vector>
+
+using nlohmann::json;
+
+constexpr int kElectionMs = 2000;  // an election timeout is between this and twice this
+constexpr int kHeartbeatMs = 500;
+constexpr int kNotAvailable = 11, kNoSuchKey = 20, kAnotherValue = 22;  // codes of errors
+
+// One member of the cluster. The names are those of the paper's figure 2.
+class Node {
+ public:
+  // ---- Elections: this part works. You will add to it.
+
+  // The first message: who am I, and who are the others?
+  void init(const json& message) {
+    name_ = message["body"]["node_id"];
+    for (const std::string node : message["body"]["node_ids"]) {
+      if (node != name_) others_.push_back(node);
+    }
+    const char* seed = std::getenv("SEED");
+    random_.seed(std::hash<std::string>{}((seed ? seed : "") + name_));
+    reply(message, {{"type", "init_ok"}});
+    reset_election_timer();
+  }
+
+  // A client asks who leads.
+  void status(const json& message) { reply(message, {{"type", "status_ok"}, {"term", term_}, {"leader", leader_}}); }
+
+  // What the story of a failure shows of this node.
+  json state() const { return {{"term", term_}, {"role", role_}, {"voted_for", voted_for_}}; }
+
+  // Every message that is not an answer to `ask` comes here, and goes to the method of its type.
+  void receive(const json& message) {
+    const std::string type = message["body"]["type"];
+    if (const int term = message["body"].value("term", 0); term > term_) enter_term(term);
+    if (type == "init") return init(message);
+    if (type == "status") return status(message);
+    if (type == "request_vote") return request_vote(message);
+    if (type == "vote") return vote(message);
+    if (type == "read" || type == "write" || type == "cas") return propose(message);
+    if (type == "append_entries") return append_entries(message);
+    if (type == "appended") return appended(message);
+    throw std::runtime_error("no method for " + message.dump());
+  }
+
+  // Becomes a follower who has neither voted nor heard of a leader.
+  void enter_term(int term) {
+    if (role_ == "leader") reset_election_timer();
+    term_ = term;
+    role_ = "follower";
+    voted_for_ = leader_ = nullptr;
+  }
+
+  // Starts an election after a random time, unless this is called again before.
+  void reset_election_timer() {
+    const int timer = ++timers_;
+    sleep(kElectionMs + random_() % kElectionMs, [this, timer] {
+      if (timer == timers_ && role_ != "leader") start_election();
+    });
+  }
+
+  // Enters the next term as a candidate.
+  void start_election() {
+    enter_term(term_ + 1);
+    role_ = "candidate";
+    voted_for_ = name_;
+    votes_ = {name_};
+    reset_election_timer();
+    for (const std::string& other : others_) send(other, {{"type", "request_vote"}, {"term", term_}});
+  }
+
+  // A candidate asks for this node's vote.
+  void request_vote(const json& message) {
+    const json& body = message["body"];
+    const json& candidate = message["src"];
+    const bool granted = body["term"] == term_ && (voted_for_.is_null() || voted_for_ == candidate);
+    if (granted) {
+      voted_for_ = candidate;
+      reset_election_timer();
+    }
+    send(candidate, {{"type", "vote"}, {"term", term_}, {"granted", granted}});
+  }
+
+  // The answer to request_vote.
+  void vote(const json& message) {
+    const json& body = message["body"];
+    if (role_ != "candidate" || body["term"] != term_ || !body["granted"].get<bool>()) return;
+    votes_.insert(message["src"].get<std::string>());
+    if (is_majority(votes_.size())) {
+      role_ = "leader";
+      leader_ = name_;
+      heartbeat(term_);
+    }
+  }
+
+  // True if so many nodes are more than half of the cluster.
+  bool is_majority(int nodes) const { return 2 * nodes > std::ssize(others_) + 1; }
+
+  // Repeats itself for as long as this node leads in that term.
+  void heartbeat(int term) {
+    if (role_ != "leader" || term_ != term) return;
+    for (const std::string& other : others_) replicate(other);
+    sleep(kHeartbeatMs, [this, term] { heartbeat(term); });
+  }
+
+  // ---- The log: this part is yours.
+
+  // A client's read, write or cas. The leader carries it out, and tells nobody.
+  void propose(const json& message) {
+    if (role_ != "leader") {
+      return reply(message, {{"type", "error"}, {"code", kNotAvailable}, {"text", "not the leader"}});
+    }
+    reply(message, execute(message["body"]));
+  }
+
+  // Tells a follower that this node leads.
+  void replicate(const std::string& follower) { send(follower, {{"type", "append_entries"}, {"term", term_}}); }
+
+  // A leader's heartbeat.
+  void append_entries(const json& message) {
+    const json& body = message["body"];
+    const std::string leader = message["src"];
+    const bool is_current = body["term"] == term_;
+    if (is_current) {
+      role_ = "follower";
+      leader_ = leader;
+      reset_election_timer();
+    }
+    send(leader, {{"type", "appended"}, {"term", term_}});
+  }
+
+  // The answer to append_entries. So far only its term matters, which `receive` has looked at.
+  void appended(const json& message) {}
+
+  // The state machine: carries out a request, and returns the answer.
+  json execute(const json& request) {
+    const json& key = request["key"];
+    if (request["type"] == "write") {
+      values_[key] = request["value"];
+      return {{"type", "write_ok"}};
+    }
+    if (!values_.contains(key)) return {{"type", "error"}, {"code", kNoSuchKey}, {"text", "no such key"}};
+    if (request["type"] == "read") return {{"type", "read_ok"}, {"value", values_[key]}};
+    if (values_[key] != request["from"]) {
+      return {{"type", "error"}, {"code", kAnotherValue}, {"text", "it has another value"}};
+    }
+    values_[key] = request["to"];
+    return {{"type", "cas_ok"}};
+  }
+
+  // ---- Lines of JSON: this part is done.
+
+  // To a node, a client or a service. Nobody says whether it arrives.
+  void send(const std::string& dest, const json& body) {
+    std::cout << json{{"src", name_}, {"dest", dest}, {"body", body}} << std::endl;
+  }
+
+  // The answer to a message that has a msg_id, as those of clients do.
+  void reply(const json& message, json body) {
+    body["in_reply_to"] = message["body"]["msg_id"];
+    send(message["src"], body);
+  }
+
+  // Sends a question, and calls `then` with the body of the first answer, if one comes.
+  void ask(const std::string& dest, json body, std::function<void(const json&)> then) {
+    waiting_[++asked_] = std::move(then);
+    body["msg_id"] = asked_;
+    send(dest, body);
+  }
+
+  // Returns at once, and calls `then` after that time.
+  void sleep(int milliseconds, std::function<void()> then) {
+    ask("clock", {{"type", "sleep"}, {"ms", milliseconds}}, [then](const json&) { then(); });
+  }
+
+  // Takes one message after another, and reports the state whenever it has changed.
+  void run() {
+    std::string reported;
+    for (std::string line; std::getline(std::cin, line);) {
+      const json message = json::parse(line);
+      const json& body = message["body"];
+      if (!body.contains("in_reply_to")) {
+        receive(message);
+      } else if (const auto then = waiting_.extract(body["in_reply_to"].get<int>())) {
+        then.mapped()(body);
+      }
+      if (const std::string current = state().dump(); current != reported) {
+        std::cerr << "state " + current + "\n";
+        reported = current;
+      }
+    }
+  }
+
+ private:
+  std::string name_;
+  std::vector<std::string> others_;
+  int term_ = 0;
+  json voted_for_;  // a name, or null
+  std::string role_ = "follower";
+  json leader_;  // of this term, if it is known; otherwise null
+  std::set<std::string> votes_;
+  int timers_ = 0;  // counts the election timers; only the last one is valid
+
+  std::map<json, json> values_;  // the state machine
+
+  std::mt19937 random_;
+  int asked_ = 0;
+  std::map<int, std::function<void(const json&)>> waiting_;
+};
+
+int main() { Node().run(); }

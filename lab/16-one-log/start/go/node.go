@@ -1,0 +1,292 @@
+// A node of Raft (Ongaro and Ousterhout, 2014) that elects a leader, but has no log yet.
+package main
+
+import (
+	"bufio"
+	"encoding/json"
+	"fmt"
+	"hash/crc32"
+	"math/rand"
+	"os"
+)
+
+const (
+	electionMs  = 2000 // an election timeout is between this and twice this
+	heartbeatMs = 500
+)
+
+const notAvailable, noSuchKey, anotherValue = 11, 20, 22 // codes of errors
+
+// One member of the cluster. The names are those of the paper's figure 2.
+type node struct {
+	name     string
+	others   []string
+	term     int
+	votedFor any // a name, or nil
+	role     string
+	leader   any // of this term, if it is known; otherwise nil
+	votes    map[string]bool
+	timers   int // counts the election timers; only the last one is valid
+
+	values map[any]any // the state machine
+
+	random  *rand.Rand
+	asked   int
+	waiting map[int]func(body)
+}
+
+func newNode() *node {
+	return &node{role: "follower", values: map[any]any{}, waiting: map[int]func(body){}}
+}
+
+// ---- Elections: this part works. You will add to it.
+
+// The first message: who am I, and who are the others?
+func (n *node) init(m message) {
+	n.name = m.Body["node_id"].(string)
+	for _, other := range decode[[]string](m.Body["node_ids"]) {
+		if other != n.name {
+			n.others = append(n.others, other)
+		}
+	}
+	seed := crc32.ChecksumIEEE([]byte(os.Getenv("SEED") + n.name))
+	n.random = rand.New(rand.NewSource(int64(seed)))
+	n.reply(m, body{"type": "init_ok"})
+	n.resetElectionTimer()
+}
+
+// A client asks who leads.
+func (n *node) status(m message) {
+	n.reply(m, body{"type": "status_ok", "term": n.term, "leader": n.leader})
+}
+
+// What the story of a failure shows of this node.
+func (n *node) state() body {
+	return body{"term": n.term, "role": n.role, "voted_for": n.votedFor}
+}
+
+// Every message that is not an answer to `ask` comes here, and goes to the method of its type.
+func (n *node) receive(m message) {
+	if term := m.Body.number("term"); term > n.term {
+		n.enterTerm(term)
+	}
+	switch m.Body["type"] {
+	case "init":
+		n.init(m)
+	case "status":
+		n.status(m)
+	case "request_vote":
+		n.requestVote(m)
+	case "vote":
+		n.vote(m)
+	case "read", "write", "cas":
+		n.propose(m)
+	case "append_entries":
+		n.appendEntries(m)
+	case "appended":
+		n.appended(m)
+	default:
+		panic("no method for " + encode(m))
+	}
+}
+
+// Becomes a follower who has neither voted nor heard of a leader.
+func (n *node) enterTerm(term int) {
+	if n.role == "leader" {
+		n.resetElectionTimer()
+	}
+	n.term, n.role, n.votedFor, n.leader = term, "follower", nil, nil
+}
+
+// Starts an election after a random time, unless this is called again before.
+func (n *node) resetElectionTimer() {
+	n.timers++
+	timer := n.timers
+	n.sleep(electionMs+n.random.Intn(electionMs), func() {
+		if timer == n.timers && n.role != "leader" {
+			n.startElection()
+		}
+	})
+}
+
+// Enters the next term as a candidate.
+func (n *node) startElection() {
+	n.enterTerm(n.term + 1)
+	n.role, n.votedFor, n.votes = "candidate", n.name, map[string]bool{n.name: true}
+	n.resetElectionTimer()
+	for _, other := range n.others {
+		n.send(other, body{"type": "request_vote", "term": n.term})
+	}
+}
+
+// A candidate asks for this node's vote.
+func (n *node) requestVote(m message) {
+	b, candidate := m.Body, m.Src
+	granted := b.number("term") == n.term && (n.votedFor == nil || n.votedFor == candidate)
+	if granted {
+		n.votedFor = candidate
+		n.resetElectionTimer()
+	}
+	n.send(candidate, body{"type": "vote", "term": n.term, "granted": granted})
+}
+
+// The answer to request_vote.
+func (n *node) vote(m message) {
+	if n.role != "candidate" || m.Body.number("term") != n.term || !m.Body["granted"].(bool) {
+		return
+	}
+	n.votes[m.Src] = true
+	if n.isMajority(len(n.votes)) {
+		n.role, n.leader = "leader", n.name
+		n.heartbeat(n.term)
+	}
+}
+
+// True if so many nodes are more than half of the cluster.
+func (n *node) isMajority(nodes int) bool {
+	return 2*nodes > len(n.others)+1
+}
+
+// Repeats itself for as long as this node leads in that term.
+func (n *node) heartbeat(term int) {
+	if n.role == "leader" && n.term == term {
+		for _, other := range n.others {
+			n.replicate(other)
+		}
+		n.sleep(heartbeatMs, func() { n.heartbeat(term) })
+	}
+}
+
+// ---- The log: this part is yours.
+
+// A client's read, write or cas. The leader carries it out, and tells nobody.
+func (n *node) propose(m message) {
+	if n.role != "leader" {
+		n.reply(m, body{"type": "error", "code": notAvailable, "text": "not the leader"})
+		return
+	}
+	n.reply(m, n.execute(m.Body))
+}
+
+// Tells a follower that this node leads.
+func (n *node) replicate(follower string) {
+	n.send(follower, body{"type": "append_entries", "term": n.term})
+}
+
+// A leader's heartbeat.
+func (n *node) appendEntries(m message) {
+	b, leader := m.Body, m.Src
+	isCurrent := b.number("term") == n.term
+	if isCurrent {
+		n.role, n.leader = "follower", leader
+		n.resetElectionTimer()
+	}
+	n.send(leader, body{"type": "appended", "term": n.term})
+}
+
+// The answer to append_entries. So far only its term matters, which `receive` has looked at.
+func (n *node) appended(m message) {}
+
+// The state machine: carries out a request, and returns the answer.
+func (n *node) execute(request body) body {
+	key := request["key"]
+	value, exists := n.values[key]
+	switch {
+	case request["type"] == "write":
+		n.values[key] = request["value"]
+		return body{"type": "write_ok"}
+	case !exists:
+		return body{"type": "error", "code": noSuchKey, "text": "no such key"}
+	case request["type"] == "read":
+		return body{"type": "read_ok", "value": value}
+	case value != request["from"]:
+		return body{"type": "error", "code": anotherValue, "text": "it has another value"}
+	}
+	n.values[key] = request["to"]
+	return body{"type": "cas_ok"}
+}
+
+// ---- Lines of JSON: this part is done.
+
+type body map[string]any // the numbers in one that has arrived are float64
+
+type message struct {
+	Src  string `json:"src"`
+	Dest string `json:"dest"`
+	Body body   `json:"body"`
+}
+
+// A whole number in a body that has arrived; 0 if it is not there.
+func (b body) number(name string) int {
+	value, _ := b[name].(float64)
+	return int(value)
+}
+
+// A value as JSON.
+func encode(value any) string {
+	text, err := json.Marshal(value)
+	if err != nil {
+		panic(err)
+	}
+	return string(text)
+}
+
+// A part of a body as a list or a struct of your choice: decode[[]string](b["node_ids"]).
+func decode[T any](value any) T {
+	var result T
+	if err := json.Unmarshal([]byte(encode(value)), &result); err != nil {
+		panic(err)
+	}
+	return result
+}
+
+// To a node, a client or a service. Nobody says whether it arrives.
+func (n *node) send(dest string, b body) {
+	fmt.Println(encode(message{n.name, dest, b}))
+}
+
+// The answer to a message that has a msg_id, as those of clients do.
+func (n *node) reply(m message, b body) {
+	b["in_reply_to"] = m.Body["msg_id"]
+	n.send(m.Src, b)
+}
+
+// Sends a question, and calls `then` with the body of the first answer, if one comes.
+func (n *node) ask(dest string, b body, then func(body)) {
+	n.asked++
+	n.waiting[n.asked] = then
+	b["msg_id"] = n.asked
+	n.send(dest, b)
+}
+
+// Returns at once, and calls `then` after that time.
+func (n *node) sleep(milliseconds int, then func()) {
+	n.ask("clock", body{"type": "sleep", "ms": milliseconds}, func(body) { then() })
+}
+
+// Takes one message after another, and reports the state whenever it has changed.
+func main() {
+	n, reported := newNode(), ""
+	lines := bufio.NewReader(os.Stdin)
+	for {
+		line, err := lines.ReadBytes('\n')
+		if err != nil {
+			return
+		}
+		var m message
+		if err := json.Unmarshal(line, &m); err != nil {
+			panic(err)
+		}
+		number, answers := m.Body["in_reply_to"].(float64)
+		if !answers {
+			n.receive(m)
+		} else if then := n.waiting[int(number)]; then != nil {
+			delete(n.waiting, int(number))
+			then(m.Body)
+		}
+		if state := encode(n.state()); state != reported {
+			fmt.Fprintln(os.Stderr, "state", state)
+			reported = state
+		}
+	}
+}
