@@ -91,7 +91,9 @@ void find_roles(CsvHeader& header, const RowReading& given) {
 std::optional<CsvHeader> given_header(std::string_view text, const RowReading& given) {
   for (const char separator : {',', ';', '\t', '|'}) {
     CsvCursor first{text, separator};
-    if (!first.next() || first.cells.size() != given.columns.size()) continue;
+    if (!first.next()) continue;
+    while (first.cells.size() > given.columns.size() && first.cells.back().empty()) first.cells.pop_back();
+    if (first.cells.size() != given.columns.size()) continue;
     CsvHeader header{{text, separator, 1, given.columns}};
     for (const std::string& name : given.columns) header.row.emplace_back(name, Value());
     find_roles(header, given);

@@ -51,7 +51,12 @@ std::string finding_of(const Draft& draft, const Operation& read) {
     return fmt::format("{}; {} is still there", found, item_of(*central));
   if (missing.empty()) return found;
   if (of_register) return fmt::format("{}, not {}", found, all_of(missing));
-  return fmt::format("{}; {} {} missing", found, all_of(missing), missing.size() == 1 ? "is" : "are");
+  const auto is_same_item = [central](const checkers::Value& each) {
+    return central != nullptr && !item_of(*central).empty() && item_in(each) == item_of(*central);
+  };
+  return fmt::format(
+      "{}; {} {} missing{}", found, all_of(missing), missing.size() == 1 ? "is" : "are",
+      std::ranges::any_of(read.result().list(), is_same_item) ? " (it shows other additions of that item)" : "");
 }
 
 std::string outcome_of(const Draft& draft, const Operation& operation) {
