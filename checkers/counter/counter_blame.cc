@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 
 #include "checkers/explain.h"
 
@@ -26,6 +27,17 @@ struct CounterMistake {
     if (explains && !exact) suspects.clear();
     exact = explains;
     suspects.push_back(&operation);
+  }
+
+  // False if each suspect alone is more than the error, or all together are less.
+  bool may_add_up_to(int64_t off) const {
+    const auto size = [](int64_t delta) { return std::abs(static_cast<double>(delta)); };
+    double least = HUGE_VAL, all = 0;
+    for (const Operation* each : suspects) {
+      least = std::min(least, size(each->argument().integer()));
+      all += size(each->argument().integer());
+    }
+    return least <= size(off) && size(off) <= all;
   }
 };
 
@@ -70,6 +82,11 @@ CounterBlame blame(const CounterHistory& counter, const CounterFault& fault) {
   const bool any = std::any_of(counter.adds().begin(), counter.adds().end(),
                                [&](const Operation* add) { return same_way(*add) && add->invoked < fault.ended; });
   if (blame.words.empty()) return {any ? more + " counted twice" : "value from nowhere", {}, ""};
+  // A store can also repeat an operation by itself, which no client sees.
+  if (any && blame.anomaly == failed.anomaly && !failed.may_add_up_to(fault.off)) {
+    blame.anomaly = above ? "sum too high" : "sum too low";
+    blame.words += "; or the store applied an operation twice";
+  }
   blame.words = blame.anomaly == lost.anomaly ? "" : blame.words + ".";
   return blame;
 }

@@ -119,7 +119,7 @@ def next_version(key: str, seen: Data) -> list[int | str]:
     """A Lamport timestamp, after a rank that is the same for all correct nodes."""
     ignores_others = lie == "counts-own-versions" or (lie == "counts-anew" and restarts > 0)
     own_versions[key] = max(own_versions.get(key, 0), 0 if ignores_others else seen.versions.get(key, [0, 0])[1]) + 1
-    rank = name if lie == "prefers-names" else -1 if lie == "always-loses" and name == "n3" else 0
+    rank: int | str = name if lie == "prefers-names" else -1 if lie == "always-loses" and name == "n3" else 0
     return [rank, own_versions[key], name]
 
 
