@@ -18,13 +18,6 @@ using Beliefs = std::vector<const Operation*>;  // reads that were answered, in 
 int64_t term_in(const Operation& read) { return read.result()["term"].integer(); }
 const std::string& leader_in(const Operation& read) { return read.result()["leader"].string(); }
 
-// "n1 at 2.300 s named n2 as the leader of term 3"
-std::string belief_in(const Operation& read) {
-  const std::string who = fmt::format("{} at {} (event {})", read.node(), seconds(read.end()), read.returned);
-  if (leader_in(read).empty()) return fmt::format("{} was in term {} and knew no leader", who, term_in(read));
-  return fmt::format("{} named {} as the leader of term {}", who, excerpt(leader_in(read)), term_in(read));
-}
-
 // The periods in which no fault began or ended.
 class QuietPeriods {
  public:
@@ -191,11 +184,13 @@ class ElectionRules {
     });
   }
 
-  void add(const char* anomaly, const std::string& conclusion, const Beliefs& proof) {
+  void add(const char* anomaly, const std::string& conclusion, Beliefs proof) {
+    proof.resize(std::min<size_t>(proof.size(), 'Z' - 'A'));
     findings.add([&] {
-      std::vector<std::string> beliefs;
-      for (const Operation* read : proof) beliefs.push_back(belief_in(*read));
-      Witness witness = make_witness(anomaly, proof, fmt::format("{}. {}.", conclusion, join(beliefs, "; ")));
+      std::vector<std::string> reads;
+      for (const Operation* read : proof)
+        reads.push_back(fmt::format("{} = {}", static_cast<char>('A' + reads.size()), describe_with_end(*read)));
+      Witness witness = make_witness(anomaly, proof, fmt::format("{}. Let {}.", conclusion, join(reads)));
       witness.key = proof.front()->key();
       return witness;
     });
@@ -222,8 +217,8 @@ Result check_election(const CheckerInput& input) {
   result.leave_out("whether terms had one leader, for answers after a node had lost its data",
                    rules.answers_after_a_loss());
   result.summary =
-      fmt::format("{} named the leaders of {}; a leader was required in {}", count(rules.answers(), "answer"),
-                  count(rules.terms(), "term"), count(periods, "quiet period"));
+      fmt::format("{} named the leaders of {}; a majority had to have a leader in {}", count(rules.answers(), "answer"),
+                  count(rules.terms(), "term"), count(periods, "undisturbed period"));
   if (rules.terms() == 0) result.doubt("let the run last until a leader is elected, before any node loses its data");
   rules.findings.move_into(result);
   return result;

@@ -15,13 +15,18 @@ constexpr const char* kEndOfClient = "\"{timeout}\"]";
 int violations(const std::string& example, const std::string& nemesis, const std::string& from = "",
                const std::string& to = "", const std::vector<std::string>& more = {}) {
   int found = 0;
-  for (int seed = 1; seed <= 5; ++seed) {
+  // Real runs differ, and one may leave too few answers for a verdict. Another seed then takes its place, once.
+  for (int seed = 1, last = 5; seed <= last; ++seed) {
     const Workshop workshop;
     std::vector<std::string> flags = {"run",       "--target", example_with(workshop, from, to, example),
                                       "--nemesis", nemesis,    "--time-limit",
                                       "20s",       "--seed",   std::to_string(seed)};
     flags.insert(flags.end(), more.begin(), more.end());
     const Ended ended = workshop.run(flags);
+    if (ended.exit_code == 2 && last == 5) {
+      ++last;
+      continue;
+    }
     EXPECT_LE(ended.exit_code, 1) << ended.output << ended.errors;
     found += ended.exit_code == 1;
   }
