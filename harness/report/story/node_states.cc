@@ -43,7 +43,7 @@ class StateReader {
 // A list such as a log changes at its end, so a long value keeps that.
 std::string text_of_state_field(const checkers::Value& value) {
   constexpr size_t kLongest = 40;
-  const std::string text = value.is_string() ? value.string() : checkers::to_json(value);
+  std::string text = value.is_string() ? value.string() : checkers::to_json(value);
   if (text.size() <= kLongest) return text;
   const auto begins_character = [](char byte) { return (static_cast<unsigned char>(byte) & 0xc0) != 0x80; };
   return "…" + std::string(std::find_if(text.end() - kLongest, text.end(), begins_character), text.end());

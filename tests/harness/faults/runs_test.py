@@ -427,7 +427,7 @@ class Long(Run):
         self.needs_program("etcd")
         self.needs("disk")
         self.expect(VALID, "--target etcd --rate 50 --time-limit 20s --nemesis pause --aim leader")
-        self.assertGreater(len({tuple(fault["value"]["nodes"]) for fault in self.faults()}), 1)
+        self.assertGreater(len({tuple(fault["value"]["nodes"]) for fault in self.faults()}), 1, self.faults())
         self.expect(VALID, "--target etcd --rate 50 --time-limit 20s --nemesis power-loss --nemesis-interval 8s")
 
     def test_etcd_logs_the_wrong_clock_of_a_peer(self) -> None:
