@@ -155,7 +155,11 @@ Effects Node::step(Instant now, node::WallTime wall, node::Input&& input) {
   } else if (const auto* persisted = std::get_if<node::Persisted>(&input)) {
     for (Value& answer : disk_.answers_for(*persisted)) tell("disk", std::move(answer));
   } else if (const auto* failed = std::get_if<node::PersistFailed>(&input)) {
-    give_up(effects, "it was stopped, because its disk failed: " + failed->reason, kStorageFailed);
+    // The node did nothing wrong, so it has no last words, which would count as the report of a crash.
+    std::ofstream(log(), std::ios::app) << "the node was stopped, because its disk failed: " << failed->reason << '\n';
+    cluster_.on_step(name());
+    cluster_.last_words(name()).clear();
+    effects.push_back(node::Halt{kStorageFailed, failed->reason});
     return effects;
   } else if (const auto* request = std::get_if<node::ClientRequest>(&input)) {
     ask(*request, now, effects);

@@ -131,11 +131,17 @@ for message in map(json.loads, sys.stdin):
     const Ended ended = workshop.run(flags);
     return ended.output + ended.errors;
   };
+  EXPECT_THAT(after(node, "@0.500s kill n1\n", "memory"), HasSubstr("only with --storage disk"));
+  if (!GetParam()) {  // the other cases need exact times
+    EXPECT_THAT(after(node, "@0.650s kill n1\n"), HasSubstr("no addition was lost"));
+    return;
+  }
   const std::string hang = "@0.200s hang-disk n1\n@0.500s kill n1\n";
   EXPECT_THAT(after(node, "@0.500s kill n1\n"), HasSubstr("no addition was lost (2 checked)"));
   EXPECT_THAT(after(node, hang), HasSubstr("no addition was lost (1 checked)"));
+  EXPECT_THAT(after(node, "@0.200s fail-disk n1\n"),
+              testing::AllOf(HasSubstr("no addition was lost (1 checked)"), Not(HasSubstr("INVALID"))));
   EXPECT_THAT(after(node + " hasty", hang), HasSubstr("1 of 2 additions"));
-  EXPECT_THAT(after(node, "@0.500s kill n1\n", "memory"), HasSubstr("only with --storage disk"));
 }
 
 TEST_P(Maelstrom, MessagesThatAreLostOrDoubledShowInTheirRecord) {

@@ -60,12 +60,12 @@ void add_states(Draft& draft) {
   const checkers::Nanos end = draft.last_time();
   story.states = last_states(draft.background.states, end);
   if (story.states.empty()) return;
-  struct Change {
+  struct Burst {
     checkers::Value before;
     const NodeState *first = nullptr, *last = nullptr;
   };
-  std::map<std::string, Change> open;  // by node
-  const auto finish = [&draft](Change& change) {
+  std::map<std::string, Burst> open;  // by node
+  const auto finish = [&draft](Burst& change) {
     const std::string text = changes_between(change.before, change.last->fields);
     // Nodes all begin in the same way, and that needs no row.
     if (!text.empty() && change.last->time > checkers::Nanos(0) && !change.before.is_null()) {
@@ -75,7 +75,7 @@ void add_states(Draft& draft) {
     change = {change.last->fields};
   };
   for (const NodeState& state : story.states) {
-    Change& change = open[state.node];
+    Burst& change = open[state.node];
     if (change.first != nullptr && state.time - change.first->time > kOneChange) finish(change);
     if (change.first == nullptr) change.first = &state;
     change.last = &state;
