@@ -39,6 +39,15 @@ bool is_empty_folder(const Name& name) {
   return std::filesystem::is_empty(path_of(name), ignored);
 }
 
+// Where the hole at the end of a file begins, or `from` if that is later.
+off_t end_of_data(const Fd& file, off_t from, off_t size) {
+  for (off_t data = 0; (data = lseek(file.get(), from, SEEK_DATA)) >= 0;) {
+    from = lseek(file.get(), data, SEEK_HOLE);
+    if (from <= data) return size;
+  }
+  return errno == ENXIO ? from : size;
+}
+
 }  // namespace
 
 Unsynced::Unsynced(std::string folder, DiskRules rules, std::function<Clock::time_point()> now)
@@ -49,7 +58,9 @@ Unsynced::Unsynced(std::string folder, DiskRules rules, std::function<Clock::tim
 void Unsynced::before_change(const SharedFile& file, off_t offset, off_t length, bool truncates) {
   struct stat status = {};
   fstat(file->fd.get(), &status);
-  const auto overwritten = static_cast<size_t>(std::clamp<off_t>(status.st_size - offset, 0, length));
+  // Logs are allocated ahead, and truncated at a restart. Undoing that brings the hole back without a copy of it.
+  const off_t end = truncates ? end_of_data(file->fd, offset, status.st_size) : status.st_size;
+  const auto overwritten = static_cast<size_t>(std::clamp<off_t>(end - offset, 0, length));
   if (overwritten > kMaxBytes) return write_back_file(file->inode);
 
   Write write{next_moment(), offset, length, status.st_size, std::string(overwritten, '\0'), truncates};

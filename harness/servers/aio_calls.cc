@@ -1,6 +1,7 @@
 // The kernel's asynchronous I/O, io_submit(2) and its kin. The harness carries a request out when it is submitted. One
 // that syncs completes when the disk has finished that sync, and any other at once.
 #include <fcntl.h>
+#include <fmt/format.h>
 #include <linux/aio_abi.h>
 #include <sys/eventfd.h>
 #include <sys/mman.h>
@@ -152,6 +153,10 @@ int submit(Kernel& kernel, const Call& call, const std::shared_ptr<AioContext>& 
   const Fd file = vtime::borrow_descriptor(call.process.pidfd, static_cast<int>(block.aio_fildes));
   if (block.aio_lio_opcode == IOCB_CMD_POLL) kernel.withhold("IOCB_CMD_POLL");
   if (const int error = why_not_submitted(block, file)) return error;
+  if (const int unknown = block.aio_rw_flags & ~(RWF_APPEND | RWF_DSYNC | RWF_SYNC | RWF_HIPRI | RWF_NOWAIT)) {
+    kernel.withhold(fmt::format("io_submit with flag {:#x}", unknown));
+    return EOPNOTSUPP;
+  }
   AioRequest request{context, {block.aio_data, place, 0, 0}, nullptr};
   if ((block.aio_flags & IOCB_FLAG_RESFD) != 0) {
     request.notified =

@@ -1,10 +1,7 @@
 #include "harness/servers/kernel.h"
 
 #include <fcntl.h>
-#include <linux/sockios.h>
 #include <sys/file.h>
-#include <sys/ioctl.h>
-#include <sys/mman.h>
 #include <sys/signalfd.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
@@ -128,20 +125,10 @@ std::vector<KernelHandler> handlers_for(bool has_disk) {
 }
 
 std::vector<CallRule> rules_for(const std::vector<KernelHandler>& handlers) {
-  // A stop costs more than most calls. So these frequent ones stop only with the arguments that matter.
-  std::vector<CallRule> rules = {{SYS_epoll_wait, SCMP_ACT_TRACE(0), {{3, SCMP_CMP_NE, 0, 0}}},
-                                 {SYS_epoll_pwait, SCMP_ACT_TRACE(0), {{3, SCMP_CMP_NE, 0, 0}}},
-                                 {SYS_mmap, SCMP_ACT_TRACE(0), {{3, SCMP_CMP_MASKED_EQ, MAP_SHARED, MAP_SHARED}}},
-                                 {SYS_mprotect, SCMP_ACT_TRACE(0), {{2, SCMP_CMP_MASKED_EQ, PROT_WRITE, PROT_WRITE}}},
-                                 vtime::stop_at_command(SYS_ioctl, SIOCGIFADDR),
-                                 vtime::stop_at_command(SYS_ioctl, SIOCGIFNETMASK),
-                                 vtime::stop_at_command(SYS_ioctl, SIOCOUTQ),
-                                 vtime::stop_at_command(SYS_fcntl, F_SETLKW),
-                                 vtime::stop_at_command(SYS_fcntl, F_OFD_SETLKW)};
-  for (const KernelHandler& handler : handlers) {
-    if (std::ranges::find(rules, handler.number, &CallRule::call) == rules.end())
-      rules.push_back({handler.number, SCMP_ACT_TRACE(0)});
-  }
+  // A stop costs more than most calls, and servers often poll without waiting.
+  std::vector<CallRule> rules = {{SYS_epoll_wait, SCMP_ACT_ALLOW, {{3, SCMP_CMP_EQ, 0, 0}}},
+                                 {SYS_epoll_pwait, SCMP_ACT_ALLOW, {{3, SCMP_CMP_EQ, 0, 0}}}};
+  for (const KernelHandler& handler : handlers) rules.push_back({handler.number, SCMP_ACT_TRACE(0)});
   return rules;
 }
 

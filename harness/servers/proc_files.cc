@@ -1,5 +1,6 @@
 // /proc and /sys. The real files differ from run to run, and servers send figures from them to each other. So a program
 // sees a few made-up files, about an idle machine and about its own processes, and is denied most others.
+#include <elf.h>
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/syscall.h>
@@ -9,6 +10,7 @@
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
+#include <cstring>
 #include <filesystem>
 #include <map>
 #include <sstream>
@@ -63,6 +65,16 @@ std::string lines_about_user(pid_t thread) {
   return found;
 }
 
+// The kernel's copy of the auxiliary vector names the real vDSO, through which a program would read the real clocks.
+std::string without_vdso(std::string auxv) {
+  Elf64_auxv_t entry{};
+  for (size_t at = 0; at + sizeof entry <= auxv.size(); at += sizeof entry) {
+    std::memcpy(&entry, &auxv[at], sizeof entry);
+    if (entry.a_type == AT_SYSINFO_EHDR) return auxv.erase(at, sizeof entry);
+  }
+  return auxv;
+}
+
 // Each process has been there since the machine started, has used no processor time, and has 64 MB of memory.
 void offer_files_of_thread(const Call& call, const vtime::Thread& thread, const std::string& folder,
                            ProcSearch& search) {
@@ -82,6 +94,7 @@ void offer_files_of_thread(const Call& call, const vtime::Thread& thread, const 
   const size_t threads = scheduler.count_threads(*thread.process);
   search.offer(folder + "/comm", [&] { return name + "\n"; });
   search.offer(folder + "/cmdline", [&] { return vtime::proc_file(real, "cmdline"); });
+  search.offer(folder + "/auxv", [&] { return without_vdso(vtime::proc_file(real, "auxv")); });
   search.offer(folder + "/statm", [&] { return fmt::format("{0} {0} 0 0 0 {0} 0\n", kPages); });
   search.offer(folder + "/stat", [&] {
     return fmt::format(
@@ -153,8 +166,7 @@ Handled on_open_of_proc(Kernel& kernel, const Call& call) {
   const std::string given = call.tracee.text_at(call.tracee.argument(kPath));
   if (!is_within(given, "/proc") && !given.starts_with("/sys/")) return {};
   // These are the same in every run.
-  for (const std::string_view real :
-       {"/fd", "/exe", "/maps", "_map", "/setgroups", "/cmdline", "/auxv", "/osrelease"}) {
+  for (const std::string_view real : {"/fd", "/exe", "/maps", "_map", "/setgroups", "/cmdline", "/osrelease"}) {
     if (given.find(real) != std::string::npos) return {};
   }
   if (Sandbox::makes_up(given)) return {};

@@ -39,7 +39,6 @@ Outcome on_stream_write(const SocketCall& it) {
   constexpr unsigned kWritesPerCollection = 64;  // each write uses at least 1/260 of the near end's buffer
   const int flags = flags_of_message(it.tracee);
   if ((flags & MSG_OOB) != 0) return it.kernel.refuse("sends urgent data by MSG_OOB");
-  if ((flags & MSG_FASTOPEN) != 0) return it.deny("MSG_FASTOPEN", EOPNOTSUPP);
   if (const Handled not_open = unless_open(it, flags)) return *not_open;
   if (const Message named = name_of_message(it.tracee); named.name != 0 && named.name_size != 0)
     return it.kernel.refuse("names an address in a write to a TCP socket");
@@ -143,6 +142,7 @@ Outcome on_stream_read(const SocketCall& it) {
   if (it.socket.state == SocketState::kListening) return call.answer(-ENOTCONN);
   if ((flags & MSG_OOB) != 0) return call.answer(-EINVAL);  // nobody can send any
   if (it.socket.state == SocketState::kNew) return call.answer(-ENOTCONN);
+  if ((flags & MSG_TRUNC) != 0) return it.kernel.refuse("discards the input of a TCP socket by MSG_TRUNC");
   const Outcome outcome = vtime::handle_call(call);  // it takes `it.near` over
   if (outcome == Outcome::kLeft && call.thread.wait.what == vtime::Wait::For::kDescriptors) {
     call.thread.wait.on_ready = [&socket = it.socket](vtime::Tracee& tracee, const Fd& near) {

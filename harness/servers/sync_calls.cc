@@ -82,8 +82,8 @@ Handled on_msync(Kernel& kernel, const Call& call) {
 }
 
 constexpr KernelHandler kSyncHandlers[] = {
-    {SYS_fsync, on_fsync}, {SYS_fdatasync, on_fsync},   {SYS_syncfs, on_fsync}, {SYS_sync, on_sync},
-    {SYS_mmap, on_mmap},   {SYS_mprotect, on_mprotect}, {SYS_msync, on_msync},
+    {SYS_fsync, on_fsync}, {SYS_fdatasync, on_fsync},   {SYS_syncfs, on_fsync},           {SYS_sync, on_sync},
+    {SYS_mmap, on_mmap},   {SYS_mprotect, on_mprotect}, {SYS_pkey_mprotect, on_mprotect}, {SYS_msync, on_msync},
 };
 
 }  // namespace

@@ -216,12 +216,13 @@ void Tcp::send(Socket& socket, Segment segment) {
   segment.due = std::max(world_.time(), socket.user->busy_until) + network_.latency(link, drawn);
   if (segment.kind == Kind::kSyn) segment.due += network_.latency({link.second, link.first}, sim::mix(drawn));
   if (socket.unacknowledged.empty()) world_.at(segment.due, [this, &socket] { transmit(socket); });
+  if (socket.retries == 1) world_.at(segment.due, [this, &socket] { transmit_ahead(socket); });
   socket.user->has_sent = true;
   socket.in_flight += segment.bytes.size();
   socket.unacknowledged.push_back(std::move(segment));
 }
 
-// An acknowledgement takes no time, but it needs the way back. Without it no later segment arrives.
+// An acknowledgement takes no time, but it needs the way back.
 void Tcp::transmit(Socket& socket) {
   const Link there = link_of(socket);
   while (!socket.unacknowledged.empty()) {
@@ -236,7 +237,10 @@ void Tcp::transmit(Socket& socket) {
     const bool answered = network_.passes({there.second, there.first}, kNeverLost),
                connects = segment.kind == Kind::kSyn;
     if (answered || !connects) segment.arrived = segment.arrived || arrive(socket, segment);
-    if (!answered) return retry(socket);
+    if (!answered) {
+      retry(socket);
+      return transmit_ahead(socket);
+    }
     if (!segment.arrived) return fail(socket, connects ? ECONNREFUSED : ECONNRESET);
     socket.retries = 0;
     socket.last_heard = world_.time();
@@ -246,6 +250,19 @@ void Tcp::transmit(Socket& socket) {
     if (connects) return establish(socket);
   }
   if (socket.is_stalled) collect(socket);
+}
+
+// Until its first retransmission, a sender without acknowledgements goes on as far as Linux's initial window allows.
+void Tcp::transmit_ahead(Socket& socket) {
+  constexpr int kInitialWindow = 10;
+  if (socket.retries != 1 || socket.unacknowledged.empty() || !socket.unacknowledged.front().arrived) return;
+  for (int sent = 0; Segment & segment : socket.unacknowledged) {
+    if (++sent > kInitialWindow) return;
+    if (segment.arrived) continue;
+    if (segment.due > world_.time()) return world_.at(segment.due, [this, &socket] { transmit_ahead(socket); });
+    segment.arrived = network_.passes(link_of(socket), kNeverLost) && arrive(socket, segment);
+    if (!segment.arrived) return;
+  }
 }
 
 // Linux lets the pause grow to two minutes, unless tcp_rto_max_ms is set. A connection would then stay cut long after

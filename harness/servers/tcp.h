@@ -112,6 +112,7 @@ class Tcp {
   bool is_in_use(const Socket& by, Endpoint address);
   void send(Socket& socket, Segment segment);
   void transmit(Socket& socket);
+  void transmit_ahead(Socket& socket);
   void retry(Socket& socket);
   bool arrive(Socket& from, Segment& segment);
   void establish(Socket& socket);

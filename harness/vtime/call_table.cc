@@ -15,7 +15,7 @@ constexpr CallGroup kCallGroups[] = {
      "get_mempolicy set_mempolicy set_mempolicy_home_node remap_file_pages pkey_alloc pkey_free pkey_mprotect "
      "memfd_create memfd_secret process_madvise process_mrelease shmat shmdt shmctl"},
     {Treatment::kPassed, "ptrace reports new threads, new programs and their ends",
-     "clone clone3 fork vfork execve execveat exit_group"},
+     "clone fork vfork execve execveat exit_group"},
     {Treatment::kPassed, "they change or show only settings of the process",
      "arch_prctl prctl personality modify_ldt set_thread_area get_thread_area set_tid_address set_robust_list umask "
      "getrlimit setrlimit getuid geteuid getgid getegid getresuid getresgid getgroups setuid setgid setreuid setregid "
@@ -51,6 +51,7 @@ constexpr CallGroup kCallGroups[] = {
      "fanotify_mark open_by_handle_at userfaultfd add_key request_key keyctl"},
     {Treatment::kMissing, "the kernel would act unseen, and libraries do without them",
      "rseq io_uring_setup io_uring_enter io_uring_register"},
+    {Treatment::kMissing, "the filter cannot see its flags, and libraries then call clone", "clone3"},
     {Treatment::kMissing, "Linux has dropped them, or never had them",
      "uselib _sysctl create_module get_kernel_syms query_module nfsservctl getpmsg putpmsg afs_syscall tuxcall "
      "security lookup_dcookie epoll_ctl_old epoll_wait_old vserver"},

@@ -57,7 +57,6 @@ struct Handler {
   using Function = Outcome (*)(const Call&);
   long number;
   Function handle;
-  std::span<const int> commands = {};  // if there are any, it stops only calls whose second argument is among them
 };
 
 // A handler that refuses the call if one of its arguments has one of these values.

@@ -106,7 +106,8 @@ Outcome on_readlink(const Call& call) {
 }
 
 Outcome on_fcntl(const Call& call) {
-  if (call.tracee.int_argument(1) != F_GETLK) return Outcome::kUnsupported;
+  if (call.tracee.int_argument(1) != F_GETLK)
+    return unsupported_with<1, F_SETOWN, F_SETOWN_EX, F_SETLEASE, F_NOTIFY>(call);
   if (call.tracee.run_instead(call.tracee) == 0)
     show_id_at(call, call.tracee.argument(2) + offsetof(struct flock, l_pid));
   return Outcome::kAnswered;
@@ -155,13 +156,17 @@ Outcome on_wait(const Call& call) {
   Tracee& tracee = call.tracee;
   const bool is_waitid = tracee.call() == SYS_waitid;
   const int options = is_waitid ? 3 : 2;
+  // Servers ask this at each tick, and asking the kernel costs a second stop.
+  const bool polls_any = !is_waitid && tracee.int_argument(0) == -1 && tracee.int_argument(options) == WNOHANG;
+  if (polls_any && call.process.is_childless) return call.answer(-ECHILD);
   Tracee changed = with_real_ids(call, {is_waitid ? 1 : 0});
   changed.set_argument(options, tracee.argument(options) | WNOHANG);
   // Only its siginfo tells whether waitid() has found a child. If the caller has none, it lies below the stack.
   const Address info =
       is_waitid && tracee.argument(2) == 0 ? tracee.registers.rsp - kRedZone - sizeof(siginfo_t) : tracee.argument(2);
   if (is_waitid) changed.set_argument(2, info);
-  if (tracee.run_instead(changed) != 0) {
+  if (const long result = tracee.run_instead(changed); result != 0) {
+    call.process.is_childless = polls_any && result == -ECHILD;
     call.show_returned_id();
     return Outcome::kAnswered;
   }
@@ -172,9 +177,6 @@ Outcome on_wait(const Call& call) {
   if ((tracee.argument(options) & WNOHANG) != 0) return call.park({.until = call.scheduler.now});
   return call.park({.what = Wait::For::kChild});
 }
-
-constexpr int kFcntlsWithIds[] = {F_GETLK, F_SETOWN, F_SETOWN_EX, F_SETLEASE, F_NOTIFY};
-constexpr int kIoctlsWithIds[] = {FIOSETOWN, SIOCSPGRP, TIOCSPGRP};
 
 constexpr Handler kIdHandlers[] = {
     {SYS_getpid, on_getpid},
@@ -220,8 +222,8 @@ constexpr Handler kIdHandlers[] = {
     {SYS_faccessat2, on_path<1>},
     {SYS_readlink, on_readlink<0>},
     {SYS_readlinkat, on_readlink<1>},
-    {SYS_fcntl, on_fcntl, kFcntlsWithIds},
-    {SYS_ioctl, [](const Call&) { return Outcome::kUnsupported; }, kIoctlsWithIds},
+    {SYS_fcntl, on_fcntl},
+    {SYS_ioctl, unsupported_with<1, FIOSETOWN, SIOCSPGRP, TIOCSPGRP>},
     {SYS_getsockopt, on_getsockopt},
     {SYS_kill, on_kill<1>},
     {SYS_tkill, on_kill<1>},

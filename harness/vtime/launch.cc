@@ -18,30 +18,12 @@
 #include <memory>
 
 #include "harness/base/call_filter.h"
-#include "harness/vtime/call_table.h"
-#include "harness/vtime/calls.h"
 #include "harness/vtime/environment.h"
+#include "harness/vtime/filter.h"
+#include "harness/vtime/tracee.h"
 
 namespace harness::vtime {
 namespace {
-
-std::vector<CallRule> supervising_rules(const std::vector<CallRule>* more) {
-  std::vector<CallRule> rules = more == nullptr ? std::vector<CallRule>() : *more;
-  const auto add_unless_ruled = [&rules](long call, uint32_t action) {
-    if (std::ranges::find(rules, call, &CallRule::call) == rules.end()) rules.push_back({call, action});
-  };
-  for (const Handler& handler : all_handlers()) {
-    for (const int command : handler.commands) rules.push_back(stop_at_command(handler.number, command));
-    add_unless_ruled(handler.number, SCMP_ACT_TRACE(0));
-  }
-  // Libraries try these at each start, so they fail without a stop.
-  for (const long call : {SYS_io_uring_setup, SYS_rseq}) add_unless_ruled(call, SCMP_ACT_ERRNO(ENOSYS));
-  for (long call = 0; call < kCallNumbers; ++call) {
-    const bool is_unassigned = call > SYS_rseq && call < SYS_pidfd_send_signal;
-    if (!is_unassigned && treatment_of(call) != Treatment::kPassed) add_unless_ruled(call, SCMP_ACT_TRACE(0));
-  }
-  return rules;
-}
 
 // Runs in the program's process: sends the process id to the harness, waits until the harness traces the process, and
 // installs the seccomp filter.
@@ -73,7 +55,7 @@ tl::expected<Launched, std::string> launch(const std::vector<std::string>& argv,
                                            const std::vector<CallRule>* more_rules) {
   static thread_local std::map<const void*, tl::expected<FilterCode, std::string>> filters;
   if (!filters.contains(more_rules))
-    filters[more_rules] = compile_filter(supervising_rules(more_rules), SCMP_ACT_ALLOW);
+    filters[more_rules] = supervising_filter(more_rules == nullptr ? std::vector<CallRule>() : *more_rules);
   const auto& filter = filters[more_rules];
   if (!filter) return tl::unexpected(filter.error());
   auto ends = open_socket_pair(SOCK_SEQPACKET);
@@ -102,10 +84,6 @@ tl::expected<Launched, std::string> launch(const std::vector<std::string>& argv,
   Tracee(id).await_status();
   ::send(ends->ours.get(), "", 1, MSG_NOSIGNAL);
   return Launched{std::move(*program), id};
-}
-
-CallRule stop_at_command(long call, int command) {
-  return {call, SCMP_ACT_TRACE(0), {{1, SCMP_CMP_MASKED_EQ, UINT32_MAX, static_cast<uint32_t>(command)}}};
 }
 
 std::string name_of_call(long number) {

@@ -23,6 +23,5 @@ tl::expected<Launched, std::string> launch(const std::vector<std::string>& argv,
 
 // The name of a system call, such as "futex" for SYS_futex.
 std::string name_of_call(long number);
-CallRule stop_at_command(long call, int command);  // its second argument, as of fcntl(2)
 
 }  // namespace harness::vtime

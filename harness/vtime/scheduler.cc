@@ -58,13 +58,13 @@ pid_t Scheduler::real_id(pid_t shown) const {
 
 void Scheduler::drop_closed_timers() {
   timers.remove_if([this](const Timer& timer) {
-    if (!timer.event || event_id_in(timer.seen_in) == timer.id) return false;
+    if (!timer.event || timer.is_behind(timer.last_seen.first, timer.last_seen.second)) return false;
     for (const Process& process : processes_) {
       std::error_code gone;
       for (std::filesystem::directory_iterator info(descriptor_info(process.id, 0).parent_path(), gone), end;
            info != end; info.increment(gone)) {
-        timer.seen_in = info->path();
-        if (event_id_in(timer.seen_in) == timer.id) return false;
+        timer.last_seen = {process.id, std::stoi(info->path().filename())};
+        if (timer.is_behind(process.id, timer.last_seen.second)) return false;
       }
     }
     return true;
@@ -87,6 +87,7 @@ long Scheduler::fill_randomly(const Tracee& tracee, Address to, size_t size) {
 // ---- Processes and threads
 
 Process& Scheduler::add_process(pid_t id, const Process* parent) {
+  for (Process& process : processes_) process.is_childless = false;
   real_ids_[shown_ids_[id] = next_shown_id_++] = id;
   return processes_.emplace_back(Process{.id = id,
                                          .pidfd = Fd(static_cast<int>(::syscall(SYS_pidfd_open, id, 0))),

@@ -31,6 +31,7 @@ struct Process {
   Fd pidfd;
   std::shared_ptr<volatile ClockPage> clock;  // null until the process has called exec
   Nanos processor_time{0};                    // the CPU time used, as of the watchdog's last check
+  bool is_childless = false;                  // the kernel has said so, and no process has begun since
   bool end_is_reported = false;               // waitpid() has reported the end of the process
 };
 

@@ -15,6 +15,7 @@
 
 #include "harness/base/printable.h"
 #include "harness/base/privileges.h"
+#include "harness/vtime/argument_table.h"
 #include "harness/vtime/calls.h"
 #include "harness/vtime/injection.h"
 #include "harness/vtime/launch.h"
@@ -275,6 +276,10 @@ class PtraceSupervisor final : public Supervisor {
   }
 
   Outcome on_call(const Call& call) {
+    if (const auto denied = denied_argument(call.tracee)) {
+      if (extension_ != nullptr) extension_->note_denial(denied->what);
+      return call.answer(-denied->error);
+    }
     const std::optional<Outcome> outcome = extension_ == nullptr ? std::nullopt : extension_->handle(call);
     return outcome ? *outcome : handle_call(call);
   }

@@ -4,7 +4,7 @@
 //   launch.h      traces the program; a seccomp filter stops it at calls that block or depend on the machine
 //   injection.h   makes the program read its clocks from a page that the supervisor writes
 //   calls.h       emulates sleeps, timers, futexes, random numbers and process ids
-//   call_table.h  passes, denies or refuses every other call, and says why
+//   call_table.h  passes, denies or refuses every other call, and says why; argument_table.h does that for flags
 //   scheduler.h   runs one thread at a time, until it waits; advances time when all threads wait
 //   watchdog.h    detects a thread that never waits
 //
@@ -42,9 +42,10 @@ enum class Outcome;
 class Extension {
  public:
   virtual ~Extension() = default;
-  // The calls to stop at. A rule with a condition narrows that of calls.h. The vector must be static.
+  // The calls to stop at, and those of calls.h that may pass under a condition. The vector must be static.
   virtual const std::vector<CallRule>& rules() const = 0;
-  virtual std::optional<Outcome> handle(const Call& call) = 0;               // nothing leaves the call to calls.h
+  virtual std::optional<Outcome> handle(const Call& call) = 0;  // nothing leaves the call to calls.h
+  virtual void note_denial(const std::string& what) = 0;
   virtual std::chrono::milliseconds send_timeout(const Fd& descriptor) = 0;  // 0 if it has none
 };
 

@@ -171,7 +171,7 @@ Outcome on_timerfd_create(const Call& call) {
 Timer* named_timer(const Call& call, Timer::Kind kind) {
   const int name = call.tracee.int_argument(0);
   if (kind == Timer::Kind::kPosix) return call.scheduler.timers.find(call.process.id, kind, name);
-  return call.scheduler.timers.find(0, kind, event_id_in(descriptor_info(call.process.id, name)));
+  return call.scheduler.timers.find_behind(call.process.id, name);
 }
 
 template <Timer::Kind kKind>

@@ -1,13 +1,17 @@
 #include "harness/vtime/timers.h"
 
 #include <fcntl.h>
+#include <linux/kcmp.h>
 #include <poll.h>
 #include <sys/eventfd.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <csignal>
+
+#include "harness/vtime/thread_state.h"
 
 namespace harness::vtime {
 namespace {
@@ -45,6 +49,19 @@ Nanos to_nanos(const timespec& time) {
 }
 
 timespec to_timespec(Nanos time) { return {time.count() / kNanosPerSecond, time.count() % kNanosPerSecond}; }
+
+// Erlang sets its timer before each wait. kcmp(2) is much quicker than /proc, but a kernel may lack it.
+bool Timer::is_behind(pid_t holder, int descriptor) const {
+  if (!event) return false;
+  const long order = ::syscall(SYS_kcmp, ::getpid(), holder, KCMP_FILE, event.get(), descriptor);
+  return order >= 0 || errno == EBADF ? order == 0 : event_id_in(descriptor_info(holder, descriptor)) == id;
+}
+
+Timer* Timers::find_behind(pid_t holder, int descriptor) {
+  const auto found =
+      std::ranges::find_if(timers_, [&](const Timer& each) { return each.is_behind(holder, descriptor); });
+  return found == timers_.end() ? nullptr : &*found;
+}
 
 Timer& Timers::add(Timer timer) {
   remove(timer.process, timer.kind, timer.id);

@@ -7,8 +7,8 @@
 #include <chrono>
 #include <cstdint>
 #include <ctime>
-#include <filesystem>
 #include <functional>
+#include <utility>
 #include <vector>
 
 #include "harness/base/system_calls.h"
@@ -37,13 +37,16 @@ struct Timer {
   int signal = 0;    // for all kinds but kDescriptor: the signal to send; 0: none
   pid_t thread = 0;  // the thread that gets the signal; 0: any
   uint64_t value = 0;
-  mutable std::filesystem::path seen_in = {};  // for kDescriptor: the descriptor_info() in which it was last found
+  mutable std::pair<pid_t, int> last_seen = {};  // for kDescriptor: a process and its descriptor
+
+  bool is_behind(pid_t holder, int descriptor) const;
 };
 
 class Timers {
  public:
   Timer& add(Timer timer);  // replaces any timer of the same process, kind and id
   Timer* find(pid_t process, Timer::Kind kind, int id);
+  Timer* find_behind(pid_t holder, int descriptor);
   void remove(pid_t process, Timer::Kind kind, int id);
   void remove_if(const std::function<bool(const Timer&)>& condition) { std::erase_if(timers_, condition); }
   int new_id() { return ids_++; }

@@ -98,11 +98,11 @@ bool Tracee::write(Address to, const void* from, size_t size) const {
 
 std::string Tracee::text_at(Address from) const {
   std::string text;
-  char page[PAGE_SIZE];  // the next one may not be mapped
-  for (size_t size = PAGE_SIZE - from % PAGE_SIZE; text.size() < PATH_MAX && read(from + text.size(), page, size);
-       size = PAGE_SIZE) {
-    const size_t length = ::strnlen(page, size);
-    text.append(page, length);
+  char piece[256];  // it never crosses into the next page, which may not be mapped
+  for (size_t size = sizeof piece - from % sizeof piece;
+       from != 0 && text.size() < PATH_MAX && read(from + text.size(), piece, size); size = sizeof piece) {
+    const size_t length = ::strnlen(piece, size);
+    text.append(piece, length);
     if (length < size) break;
   }
   return text;

@@ -6,6 +6,7 @@ import os
 import re
 import shutil
 import subprocess
+import tempfile
 import unittest
 from pathlib import Path
 
@@ -108,13 +109,38 @@ class Probing(Simulated):
         found = dict(re.findall(r"probe (.*): (.*)", self.log("n1")))
         self.assertEqual({name: found.get(name) for name, result in expected.items() if found.get(name) != result}, {})
 
+    def probe_one_way_cut(self, flags: str) -> None:
+        """n1 sends eight segments to n2, whose acknowledgements are dropped."""
+        prepare = """
+import threading
+def receive(listener):
+    for line in listener.accept()[0].makefile(): print('got', line.strip(), flush=True)
+threading.Thread(target=receive, args=[socket.create_server((sys.argv[1], 9000))]).start()
+def steps(peer=sys.argv.pop().split(',')[1]):
+    made = socket.create_connection((peer, 9000)); made.setsockopt(6, socket.TCP_NODELAY, 1)
+    while len(os.listdir('keys')) < 2: yield
+    for number in range(8): made.send(b'%d\\n' % number); time.sleep(0.002)
+    while True: yield
+step = steps()"""
+        target = self.store_that("next(step)", prepare).replace("--sim", flags).replace("--time-limit 1s", "--time-limit 4s")
+        self.change("nodes = 1", "nodes = 2")
+        self.change('"{data}"', '"{data}", "{peers:IP}"')
+        self.carry_out(target, f"@0s {WRITE}; @1s partition one-way n2>n1; @2s {WRITE.replace(':1', ':2')}; @3.5s kill n2")
+        self.assertEqual(re.findall("got (.)", self.log("n2")), list("01234567"))
+
 
 class Tcp(Probing):
+    def test_a_one_way_cut_lets_a_window_of_segments_through(self) -> None:
+        self.probe_one_way_cut("--sim")
+
     def test_it_is_that_of_linux(self) -> None:
         self.probe("--sim", self.LINUX | self.ONLY_SIMULATED)
 
 
 class Real(Probing):
+    def test_one_way_cut(self) -> None:
+        self.probe_one_way_cut("")
+
     def test_tcp(self) -> None:
         self.needs("disk")
         self.probe("", self.LINUX)
@@ -178,6 +204,10 @@ class Disk(Simulated):
         ):
             self.assertEqual(self.after_a_cut(mapped % size + steps, "other")[2:][: len(begins)], begins, steps)
         self.assertEqual(self.measured("mapped_files"), 1, "the verdict says that it has not tested the large file")
+
+    def test_the_truncation_of_a_large_sparse_file_is_lost(self) -> None:
+        steps = "os.truncate('other', 100 << 20); sync('other'); os.truncate('other', 0); put('other', b'new')"
+        self.assertEqual(self.after_a_cut(steps, "other"), repr(b"o" + bytes(98)))
 
     def test_a_removed_name_is_no_link(self) -> None:
         steps = "f = os.open('other', 0); os.link('d/a', 'e/a'); os.remove('d/a'); os.remove('other'); "
@@ -244,6 +274,26 @@ class Limits(Simulated):
         self.expect(VALID, self.store_that("pass", f"{calls}; sys.stdout.flush()"))
         self.assertIn(f"-1 {errno.EPERM}\n-1 {errno.ENOSYS}\n", self.log("n1"))
         self.assertRegex((self.latest / "nodes/timeline.txt").read_text(), "asks for syslog.*\n.*asks for system call 500")
+
+    def test_a_flag_or_command_without_a_row_is_denied_by_name(self) -> None:
+        denied = {"prctl with PR_SET_TSC": ((157, 26, 1), errno.EINVAL), "ioctl with command 0x1234": ((16, 0, 0x1234), errno.ENOTTY),
+                  "clone with CLONE_UNTRACED": ((56, 0x800011, 0), errno.EINVAL),
+                  "mmap with flag 0x200000": ((9, 0, 4096, 0, 0x200022, -1, 0), errno.EINVAL)}
+        calls = "".join(f"print(c.syscall{words}, ctypes.get_errno(), flush=True); " for words, _ in denied.values())
+        self.expect(VALID, self.store_that("pass", f"import ctypes; c = ctypes.CDLL(None, use_errno=True); {calls}"))
+        self.assertIn("".join(f"-1 {error}\n" for _, error in denied.values()), self.log("n1"))
+        self.assertEqual(re.findall("asks for (.* with .*), which", (self.latest / "nodes/timeline.txt").read_text()), list(denied))
+
+    def test_proc_does_not_lead_to_the_real_clocks(self) -> None:
+        types = "import array; types = array.array('Q', open('/proc/self/auxv', 'rb').read())[::2]"
+        self.expect(VALID, self.store_that("pass", f"{types}; print('page size', 6 in types, 'vDSO', 33 in types, flush=True)"))
+        self.assertIn("page size True vDSO False", self.log("n1"))
+
+    def test_what_a_store_leaves_in_tmp_does_not_reach_its_next_run(self) -> None:
+        with tempfile.TemporaryDirectory() as elsewhere:
+            self.store_that("pass", f"os.system('echo >>{elsewhere}/starts'); time.sleep(os.stat('{elsewhere}/starts').st_size)")
+            self.assertIn("two runs sent the same", self.harness(VALID, "target", "check", "--sim", "store.toml"))
+            self.assertEqual(os.listdir(elsewhere), [])
 
     def test_an_outage_after_a_denial_is_unknown(self) -> None:
         for file, code in ("/proc/vmstat", UNKNOWN), ("/no/such/file", INVALID):
