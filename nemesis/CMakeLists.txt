@@ -1,6 +1,7 @@
 add_library(nemesis STATIC
   action.cc
   all.cc
+  crash_point.cc
   schedule.cc)
 cold_sources(nemesis
   conditions.cc

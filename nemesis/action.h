@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "checkers/common/effects.h"
+#include "nemesis/crash_point.h"
 
 namespace nemesis {
 
@@ -113,15 +114,16 @@ struct FaultEvent {
   std::optional<Trigger> trigger;
   Action action = Action::kHeal;
   std::vector<std::string> nodes;
-  int victims = 0;              // kill-ackers: how many of the nodes that acknowledged a write are killed
-  int lost_percent = 0;         // bad-network: the share of messages between nodes that are lost
-  int doubled_percent = 0;      // bad-network: the share of messages that are duplicated
-  bool disordered = false;      // bad-network: messages overtake each other
-  Millis delay{0};              // slow-links: added to each message
-  int kilobits_per_second = 0;  // narrow-links: the bandwidth of each link
-  Millis clock_skew{0};         // skew-clock, strobe-clock: how far the wall clock is ahead
-  Millis strobe_period{0};      // strobe-clock: the time between two jumps
-  int drift_millionths = 0;     // drift-clock: how fast the clocks gain time, in parts per million
+  std::optional<CrashPoint> point;  // kill, cut-power: waits until one of the nodes makes this call
+  int victims = 0;                  // kill-ackers: how many of the nodes that acknowledged a write are killed
+  int lost_percent = 0;             // bad-network: the share of messages between nodes that are lost
+  int doubled_percent = 0;          // bad-network: the share of messages that are duplicated
+  bool disordered = false;          // bad-network: messages overtake each other
+  Millis delay{0};                  // slow-links: added to each message
+  int kilobits_per_second = 0;      // narrow-links: the bandwidth of each link
+  Millis clock_skew{0};             // skew-clock, strobe-clock: how far the wall clock is ahead
+  Millis strobe_period{0};          // strobe-clock: the time between two jumps
+  int drift_millionths = 0;         // drift-clock: how fast the clocks gain time, in parts per million
   // For join, leave and remove: delays the membership change until the next write is acknowledged. If a leave or remove
   // names no node, it picks a node that acknowledged that write.
   bool at_ack = false;

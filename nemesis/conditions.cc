@@ -26,6 +26,7 @@ class FaultsInForce {
     }
     const bool replaces = nodes.front().empty() && action.operands != Action::Operands::kMessages && !fault.trigger;
     fault.at = Millis(0);
+    fault.point.reset();  // it may be reached at once
     if (!nodes.front().empty()) fault.nodes.clear();
     for (const std::string& node : nodes) {
       if (replaces) lines_.erase({undo, node});

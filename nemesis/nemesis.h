@@ -16,7 +16,9 @@ namespace nemesis {
 // A fault that a target file defines by commands.
 struct CustomFault {
   std::string name;
-  bool stops_node = false;  // the node is killed before the fault begins, and restarted after its end
+  bool stops_node = false;      // the node is killed before the fault begins, and restarted after its end
+  bool is_maintenance = false;  // it is one command to a running node, which other faults may interrupt
+  bool is_routine = false;      // a search runs it without being asked to
 };
 
 // A type of messages that a node sends or receives while it becomes the leader.
@@ -44,6 +46,8 @@ struct Settings {
   std::vector<TakeoverStep> takeover = {};      // if not empty, all faults wait for these steps (takeovers.h)
   bool in_rounds = false;                       // all faults change together (rounds.h)
   std::vector<CustomFault> custom_faults = {};
+  // If not empty, the first kill or power cut waits for the first of these, and each later one for any of them.
+  std::vector<CrashSite> crash_sites = {};
   // The most nodes that may be killed at once if nodes store in memory, where a kill loses their data. A fault-free
   // time for recovery then follows each kill. 0 with any other storage.
   int max_lost_disks = 0;

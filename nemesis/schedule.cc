@@ -243,6 +243,13 @@ Parsed parse_event(Words words) {
   event.action = action->id;
   if (event.trigger && event.trigger->length && action->in_force.empty())
     return tl::unexpected(fmt::format("{} cannot be undone, so it cannot have a duration (\"for\")", words[1]));
+  if (action->operands == Operands::kNodes) {
+    auto point = take_crash_point(words);
+    if (!point) return tl::unexpected(point.error());
+    event.point = std::move(*point);
+    if (event.point && event.action != Id::kKill && event.action != Id::kCutPower)
+      return tl::unexpected(fmt::format("{} cannot wait for a system call; only kill and cut-power can", words[1]));
+  }
   const Words operands(words.begin() + 2, words.end());
   switch (action->operands) {
     case Operands::kCuts:
@@ -358,6 +365,7 @@ std::string to_line(const FaultEvent& event) {
   }
   for (const Cut& cut : event.cuts) line += fmt::format(" {}>{}", cut.from, cut.to);
   for (const std::string& node : event.nodes) line += ' ' + node;
+  if (event.point) line += ' ' + to_words(*event.point);
   if (event.at_ack) line += fmt::format(" {}", kAtAck);
   if (event.once) line += fmt::format(" {}", kOnce);
   return line;

@@ -34,6 +34,20 @@ void ScheduleBuilder::add(const std::vector<Strike>& strikes, Id start, Id end, 
   std::sort(losses_.begin(), losses_.end(), [](const Strike& a, const Strike& b) { return a.span.from < b.span.from; });
 }
 
+void ScheduleBuilder::add_crashes(const std::vector<Strike>& strikes, Id crash) {
+  workloads::Random random = random_of("crash points", settings.seed + sites_used_);
+  for (const Strike& strike : strikes) {
+    const size_t line = faults_.size();
+    add({strike}, crash, Id::kRestart);
+    if (settings.crash_sites.empty()) continue;
+    const CrashSite& site = settings.crash_sites[sites_used_++ == 0 ? 0 : random.below(settings.crash_sites.size())];
+    faults_[line].point.emplace(site.point).nth = between(1, site.point.nth, random);
+    if (site.maintenance.empty()) continue;
+    for (const Id action : {Id::kBeginCustom, Id::kEndCustom})
+      faults_.emplace_back(event_of(strike.span.from, action, {strike.nodes.front()})).custom = site.maintenance;
+  }
+}
+
 Millis ScheduleBuilder::repair_time() const {
   return settings.spares.empty() ? settings.interval : std::max(settings.interval, kVoteComesBack);
 }

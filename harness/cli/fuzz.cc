@@ -278,6 +278,10 @@ tl::expected<FuzzSetup, std::string> setup_of(const FuzzFlags& flags) {
 }
 
 void print_pace(Terminal& terminal, const Pace& pace) {
+  if (const size_t sites = pace.crash_sites.size(); sites > 0) {
+    terminal.print_line(fmt::format("  a run without faults showed {} {} of crash points; every second seed tries some",
+                                    sites, sites == 1 ? "kind" : "kinds"));
+  }
   if (pace.start + pace.election == Millis(0)) return;
   std::vector<std::string> parts;
   for (const auto& [what, time] :

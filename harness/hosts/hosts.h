@@ -71,6 +71,10 @@ class Hosts : public nemesis::FaultTarget {
   virtual std::string busiest() const { return ""; }
   // Sets the function that is called when a node sends another a message, if these hosts can see that. Null ends it.
   virtual void watch(const std::function<void(const SentMessage&)>& /*watcher*/) {}
+  // The same for the crash points that nodes reach after before_faults(). If the function returns true, that node makes
+  // no further system call.
+  using CallWatcher = std::function<bool(const std::string& node, const nemesis::CrashPoint&)>;
+  virtual void watch_calls(const CallWatcher& /*watcher*/) {}
   // Kills all nodes and storage servers at once.
   virtual Status cut_power() = 0;
   // Heals the network, then ends the nodes, then their storage servers. Each process gets SIGTERM, and SIGKILL after

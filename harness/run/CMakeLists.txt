@@ -12,6 +12,7 @@ target_sources(harness_lib PRIVATE
   recovery.cc
   faults.cc
   acker_kills.cc
+  crash_points.cc
   custom_faults.cc
   repeated_command.cc
   leader_aim.cc

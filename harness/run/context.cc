@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "harness/run/acker_kills.h"
+#include "harness/run/crash_points.h"
 #include "harness/run/custom_faults.h"
 #include "harness/run/leader_aim.h"
 #include "harness/run/triggers.h"
@@ -54,6 +55,11 @@ void add_fault_handlers(RunContext& run) {
   if (std::ranges::any_of(faults.scheduled(), [](const auto& fault) { return fault.trigger.has_value(); }))
     faults.add(std::make_unique<Triggers>(faults, run.loop, run.environment.hosts));
   faults.add(std::make_unique<LeaderAim>(faults, run.environment, std::move(leader_commands)));
+  if (std::ranges::any_of(faults.scheduled(), [](const auto& fault) { return fault.point.has_value(); })) {
+    constexpr std::chrono::milliseconds kLead{10};  // by which the clock of a program may be ahead of the world
+    faults.add(std::make_unique<CrashPoints>(faults, run.loop, run.environment.hosts,
+                                             kLead + run.settings.world.longest_latency));
+  }
   faults.add(std::make_unique<CustomFaults>(faults, run.environment, std::move(custom_commands),
                                             run.system.traits().starts_within));
   faults.add(run.plan.member_handler(run));

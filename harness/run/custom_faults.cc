@@ -43,11 +43,12 @@ void CustomFaults::carry_out(nemesis::FaultEvent::Action action, const std::stri
   faults_.record_begin(event, {});
   faults_.remember(event);
   ++running_;
-  faults_.take_turn([this, event, begins] {
-    const CustomCommands& commands = commands_.at(event.nodes.front()).at(event.custom);
-    command_.emplace(*environment_.io, begins ? commands.begin : commands.end, environment_.loop.now() + limit_,
+  const CustomCommands& commands = commands_.at(node).at(name);
+  const auto start = [this, event, &argv = begins ? commands.begin : commands.end] {
+    command_.emplace(*environment_.io, argv, environment_.loop.now() + limit_,
                      std::bind_front(&CustomFaults::finish, this, event));
-  });
+  };
+  faults_.take_turn(start, commands.is_maintenance ? Faults::Turn::kInterruptible : Faults::Turn::kExclusive);
 }
 
 void CustomFaults::finish(const nemesis::FaultEvent& event, const Hosts::Status& command) {

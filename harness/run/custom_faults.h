@@ -1,5 +1,5 @@
 // Carries out the actions `begin NAME` and `end NAME` by running the commands of a target file's section [fault.NAME].
-// The commands run on the harness's machine, and later faults wait for them.
+// The commands run on the harness's machine, one at a time. Later faults wait for them, unless they are maintenance.
 #pragma once
 
 #include <chrono>

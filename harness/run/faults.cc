@@ -146,7 +146,7 @@ void Faults::apply(const FaultEvent& fault, const Value& more) {
   record_begin(fault, more);
   ++open_;
   remember(fault);
-  in_turn([this, fault, more] {
+  in_turn(Turn::kNone, [this, fault, more] {
     auto applied = std::make_shared<nemesis::Applied>();
     hosts_.run([fault, applied](Hosts& hosts) { *applied = hosts.apply(fault); },
                [this, fault, applied, more] {
@@ -158,18 +158,24 @@ void Faults::apply(const FaultEvent& fault, const Value& more) {
   });
 }
 
-void Faults::in_turn(Loop::Call action) { turn_taken_ ? waiting_.push_back(std::move(action)) : action(); }
+void Faults::in_turn(Turn wanted, Loop::Call action) {
+  const bool overtakes =
+      wanted == Turn::kNone && turn_ == Turn::kInterruptible &&
+      std::ranges::all_of(waiting_, [](const auto& each) { return each.first == Turn::kInterruptible; });
+  if (turn_ == Turn::kNone || overtakes) return action();
+  waiting_.emplace_back(wanted, std::move(action));
+}
 
-void Faults::take_turn(Loop::Call action) {
-  in_turn([this, action = std::move(action)] {
-    turn_taken_ = true;
+void Faults::take_turn(Loop::Call action, Turn turn) {
+  in_turn(turn, [this, turn, action = std::move(action)] {
+    turn_ = turn;
     hosts_.run([](Hosts&) {}, action);
   });
 }
 
 void Faults::end_turn() {
-  turn_taken_ = false;
-  for (Loop::Call& action : std::exchange(waiting_, {})) in_turn(std::move(action));
+  turn_ = Turn::kNone;
+  for (auto& [turn, action] : std::exchange(waiting_, {})) in_turn(turn, std::move(action));
 }
 
 void Faults::announce(const FaultEvent& fault) const { note_(to_text(fault)); }

@@ -87,8 +87,9 @@ class Faults {
     return {schedule_.faults.begin(), schedule_.faults.begin() + static_cast<std::ptrdiff_t>(next_)};
   }
   // For an action that takes its time on the loop. Calls `action` when the hosts have done all earlier ones. Later ones
-  // wait until end_turn().
-  void take_turn(Loop::Call action);
+  // wait until end_turn(), except that the hosts' faults overtake a turn that is kInterruptible.
+  enum class Turn { kNone, kInterruptible, kExclusive };
+  void take_turn(Loop::Call action, Turn turn = Turn::kExclusive);
   void end_turn();
 
   // Faults that could not be carried out, and why.
@@ -106,7 +107,7 @@ class Faults {
 
  private:
   void next();
-  void in_turn(Loop::Call action);
+  void in_turn(Turn wanted, Loop::Call action);
   void count_kills(const nemesis::FaultEvent& fault, int change);
   void record_late_measurements();
 
@@ -119,9 +120,9 @@ class Faults {
   Timer timer_;
   size_t next_ = 0;
   SteadyClock::time_point start_;
-  bool turn_taken_ = false;
-  std::deque<Loop::Call> waiting_;  // for their turn
-  int open_ = 0;                    // calls to the hosts that have not returned
+  Turn turn_ = Turn::kNone;
+  std::deque<std::pair<Turn, Loop::Call>> waiting_;  // for their turn
+  int open_ = 0;                                     // calls to the hosts that have not returned
   struct InForce {
     std::string_view words;
     std::string shape;  // how a partition splits the nodes, such as "halves"; unused for other faults

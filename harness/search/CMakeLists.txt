@@ -16,6 +16,7 @@ cold_sources(harness_search
   fuzz/finding.cc
   fuzz/maelstrom_strategy.cc
   fuzz/merge.cc
+  fuzz/crash_sites.cc
   fuzz/pace.cc
   fuzz/repeat.cc
   fuzz/search_file.cc

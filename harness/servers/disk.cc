@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "checkers/cluster/fault_effects.h"
+#include "harness/servers/sandbox.h"
 #include "harness/sim/clock.h"
 
 namespace harness::servers {
@@ -119,6 +120,14 @@ std::optional<ino_t> Disk::inode_of(const Fd& descriptor) const {
   struct stat status {};
   return ::fstat(descriptor.get(), &status) == 0 && status.st_dev == device_ ? std::optional(status.st_ino)
                                                                              : std::nullopt;
+}
+
+std::string Disk::name_of(const Fd& descriptor) const {
+  if (!inode_of(descriptor)) return "";
+  std::error_code ignored;
+  const fs::path path = fs::read_symlink(fmt::format("/proc/self/fd/{}", descriptor.get()), ignored),
+                 folder = Sandbox::kFolder / data_.parent_path().filename() / kData;
+  return is_within(path, folder) ? path.lexically_relative(folder) : "";
 }
 
 std::optional<struct stat> Disk::status_of(const Fd& descriptor) {

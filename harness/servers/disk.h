@@ -30,6 +30,7 @@ class Disk {
   // The file or folder behind a descriptor, opened for the log. Null if it is elsewhere.
   faults::SharedFile file_of(const Fd& descriptor);
   std::optional<ino_t> inode_of(const Fd& descriptor) const;
+  std::string name_of(const Fd& descriptor) const;  // relative to the node's folder; empty if it is not in there
   dev_t device() const { return device_; }
 
   // The kernel gives real times to files, so the virtual time of each change is kept here.

@@ -24,7 +24,6 @@ namespace {
 using vtime::Call;
 using vtime::Outcome;
 using Condition = Disk::Condition;
-constexpr int kNone = -1;  // in place of the index of an argument that a call does not have
 
 uint64_t argument_or(const Call& call, int index, uint64_t otherwise) {
   return index == kNone ? otherwise : call.tracee.argument(index);
@@ -118,20 +117,6 @@ std::filesystem::path absolute_path(const std::filesystem::path& own, int from, 
   std::error_code ignored;
   const auto start = read_symlink(own / link, ignored).lexically_relative(read_symlink(own / "root", ignored));
   return path.empty() ? start : start / path;
-}
-
-// Opens a path as the program would. A link such as `current -> /dev/shm/n1/data/v2` leads elsewhere for the harness.
-Fd open_as(const Call& call, int folder_argument, const std::filesystem::path& given, bool follows = true) {
-  const auto from = static_cast<int>(argument_or(call, folder_argument, static_cast<uint64_t>(AT_FDCWD)));
-  if (given.empty() && from != AT_FDCWD) return call.descriptor(folder_argument);
-  const std::filesystem::path own = fmt::format("/proc/{}", call.tracee.id()), path = absolute_path(own, from, given);
-  const Fd root(::open((own / "root").c_str(), O_PATH | O_CLOEXEC));
-  const open_how how{O_PATH | O_CLOEXEC | (follows ? 0U : O_NOFOLLOW), 0, RESOLVE_IN_ROOT};
-  long opened = 0;
-  do {  // a rename anywhere on the machine can disturb it
-    opened = ::syscall(SYS_openat2, root.get(), path.c_str(), &how, sizeof how);
-  } while (opened < 0 && errno == EAGAIN);
-  return Fd(static_cast<int>(opened));
 }
 
 std::string path_in(const Call& call, int argument) { return call.tracee.text_at(argument_or(call, argument, 0)); }
@@ -302,6 +287,19 @@ constexpr KernelHandler kFileHandlers[] = {
 }  // namespace
 
 std::span<const KernelHandler> file_handlers() { return kFileHandlers; }
+
+Fd open_as(const Call& call, int folder_argument, const std::filesystem::path& given, bool follows) {
+  const auto from = static_cast<int>(argument_or(call, folder_argument, static_cast<uint64_t>(AT_FDCWD)));
+  if (given.empty() && from != AT_FDCWD) return call.descriptor(folder_argument);
+  const std::filesystem::path own = fmt::format("/proc/{}", call.tracee.id()), path = absolute_path(own, from, given);
+  const Fd root(::open((own / "root").c_str(), O_PATH | O_CLOEXEC));
+  const open_how how{O_PATH | O_CLOEXEC | (follows ? 0U : O_NOFOLLOW), 0, RESOLVE_IN_ROOT};
+  long opened = 0;
+  do {  // a rename anywhere on the machine can disturb it
+    opened = ::syscall(SYS_openat2, root.get(), path.c_str(), &how, sizeof how);
+  } while (opened < 0 && errno == EAGAIN);
+  return Fd(static_cast<int>(opened));
+}
 
 tl::expected<faults::SharedFile, int> log_write(Disk& disk, const Call& call, FileWrite write) {
   auto& [descriptor, offset, size, flags] = write;

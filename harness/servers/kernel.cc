@@ -132,6 +132,18 @@ std::vector<CallRule> rules_for(const std::vector<KernelHandler>& handlers) {
   return rules;
 }
 
+Handled dispatch(Kernel& kernel, const Call& call) {
+  static const auto kOfClients = handlers_for(false), kOfNodes = handlers_for(true);
+  if (is_syncing(kernel, call)) return continue_sync(kernel, call);
+  const long number = call.tracee.call();
+  for (const KernelHandler& handler :
+       std::ranges::equal_range(kernel.disk == nullptr ? kOfClients : kOfNodes, number, {}, &KernelHandler::number)) {
+    if (const Handled handled = handler.handle(kernel, call)) return handled;
+  }
+  if (vtime::is_denied(number)) kernel.withhold(vtime::name_of_call(number));
+  return {};
+}
+
 }  // namespace
 
 const std::vector<CallRule>& Kernel::rules() const {
@@ -140,16 +152,17 @@ const std::vector<CallRule>& Kernel::rules() const {
 }
 
 Handled Kernel::handle(const Call& call) {
-  static const auto kOfClients = handlers_for(false), kOfNodes = handlers_for(true);
   ++calls;
-  if (const Handled syncs_on = continue_sync(*this, call)) return syncs_on;
-  const long number = call.tracee.call();
-  for (const KernelHandler& handler :
-       std::ranges::equal_range(disk == nullptr ? kOfClients : kOfNodes, number, {}, &KernelHandler::number)) {
-    if (const Handled handled = handler.handle(*this, call)) return handled;
+  const bool is_watched = !is_at_crash_point && watcher != nullptr && *watcher && disk->logs();
+  auto point = is_watched ? point_before(*this, call) : std::nullopt;
+  if (point && !is_syncing(*this, call)) is_at_crash_point = (*watcher)(user->name, *point);
+  if (is_at_crash_point) return call.repeat_after({});  // it waits for good
+  const Handled handled = dispatch(*this, call);
+  if (point && handled != Outcome::kLeft) {
+    point->is_after = true;  // the kernel executes a passed call before any other
+    is_at_crash_point = (*watcher)(user->name, *point);
   }
-  if (vtime::is_denied(number)) withhold(vtime::name_of_call(number));
-  return {};
+  return handled;
 }
 
 Outcome Kernel::refuse(const std::string& what) {

@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/hosts/hosts.h"
 #include "harness/servers/disk.h"
 #include "harness/servers/tcp.h"
 #include "harness/servers/udp.h"
@@ -54,6 +55,8 @@ struct Kernel : vtime::Extension {
   std::function<bool(const std::string&)> withhold = [](const std::string&) { return false; };
   // Notes that a node tried to remove the folder above its {data}, or something on another node's disk.
   std::function<void(const std::string&)> note_removal = [](const std::string&) {};
+  const Hosts::CallWatcher* watcher = nullptr;  // only a node has one, and it may be empty
+  bool is_at_crash_point = false;
 
   World& world;
   const Sandbox& sandbox;
@@ -91,6 +94,11 @@ std::span<const KernelHandler> file_handlers();  // file_calls.cc
 std::span<const KernelHandler> sync_handlers();  // sync_calls.cc
 std::span<const KernelHandler> aio_handlers();   // aio_calls.cc
 
+inline constexpr int kNone = -1;  // in place of the index of an argument that a call does not have
+// Opens a path as the program would. A link such as `current -> /dev/shm/n1/data/v2` leads elsewhere for the harness.
+Fd open_as(const vtime::Call& call, int folder_argument, const std::filesystem::path& given, bool follows = true);
+std::optional<nemesis::CrashPoint> point_before(Kernel& kernel, const vtime::Call& call);  // call_points.cc
+
 // A write to a descriptor. `offset` is negative for the descriptor's own position. `flags` are those of pwritev2(2).
 struct FileWrite {
   const Fd& descriptor;
@@ -102,6 +110,7 @@ tl::expected<faults::SharedFile, int> log_write(Disk& disk, const vtime::Call& c
 
 // The thread waits for the disk by making its call again and again, and continue_sync() answers the last one.
 vtime::Outcome begin_sync(Kernel& kernel, const vtime::Call& call, Sync sync);
+bool is_syncing(const Kernel& kernel, const vtime::Call& call);
 Handled continue_sync(Kernel& kernel, const vtime::Call& call);
 long end_sync(Disk& disk, const Sync& sync);  // makes it durable, and returns the result of its call
 inline constexpr std::chrono::milliseconds kLookAtHungDisk{50};

@@ -63,7 +63,7 @@ void Program::wake_by(Instant time) {
 void Program::take_turn() {
   World& world = kernel_.world;
   due_ = Instant::max();
-  if (has_ended() || paused_ || !world.refusal().empty()) return;
+  if (has_ended() || paused_ || kernel_.is_at_crash_point || !world.refusal().empty()) return;
   const Instant monotonic = clock_.monotonic(world.time());
   const uint64_t calls = kernel_.calls;
   // Its streams are served between turns: a thread that fills one waits. What it has sent calms the watchdog.
@@ -76,6 +76,7 @@ void Program::take_turn() {
                         (thread.empty() ? "" : " (" + thread + ")"));
   }
   kernel_.user->busy_until = clock_.when(rest.reached);
+  if (kernel_.is_at_crash_point) kernel_.aio_contexts.clear();
   if (kernel_.calls != calls) wake_neighbours();
   if (!started_->supervisor->is_alive()) {
     kill();

@@ -57,6 +57,7 @@ std::unique_ptr<servers::Program> ServerHosts::make_program(const std::string& n
     kernel.host = machine.ip - Network::kFirstNode;
     kernel.withhold = std::bind_front(&ServerHosts::note_withheld, this, name);
     kernel.note_removal = std::bind_front(&ServerHosts::note_removal, this);
+    if (name == hosts_[*kernel.host].name) kernel.watcher = &call_watcher_;
   }
   return std::make_unique<servers::Program>(std::move(kernel), machine.clock, programs_);
 }

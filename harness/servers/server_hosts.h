@@ -46,6 +46,7 @@ class ServerHosts : public Hosts, public Io {
     processes_.at(host).argv = argv;
   }
   void before_faults() override;
+  void watch_calls(const CallWatcher& watcher) override { call_watcher_ = watcher; }
   Status cut_power() override;
   void stop_all(std::chrono::milliseconds /*grace*/) override { (void)cut_power(); }
 
@@ -118,6 +119,7 @@ class ServerHosts : public Hosts, public Io {
   std::vector<Denial> denials_;
   std::set<std::string> refused_removals_;
   std::optional<Instant> main_began_;
+  CallWatcher call_watcher_;
   std::vector<servers::Program*> programs_;
   std::map<std::string, Process> processes_;
 };

@@ -100,9 +100,13 @@ vtime::Outcome begin_sync(Kernel& kernel, const Call& call, Sync sync) {
   return call.repeat_after({.until = (kernel.syncs[caller_of(call)] = std::move(sync)).until});
 }
 
+bool is_syncing(const Kernel& kernel, const Call& call) {
+  const auto found = kernel.syncs.find(caller_of(call));
+  return found != kernel.syncs.end() && found->second.call == call.tracee.call();
+}
+
 Handled continue_sync(Kernel& kernel, const Call& call) {
   const auto found = kernel.syncs.find(caller_of(call));
-  if (found == kernel.syncs.end() || found->second.call != call.tracee.call()) return {};
   Disk& disk = *kernel.disk;
   Duration& until = found->second.until;
   if (disk.condition() == Disk::Condition::kHangDisk) until = call.after(kLookAtHungDisk);

@@ -198,10 +198,9 @@ Checked check_schedule(const RunSettings& s, const System& system) {
         !(system.can(Capability::kMembership) && s.cluster.rules->can_change_members(fault))) {
       return refuse(fault, fmt::format(": {} has no command for this membership change", s.target));
     }
-    if (fault.trigger) {
-      if (auto possible = check_feature(Feature::kTriggers, s, system); !possible)
-        return refuse(fault, ": " + possible.error());
-    }
+    const Checked can_wait = first_error({fault.trigger ? check_feature(Feature::kTriggers, s, system) : Checked(),
+                                          fault.point ? check_feature(Feature::kCrashPoints, s, system) : Checked()});
+    if (!can_wait) return refuse(fault, ": " + can_wait.error());
     if (nemesis::aims_at_leader(fault)) {
       if (auto found = check_leader(system, quoted(fault)); !found) return found;
     }
@@ -292,6 +291,7 @@ nemesis::Settings nemesis_settings(const RunSettings& settings) {
   out.restless = out.same_disks = settings.restless;
   out.message_types = settings.message_types;
   out.in_rounds = settings.in_rounds;
+  out.crash_sites = settings.crash_sites;
   out.takeover = settings.takeover;
   if (!out.fault_length && out.aim == nemesis::kLeader && settings.cluster.faults.elects_within > Millis(0)) {
     out.fault_length = std::max(nemesis::outlasting(settings.cluster.faults.elects_within), out.interval / 2);

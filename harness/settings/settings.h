@@ -77,6 +77,7 @@ struct RunSettings {
   bool in_rounds = false;                       // the same
   std::vector<std::string> message_types;       // the same
   std::vector<nemesis::TakeoverStep> takeover;  // the same
+  std::vector<nemesis::CrashSite> crash_sites;  // the same
   std::string upgrade_from;                     // the old version that nodes run until upgraded, or empty
   Millis convergence_limit{30'000};             // the time that replicas get to converge after the last fault
   Millis time_budget{60'000};                   // the time limit for expensive checkers, such as linearizability

@@ -45,6 +45,8 @@ WorldKind virtual_time_world(TestbedKind testbed, const HostsKind& hosts, Lacks 
 }
 
 constexpr Lacks::value_type kNoDiskRules = {Feature::kDiskRules, "the disks of {} are simulated"};
+constexpr Lacks::value_type kNoCrashPoints = {Feature::kCrashPoints,
+                                              "a crash at a system call needs --sim and a store from a target file"};
 constexpr Lacks::value_type kNoMaelstromFlags = {Feature::kMaelstromFlags,
                                                  "flags such as --latency, --latency-dist and --topology apply only to "
                                                  "Maelstrom nodes (--bin), but the target is {}"};
@@ -55,8 +57,10 @@ struct Worlds {
 
 Worlds worlds_of_dynamo() {
   const Lacks real = {kNoMaelstromFlags,
+                      kNoCrashPoints,
                       {Feature::kTriggers, "messages can trigger faults only in simulation: add --sim"}};
   const Lacks simulated = {kNoMaelstromFlags,
+                           kNoCrashPoints,
                            kNoDiskRules,
                            {Feature::kTargetCheck, "with --sim, this command needs a target file, and {} is not one"}};
   Worlds worlds{real_time_world(TestbedKind::kReal, kRealHosts, real),
@@ -72,6 +76,7 @@ Worlds worlds_of_servers() {
       {Feature::kTriggers, "a message cannot trigger a fault, because the harness cannot decode the messages of {}"}};
   Worlds worlds{real_time_world(TestbedKind::kReal, kRealHosts, own),
                 virtual_time_world(TestbedKind::kServers, kServerHosts, own)};
+  worlds.real.lacks[Feature::kCrashPoints] = "a crash at a system call needs --sim";
   worlds.real.idle_flags = worlds.simulated.idle_flags = {{"send-ahead", "gets one request at a time"}};
   for (const char* flag : {"sim-latency", "sim-sync", "sim-drawn"})
     worlds.real.idle_flags[flag] = "is not simulated without --sim";
@@ -82,6 +87,7 @@ Worlds worlds_of_servers() {
 Worlds worlds_of_maelstrom_nodes() {
   const Lacks own = {
       kNoDiskRules,
+      kNoCrashPoints,
       {Feature::kTargetCheck, "{} is not a target file: test a Maelstrom node with harness run --bin"},
       {Feature::kDashboard, "--dashboard cannot show {} nodes, because they use only standard input and output"},
       {Feature::kSshHosts, "{} nodes cannot run on ssh hosts, because the harness delivers their messages"}};

@@ -25,7 +25,8 @@ enum class Feature {
   kTrace,
   kSendAhead,
   kWrongClocks,
-  kTriggers,  // faults that wait for a message of some type
+  kTriggers,     // faults that wait for a message of some type
+  kCrashPoints,  // faults that wait for a system call
   kDiskRules,
   kMaelstromFlags,
   kTargetCheck,  // `target check` and `matrix`, which have only the name of the store to start it

@@ -134,6 +134,9 @@ std::string text_of_fault(const Event& event, size_t all) {
   const std::vector<std::string> nodes = strings_of(event.value["nodes"]);
   const std::string who = names_of_targets(event, all);
   const bool one = nodes.size() == 1;
+  if (const std::string& point = event.value["point"].string(); !point.empty())
+    return event.f == "kill" ? fmt::format("{} {} killed {}", who, one ? "is" : "are", point)
+                             : fmt::format("power cut at {} {}", who, point);
   // These faults are more than their effect says.
   static constexpr std::pair<std::string_view, std::string_view> kByName[] = {
       {"cut-power", "power cut at {}: what was not synced to disk may be lost"},
@@ -194,6 +197,9 @@ std::string past_of_fault(const Event& event, size_t all) {
   const std::string who = names_of_targets(event, all);
   const bool one = event.value["nodes"].list().size() == 1, failed = event.fields["error"].is_string();
   const char* was = one ? "was" : "were";
+  if (const std::string& point = event.value["point"].string(); !point.empty())
+    return event.f == "kill" ? fmt::format("{} {} killed {}", who, was, point)
+                             : fmt::format("{} lost power {}", who, point);
   static constexpr std::pair<std::string_view, std::string_view> kByName[] = {
       {"cut-power", "{} lost power"},
       {"old-disk", "the disk of {} was restored from an old backup"},

@@ -104,6 +104,12 @@ tl::expected<Played, RunError> play(const RunSettings& settings, const System& s
   };
   if (auto done = session.start_nodes(); !done) return failed(done.error().message);
   if (options.only.empty()) watch_background(session, played.background);
+  if (options.on_call) {
+    session.environment().hosts.watch_calls([&](const std::string& node, const nemesis::CrashPoint& point) {
+      options.on_call(session.recorder().now(), node, point);
+      return false;
+    });
+  }
   if (auto done = session.run_phases(); !done) return failed(done.error().message);
   if (programs != nullptr && options.at_the_end) options.at_the_end(*programs);
   const Testbed& testbed = session.testbed();

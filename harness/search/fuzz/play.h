@@ -63,6 +63,8 @@ struct PlayOptions {
   std::function<bool(const std::vector<maelstrom::Said>&)> enough = nullptr;
   // Called at the end of the run, if the nodes are external programs. The programs are still running then.
   std::function<void(maelstrom::Cluster&)> at_the_end = nullptr;
+  // Called at each crash point that a simulated database passes, with the time of the history.
+  std::function<void(checkers::Nanos, const std::string& node, const nemesis::CrashPoint&)> on_call = nullptr;
 };
 
 // Executes and checks one simulated run. `settings` must be valid settings for a simulation. A run that exceeds its

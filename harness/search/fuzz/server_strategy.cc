@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <span>
 
+#include "harness/search/fuzz/crash_sites.h"
 #include "harness/search/fuzz/strategy.h"
 #include "harness/settings/survivable.h"
 #include "nemesis/nemesis.h"
@@ -30,6 +31,29 @@ std::chrono::microseconds slowest_step(const RunSettings& s) {
                                                Millis(20));
 }
 
+// The maintenance operations of a search, as for --custom.
+std::string maintenance_of(const SwarmFrame& frame, RunSettings s) {
+  (void)read_flags(frame.flags, s);
+  std::string names;
+  for (const nemesis::CustomFault& fault : nemesis_settings(s).custom_faults) {
+    if (frame.nemeses.empty() ? fault.is_routine : fault.is_maintenance && allows(frame, "custom"))
+      names += (names.empty() ? "" : ",") + fault.name;
+  }
+  return names;
+}
+
+// In every second seed, nodes crash at system calls. These seeds take the sites in turn, so that no site is tried much
+// more often than another.
+void aim_at_calls(const SwarmFrame& frame, RunSettings& s, Random& random) {
+  const uint64_t seed = s.cluster.seed;
+  if (seed % 2 != 0 || frame.pace.crash_sites.empty()) return;
+  s.crash_sites = frame.pace.crash_sites;
+  std::ranges::rotate(s.crash_sites, s.crash_sites.begin() + static_cast<long>(seed / 2 % s.crash_sites.size()));
+  const bool may_cut = allows(frame, "power-loss") && s.cluster.declared.survives_power_loss;
+  const std::string crash = !allows(frame, "kill") || (may_cut && random.chance(70)) ? "power-loss" : "kill";
+  if (std::ranges::count(s.nemeses, crash) == 0) s.nemeses.push_back(crash);
+}
+
 // The store's settings stay as the file has them, and faults outlast its elections.
 RunSettings draw_for_servers(const SwarmFrame& frame, const System& system, uint64_t seed, Random& random) {
   constexpr Likely kUsual[] = {{"partition", 60},  {"kill", 25},       {"pause", 25},
@@ -41,7 +65,14 @@ RunSettings draw_for_servers(const SwarmFrame& frame, const System& system, uint
   s.cluster.seed = seed;
   s.require_availability = frame.require_availability;
   s.nemeses = named_or(kUsual, frame, random);
-  if (frame.nemeses.empty()) leave_out_unsurvivable(kUsual, s);
+  aim_at_calls(frame, s, random);
+  if (frame.nemeses.empty()) {
+    leave_out_unsurvivable(kUsual, s);
+    if (const std::string routine = maintenance_of(frame, s); !routine.empty() && random.chance(40)) {
+      s.nemeses.emplace_back("custom");
+      s.custom = routine;
+    }
+  }
   const Millis unit = std::max(Millis(500), nemesis::outlasting(s.cluster.faults.elects_within));
   s.fault_length = unit * between(1, 4, random) / 2;
   s.nemesis_interval = *s.fault_length + unit;
@@ -69,6 +100,14 @@ class ServerStrategy : public SearchStrategy {
     if (frame.mode) return mode_has_no_effect(frame);
     if (!frame.target.empty()) s->target = frame.target;
     return s;
+  }
+
+  Pace pace(const SwarmFrame& frame) const override {
+    auto calm = sample(frame, {{"sim", ""}});
+    if (!calm || !(allows(frame, "kill") || allows(frame, "power-loss"))) return {};
+    calm->cluster.seed = 1;
+    calm->custom = maintenance_of(frame, *calm);
+    return {.crash_sites = learn_crash_sites(*calm, system_)};
   }
 
   RunSettings candidate(const SwarmFrame& frame, uint64_t seed, Random& random) const override {

@@ -408,6 +408,7 @@ class Shrinker {
       try_settings([&](RunSettings& s) {
         s.nemeses.erase(s.nemeses.begin() + static_cast<std::ptrdiff_t>(i));
         if (s.nemeses.empty()) s.nemeses = {"none"};
+        if (std::ranges::count(s.nemeses, "custom") == 0) s.custom.clear();
         s.kill_targets.clear();
         s.partition_shape.clear();
       });
@@ -461,6 +462,7 @@ class Shrinker {
   void simplify_lines() {
     if (has_performance_limits(settings_)) return;  // they were required for these faults, at these times
     for (size_t i = 0; i < lines_.size() && !over(); ++i) {
+      simplify_crash_point(i);
       if (auto* fault = std::get_if<FaultEvent>(&lines_[i])) {
         simplify_fault(i, *fault);
       } else {
@@ -475,6 +477,23 @@ class Shrinker {
     Lines lines = lines_;
     lines[i] = std::move(line);
     return attempt(std::move(lines));
+  }
+
+  // Tries a crash at a time, which real processes can replay: at that of its line, or soon after one of the next lines.
+  // Otherwise tries the first matching call, which needs the fewest operations.
+  void simplify_crash_point(size_t i) {
+    const auto* found = std::get_if<FaultEvent>(&lines_[i]);
+    if (found == nullptr || !found->point) return;
+    FaultEvent earlier = *found, timed = *found;
+    timed.point.reset();
+    for (size_t next = i; next < std::min(lines_.size(), i + kFew); ++next) {
+      if (next > i) timed.at = std::min(at(lines_[next]) + Millis(100), settings_.time_limit);
+      Lines lines = lines_;
+      lines[i] = timed;
+      std::ranges::stable_sort(lines, {}, at);
+      if (attempt(std::move(lines))) return;
+    }
+    if (std::exchange(earlier.point->nth, 1) > 1) replace(i, earlier);
   }
 
   // Tries to make the fault affect fewer nodes. For a partition, also tries to cut fewer links.

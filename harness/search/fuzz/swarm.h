@@ -20,13 +20,15 @@ namespace harness {
 
 class SearchStrategy;
 
-// How long a user's program leaves its clients unserved (pace.h). A time is 0 if it does not.
+// What a search learns about a store before its first seed. The times say how long a user's program leaves its clients
+// unserved (pace.h), and are 0 if it does not.
 struct Pace {
   Millis start{0};                                   // after its start
   Millis election{0};                                // after the node that sends most is paused
   Millis recovery{0};                                // at that node, after it is resumed
   std::vector<std::string> message_types = {};       // what its nodes have sent each other
   std::vector<nemesis::TakeoverStep> takeover = {};  // the first steps by which another node took its place
+  std::vector<nemesis::CrashSite> crash_sites = {};  // of a database (crash_sites.h)
 };
 
 // The settings that are the same for all seeds. Whatever is left empty is picked at random for each seed.
@@ -41,7 +43,7 @@ struct SwarmFrame {
   std::optional<Millis> time_limit;            // the length of the main phase
   std::optional<double> require_availability;  // the minimum share of operations answered in each run
   TypedFlags flags;                            // further flags of `harness run` for every seed, already validated
-  Pace pace;                                   // of `program`
+  Pace pace;
 };
 
 // The lower bound for the randomly picked nemesis interval, which is the mean time between two faults of one kind.

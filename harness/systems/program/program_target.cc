@@ -165,7 +165,8 @@ class ProgramTarget : public System {
     for (const auto& [name, fault] : target_.faults) {
       Words restart = filled(fault.restart_with);
       if (!restart.empty()) restart.insert(restart.begin(), launch.node.begin(), launch.node.end());
-      launch.faults[name] = {filled(fault.begin), filled(fault.end), fault.node == "wiped", std::move(restart)};
+      launch.faults[name] = {filled(fault.begin), filled(fault.end), fault.node == "wiped", std::move(restart),
+                             fault.is_maintenance()};
     }
     return launch;
   }

@@ -34,6 +34,12 @@ endforeach()
 set_tests_properties(SimulatedStores.Runs PROPERTIES TIMEOUT 1800 COST 30)
 set_tests_properties(SimulatedStores.Long PROPERTIES LABELS long TIMEOUT 2400 COST 270)
 
+foreach(subject Schedules Maintenance Searches)
+  add_test(NAME CrashPoints.${subject} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/crash_points_test.py -v ${subject})
+  set_tests_properties(CrashPoints.${subject} PROPERTIES LABELS system TIMEOUT 900
+    SKIP_REGULAR_EXPRESSION "OK \\(skipped=" ENVIRONMENT HARNESS_FAULTS=$<TARGET_FILE:harness-faults>)
+endforeach()
+
 add_executable(call_player call_player.cc)
 foreach(subject Sequences Differences Long)
   add_test(NAME Conformance.${subject} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/conformance_test.py -v ${subject})

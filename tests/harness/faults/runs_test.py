@@ -330,7 +330,9 @@ class TargetFiles(Run):
 
     def test_a_fault_ends_on_the_old_leader_and_the_next_strikes_the_new_one(self) -> None:
         faults = self.run_faults("@0s pause leader; @0s begin hand-over n1; @0s resume leader; @0s kill leader")
-        self.assertEqual(faults, ["pause n2", "begin n1", "resume n2", "kill n3", "end n1", "restart n3"])
+        # The hand-over is maintenance, so only the search for the leader waits for it.
+        self.assertEqual([each for each in faults if not each.endswith("n1")], ["pause n2", "resume n2", "kill n3", "restart n3"])
+        self.assertLess(faults.index("begin n1"), faults.index("kill n3"))
 
     def test_target_check_names_the_leader_or_fails(self) -> None:
         self.target(more=LEADER_AND_FAULTS)
@@ -420,7 +422,7 @@ class Long(Run):
 
     def test_a_member_of_etcd_is_replaced_under_load(self) -> None:
         self.needs_program("etcd")
-        self.expect(VALID, "--target etcd --rate 50 --time-limit 30s --nemesis custom --nemesis-interval 14s")
+        self.expect(VALID, "--target etcd --rate 50 --time-limit 30s --nemesis custom --custom replace-member --nemesis-interval 14s")
         self.assertEqual(self.measured("custom_commands"), 2)
 
     def test_etcd_survives_the_loss_of_its_leader_and_of_power(self) -> None:

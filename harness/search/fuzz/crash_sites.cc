@@ -1,0 +1,78 @@
+#include "harness/search/fuzz/crash_sites.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "checkers/operations.h"
+#include "harness/search/fuzz/play.h"
+
+namespace harness {
+namespace {
+
+constexpr Millis kTimePerMaintenance{3'000};
+
+struct SeenCall {
+  checkers::Nanos time;
+  std::string node;
+  nemesis::CrashPoint point;
+};
+
+// The operation that the node was asked for at that time, or "". Stores finish some of the work after their answer.
+std::string maintenance_at(const SeenCall& call, const std::vector<const checkers::Event*>& faults) {
+  constexpr Millis kAfterwards{200};
+  std::string name;
+  for (const checkers::Event* fault : faults) {
+    if (fault->f != nemesis::to_string(nemesis::FaultEvent::Action::kBeginCustom) || fault->time > call.time) continue;
+    const bool is_over = fault->fields["done"].boolean() && call.time > fault->time + kAfterwards;
+    if (fault->value["nodes"].list().front().string() == call.node)
+      name = is_over ? "" : fault->value["fault"].string();
+  }
+  return name;
+}
+
+// By operation and kind of point: how often the node that reached it most often did so.
+std::map<std::pair<std::string, nemesis::CrashPoint>, int> count_calls(const std::vector<SeenCall>& calls,
+                                                                       const Played& played) {
+  const checkers::Operations operations(played.history);
+  std::map<std::pair<std::string, nemesis::CrashPoint>, int> most;
+  std::map<std::string, decltype(most)> by_node;
+  for (SeenCall call : calls) {
+    call.point.file = nemesis::pattern_of_file(call.point.file);
+    const std::pair site(maintenance_at(call, operations.faults()), call.point);
+    most[site] = std::max(most[site], ++by_node[call.node][site]);
+  }
+  return most;
+}
+
+}  // namespace
+
+std::vector<nemesis::CrashSite> learn_crash_sites(RunSettings settings, const System& system) {
+  const auto operations = settings.custom.empty() ? 0 : 1 + std::ranges::count(settings.custom, ',');
+  settings.nemeses = {operations > 0 ? "custom" : "none"};
+  settings.nemesis_interval = kTimePerMaintenance;
+  settings.time_limit = kTimePerMaintenance * (operations + 1);
+  settings.convergence_limit = std::min(settings.convergence_limit, Millis(1'000));
+  settings.rate = 10;
+  settings.concurrency = 3;
+  std::vector<SeenCall> calls;
+  const auto note = [&](checkers::Nanos time, const std::string& node, const nemesis::CrashPoint& point) {
+    if (time < settings.time_limit) calls.push_back({time, node, point});
+  };
+  const auto played = play(settings, system, {.only = "stats", .on_call = note});
+  if (!played) return {};
+
+  std::vector<nemesis::CrashSite> sites;
+  for (const auto& [site, count] : count_calls(calls, *played)) {
+    auto [maintenance, point] = site;
+    // Nobody has learnt anything before an answer, and a crash after a write is one before the next call.
+    const bool is_answer = point.call == nemesis::CrashPoint::Call::kAnswer;
+    if (is_answer ? !point.is_after : point.is_after && point.call == nemesis::CrashPoint::Call::kWrite) continue;
+    // Under load alone, a line should not have to wait for more than half a second.
+    point.nth = maintenance.empty() ? std::max(1, static_cast<int>(count * Millis(500) / settings.time_limit)) : count;
+    sites.push_back({point, maintenance});
+  }
+  return sites;
+}
+
+}  // namespace harness

@@ -1,0 +1,38 @@
+// A system call at which a kill or a power cut takes effect, as in `kill n1 after 3rd sync wal/*.log`
+// (docs/simulated-stores.md).
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <tl/expected.hpp>
+#include <vector>
+
+namespace nemesis {
+
+struct CrashPoint {
+  enum class Call { kWrite, kSync, kRename, kUnlink, kAnswer };
+  bool is_after = false;
+  Call call = Call::kWrite;
+  std::string file = {};  // relative to {data}. In a schedule it is a pattern, and empty for any file
+  int nth = 1;
+
+  bool matches(const CrashPoint& reached) const;  // whatever `nth` is
+  friend auto operator<=>(const CrashPoint&, const CrashPoint&) = default;
+};
+
+// A kind of point that a search has seen, and may choose. Its `nth` is the highest that is worth trying.
+struct CrashSite {
+  CrashPoint point;
+  std::string maintenance = {};  // the operation that leads there; empty if the clients' load does
+};
+
+// Takes `before|after [NTH] CALL [FILE]` from the end of the words of a line, if it is there.
+tl::expected<std::optional<CrashPoint>, std::string> take_crash_point(std::vector<std::string>& words);
+std::string to_words(const CrashPoint& point);
+std::string describe(const CrashPoint& point, const std::string& node);  // "just after n1 synced wal/7.log"
+
+// A pattern that is one word of a schedule, and also matches files that differ in a number or a random part.
+std::string pattern_of_file(std::string_view file);
+
+}  // namespace nemesis
