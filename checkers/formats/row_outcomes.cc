@@ -220,6 +220,8 @@ RowOutcomes::Outcome RowOutcomes::by_status(uint32_t column, const RowTable::Row
             .other = is_about_service(said) ? std::nullopt : std::optional(is_conditional(verb) ? kRefused : kOk)};
   }
   if (named == kAbsent && verb == KeyValueVerb::kGet) return {kAbsent, said};
+  if (verb == KeyValueVerb::kDelete && says_not_found(folded(said)) && !account_.given.for_program)
+    return {kRefused, said};
   if (named == kAbsent || is_word_of(said, " 409 410 412 "))
     return {.meaning = kUnknown, .said = said, .other = negative_answer(verb)};
   // Programs call every exception a failure. Only Jepsen's word, or a column `outcome`, is a promise of no effect.
@@ -280,13 +282,15 @@ RowOutcomes::Outcome RowOutcomes::by_found(const RowTable::Row& row, Verb verb) 
 RowOutcomes::Outcome RowOutcomes::guess(const RowTable::Row& row, Verb verb, const std::string& key) const {
   const RowFields& fields = account_.fields;
   Outcome outcome;
-  bool says_ok = false, says_yes = false;
+  bool says_ok = false, says_yes = false, not_found = false;
   for (const uint32_t column : fields[FieldRole::kOutcome]) {
     Outcome one = by_status(column, row, verb);
     says_ok |= one.meaning == Meaning::kOk && !says_nothing(fields.value(row, FieldRole::kError)) &&
                folded(table_.columns()[column].name) == "outcome" && !says_nothing(row[column]);
     // A word says more than a flag, and "not found" more than a word that only calls it a failure.
-    const bool overrides = outcome.meaning != Meaning::kAbsent && !flags_.contains(column);
+    const bool overrides = !not_found && !flags_.contains(column);
+    not_found |= one.meaning == Meaning::kAbsent ||
+                 (verb == KeyValueVerb::kDelete && outcome_named(row[column]) == Meaning::kAbsent);
     says_yes |= one.says_yes;
     if (one.meaning != Meaning::kOk && (outcome.meaning == Meaning::kOk || overrides)) outcome = std::move(one);
   }

@@ -241,8 +241,22 @@ class RowInterpreter {
       }
     }
     outcomes.add_doubts();
+    if (delete_refused_ && !fields_.has(kFound) && !account_.given.for_program) mark_deletes_as_found();
     left_ = cells.left();
     return std::nullopt;
+  }
+
+  // In a store that refuses to delete an absent key, a successful delete shows that the key existed.
+  void mark_deletes_as_found() {
+    for (Interval& interval : intervals_) {
+      if (interval.outcome == EventType::kOk && is_delete(interval) &&
+          (says_nothing(interval.output) || folded(interval.output.string()) == "ok"))
+        interval.output = true;
+    }
+  }
+
+  static bool is_delete(const Interval& interval) {
+    return key_value_verb(interval.invocation.f) == KeyValueVerb::kDelete;
   }
 
   const Name& read_call(const RowTable::Row& row, Interval& interval) {
@@ -318,6 +332,7 @@ class RowInterpreter {
     }
     if (outcome.meaning == kAbsent) interval.output = Value();
     if (outcome.meaning == kRefused) interval.output = false;
+    delete_refused_ |= outcome.meaning == kRefused && is_delete(interval);
     // Beside a flag that says yes, the value that a compare-and-set expected or left is no news.
     if (outcome.says_yes &&
         (interval.output.is_null() || std::ranges::count(interval.invocation.value.list(), interval.output) > 0))
@@ -344,6 +359,7 @@ class RowInterpreter {
   const Reading& how_;
   HistoryBuilder builder_;
   std::deque<Interval> intervals_;
+  bool delete_refused_ = false;
   std::vector<int64_t> left_;                         // as RowCells::left()
   std::map<std::string, Name> names_;                 // by the name in the file
   std::map<std::string, std::vector<size_t>> named_;  // the intervals of each process that has no number

@@ -265,6 +265,18 @@ class Readings(Case):
         self.expect(INVALID, rows.format("a"), "line 3", *flags)
         self.expect(REFUSED, rows.format("b"), "names 2 columns", "--columns", "operation,start")
 
+    def test_the_status_of_a_delete_shows_whether_the_key_existed(self) -> None:
+        for detail, kind in itertools.permutations(("status", "result_class")):
+            ok = {"status": "OK", "result_class": "OK"}
+            deleted = {"op": "delete", **ok}
+            missed = {**deleted, detail: "KEY_NOT_FOUND", kind: "APPLICATION_ERROR"}
+            written = put("a", **ok), get("a", **ok)
+            self.expect(VALID, lines(calls(missed, *written, deleted, missed)))
+            self.expect(INVALID, lines(calls(*written, missed)))
+            self.expect(INVALID, lines(calls(missed, *written, deleted, deleted)))
+            self.expect(VALID, lines(calls(*written, deleted, deleted)))
+            self.expect(UNKNOWN, lines(calls(*written, {**missed, detail: "404"})), "--refused 404")
+
     def test_an_answer_may_repeat_the_key_but_not_name_another(self) -> None:
         def history(value: str, key: str) -> str:
             return lines([{"op": "put", "key": "k", "args": {"value": "a"}, "start": 1, "end": 2, "response": {"ok": True}},
