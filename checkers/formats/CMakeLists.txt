@@ -23,6 +23,7 @@ add_library(history_formats STATIC
   json_rows.cc
   line_order.cc
   log.cc
+  log_words.cc
   read.cc
   repeats.cc
   row_fields.cc

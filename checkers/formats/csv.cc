@@ -1,4 +1,4 @@
-// Reads CSV with one row for each operation, as spreadsheets and data frames write it.
+// Reads CSV with one row for each operation, as spreadsheets and data frames write it, and log lines with columns.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -9,6 +9,7 @@
 #include "checkers/base/utf8.h"
 #include "checkers/formats/characters.h"
 #include "checkers/formats/json.h"
+#include "checkers/formats/log_words.h"
 #include "checkers/formats/rows.h"
 
 namespace checkers {
@@ -20,9 +21,36 @@ struct CsvCursor {
   int64_t line = 1;
   std::vector<std::string> cells = {};
   std::vector<std::string_view> spaced = {};  // of each cell without quotes that has spaces around it, all its text
+  // Only for log lines, whose separator is a space: the names from --columns, then those from NAME=VALUE.
+  std::vector<std::string> names = {};
+  size_t plain_columns = 0;
+
+  // Reads the next log line into `cells`, and adds its new names. Returns why the line is refused, or "".
+  std::string next_log_line() {
+    constexpr size_t kMaxNames = 100;  // every row gets a cell for each
+    const std::string_view row = text.substr(0, text.find('\n'));
+    text.remove_prefix(row.size());
+    auto words = split_log_words(row, plain_columns);
+    if (!words) return words.error();
+    cells = std::move(words->plain);
+    for (auto& [name, word] : words->named) {
+      const auto place = static_cast<size_t>(std::ranges::find(names, name) - names.begin());
+      if (place >= kMaxNames) return fmt::format("the file has more than {} columns", kMaxNames);
+      if (place == names.size()) names.push_back(name);
+      cells.resize(names.size());
+      if (!cells[place].empty()) return fmt::format("column \"{}\" appears twice", name);
+      cells[place] = std::move(word);
+    }
+    // Short lines are normal, so only the line break shows that a read has not lost its value.
+    if (!skip('\n') && !cells.empty()) return "the last line may be cut off: remove it, or end it with a line break";
+    cells.resize(names.size());
+    ++line;
+    return "";
+  }
 
   // Reads the next row into `cells`. Returns false if its quotes are malformed.
   bool next() {
+    if (separator == ' ') return next_log_line().empty();
     cells.clear();
     spaced.clear();
     if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);  // of a file that was appended
@@ -85,6 +113,25 @@ void find_roles(CsvHeader& header, const RowReading& given) {
     for (const uint32_t column : fields[static_cast<FieldRole>(role)])
       header.roles[column] = static_cast<FieldRole>(role);
   }
+}
+
+// Reads all log lines once, because any of them may name another column.
+tl::expected<CsvHeader, ReadError> header_of_log_lines(std::string_view text, const RowReading& given) {
+  CsvCursor log{.text = text, .separator = ' ', .names = given.columns, .plain_columns = given.columns.size()};
+  CsvHeader header{log};
+  bool has_last_column = false;
+  while (!log.text.empty()) {
+    if (std::string why = log.next_log_line(); !why.empty())
+      return tl::unexpected(ReadError{log.line, 1, std::move(why)});
+    has_last_column |= !log.cells[log.plain_columns - 1].empty();
+  }
+  if (!has_last_column)
+    return tl::unexpected(ReadError{
+        1, 1, fmt::format("--columns names {} columns, but this row has another number of cells", log.plain_columns)});
+  header.below.cells = header.below.names = log.names;
+  for (const std::string& name : log.names) header.row.emplace_back(name, Value());
+  find_roles(header, given);
+  return header;
 }
 
 // For a file without a header. Its separator is the one that gives the first row a cell for each name.
@@ -256,10 +303,11 @@ std::optional<ReadError> add_csv_rows(RowTable& table, std::string_view text, co
   if (const size_t bad = find_no_utf8(text); bad != std::string::npos)
     return error_in(text, bad, "this is not UTF-8: save the file as CSV UTF-8");
   auto header = given.columns.empty() ? csv_header(text, given) : given_header(text, given);
-  if (!header && !given.columns.empty())
-    return ReadError{
-        1, 1,
-        fmt::format("--columns names {} columns, but this row has another number of cells", given.columns.size())};
+  if (!header && !given.columns.empty()) {
+    auto of_log = header_of_log_lines(text, given);
+    if (!of_log) return std::move(of_log.error());
+    header = std::move(*of_log);
+  }
   if (!header)
     return ReadError{1, 1, "expected a header with the columns f and start, or with those that --field names for them"};
   if (const std::string_view twice = name_twice(header->row); twice.data() != nullptr)

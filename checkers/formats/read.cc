@@ -234,15 +234,16 @@ tl::expected<PackedHistory, std::string> read_named(std::istream& in, const std:
   const bool unrecognized =
       known == nullptr || (known->read == read_json_lines && text.head().find("\"invoke\"") == std::string_view::npos);
   const std::string_view first_line = text.head().substr(0, text.head().find('\n'));
-  const bool may_be_csv = known == nullptr && first_line.find_first_of(",;\t|") != std::string_view::npos;
+  const bool may_be_csv = known == nullptr && first_line.find_first_of(",;\t| ") != std::string_view::npos;
   return read_as(known, text, how, rows).map_error([&](const ReadError& error) {
     return fmt::format(
         "{}\na good line: {}{}{}", to_string(error, name), unrecognized ? kGoodRow : known->example,
         unrecognized ? "\nif the fields have other names: --field start=NAME --field end=NAME --field operation=NAME"
                      : "",
-        may_be_csv
-            ? "\nif it is CSV without a header, name its columns: --columns process,operation,key,value,start,end"
-            : "");
+        may_be_csv ? "\nif it is CSV without a header or a log, name its columns: --columns "
+                     "process,operation,key,value,start,end"
+                     "\nor, if calls and returns are separate lines: --columns process,event,operation,value"
+                   : "");
   });
 }
 

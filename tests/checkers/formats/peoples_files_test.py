@@ -277,6 +277,22 @@ class Readings(Case):
             self.expect(VALID, lines(calls(*written, deleted, deleted)))
             self.expect(UNKNOWN, lines(calls(*written, {**missed, detail: "404"})), "--refused 404")
 
+    def test_log_lines_need_their_columns_named(self) -> None:
+        for columns, log in (
+                ("process,event,operation,value", "1 Call Write YQ==\n1 Return Write\n1  Call Write Yg==\r\n1 Return Write\n"
+                                                  "2 Call Read\n2 Return Read {}\n"),
+                ("operation,key,start,end", 'put "a \\" b" 1 2 value="YQ=="\n# a comment\n\nget k 1 2 error="timed out"\n'
+                                            'put "a \\" b" 3 4 node=n1 value=Yg== error=\nget "a \\" b" 5 6 output={}\n')):
+            self.expect(REFUSED, log.format("Yg=="), "--columns")
+            self.expect(VALID, log.format("Yg=="), "", "--columns", columns)
+            self.expect(INVALID, log.format("YQ=="), "", "--columns", columns)
+
+    def test_a_malformed_log_line_is_refused(self) -> None:
+        for line, says in (("get 3 4 a b\n", "--columns names 4 columns"), ('get 3 4 "a\\\n', "a word that begins with a quote"),
+                           ("get 3 4 n=1 a\n", "expected another NAME=VALUE"), ("get 3 4", "the last line may be cut off"),
+                           ("get 3 4 a value=b\n", 'column "value" appears twice')):
+            self.expect(REFUSED, "put 1 2 a\n" + line, f":2:1: {says}", "--columns", "operation,start,end,value")
+
     def test_an_answer_may_repeat_the_key_but_not_name_another(self) -> None:
         def history(value: str, key: str) -> str:
             return lines([{"op": "put", "key": "k", "args": {"value": "a"}, "start": 1, "end": 2, "response": {"ok": True}},
