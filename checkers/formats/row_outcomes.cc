@@ -215,6 +215,8 @@ RowOutcomes::Outcome RowOutcomes::by_status(uint32_t column, const RowTable::Row
   if (verb == KeyValueVerb::kGet && says_null(folded(said)) && value_read(row).is_null()) return {kAbsent, said};
   if (!named) {
     if (std::ranges::count(account_.fields[FieldRole::kEvent], column) > 0) return {};  // a word such as "return"
+    if (was_not_served(said) && !is_lost_answer(said) && verb != KeyValueVerb::kGet)
+      return {.meaning = kUnknown, .said = said, .other = kFailed};
     return {.meaning = kUnknown,
             .said = said,
             .other = is_about_service(said) ? std::nullopt : std::optional(is_conditional(verb) ? kRefused : kOk)};
@@ -342,6 +344,7 @@ void RowOutcomes::add_doubts() {
     const std::string_view means = other == kAbsent    ? "that the key was absent"
                                    : other == kRefused ? "that the store answered no"
                                    : other == kOk      ? "that the operation succeeded"
+                                   : other == kFailed  ? "that the operation had no effect"
                                                        : "that the outcome is unknown";
     account_.doubts.push_back({other == kUnknown ? ReadingDoubt::Effect::kLaxer : ReadingDoubt::Effect::kStricter,
                                fmt::format("{} may mean {}", too_many ? "further errors" : to_json(Value(said)), means),

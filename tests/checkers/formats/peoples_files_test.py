@@ -293,6 +293,11 @@ class Readings(Case):
                            ("get 3 4 a value=b\n", 'column "value" appears twice')):
             self.expect(REFUSED, "put 1 2 a\n" + line, f":2:1: {says}", "--columns", "operation,start,end,value")
 
+    def test_a_refused_write_that_is_read_is_not_valid(self) -> None:
+        writes = put("a", outcome="ok"), put("b", outcome="refused")
+        self.expect(VALID, lines(calls(*writes, get("a", outcome="ok"))))
+        self.expect(UNKNOWN, lines(calls(*writes, get("b", outcome="ok"))), "invalid with --failed refused")
+
     def test_an_answer_may_repeat_the_key_but_not_name_another(self) -> None:
         def history(value: str, key: str) -> str:
             return lines([{"op": "put", "key": "k", "args": {"value": "a"}, "start": 1, "end": 2, "response": {"ok": True}},
