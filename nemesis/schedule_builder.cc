@@ -41,7 +41,9 @@ void ScheduleBuilder::add_crashes(const std::vector<Strike>& strikes, Id crash) 
     add({strike}, crash, Id::kRestart);
     if (settings.crash_sites.empty()) continue;
     const CrashSite& site = settings.crash_sites[sites_used_++ == 0 ? 0 : random.below(settings.crash_sites.size())];
-    faults_[line].point.emplace(site.point).nth = between(1, site.point.nth, random);
+    // The first call of an operation is special, and the clients' load adds many others of its kind.
+    const int last = !site.maintenance.empty() && random.chance(50) ? 1 : site.point.nth;
+    faults_[line].point.emplace(site.point).nth = between(1, last, random);
     if (site.maintenance.empty()) continue;
     for (const Id action : {Id::kBeginCustom, Id::kEndCustom})
       faults_.emplace_back(event_of(strike.span.from, action, {strike.nodes.front()})).custom = site.maintenance;

@@ -75,11 +75,13 @@ Handled on_signal(Kernel& kernel, const Call& call) {
 }
 
 // Go's monitor thread naps for 20 µs whenever anything happens, which would be most of the calls of a Go program.
-Handled on_nap(Kernel& /*kernel*/, const Call& call) {
+Handled on_nap(Kernel& kernel, const Call& call) {
   using namespace std::chrono_literals;
-  if (vtime::to_nanos(call.timespec_at(call.tracee.argument(0))) != 20us) return {};
+  if (vtime::to_nanos(call.timespec_at(call.tracee.argument(0))) != 20us ||
+      call.scheduler.now < kernel.exact_naps_until)
+    return {};
   call.tracee.answer(0);
-  return call.park({.until = call.after(10ms)});
+  return call.park({.until = call.after(10ms), .is_stretched = true});
 }
 
 // Waits for the lock of a file by asking for it every millisecond, since another program may hold it.

@@ -71,6 +71,7 @@ struct Kernel : vtime::Extension {
   std::map<pid_t, Duration> waiting_until;  // by thread that will repeat its call; on the program's clock
   // By thread and stack pointer, since a signal handler may make calls while its thread waits.
   std::map<std::pair<pid_t, uint64_t>, Sync> syncs;
+  Duration exact_naps_until{0};  // on the program's clock
   struct SignalDescriptor {
     uint64_t signals;
     Fd far;

@@ -24,6 +24,15 @@ using vtime::Call;
 
 std::pair<pid_t, uint64_t> caller_of(const Call& call) { return {call.tracee.id(), call.tracee.registers.rsp}; }
 
+// Other goroutines run during a system call only if Go's monitor thread sees that call twice, and its naps are usually
+// stretched (kernel.cc). As on Linux, it may miss a short call.
+void let_goroutines_run(Kernel& kernel, const Call& call, const Sync& sync) {
+  using namespace std::chrono_literals;
+  if (sync.until < call.scheduler.now + 1500us) return;
+  kernel.exact_naps_until = call.scheduler.now + 100us;
+  call.scheduler.end_stretched_sleeps();
+}
+
 Handled on_sync(Kernel& kernel, const Call& call) {
   kernel.disk->log_mapped_writes();
   return begin_sync(kernel, call, {});
@@ -96,6 +105,7 @@ vtime::Outcome begin_sync(Kernel& kernel, const Call& call, Sync sync) {
   sync.call = call.tracee.call();
   sync.before = disk.unsynced().next_number();
   sync.until = call.scheduler.now + disk.next_sync_time();
+  let_goroutines_run(kernel, call, sync);
   disk.disturbs_by(Disk::Condition::kHangDisk);
   return call.repeat_after({.until = (kernel.syncs[caller_of(call)] = std::move(sync)).until});
 }

@@ -225,6 +225,12 @@ void Scheduler::continue_after_stop() {
   });
 }
 
+void Scheduler::end_stretched_sleeps() {
+  for (Thread* thread : waiting_) {
+    if (thread->wait.is_stretched) thread->wait.until = std::min(thread->wait.until, now + kTimerSlack);
+  }
+}
+
 void Scheduler::report_time_left(const Thread& thread) const {
   const Wait& wait = thread.wait;
   if (wait.time_left == 0 || wait.until == kNever) return;

@@ -49,6 +49,7 @@ struct Wait {
   Nanos until = kNever;
   void (*on_timeout)(Tracee&) = nullptr;  // answers the thread's system call when the wait times out
 
+  bool is_stretched = false;  // the thread has asked for a much shorter sleep
   Address time_left = 0;  // the address of the timespec or timeval in which the system call reports its remaining time
   bool time_left_in_microseconds = false;
 
@@ -138,6 +139,7 @@ class Scheduler {
   // that exit by changing their futex.
   void wake_joiners();
   void continue_after_stop();
+  void end_stretched_sleeps();
   void note_signal() { signals_may_be_pending_ = signal_is_new_ = true; }
   void note_changed_descriptors() { ++changes_; }
 

@@ -42,13 +42,20 @@ std::string maintenance_of(const SwarmFrame& frame, RunSettings s) {
   return names;
 }
 
-// In every second seed, nodes crash at system calls. These seeds take the sites in turn, so that no site is tried much
-// more often than another.
+// Each answer is a promise, so every fourth turn tries only answers. The others begin with one site after another.
+std::vector<nemesis::CrashSite> sites_of_turn(std::vector<nemesis::CrashSite> sites, uint64_t turn) {
+  const auto answer = std::ranges::find_if(sites, [](const nemesis::CrashSite& each) {
+    return each.point.call == nemesis::CrashPoint::Call::kAnswer && each.maintenance.empty();
+  });
+  if (turn % 4 == 1 && answer != sites.end()) return {*answer};
+  std::ranges::rotate(sites, sites.begin() + static_cast<long>((turn - (turn + 3) / 4) % sites.size()));
+  return sites;
+}
+
+// In every second seed, nodes crash at system calls.
 void aim_at_calls(const SwarmFrame& frame, RunSettings& s, Random& random) {
-  const uint64_t seed = s.cluster.seed;
-  if (seed % 2 != 0 || frame.pace.crash_sites.empty()) return;
-  s.crash_sites = frame.pace.crash_sites;
-  std::ranges::rotate(s.crash_sites, s.crash_sites.begin() + static_cast<long>(seed / 2 % s.crash_sites.size()));
+  if (s.cluster.seed % 2 != 0 || frame.pace.crash_sites.empty()) return;
+  s.crash_sites = sites_of_turn(frame.pace.crash_sites, s.cluster.seed / 2);
   const bool may_cut = allows(frame, "power-loss") && s.cluster.declared.survives_power_loss;
   const std::string crash = !allows(frame, "kill") || (may_cut && random.chance(70)) ? "power-loss" : "kill";
   if (std::ranges::count(s.nemeses, crash) == 0) s.nemeses.push_back(crash);
@@ -74,10 +81,12 @@ RunSettings draw_for_servers(const SwarmFrame& frame, const System& system, uint
     }
   }
   const Millis unit = std::max(Millis(500), nemesis::outlasting(s.cluster.faults.elects_within));
-  s.fault_length = unit * between(1, 4, random) / 2;
+  // A point takes time to reach, and there are many to try.
+  const bool at_points = !s.crash_sites.empty();
+  s.fault_length = unit * between(at_points ? 2 : 1, 4, random) / 2;
   s.nemesis_interval = *s.fault_length + unit;
   const int rounds = between(2, 3, random) * (changes_members(s) ? 2 : 1);  // nodes have to join before any can leave
-  s.time_limit = frame.time_limit.value_or(s.nemesis_interval * rounds);
+  s.time_limit = frame.time_limit.value_or(s.nemesis_interval * (at_points ? rounds + 3 : rounds));
   if (system.traits().has_leader && random.chance(50)) s.aim = nemesis::kLeader;
   spread_over_the_run(between(30, 120, random), s);
   s.concurrency = between(3, 6, random);

@@ -411,6 +411,18 @@ class Long(Simulated):
         search = self.harness(INVALID, "fuzz", "--target", EXAMPLES / "sqlite/sqlite-off.toml", "--first-only", "--json")
         self.harness(INVALID, "run", "--schedule", json.loads(search)["found"][0]["folder"])
 
+    def test_other_goroutines_run_during_a_sync(self) -> None:
+        self.has("go")
+        (self.folder / "sync.go").write_text("""package main
+import ("os"; "sync/atomic")
+func main() {
+    file, _ := os.Create("file")
+    for i := 0; i < 5; i++ { var ran int32; go atomic.StoreInt32(&ran, 1); file.Sync(); println("ran", atomic.LoadInt32(&ran)) }
+}""")
+        subprocess.run(["go", "build", "sync.go"], cwd=self.folder, check=True)
+        self.carry_out(self.store_that(f"os.system('{self.folder}/sync')") + " --sim-sync 2ms-2ms", f"@0s {WRITE}")
+        self.assertEqual(set(re.findall("ran (.)", self.log("n1"))), {"1"})
+
     def test_databases_repeat(self) -> None:
         for target, program in (
             ("redis-sentinel/redis-sentinel", "redis-server"),
