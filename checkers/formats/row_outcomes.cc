@@ -315,9 +315,12 @@ RowOutcomes::Outcome RowOutcomes::of(const RowTable::Row& row, Verb verb, const 
   if (auto ruled = by_rules(row, verb)) return std::move(*ruled);
   Outcome outcome = guess(row, verb, key);
   const bool is_error = !outcome.error.is_null() || outcome.meaning == Meaning::kAbsent;
-  if (is_error && verb && !negative_answer(verb)) errors_of_writes_.insert(outcome.said);
+  if ((is_error || outcome.other == Meaning::kOk) && verb && !negative_answer(verb))
+    errors_of_writes_.insert(outcome.said);
   if (outcome.other)
     doubted_.try_emplace({outcome.said, *outcome.other}, Doubted{outcome.meaning, *outcome.other, is_error});
+  if (outcome.other == Meaning::kOk && verb == KeyValueVerb::kDelete)  // an unknown word may also mean "no such key"
+    doubted_.try_emplace({outcome.said, Meaning::kRefused}, Doubted{outcome.meaning, Meaning::kRefused, is_error});
   return outcome;
 }
 
@@ -328,8 +331,9 @@ void RowOutcomes::add_doubts() {
   size_t named = 0;
   for (const auto& [entry, doubted] : doubted_) {
     const auto& [as_read, other, is_error] = doubted;
+    const bool is_second = other == kRefused && doubted_.contains({entry.first, kOk});
     // A plain write cannot answer "no", so an error that it gets too is no such answer.
-    const bool writes_get_it = is_error && errors_of_writes_.contains(entry.first);
+    const bool writes_get_it = (is_error || is_second) && errors_of_writes_.contains(entry.first);
     if (as_read == kAbsent ? !writes_get_it : writes_get_it && (other == kAbsent || other == kRefused)) continue;
     // Where errors have a field of their own, a flag that is only about conditions needs no second meaning.
     if (as_read == kRefused &&
@@ -346,7 +350,11 @@ void RowOutcomes::add_doubts() {
                                    : other == kOk      ? "that the operation succeeded"
                                    : other == kFailed  ? "that the operation had no effect"
                                                        : "that the outcome is unknown";
-    account_.doubts.push_back({other == kUnknown ? ReadingDoubt::Effect::kLaxer : ReadingDoubt::Effect::kStricter,
+    using Effect = ReadingDoubt::Effect;
+    // Stricter readings are tried together, which two meanings of one word cannot be.
+    account_.doubts.push_back({is_second           ? Effect::kEither
+                               : other == kUnknown ? Effect::kLaxer
+                                                   : Effect::kStricter,
                                fmt::format("{} may mean {}", too_many ? "further errors" : to_json(Value(said)), means),
                                {{std::string(name_of(as_read)), said}},
                                {{std::string(name_of(other)), said}}});

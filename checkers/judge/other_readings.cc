@@ -53,6 +53,8 @@ class OtherReadings {
     }
     for (size_t i = 0; i < std::min(alone.size(), kMaxTries); ++i) {
       ReadingDoubts doubts = together;
+      std::erase_if(doubts,
+                    [&](const ReadingDoubt* each) { return as_typed(each->as_read) == as_typed(alone[i]->as_read); });
       doubts.push_back(alone[i]);
       auto one = judged(doubts);
       if (one && (alone[i]->effect == kRescue ? one->judgement.verdict == Verdict::kValid

@@ -276,6 +276,9 @@ class Readings(Case):
             self.expect(INVALID, lines(calls(missed, *written, deleted, deleted)))
             self.expect(VALID, lines(calls(*written, deleted, deleted)))
             self.expect(UNKNOWN, lines(calls(*written, {**missed, detail: "404"})), "--refused 404")
+        written = put("a", status="ok"), get("a", status="ok")
+        self.expect(UNKNOWN, lines(calls(*written, {"op": "delete", "status": "MISSING"})), "--refused MISSING")
+        self.expect(VALID, lines(calls(*written, {"op": "delete", "status": "LATER"}, put("b", status="LATER"))))
 
     def test_log_lines_need_their_columns_named(self) -> None:
         for columns, log in (
