@@ -8,7 +8,8 @@
     stories.py HARNESS stores PATTERN SEED...    the faulty stores whose name ROW:LIE matches it
     stories.py HARNESS schedules                 the short schedules of tests/schedules/planted
 
-All runs are simulated. The folder of a run with a wrong story is kept.
+All runs are simulated. Even seeds add partitions; on odd seeds each faulty store must be caught, as on real processes.
+The folder of a run with a wrong story is kept.
 """
 
 import json
@@ -31,6 +32,7 @@ MAX_ROWS = 25
 Json = dict[str, Any]
 # Makes a run in a folder, and returns the checkers that find no violation in it unless there are faults.
 Runner = Callable[[Path], set[str]]
+uncaught: list[Case] = []
 
 
 def harness(folder: Path, *words: str) -> Json:
@@ -58,6 +60,9 @@ def run_planted(words: list[str], folder: Path) -> set[str]:
 def run_store(case: Case, folder: Path) -> set[str]:
     ran = run(HARNESS, case, folder)
     assert ran.exit_code <= 2, ran.output
+    if ran.exit_code != INVALID and not case.nemesis:
+        uncaught.append(case)
+        print(f"{case} WRONG: exit code {ran.exit_code}, although real processes show this bug\n{ran.output}")
     needs_a_fault = case.habit in NEED_A_KILL and not case.row.startswith("maelstrom")
     return set(ran.results) if needs_a_fault and ran.exit_code == INVALID else set()
 
@@ -144,4 +149,4 @@ def runners() -> list[tuple[str, Runner]]:
 counts = [check(*each) for each in runners()]
 stories, wrong_stories = (sum(column) for column in zip(*counts))
 print(f"{len(counts)} runs, {stories} stories, {wrong_stories} wrong")
-sys.exit(stories == 0 or wrong_stories > 0)
+sys.exit(stories == 0 or wrong_stories > 0 or bool(uncaught))
