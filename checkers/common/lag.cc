@@ -11,6 +11,7 @@ namespace {
 
 // If the harness's timers were later than this, nodes may have taken each other for dead without any fault.
 constexpr Nanos kBusyMachine = std::chrono::milliseconds(250);
+constexpr Nanos kClockTick = std::chrono::milliseconds(1);
 
 // An imported history names no nodes, and a node for Maelstrom may keep its data in a replicated service.
 bool is_one_node(const CheckerInput& input) {
@@ -145,13 +146,32 @@ std::optional<Cause> Lag::why_a_replica_lacks(const Operation& write, const Oper
   return std::nullopt;
 }
 
+// A dirty read does not show that a transaction has committed.
+const Operation* Lag::proof_of_effect(const std::string& key, const Operation& write) const {
+  if (write.ok()) return &write;
+  if (write.attempts() > 1 || input_.history.test.isolation.ends_with("read-uncommitted")) return nullptr;
+  const Operation* first = shown().first(key, write);
+  return first != nullptr && first->returned > write.invoked ? first : nullptr;
+}
+
+// With several nodes, a read may have asked other replicas than the later write, and a write may reach a replica late.
+// Neither matters if nodes answer from their own copies, and each write carries one timestamp to all of them.
+bool Lag::was_in_place(const std::string& key, const Operation& earlier, const Operation& later) const {
+  const Promises& promises = input_.promises;
+  if (replicated_ && !(lags_ && promises.declared && promises.black_box && promises.by_clock)) return false;
+  const Operation* effect = proof_of_effect(key, earlier);
+  if (effect == nullptr || effect->returned > later.invoked) return false;
+  return !replicated_ ||
+         (later.start() - effect->end() > kClockTick && proof_of_seeing(key, earlier, later) != nullptr);
+}
+
 // When a fault begins or ends, a node may lose what it had only in memory, and requests may begin to take another way.
 // Until the store has settled, a node may also pass requests on while it catches up. When it stops doing so, it need
 // only have what was written before the fault.
 const Operation* Lag::proof_of_seeing(const std::string& key, const Operation& earlier, const Operation& later) const {
-  if (!shown_) shown_.emplace(input_.operations);
-  const Operation* proof = later.attempts() == 1 ? shown_->last_before(later, key, earlier) : nullptr;
-  if (proof == nullptr || !share_a_replica(*proof, later)) return nullptr;
+  const Operation* effect = proof_of_effect(key, earlier);
+  const Operation* proof = later.attempts() == 1 ? shown().last_before(later, key, earlier) : nullptr;
+  if (effect == nullptr || proof == nullptr || !share_a_replica(*proof, later)) return nullptr;
   const bool unsettled = unsettled_fault(proof->start(), later.end()) != nullptr;
   if (unsettled && proof == &earlier) return nullptr;
   Nanos last_began{0};
@@ -161,7 +181,7 @@ const Operation* Lag::proof_of_seeing(const std::string& key, const Operation& e
     const bool changes = each.fault->time >= proof->start() || each.undone <= later.end();
     if (each.undone >= proof->start() && (changes || each.node.string() == later.node())) return nullptr;
   }
-  return unsettled && earlier.end() >= last_began ? nullptr : proof;
+  return unsettled && effect->end() >= last_began ? nullptr : proof;
 }
 
 std::optional<Cause> Lag::unseen(const std::string& key, const Operation& earlier, const Operation& later) const {
@@ -211,11 +231,13 @@ const Event* wrong_clock(const CheckerInput& input, const Operation& earlier, co
   if (wrong.empty() && !drifted && changed + error < earlier.start()) return nullptr;
   const bool steady = std::ranges::none_of(wrong, [](const auto& each) { return each.second->f == "strobe-clock"; });
   if (steady && changed < earlier.start() && earlier.attempts() == 1 && is_one_node(input)) return nullptr;
-  return error > Time(0) && later.start() - earlier.end() <= error + Time(1) ? last : nullptr;
+  // An unanswered write may have got its timestamp after its client gave up.
+  const bool close = !earlier.ok() || later.start() - earlier.end() <= error + kClockTick;
+  return error > Time(0) && close ? last : nullptr;
 }
 
 bool in_one_clock_tick(const Operation& earlier, const Operation& later) {
-  return later.node() != earlier.node() && later.start() - earlier.end() <= std::chrono::milliseconds(1);
+  return later.node() != earlier.node() && later.start() - earlier.end() <= kClockTick;
 }
 
 bool CheckerInput::clocks_may_swap(const Operation& earlier, const Operation& later) const {

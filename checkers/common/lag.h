@@ -42,6 +42,11 @@ class Lag {
   // The fault by which so many nodes lost `write` that even a quorum may have lacked it for `observer`, while others
   // kept it.
   std::optional<Cause> forgotten(const Operation& write, const Operation& observer) const;
+  // The operation by whose end `write` had taken effect on some replica of the register `key`: itself if it was
+  // acknowledged, and else the first read that showed it; or null.
+  const Operation* proof_of_effect(const std::string& key, const Operation& write) const;
+  // True if `later` found the value of `earlier` in place, even if that was unanswered, or nodes have lost their data.
+  bool was_in_place(const std::string& key, const Operation& earlier, const Operation& later) const;
   // The operation that proves that the node of `later` had what `earlier` wrote to the register `key`; or null.
   const Operation* proof_of_seeing(const std::string& key, const Operation& earlier, const Operation& later) const;
   // Why the write `later` may have been made without knowledge of `earlier`, so that a logical clock can order them
@@ -62,6 +67,7 @@ class Lag {
   };
   void find_when_settled(std::vector<Unsettled>& all) const;
   std::optional<Cause> why_a_replica_lacks(const Operation& write, const Operation& observer) const;
+  const ShownValues& shown() const { return shown_ ? *shown_ : shown_.emplace(input_.operations); }
   bool was_busy(Nanos from, Nanos until) const;
   const Unsettled* longest_begun_by(Nanos time) const;
 

@@ -23,7 +23,7 @@ ShownValues::ShownValues(const Operations& operations) {
   for (const Operation& each : operations.all()) {
     if (!each.ok() || each.attempts() > 1) continue;  // any of the nodes that were tried may have carried it out
     const auto note = [&](const std::string& key, const Value& value) {
-      operations_[{each.node(), key, to_json(value)}].push_back(&each);
+      operations_[{key, to_json(value), each.node()}].push_back(&each);
     };
     if (writes_register(each)) note(each.key(), new_value(each));
     for (const Value& value : each.f() == "read" ? each.values_read() : List()) note(each.key(), value);
@@ -34,10 +34,21 @@ ShownValues::ShownValues(const Operations& operations) {
 
 const Operation* ShownValues::last_before(const Operation& later, const std::string& key,
                                           const Operation& write) const {
-  const auto found = operations_.find({later.node(), key, to_json(value_left_by(write, key))});
+  const auto found = operations_.find({key, to_json(value_left_by(write, key)), later.node()});
   if (found == operations_.end()) return nullptr;
   const auto after = std::ranges::lower_bound(found->second, later.invoked, {}, &Operation::returned);
   return after == found->second.begin() ? nullptr : *std::prev(after);
+}
+
+const Operation* ShownValues::first(const std::string& key, const Operation& write) const {
+  const std::string value = to_json(value_left_by(write, key));
+  const Operation* found = nullptr;
+  for (auto each = operations_.lower_bound({key, value, ""}); each != operations_.end(); ++each) {
+    const auto& [place, all] = *each;
+    if (std::get<0>(place) != key || std::get<1>(place) != value) break;
+    if (found == nullptr || all.front()->returned < found->returned) found = all.front();
+  }
+  return found;
 }
 
 }  // namespace checkers

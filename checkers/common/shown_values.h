@@ -18,9 +18,11 @@ class ShownValues {
   // The last operation that ended before `later` began, went through the same node, and read or wrote the value that
   // `write` gave to `key`; or null.
   const Operation* last_before(const Operation& later, const std::string& key, const Operation& write) const;
+  // The first operation to end, through any node, that read or wrote that value; or null.
+  const Operation* first(const std::string& key, const Operation& write) const;
 
  private:
-  // By node, key, and value as JSON; in the order of their completions.
+  // By key, value as JSON, and node; in the order of their completions.
   std::map<std::tuple<std::string, std::string, std::string>, std::vector<const Operation*>> operations_;
 };
 

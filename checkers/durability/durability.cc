@@ -115,7 +115,14 @@ void DurabilityTally::add_loss(const std::string& key, const Operation& write, c
         fmt::format(". A {}. Then A happened before B, because {}, yet B ", what_it_did, before("A", write, "B", read));
     if (older != nullptr) {
       cast.push_back(older);
-      text += fmt::format("shows the older value of C: {}.", before("C", *older, "A", write));
+      const Operation* effect = lag.proof_of_effect(key, *older);
+      if (effect != nullptr && effect != older) {
+        cast.push_back(effect);
+        text += fmt::format("shows the older value of C. C had taken effect before A, because D = {} showed it: {}.",
+                            describe(*effect), before("D", *effect, "A", write));
+      } else {
+        text += fmt::format("shows the older value of C: {}.", before("C", *older, "A", write));
+      }
     } else {
       text += "does not show it.";
     }

@@ -19,14 +19,15 @@ const Value* value_shown(const Access& read) {
   return shown.list().empty() ? nullptr : &shown.list().front();
 }
 
-// True if `last` must have overwritten `write`. Both are writes of the same key.
-bool must_replace(const Access& last, const Access& write, const Operation& read, const DurabilityTally& tally) {
+// True if `last` must have overwritten `write`. Both are writes of `key`.
+bool must_replace(const std::string& key, const Access& last, const Access& write, const Operation& read,
+                  const DurabilityTally& tally) {
   const Operation &later = *last.operation, &earlier = *write.operation;
   if (&later == &earlier) return &last != &write;  // both writes are steps of one transaction
-  // In two cases, `write` need not stay overwritten:
-  // - It was retried, and an unanswered attempt can reach the store at any later time.
-  // - It need not be durable, for example because too many disks were lost.
-  if (earlier.attempts() > 1 || !tally.must_last(earlier, read)) return false;
+  // An unanswered attempt of a write that was retried can reach the store at any later time.
+  if (earlier.attempts() > 1) return false;
+  // A write that was unanswered, or that lost disks may have taken, can be on replicas that `later` did not meet.
+  if (!tally.must_last(earlier, read)) return tally.lag.was_in_place(key, earlier, later);
   const Promises& promises = tally.input.promises;
   const bool same_time =
       (promises.by_clock || (promises.foreign && !promises.strict)) && in_one_clock_tick(earlier, later);
@@ -51,7 +52,7 @@ Loss loss_in(const std::string& key, const Operation& read, const Access& last, 
   if (!cause) return {&last, shown};
   const auto refutes = std::ranges::find_if(end.writes, [&](const Access& write) {
     return write.operation != shown->operation && tally.must_last(*write.operation, read) &&
-           must_replace(write, *shown, read, tally) && !why(write);
+           must_replace(key, write, *shown, read, tally) && !why(write);
   });
   return refutes == end.writes.end() ? Loss{&last, shown, cause} : Loss{&*refutes, shown};
 }
@@ -89,7 +90,7 @@ void judge_register_end(const std::string& key, const KeyEnd& end, DurabilityTal
     if (shown != nullptr && (source == nullptr || source->operation->failed())) {
       if (!phantom) tally.add_phantom(key, source != nullptr ? source->operation : nullptr, *shown, *read.operation);
       phantom = true;
-    } else if (!any_must_last || (source != nullptr && !must_replace(*last, *source, *read.operation, tally))) {
+    } else if (!any_must_last || (source != nullptr && !must_replace(key, *last, *source, *read.operation, tally))) {
       continue;
     } else if (const Loss loss = loss_in(key, *read.operation, *last, source, end, tally); loss.cause) {
       by_clocks = {read.operation, *loss.cause};

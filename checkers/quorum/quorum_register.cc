@@ -109,6 +109,12 @@ class RegisterReads {
   std::optional<Cause> why_stale(const RegisterRead& read, const Operation& write) const;
   void report(const RegisterRead& read, const Missed& missed);
   bool begin(const RegisterRead& read);
+  // The event after which `write` cannot take effect. On a single node it has done so once a read shows it.
+  int64_t over_at(const Operation& write) const {
+    if (write.returned != kNever || tally_.lag.is_replicated()) return write.returned;
+    const Operation* proof = tally_.lag.proof_of_effect(write.key(), write);
+    return proof != nullptr ? proof->returned : kNever;
+  }
   bool is_promised() const { return !input_.promises.by_clock || input_.promises.fresh_but_for_clocks(); }
   bool meet(const RegisterRead& read, const Operation& write) const {
     const auto may_win = [&](size_t shown) {
@@ -152,8 +158,9 @@ std::optional<Cause> RegisterReads::why_stale(const RegisterRead& read, const Op
   if (const std::optional<Cause> cause = tally_.lag.behind(write, *read.operation)) return cause;
   for (const size_t sibling : read.siblings) {
     const Operation& shown = *history_.writes()[sibling].operation;
-    const bool may_stay = shown.attempts() > 1 || in_one_clock_tick(shown, write) ||
-                          input_.lost_disks.excuse(shown, read.operation->end());
+    const bool may_stay =
+        shown.attempts() > 1 || in_one_clock_tick(shown, write) ||
+        (input_.lost_disks.excuse(shown, read.operation->end()) && !tally_.lag.was_in_place(write.key(), shown, write));
     if (may_stay && !history_.any_context())
       return Cause{shown.attempts() > 1 ? Cause::kUnanswered : Cause::kOverlap, nullptr, &shown};
   }
@@ -187,7 +194,9 @@ void RegisterReads::report(const RegisterRead& read, const Missed& missed) {
         yet += fmt::format(
             ", \"{}\" (events {}{}) ", write.value, write.operation->invoked,
             write.operation->completion != nullptr ? fmt::format(" and {}", write.operation->completion->index) : "");
-        if (write.plain) {
+        if (write.plain && write.operation->returned == kNever && over_at(*write.operation) < a.invoked) {
+          yet += fmt::format("had been read at event {}, before A began", over_at(*write.operation));
+        } else if (write.plain) {
           yet += write.operation->returned < a.invoked ? "was written before A began" : "was written without a context";
         } else {
           yet += parents.empty() ? "was written without having seen any value"
@@ -275,8 +284,8 @@ void RegisterReads::judge_by_time() {
   for (const RegisterRead& read : history_.reads()) {
     over.advance(read.operation->invoked);
     if (!begin(read)) continue;
-    int64_t shown_until = -1;  // the latest return event among the writes that this read shows
-    for (const size_t sibling : read.siblings) shown_until = std::max(shown_until, writes[sibling].operation->returned);
+    int64_t shown_until = -1;  // the event by which all writes that this read shows were over
+    for (const size_t sibling : read.siblings) shown_until = std::max(shown_until, over_at(*writes[sibling].operation));
     const Operation* oldest = all.first_over_after(shown_until);
     if (oldest == nullptr || oldest->returned >= read.operation->invoked) continue;
     Missed missed;

@@ -113,6 +113,60 @@ TEST(Guarantees, AReadThroughTheWritingNodeRefutesThatItHadNotSeenTheRival) {
   EXPECT_EQ(finding("ks1r"), "valid") << "the node may have passed the read on while it caught up";
 }
 
+const Guarantees kLogicalClocks{.last_write_wins = true, .logical_clocks = true};
+
+// Runs `steps` on a register, which then shows a. Returns what `checker` finds.
+//   a, ?  write a through n1, with and without an answer     r, b  read a and write b, through the last node
+//   x     n1 loses its disk and restarts                     c     n1's clock goes back by a minute
+//   p     a partition begins                                 .     ten seconds pass
+std::string when_a_wins(std::string_view steps, size_t nodes, const Guarantees& guarantees,
+                        const std::string& checker = "durability") {
+  Scenario s = declaring("register", guarantees);
+  s.history.test.nodes.resize(nodes);
+  s.history.test.convergence_limit = std::chrono::seconds(1);
+  const std::string node = s.history.test.nodes.back();
+  for (const char step : steps) {
+    if (step == 'a') s.invoke(0, "write", "k", "a", through("n1")).ok(0);
+    if (step == '?') s.invoke(0, "write", "k", "a", through("n1")).info(0);
+    if (step == 'r') s.invoke(1, "read", "k", {}, through(node)).ok(1, texts({"a"}));
+    if (step == 'b') s.invoke(1, "write", "k", "b", through(node)).ok(1);
+    if (step == 'c') strike(s, "clock-off", {"n1"}, -60'000);
+    if (step == 'p') strike(s, "cut", {});
+    if (step == 'x') {
+      strike(s, "disk-lost", {"n1"});
+      s.fault("restart", Map{{"nodes", texts({"n1"})}}, true).history.events.back().fields.set("effect", "up");
+    }
+    s.wait(std::chrono::milliseconds(step == '.' ? 10'000 : 10));
+  }
+  return finding_of(s.final_read(9, "k", node, texts({"a"})), checker);
+}
+
+TEST(Guarantees, AnUnansweredWriteThatWasReadCannotTakeEffectAgain) {
+  const Guarantees fresh{.order = Guarantees::Order::kReadAfterWrite};
+  EXPECT_EQ(when_a_wins("?rb", 1, {}), "lost write");
+  EXPECT_EQ(when_a_wins("?rb", 3, kLogicalClocks), "lost write");
+  EXPECT_EQ(when_a_wins("?rb", 3, {.last_write_wins = true}), "lost write");
+  EXPECT_EQ(when_a_wins("?rbr", 1, fresh, "quorum-reads"), "stale read");
+  EXPECT_EQ(when_a_wins("?br", 1, fresh, "quorum-reads"), "valid") << "it took effect late";
+  EXPECT_EQ(when_a_wins("?br", 1, {}), "valid") << "it took effect late";
+  EXPECT_EQ(when_a_wins("?.......rcb", 1, {.last_write_wins = true}), "valid") << "it got its timestamp late";
+  EXPECT_EQ(when_a_wins("?rb", 3, fresh), "valid") << "only the read's quorum had it";
+  EXPECT_EQ(when_a_wins("?rbr", 3, fresh, "quorum-reads"), "valid") << "only the reads' quorums had it";
+  EXPECT_EQ(when_a_wins("?rb", 3, {}), "valid") << "it reached another replica late";
+  EXPECT_EQ(when_a_wins("?prb", 3, kLogicalClocks), "valid")
+      << "it took effect in the fault, and the read was passed on";
+}
+
+TEST(Guarantees, AValueThatSurvivedALossOfDataCannotWinAgainstLaterWrites) {
+  const Guarantees fragile{.survives_lost_disks = 0};
+  const Guarantees counting{.survives_lost_disks = 0, .last_write_wins = true, .logical_clocks = true};
+  EXPECT_EQ(when_a_wins("axb", 1, fragile), "lost write");
+  EXPECT_EQ(when_a_wins("axbr", 1, fragile, "quorum-reads"), "stale read");
+  EXPECT_EQ(when_a_wins("axrb", 3, counting), "lost write");
+  EXPECT_EQ(when_a_wins("axb", 3, counting), "valid") << "only n2 still had it";
+  EXPECT_EQ(when_a_wins("axrb", 3, fragile), "valid") << "the read was passed on to n2";
+}
+
 TEST(Guarantees, WrongClocksExcuseOnlyTheStaleReadsThatTheyCanCause) {
   const auto finding = [](int skew, const std::vector<std::string>& shown) {
     Scenario s("register", "strict");
