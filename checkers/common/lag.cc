@@ -34,18 +34,15 @@ Lag::Lag(const CheckerInput& input)
       lags_(replicated_ && (!input.promises.declared || !input.promises.strict)),
       bounded_(input.promises.declared && input.promises.black_box &&
                input.history.test.convergence_limit < Nanos::max()),
-      patience_(bounded_ ? input.history.test.convergence_limit + kUnderLoad : Nanos(0)),
-      all_disturbances_(disturbances_in(input.operations.faults())) {
-  std::vector<Unsettled> all;
-  all.reserve(all_disturbances_.size());
-  for (const Disturbance& each : all_disturbances_) all.push_back({each});
-  if (bounded_) find_when_settled(all);
-  replaces_nodes_ = std::ranges::any_of(all, [](const Unsettled& each) {
+      patience_(bounded_ ? input.history.test.convergence_limit + kUnderLoad : Nanos(0)) {
+  for (const Disturbance& each : disturbances_in(input.operations.faults())) all_disturbances_.push_back({each});
+  if (bounded_) find_when_settled(all_disturbances_);
+  replaces_nodes_ = std::ranges::any_of(all_disturbances_, [](const Unsettled& each) {
     const Effect effect = effect_of(*each.fault);
     return effect == Effect::kJoins || effect == Effect::kDiskLost || each.fault->f == "begin";
   });
   Nanos settled{0};
-  for (const Unsettled& each : all) {
+  for (const Unsettled& each : all_disturbances_) {
     if (disturbances_.empty() || disturbances_.back().undone < each.undone) disturbances_.push_back(each);
     disturbances_.back().settled = settled = std::max(settled, each.settled);
   }
@@ -167,21 +164,23 @@ bool Lag::was_in_place(const std::string& key, const Operation& earlier, const O
 
 // When a fault begins or ends, a node may lose what it had only in memory, and requests may begin to take another way.
 // Until the store has settled, a node may also pass requests on while it catches up. When it stops doing so, it need
-// only have what was written before the fault.
+// only have what was written before the fault. A wrong clock leaves it nothing to catch up on.
 const Operation* Lag::proof_of_seeing(const std::string& key, const Operation& earlier, const Operation& later) const {
   const Operation* effect = proof_of_effect(key, earlier);
   const Operation* proof = later.attempts() == 1 ? shown().last_before(later, key, earlier) : nullptr;
   if (effect == nullptr || proof == nullptr || !share_a_replica(*proof, later)) return nullptr;
-  const bool unsettled = unsettled_fault(proof->start(), later.end()) != nullptr;
-  if (unsettled && proof == &earlier) return nullptr;
+  bool unsettled = false;
   Nanos last_began{0};
-  for (const Disturbance& each : all_disturbances_) {
+  for (const Unsettled& each : all_disturbances_) {
     if (each.fault->time > later.end()) break;
+    const bool in_force = each.undone >= proof->start();
+    if (in_force && (each.fault->time >= proof->start() || each.undone <= later.end())) return nullptr;
+    if (effect_of(*each.fault) == Effect::kClockOff) continue;
+    if (in_force && each.node.string() == later.node()) return nullptr;
+    unsettled = unsettled || each.settled >= proof->start();
     last_began = each.fault->time;
-    const bool changes = each.fault->time >= proof->start() || each.undone <= later.end();
-    if (each.undone >= proof->start() && (changes || each.node.string() == later.node())) return nullptr;
   }
-  return unsettled && effect->end() >= last_began ? nullptr : proof;
+  return unsettled && (proof == &earlier || effect->end() >= last_began) ? nullptr : proof;
 }
 
 std::optional<Cause> Lag::unseen(const std::string& key, const Operation& earlier, const Operation& later) const {
@@ -193,8 +192,11 @@ std::optional<Cause> Lag::unseen(const std::string& key, const Operation& earlie
 std::optional<Cause> Lag::why_clocks_may_prefer(const std::string& key, const Operation& earlier,
                                                 const Operation& later) const {
   if (!input_.promises.by_clock) return std::nullopt;
+  const bool logical = input_.promises.guarantees.logical_clocks;
+  // A hybrid clock follows a wrong wall clock, but still exceeds every timestamp that its node has seen.
+  if (logical && (!replicated_ || proof_of_seeing(key, earlier, later) != nullptr)) return std::nullopt;
   if (const Event* fault = wrong_clock(input_, earlier, later)) return Cause{Cause::kWrongClock, fault, &earlier};
-  std::optional<Cause> cause = input_.promises.guarantees.logical_clocks ? unseen(key, earlier, later) : std::nullopt;
+  std::optional<Cause> cause = logical ? unseen(key, earlier, later) : std::nullopt;
   if (cause) cause->rival = &earlier;
   return cause;
 }

@@ -76,7 +76,7 @@ class Lag {
   const bool lags_;     // an operation may be served by a replica that is behind
   const bool bounded_;  // the store has declared how long that can last
   const Nanos patience_;
-  const std::vector<Disturbance> all_disturbances_;
+  std::vector<Unsettled> all_disturbances_;
   bool replaces_nodes_ = false;  // some fault can leave a node without its data; a custom one can do anything
   // In the order of their beginnings. Each lasts longer than all before it, because the others add nothing.
   std::vector<Unsettled> disturbances_;

@@ -72,6 +72,8 @@ DECLARATIONS: dict[str, tuple[str, list[Store]]] = {
         Store("counts-versions", "", f"--workload register {KILL} {LONGER}", VALID, "allowed"),
         Store("counts-versions", "", f"--workload register --nemesis partition {LONGER}", VALID, "allowed"),
         Store("counts-versions", "", f"--workload register {SPARSE}", VALID, "allowed"),
+        Store("counts-versions", "", "--workload register --nemesis clock", VALID, "allowed"),
+        Store("prefers-names", "", f"--workload register --nemesis clock {LONGER}", INVALID, NOT_UNSEEN),
         Store("counts-own-versions", "", f"--workload register {SPARSE}", INVALID, "lost write"),
         Store("counts-anew", "", f"--workload register {KILL} {LONGER}", INVALID, NOT_UNSEEN),
         Store("prefers-names", "", f"--workload register {LONGER}", INVALID, NOT_UNSEEN),

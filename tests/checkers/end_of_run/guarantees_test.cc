@@ -167,6 +167,15 @@ TEST(Guarantees, AValueThatSurvivedALossOfDataCannotWinAgainstLaterWrites) {
   EXPECT_EQ(when_a_wins("axrb", 3, fragile), "valid") << "the read was passed on to n2";
 }
 
+TEST(Guarantees, AWrongClockDoesNotLetALogicalClockFallBehindWhatItHasSeen) {
+  EXPECT_EQ(when_a_wins("carb", 3, kLogicalClocks), "lost write");
+  EXPECT_EQ(when_a_wins("acb", 1, kLogicalClocks), "lost write");
+  EXPECT_EQ(when_a_wins("cab", 3, kLogicalClocks), "valid") << "a hybrid clock had not seen it";
+  EXPECT_EQ(when_a_wins("arcb", 3, kLogicalClocks), "valid") << "a lease ended, and the write took another way";
+  EXPECT_EQ(when_a_wins("cparb", 3, kLogicalClocks), "valid") << "the read was passed on";
+  EXPECT_EQ(when_a_wins("carb", 3, {.last_write_wins = true}), "valid");
+}
+
 TEST(Guarantees, WrongClocksExcuseOnlyTheStaleReadsThatTheyCanCause) {
   const auto finding = [](int skew, const std::vector<std::string>& shown) {
     Scenario s("register", "strict");
