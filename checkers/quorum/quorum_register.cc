@@ -107,7 +107,8 @@ class RegisterReads {
   void judge_by_time();
   void note(const RegisterRead& read, size_t position, Missed& missed);
   std::optional<Cause> why_stale(const RegisterRead& read, const Operation& write) const;
-  void report(const RegisterRead& read, const Missed& missed);
+  const Operation* missed_without_cause(const RegisterRead& read, const Operation& oldest) const;
+  void report(const RegisterRead& read, Missed missed);
   bool begin(const RegisterRead& read);
   // The event after which `write` cannot take effect. On a single node it has done so once a read shows it.
   int64_t over_at(const Operation& write) const {
@@ -167,13 +168,32 @@ std::optional<Cause> RegisterReads::why_stale(const RegisterRead& read, const Op
   return std::nullopt;
 }
 
-void RegisterReads::report(const RegisterRead& read, const Missed& missed) {
+// A replica that may lack the `oldest` missed write may lack the later ones too. But a value that may have won against
+// that write need not have won against them. Returns one for which there is no cause, or null.
+const Operation* RegisterReads::missed_without_cause(const RegisterRead& read, const Operation& oldest) const {
+  if (history_.any_context() || tally_.lag.behind(oldest, *read.operation)) return nullptr;
+  const std::vector<Write>& writes = history_.writes();
+  auto each =
+      std::ranges::upper_bound(writes, oldest.invoked, {}, [](const Write& write) { return write.operation->invoked; });
+  for (; each != writes.end() && each->operation->invoked < read.operation->invoked; ++each) {
+    const Operation& write = *each->operation;
+    const bool is_due = write.ok() && write.returned < read.operation->invoked &&
+                        !input_.lost_disks.excuse(write, read.operation->end());
+    if (is_due && !why_stale(read, write)) return &write;
+  }
+  return nullptr;
+}
+
+void RegisterReads::report(const RegisterRead& read, Missed missed) {
   if (missed.versions == 0) return;
   tally_.note_stale(*read.operation, missed);
   if (missed.must_show == nullptr) {
     if (read.operation->final()) return;  // the checkers of final reads judge it
-    if (const std::optional<Cause> cause = why_stale(read, *missed.oldest))
-      return tally_.exemptions.add("stale read", *missed.oldest, *read.operation, *cause);
+    if (const std::optional<Cause> cause = why_stale(read, *missed.oldest)) {
+      missed.must_show = missed_without_cause(read, *missed.oldest);
+      if (missed.must_show == nullptr)
+        return tally_.exemptions.add("stale read", *missed.oldest, *read.operation, *cause);
+    }
   }
   tally_.findings.add([&] {
     const Operation &a = missed.must_show != nullptr ? *missed.must_show : *missed.oldest, &b = *read.operation;

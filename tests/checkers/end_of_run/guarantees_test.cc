@@ -176,6 +176,20 @@ TEST(Guarantees, AWrongClockDoesNotLetALogicalClockFallBehindWhatItHasSeen) {
   EXPECT_EQ(when_a_wins("carb", 3, {.last_write_wins = true}), "valid");
 }
 
+TEST(Guarantees, AStaleReadNeedsACauseForEveryWriteThatItMisses) {
+  using std::chrono::seconds;
+  const auto finding = [](seconds before_c, seconds before_read) {
+    Scenario s = declaring("register", kLogicalClocks);
+    s.history.test.convergence_limit = seconds(1);
+    s.invoke(0, "write", "k", "a", through("n1")).ok(0).invoke(0, "write", "k", "b", through("n2")).ok(0);
+    s.wait(before_c).invoke(0, "write", "k", "c", through("n3")).ok(0).wait(before_read);
+    return finding_of(s.read(1, "k", texts({"a"})), "quorum-reads");
+  };
+  EXPECT_EQ(finding(seconds(5), seconds(5)), "stale read");
+  EXPECT_NE(finding(seconds(1), seconds(5)), "stale read") << "neither write had seen a";
+  EXPECT_NE(finding(seconds(5), seconds(1)), "stale read") << "b has lost, and c is on its way";
+}
+
 TEST(Guarantees, WrongClocksExcuseOnlyTheStaleReadsThatTheyCanCause) {
   const auto finding = [](int skew, const std::vector<std::string>& shown) {
     Scenario s("register", "strict");
