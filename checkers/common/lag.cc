@@ -147,8 +147,7 @@ std::optional<Cause> Lag::why_a_replica_lacks(const Operation& write, const Oper
 const Operation* Lag::proof_of_effect(const std::string& key, const Operation& write) const {
   if (write.ok()) return &write;
   if (write.attempts() > 1 || input_.history.test.isolation.ends_with("read-uncommitted")) return nullptr;
-  const Operation* first = shown().first(key, write);
-  return first != nullptr && first->returned > write.invoked ? first : nullptr;
+  return shown().first(key, write, [&](const Operation* read) { return read->returned > write.invoked; });
 }
 
 // With several nodes, a read may have asked other replicas than the later write, and a write may reach a replica late.
@@ -189,15 +188,28 @@ std::optional<Cause> Lag::unseen(const std::string& key, const Operation& earlie
   return !cause || had_reached_every_node(earlier, later) ? forgotten(earlier, later) : cause;
 }
 
+const Operation* Lag::proof_of_winning(const std::string& key, const Operation& winner, const Operation& loser) const {
+  if (is_unbounded()) return nullptr;
+  return shown().first(key, winner, [&](const Operation* read) {
+    const auto knows = [&](const Operation& write) {
+      return write.returned < read->invoked && write.attempts() == 1 && !behind(write, *read) &&
+             !input_.lost_disks.excuse(write, read->end());
+    };
+    return read->f() == "read" && !read->final() && knows(winner) && knows(loser);
+  });
+}
+
 std::optional<Cause> Lag::why_clocks_may_prefer(const std::string& key, const Operation& earlier,
                                                 const Operation& later) const {
   if (!input_.promises.by_clock) return std::nullopt;
   const bool logical = input_.promises.guarantees.logical_clocks;
   // A hybrid clock follows a wrong wall clock, but still exceeds every timestamp that its node has seen.
   if (logical && (!replicated_ || proof_of_seeing(key, earlier, later) != nullptr)) return std::nullopt;
-  if (const Event* fault = wrong_clock(input_, earlier, later)) return Cause{Cause::kWrongClock, fault, &earlier};
-  std::optional<Cause> cause = logical ? unseen(key, earlier, later) : std::nullopt;
-  if (cause) cause->rival = &earlier;
+  std::optional<Cause> cause;
+  if (const Event* fault = wrong_clock(input_, earlier, later)) cause = Cause{Cause::kWrongClock, fault};
+  if (!cause && logical) cause = unseen(key, earlier, later);
+  if (!cause || proof_of_winning(key, later, earlier) != nullptr) return std::nullopt;
+  cause->rival = &earlier;
   return cause;
 }
 

@@ -52,6 +52,8 @@ class Lag {
   // Why the write `later` may have been made without knowledge of `earlier`, so that a logical clock can order them
   // either way; nullopt if it must have seen it.
   std::optional<Cause> unseen(const std::string& key, const Operation& earlier, const Operation& later) const;
+  // A read that showed `winner` when it cannot have been behind either write, so that their order is known; or null.
+  const Operation* proof_of_winning(const std::string& key, const Operation& winner, const Operation& loser) const;
   // Why the clocks that the store has declared may have let the write `earlier` of a register win against `later`.
   std::optional<Cause> why_clocks_may_prefer(const std::string& key, const Operation& earlier,
                                              const Operation& later) const;

@@ -40,13 +40,15 @@ const Operation* ShownValues::last_before(const Operation& later, const std::str
   return after == found->second.begin() ? nullptr : *std::prev(after);
 }
 
-const Operation* ShownValues::first(const std::string& key, const Operation& write) const {
+const Operation* ShownValues::first(const std::string& key, const Operation& write,
+                                    const std::function<bool(const Operation*)>& fits) const {
   const std::string value = to_json(value_left_by(write, key));
   const Operation* found = nullptr;
   for (auto each = operations_.lower_bound({key, value, ""}); each != operations_.end(); ++each) {
     const auto& [place, all] = *each;
     if (std::get<0>(place) != key || std::get<1>(place) != value) break;
-    if (found == nullptr || all.front()->returned < found->returned) found = all.front();
+    const auto of_node = std::ranges::find_if(all, fits);
+    if (of_node != all.end() && (found == nullptr || (*of_node)->returned < found->returned)) found = *of_node;
   }
   return found;
 }

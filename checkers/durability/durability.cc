@@ -135,6 +135,9 @@ void DurabilityTally::add_loss(const std::string& key, const Operation& write, c
           "requests on to other nodes, declare `replicas` in the target file.)",
           write.node(), proof == older ? "C itself" : describe(*proof));
     }
+    const bool by_clock = older != nullptr && input.promises.by_clock;
+    if (const Operation* proof = by_clock ? lag.proof_of_winning(key, write, *older) : nullptr)
+      text += fmt::format(" A had won against C: {} showed it after both had settled.", describe(*proof));
     const char* loss = write.f() == "txn" ? "lost transaction" : "lost write";
     Witness witness = make_witness(everywhere ? loss : "stale replica", cast, std::move(text));
     witness.key = key;

@@ -60,6 +60,7 @@ Loss loss_in(const std::string& key, const Operation& read, const Access& last, 
 // Names the declaration under which the store could have chosen `older` over `lost`, if there is one.
 std::string_view rule_that_allows(const std::string& key, const Operation& older, const Operation& lost,
                                   const DurabilityTally& tally) {
+  if (tally.lag.proof_of_winning(key, lost, older) != nullptr) return "";
   if (!tally.input.promises.by_clock) return tally.input.clocks_may_swap(older, lost) ? "last-write-wins" : "";
   const bool could_declare_it = tally.input.promises.declared && !tally.input.promises.guarantees.logical_clocks;
   return could_declare_it && tally.lag.unseen(key, older, lost) ? "logical-clocks" : "";

@@ -119,6 +119,7 @@ const Guarantees kLogicalClocks{.last_write_wins = true, .logical_clocks = true}
 //   a, ?  write a through n1, with and without an answer     r, b  read a and write b, through the last node
 //   x     n1 loses its disk and restarts                     c     n1's clock goes back by a minute
 //   p     a partition begins                                 .     ten seconds pass
+//   B     read b through the last node
 std::string when_a_wins(std::string_view steps, size_t nodes, const Guarantees& guarantees,
                         const std::string& checker = "durability") {
   Scenario s = declaring("register", guarantees);
@@ -131,6 +132,7 @@ std::string when_a_wins(std::string_view steps, size_t nodes, const Guarantees& 
     if (step == 'r') s.invoke(1, "read", "k", {}, through(node)).ok(1, texts({"a"}));
     if (step == 'b') s.invoke(1, "write", "k", "b", through(node)).ok(1);
     if (step == 'c') strike(s, "clock-off", {"n1"}, -60'000);
+    if (step == 'B') s.invoke(1, "read", "k", {}, through(node)).ok(1, texts({"b"}));
     if (step == 'p') strike(s, "cut", {});
     if (step == 'x') {
       strike(s, "disk-lost", {"n1"});
@@ -188,6 +190,15 @@ TEST(Guarantees, AStaleReadNeedsACauseForEveryWriteThatItMisses) {
   EXPECT_EQ(finding(seconds(5), seconds(5)), "stale read");
   EXPECT_NE(finding(seconds(1), seconds(5)), "stale read") << "neither write had seen a";
   EXPECT_NE(finding(seconds(5), seconds(1)), "stale read") << "b has lost, and c is on its way";
+}
+
+TEST(Guarantees, TheLoserOfASettledConflictCannotComeBack) {
+  EXPECT_EQ(when_a_wins("ab.B", 3, kLogicalClocks), "lost write");
+  EXPECT_EQ(when_a_wins("ab.Br", 3, kLogicalClocks, "quorum-reads"), "stale read");
+  EXPECT_EQ(when_a_wins("acbB", 1, {.last_write_wins = true}), "lost write");
+  EXPECT_EQ(when_a_wins("abB.", 3, kLogicalClocks), "valid") << "a was on its way";
+  EXPECT_EQ(when_a_wins("pab.B", 3, kLogicalClocks), "valid") << "a was beyond the partition";
+  EXPECT_EQ(when_a_wins("?b.B", 3, kLogicalClocks), "valid") << "a took effect late";
 }
 
 TEST(Guarantees, WrongClocksExcuseOnlyTheStaleReadsThatTheyCanCause) {
