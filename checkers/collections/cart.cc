@@ -272,7 +272,8 @@ void CartChecker::check_removed_members(const KeyOperations& key) {
     if (member.additions.empty() || removal == member.removals.rend()) continue;
     const auto shown = std::ranges::find_if(finals_, [&](const ShownCart& final) {
       return final.has_item(entry.first) && (*removal)->returned < final.read().invoked &&
-             !input_.lost_disks.excuse(*member.additions.front(), final.read().end());
+             !input_.lost_disks.excuse(**removal, final.read().end()) &&
+             !lag_.forgotten(*member.additions.front(), final.read());
     });
     if (shown == finals_.end()) continue;
     ++returned_;

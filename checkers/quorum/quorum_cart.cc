@@ -206,8 +206,8 @@ void CartReads::judge_shown_item(const Operation& read, std::string_view item) {
     for (const Addition& addition : cart_.additions()) {
       const Operation& add = *addition.operation;
       if (addition.item != item || add.failed() || add.invoked > read.returned) continue;
-      all_found = all_found && add.returned < removal->invoked && meets(*removal, add) &&
-                  !input_.lost_disks.excuse(add, removal->end());
+      all_found =
+          all_found && add.returned < removal->invoked && meets(*removal, add) && !tally_.lag.forgotten(add, *removal);
       if (last == nullptr || add.returned > last->returned) last = &add;
     }
     if (!all_found || last == nullptr || input_.lost_disks.excuse(*removal, read.end())) continue;

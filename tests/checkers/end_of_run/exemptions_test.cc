@@ -350,6 +350,24 @@ TEST(LostData, DoesNotReachAKeyThatIsFirstUsedLater) {
   }
 }
 
+TEST(LostData, HidesAMemberFromALaterRemovalOnlyOnAnotherNode) {
+  const auto outcome = [](size_t nodes, bool before_removal, const std::string& checker) {
+    Scenario s = store_of("set", nodes, {.order = kFresh, .survives_lost_disks = 0, .survives_power_loss = false});
+    const Value a = Map{{"member", "a"}}, b = Map{{"member", "b"}};
+    s.invoke(0, "add", "k", Map{{"member", "a"}, {"tag", "a"}}).ok(0);
+    if (before_removal) inject(s, "cut-power", "down", s.history.test.nodes);
+    s.invoke(0, "remove", "k", a).ok(0);
+    if (!before_removal) inject(s, "cut-power", "down", s.history.test.nodes);
+    s.invoke(0, "add", "k", Map{{"member", "b"}, {"tag", "b"}}).ok(0);
+    return check(s.read(1, "k", List{a, b}).final_read(9, "k", "n1", List{a, b}).history, checker).verdict;
+  };
+  for (const std::string checker : {"set", "quorum-reads"}) {
+    EXPECT_EQ(outcome(1, true, checker), Verdict::kInvalid);
+    EXPECT_EQ(outcome(1, false, checker), Verdict::kValid) << "the removal was lost";
+    EXPECT_EQ(outcome(3, true, checker), Verdict::kValid) << "only a node that the removal did not ask had kept it";
+  }
+}
+
 TEST(LostData, LetsAnEarlierVersionWinOverOneThatAnEmptyQuorumWrote) {
   Scenario s = store_of("cart", 3, {.order = kFresh, .survives_lost_disks = 0, .merge = "last-write-wins"});
   inject(put_in(s, "a"), "lose-disk", "disk-lost", {"n1", "n2"});
