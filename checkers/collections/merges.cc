@@ -12,6 +12,8 @@ namespace {
 
 constexpr std::string_view kLastWriteWins = "last-write-wins", kUnion = "union";
 
+bool is_likely(const std::optional<Cause>& cause) { return cause && cause->kind != Cause::kRareLag; }
+
 }  // namespace
 
 void Merges::turn_to(const KeyOperations& key, const CartHistory& cart) {
@@ -33,7 +35,7 @@ void Merges::turn_to(const KeyOperations& key, const CartHistory& cart) {
 std::optional<Cause> Merges::why_lost(const Operation& add, const ShownCart& shown) {
   if (input_.promises.merge != kLastWriteWins || crash_losses().crash_that_took(add, shown.read()) != nullptr)
     return std::nullopt;
-  return find_rival(add, shown, quiet_read(add, true, shown.read()));
+  return unless_too_frequent(find_rival(add, shown, quiet_read(add, true, shown.read())), add);
 }
 
 std::optional<Cause> Merges::why_returned(const Operation& add, const Operation& removal, const ShownCart& shown) {
@@ -41,8 +43,20 @@ std::optional<Cause> Merges::why_returned(const Operation& add, const Operation&
   if (const std::optional<Cause> forgotten = lag_.forgotten(add, removal)) return forgotten;
   const Operation* quiet = quiet_read(add, false, shown.read());
   if (input_.promises.merge == kUnion) return quiet != nullptr ? std::nullopt : why_a_copy_was_kept(removal);
-  if (const std::optional<Cause> rival = find_rival(removal, shown, quiet); rival || quiet != nullptr) return rival;
-  return lag_.base_behind(add, removal);  // the removal found nothing to remove, and so may have written nothing
+  const std::optional<Cause> rival = find_rival(removal, shown, quiet);
+  if (!is_likely(rival) && quiet == nullptr) {
+    // The removal found nothing to remove, and so may have written nothing.
+    if (const std::optional<Cause> behind = lag_.base_behind(add, removal)) return behind;
+  }
+  return unless_too_frequent(rival, removal);
+}
+
+// Reads only sample the lag of an external store. They show that a longer one is rare, not that it never happens.
+std::optional<Cause> Merges::unless_too_frequent(const std::optional<Cause>& cause, const Operation& write) {
+  if (!cause || is_likely(cause)) return cause;
+  if (!input_.promises.black_box || !input_.promises.finals_complete) return std::nullopt;
+  if (lost_to_rare_lag_.size() < 3 + input_.operations.all().size() / 100) lost_to_rare_lag_.insert(&write);
+  return lost_to_rare_lag_.contains(&write) ? cause : std::nullopt;
 }
 
 // Looks first at the changes next to `write`, since a rival that overlaps is the plainest witness. The writes before a
@@ -53,7 +67,7 @@ std::optional<Cause> Merges::find_rival(const Operation& write, const ShownCart&
   };
   const Change*& last = last_rivals_[&write];
   if (last != nullptr && !is_refuted(*last)) {
-    if (const std::optional<Cause> cause = as_rival(*last, write, shown)) return cause;
+    if (const std::optional<Cause> cause = as_rival(*last, write, shown); is_likely(cause)) return cause;
   }
   const auto place =
       std::ranges::lower_bound(changes_, write.invoked, {}, [](const Change& each) { return each.operation->invoked; });
@@ -65,7 +79,7 @@ std::optional<Cause> Merges::find_rival(const Operation& write, const ShownCart&
   };
   constexpr std::ptrdiff_t kNearby = 8;
   const std::ptrdiff_t before = place - changes_.begin(), after = changes_.end() - place;
-  for (std::ptrdiff_t step = 1; step <= std::max(before, after) && (!best || step <= kNearby); ++step) {
+  for (std::ptrdiff_t step = 1; step <= std::max(before, after) && (!is_likely(best) || step <= kNearby); ++step) {
     if (step < after) consider(place[step]);
     if (step <= before) consider(place[-step]);
   }
@@ -113,7 +127,7 @@ std::optional<Cause> Merges::why_later_may_miss(const Operation& later, const Op
   const bool keeps_own_writes =
       cause->kind == Cause::kAssumedLag || (cause->kind == Cause::kFault && effect_of(*cause->fault) == Effect::kDown);
   if (!keeps_own_writes || !lag_.share_a_replica(write, later)) return cause;
-  return observed().refutes_own_lag(later.start() - write.end()) ? std::nullopt : cause;
+  return observed().refutes_own_lag(later.start() - write.end()) ? Cause{Cause::kRareLag} : cause;
 }
 
 // Clocks let an earlier write win only if they are wrong. But some stores, such as CouchDB, count versions instead, and
@@ -127,7 +141,8 @@ std::optional<Cause> Merges::why_earlier_may_win(const Operation& earlier, const
   const bool is_refuted = observed().refutes_lag(earlier.node(), write.node(), undisturbed);
   if (const Event* fault = lag_.fault_during(earlier.start(), is_refuted ? earlier.end() : write.end()))
     return Cause{Cause::kFault, fault};
-  return is_refuted || lag_.share_a_replica(earlier, write) ? std::nullopt : std::optional(Cause{Cause::kAssumedLag});
+  if (lag_.share_a_replica(earlier, write)) return std::nullopt;
+  return Cause{is_refuted ? Cause::kRareLag : Cause::kAssumedLag};
 }
 
 const Sightings& Merges::sightings() {
@@ -172,8 +187,11 @@ std::string Merges::no_rival(std::string_view name, const Operation* quiet_read)
   }
   return fmt::format(
       " Last-write-wins does not explain this: no write that the read could reflect was concurrent with {}, {}or "
-      "preceded it by less than the clock error.",
-      name, lag_.is_replicated() ? "could have missed it on a lagging replica, " : "");
+      "preceded it by less than the clock error.{}",
+      name, lag_.is_replicated() ? "could have missed it on a lagging replica, " : "",
+      lost_to_rare_lag_.empty() ? ""
+                                : " (This assumes that replicas seldom lag for longer than reads show. If nodes pass "
+                                  "writes on to other nodes, declare `replicas` in the target file.)");
 }
 
 std::string Merges::no_cause_of_loss(const Operation& add, const Operation& read) {

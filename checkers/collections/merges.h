@@ -6,6 +6,7 @@
 
 #include <optional>
 #include <unordered_map>
+#include <unordered_set>
 #include <vector>
 
 #include "checkers/collections/cart_history.h"
@@ -39,6 +40,7 @@ class Merges {
     const Addition* addition = nullptr;  // null for a removal
   };
   std::optional<Cause> find_rival(const Operation& write, const ShownCart& shown, const Operation* quiet_read);
+  std::optional<Cause> unless_too_frequent(const std::optional<Cause>& cause, const Operation& write);
   std::optional<Cause> as_rival(const Change& change, const Operation& write, const ShownCart& shown);
   std::optional<Cause> why_concurrent(const Change& change, const Operation& write);
   std::optional<Cause> why_later_may_miss(const Operation& later, const Operation& write);
@@ -56,6 +58,7 @@ class Merges {
   const CartHistory* cart_ = nullptr;
   std::vector<Change> changes_;  // those that may have taken effect, in order of invocation
   std::unordered_map<const Operation*, const Change*> last_rivals_;  // most reads that miss a write have the same one
+  std::unordered_set<const Operation*> lost_to_rare_lag_;            // of all keys
   // These are computed when they are first needed. The first is about the key, the others about the run.
   std::optional<Sightings> sightings_;
   std::optional<CrashLosses> crash_losses_;

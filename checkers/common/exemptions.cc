@@ -53,6 +53,7 @@ void Exemptions::add(std::string_view anomaly, const Operation& write, const Ope
   ++kind->count;
   kind->assumed += cause.is_assumed();
   on_busy_machine_ = on_busy_machine_ || cause.kind == Cause::kBusyMachine;
+  by_rare_lag_ = by_rare_lag_ || cause.kind == Cause::kRareLag;
   if (!replaces_witness) return;
   std::vector<const Operation*> cast = {&write, &read};
   if (cause.rival != nullptr) cast.push_back(cause.rival);
@@ -65,6 +66,12 @@ void Exemptions::add(std::string_view anomaly, const Operation& write, const Ope
 
 void Exemptions::move_into(Result& result) {
   for (Exemption& kind : kinds_) result.exemptions.push_back(std::move(kind));
+  if (by_rare_lag_) {
+    result.summary += "; merging explains some losses only if a replica lagged for longer than any read shows";
+    result.doubt(
+        "run with a higher --rate, so that reads measure the lag better; if nodes pass writes on to other nodes, "
+        "declare `replicas` in the target file");
+  }
   if (!on_busy_machine_) return;
   result.summary += "; a replica lagged for longer than the settle time, but the machine was overloaded";
   result.doubt(kAdviceForBusyMachine);

@@ -21,12 +21,14 @@ struct Cause {
     kWriteBack,    // `rival` is a concurrent read, which may have stored what it had merged
     kAssumedLag,   // a replica may have been behind without a fault, which cannot be seen from outside
     kBusyMachine,  // only a busy machine can have kept a replica behind for so long; the result is unknown
+    kRareLag,      // only a longer lag than the run's reads show can have let `rival` win; the result is unknown
   };
   Kind kind = kOverlap;
   const Event* fault = nullptr;
   const Operation* rival = nullptr;  // the write that can have won; null if a replica merely lacked the write
 
   bool is_assumed() const { return kind >= kUnanswered; }
+  bool is_doubtful() const { return kind >= kBusyMachine; }
 };
 
 // Counts exempted anomalies by their kind, and keeps one witness of each kind: an observed one, if there is any.
@@ -38,7 +40,7 @@ class Exemptions {
 
  private:
   std::vector<Exemption> kinds_;
-  bool on_busy_machine_ = false;
+  bool on_busy_machine_ = false, by_rare_lag_ = false;
 };
 
 // Names a record of the nemesis, as in "kill of n2 at 1.300 s (event 57)".

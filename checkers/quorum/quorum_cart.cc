@@ -145,7 +145,7 @@ bool CartReads::exempts(const Operation& read, const Operation& write, const Ope
         removed != nullptr ? merges_.why_returned(*removed, write, *shown_) : merges_.why_lost(write, *shown_);
     if (merged) cause = merged;
   }
-  if (cause && (!exempted_ || cause->kind == Cause::kBusyMachine)) exempted_.emplace(&write, *cause);
+  if (cause && (!exempted_ || cause->is_doubtful())) exempted_.emplace(&write, *cause);
   return cause.has_value();
 }
 

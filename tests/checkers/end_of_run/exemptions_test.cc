@@ -111,13 +111,30 @@ TEST(LastWriteWins, AnEarlierWriteWinsOnlyByAWrongClockOrAcrossAFault) {
     put_in(s, "a").wait(seconds(1));
     put_in(s, "b", "n2");
     if (!before) inject(s, fault, effect, {"n1", "n2", "n3"});
-    return ending_with(s, {"a"});
+    const Result result = check(Scenario(s).final_read(9, "k", "n1", cart_of({"a"})).history, "cart");
+    return result.verdict == Verdict::kUnknown ? "unknown" : ending_with(s, {"a"});
   };
   EXPECT_WITNESS(outcome("skew-clock", "clock-off", true), "may have won, because of skew-clock of n1");
   EXPECT_WITNESS(outcome("start-partition", "cut", true), "the earlier addition");
-  EXPECT_EQ(outcome("cut-clients", "clients-cut", true), "lost addition");
-  EXPECT_EQ(outcome("skew-clock", "clock-off", false), "lost addition");
-  EXPECT_EQ(outcome("cut-power", "down", false), "lost addition");
+  EXPECT_EQ(outcome("cut-clients", "clients-cut", true), "unknown");
+  EXPECT_EQ(outcome("skew-clock", "clock-off", false), "unknown");
+  EXPECT_EQ(outcome("cut-power", "down", false), "unknown");
+}
+
+TEST(LastWriteWins, ALagThatNoReadShowsMayBeRareButNotFrequent) {
+  const auto verdict = [](int losses) {
+    Scenario s = store_of("cart", 3, {.merge = "last-write-wins"});
+    for (int number = 0; number < 8 + losses; ++number) {
+      const std::string key = std::to_string(number);
+      s.invoke(0, "add", key, addition("a", 1, "a"), through("n1")).ok(0);
+      if (number < 8) s.invoke(1, "read", key, {}, through("n2")).ok(1, cart_of({"a"}));
+      if (number >= 8) s.wait(seconds(1)).invoke(1, "add", key, addition("b", 1, "b"), through("n2")).ok(1);
+      s.final_read(9, key, "n1", cart_of({"a"}));
+    }
+    return check(s.history, "cart").verdict;
+  };
+  EXPECT_EQ(verdict(3), Verdict::kUnknown);
+  EXPECT_EQ(verdict(4), Verdict::kInvalid);
 }
 
 TEST(LastWriteWins, VersionsMayBeCountedUnlessReadsShowThatReplicasAreFast) {
