@@ -276,6 +276,7 @@ class PtraceSupervisor final : public Supervisor {
   }
 
   Outcome on_call(const Call& call) {
+    if (extension_ != nullptr) watchdog_.pay_for_call();
     if (const auto denied = denied_argument(call.tracee)) {
       if (extension_ != nullptr) extension_->note_denial(denied->what);
       return call.answer(-denied->error);

@@ -35,13 +35,14 @@ class Ticker {
 class Watchdog {
  public:
   // The watchdog gives up on a program that exceeds its allowance of CPU time by this much, or that has a thread
-  // blocked in the kernel for this long in real time. The allowance grows when virtual time passes, and when the
-  // program writes output.
+  // blocked in the kernel for this long in real time. The allowance grows when virtual time passes, when the
+  // program writes output, and with each intercepted call of a server.
   static constexpr std::chrono::seconds kTimeout{4};
   explicit Watchdog(std::chrono::seconds timeout) : timeout_(timeout) {}
 
   void pay_for_time(std::chrono::nanoseconds virtual_time) { paid_ += 2 * virtual_time; }
   void pay_for_output() { paid_ += std::chrono::milliseconds(500); }
+  void pay_for_call() { paid_ += std::chrono::microseconds(50); }  // the kernel charges the program for its stop
   void note_stop() { asleep_since_.reset(); }
 
   // These checks return "" if all is well. Otherwise they return a complaint to put after the program's name, such as
