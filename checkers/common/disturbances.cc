@@ -24,6 +24,7 @@ bool undoes(const Event& record, const Event& fault, const Value& node) {
   constexpr std::pair<std::string_view, std::string_view> kByName[] = {{"bad-network", "good-network"},
                                                                        {"slow-links", "fast-links"},
                                                                        {"narrow-links", "wide-links"},
+                                                                       {"copy-disk", "copy-disk"},
                                                                        {"reset-connections", "reset-connections"}};
   const std::pair effects(effect_of(fault), effect_of(record));
   if (effects == std::pair(kCut, kWhole)) return true;
@@ -42,9 +43,16 @@ std::vector<Disturbance> disturbances_in(const std::vector<const Event*>& record
   for (const Event* record : records) {
     if (is_look(record->f)) continue;
     if (record->fields["done"].boolean()) {
+      List restarted;  // a new process is not paused, even if the one before it was
+      for (const size_t place : open) {
+        if (effect_of(*record) == Effect::kUp && undoes(*record, *all[place].fault, all[place].node))
+          restarted.push_back(all[place].node);
+      }
       std::erase_if(open, [&](size_t place) {
         Disturbance& each = all[place];
-        if (!record->fields["error"].is_null() || !undoes(*record, *each.fault, each.node)) return false;
+        const bool ends = undoes(*record, *each.fault, each.node) ||
+                          (effect_of(*each.fault) == Effect::kPaused && std::ranges::count(restarted, each.node) > 0);
+        if (!record->fields["error"].is_null() || !ends) return false;
         each.undone = record->time;
         return true;
       });

@@ -317,6 +317,20 @@ TEST(StaleReads, NeedAReplicaThatCanStillBeBehind) {
   }
 }
 
+TEST(StaleReads, AreNotAllowedForEverByABackupOrByThePauseOfAKilledProcess) {
+  const auto outcome = [](const std::vector<std::pair<std::string, std::string>>& faults, Nanos ago) {
+    Scenario s = store_of("counter", 3, {});
+    s.invoke(0, "add", "k", 1, through("n1")).ok(0).wait(seconds(9));
+    for (const auto& [name, effect] : faults) inject(s, name, effect, {"n2"});
+    let_all_answer(s);
+    return outcome_of(s.wait(ago).invoke(1, "read", "k", {}, through("n1")).ok(1, 0), "quorum-reads");
+  };
+  EXPECT_EQ(outcome({{"copy-disk", ""}}, seconds(9)), "stale read");
+  EXPECT_WITNESS(outcome({{"copy-disk", ""}}, seconds(1)), "because of copy-disk");
+  EXPECT_EQ(outcome({{"pause", "paused"}, {"kill", "down"}, {"restart", "up"}}, seconds(9)), "stale read");
+  EXPECT_WITNESS(outcome({{"pause", "paused"}, {"restart", "up"}}, seconds(9)), "because of pause");
+}
+
 TEST(StaleReads, AreUnknownOnABusyMachine) {
   Scenario s = store_of("counter", 3, {});
   s.invoke(0, "add", "k", 1).ok(0).wait(seconds(4)).read(1, "k", 0);
