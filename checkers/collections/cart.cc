@@ -249,7 +249,7 @@ void CartChecker::check_returned(const Addition& addition) {
 
 // Checks that removed members stay removed, for a store that does not report which additions a removal deleted. It
 // takes the last removal that began after all additions of its member were acknowledged. That removal has found them,
-// unless its replica can have been behind. A node that holds every key is never behind what it has acknowledged itself.
+// unless its replica can have been behind. A settled node that holds every key is not behind what it has acknowledged.
 void CartChecker::check_removed_members(const KeyOperations& key) {
   struct Member {
     std::vector<const Operation*> additions;  // the additions that may have taken effect
@@ -266,7 +266,9 @@ void CartChecker::check_removed_members(const KeyOperations& key) {
     const auto removal = std::find_if(member.removals.rbegin(), member.removals.rend(), [&](const Operation* remove) {
       return std::ranges::all_of(member.additions, [&](const Operation* add) {
         return add->returned < remove->invoked &&
-               (input_.promises.strict || lag_.share_a_replica(*add, *remove) || !lag_.behind(*add, *remove));
+               (input_.promises.strict ||
+                (lag_.share_a_replica(*add, *remove) && !lag_.may_be_catching_up(*add, *remove)) ||
+                !lag_.behind(*add, *remove));
       });
     });
     if (member.additions.empty() || removal == member.removals.rend()) continue;

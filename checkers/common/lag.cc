@@ -88,8 +88,20 @@ const Event* Lag::unsettled_fault(Nanos from, Nanos until) const {
 }
 
 bool Lag::share_a_replica(const Operation& first, const Operation& second) const {
+  const auto may_wipe = [&](const Unsettled& each) {
+    return each.fault->f == "begin" && each.fault->time <= second.end() && each.undone >= first.start() &&
+           each.node.string() == first.node();
+  };
   return input_.promises.opaque() && !input_.promises.guarantees.copies && first.node() == second.node() &&
-         input_.lost_disks.beyond(0, first.start()).value_or(Nanos::max()) > second.end();
+         input_.lost_disks.beyond(0, first.start()).value_or(Nanos::max()) > second.end() &&
+         std::ranges::none_of(all_disturbances_, may_wipe);
+}
+
+bool Lag::may_be_catching_up(const Operation& first, const Operation& second) const {
+  return bounded_ && std::ranges::any_of(all_disturbances_, [&](const Unsettled& each) {
+           return each.fault->time <= second.end() && each.settled >= first.start() &&
+                  each.node.string() == first.node() && effect_of(*each.fault) != Effect::kClockOff;
+         });
 }
 
 bool Lag::keeps_every_key_everywhere() const {

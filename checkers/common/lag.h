@@ -35,6 +35,8 @@ class Lag {
   std::optional<Cause> base_behind(const Operation& write, const Operation& later) const;
   // True if both went through one node, which holds every key, and no node lost its data between them.
   bool share_a_replica(const Operation& first, const Operation& second) const;
+  // True if the node of both may have passed one of them on, because it had not settled after a fault of its own.
+  bool may_be_catching_up(const Operation& first, const Operation& second) const;
   // True if the store has declared that every node holds every key, and no fault wipes or replaces a node.
   bool keeps_every_key_everywhere() const;
   // True if, in such a store, `write` had its time to settle before any fault, and no node has forgotten it since.

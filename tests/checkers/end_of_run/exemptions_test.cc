@@ -399,6 +399,25 @@ TEST(LostData, HidesAMemberFromALaterRemovalOnlyOnAnotherNode) {
   }
 }
 
+TEST(Removals, MayMissWhatTheirNodeAcknowledgedOnlyAfterAFaultOfThatNode) {
+  const auto outcome = [](const std::string& fault, const std::string& node, Nanos rest) {
+    Scenario s = store_of("set", 3, {});
+    const Value a = Map{{"member", "a"}}, b = Map{{"member", "b"}};
+    for (const std::string name : {"a", "b"})
+      s.invoke(0, "add", "k", Map{{"member", name}, {"tag", name}}, through("n1")).ok(0);
+    inject(s, fault, fault == "kill" ? "down" : "", {node});
+    inject(s, fault == "kill" ? "restart" : "end", fault == "kill" ? "up" : "", {node});
+    let_all_answer(s);
+    s.wait(rest).invoke(0, "remove", "k", a, through("n1")).ok(0);
+    return finding_of(s.final_read(9, "k", "n1", List{a, b}), "set");
+  };
+  for (const std::string fault : {"kill", "begin"}) {
+    EXPECT_EQ(outcome(fault, "n1", seconds(1)), "valid") << "n1 passed the removal on, or was wiped";
+    EXPECT_EQ(outcome(fault, "n2", seconds(1)), "lost removal");
+    EXPECT_EQ(outcome(fault, "n1", seconds(9)), "lost removal");
+  }
+}
+
 TEST(LostData, LetsAnEarlierVersionWinOverOneThatAnEmptyQuorumWrote) {
   Scenario s = store_of("cart", 3, {.order = kFresh, .survives_lost_disks = 0, .merge = "last-write-wins"});
   inject(put_in(s, "a"), "lose-disk", "disk-lost", {"n1", "n2"});
