@@ -131,6 +131,8 @@ std::vector<CallRule> rules_for(const std::vector<KernelHandler>& handlers) {
   std::vector<CallRule> rules = {{SYS_epoll_wait, SCMP_ACT_ALLOW, {{3, SCMP_CMP_EQ, 0, 0}}},
                                  {SYS_epoll_pwait, SCMP_ACT_ALLOW, {{3, SCMP_CMP_EQ, 0, 0}}}};
   for (const KernelHandler& handler : handlers) rules.push_back({handler.number, SCMP_ACT_TRACE(0)});
+  // This is fstat(2), which has no path to translate. An earlier rule for the call overrides it.
+  rules.push_back({SYS_newfstatat, SCMP_ACT_ALLOW, {{3, SCMP_CMP_MASKED_EQ, AT_EMPTY_PATH, AT_EMPTY_PATH}}});
   return rules;
 }
 

@@ -8,7 +8,9 @@ count=$(echo "$nodes" | wc -w)
 
 # The replicas come first, because a sentinel looks for new ones only every 10 s.
 redis-cli -h "${first%:*}" -p "${first#*:}" info replication | grep -c state=online | grep -x $((count - 1))
-for node in $nodes; do
+# An earlier attempt has configured all sentinels if it got to the last one.
+last=${1##*,}
+redis-cli -h "${last%:*}" -p 26379 --csv sentinel master main | grep -q '"failover-timeout","2000"' || for node in $nodes; do
   sentinel="redis-cli -e -h ${node%:*} -p 26379"
   $sentinel sentinel get-master-addr-by-name main | grep -q . ||
     $sentinel sentinel monitor main "${first%:*}" "${first#*:}" $((count / 2 + 1))
