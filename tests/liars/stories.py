@@ -53,6 +53,8 @@ def run_planted(words: list[str], folder: Path) -> set[str]:
     calm = [line for line in lines if re.match(r"#|@\S+ p\d", line)]
     if not with_faults or calm == lines:
         return set()
+    joined = {node for line in lines if line.split()[1:2] == ["join"] for node in line.split()[2:]}
+    calm = [re.sub(r" via (\S+)", lambda via: "" if via[1] in joined else via[0], line) for line in calm]
     (folder / "calm.txt").write_text("".join(calm))
     return with_faults - violated(harness(folder, "run", "--sim", "--schedule", "calm.txt", "--store", "calm"))
 
