@@ -60,8 +60,8 @@ void add_fault_handlers(RunContext& run) {
     faults.add(std::make_unique<CrashPoints>(faults, run.loop, run.environment.hosts,
                                              kLead + run.settings.world.longest_latency));
   }
-  faults.add(std::make_unique<CustomFaults>(faults, run.environment, std::move(custom_commands),
-                                            run.system.traits().starts_within));
+  faults.add(std::make_unique<CustomFaults>(faults, run.environment, run.settings.cluster.faults.custom,
+                                            std::move(custom_commands), run.system.traits().starts_within));
   faults.add(run.plan.member_handler(run));
   faults.add(std::make_unique<AckerKills>(faults));
 }

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <memory>
 #include <vector>
 
@@ -48,7 +49,11 @@ void CustomFaults::carry_out(nemesis::FaultEvent::Action action, const std::stri
     command_.emplace(*environment_.io, argv, environment_.loop.now() + limit_,
                      std::bind_front(&CustomFaults::finish, this, event));
   };
-  faults_.take_turn(start, commands.is_maintenance ? Faults::Turn::kInterruptible : Faults::Turn::kExclusive);
+  // A schedule may have stopped the node for the command, which then has to end before the node goes on.
+  const nemesis::CustomFault& kind = *std::ranges::find(kinds_, name, &nemesis::CustomFault::name);
+  const bool is_offline = begins && !kind.is_routine && faults_.is_away(node);
+  faults_.take_turn(start,
+                    kind.is_maintenance && !is_offline ? Faults::Turn::kInterruptible : Faults::Turn::kExclusive);
 }
 
 void CustomFaults::finish(const nemesis::FaultEvent& event, const Hosts::Status& command) {

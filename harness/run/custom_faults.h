@@ -8,6 +8,7 @@
 #include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "harness/run/environment.h"
 #include "harness/run/faults.h"
@@ -21,8 +22,13 @@ class CustomFaults : public FaultHandler {
   using Commands = std::map<std::string, std::map<std::string, CustomCommands>>;  // by node, then by fault
 
   // A command is repeated until it succeeds, for at most `limit`.
-  CustomFaults(Faults& faults, const Environment& environment, Commands commands, std::chrono::milliseconds limit)
-      : faults_(faults), environment_(environment), commands_(std::move(commands)), limit_(limit) {}
+  CustomFaults(Faults& faults, const Environment& environment, std::vector<nemesis::CustomFault> kinds,
+               Commands commands, std::chrono::milliseconds limit)
+      : faults_(faults),
+        environment_(environment),
+        kinds_(std::move(kinds)),
+        commands_(std::move(commands)),
+        limit_(limit) {}
 
   bool take(const nemesis::FaultEvent& fault) override;
   void stop() override {}
@@ -34,6 +40,7 @@ class CustomFaults : public FaultHandler {
 
   Faults& faults_;
   const Environment& environment_;
+  const std::vector<nemesis::CustomFault> kinds_;
   const Commands commands_;
   const std::chrono::milliseconds limit_;
   std::set<std::pair<std::string, std::string>> begun_;  // the faults in force, as pairs of fault name and node

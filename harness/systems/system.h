@@ -99,7 +99,6 @@ struct CustomCommands {
   bool wipes_node = false;  // the node's disk is wiped after the command `begin` has run
   // If not empty, this command line replaces Launch::node when the node restarts after the fault.
   std::vector<std::string> restart = {};
-  bool is_maintenance = false;  // later faults do not wait for its command
 };
 
 // The command lines for one host. Only `node` is required.

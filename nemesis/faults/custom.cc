@@ -21,7 +21,7 @@ void add_custom(ScheduleBuilder& builder, const CustomFault& fault, const Strike
 }
 
 // Schedules the target file's custom faults, taking them in turn. Other faults are kept away from these times, because
-// the admin commands of a custom fault tend to fail during another fault. Maintenance has to bear that.
+// the admin commands of a custom fault tend to fail during another fault. Routine maintenance has to bear that.
 void draw_custom(ScheduleBuilder& builder) {
   const Settings& settings = builder.settings;
   Random random = random_of("custom", settings.seed);
@@ -30,7 +30,7 @@ void draw_custom(ScheduleBuilder& builder) {
   while (const std::optional<Span> span = track.next()) {
     const CustomFault& fault = settings.custom_faults[turn++ % settings.custom_faults.size()];
     add_custom(builder, fault, {*span, aimed(settings, settings.nodes, 1, random)});
-    if (!fault.is_maintenance) builder.reserve({span->from, span->to + settings.interval / 4});
+    if (!fault.is_routine) builder.reserve({span->from, span->to + settings.interval / 4});
   }
 }
 

@@ -165,8 +165,7 @@ class ProgramTarget : public System {
     for (const auto& [name, fault] : target_.faults) {
       Words restart = filled(fault.restart_with);
       if (!restart.empty()) restart.insert(restart.begin(), launch.node.begin(), launch.node.end());
-      launch.faults[name] = {filled(fault.begin), filled(fault.end), fault.node == "wiped", std::move(restart),
-                             fault.is_maintenance()};
+      launch.faults[name] = {filled(fault.begin), filled(fault.end), fault.node == "wiped", std::move(restart)};
     }
     return launch;
   }

@@ -91,12 +91,13 @@ std::string read_fault(const std::string& name, const toml::table& section, Targ
   read_words(fields, "begin", fault.begin, target);
   read_words(fields, "end", fault.end, target);
   read_words(fields, "restart_with", fault.restart_with, target);
+  const bool is_maintenance = fault.node == "running" && fault.end.empty() && fault.restart_with.empty();
   bool is_routine = false;
   fields.boolean("routine", is_routine);
-  if (is_routine && !fault.is_maintenance())
+  if (is_routine && !is_maintenance)
     fields.refuse("routine", "only a fault that has nothing but `begin` can be routine");
   if (std::string error = fields.error(); !error.empty()) return error;
-  target.settings.faults.custom.push_back({name, fault.node != "running", fault.is_maintenance(), is_routine});
+  target.settings.faults.custom.push_back({name, fault.node != "running", is_maintenance, is_routine});
   return fault.begin.empty() ? fmt::format("[fault.{}] begin is missing: give the command that injects the fault", name)
                              : "";
 }

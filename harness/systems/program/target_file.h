@@ -18,8 +18,6 @@ struct TargetFault {
   std::vector<std::string> begin;
   std::vector<std::string> end;
   std::vector<std::string> restart_with;  // extra arguments for the node when it restarts after the fault
-
-  bool is_maintenance() const { return node == "running" && end.empty() && restart_with.empty(); }
 };
 
 // The consistency guarantee that a store declares for one workload.

@@ -86,6 +86,12 @@ class Maintenance(Simulated):
             self.carry_out(f"--sim {flags} --time-limit 2s", f"@0s {WRITE}; @0.1s begin backup n1; @0.2s kill n1; @0.3s restart n1")
             self.assertEqual([each["f"] for each in self.faults()][:3], order)
 
+    def test_a_restart_waits_for_a_command_on_a_node_that_is_down(self) -> None:
+        for more, order in ("", ["kill", "begin", "restart"]), ("routine = true", ["kill", "restart", "begin"]):
+            flags = self.target(more=f'[fault.backup]\nbegin = ["sleep", "1"]\n{more}')
+            self.carry_out(f"--sim {flags} --time-limit 2s", f"@0s {WRITE}; @0.1s kill n1; @0.2s begin backup n1; @0.3s restart n1")
+            self.assertEqual([each["f"] for each in self.faults()][:3], order)
+
     def test_real_nodes_are_killed_while_the_command_runs(self) -> None:
         restarted = '["sh", "-c", "test $(wc -l <{folder}/starts) = 2"]'
         flags = self.store_that("pass", f"os.system('echo >>{self.folder}/starts')").removeprefix("--sim")
