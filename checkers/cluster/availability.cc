@@ -182,7 +182,7 @@ int64_t judge_probes(const CheckerInput& input, Findings& findings) {
       witness.events = {event->index};
       witness.replicas = {probe["node"].string()};
       witness.explanation = fmt::format(
-          "A node refuses requests although the faults are over. After the final reads, {} was sent {} requests to "
+          "A node refuses requests at the end of the run. After the final reads, {} was sent {} requests to "
           "write and read some keys, with "
           "retries. It answered {} of them; the next one failed: {}",
           probe["node"].string(), probe["asked"].integer(), probe["answered"].integer(), probe["error"].string());

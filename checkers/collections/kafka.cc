@@ -165,7 +165,7 @@ Result check_kafka(const CheckerInput& input) {
         fmt::format("; {} could not be checked, because no final poll read that far", count(unjudged, "other message"));
   }
   if (const int64_t others = findings.count() - lost; others > 0)
-    result.summary += fmt::format("; but sends, polls and commits disagree about offsets in {}", count(others, "case"));
+    result.summary += fmt::format("; sends, polls and commits disagree about offsets in {}", count(others, "case"));
   if (!logs.cycle.empty()) {
     result.summary += "; transactions poll each other's messages";
     findings.add([&] {

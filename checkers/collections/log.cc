@@ -232,14 +232,25 @@ class WholeLogJudge {
   std::set<std::string> gone_;                          // the known records that some final read misses
 };
 
+std::string_view meaning_of(std::string_view anomaly) {
+  if (anomaly == kLogWords.two_at_one_offset) return "one offset held two different records";
+  if (anomaly == kLogWords.duplicate) return "one record was at two offsets";
+  if (anomaly == kLogWords.from_nowhere) return "a read returned a record that nobody had appended";
+  if (anomaly == kLogWords.failed_append) return "a failed append took effect";
+  if (anomaly == kLogWords.append_goes_back) return "a later append got a lower offset";
+  if (anomaly == kLogWords.read_goes_back) return "a read returned offsets out of order or twice";
+  return anomaly == kLogWords.read_skips ? "a read skipped a record" : anomaly;
+}
+
 std::string log_summary(const LogTally& tally) {
   std::vector<std::string> parts = {
       tally.judged > 0          ? lost_of(tally.lost, tally.judged, "record")
       : tally.acknowledged == 0 ? "no append was acknowledged"
                                 : "nothing was checked: no acknowledged record could be compared with a final read"};
-  if (tally.on_some_nodes > 0) parts.push_back(fmt::format("{} missing at some nodes", tally.on_some_nodes));
+  if (tally.on_some_nodes > 0)
+    parts.push_back(fmt::format("{} missing at some nodes", count(tally.on_some_nodes, "record")));
   for (const auto& [anomaly, times] : tally.anomalies)
-    parts.push_back(fmt::format("{} of the anomaly \"{}\"", count(times, "case"), anomaly));
+    parts.push_back(fmt::format("{} ({})", meaning_of(anomaly), count(times, "time")));
   if (tally.stale_reads > 0)
     parts.push_back(fmt::format("{} of {} lacked the newest records", tally.stale_reads, count(tally.reads, "read")));
   if (tally.unread_logs > 0) parts.push_back(fmt::format("{} not read at the end", count(tally.unread_logs, "log")));

@@ -10,6 +10,16 @@
 namespace checkers {
 namespace {
 
+// Of a read, says only whether it has `member`: an excerpt of the whole set may not show that.
+std::string describe_for(std::string_view member, const Operation& operation) {
+  if (operation.f() != "read" || !operation.ok()) return describe_with_end(operation);
+  const bool shown = std::ranges::any_of(operation.result().list(),
+                                         [&](const Value& entry) { return entry["member"].string() == member; });
+  const std::string node = operation.node();
+  return fmt::format("{}{}, which returned a set {} \"{}\"", describe(operation),
+                     node.empty() ? "" : " through " + node, shown ? "with" : "without", member);
+}
+
 struct MemberRegisters {
   linear::History history;
   std::vector<const Operation*> sources;  // of each operation of `history`
@@ -38,12 +48,12 @@ struct MemberRegisters {
     std::vector<std::string> names;
     for (const size_t position : violation.operations) {
       names.push_back(
-          fmt::format("{:c} = {}", 'A' + static_cast<int>(cast.size()), describe_with_end(*sources[position])));
+          fmt::format("{:c} = {}", 'A' + static_cast<int>(cast.size()), describe_for(member, *sources[position])));
       cast.push_back(sources[position]);
     }
     return make_witness(violation.anomaly, cast,
-                        fmt::format("Let {}. Consider a register that says whether {} is in the set. {}", join(names),
-                                    member, violation.because));
+                        fmt::format("Let {}. The only value that matters here is whether \"{}\" is in the set. {}",
+                                    join(names), member, violation.because));
   }
 };
 

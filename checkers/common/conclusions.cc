@@ -24,7 +24,7 @@ constexpr struct {
     {"returned item|lost removal", "Something that was removed from {} is there again."},
     {"applied twice", "An operation on {} took effect more than once."},
     {"stale read", "A client found {} in a state that was already out of date."},
-    {"stale replica", "After the faults, some nodes still give a wrong answer for {}."},
+    {"stale replica", "At the end of the run, some nodes still give a wrong answer for {}."},
     {"new value, then old|replaced value seen|superseded value returned",
      "A value of {} was seen after it had been replaced."},
     {"superseded sibling", "A read of {} returned a value together with the one that had replaced it."},
@@ -57,17 +57,17 @@ constexpr struct {
     {"sum too low|failed decrement counted", "The value of {} is lower than the clients' increments can explain."},
     {"impossible sum", "The value of {} is not a sum of increments that clients sent."},
     {"counter went back", "A read of {} misses increments that had already taken effect."},
-    {"replicas differ", "The replicas of {} still differ after the faults are over."},
-    {"final reads differ|final values differ", "Reads of {} still disagree after the faults are over."},
+    {"replicas differ", "The replicas of {} still differ at the end of the run."},
+    {"final reads differ|final values differ", "Reads of {} still disagree at the end of the run."},
     {"update held aside",
      "An update of {} remains in a hint or an extra copy on one node, and is missing from the replicas."},
     {"too few holders", "A write to {} was acknowledged by fewer nodes than it asked for."},
     {"more homes than replicas", "More than N different nodes acted as replicas of {} when they acknowledged writes."},
     {"two tables of one epoch", "The same epoch has two different routing tables."},
     {"epoch went back", "A node went back to an older routing table."},
-    {"key is refused|no recovery", "The store does not answer for {}, although the faults are over."},
+    {"key is refused|no recovery", "At the end of the run, the store does not answer requests for {}."},
     {"malformed answer|malformed range", "The store sent a malformed response."},
-    {"another answer", "An echo differs from what was sent."},
+    {"another answer", "The reply to an echo request differs from the message that was sent."},
     {"duplicate id", "The same id was given out twice."},
     {"unexpected account", "An account holds money that nobody gave it."},
     {"two writes at one revision|revision from the future|revision goes back",
@@ -81,7 +81,7 @@ constexpr struct {
     {"impossible balance|account without balance", "A read shows no valid balance for an account."},
     {"diverging records|two messages at one offset", "One offset of {} holds two different entries."},
     {"reordered appends|send goes back", "A later entry of {} comes before an earlier one."},
-    {"reordered read|poll goes back", "A read of {} goes back to an offset that it has passed."},
+    {"reordered read|poll goes back", "A read of {} returned offsets out of order, or the same offset again."},
     {"read skips a record|poll skips a message", "A read of {} skips an entry."},
     {"offset that nobody committed", "The committed offset of {} is higher than any offset that clients committed."},
     {"read your writes", "A process did not see its own write to {}."},
@@ -111,7 +111,11 @@ std::string conclusion_of(const Witness& witness) {
   for (const std::string_view order : {"-process", "-realtime"}) {
     if (anomaly.ends_with(order)) anomaly.remove_suffix(order.size());
   }
-  const std::string key = witness.key.empty() ? "the key" : fmt::format("\"{}\"", excerpt(witness.key));
+  // "register:1" is plainly a key, but "0" and "broadcast" are not.
+  const char* label = witness.key.find(':') == std::string::npos ? "key " : "";
+  const bool of_all = anomaly == "applied twice" || anomaly == "stale replica" || anomaly == "no recovery";
+  const char* unnamed = of_all ? "the data" : "the key";
+  const std::string key = witness.key.empty() ? unnamed : fmt::format("{}\"{}\"", label, excerpt(witness.key));
   for (const auto& [anomalies, sentence] : kConclusions) {
     if (fmt::format("|{}|", anomalies).find(fmt::format("|{}|", anomaly)) == std::string::npos) continue;
     std::string text = fmt::format(fmt::runtime(sentence), key);

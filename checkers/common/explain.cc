@@ -45,15 +45,17 @@ std::string excerpt(std::string text) {
 // The word between an operation and its key: a read *of*, an enqueue *to*.
 static std::string_view preposition_of(const std::string& f) {
   if (f == "read" || f == "get" || f == "drain") return "of";
-  if (f == "acquire" || f == "release" || f == "generate") return "on";
+  if (f == "acquire" || f == "release" || f == "generate" || f == "cas" || f == "echo") return "on";
   return f == "remove" || f == "dequeue" ? "from" : "to";
 }
 
 std::string describe(const Operation& operation) {
   const Event& began = *operation.invocation;
   const bool by_owner = began.f == "acquire" || began.f == "release";
-  const std::string what =
+  std::string what =
       began.value.is_null() ? "" : fmt::format(" {} {}", by_owner ? "as owner" : "of", excerpt(to_json(began.value)));
+  if (const List& pair = began.value.list(); began.f == "cas" && pair.size() == 2)
+    what = fmt::format(" from {} to {}", excerpt(to_json(pair[0])), excerpt(to_json(pair[1])));
   // An imported history may have no times and no keys; the description then leaves them out.
   const bool timed = operation.end() != Nanos{0};
   std::string when = fmt::format("event {}", began.index);
@@ -70,12 +72,22 @@ std::string describe(const Operation& operation) {
                      what, preposition_of(began.f), began.key, when);
 }
 
+// Shortens the read of a set from [{"member":"a"}] to ["a"], so that more of it fits into an excerpt.
+static Value with_bare_members(const Value& result) {
+  List members;
+  for (const Value& entry : result.list()) {
+    if (entry.map().size() != 1 || !entry["member"].is_string()) return result;
+    members.push_back(entry["member"]);
+  }
+  return members.empty() ? result : Value(std::move(members));
+}
+
 std::string describe_with_end(const Operation& operation) {
   std::string text = describe(operation);
   const bool reads = operation.f() == "read" || operation.f() == "get" || operation.f() == "txn";
   if (reads && operation.ok()) {
     if (const std::string node = operation.node(); !node.empty()) text += fmt::format(" through {}", node);
-    return text + fmt::format(", which returned {}", excerpt(to_json(operation.result())));
+    return text + fmt::format(", which returned {}", excerpt(to_json(with_bare_members(operation.result()))));
   }
   if (operation.f() == "remove" && operation.result()["removed"].is_list()) {
     const Value& tags = operation.result()["removed"];

@@ -88,11 +88,22 @@ void Result::leave_out(std::string what, int64_t count) {
   if (count > 0) left_out.push_back({std::move(what), count});
 }
 
+// `what` is the name of a field in results.json. Some of these names do not say what is counted.
+static std::string describe_left_out(const std::string& what, int64_t number) {
+  if (what == "missing elements on nodes that were not drained")
+    return fmt::format("the loss of {}: never dequeued, but perhaps still on a node that was not drained",
+                       count(number, "enqueued element"));
+  if (what.starts_with("whether failed cas")) return fmt::format("{}: {}", what, count(number, "operation"));
+  if (what.starts_with("whether reads")) return fmt::format("{}: {}", what, count(number, "read"));
+  if (what.find("nodes accept writes") != std::string::npos) return fmt::format("{}: {}", what, count(number, "node"));
+  return fmt::format("{}: {}", what, number);
+}
+
 std::vector<std::string> not_tested(const Judgement& judgement) {
   std::vector<std::string> lines;
   for (const Result& result : judgement.results) {
     for (const auto& [what, number] : result.left_out) {
-      std::string line = what + ": " + std::to_string(number);
+      std::string line = describe_left_out(what, number);
       if (std::find(lines.begin(), lines.end(), line) == lines.end()) lines.push_back(std::move(line));
     }
   }

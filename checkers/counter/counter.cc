@@ -88,9 +88,10 @@ void CounterChecker::check_bounds(const CounterHistory& counter) {
       guess.suspects.push_back(read);
       return make_witness(
           guess.anomaly, guess.suspects,
-          fmt::format("Let A = {}. All increments {} 0 that any client had begun before A returned "
-                      "(event {}) add up to {}, yet A returned {}.{}",
-                      describe_with_end(*read), above ? "above" : "below", read->returned, bound, value, guess.words));
+          fmt::format("Let A = {}. Counting only the {} increments that could have taken effect before A returned "
+                      "(event {}) gives {} bound of {}, yet A returned {}.{}",
+                      describe_with_end(*read), above ? "positive" : "negative", read->returned,
+                      above ? "an upper" : "a lower", bound, value, guess.words));
     });
   }
 }

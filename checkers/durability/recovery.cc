@@ -82,8 +82,10 @@ Witness unanswered_witness(const std::string& key, const KeyRecovery& recovery, 
   const Nanos waited = failures.front()->start() - heal;
   failures.resize(std::min(failures.size(), kQuoted));
   std::vector<std::string> errors;
-  for (const Operation* read : failures)
-    errors.push_back(fmt::format("{}: {}", read->node(), excerpt(read->field("error").string())));
+  for (const Operation* read : failures) {
+    const std::string node = read->node() + ": ", error = excerpt(read->field("error").string());
+    errors.push_back(error.starts_with(node) ? error : node + error);
+  }
   std::string text =
       fmt::format("Let A = {}. It began {} after the last fault, and still no node answered for {} ({}).",
                   describe(*failures.front()), duration(waited), (key.empty() ? "" : "the key ") + key_in_words(key),
@@ -108,7 +110,7 @@ Witness read_only_witness(const Event& probe, Nanos heal) {
   witness.anomaly = "writes are refused";
   witness.events = {probe.index};
   witness.explanation = fmt::format(
-      "The store accepts no writes although the faults are over. All keys could be read at the end, but writes were "
+      "The store accepts no writes at the end of the run. All keys could be read, but writes were "
       "retried on every node until {} after the last fault, and none was acknowledged. The last one was a {} ({}).",
       duration(probe.time - heal), probe.value["f"].string(), join(errors, "; "));
   return witness;

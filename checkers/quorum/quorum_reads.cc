@@ -120,6 +120,13 @@ Result check_quorum_reads(const CheckerInput& input) {
   }
   if (!quorums_known) result.summary += "; not checked, because N, R and W are unknown (pass --quorums N,R,W)";
   tally.findings.move_into(result);
+  // The promise's own text says that stale reads are tolerated. Name the limit that these reads exceeded.
+  if (tally.findings.count() > 0 && promise.status != Promise::Status::kPromised) {
+    result.promise =
+        input.promises.foreign
+            ? "a read may be stale only while a fault or replication lag can explain it"
+            : "a read reflects an acknowledged write if their quorums overlap, or if no replica can have been behind";
+  }
   if (tally.findings.count() > 0)
     result.summary +=
         fmt::format("; {} broke the promise by missing an acknowledged write", count(tally.findings.count(), "read"));

@@ -123,6 +123,47 @@ void Convergence::note_uses(const Stage& stage) {
   }
 }
 
+// The versions of `record` that at least one of `copies` lacks.
+Record not_in_all(const Record& record, const std::vector<Copy>& copies) {
+  std::vector<std::set<std::string>> held(copies.size());
+  for (size_t i = 0; i < copies.size(); ++i) {
+    for (const Value& version : copies[i].record->versions) held[i].insert(to_json(version));
+  }
+  List versions;
+  for (const Value& version : record.versions) {
+    const std::string text = to_json(version);
+    if (!std::ranges::all_of(held, [&](const auto& each) { return each.contains(text); })) versions.push_back(version);
+  }
+  return {"", Versions(std::move(versions)), "", ""};
+}
+
+// Of a long record, lists only what sets it apart from the other copies.
+std::string describe_copy(const Record& record, const std::vector<Copy>& copies) {
+  constexpr size_t kMaxCommon = 3;
+  const Record own = not_in_all(record, copies);
+  const size_t common = record.versions.size() - own.versions.size();
+  if (common <= kMaxCommon) return describe_versions(record);
+  const auto is_same = [&](const Copy& copy) { return same_versions(record, *copy.record); };
+  if (std::ranges::all_of(copies, is_same)) return fmt::format("{} entries", common);
+  return fmt::format("{} the {} entries that all copies share",
+                     own.versions.empty() ? "only" : describe_versions(own) + " and", common);
+}
+
+// For example " The copy on n1 lost [..].", of the first node whose copy has changed in its entries.
+std::string first_change(const KeyCopies& before, const KeyCopies& after) {
+  for (const Copy& was : before.copies) {
+    for (const Copy& is : after.copies) {
+      if (was.dump->node != is.dump->node) continue;
+      const Record lost = not_in_all(*was.record, {is}), gained = not_in_all(*is.record, {was});
+      std::vector<std::string> changes;
+      if (!lost.versions.empty()) changes.push_back("lost " + describe_versions(lost));
+      if (!gained.versions.empty()) changes.push_back("gained " + describe_versions(gained));
+      if (!changes.empty()) return fmt::format(" The copy on {} {}.", is.dump->node, join(changes, " and "));
+    }
+  }
+  return "";
+}
+
 // Describes what each node stores for the key, for example `n1, n2 hold [..]; n3 holds nothing`.
 std::string who_holds_what(const KeyCopies& key, const std::vector<const Dump*>& dumps) {
   std::vector<std::pair<const Record*, std::vector<std::string>>> groups;
@@ -143,7 +184,8 @@ std::string who_holds_what(const KeyCopies& key, const std::vector<const Dump*>&
   }
   std::vector<std::string> parts;
   for (const auto& [record, nodes] : groups) {
-    parts.push_back(fmt::format("{} hold{} {}", join(nodes), nodes.size() == 1 ? "s" : "", describe_versions(*record)));
+    parts.push_back(
+        fmt::format("{} hold{} {}", join(nodes), nodes.size() == 1 ? "s" : "", describe_copy(*record, key.copies)));
   }
   if (!nothing.empty())
     parts.push_back(fmt::format("{} hold{} no copy", join(nothing), nothing.size() == 1 ? "s" : ""));
@@ -164,7 +206,7 @@ Witness Convergence::differing_witness(const KeyCopies& key, const KeyAgreement&
     witness = make_witness("", {write}, "");
     explanation = fmt::format("Let A = {}, the last write of this key to be acknowledged. ", describe_with_end(*write));
   } else {
-    explanation = fmt::format("The copies of \"{}\" still differ after the faults are over. ", key.key);
+    explanation = fmt::format("The copies of \"{}\" still differ at the end of the run. ", key.key);
   }
   witness.key = key.key;
   for (const Copy& copy : key.copies) {
@@ -342,9 +384,9 @@ void Convergence::compare_power_cycle() {
       }
       witness.explanation = fmt::format(
           "Restarting all nodes changed their data. At {}, after the final reads, the copies of \"{}\" were: {}. Then "
-          "every node was killed with SIGKILL and restarted. Nothing was written, yet at {} they were: {}.",
+          "every node was killed with SIGKILL and restarted. Nothing was written, yet at {} they were: {}.{}",
           seconds(second.time), before.key, who_holds_what(before, second.dumps), seconds(third.time),
-          who_holds_what(now, third.dumps));
+          who_holds_what(now, third.dumps), first_change(before, now));
       return witness;
     });
   }

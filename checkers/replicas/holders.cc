@@ -71,11 +71,12 @@ Result check_holders(const CheckerInput& input) {
       ++judged;
       if (static_cast<int>(holders.size()) < write->w) {
         findings.add([&] {
-          return make_witness("too few holders", {write},
-                              fmt::format("Let A = {}. It asked for W = {}{}, yet its reply names {}: {}.",
-                                          describe_with_end(*write), write->w, write->strict ? " homes" : " nodes",
-                                          count(static_cast<int64_t>(holders.size()), "node"),
-                                          join(std::vector<std::string>(holders.begin(), holders.end()))));
+          return make_witness(
+              "too few holders", {write},
+              fmt::format("Let A = {}. It asked for W = {}{}, yet its reply names {}: {}.", describe_with_end(*write),
+                          write->w, write->strict ? " home replicas" : " nodes",
+                          count(static_cast<int64_t>(holders.size()), "node"),
+                          join(std::vector<std::string>(holders.begin(), holders.end()))));
         });
       }
       if (!write->strict) continue;

@@ -46,7 +46,7 @@ class Sessions {
 // read R and the missed write W.
 std::string Sessions::why_older(const SessionFlaw& flaw) const {
   const SessionStep& read = history_.steps[flaw.read];
-  if (read.write == kInitialWrite) return "R shows the value from before any write";
+  if (read.write == kInitialWrite) return "R returned the initial state, as if nothing had been written";
   int64_t latest = history_.writes[read.write].happened;
   for (uint32_t k = 0; k < read.more_count; ++k)
     latest = std::max(latest, history_.writes[history_.siblings[read.more + k]].happened);
@@ -86,13 +86,14 @@ Witness Sessions::witness(const SessionFlaw& flaw) const {
   }
   switch (flaw.guarantee) {
     case Guarantee::kReadYourWrites:
-      return make_witness(
-          name, {&missed, &read},
-          fmt::format("Let W = {}, R = {}. Process {} did R after W; yet {}.", w, r, process, why_older(flaw)));
+      return make_witness(name, {&missed, &read},
+                          fmt::format("Let W = {}, R = {}. Process {} wrote W and then ran R; yet {}.", w, r, process,
+                                      why_older(flaw)));
     case Guarantee::kMonotonicReads:
-      return make_witness(name, {&missed, &known, &read},
-                          fmt::format("Let W = {}, A = {}, R = {}. Process {} did R after A, which showed W; yet {}.",
-                                      w, describe_with_end(known), r, process, why_older(flaw)));
+      return make_witness(
+          name, {&missed, &known, &read},
+          fmt::format("Let W = {}, A = {}, R = {}. Process {} saw W's value in A and then ran R; yet {}.", w,
+                      describe_with_end(known), r, process, why_older(flaw)));
     default:
       break;
   }
@@ -100,11 +101,11 @@ Witness Sessions::witness(const SessionFlaw& flaw) const {
   const bool follows = flaw.guarantee == Guarantee::kWritesFollowReads;
   return make_witness(
       name, {&missed, &through, &known, &read},
-      fmt::format("Let W = {}, V = {}, A = {}, R = {}. Process {} did V after {} W. Process {} did A, which showed V, "
-                  "and then R{}; yet {}.",
+      fmt::format("Let W = {}, V = {}, A = {}, R = {}. Process {} wrote V after it had {}. Process {} saw V's value in "
+                  "A{}; yet {}.",
                   w, describe_with_end(through), describe_with_end(known), r, through.invocation->process,
-                  follows ? "it had read" : "", process, &known == &read ? " (they are the same)" : "",
-                  why_older(flaw)));
+                  follows ? "read W's value" : "written W", process,
+                  &known == &read ? ", which is the same operation as R" : " and then ran R", why_older(flaw)));
 }
 
 Result Sessions::check() {

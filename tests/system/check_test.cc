@@ -192,7 +192,7 @@ class LongCheck : public Check {
     std::string text =
         check.await_output("interrupted by SIGINT: these results are incomplete", std::chrono::seconds(60));
     EXPECT_EQ(check.await_end(std::chrono::seconds(60)), exit_code) << text;
-    EXPECT_TRUE(std::regex_search(text, std::regex(R"(perhaps\s+not\s+all)"))) << text;
+    EXPECT_TRUE(std::regex_search(text, std::regex(R"(may\s+be\s+incomplete)"))) << text;
     return text;
   }
 };

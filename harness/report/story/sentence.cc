@@ -5,6 +5,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
+#include <set>
 
 #include "checkers/explain.h"
 #include "harness/report/story/draft.h"
@@ -16,9 +18,20 @@ namespace {
 
 using checkers::Operation;
 
+// "register:1" and "x" read as names, but "broadcast" reads as a word and "0" as a value.
+std::string name_of_key(const std::string& key) {
+  const bool letter = key.size() == 1 && std::isalpha(static_cast<unsigned char>(key[0])) != 0;
+  return key.empty() || letter || key.find(':') != std::string::npos ? key : fmt::format("key \"{}\"", key);
+}
+
+// `text` describes `value`. A string with spaces needs quotes to stand out from the sentence.
+std::string set_off(const std::string& text, const checkers::Value& value) {
+  return value.string().find(' ') == std::string::npos ? text : fmt::format("\"{}\"", text);
+}
+
 class Sentence {
  public:
-  explicit Sentence(const Draft& draft) : draft_(draft), key_(checkers::excerpt(draft.subject.key)) {}
+  explicit Sentence(const Draft& draft) : draft_(draft), key_(name_of_key(checkers::excerpt(draft.subject.key))) {}
 
   std::string what_happened() const {
     const auto& [kind, read, write, earlier] = draft_.contradiction;
@@ -78,7 +91,7 @@ class Sentence {
 
   // "the write of 3 to x was acknowledged at 1.200 s"
   std::string outcome(const Operation& write) const {
-    const std::string name = name_of(write);
+    const std::string name = set_off(name_of(write), write.argument());
     const std::string& f = write.f();
     const std::string noun = f == "add" ? "addition" : f == "append" || f == "enqueue" ? f : "write";
     const std::string it = f == "remove" ? fmt::format("the {}{}", name, of_key(" from "))
@@ -97,8 +110,20 @@ class Sentence {
     return name + node + (read.final() ? "" : at(read.end()));
   }
 
+  std::string records_read(const Operation& read) const {
+    const checkers::List& pairs = read.result().list();
+    const auto offset = [](const checkers::Value& pair) { return pair.list().empty() ? 0 : pair.list()[0].integer(); };
+    for (size_t i = 1; draft_.subject.found == "reordered read" && i < pairs.size(); ++i) {
+      if (offset(pairs[i]) <= offset(pairs[i - 1]))
+        return fmt::format("offset {} after offset {}", offset(pairs[i]), offset(pairs[i - 1]));
+    }
+    return fmt::format("the [offset, record] pair{} {}", pairs.size() == 1 ? "" : "s", value_read(read));
+  }
+
   std::string observed(const Operation& read) const {
-    if (is_read(read)) return fmt::format("{} returned {}", a_read(read), value_read(read));
+    if (is_read(read) && draft_.history.test.workload == "log" && !read.result().list().empty())
+      return fmt::format("{} returned {}", a_read(read), records_read(read));
+    if (is_read(read)) return fmt::format("{} returned {}", a_read(read), set_off(value_read(read), read.result()));
     return fmt::format("{} succeeded in replacing {}", a_read(read), text_of(read.argument().list().front()));
   }
 
@@ -125,17 +150,36 @@ class Sentence {
     if (is_read(operation) && operation.ok()) return observed(operation);
     const int64_t process = operation.invocation->process;
     const char* ended = operation.ok() ? "succeeded" : operation.failed() ? "failed" : "got no definite answer";
+    if (!operation.ok() && draft_.subject.found == "malformed answer") ended = "received it";
     if (operation.f() == "txn") {
       return fmt::format("process {}'s transaction {} {}", process, steps_of(operation, draft_.subject.key),
                          operation.ok() ? "committed" : ended);
     }
+    const std::string name =
+        operation.f() == "remove" ? item_of(operation) : set_off(name_of(operation), operation.argument());
     const std::string it =
         fmt::format("process {}'s {}{}", process, operation.f(),
-                    operation.argument().is_null() || operation.result().is_map() ? "" : " of " + name_of(operation));
+                    operation.argument().is_null() || operation.result().is_map() ? "" : " of " + name);
     if (operation.ok() && !operation.acks().empty())
       return fmt::format("{} was acknowledged by {}", it, holders_of(operation));
-    return returns_a_value(operation) ? fmt::format("{} returned {}", it, text_of(operation.result()))
-                                      : fmt::format("{} {}", it, ended);
+    return returns_a_value(operation)
+               ? fmt::format("{} returned {}", it, set_off(text_of(operation.result()), operation.result()))
+               : fmt::format("{} {}", it, ended);
+  }
+
+  // A member of a set that `earlier` returned, that `later` did not, and that nobody removed; or "".
+  std::string vanished(const Operation& earlier, const Operation& later) const {
+    if (!is_read(earlier) || !earlier.ok() || !is_read(later) || !later.ok() || earlier.returned > later.invoked)
+      return "";
+    std::set<std::string> explained;
+    for (const checkers::Value& each : later.result().list()) explained.insert(item_in(each));
+    for (const Operation* write : draft_.selection.writes) {
+      if (write->f() == "remove") explained.insert(item_of(*write));
+    }
+    for (const checkers::Value& each : earlier.result().list()) {
+      if (!explained.contains(item_in(each))) return checkers::excerpt(item_in(each));
+    }
+    return "";
   }
 
   // The checker's conclusion, and the evidence for it in brackets.
@@ -150,6 +194,11 @@ class Sentence {
     if (read != nullptr && !conclusion.starts_with("Process ")) {  // such a conclusion names the read itself
       std::vector<const Operation*> others = draft_.selection.cited;
       std::erase(others, read);
+      const std::string gone = subject.found == "stale read" && others.size() == 1 ? vanished(*others[0], *read) : "";
+      if (!gone.empty()) {
+        return fmt::format("{} returned the element \"{}\"{}, but later {} did not", a_read(*others[0]), gone,
+                           of_key(" of "), a_read(*read));
+      }
       if (!others.empty() && draft_.reason.empty()) evidence.push_back(did(*others.back()));
       evidence.push_back(did(*read));
     }
