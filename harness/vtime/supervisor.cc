@@ -19,6 +19,7 @@
 #include "harness/vtime/calls.h"
 #include "harness/vtime/injection.h"
 #include "harness/vtime/launch.h"
+#include "harness/vtime/spin.h"
 #include "harness/vtime/thread_state.h"
 #include "harness/vtime/transfers.h"
 #include "harness/vtime/watchdog.h"
@@ -47,6 +48,8 @@ constexpr std::chrono::seconds kServersTimeout{20};
 // How often the supervisor checks on a thread that runs without reaching a ptrace stop. kTickForFullPipes replaces
 // kTick once a write has blocked on a full pipe.
 constexpr Nanos kTick = 10ms, kTickForFullPipes = 250us;
+// How often it looks whether such a thread of a server spins. A look takes up to 0.2 s if the thread computes.
+constexpr Nanos kSpinProbeInterval = 1s;
 
 // Binds the calling thread to the processor that it is on, and lets `ticker` interrupt its waits. Tracer and tracee
 // take turns, which is several times faster on one processor than on two.
@@ -205,7 +208,7 @@ class PtraceSupervisor final : public Supervisor {
   }
 
   // Resumes the thread, and returns the wait status of its next stop. Returns nothing if the watchdog gives up on the
-  // program first.
+  // program first, or if the thread spins and has lost its turn.
   std::optional<int> run_until_stop(Thread& thread) {
     volatile ClockPage* page = thread.process->clock.get();
     if (page != nullptr) {
@@ -215,22 +218,34 @@ class PtraceSupervisor final : public Supervisor {
     }
     thread.tracee.resume(std::exchange(signal_to_deliver_, 0));
     std::optional<int> status = thread.tracee.own_status();
-    while (!status && refusal_.empty() && !(status = thread.tracee.next_status(thread.process->id))) look_at(thread);
+    bool spins = false;
+    for (Nanos waited{0}; !status && refusal_.empty() && !(status = thread.tracee.next_status(thread.process->id));) {
+      const bool computes = look_at(thread);
+      if (!computes || extension_ == nullptr || scheduler_.threads().size() < 2 ||
+          (waited += tick_) < kSpinProbeInterval)
+        continue;
+      waited = 0s;
+      const SpinProbe probe = probe_for_spin(thread.tracee, thread.process->id);
+      status = probe.status;
+      spins = probe.spins;
+    }
     watchdog_.note_stop();
     if (page != nullptr) {
       const uint64_t readings = std::min(uint64_t{page->readings}, ClockPage::kReadingsPerYield);
       scheduler_.now += Nanos(ClockPage::kReadingTime * static_cast<int64_t>(readings));
     }
-    return status;
+    if (!spins) return status;
+    scheduler_.park(thread, {.until = scheduler_.now + 1ms});
+    return std::nullopt;
   }
 
   // Checks on a thread that has run for a while without a ptrace stop. If it is computing or blocked, the watchdog
-  // decides whether to give up on the program.
+  // decides whether to give up on the program. Returns whether it is computing.
   //
   // The exception is a thread that is blocked in a write, which the supervisor does not intercept because writes are
   // too frequent. That thread has filled a pipe. The harness drains the pipe, or else interrupts the writer so that the
   // reader can run. This is deterministic, because the pipe fills at the same byte in every run.
-  void look_at(Thread& thread) {
+  bool look_at(Thread& thread) {
     const std::optional<long> call = sleeping_call_of(thread.tracee.id());
     if (!call) {
       refusal_ = watchdog_.check_processor_time(scheduler_.processes());
@@ -242,6 +257,7 @@ class PtraceSupervisor final : public Supervisor {
       if (std::exchange(tick_, kTickForFullPipes) != kTickForFullPipes) ticker_.start(tick_);
       if (!exchange()) ::ptrace(PTRACE_INTERRUPT, thread.tracee.id(), 0L, 0L);
     }
+    return !call;
   }
 
   bool exchange() {

@@ -356,6 +356,12 @@ class Runs(Simulated):
         self.carry_out(self.store_that("pass", begin), f"@0.2s pause n1; @0.3s resume n1; @0.5s {WRITE}")
         self.assertIn("result -1", self.log("n1"))
 
+    def test_a_thread_that_spins_on_a_lock_lets_its_holder_run(self) -> None:
+        lock = "import ctypes, threading; c = ctypes.CDLL(None); lock = ctypes.byref(ctypes.c_int()); c.pthread_spin_init(lock, 0)"
+        wait = "c.pthread_spin_lock(lock); threading.Timer(0.0005, c.pthread_spin_unlock, [lock]).start(); c.pthread_spin_lock(lock)"
+        self.store_that("pass", f"{lock}; {wait}")
+        self.assertIn("two runs sent the same", self.harness(VALID, "target", "check", "--sim", "store.toml"))
+
     def test_a_wrong_clock_shows(self) -> None:
         flags = self.store_that("print('hour', time.gmtime().tm_hour, flush=True)")
         self.carry_out(flags, f"@0s {WRITE}; @0.2s skew-clock -3600000 n1; @0.5s {WRITE}")
