@@ -184,7 +184,7 @@ int64_t judge_probes(const CheckerInput& input, Findings& findings) {
       witness.explanation = fmt::format(
           "A node refuses requests at the end of the run. After the final reads, {} was sent {} requests to "
           "write and read some keys, with "
-          "retries. It answered {} of them; the next one failed: {}",
+          "retries. It answered {} of them. The first failure was: {}",
           probe["node"].string(), probe["asked"].integer(), probe["answered"].integer(), probe["error"].string());
       return witness;
     });
@@ -295,7 +295,7 @@ Result check_availability(const CheckerInput& input) {
   if (probed > 0 && silent.count() == 0 && result.verdict == Verdict::kReported)
     result.conclude({"nodes asked after the last fault", probed});
   if (silent.count() > 0 && !input.starved()) {
-    result.summary += fmt::format("; {} did not answer after the last fault", count(silent.count(), "node"));
+    result.summary += fmt::format("; {} did not answer at the end of the run", count(silent.count(), "node"));
     silent.move_into(result);
   }
   if (result.verdict == Verdict::kInvalid && !history.withheld.empty()) {

@@ -29,7 +29,12 @@ std::string anomaly_of(const NodeExit& exit) {
 }
 
 std::string explained(const NodeExit& exit) {
-  if (breaks_rule(exit)) return exit.report + ".";
+  if (breaks_rule(exit)) {
+    const std::string what = exit.report.substr(std::string_view(NodeExit::kBrokenRule).size());
+    if (passed_budget(exit))
+      return fmt::format("The simulation was stopped for exceeding its budget of {}.", what.substr(kOverBudget.size()));
+    return fmt::format("The harness saw a node violate an internal invariant of the store: {}.", what);
+  }
   const std::string how = exit.signal != 0 ? fmt::format("was killed by signal {}", exit.signal)
                                            : fmt::format("exited with code {}", exit.code);
   if (exit.expected && !exit.report.empty())
@@ -73,11 +78,14 @@ Result check_crashes(const CheckerInput& input) {
   result.conclude({"nodes", nodes});
   result.leave_out("exits and error reports caused by a failing or damaged disk", failed_disks);
   findings.move_into(result);
-  result.summary = findings.count() > 0 ? fmt::format("a node exited unexpectedly or reported an error, {}",
+  result.summary = findings.count() > 0 ? fmt::format("a node exited unexpectedly or reported an error ({})",
                                                       count(findings.count(), "time"))
                    : nodes > 1          ? fmt::format("none of {} nodes crashed", nodes)
                    : nodes == 1         ? "the node did not crash"
                                         : "no node was monitored for crashes";
+  if (const int64_t broken = std::ranges::count_if(history.exits, breaks_rule);
+      broken > 0 && broken == findings.count())
+    result.summary = count(broken, "violation") + " of the store's internal invariants, which this checker also covers";
   // The harness killed a node for exceeding a resource limit. The limit may be too low even for a correct store, so the
   // verdict is unknown, not invalid.
   if (over_limit != nullptr) {

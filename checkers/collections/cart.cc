@@ -21,6 +21,24 @@
 namespace checkers {
 namespace {
 
+// "2 x milk". An addition with a negative quantity lowers the quantity in the cart.
+std::string with_quantity(std::string_view item, int64_t quantity) {
+  return quantity < 0 ? fmt::format("{} (quantity {})", item, quantity) : fmt::format("{} x {}", quantity, item);
+}
+
+// Like describe_with_end(), but gives only what `read` returned about `item`.
+std::string describe_read_of(std::string_view item, const Operation& read) {
+  const List& entries = read.result().list();
+  if (entries.empty()) return describe_with_end(read);
+  const auto entry = std::ranges::find_if(entries, [&](const Value& each) { return item_of(each).string() == item; });
+  std::vector<std::string> tags;
+  if (entry != entries.end()) for_each_tag(*entry, [&](std::string_view tag, int64_t) { tags.emplace_back(tag); });
+  return fmt::format("{}{}, which returned {}, {} \"{}\"{}", describe(read),
+                     read.node().empty() ? "" : " through " + read.node(), count(std::ssize(entries), "item"),
+                     entry == entries.end() ? "but not" : "including", item,
+                     tags.empty() ? "" : fmt::format(" (tag{} {})", tags.size() == 1 ? "" : "s", excerpt(join(tags))));
+}
+
 class CartChecker {
  public:
   CartChecker(const CheckerInput& input, std::string name)
@@ -45,7 +63,7 @@ class CartChecker {
   void summarize();
   // Formats an item: "2 x milk" for a cart, the member alone for a set.
   std::string goods(std::string_view item, int64_t quantity) const {
-    return collection_ == Collection::kSet ? std::string(item) : fmt::format("{} x {}", quantity, item);
+    return collection_ == Collection::kSet ? std::string(item) : with_quantity(item, quantity);
   }
 
   const CheckerInput& input_;
@@ -116,8 +134,8 @@ void CartChecker::check_contents(const CartHistory& cart, const Operation& read)
       std::string text;
       if (addition != nullptr) {
         operations.push_back(addition->operation);
-        text = fmt::format("Let A = {}, B = {}. {}", describe_with_end(*addition->operation), describe_with_end(read),
-                           why);
+        text = fmt::format("Let A = {}, B = {}. {}", describe_with_end(*addition->operation),
+                           describe_read_of(addition->item, read), why);
       } else {
         text = fmt::format("Let A = {}. {}", describe_with_end(read), why);
       }
@@ -209,17 +227,18 @@ void CartChecker::check_lost(const CartHistory& cart, const Addition& addition) 
   name(lost_names_, addition);
   if (cause) return exemptions_.add("lost addition", add, read, *cause);
   violations_.add([&] {
-    const std::string everywhere = without.size() == finals_.size()
-                                       ? "neither B nor any other final read shows it"
-                                       : fmt::format("the final reads through {} do not show it", join(without));
-    const std::string hidden = cart.removals_of(addition.item) == 0
-                                   ? fmt::format("no removal of {} can have taken effect", addition.item)
-                                   : fmt::format("no removal of {} listed the tag {} or could have removed that tag",
-                                                 addition.item, addition.tag);
+    const std::string everywhere =
+        without.size() == finals_.size()
+            ? "neither B nor any other final read shows A's addition"
+            : fmt::format("the final reads through {} do not show A's addition", join(without));
+    const std::string hidden =
+        cart.removals_of(addition.item) == 0
+            ? fmt::format("no removal of {} can have taken effect", addition.item)
+            : fmt::format("no removal of {} can have removed A's tag {}", addition.item, addition.tag);
     return make_witness(
         "lost addition", {&add, &read},
-        fmt::format("Let A = {}, B = {}. Then A happened before B, because {}, and {}; yet {}.{}{}",
-                    describe_with_end(add), describe_with_end(read), before("A", add, "B", read), hidden, everywhere,
+        fmt::format("Let A = {}, B = {}. A happened before B ({}), and {}. Yet {}.{}{}", describe_with_end(add),
+                    describe_read_of(addition.item, read), before("A", add, "B", read), hidden, everywhere,
                     merges_.no_cause_of_loss(add, read), where_held(input_.history, add.key(), addition.tag)));
   });
 }
@@ -240,10 +259,11 @@ void CartChecker::check_returned(const Addition& addition) {
   violations_.add([&] {
     return make_witness(
         "returned item", {&add, &removal, &read},
-        fmt::format(
-            "Let A = {}, B = {}, C = {}. B removed A's tag {}, and B happened before C, because {}; yet C shows {}.{}",
-            describe_with_end(add), describe_with_end(removal), describe_with_end(read), addition.tag,
-            before("B", removal, "C", read), addition.tag, merges_.no_cause_of_return(add, read)));
+        fmt::format("Let A = {}, B = {}, C = {}. B removed A's tag {}, and happened before C ({}). Yet C still shows "
+                    "the tag {}.{}",
+                    describe_with_end(add), describe_with_end(removal), describe_read_of(addition.item, read),
+                    addition.tag, before("B", removal, "C", read), addition.tag,
+                    merges_.no_cause_of_return(add, read)));
   });
 }
 
@@ -290,11 +310,11 @@ void CartChecker::check_removed_members(const KeyOperations& key) {
       const bool by_same_node = !input_.promises.strict && lag_.behind(add, remove);
       return make_witness(
           "lost removal", {&add, &remove, &read},
-          fmt::format("Let A = {}, B = {}, C = {}. A is the last addition of {}, and all were acknowledged before B "
-                      "began{}. Then B happened before C, because {}; yet C shows {}.{}",
-                      describe_with_end(add), describe_with_end(remove), describe_with_end(read), entry.first,
-                      by_same_node ? ", by B's node " + remove.node() : "", before("B", remove, "C", read), entry.first,
-                      merges_.no_cause_of_return(add, read)));
+          fmt::format("Let A = {}, B = {}, C = {}. Every addition of {} (A is the last) was acknowledged{} before B "
+                      "began. B happened before C ({}). Yet C still shows {}.{}",
+                      describe_with_end(add), describe_with_end(remove), describe_read_of(entry.first, read),
+                      entry.first, by_same_node ? " by B's node " + remove.node() : "", before("B", remove, "C", read),
+                      entry.first, merges_.no_cause_of_return(add, read)));
     });
   }
 }
@@ -357,10 +377,9 @@ std::string example(const List& named) {
   if (named.empty()) return "";
   const Value& first = named.front();
   const std::string& member = first["member"].string();
-  return fmt::format(
-      ", for example {} in \"{}\" (event {})",
-      member.empty() ? fmt::format("{} x {}", first["quantity"].integer(), first["item"].string()) : member,
-      first["key"].string(), first["event"].integer());
+  return fmt::format(", for example {} in \"{}\" (event {})",
+                     member.empty() ? with_quantity(first["item"].string(), first["quantity"].integer()) : member,
+                     first["key"].string(), first["event"].integer());
 }
 
 void CartChecker::summarize() {

@@ -74,7 +74,7 @@ class KafkaJudge {
       return offsets_.witness(
           "lost message", {send.operation, passes->operation},
           fmt::format("A was acknowledged at offset {}, yet no poll ever showed its message, not even B{}", offset,
-                      of_jepsen_ ? ", which reached that offset" : " after the last fault"));
+                      of_jepsen_ ? ", which reached that offset" : " at the end of the run"));
     });
   }
 
@@ -118,8 +118,8 @@ class KafkaJudge {
     if (next == nullptr || next->offset >= listed) return;
     findings_.add([&] {
       return offsets_.witness("offset that nobody committed", {&assignment, next->by},
-                              fmt::format("A lists {} as the committed offset, yet B has a message at the lower offset "
-                                          "{}, which no client had committed",
+                              fmt::format("A was told that the committed offset is {}, yet no client had committed "
+                                          "even offset {}, which according to B holds a message",
                                           listed, next->offset));
     });
   }

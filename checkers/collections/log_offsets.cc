@@ -7,13 +7,24 @@
 namespace checkers {
 namespace {
 
-// Like describe_with_end(), but for a read of several records it gives only their number and their range of offsets.
+// The offsets in the order in which they were read: "1, 0, 2 to 14".
+std::string offsets_of(const std::vector<std::pair<int64_t, std::string>>& entries) {
+  std::vector<std::string> runs;
+  for (size_t i = 0; i < entries.size(); ++i) {
+    const int64_t first = entries[i].first;
+    while (i + 1 < entries.size() && entries[i].first < INT64_MAX && entries[i + 1].first == entries[i].first + 1) ++i;
+    runs.push_back(first == entries[i].first ? std::to_string(first)
+                                             : fmt::format("{} to {}", first, entries[i].first));
+  }
+  return excerpt(join(runs));
+}
+
+// Like describe_with_end(), but for a read of several records it gives only their offsets.
 std::string describe_on_log(const Operation& operation) {
   const auto entries = log_entries(operation.result());
   if (operation.f() != "read" || entries.size() < 2) return describe_with_end(operation);
-  return fmt::format("{}{}, which returned {} records from offset {} to {}", describe(operation),
-                     operation.node().empty() ? "" : " through " + operation.node(), entries.size(),
-                     entries.front().first, entries.back().first);
+  return fmt::format("{}{}, which returned the records at offsets {}", describe(operation),
+                     operation.node().empty() ? "" : " through " + operation.node(), offsets_of(entries));
 }
 
 }  // namespace
@@ -41,13 +52,14 @@ void LogOffsets::place(const Placed& now) {
   const Placed& same = by_record_.try_emplace(now.record, now).first->second;
   if (there.record != now.record) {
     report(words_.two_at_one_offset, {there.by, now.by}, [&] {
-      return fmt::format("A has the {} {} at offset {}, and B has {} there", words_.record, excerpt(there.record),
-                         now.offset, excerpt(now.record));
+      return fmt::format("offset {2} holds the {0} {1} according to A, but the {0} {3} according to B", words_.record,
+                         excerpt(there.record), now.offset, excerpt(now.record));
     });
   } else if (same.offset != now.offset) {
     report(words_.duplicate, {same.by, now.by}, [&] {
-      return fmt::format("the {} {} was {} once, yet A has it at offset {} and B at {}", words_.record,
-                         excerpt(now.record), words_.appended, same.offset, now.offset);
+      return fmt::format(
+          "the {} {} was {} once, yet it is at offset {} according to A, and at offset {} according to B",
+          words_.record, excerpt(now.record), words_.appended, same.offset, now.offset);
     });
   }
 }
@@ -70,7 +82,7 @@ void LogOffsets::judge_origins(const LogHistory::Read& read) {
     if ((had_begun && !append->second->failed()) || !without_origin_.insert(record).second) continue;
     if (had_begun) {
       report(words_.failed_append, {append->second, reader},
-             [&] { return fmt::format("A failed and must have no effect, yet B shows its {}", words_.record); });
+             [&] { return fmt::format("B shows A's {}, although A failed and must have no effect", words_.record); });
     } else {
       report(words_.from_nowhere, {reader},
              [&] { return fmt::format("A shows {}, which nobody had {}", excerpt(record), words_.appended); });

@@ -50,7 +50,7 @@ Result check_unique_ids(const CheckerInput& input) {
     findings.add([&] {
       const Operation& earlier = *first[id].first;
       return make_witness("duplicate id", {&earlier, &operation},
-                          fmt::format("Let A = {}, B = {}. Both were given {}.", describe_with_end(earlier),
+                          fmt::format("Let A = {}, B = {}. Both returned the id {}.", describe_with_end(earlier),
                                       describe_with_end(operation), to_json(value)));
     });
   }

@@ -61,7 +61,7 @@ constexpr struct {
     {"final reads differ|final values differ", "Reads of {} still disagree at the end of the run."},
     {"update held aside",
      "An update of {} remains in a hint or an extra copy on one node, and is missing from the replicas."},
-    {"too few holders", "A write to {} was acknowledged by fewer nodes than it asked for."},
+    {"too few holders", "A write to {} was acknowledged by fewer nodes than its write quorum W."},
     {"more homes than replicas", "More than N different nodes acted as replicas of {} when they acknowledged writes."},
     {"two tables of one epoch", "The same epoch has two different routing tables."},
     {"epoch went back", "A node went back to an older routing table."},
@@ -108,6 +108,8 @@ constexpr struct {
 
 std::string conclusion_of(const Witness& witness) {
   std::string_view anomaly = witness.anomaly;
+  if (anomaly == "no recovery" && witness.key == "echo")
+    return "At the end of the run, the store does not answer requests.";
   for (const std::string_view order : {"-process", "-realtime"}) {
     if (anomaly.ends_with(order)) anomaly.remove_suffix(order.size());
   }
@@ -119,7 +121,9 @@ std::string conclusion_of(const Witness& witness) {
   for (const auto& [anomalies, sentence] : kConclusions) {
     if (fmt::format("|{}|", anomalies).find(fmt::format("|{}|", anomaly)) == std::string::npos) continue;
     std::string text = fmt::format(fmt::runtime(sentence), key);
-    if (anomaly != witness.anomaly) text.insert(text.size() - 1, ", given when each transaction ran");
+    if (anomaly != witness.anomaly)
+      text.insert(text.size() - 1,
+                  witness.anomaly.ends_with("-process") ? ", given each process's order" : ", given real-time order");
     return text;
   }
   return fmt::format("The history shows an anomaly: {}.", witness.anomaly);

@@ -57,9 +57,10 @@ void Exemptions::add(std::string_view anomaly, const Operation& write, const Ope
   if (!replaces_witness) return;
   std::vector<const Operation*> cast = {&write, &read};
   if (cause.rival != nullptr) cast.push_back(cause.rival);
-  kind->witness = make_witness(std::string(anomaly), cast,
-                               fmt::format("the {} of \"{}\" does not reflect the {}, and {}", at_its_event(read),
-                                           excerpt(read.key()), at_its_event(write), cause_in_words(cause, write)));
+  kind->witness =
+      make_witness(std::string(anomaly), cast,
+                   fmt::format("the {} of \"{}\" does not reflect the {}, which is allowed: {}", at_its_event(read),
+                               excerpt(read.key()), at_its_event(write), cause_in_words(cause, write)));
   std::vector<int64_t>& events = kind->witness.events;
   if (cause.fault != nullptr) events.insert(std::ranges::lower_bound(events, cause.fault->index), cause.fault->index);
 }

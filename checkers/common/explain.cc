@@ -45,15 +45,34 @@ std::string excerpt(std::string text) {
 // The word between an operation and its key: a read *of*, an enqueue *to*.
 static std::string_view preposition_of(const std::string& f) {
   if (f == "read" || f == "get" || f == "drain") return "of";
-  if (f == "acquire" || f == "release" || f == "generate" || f == "cas" || f == "echo") return "on";
+  if (f == "acquire" || f == "release" || f == "generate" || f == "cas") return "on";
   return f == "remove" || f == "dequeue" ? "from" : "to";
+}
+
+// The argument of an operation: in words for carts, sets and Kafka's logs, and otherwise as JSON.
+static std::string argument_of(const Event& began) {
+  const Value &value = began.value, &item = value[value["item"].is_null() ? "member" : "item"];
+  if ((began.f == "add" || began.f == "remove") && item.is_string()) {
+    std::vector<std::string> details;
+    if (value["quantity"].is_int()) details.push_back("quantity " + to_json(value["quantity"]));
+    if (value["tag"].is_string()) details.push_back("tag " + value["tag"].string());
+    return to_json(item) + (details.empty() ? "" : " (" + join(details) + ")");
+  }
+  if (began.f == "send" && value["key"].is_string() && !value["msg"].is_null())
+    return fmt::format("message {} to log {}", to_json(value["msg"]), to_json(value["key"]));
+  if (!began.key.empty() || (began.f != "poll" && began.f != "assign")) return to_json(value);
+  std::vector<std::string> logs;
+  for (const auto& [log, offset] : value.map())
+    logs.push_back(fmt::format("log \"{}\"{}", log, began.f == "poll" ? " from offset " + to_json(offset) : ""));
+  return logs.empty() ? to_json(value) : join(logs);
 }
 
 std::string describe(const Operation& operation) {
   const Event& began = *operation.invocation;
   const bool by_owner = began.f == "acquire" || began.f == "release";
   std::string what =
-      began.value.is_null() ? "" : fmt::format(" {} {}", by_owner ? "as owner" : "of", excerpt(to_json(began.value)));
+      began.value.is_null() ? "" : fmt::format(" {} {}", by_owner ? "as owner" : "of", excerpt(argument_of(began)));
+  if (began.f == "echo" || began.f == "generate") what = " request";
   if (const List& pair = began.value.list(); began.f == "cas" && pair.size() == 2)
     what = fmt::format(" from {} to {}", excerpt(to_json(pair[0])), excerpt(to_json(pair[1])));
   // An imported history may have no times and no keys; the description then leaves them out.
@@ -64,7 +83,7 @@ std::string describe(const Operation& operation) {
     when = fmt::format("events {} and {}", began.index, operation.completion->index);
     if (timed) when += fmt::format(", {} to {}", seconds(began.time), seconds(operation.completion->time));
   }
-  if (began.key.empty()) {
+  if (began.key.empty() || began.f == "echo") {
     return fmt::format("process {}'s {}{}{} ({})", began.process, operation.final() ? "final " : "", began.f, what,
                        when);
   }
@@ -82,17 +101,34 @@ static Value with_bare_members(const Value& result) {
   return members.empty() ? result : Value(std::move(members));
 }
 
+// A cart that is too long for an excerpt loses its tags rather than its last items.
+static std::string text_of_read(const Value& result) {
+  const std::string json = to_json(with_bare_members(result));
+  std::vector<std::string> items;
+  for (const Value& entry : result.list()) {
+    if (!entry["item"].is_string() || !entry["quantity"].is_int()) return excerpt(json);
+    items.push_back(fmt::format("{} x {}", entry["quantity"].integer(), entry["item"].string()));
+  }
+  return excerpt(items.empty() || excerpt(json) == json ? json : "[" + join(items) + "] (tags omitted)");
+}
+
 std::string describe_with_end(const Operation& operation) {
   std::string text = describe(operation);
   const bool reads = operation.f() == "read" || operation.f() == "get" || operation.f() == "txn";
   if (reads && operation.ok()) {
     if (const std::string node = operation.node(); !node.empty()) text += fmt::format(" through {}", node);
-    return text + fmt::format(", which returned {}", excerpt(to_json(with_bare_members(operation.result()))));
+    const auto writes = [](const Value& step) {
+      return !step.list().empty() && (step.list()[0].string() == "w" || step.list()[0].string() == "append");
+    };
+    if (operation.f() == "txn" && operation.result().is_list() &&
+        std::ranges::all_of(operation.result().list(), writes))
+      return text + ", which committed";
+    return text + ", which returned " + text_of_read(operation.result());
   }
   if (operation.f() == "remove" && operation.result()["removed"].is_list()) {
     const Value& tags = operation.result()["removed"];
     text += tags.list().empty() ? ", which found nothing to remove"
-                                : ", which removed the additions " + excerpt(to_json(tags));
+                                : ", which removed the additions tagged " + excerpt(to_json(tags));
   }
   if (operation.failed()) return text + ", which failed";
   if (!operation.ok()) return text + ", whose outcome is unknown";

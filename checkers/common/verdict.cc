@@ -118,7 +118,8 @@ std::vector<std::string> allowed(const Judgement& judgement) {
     for (const auto& [number, assumed, witness] : result.exemptions) {
       if (std::ranges::count(kinds, witness.anomaly) > 0) continue;
       kinds.push_back(witness.anomaly);
-      const std::string some = assumed > 0 && assumed < number ? fmt::format(" ({} assumed)", assumed) : "";
+      const std::string some =
+          assumed > 0 && assumed < number ? fmt::format(" ({} with an assumed cause)", assumed) : "";
       lines.push_back(fmt::format("{}{}{} {}", count(number, witness.anomaly), some,
                                   number == 1 ? ":" : "; for example,", witness.explanation));
     }

@@ -86,12 +86,11 @@ void CounterChecker::check_bounds(const CounterHistory& counter) {
       const int64_t bound = above ? bounds.high : bounds.low;
       CounterBlame guess = blame(counter, {.off = value - bound, .ended = read->returned, .shortage = false});
       guess.suspects.push_back(read);
-      return make_witness(
-          guess.anomaly, guess.suspects,
-          fmt::format("Let A = {}. Counting only the {} increments that could have taken effect before A returned "
-                      "(event {}) gives {} bound of {}, yet A returned {}.{}",
-                      describe_with_end(*read), above ? "positive" : "negative", read->returned,
-                      above ? "an upper" : "a lower", bound, value, guess.words));
+      return make_witness(guess.anomaly, guess.suspects,
+                          fmt::format("Let A = {}. Even with every {} that could have taken effect by then, and no {}, "
+                                      "the counter would be {}. Yet A returned {}.{}",
+                                      describe_with_end(*read), above ? "increment" : "decrement",
+                                      above ? "decrement" : "increment", bound, value, guess.words));
     });
   }
 }
@@ -140,22 +139,23 @@ void CounterChecker::report_final(const CounterHistory& counter, const Operation
     std::string text = fmt::format("Let A = the acknowledged updates of \"{}\" ({} in all, sum {:+d}), B = {}. ",
                                    read.key(), final.definite_adds, must.total(), describe_with_end(read));
     if (last != nullptr)
-      text += fmt::format("A was complete at event {}, before B began at event {}. ", last->returned, read.invoked);
+      text += fmt::format("The last update in A returned at event {}, and B began at event {}. ", last->returned,
+                          read.invoked);
     if (final.optional.empty()) {
-      text +=
-          fmt::format("No other update could have been applied, so B must be {}, yet it is {}", must.total(), value);
+      text += fmt::format("No other update could have been applied, so B had to return {}. It returned {}",
+                          must.total(), value);
     } else {
       text += fmt::format(
-          "{} may or may not have been applied{}, so B must be {} {} and {}, yet it is {}",
-          count(static_cast<int64_t>(final.optional.size()), "further increment"), open.empty() ? "" : ": " + open,
+          "{} may or may not have been applied{}, so B had to return {} {} and {}. It returned {}",
+          count(static_cast<int64_t>(final.optional.size()), "further update"), open.empty() ? "" : ": " + open,
           off != 0 ? "between" : "the sum of A and a subset of these, which gives only certain values between",
           final.low(), final.high(), value);
     }
-    text += off == 0 ? "." : fmt::format(": {} {}.", std::abs(off), off < 0 ? "less" : "more");
+    text += off == 0 ? "." : fmt::format(", which is too {} by {}.", off < 0 ? "low" : "high", std::abs(off));
     if (in_dump)
       text += fmt::format(
-          " Before the final reads, one replica had added {} and subtracted {}, but the requests that did not fail add "
-          "{} and subtract {}.",
+          " A replica's dump shows totals of +{} and -{}, whereas the clients' updates (without failed ones) total +{} "
+          "and -{}.",
           in_dump->up, std::abs(in_dump->down), must.up + may.up, std::abs(must.down + may.down));
     text += guess.words;
     if (const Operation* missing = off != 0 && fault.shortage ? unheld(counter, read, off < 0) : nullptr) {
@@ -218,8 +218,8 @@ void CounterChecker::check_finals(const CounterHistory& counter, std::string_vie
     findings_.add([&] {
       const Operation& first = *reads.front();
       return make_witness("final values differ", {&first, differing},
-                          fmt::format("Let A = {}, B = {}. Both happened after the last fault and after every "
-                                      "increment of \"{}\", yet one returned {} and the other {}.",
+                          fmt::format("Let A = {}, B = {}. Both happened at the end of the run, after every update of "
+                                      "\"{}\", yet one returned {} and the other {}.",
                                       describe_with_end(first), describe_with_end(*differing), key,
                                       first.result().integer(), differing->result().integer()));
     });
@@ -293,7 +293,7 @@ void CounterChecker::check_session(const CounterHistory& counter, const std::vec
     for (const Operation* add : counter.failed()) {
       if (add->session() != version["id"].string() || add->argument().integer() != (ups ? surplus : -surplus)) continue;
       anomaly = "failed " + what + " counted";
-      failed = fmt::format(" That is {} more.", describe_with_end(*add));
+      failed = fmt::format(" The difference equals {}.", describe_with_end(*add));
       operations.push_back(add);
       break;
     }
@@ -417,14 +417,14 @@ void CounterChecker::summarize() {
   } else if (must_count_ + findings_.count() == 0) {
     result_.summary = "nothing was checked: no acknowledged increment could be compared with a final read";
   } else {
-    result_.summary =
-        fmt::format("{} consistent with {} and {}", findings_.count() == 0 ? "final values are" : "not all values are",
-                    count(acknowledged_, "acknowledged increment"), count(indeterminate_, "indeterminate one"));
+    result_.summary = fmt::format("{} consistent with {} and {} of unknown outcome",
+                                  findings_.count() == 0 ? "final values are" : "not all values are",
+                                  count(acknowledged_, "acknowledged update"), indeterminate_);
   }
   findings_.move_into(result_);
   if (findings_.count() > 0) result_.summary += "; " + count(findings_.count(), "violation");
   if (findings_.count() > 0 && lost_ + doubled_ > 0)
-    result_.summary += fmt::format(", of which {} too low and {} too high", lost_, doubled_);
+    result_.summary += fmt::format(" ({} too low, {} too high)", count(lost_, "value"), doubled_);
   if (unread_keys_ > 0) result_.summary += fmt::format("; {} had no final read", count(unread_keys_, "counter"));
 }
 

@@ -43,8 +43,9 @@ struct CounterMistake {
 
 std::string named(const std::vector<const Operation*>& suspects) {
   std::vector<std::string> names;
-  for (size_t i = 0; i < suspects.size() && i < kMostNamed; ++i) names.push_back(describe(*suspects[i]));
-  if (suspects.size() > kMostNamed) names.push_back(fmt::format("{} more", suspects.size() - kMostNamed));
+  for (size_t i = 0; i < suspects.size() && i < kMostNamed; ++i)
+    names.push_back(fmt::format("the {:+d} at event {}", suspects[i]->argument().integer(), suspects[i]->invoked));
+  if (suspects.size() > kMostNamed) names.push_back(fmt::format("and {} more", suspects.size() - kMostNamed));
   return join(names);
 }
 
@@ -54,8 +55,9 @@ CounterBlame blame(const CounterHistory& counter, const CounterFault& fault) {
   const bool above = fault.off > 0;
   const std::string more = above ? "increment" : "decrement", less = above ? "decrement" : "increment";
   const auto same_way = [above](const Operation& add) { return (add.argument().integer() > 0) == above; };
-  CounterMistake repeated{more + " counted twice", fault.may_repeat ? "an operation was applied twice"
-                                                                    : "a retried operation was counted more than once"};
+  CounterMistake repeated{more + " counted twice", fault.may_repeat
+                                                       ? fmt::format("the store applied some {} twice", more)
+                                                       : fmt::format("a retried {} was counted more than once", more)};
   CounterMistake failed{"failed " + more + " counted", "an operation that was reported as failed took effect"};
   CounterMistake lost{"lost " + less, fmt::format("an acknowledged {} was lost", less)};
   for (const Operation* add : counter.adds()) {
@@ -71,10 +73,10 @@ CounterBlame blame(const CounterHistory& counter, const CounterFault& fault) {
     if (cause->suspects.empty()) continue;
     const bool first = blame.words.empty();
     blame.anomaly = first ? cause->anomaly : above ? "sum too high" : "sum too low";
-    blame.words += (first ? " Perhaps " : "; or ") + cause->words;
+    blame.words += (first ? " Possible cause: " : ". Another possible cause: ") + cause->words;
     // Name no suspects if there are too many adds that may have been lost.
     if (cause == &lost && lost.suspects.size() > kMostNamed) continue;
-    if (cause != &lost) blame.words += ": " + named(cause->suspects);
+    if (cause != &lost) blame.words += " (candidates: " + named(cause->suspects) + ")";
     for (const Operation* suspect : cause->suspects) {
       if (blame.suspects.size() < kMostNamed) blame.suspects.push_back(suspect);
     }
@@ -85,7 +87,7 @@ CounterBlame blame(const CounterHistory& counter, const CounterFault& fault) {
   // A store can also repeat an operation by itself, which no client sees.
   if (any && blame.anomaly == failed.anomaly && !failed.may_add_up_to(fault.off)) {
     blame.anomaly = above ? "sum too high" : "sum too low";
-    blame.words += "; or the store applied an operation twice";
+    blame.words += ". Another possible cause: the store applied an operation twice";
   }
   blame.words = blame.anomaly == lost.anomaly ? "" : blame.words + ".";
   return blame;

@@ -41,7 +41,10 @@ std::string durability_summary(const DurabilityTally& tally) {
     summary +=
         "; the lost writes belong to " + count(static_cast<int64_t>(tally.losers.size()), "committed transaction");
   if (tally.lost_in_places > 0) summary += fmt::format("; {} of them missing on only some nodes", tally.lost_in_places);
-  if (tally.lost_as_expected > 0) summary += fmt::format("; {} lost as expected", tally.lost_as_expected);
+  if (tally.lost_as_expected > 0) {
+    summary = (tally.lost > 0 ? summary + "; another " : "") + lost_of(tally.lost_as_expected, tally.judged, "write") +
+              ", which is allowed because replicas are not promised to catch up";
+  }
   if (const int64_t others = tally.findings.count() - tally.lost; others > 0)
     summary += fmt::format("; reads returned {} from a failed or superseded write, or from no write at all",
                            count(others, "value"));
@@ -111,8 +114,7 @@ void DurabilityTally::add_loss(const std::string& key, const Operation& write, c
     std::vector<const Operation*> cast = {&write, &read};
     std::string text = fmt::format("Let A = {}, B = {}", describe_with_end(write), describe_with_end(read));
     if (older != nullptr) text += ", C = " + describe_with_end(*older);
-    text +=
-        fmt::format(". A {}. Then A happened before B, because {}, yet B ", what_it_did, before("A", write, "B", read));
+    text += fmt::format(". A {}. A happened before B ({}), yet B ", what_it_did, before("A", write, "B", read));
     if (older != nullptr) {
       cast.push_back(older);
       const Operation* effect = lag.proof_of_effect(key, *older);
@@ -124,7 +126,7 @@ void DurabilityTally::add_loss(const std::string& key, const Operation& write, c
         text += fmt::format("shows the older value of C: {}.", before("C", *older, "A", write));
       }
     } else {
-      text += "does not show it.";
+      text += "does not show that write.";
     }
     const bool everywhere = missed.size() == reads;
     text += everywhere ? " No final read shows it." : " The final reads through other nodes are correct.";
@@ -157,9 +159,10 @@ void DurabilityTally::add_phantom(const std::string& key, const Operation* write
             ? make_witness("value from nowhere", {&read},
                            fmt::format("Let A = {}. No client had started to write {} to this key, yet A shows it.",
                                        describe_with_end(read), shown))
-            : make_witness("failed write kept", {write, &read},
-                           fmt::format("Let A = {}, B = {}. A failed and must have no effect, yet B shows its {}.",
-                                       describe_with_end(*write), describe_with_end(read), shown));
+            : make_witness(
+                  "failed write kept", {write, &read},
+                  fmt::format("Let A = {}, B = {}. A failed and must have no effect, yet B shows A's value {}.",
+                              describe_with_end(*write), describe_with_end(read), shown));
     witness.key = key;
     return witness;
   });

@@ -76,10 +76,16 @@ class KeyRecovery {
 
 std::string key_in_words(const std::string& key) { return key.empty() ? "the accounts" : "\"" + key + "\""; }
 
+// When the store had to begin its recovery, and how to say that a time is counted from then.
+struct Heal {
+  Nanos time;
+  std::string_view since;
+};
+
 Witness unanswered_witness(const std::string& key, const KeyRecovery& recovery, std::vector<const Operation*> failures,
-                           bool others_answered, Nanos heal) {
+                           bool others_answered, Heal heal) {
   constexpr size_t kQuoted = 3;
-  const Nanos waited = failures.front()->start() - heal;
+  const Nanos waited = failures.front()->start() - heal.time;
   failures.resize(std::min(failures.size(), kQuoted));
   std::vector<std::string> errors;
   for (const Operation* read : failures) {
@@ -87,20 +93,19 @@ Witness unanswered_witness(const std::string& key, const KeyRecovery& recovery, 
     errors.push_back(error.starts_with(node) ? error : node + error);
   }
   std::string text =
-      fmt::format("Let A = {}. It began {} after the last fault, and still no node answered for {} ({}).",
-                  describe(*failures.front()), duration(waited), (key.empty() ? "" : "the key ") + key_in_words(key),
-                  join(errors, "; "));
+      fmt::format("Let A = {}. It began {} {}, and still no node answered the request successfully ({}).",
+                  describe(*failures.front()), duration(waited), heal.since, join(errors, "; "));
   if (const Operation* release = recovery.last_release()) {
     text += fmt::format(" The lock should have been free since {}.", describe_with_end(*release));
     failures.push_back(release);
   }
-  text += others_answered ? " Other keys were answered." : " No other key was answered either.";
+  text += others_answered ? " Requests for other keys succeeded." : " No other key was answered either.";
   Witness witness = make_witness(others_answered ? "key is refused" : "no recovery", failures, std::move(text));
   witness.key = key;
   return witness;
 }
 
-Witness read_only_witness(const Event& probe, Nanos heal) {
+Witness read_only_witness(const Event& probe, Heal heal) {
   Witness witness;
   std::vector<std::string> errors;
   for (const auto& [node, error] : probe.value["errors"].map()) {
@@ -111,8 +116,8 @@ Witness read_only_witness(const Event& probe, Nanos heal) {
   witness.events = {probe.index};
   witness.explanation = fmt::format(
       "The store accepts no writes at the end of the run. All keys could be read, but writes were "
-      "retried on every node until {} after the last fault, and none was acknowledged. The last one was a {} ({}).",
-      duration(probe.time - heal), probe.value["f"].string(), join(errors, "; "));
+      "retried on every node until {} {}, and none was acknowledged. The last \"{}\" got these errors: {}.",
+      duration(probe.time - heal.time), heal.since, probe.value["f"].string(), join(errors, "; "));
   return witness;
 }
 
@@ -124,12 +129,14 @@ const Event* refused_write(const CheckerInput& input) {
 }
 
 // The phase "heal" is recorded only after the harness has waited for the nodes, which may be much later.
-Nanos end_of_faults(const CheckerInput& input) {
+Heal end_of_faults(const CheckerInput& input) {
   const Nanos heal = input.history.phase_time("heal").value_or(Nanos(0));
   const std::vector<const Event*>& records = input.operations.faults();
   const auto last = std::find_if(records.rbegin(), records.rend(),
                                  [heal](const Event* record) { return record->time <= heal && !is_look(record->f); });
-  return last == records.rend() ? heal : (*last)->time;
+  if (last == records.rend()) return {heal, "into the final phase of the run"};
+  return {(*last)->time, effect_of(**last) == Effect::kUp ? "after the harness had restarted the nodes that were down"
+                                                          : "after the last fault"};
 }
 
 bool is_cut_short(const History& history) {
@@ -201,9 +208,9 @@ void note_unread(const CheckerInput& input, const std::set<std::string>& answeri
 }  // namespace
 
 Promise recovery_promise() {
-  return {"recovery", Promise::Status::kPromised,
-          "after the last fault, and within the time allowed for startup, every key can be read and some node accepts "
-          "writes"};
+  return {
+      "recovery", Promise::Status::kPromised,
+      "at the end of the run, once nodes have had time to start, every key can be read and some node accepts writes"};
 }
 
 bool has_recovery_to_judge(const CheckerInput& input) { return has_final_reads_or_row(input, "recovery"); }
@@ -234,7 +241,7 @@ Result check_recovery(const CheckerInput& input) {
   }
 
   const std::vector<std::string> nodes = members_at_end(input.history);
-  const Nanos heal = end_of_faults(input);
+  const Heal heal = end_of_faults(input);
   const Nanos limit = input.history.phase_time(kRecoveryLimit).value_or(Nanos::max());
   const int64_t answered =
       std::count_if(keys.begin(), keys.end(), [](const auto& key) { return key.second.answered(); });
@@ -267,7 +274,7 @@ Result check_recovery(const CheckerInput& input) {
     note_excuse();
   } else if (const Event* probe = refused_write(input)) {
     result.summary =
-        fmt::format("{} answered after the last fault, but no node accepted a write", count(answered, "key"));
+        fmt::format("{} served at the end of the run, but no node accepted a write", count(answered, "key"));
     note_excuse();
     if (!excuse && probe->time >= limit) findings.add([&] { return read_only_witness(*probe, heal); });
   } else if (answered == 0) {
@@ -276,7 +283,7 @@ Result check_recovery(const CheckerInput& input) {
     result.summary = "the run was stopped before its final phase";
   } else {
     result.conclude({"keys answered at the end", answered});
-    result.summary = fmt::format("{} answered after the last fault", count(answered, "key"));
+    result.summary = fmt::format("{} served at the end of the run", count(answered, "key"));
     note_unread(input, answering, std::ssize(keys) - answered, result);
   }
   result.details.set("unanswered", std::move(named));

@@ -52,7 +52,7 @@ void demand_every_promise(const TestInfo& test, std::vector<Result>& results) {
     if (result->verdict == Verdict::kInvalid || result->verdict == Verdict::kUnknown) continue;
     if (judged && has_evidence(*result)) continue;
     result->verdict = Verdict::kUnknown;
-    result->summary += "; no operation put this guarantee to the test: " + row.text;
+    result->summary += "; this promise was not tested: \"" + row.text + "\"";
   }
   const auto is_valid = [](const Result& result) { return result.verdict == Verdict::kValid; };
   const auto valid = std::find_if(results.begin(), results.end(), is_valid);

@@ -135,14 +135,15 @@ void CounterReads::judge(const Operation& read) {
       ++how_many;
     }
     operations.push_back(last);
-    return make_witness("stale read", operations,
-                        fmt::format("Let A = {}, B = {}. A returned at event {}, before B began at event {}. B had to "
-                                    "reflect the {} acknowledged by then (sum {:+d}), because {}. All other updates "
-                                    "change the counter by at {} {:+d}, so B must return at {} {}, yet it returned {}.",
-                                    describe_with_end(*last), describe_with_end(read), last->returned, read.invoked,
-                                    count(how_many, misses_ups ? "increment" : "decrement"), must,
-                                    why_read_must_see(read, *last, input_), misses_ups ? "least" : "most", other,
-                                    misses_ups ? "least" : "most", must + other, value));
+    return make_witness(
+        "stale read", operations,
+        fmt::format("Let A = {}, B = {}. A returned at event {}, before B began at event {}. B had to "
+                    "reflect the {} acknowledged by then (sum {:+d}, including A), because {}. Other updates can have "
+                    "{} the counter by at most {}, so B had to return at {} {}, yet it returned {}.",
+                    describe_with_end(*last), describe_with_end(read), last->returned, read.invoked,
+                    count(how_many, misses_ups ? "increment" : "decrement"), must,
+                    why_read_must_see(read, *last, input_), misses_ups ? "lowered" : "raised", std::abs(other),
+                    misses_ups ? "least" : "most", must + other, value));
   });
 }
 

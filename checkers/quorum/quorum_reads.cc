@@ -112,11 +112,11 @@ Result check_quorum_reads(const CheckerInput& input) {
       result.summary += ", none stale";  // `stale` does not count final reads
   } else {
     result.summary += fmt::format(
-        ", {} stale of {}{} ({}): stale reads were behind by a median of {} (maximum {}) and a median time of {} "
-        "(maximum {})",
-        tally.stale, tally.reads, tally.judged > tally.reads ? " made during the workload" : "",
-        percent(tally.stale, tally.reads), count(versions["p50"].integer(), "version"), versions["max"].integer(),
-        duration(Nanos(nanos["p50"].integer())), duration(Nanos(nanos["max"].integer())));
+        ", {} of {} stale ({}); stale reads lagged by a median of {} and {} (worst: {}, {})", tally.stale,
+        tally.judged == 0 || tally.judged == tally.reads ? "them" : "the " + count(tally.reads, "non-final read"),
+        percent(tally.stale, tally.reads), count(versions["p50"].integer(), "version"),
+        duration(Nanos(nanos["p50"].integer())), count(versions["max"].integer(), "version"),
+        duration(Nanos(nanos["max"].integer())));
   }
   if (!quorums_known) result.summary += "; not checked, because N, R and W are unknown (pass --quorums N,R,W)";
   tally.findings.move_into(result);
@@ -128,8 +128,8 @@ Result check_quorum_reads(const CheckerInput& input) {
             : "a read reflects an acknowledged write if their quorums overlap, or if no replica can have been behind";
   }
   if (tally.findings.count() > 0)
-    result.summary +=
-        fmt::format("; {} broke the promise by missing an acknowledged write", count(tally.findings.count(), "read"));
+    result.summary += fmt::format("; in all, {} broke the promise by missing an acknowledged write",
+                                  count(tally.findings.count(), "read"));
   if (!imported) tally.exemptions.move_into(result);
   result.details.set("pairs looked at one by one", tally.looked_at);
   result.details.set("versions_behind", std::move(versions));

@@ -226,7 +226,7 @@ void RegisterReads::report(const RegisterRead& read, Missed missed) {
       yet += ", so B shows neither A's value nor one that superseded it";
     }
     return make_witness("stale read", operations,
-                        fmt::format("Let A = {}, B = {}. Then A happened before B, because {}, and B had to show A's "
+                        fmt::format("Let A = {}, B = {}. A happened before B ({}). B had to show A's "
                                     "value or a later one that superseded it, because {}; {}.",
                                     describe_with_end(a), describe_with_end(b), before("A", a, "B", b),
                                     why_read_must_see(b, a, input_), yet));

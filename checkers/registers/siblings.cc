@@ -142,15 +142,16 @@ void SiblingsChecker::check_lost(const RegisterHistory& history) {
       continue;
     }
     findings_.add([&] {
-      const std::string everywhere = without.size() == finals_.size()
-                                         ? "neither B nor any other final read returned it"
-                                         : fmt::format("the final reads through {} did not return it", join(without));
+      const std::string everywhere =
+          without.size() == finals_.size()
+              ? "neither B nor any other final read returned A's value"
+              : fmt::format("the final reads through {} did not return A's value", join(without));
       return make_witness(
           "lost write", {&operation, missed},
-          fmt::format("Let A = {}, B = {}. Then A happened before B, because {}, and {}; yet {}.{}",
-                      describe_with_end(operation), describe_with_end(*missed), before("A", operation, "B", *missed),
-                      write.children.empty() ? "no client ever wrote with a context that covered A's value"
-                                             : "B shows none of the unanswered writes that were built on A",
+          fmt::format("Let A = {}, B = {}. A happened before B ({}), and {}. Yet {}.{}", describe_with_end(operation),
+                      describe_with_end(*missed), before("A", operation, "B", *missed),
+                      write.children.empty() ? "no client overwrote A's value (no write had it in its causal context)"
+                                             : "none of the unanswered writes that tried to overwrite A shows up in B",
                       everywhere, where_held(input_.history, operation.key(), write.value)));
     });
   }

@@ -8,7 +8,9 @@
 #include <unordered_map>
 #include <unordered_set>
 
+#include "checkers/common/effects.h"
 #include "checkers/common/entries.h"
+#include "checkers/common/looks.h"
 #include "checkers/common/members.h"
 #include "checkers/common/starved.h"
 #include "checkers/explain.h"
@@ -37,7 +39,8 @@ Stage stage_of(const History& history, std::string_view name) {
   for (const std::string& node : members_at_end(history)) {
     const Dump* dump = history.dump(node, name);
     if (dump == nullptr || !dump->error.empty()) {
-      stage.missing.push_back(fmt::format("{}: {}", node, dump == nullptr ? "no dump" : dump->error));
+      const std::string why = dump == nullptr ? "no dump" : dump->error;
+      stage.missing.push_back(why.starts_with(node + ": ") ? why : fmt::format("{}: {}", node, why));
       continue;
     }
     if (stage.dumps.empty() || dump->time < stage.time) stage.time = dump->time;
@@ -63,6 +66,12 @@ bool holds_what_is_read(const KeyUse& use, const Operation& final_read, int need
   const std::vector<Copy>& copies = use.dumped->copies;
   const auto equal = std::ranges::count_if(copies, [&](const Copy& copy) { return same_versions(*copy.record, read); });
   return equal >= std::min<int64_t>(needed, std::ssize(copies));
+}
+
+// What had ended when the replicas' time to converge began.
+std::string_view what_ended(const CheckerInput& input) {
+  const auto is_fault = [](const Event* record) { return !is_look(record->f) && effect_of(*record) != Effect::kUp; };
+  return std::ranges::any_of(input.operations.faults(), is_fault) ? "faults" : "workload";
 }
 
 class Convergence {
@@ -204,7 +213,7 @@ Witness Convergence::differing_witness(const KeyCopies& key, const KeyAgreement&
   std::string explanation;
   if (write != nullptr) {
     witness = make_witness("", {write}, "");
-    explanation = fmt::format("Let A = {}, the last write of this key to be acknowledged. ", describe_with_end(*write));
+    explanation = fmt::format("Let A = {}. A is the last acknowledged write of this key. ", describe_with_end(*write));
   } else {
     explanation = fmt::format("The copies of \"{}\" still differ at the end of the run. ", key.key);
   }
@@ -221,16 +230,17 @@ Witness Convergence::differing_witness(const KeyCopies& key, const KeyAgreement&
       if (!has) witness.replicas.push_back(dump->node);
     }
     explanation += fmt::format(
-        "The last fault ended at {}, and the replicas were dumped from {} on, before anything read them. By then {} "
+        "The {} ended at {}, and the harness began to dump the replicas at {}, before the final reads. By then {} "
         "nodes should have held equal copies of \"{}\", yet at most {} did: {}.",
-        seconds(healed(stage)), seconds(stage.time), needed, key.key, found.holders, who_holds_what(key, stage.dumps));
+        what_ended(input_), seconds(healed(stage)), seconds(stage.time), needed, key.key, found.holders,
+        who_holds_what(key, stage.dumps));
   } else {
     witness.anomaly = "update held aside";
     witness.replicas = {found.aside.dump->node};
     explanation += fmt::format(
-        "The last fault ended at {}, and the replicas were dumped from {} on. Then {} nodes held equal copies of "
+        "The {} ended at {}, and the harness began to dump the replicas at {}. Then {} nodes held equal copies of "
         "\"{}\", yet {} {} holds {}, which they lack and which no client removed or superseded: {}.",
-        seconds(healed(stage)), seconds(stage.time), found.holders, key.key,
+        what_ended(input_), seconds(healed(stage)), seconds(stage.time), found.holders, key.key,
         found.aside.record->home.empty() ? "a further copy on" : "a hint on", found.aside.dump->node,
         describe_version(*found.update), who_holds_what(key, stage.dumps));
   }
@@ -413,9 +423,9 @@ void Convergence::describe_time(const Stage& stage) {
   if (equal_since != nullptr && differing_.count() == 0 && result_.verdict != Verdict::kUnknown) {
     const Nanos took = equal_since->time - heal;
     result_.details.set("converged_after_ns", static_cast<int64_t>(took.count()));
-    result_.summary += fmt::format(", converged {} after the heal", duration(took));
-    if (first->differing > 0)
-      result_.summary += fmt::format(" ({} differed at the heal)", count(first->differing, "key"));
+    result_.summary += broken_.count() > 0 ? "; apart from that, they" : ",";
+    result_.summary += fmt::format(" converged {} after the {} ended", duration(took), what_ended(input_));
+    if (first->differing > 0) result_.summary += fmt::format(" ({} differed at first)", count(first->differing, "key"));
   }
 }
 
@@ -474,11 +484,11 @@ void Convergence::judge(const Stage& stage) {
         "run the test again so that replicas get the whole --convergence-limit to converge: the wait ends early if a "
         "node is down or the run is interrupted");
     result_.summary +=
-        fmt::format("; {}, but only {} had passed since the last fault ended, and replicas are allowed {} to converge",
-                    differ, duration(waited), duration(history_.test.convergence_limit));
+        fmt::format("; {}, but only {} had passed since the {} ended, and replicas are allowed {} to converge", differ,
+                    duration(waited), what_ended(input_), duration(history_.test.convergence_limit));
   } else {
     differing_.move_into(result_);
-    result_.summary += fmt::format("; {}, {} after the heal", differ, duration(waited));
+    result_.summary += fmt::format("; {} even {} after the {} ended", differ, duration(waited), what_ended(input_));
   }
   if (broken_.count() > 0) {
     broken_.move_into(result_);

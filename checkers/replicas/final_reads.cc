@@ -72,7 +72,7 @@ Result compare_final_reads(const CheckerInput& input) {
       differing.add([&] {
         std::vector<const Operation*> cast = {first, read};
         std::string text = fmt::format(
-            "Let A = {}, B = {}. Both happened after the last fault and after the last write, yet they returned "
+            "Let A = {}, B = {}. Both happened at the end of the run, after the last write, yet they returned "
             "different values.",
             describe_with_end(*first), describe_with_end(*read));
         if (const Operation* write = last_acknowledged(key, *first)) {

@@ -252,12 +252,13 @@ std::string describe_version(const Value& version) {
     const Value& tag = version["tag"].is_null() ? version["id"] : version["tag"];
     if (tag.is_null()) return item.string();
     if (!version["quantity"].is_int()) return fmt::format("{} ({})", item.string(), tag.string());
-    return fmt::format("{} x {} ({})", version["quantity"].integer(), item.string(), tag.string());
+    if (version["quantity"].integer() < 0)
+      return fmt::format("{} (quantity {}, tag {})", item.string(), version["quantity"].integer(), tag.string());
+    return fmt::format("{} x {} (tag {})", version["quantity"].integer(), item.string(), tag.string());
   }
   if (version["seq"].is_int()) {
-    return fmt::format("session {0}'s increments of {2} and decrements of {3} (as of its update {1})",
-                       version["id"].string(), version["seq"].integer(), version["plus"].integer(),
-                       version["minus"].integer());
+    return fmt::format("client {}'s subtotal +{}/-{} as of its update #{}", version["id"].string(),
+                       version["plus"].integer(), version["minus"].integer(), version["seq"].integer());
   }
   if (!version["value"].is_null()) return to_json(version["value"]);
   return to_json(version);
@@ -295,7 +296,7 @@ std::string where_held(const History& history, std::string_view key, std::string
     if (holds) holders += (holders.empty() ? "" : ", ") + dump.node;
   }
   if (!dumped) return "";
-  return fmt::format(" In the dumps before the final reads {} held it.", holders.empty() ? "no replica" : holders);
+  return fmt::format(" Dumps taken before the final reads show it on {}.", holders.empty() ? "no replica" : holders);
 }
 
 }  // namespace checkers

@@ -114,6 +114,7 @@ Result Sessions::check() {
     return std::move(result_);
   }
   const SessionAnswer answer = find_session_flaws(history_, input_.options);
+  const bool judge = imported_ || input_.promises.sessions.status == Promise::Status::kPromised;
   int64_t judged = 0, violations = 0;
   std::vector<std::string> found;
   for (size_t g = 0; g < kGuarantees.size(); ++g) {
@@ -123,17 +124,17 @@ Result Sessions::check() {
     judged += answer.judged[g];
     violations += answer.violations[g];
     if (answer.violations[g] > 0)
-      found.push_back(fmt::format("{} violated {} ({})", count(answer.violations[g], "read"), name,
-                                  percent(answer.violations[g], answer.judged[g])));
+      found.push_back(fmt::format(
+          fmt::runtime(judge ? "{0} violated \"{1}\" ({2})" : "\"{1}\" is not promised and did not hold in {0} ({2})"),
+          count(answer.violations[g], "read"), name, percent(answer.violations[g], answer.judged[g])));
   }
-  const bool judge = imported_ || input_.promises.sessions.status == Promise::Status::kPromised;
   result_.conclude({"reads that a guarantee applied to", judged});
   if (!judge && !history_.steps.empty()) result_.verdict = Verdict::kReported;
   result_.summary =
       judged == 0 ? "nothing to check: no session read a key that it had written or read before"
       : violations > 0
-          ? join(found)
-          : fmt::format("{} of {}, none violates a session guarantee",
+          ? join(found, "; ")
+          : fmt::format("{} in {} kept all session guarantees",
                         count(static_cast<int64_t>(history_.steps.size() - history_.writes.size()), "read"),
                         count(history_.sessions, "session"));
   if (!judge || violations == 0) return std::move(result_);

@@ -78,14 +78,14 @@ class Proof {
     const uint32_t writer = steps_.versions[version].writer;
     const List& words = step(writer, step_of(version));
     return steps_.on_lists
-               ? fmt::format("{}'s append of {} to {}", letter(writer), text_of(words[2]), text_of(words[1]))
-               : fmt::format("{}'s write of {} = {}", letter(writer), text_of(words[1]), text_of(words[2]));
+               ? fmt::format("{}'s append of {} to key {}", letter(writer), text_of(words[2]), text_of(words[1]))
+               : fmt::format("{}'s write of key {} = {}", letter(writer), text_of(words[1]), text_of(words[2]));
   }
-  // Returns a phrase such as "B's read of x = [1]".
+  // Returns a phrase such as "B's read of key x = [1]".
   std::string read(uint32_t transaction, uint32_t at) {
     static const Value kNothing;
     const List& words = step(transaction, at);
-    return fmt::format("{}'s read of {} = {}", letter(transaction), text_of(words[1]),
+    return fmt::format("{}'s read of key {} = {}", letter(transaction), text_of(words[1]),
                        steps_.on_lists && words[2].is_null() ? "[]" : end_of(words.size() > 2 ? words[2] : kNothing));
   }
 

@@ -299,10 +299,11 @@ void print_pace(Terminal& terminal, const Pace& pace) {
 void print_speed(Terminal& terminal, const CampaignState& state, const CampaignSettings& settings) {
   const double seconds = std::chrono::duration<double>(state.search_time).count();
   const double speed = seconds > 0 ? std::chrono::duration<double>(state.virtual_time).count() / seconds : 0;
-  terminal.print_line(fmt::format(
-      "  {} seeds from {} on, {} in {} with {} {}: {} × real time", with_commas(state.seeds), settings.first_seed,
-      simulated_time(state), to_text(state.search_time), settings.jobs, settings.jobs == 1 ? "process" : "processes",
-      speed < 1 ? fmt::format("{:.2f}", speed) : with_commas(static_cast<int64_t>(speed))));
+  terminal.print_line(fmt::format("  {} seed{} from {} on, {} in {} with {} {}: {} × real time",
+                                  with_commas(state.seeds), state.seeds == 1 ? "" : "s", settings.first_seed,
+                                  simulated_time(state), to_text(state.search_time), settings.jobs,
+                                  settings.jobs == 1 ? "process" : "processes",
+                                  speed < 1 ? fmt::format("{:.2f}", speed) : with_commas(static_cast<int64_t>(speed))));
 }
 
 void print_remarks(Terminal& terminal, const CampaignState& state, const CampaignSettings& settings,

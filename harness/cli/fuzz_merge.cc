@@ -88,7 +88,7 @@ tl::expected<void, std::string> shrink_merged(CampaignState& state, const Search
 void print_merge_summary(Terminal& terminal, const MergedSearches& merged, size_t searches) {
   constexpr int kWidthOfSeeds = 60;
   const CampaignState& state = merged.state;
-  terminal.print_line(fmt::format("  {} seeds in {} {}, {}", with_commas(state.seeds),
+  terminal.print_line(fmt::format("  {} seed{} in {} {}, {}", with_commas(state.seeds), state.seeds == 1 ? "" : "s",
                                   with_commas(static_cast<int64_t>(searches)), searches == 1 ? "search" : "searches",
                                   simulated_time(state)));
   if (!merged.searched.empty()) terminal.print_line("  searched  " + clip(to_text(merged.searched), kWidthOfSeeds));
@@ -101,8 +101,9 @@ void print_missing(Terminal& terminal, const MergedSearches& merged, const Searc
   }
   if (merged.missing.empty()) return;
   terminal.print_line("");
-  terminal.print_line(fmt::format("  {}  {} seeds. Run these commands, then merge their results too:",
-                                  terminal.paint(Colour::kYellow, "missing"), with_commas(merged.missing.size())));
+  terminal.print_line(fmt::format(
+      "  {}  {} seed{}. Run these commands, then merge their results too:", terminal.paint(Colour::kYellow, "missing"),
+      with_commas(merged.missing.size()), merged.missing.size() == 1 ? "" : "s"));
   const SeedSet::Ranges& ranges = merged.missing.ranges();
   size_t printed = 0;
   for (const auto& [first, last] : ranges) {

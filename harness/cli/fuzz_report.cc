@@ -22,8 +22,10 @@ namespace harness {
 
 namespace {
 
+static std::string seeds_in_words(int64_t seeds) { return with_commas(seeds) + (seeds == 1 ? " seed" : " seeds"); }
+
 std::string progress_of_search(const CampaignState& state, const FoundClass* shrinking) {
-  std::string line = fmt::format("  {} seeds  {}", with_commas(state.seeds), simulated_time(state));
+  std::string line = fmt::format("  {}  {}", seeds_in_words(state.seeds), simulated_time(state));
   for (const FoundClass& found : state.found) {
     line +=
         fmt::format("  │ {} ×{}, seed {}", to_text(found.failure), with_commas(found.seeds.size()), found.first_seed);
@@ -36,8 +38,8 @@ void print_class(Terminal& terminal, const FoundClass& found, const CampaignStat
                  const std::vector<std::string>& arguments) {
   terminal.print_line("");
   terminal.print_line("  " + terminal.paint(Colour::kRed, "✗ " + to_text(found.failure)) +
-                      fmt::format("   {} of {} seeds, the first is {}", with_commas(found.seeds.size()),
-                                  with_commas(state.seeds), found.first_seed));
+                      fmt::format("   {} of {}, the first is seed {}", with_commas(found.seeds.size()),
+                                  seeds_in_words(state.seeds), found.first_seed));
   const auto first_crash =
       std::ranges::find(state.found, "crashes", [](const FoundClass& each) { return each.failure.checker; });
   if (first_crash != state.found.end() && &*first_crash == &found) {
@@ -45,8 +47,9 @@ void print_class(Terminal& terminal, const FoundClass& found, const CampaignStat
     for (std::string line; std::getline(lines, line);) terminal.print_line("    " + wrap(defused(line), 6));
   }
   if (found.smallest) {
-    terminal.print_line(fmt::format("    {} lines shrunk to {} in {} runs, {}", found.smallest->lines_before,
-                                    found.smallest->lines_after, found.smallest->runs, to_text(found.smallest->time)));
+    terminal.print_line(fmt::format("    schedule of {} lines shrunk to {} in {} runs, {}",
+                                    found.smallest->lines_before, found.smallest->lines_after, found.smallest->runs,
+                                    to_text(found.smallest->time)));
     if (!found.problem.empty()) terminal.print_line("    not shrunk further: " + found.problem);
     if (found.smallest->unfinished && !found.folder.empty()) {
       terminal.print_line(fmt::format("    {}; to shrink further  {}",
@@ -86,10 +89,10 @@ void print_untested(Terminal& terminal, const CampaignState& state, const std::v
     const int64_t untested = evidence.untested.size();
     terminal.print_line("");
     terminal.print_line(
-        fmt::format("  {}  {}: nothing to check in {} of {} seeds",
+        fmt::format("  {}  {}: nothing to check in {} of {}",
                     terminal.paint(Colour::kYellow, evidence.is_never_tested() ? "never tested" : "seldom tested"),
                     name_of_guarantee(guarantee), with_commas(untested),
-                    with_commas(untested + std::min(evidence.tested, INT64_MAX - untested))));
+                    seeds_in_words(untested + std::min(evidence.tested, INT64_MAX - untested))));
     if (!evidence.promise.empty()) print("promise  " + evidence.promise);
     print(fmt::format("seed {}  {}", evidence.example(), evidence.why));
     terminal.print_line("    again  " + fuzz_command_line(arguments, evidence.example(), 1));
@@ -118,7 +121,8 @@ void print_combinations(Terminal& terminal, std::map<std::string, int64_t> reach
     for (const std::string_view work : kCombinedWork) row += fmt::format("{:>{}}", cell_of(work), work.size() + 6);
     terminal.print_line(row);
   };
-  print_row("seeds with a", [](std::string_view work) { return work; });
+  terminal.print_line("  Coverage: the number of seeds in which each activity happened during each fault");
+  print_row("", [](std::string_view work) { return work; });
   for (const std::string_view fault : kCombinedFaults) {
     print_row(combination_of(" ", fault),
               [&](std::string_view work) { return with_commas(reached[combination_of(work, fault)]); });

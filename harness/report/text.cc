@@ -109,9 +109,22 @@ void print_result(Terminal& terminal, const checkers::Result& result, const std:
 std::string where(const checkers::Witness& witness) {
   std::vector<std::string> parts;
   if (!witness.key.empty()) parts.push_back("key " + on_one_line(witness.key));
-  if (!witness.replicas.empty()) parts.push_back(fmt::format("replicas {}", fmt::join(witness.replicas, " ")));
+  if (!witness.replicas.empty()) parts.push_back(fmt::format("on {}", fmt::join(witness.replicas, ", ")));
   if (!witness.events.empty()) parts.push_back(fmt::format("events {}", fmt::join(witness.events, ", ")));
   return fmt::format("{}", fmt::join(parts, " · "));
+}
+
+// Starts a line for each definition of "Conclusion. Let A = …, B = …. Argument", and one for the argument.
+std::string in_lines(std::string proof) {
+  size_t at = proof.find(". Let ");
+  if (at == std::string::npos) return proof;
+  proof[++at] = '\n';
+  for (; at + 6 < proof.size(); ++at) {
+    const bool ends = proof.compare(at, 2, ". ") == 0;
+    if (ends || (proof.compare(at, 2, ", ") == 0 && proof.compare(at + 3, 3, " = ") == 0)) proof[at + 1] = '\n';
+    if (ends) break;
+  }
+  return proof;
 }
 
 // One line for each checker that saw the same as the leading one. Their proofs are in the report and in results.json.
@@ -138,7 +151,7 @@ void print_witnesses(Terminal& terminal, const checkers::Result& result, const s
     if (number == kShown) break;
     const std::string anomaly = terminal.paint(invalid ? Colour::kRed : Colour::kYellow, witness.anomaly);
     terminal.print_line(fmt::format("\n  {}. {}", ++number, wrap(anomaly + "  " + where(witness), 5, width)));
-    terminal.print_line("     " + wrap(witness.explanation, 5, width));
+    terminal.print_line("     " + wrap(in_lines(witness.explanation), 5, width));
   }
   const int64_t more = std::max(result.violations, static_cast<int64_t>(result.witnesses.size())) - number;
   if (more > 0) terminal.print_line(fmt::format("\n  and {} more", with_commas(more)));

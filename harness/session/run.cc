@@ -292,8 +292,9 @@ std::vector<std::string> Run::notes() const {
   for (const std::string& failed : phases().faults().failures())
     notes.push_back("A fault could not be carried out: " + failed);
   if (const auto& silent = phases().silent(); !silent.empty())
-    notes.push_back(fmt::format("After the faults, these nodes did not answer or could not reach all other nodes: {}",
-                                fmt::join(silent, ", ")));
+    notes.push_back(
+        fmt::format("At the end of the run, these nodes did not answer or could not reach all other nodes: {}",
+                    fmt::join(silent, ", ")));
   return notes;
 }
 

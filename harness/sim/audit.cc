@@ -160,7 +160,7 @@ void Audit::on_record(int node, std::string_view storage_key, const std::string&
   for (const node::Sibling& sibling : record.siblings) {
     if (!sibling.dot.actor.is_incarnation()) continue;  // the client chose this update's id (its dot), not the node
     check_unique(node, hash_of(sibling.dot.actor, sibling.dot.n, key), hash_of(sibling.content),
-                 "two updates with the same dot");
+                 "two different updates with the same dot (a version id, which must be unique)");
   }
   for (const node::Tally& tally : record.tallies) {
     if (!tally.actor.is_incarnation()) continue;
@@ -176,7 +176,7 @@ void Audit::on_record(int node, std::string_view storage_key, const std::string&
 void Audit::check_unique(int node, uint64_t name, uint64_t content, const char* what) {
   if (contents_.size() == kNamesKnown) contents_.clear();
   const auto known = contents_.try_emplace(name, content).first;
-  if (known->second != content) broke_(node, std::string("knows ") + what);
+  if (known->second != content) broke_(node, std::string("has seen ") + what);
 }
 
 // ---- Invariant: each epoch has only one routing table

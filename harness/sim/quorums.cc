@@ -158,7 +158,8 @@ void Quorums::check_all(int node, const char* since) {
   for (auto& [key, writes] : acknowledged_) {
     std::erase_if(writes, [&](const Write& write) {
       if (is_on_quorum(write)) return false;
-      broke_(node, std::string(since) + ", and more than N-W owners lack an acknowledged write");
+      broke_(node,
+             std::string(since) + ", and now an acknowledged write is missing from more than N-W of its N replicas");
       return true;
     });
   }
@@ -182,7 +183,7 @@ void Quorums::on_persist(int node, const node::Persist& persist) {
     const bool again = !ever_complete_.insert(node).second;
     if (again && (in_transition_ || stored_epoch(node) < epoch_))
       refetching_[node] = in_transition_ ? UINT64_MAX : epoch_;
-    pending = {persist.number, "has filled its disk"};
+    pending = {persist.number, "has finished refilling its disk"};
   }
 }
 

@@ -152,7 +152,7 @@ void RedisHost::try_start() {
   count_if_failed(tried);
   if (!tried) {
     if (redis_.running() && !is_unsafe())
-      world_.broke(node_, "does not start although its Redis is healthy: " + tried.error());
+      world_.broke(node_, "does not start although its Redis storage is healthy. Its error was: " + tried.error());
     keeper_.reset();
     stage_ = Stage::kOpening;
     return timer_.arm(RedisKeeper::kSilence);
@@ -185,7 +185,8 @@ void RedisHost::try_commit() {
   const RedisKeeper::Try tried = keeper_->commit(batch);
   count_if_failed(tried);
   if (!tried) {
-    if (undisturbed) world_.broke(node_, "exited although its Redis is available: " + tried.error());
+    if (undisturbed)
+      world_.broke(node_, "exited although its Redis storage was available. Its error was: " + tried.error());
     return world_.fail_disk(node_, tried.error());
   }
   timer_.arm(tried->value_or(RedisKeeper::kSilence));
@@ -218,7 +219,7 @@ void RedisHost::check_disk(const std::vector<Persist>& batch) {
   for (const node::Table table : node::kTables) {
     const std::string hash = hash_of_table(table);
     if (wanted[hash] == held[hash]) continue;
-    world_.broke(node_, "relies on its Redis, whose disk lacks acknowledged data of " + hash);
+    world_.broke(node_, "acknowledged data that its Redis storage does not have on disk, in the hash " + hash);
   }
 }
 

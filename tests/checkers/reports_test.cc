@@ -115,7 +115,7 @@ TEST(QuorumReads, StalenessIsDescribedInVersionsAndInTime) {
   EXPECT_EQ(result.details["versions_behind"]["max"].integer(), 2);
   EXPECT_EQ(result.details["nanoseconds_behind"]["max"].integer(), 30'000'000);
   EXPECT_EQ(to_json(result.details["seconds"]), R"({"reads":[2],"stale":[1]})");
-  EXPECT_NE(result.summary.find("1 stale of 2 (50.0 %)"), std::string::npos) << result.summary;
+  EXPECT_NE(result.summary.find("1 of them stale (50.0 %)"), std::string::npos) << result.summary;
 }
 
 TEST(QuorumReads, ACounterIsBehindByTheIncrementsThatItMisses) {
@@ -155,7 +155,8 @@ TEST(Convergence, TheTimeToConvergeIsCountedFromTheHeal) {
   const Result result = check(s.history, "convergence");
   EXPECT_EQ(result.verdict, Verdict::kValid);
   EXPECT_EQ(result.details["converged_after_ns"].integer(), 160'000'000) << "equal once is not yet converged";
-  EXPECT_NE(result.summary.find("converged 160 ms after the heal (3 keys differed at the heal)"), std::string::npos)
+  EXPECT_NE(result.summary.find("converged 160 ms after the workload ended (3 keys differed at first)"),
+            std::string::npos)
       << result.summary;
 }
 

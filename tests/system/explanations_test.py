@@ -152,7 +152,7 @@ class Short(Case):
             "@0.1s partition some n1>n2 n1>n3\n@0.11s p0 counter.add c 5 via n1\n@0.12s p1 counter.add c 2 via n2\n"
             "@0.2s p2 counter.read c via n2\n"
         )
-        self.assertRegex(story, r"^The addition of \+5 to c .* returned 2, which lacks it .* had not reached n[23] and n[23]")
+        self.assertRegex(story, r"^The addition of \+5 to c .* returned 2, which omits that addition .* had not reached n[23] and n[23]")
 
     def test_log_lines_have_the_virtual_time_at_which_they_were_written(self) -> None:
         (start, _), *lines = self.logs_of_talker(1)["n1"]["lines"]

@@ -86,14 +86,11 @@ Origin sum_behind(const Operation& found, const KeyOperations& all) {
   constexpr size_t kShown = 20;
   Origin origin;
   int64_t least = 0, most = 0;
-  bool positive = false, negative = false;
   for (const Operation* each : all.operations) {
     if (!is_increment(*each) || each->failed() || each->invoked > found.returned) continue;
     origin.operations.push_back(each);
     const int64_t amount = each->argument().integer();
     const bool certain = each->ok() && each->returned < found.invoked;
-    positive |= amount > 0;
-    negative |= amount < 0;
     least += certain ? amount : std::min<int64_t>(0, amount);
     most += certain ? amount : std::max<int64_t>(0, amount);
   }
@@ -101,9 +98,8 @@ Origin sum_behind(const Operation& found, const KeyOperations& all) {
   const int64_t value = found.result().integer();
   if (value >= least && value <= most) return origin;
   origin.sum = least == most ? std::to_string(least) : fmt::format("between {} and {}", least, most);
-  origin.conclusion =
-      fmt::format("Process {} read {}, but the {}increments so far add up to {}.", found.invocation->process, value,
-                  positive && negative ? "positive and negative " : "", origin.sum);
+  origin.conclusion = fmt::format("Process {} read {}, but an up-to-date read would have returned {}.",
+                                  found.invocation->process, value, origin.sum);
   return origin;
 }
 

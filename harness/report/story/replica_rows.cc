@@ -149,16 +149,16 @@ class Follower {
       const bool restarted = !there && was_down_between(node, gained_.at({node, home}), change.time);
       const char* since = restarted ? ", which had crashed and restarted while it held the hint," : "";
       return {fmt::format("{} stores a newer hint for {}, without {}", node, home, it()),
-              fmt::format("{}{} replaced its hint for {} with one that lacked it", node, since, home), there};
+              fmt::format("{}{} replaced its hint for {} with one that lacked {}", node, since, home, it()), there};
     }
     if (there) return {fmt::format("{} drops its hint for {}, which now has {}", node, home, it()), "", true};
     return {fmt::format("{} drops its hint for {}, although {} does not have {}", node, home, home, it()),
-            fmt::format("{} dropped its hint for {}, although {} did not have it", node, home, home)};
+            fmt::format("{} dropped its hint for {} before {} had received {}", node, home, home, it())};
   }
 
   Loss loss_of_copy(const Change& change, const Change* earlier) {
     const std::string& node = change.node;
-    if (change.restart) return {fmt::format("{} restarts without {}", node, it()), node + " restarted without it"};
+    if (change.restart) return {fmt::format("{} restarts without {}", node, it()), node + " restarted without " + it()};
     if (change.cause.kind == node::Cause::Kind::kReap)
       return {fmt::format("{} forgets {}: it drops the tombstone", node, it()), node + " dropped the tombstone", true};
     if (change.versions.empty() && change.record.empty()) {
@@ -172,7 +172,8 @@ class Follower {
     const checkers::Value& parents = rival == nullptr ? checkers::Value() : rival->field("parents");
     const bool unrelated = parents.is_list() && parents.list().empty();
     return {fmt::format("{} gets {}, and {} is no longer there", node, news, whose(trail_.trace)),
-            fmt::format("{} replaced it with {}{}", node, news, unrelated ? ", a write that was not based on it" : ""),
+            fmt::format("{} replaced {} with {}{}", node, it(), news,
+                        unrelated ? ", whose writer had not read " + it() : ""),
             false, change.cause.peer};
   }
 

@@ -77,7 +77,7 @@ class Sentence {
     clauses.reserve(faults.size());
     for (const checkers::Event* each : faults)
       clauses.push_back(past_of_fault(*each, draft_.background.nodes.size()) + at(each->time));
-    const char* lead = draft_.faults_came_before ? "; in the last fault before that, " : "; ";
+    const char* lead = draft_.faults_came_before ? "; earlier, " : "; ";
     if (!clauses.empty()) return lead + checkers::join(clauses, ", and ");
     // Only the history of a run is known to record all faults.
     const std::vector<FaultBand>& bands = draft_.background.bands;
@@ -124,7 +124,7 @@ class Sentence {
     if (is_read(read) && draft_.history.test.workload == "log" && !read.result().list().empty())
       return fmt::format("{} returned {}", a_read(read), records_read(read));
     if (is_read(read)) return fmt::format("{} returned {}", a_read(read), set_off(value_read(read), read.result()));
-    return fmt::format("{} succeeded in replacing {}", a_read(read), text_of(read.argument().list().front()));
+    return fmt::format("{} found {} and succeeded", a_read(read), text_of(read.argument().list().front()));
   }
 
   std::string misses(const Operation& read, const Operation& write) const {
@@ -135,9 +135,23 @@ class Sentence {
     const auto origin = draft_.selection.wrong.find(&read);
     const std::string sum = origin == draft_.selection.wrong.end() ? "" : origin->second.sum;
     if (missed == nullptr)
-      return fmt::format("the increments{} add up to {}, but {}", of_key(" of "), sum, observed(read));
-    return fmt::format("{}, but {}, which lacks it{}", outcome(*missed), observed(read),
-                       sum.empty() ? "" : fmt::format(" (the increments add up to {})", sum));
+      return fmt::format("the updates{} add up to {}, but {}", of_key(" of "), sum, observed(read));
+    return fmt::format("{}, but {}, which omits that addition{}", outcome(*missed), observed(read),
+                       sum.empty() ? "" : fmt::format(" (expected: {})", sum));
+  }
+
+  // What a successful operation of the workload `kafka` says about the log in question, or "".
+  std::string on_kafka_log(const Operation& operation) const {
+    const checkers::Value &result = operation.result(), &part = result[draft_.subject.key];
+    if (operation.f() == "send" && result["offset"].is_int())
+      return fmt::format("send of {} got offset {}", name_of(operation), result["offset"].integer());
+    if (operation.f() == "assign" && part.is_int())
+      return fmt::format("assign returned the committed offset {}", part.integer());
+    if (operation.f() != "poll" || !result.is_map()) return "";
+    std::vector<std::string> messages;
+    for (const checkers::Value& pair : part.list())
+      messages.push_back(text_of(pair.list().empty() ? pair : pair.list().back()));
+    return fmt::format("poll of that log returned the messages [{}]", checkers::excerpt(checkers::join(messages)));
   }
 
   // Any operation with its outcome: "process 1's dequeue returned 5".
@@ -150,16 +164,20 @@ class Sentence {
     if (is_read(operation) && operation.ok()) return observed(operation);
     const int64_t process = operation.invocation->process;
     const char* ended = operation.ok() ? "succeeded" : operation.failed() ? "failed" : "got no definite answer";
-    if (!operation.ok() && draft_.subject.found == "malformed answer") ended = "received it";
+    if (!operation.ok() && draft_.subject.found == "malformed answer") ended = "got that response";
+    if (const std::string text = operation.ok() ? on_kafka_log(operation) : ""; !text.empty())
+      return fmt::format("process {}'s {}", process, text);
+    if (operation.f() == "echo" && !operation.ok()) return fmt::format("process {}'s echo request {}", process, ended);
     if (operation.f() == "txn") {
       return fmt::format("process {}'s transaction {} {}", process, steps_of(operation, draft_.subject.key),
                          operation.ok() ? "committed" : ended);
     }
     const std::string name =
         operation.f() == "remove" ? item_of(operation) : set_off(name_of(operation), operation.argument());
-    const std::string it =
-        fmt::format("process {}'s {}{}", process, operation.f(),
-                    operation.argument().is_null() || operation.result().is_map() ? "" : " of " + name);
+    const std::string it = fmt::format(
+        "process {}'s {}{}", process, operation.f(),
+        operation.argument().is_null() || (operation.result().is_map() && item_of(operation).empty()) ? ""
+                                                                                                      : " of " + name);
     if (operation.ok() && !operation.acks().empty())
       return fmt::format("{} was acknowledged by {}", it, holders_of(operation));
     return returns_a_value(operation)
@@ -191,7 +209,9 @@ class Sentence {
     for (const CycleStep& step : draft_.story.cycle) evidence.push_back(step.reason);
     if (evidence.size() > kMaxEdges) evidence = {fmt::format("a cycle of {}", evidence.size())};
     const Operation* read = draft_.contradiction.read;
-    if (read != nullptr && !conclusion.starts_with("Process ")) {  // such a conclusion names the read itself
+    // These conclusions name their evidence themselves.
+    const bool is_complete = conclusion.starts_with("Process ") || conclusion.find(" revision ") != std::string::npos;
+    if (read != nullptr && !is_complete) {
       std::vector<const Operation*> others = draft_.selection.cited;
       std::erase(others, read);
       const std::string gone = subject.found == "stale read" && others.size() == 1 ? vanished(*others[0], *read) : "";

@@ -17,13 +17,15 @@ void conclude(Draft& draft, const std::string& text) {
   draft.clues.explained = !draft.subject.events.empty();
 }
 
+std::string the_write(const Trail& trail) { return trail.trace.removal() ? "the removal" : "the write"; }
+
 // A write that no log shows was thrown away at once, or was not yet stored when its nodes went down.
 std::string never_stored(Draft& draft, const Trail& trail) {
   const Operation& write = trail.trace.write();
   // A whole cart shows that an item is gone, but not which removal took it.
   const bool whole_carts = draft.history.test.merge == "union" || draft.history.test.merge == "last-write-wins";
   if (!trail.trace.readable() || (trail.trace.removal() && whole_carts)) return "";
-  if (!write.ok()) return "no node had stored it";
+  if (!write.ok()) return "no node had stored " + the_write(trail);
   conclude(draft, whose(trail.trace) + " was acknowledged, but no node had stored it");
   draft.clues.clocks = true;
   for (const std::string& node : write.acks()) {
@@ -32,7 +34,7 @@ std::string never_stored(Draft& draft, const Trail& trail) {
     });
     if (!handled) draft.clues.unsafe.emplace_back(node, write.start());
   }
-  return "no node had stored it" +
+  return "no node had stored " + the_write(trail) +
          (write.acks().empty() ? "" : ", although " + all_of(write.acks()) + " acknowledged it");
 }
 
@@ -112,7 +114,7 @@ std::vector<std::string> remaining_hints(Draft& draft, const Trail& trail) {
   return hints;
 }
 
-// Why `nodes` lack the write: "it had not reached n2, and n1 had not handed off its hint for n2".
+// Why `nodes` lack the write: "the write had not reached n2, and n1 had not handed off its hint for n2".
 std::string why_absent(const Trail::Copies& copies, const std::vector<std::string>& nodes,
                        const std::vector<std::string>& hints, std::string_view it) {
   std::vector<std::string> clauses, unreached;
@@ -143,7 +145,7 @@ std::string state_behind_the_read(const Draft& draft, const Trail& trail) {
   std::erase_if(having, [&](const std::string& node) { return !holds(trail.before_read, node); });
   if (having.empty()) {
     return fmt::format("the read was answered by {}, and {}", all_of(read->acks()),
-                       why_absent(trail.before_read, read->acks(), {}, "the write"));
+                       why_absent(trail.before_read, read->acks(), {}, the_write(trail)));
   }
   return fmt::format("{} had stored the write, and took part in the read", all_of(having));
 }
@@ -167,7 +169,7 @@ std::string tell_fate(Draft& draft, const Trail& trail) {
     return trail.loss + ", and no node kept a copy";
   }
   if (!without.empty()) {
-    const std::string why = why_absent(trail.copies, without, hints, "it");
+    const std::string why = why_absent(trail.copies, without, hints, the_write(trail));
     const std::string where = holders.empty() ? "on no replica of " + key
                                               : fmt::format("on {}, and not on {}", all_of(holders), all_of(without));
     conclude(draft, fmt::format("{} is {}: {}", it, where, why));

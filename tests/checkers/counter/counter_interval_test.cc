@@ -31,7 +31,7 @@ TEST(CounterFromElsewhere, AnAdditionOfZeroIsNeverBlamed) {
   const History history =
       elsewhere().invoke(0, "add", "k", 0).ok(0).invoke(0, "add", "k", 3).ok(0).invoke(1, "read", "k").ok(1, 0).history;
   EXPECT_EQ(anomaly(history), "lost increment");
-  EXPECT_EQ(counter(history).witnesses.at(0).explanation.find("applied twice"), std::string::npos);
+  EXPECT_EQ(counter(history).witnesses.at(0).explanation.find("the store applied"), std::string::npos);
 }
 
 TEST(CounterFromElsewhere, DecrementsLowerTheLowerBoundOnly) {

@@ -42,7 +42,7 @@ void expect_to_bite(const std::string& faults, const std::string& bug, const std
   EXPECT_THAT(violations_on_redis("", bug), testing::Not(HasSubstr(told))) << "without " << faults;
 }
 
-constexpr const char* kNotHeld = "lacks acknowledged data";
+constexpr const char* kNotHeld = "does not have on disk";
 
 TEST(RedisBeneath, ThatComesBackBadlySetIsWrittenNothing) {
   expect_to_bite("@2.000s lru-storage n1", "trust-any-redis", kNotHeld);

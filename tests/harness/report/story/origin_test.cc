@@ -88,8 +88,8 @@ TEST(Origin, OfACounterIsTheSumOfItsIncrements) {
   };
   EXPECT_EQ(read(30), "");
   EXPECT_EQ(read(34), "") << "nobody knows whether the second one has counted";
-  EXPECT_EQ(read(64), "Process 3 read 64, but the increments so far add up to between 30 and 34.");
-  EXPECT_EQ(read(0), "Process 3 read 0, but the increments so far add up to between 30 and 34.");
+  EXPECT_EQ(read(64), "Process 3 read 64, but an up-to-date read would have returned between 30 and 34.");
+  EXPECT_EQ(read(0), "Process 3 read 0, but an up-to-date read would have returned between 30 and 34.");
 }
 
 }  // namespace
