@@ -60,28 +60,48 @@ std::map<std::string, Cargo> cargo_of(const RowAccount& account) {
   return all;
 }
 
-// True if some output ends with an input of `writer`, after something else.
-bool appends_to(const Cargo& writer, const Cargo& reader) {
-  std::set<size_t> lengths;
-  for (const std::string& input : writer.inputs) lengths.insert(input.size());
-  return std::ranges::any_of(reader.outputs, [&](const std::string& output) {
-    return !writer.inputs.contains(output) && std::ranges::any_of(lengths, [&](size_t length) {
-      return length < output.size() && writer.inputs.contains(output.substr(output.size() - length));
-    });
-  });
+// For each operation, the number of outputs that end with one of its inputs after something else. The longest input
+// counts, because a short one may be the end of another by chance.
+std::map<std::string, size_t> count_appends(const std::map<std::string, Cargo>& all, const Cargo& reader) {
+  std::map<std::string_view, std::string_view> writers;
+  std::set<size_t, std::greater<>> lengths;
+  for (const auto& [name, cargo] : all) {
+    for (const std::string& input : cargo.inputs) {
+      writers[input] = name;
+      lengths.insert(input.size());
+    }
+  }
+  std::map<std::string, size_t> appends;
+  for (const std::string_view output : reader.outputs) {
+    for (auto length = lengths.lower_bound(output.size()); length != lengths.end(); ++length) {
+      const auto writer = writers.find(output.substr(output.size() - *length));
+      if (writer == writers.end()) continue;
+      if (*length < output.size()) ++appends[std::string(writer->second)];
+      break;
+    }
+  }
+  return appends;
 }
 
 // One operation takes nothing and returns what the others were given: that is a get.
 void name_by_cargo(RowAccount& account, const std::set<std::string>& names, bool numbered) {
   const std::map<std::string, Cargo> all = cargo_of(account);
   const auto reads = [](const auto& one) { return one.second.inputs.empty() && !one.second.outputs.empty(); };
-  if (std::ranges::count_if(all, reads) != 1) return;
+  if (std::ranges::count_if(all, reads) != 1) {
+    for (const std::string& name : names) {
+      if (numbered) account.suggested.push_back({"operation", name + "=NAME"});
+    }
+    return;
+  }
   const auto& [get, reader] = *std::ranges::find_if(all, reads);
+  const std::map<std::string, size_t> appends = count_appends(all, reader);
+  const auto most = std::ranges::max_element(appends, {}, [](const auto& one) { return one.second; });
+  const bool has_append = most != appends.end() && (all.size() > 2 || 2 * most->second > reader.outputs.size());
   std::map<std::string, std::string> guessed;
   std::set<std::string> verbs;
   for (const auto& [name, cargo] : all) {
     guessed[name] = name == get ? "get" : cargo.inputs.empty() ? "delete" : "put";
-    if (guessed[name] == "put" && all.size() > 2 && appends_to(cargo, reader)) guessed[name] = "append";
+    if (has_append && name == most->first) guessed[name] = "append";
     verbs.insert(guessed[name]);
   }
   ReadingFlags as_store, as_queue;
@@ -93,8 +113,11 @@ void name_by_cargo(RowAccount& account, const std::set<std::string>& names, bool
     return output == "-1" ||
            std::ranges::any_of(all, [&](const auto& one) { return one.second.inputs.contains(output); });
   };
-  const bool sure = numbered && verbs.size() == all.size() && !verbs.contains("delete") &&
-                    (verbs.contains("append") || std::ranges::all_of(reader.outputs, is_explained));
+  const bool is_clear = std::ranges::all_of(
+      appends, [&](const auto& one) { return one.first == most->first || 4 * one.second < most->second; });
+  const bool sure =
+      numbered && verbs.size() == all.size() && !verbs.contains("delete") &&
+      ((has_append && verbs.contains("put") && is_clear) || std::ranges::all_of(reader.outputs, is_explained));
   if (!sure) {
     account.suggested = std::move(as_store);
     return;

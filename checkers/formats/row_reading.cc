@@ -22,7 +22,9 @@ constexpr ReadingFlagHelp kReadingFlags[] = {
     {"field", "ROLE=PATH",
      "which field of the history holds the key, start, end, output, etc., such as key=Input.Key or "
      "duration=latency_ms; key= means that there is no key"},
-    {"ignore", "PATH", "ignore this field in every row of the history, such as meta.trace_id"},
+    {"ignore", "PATH",
+     "ignore this field in every row of the history, such as meta.trace_id; or input-of-reads, if reads carry an "
+     "unused value"},
     {"operation", "NAME=F", "maps an operation name in the file to a known one, such as 0=get"},
     {"absent", "TEXT",
      "the status, error or output that means a read found no value, such as 'redis: nil'; FIELD=TEXT tests any field; "
@@ -114,6 +116,8 @@ std::string RowReading::set(const ReadingFlag& flag) {
   } else if (name == "columns") {
     columns = paths_in(argument);
     if (columns.size() < 2) why = "expected the names of all columns, separated by commas";
+  } else if (name == "ignore" && flag.argument == kInputOfReads) {
+    ignores_input_of_reads = true;
   } else if (name == "ignore") {
     for (std::string& path : paths_in(argument)) fields[FieldRole::kIgnored].push_back(std::move(path));
   } else if (name == "values") {

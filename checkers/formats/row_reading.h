@@ -53,6 +53,8 @@ struct ReadingFlagHelp {
 };
 std::span<const ReadingFlagHelp> reading_flags();
 
+inline constexpr const char* kInputOfReads = "input-of-reads";  // for --ignore, in place of a path
+
 struct RowReading {
   struct Rule {
     std::string text;  // TEXT or FIELD=TEXT, in which * stands for anything
@@ -68,6 +70,7 @@ struct RowReading {
   std::map<FieldRole, int64_t> units;                    // of kStart and kDuration, in nanoseconds
   std::optional<Times> times;
   std::optional<bool> values_as_text;
+  bool ignores_input_of_reads = false;
   bool has_flags = false;
   bool for_program = false;  // the user's own model interprets names and values, so they stay as they are
 

@@ -31,6 +31,7 @@ class RowValues {
         give_meaning(pattern, meaning);
     }
     const bool of_store = find_verbs();
+    if (account_.given.ignores_input_of_reads) drop_input_of_reads();
     if (of_store && has_zeros_) drop_zero_values();
     if (account_.given.values_as_text == true) make_text();
     if (!of_store) return;
@@ -47,6 +48,7 @@ class RowValues {
       }
     }
     explain_unwritten();
+    count_null_reads();
   }
 
  private:
@@ -77,6 +79,22 @@ class RowValues {
       if (meaning == Meaning::kUnknown) interval.outcome = EventType::kInfo;
       ++account_.meanings[meaning][pattern];
     }
+  }
+
+  // Reads that returned null need no word to be absent.
+  void count_null_reads() {
+    int64_t uncounted = 0;
+    for (size_t i = 0; i < intervals_.size(); ++i)
+      uncounted += verbs_[i] == kGet && intervals_[i].outcome == EventType::kOk && intervals_[i].output.is_null();
+    for (const auto& [word, reads] : account_.meanings[Meaning::kAbsent]) uncounted -= reads;
+    if (uncounted > 0) account_.meanings[Meaning::kAbsent]["null"] += uncounted;
+  }
+
+  void drop_input_of_reads() {
+    for (size_t i = 0; i < intervals_.size(); ++i) {
+      if (verbs_[i] == kGet) intervals_[i].invocation.value = Value();
+    }
+    account_.conventions.emplace_back("the input of reads is ignored");
   }
 
   // A struct has 0 or "" as the input of every read, and as the output of every plain write.

@@ -102,8 +102,10 @@ class OtherReadings {
 // For a verdict that is unknown anyway: the flags that may help, or "".
 std::string advice_on_reading(const RowAccount& account, const Judgement& judgement) {
   if (judgement.data_type.name.empty() && !account.suggested.empty())
-    return fmt::format("specify what the operations mean, for example with {} (--skip NAME leaves one out)",
-                       as_typed(account.suggested));
+    return fmt::format(
+        "specify what the operations mean, for example with {}; look up in your recorder whether each is get, put, "
+        "append, delete or cas (--skip NAME leaves one out)",
+        as_typed(account.suggested));
   for (const auto& [path, rows] : account.ignored) {
     const std::string name = path.substr(path.rfind('.') + 1) + "\"";
     const auto names_it = [&](const Result& result) {
@@ -115,6 +117,9 @@ std::string advice_on_reading(const RowAccount& account, const Judgement& judgem
                          as_typed({{"ignore", path}}),
                          as_typed({{"field", (account.fields.has(FieldRole::kKey) ? "output=" : "key=") + path}}));
   }
+  if (account.fields.has(FieldRole::kKey) &&
+      judgement.data_type.why.find("reads have an argument") != std::string::npos)
+    return "if the store does not use the value that your reads carry, pass " + as_typed({{"ignore", kInputOfReads}});
   const auto lacks_meaning = [](const Result& result) {
     return result.summary.find("would ignore the answer") != std::string::npos;
   };

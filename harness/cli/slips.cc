@@ -120,6 +120,8 @@ std::string unknown_argument(const CLI::App& command, const std::string& word) {
   if (meant.empty() && !word.starts_with('-')) meant = suggestion(name, command_names(command));
   if (meant.empty()) meant = suggestion(name, flag_names(command));
   if (meant.empty()) meant = flag_of_other_command(command, name);
+  if (meant.empty() && command.get_name() == "check" && !word.starts_with('-'))
+    meant = "; one history is checked at a time, so join the files of a run's clients with cat";
   return fmt::format("unknown argument \"{}\"{} (see {} --help-all)", word, meant, full_name(command));
 }
 
