@@ -168,7 +168,7 @@ void Faults::in_turn(Turn wanted, Loop::Call action) {
 
 void Faults::take_turn(Loop::Call action, Turn turn) {
   in_turn(turn, [this, turn, action = std::move(action)] {
-    turn_ = turn;
+    if (turn != Turn::kNone) turn_ = turn;
     hosts_.run([](Hosts&) {}, action);
   });
 }

@@ -87,9 +87,10 @@ class Faults {
     return {schedule_.faults.begin(), schedule_.faults.begin() + static_cast<std::ptrdiff_t>(next_)};
   }
   // For an action that takes its time on the loop. Calls `action` when the hosts have done all earlier ones. Later ones
-  // wait until end_turn(), except that the hosts' faults overtake a turn that is kInterruptible.
+  // wait until end_turn(), except that the hosts' faults overtake a turn that is kInterruptible. With kNone, the action
+  // is ordered like one of those faults, and has no turn to end.
   enum class Turn { kNone, kInterruptible, kExclusive };
-  void take_turn(Loop::Call action, Turn turn = Turn::kExclusive);
+  void take_turn(Loop::Call action, Turn turn);
   void end_turn();
 
   // Faults that could not be carried out, and why.

@@ -4,19 +4,11 @@
 #include <memory>
 #include <utility>
 
+#include "nemesis/undo.h"
+
 namespace harness {
-namespace {
 
 using nemesis::FaultEvent;
-
-bool only_ends_a_fault(FaultEvent::Action action) {
-  const auto is_undone_by_it = [action](const nemesis::Action& other) {
-    return !other.in_force.empty() && other.undo == action;
-  };
-  return std::any_of(nemesis::all_actions().begin(), nemesis::all_actions().end(), is_undone_by_it);
-}
-
-}  // namespace
 
 LeaderSearch::LeaderSearch(Io& io, const Commands& commands, const std::function<void(const std::string&)>& found) {
   for (const auto& [node, argv] : commands) {
@@ -54,12 +46,16 @@ void LeaderAim::search() {
     return environment_.worker.run([busiest](Hosts& hosts) { *busiest = hosts.busiest(); },
                                    [this, busiest] { found(*busiest); });
   }
-  faults_.take_turn([this] {
-    search_.emplace(*environment_.io, commands_, [this](const std::string& leader) {
-      faults_.end_turn();
-      found(leader);
-    });
-  });
+  // Maintenance may change the leader, so the search waits for it. But during another fault, the maintenance may itself
+  // be waiting for a restart or a heal, which take() holds back.
+  const auto is_away = [this](const auto& each) { return faults_.is_away(each.first); };
+  const bool waits = faults_.sides().empty() && std::ranges::none_of(commands_, is_away);
+  const auto finish = [this, waits](const std::string& leader) {
+    if (waits) faults_.end_turn();
+    found(leader);
+  };
+  faults_.take_turn([this, finish] { search_.emplace(*environment_.io, commands_, finish); },
+                    waits ? Faults::Turn::kExclusive : Faults::Turn::kNone);
 }
 
 void LeaderAim::found(const std::string& leader) {

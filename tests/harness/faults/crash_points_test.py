@@ -92,6 +92,12 @@ class Maintenance(Simulated):
             self.carry_out(f"--sim {flags} --time-limit 2s", f"@0s {WRITE}; @0.1s kill n1; @0.2s begin backup n1; @0.3s restart n1")
             self.assertEqual([each["f"] for each in self.faults()][:3], order)
 
+    def test_a_fault_on_the_leader_does_not_keep_a_restart_behind_maintenance(self) -> None:
+        flags = self.target(more='[fault.backup]\nbegin = ["sleep", "1"]\n[leader]\ncommand = ["true"]')
+        schedule = f"@0s {WRITE}; @0.1s begin backup n1; @0.2s kill n1; @0.3s cut-clients leader; @0.5s restart n1"
+        self.carry_out(f"--sim {flags} --time-limit 2s", schedule)
+        self.assertEqual([each["f"] for each in self.faults()][:4], ["kill", "cut-clients", "restart", "begin"])
+
     def test_real_nodes_are_killed_while_the_command_runs(self) -> None:
         restarted = '["sh", "-c", "test $(wc -l <{folder}/starts) = 2"]'
         flags = self.store_that("pass", f"os.system('echo >>{self.folder}/starts')").removeprefix("--sim")
@@ -112,6 +118,7 @@ class Searches(Compacting):
         self.assertLessEqual(found["smallest"]["lines_after"], 6)
         self.harness(INVALID, "run", "--sim", "--schedule", found["folder"])
         self.assertRegex(self.harness(0, "story", found["folder"]), r"just (after n1 removed log|before n1 could rename log-\d+.new)")
+        self.assertNotRegex(self.harness(0, "story", found["folder"]), "fault (begin|end)|(begin|end): n1")
         self.store_with("none")
         self.harness(VALID, "run", "--sim", "--schedule", found["folder"])
 
