@@ -128,6 +128,7 @@ class ServerStrategy : public SearchStrategy {
     ShrinkOptions options = SearchStrategy::shrink_options(failing);
     options.min_nodes = options.usual.nodes;
     options.keeps_convergence_limit = true;
+    options.runs_are_slow = true;
     return options;
   }
   Millis shrink_time() const override { return std::chrono::minutes(3); }

@@ -12,6 +12,7 @@
 #include "harness/search/fuzz/legal.h"
 #include "harness/settings/run_flags.h"
 #include "harness/systems/dynamo/settings.h"
+#include "nemesis/undo.h"
 
 namespace harness {
 
@@ -124,7 +125,7 @@ class Shrinker {
     const RunSettings failing = settings_;
     const Lines all = lines_;
     make_short();
-    if (lines_.size() > kFew && depends_on_seed()) {
+    if (lines_.size() > kFew && !options_.runs_are_slow && depends_on_seed()) {
       // The schedule is still long, perhaps because removing a line changes the timing under this seed and hides the
       // failure. Shrink again, this time also trying other seeds. Start from the full schedule, which is the most
       // likely to fail under another seed.
@@ -147,7 +148,43 @@ class Shrinker {
     } while (weight() < before && !over());
   }
 
+  // With few runs to spend, whole kinds of faults go first: they make the failure depend on the timing of every line.
+  void keep_few_faults() {
+    if (!options_.actual_faults.empty() && !has_performance_limits(settings_)) {
+      RunSettings actual = settings_;
+      actual.schedule->faults = options_.actual_faults;
+      for (FaultEvent& fault : actual.schedule->faults) fault.at = std::min(fault.at, settings_.time_limit);
+      if (text_of(actual) != text_of(settings_)) attempt(lines_in(*actual.schedule));
+    }
+    for (const nemesis::Action& kind : nemesis::all_actions()) {
+      if (only_ends_a_fault(kind.id)) continue;
+      Schedule rest = *settings_.schedule;
+      if (std::erase_if(rest.faults, [&](const FaultEvent& each) { return each.action == kind.id; }) == 0) continue;
+      std::set<Action> needed;
+      for (const FaultEvent& each : rest.faults) {
+        if (const nemesis::Action& info = nemesis::info(each.action); !info.in_force.empty()) needed.insert(info.undo);
+      }
+      std::erase_if(rest.faults,
+                    [&](const auto& each) { return only_ends_a_fault(each.action) && !needed.contains(each.action); });
+      attempt(lines_in(rest));
+    }
+  }
+
+  // Removes the whole seconds before the first line and after the last one.
+  void cut_idle_time() {
+    if (lines_.empty() || has_performance_limits(settings_)) return;
+    for (const Millis start : {Millis(std::chrono::floor<std::chrono::seconds>(at(lines_.front()))), Millis(0)}) {
+      RunSettings settings = settings_;
+      settings.time_limit = std::chrono::ceil<std::chrono::seconds>(at(lines_.back()) + Millis(500)) - start;
+      if (settings.time_limit > settings_.time_limit * 3 / 4) return;
+      Lines lines = lines_;
+      for (Line& line : lines) std::visit([start](auto& event) { event.at -= start; }, line);
+      if (attempt(std::move(settings), std::move(lines))) return;
+    }
+  }
+
   void make_short() {
+    if (options_.runs_are_slow) keep_few_faults();
     if (!options_.proof.empty()) {  // try a shortcut: keep only the operations that the checker cited as evidence
       leave_out([this](const Line& line) {
         const auto* operation = std::get_if<OperationEvent>(&line);
@@ -155,6 +192,7 @@ class Shrinker {
       });
     }
     keep_one_key();
+    if (options_.runs_are_slow) return take_lines_away();
     // Remove only large chunks at first. Small chunks need many runs, and each run is slow while the schedule is long.
     take_chunks_away(std::max<size_t>(2, (lines_.size() + 1) / 4));
     leave_out_kinds();
@@ -231,7 +269,7 @@ class Shrinker {
         const auto* operation = std::get_if<OperationEvent>(&line);
         if (operation == nullptr || operation->operation.key == key) lines.push_back(line);
       }
-      if (attempt(lines)) return;
+      if (attempt(lines) || options_.runs_are_slow) return;
     }
     if (alone.size() < 2) return;
     if (!options_.suspect.empty() && try_other_seeds({alone.front()})) return;
@@ -274,7 +312,8 @@ class Shrinker {
         less = attempt(without(begin, end)) || less;
         end = begin;
       }
-      if (less) continue;
+      if (less && options_.runs_are_slow) cut_idle_time();
+      if (less && (chunk == 1 || !options_.runs_are_slow)) continue;
       if (take_away_under_other_seeds(chunk)) {
         chunk = (lines_.size() + 1) / 2;
       } else {
@@ -567,6 +606,25 @@ class Shrinker {
 };
 
 }  // namespace
+
+std::vector<FaultEvent> at_their_actual_times(std::vector<FaultEvent> faults, const checkers::History& history) {
+  constexpr Millis kOnTime{200};
+  std::vector<const checkers::Event*> done;
+  for (const checkers::Event& event : history.events) {
+    if (event.process == checkers::kNemesisProcess && event.fields["done"].boolean()) done.push_back(&event);
+  }
+  for (FaultEvent& fault : faults) {
+    if (fault.custom.empty()) continue;
+    const auto record = std::ranges::find_if(done, [&fault](const checkers::Event* each) {
+      return each->time >= fault.at && each->f == to_string(fault.action) &&
+             each->value["fault"].string() == fault.custom;
+    });
+    if (record == done.end()) continue;
+    if ((*record)->time > fault.at + kOnTime) fault.at = std::chrono::floor<Millis>((*record)->time);
+    done.erase(record);
+  }
+  return faults;
+}
 
 size_t lines_of(const Schedule& schedule) { return schedule.operations.size() + schedule.faults.size(); }
 

@@ -41,8 +41,15 @@ struct ShrinkOptions {
   RunSettings usual = {};                           // the default settings; the shrinker tries to restore them
   // The store has declared its time to settle. With less it may seem to fail, whatever the schedule.
   bool keeps_convergence_limit = false;
-  int min_nodes = 1;  // the store's guarantees do not hold for fewer nodes
+  int min_nodes = 1;           // the store's guarantees do not hold for fewer nodes
+  bool runs_are_slow = false;  // there is time for about a hundred runs, and a shorter run costs less
+  std::vector<nemesis::FaultEvent> actual_faults = {};  // see at_their_actual_times()
 };
+
+// The command of a custom fault is repeated until it succeeds, so it may have waited for the end of other faults. Moves
+// its line to the time of that success, so that those others can be removed.
+std::vector<nemesis::FaultEvent> at_their_actual_times(std::vector<nemesis::FaultEvent> faults,
+                                                       const checkers::History& history);
 
 // `failing` has a schedule, and fails. Only legal candidates are run (legal.h). `progress` is called at the start, and
 // whenever a smaller run is known to fail. After ctrl-C the result is the last of these runs.

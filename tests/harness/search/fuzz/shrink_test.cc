@@ -61,6 +61,29 @@ TEST(Shrink, WastesNoRunOnLessTimeThanAStoreNeedsToSettle) {
   EXPECT_LE(shrink(failing, fails, {.most_runs = 20, .keeps_convergence_limit = true}, nullptr).lines_after, 10u);
 }
 
+TEST(Shrink, MakesSlowRunsShortWithFewOfThem) {
+  const auto fails = [](const RunSettings& run) { return has_item(*run.schedule, "item163"); };
+  const ShrinkOptions options{
+      .most_runs = 20, .suspect = "cart:2", .keeps_convergence_limit = true, .runs_are_slow = true};
+  const Shrunk shrunk = shrink(long_run(), fails, options, nullptr);
+  EXPECT_EQ(shrunk.lines_after, 1u);
+  EXPECT_LE(shrunk.settings.time_limit, 2s);
+}
+
+TEST(Shrink, MovesMaintenanceToTheTimeAtWhichItSucceeded) {
+  checkers::History history;
+  checkers::Event& done = history.events.emplace_back();
+  done.process = checkers::kNemesisProcess;
+  done.time = 5s;
+  done.f = "begin";
+  done.value.set("fault", "compact");
+  done.fields.set("done", true);
+  const auto faults =
+      at_their_actual_times(nemesis::parse_schedule("@1s begin backup n1\n@2s begin compact n1\n")->faults, history);
+  EXPECT_EQ(faults.at(0).at, 1s);
+  EXPECT_EQ(faults.at(1).at, 5s);
+}
+
 TEST(Shrink, KeepsTheLinesThatTheFailureNeedsAndNoOthers) {
   const Shrunk shrunk = shrink(
       long_run(),
