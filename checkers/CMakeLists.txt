@@ -132,6 +132,8 @@ add_library(checkers STATIC
   cluster/fault_effects.cc
   durability/recovery.cc
   collections/etcd.cc
+  collections/watch.cc
+  collections/watch_feed.cc
   collections/kafka.cc
   collections/kafka_logs.cc
   collections/log.cc

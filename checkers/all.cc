@@ -9,6 +9,7 @@
 #include "checkers/collections/etcd.h"
 #include "checkers/collections/kafka.h"
 #include "checkers/collections/log.h"
+#include "checkers/collections/watch.h"
 #include "checkers/counter/checks.h"
 #include "checkers/durability/durability.h"
 #include "checkers/durability/recovery.h"
@@ -65,6 +66,7 @@ const std::vector<Checker>& table_of_checkers() {
        check_total_queue,
        {"queue"}},
       {{"log", kLogPromise}, {"log"}, check_log},
+      {{"watch", kWatchPromise}, {"watch"}, check_watch},
       {{"kafka", kKafkaPromise}, {"kafka"}, check_kafka, {"kafka"}},
       {{"etcd", kEtcdPromise}, {kElsewhere}, check_etcd, {"etcd"}},
       {{"unique-ids", "no id is generated twice"}, {"unique-ids"}, check_unique_ids, {"unique-ids"}},

@@ -18,6 +18,7 @@ add_library(workloads STATIC
   register.cc
   transactions.cc
   unique_ids.cc
+  watch.cc
   workload.cc
   kafka.cc)
 target_link_libraries(workloads PUBLIC checkers)

@@ -26,6 +26,7 @@ WorkloadInfo txn_rw_register();
 WorkloadInfo bank();
 WorkloadInfo kafka();
 WorkloadInfo logs();
+WorkloadInfo watch();
 WorkloadInfo custom();
 
 const std::vector<WorkloadInfo>& all_workloads() {
@@ -60,6 +61,7 @@ const std::vector<WorkloadInfo>& all_workloads() {
       kafka(),
       // Workloads for streams and brokers.
       logs(),
+      watch(),
       // For stores with an interface of their own.
       custom(),
   };

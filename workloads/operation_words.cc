@@ -40,6 +40,9 @@ constexpr Form kForms[] = {
     {Kind::kSet, "read", "set.read", ""},
     {Kind::kLog, "append", "log.append", ""},
     {Kind::kLog, "read", "log.read", ""},
+    {Kind::kWatch, "write", "watch.write", ""},
+    {Kind::kWatch, "delete", "watch.delete", ""},
+    {Kind::kWatch, "watch", "watch.watch", "[again]"},
     {Kind::kQueue, "enqueue", "queue.enqueue", ""},
     {Kind::kQueue, "dequeue", "queue.dequeue", ""},
     {Kind::kLock, "acquire", "lock.acquire", ""},
@@ -174,6 +177,8 @@ std::string to_words(const Operation& operation) {
     case Kind::kRegister:
       if (operation.f == "cas") return operation.blind ? words + " blind" : words;
       return words + (operation.blind ? " blind" : "") + (operation.identified ? " identified" : "");
+    case Kind::kWatch:
+      return operation.blind ? words + " again" : words;
     default:  // Workload::bind() fills in everything else
       return words;
   }
@@ -202,6 +207,9 @@ tl::expected<Operation, std::string> parse_operation(const Words& words) {
   } else if (form->kind == Kind::kRegister) {
     operation.identified = form->f == "write" && take(operands, "identified");
     operation.blind = take(operands, "blind");
+    if (!operands.empty()) return expected(*form);
+  } else if (form->kind == Kind::kWatch) {
+    operation.blind = take(operands, "again");
     if (!operands.empty()) return expected(*form);
   } else if (form->kind == Kind::kCounter) {
     operation.unidentified = take(operands, "unidentified");

@@ -42,6 +42,8 @@ std::string_view name_of(Operation::Kind data) {
       return "custom";
     case Operation::Kind::kLog:
       return "log";
+    case Operation::Kind::kWatch:
+      return "watch";
     case Operation::Kind::kElection:
       return "election";
   }

@@ -49,6 +49,7 @@ struct Operation {
     kBank,
     kKafka,
     kLog,
+    kWatch,
     kElection,
     kCustom
   } kind = Kind::kRegister;
@@ -62,7 +63,7 @@ struct Operation {
   std::vector<std::string> observed;  // for `remove` on a cart or set: the ids of the additions to remove
   bool has_observed = false;          // true if `observed` is used; otherwise the node looks the additions up
   // On a register `write`: the write has no context, so it supersedes nothing. On a `cas`: the expected value is
-  // deliberately outdated.
+  // deliberately outdated. On a `watch`: it starts at the last event that the process got, which takes a new stream.
   bool blind = false;
   bool identified = false;         // register `write`: gets an id from bind(), if registers are linearizable
   bool unidentified = false;       // counter `add`: gets no id from bind(), so it must not be retried
@@ -140,6 +141,7 @@ enum class CartLayout { kObject, kSegregated };
 //   counter.add KEY AMOUNT [unidentified]               counter.read KEY
 //   register.write KEY [blind] [identified]             register.read KEY  register.cas KEY [blind]
 //   log.append KEY                  log.read KEY
+//   watch.write KEY                 watch.delete KEY                   watch.watch KEY [again]
 //   queue.enqueue KEY               queue.dequeue KEY
 //   lock.acquire KEY                lock.release KEY
 //   echo.echo KEY                   unique-ids.generate KEY            election.read KEY

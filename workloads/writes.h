@@ -14,7 +14,8 @@ inline bool writes(const Operation& operation) {
   const checkers::List& steps = operation.value.list();
   if (operation.f == "txn") return std::any_of(steps.begin(), steps.end(), is_write_step);
   if (operation.kind == Operation::Kind::kCustom) return operation.f != "read";
-  return operation.f != "read" && operation.f != "echo" && operation.f != "poll" && operation.f != "assign";
+  return operation.f != "read" && operation.f != "echo" && operation.f != "poll" && operation.f != "assign" &&
+         operation.f != "watch";
 }
 
 }  // namespace workloads

@@ -1,5 +1,5 @@
 // Every answer of etcd has a revision, so the order of the operations needs no search. A write without an answer gets
-// its revision from a read that shows it.
+// its revision from a read or a watch that shows it.
 #include "checkers/collections/etcd.h"
 
 #include <fmt/format.h>
@@ -8,6 +8,7 @@
 #include <map>
 #include <set>
 
+#include "checkers/collections/watch_feed.h"
 #include "checkers/explain.h"
 #include "checkers/input.h"
 
@@ -20,7 +21,8 @@ struct EtcdCall {
   int64_t revision = 0;
   bool refused = false;  // the conditions of a transaction did not hold
   bool writes = false;
-  int64_t known_at = 0;  // the first event that showed the revision
+  int64_t known_at = 0;          // the first event that showed the revision
+  const Value* event = nullptr;  // of a watch, which counts as one call for each of its events
 
   const List& steps() const {
     return operation->argument()["Txn"][refused ? "OperationsOnFailure" : "OperationsOnSuccess"].list();
@@ -52,6 +54,16 @@ const Value* put_in(const Value& step) { return step["Type"].string() == "put-op
 bool is_range(const Value& step) { return step["Type"].string() == "range-operation"; }
 const std::string& key_written(const Value& step) {
   return step[put_in(step) != nullptr ? "Put" : "Delete"]["Key"].string();
+}
+
+KeyChange change_of(const EtcdCall& call, const std::string& key, const Value* put) {
+  if (put == nullptr) return {call.revision, key, Value(), call.operation};
+  const Value& value = (*put)["Value"];
+  return {call.revision, key, value["Hash"].integer() != 0 ? value : Value(value["Value"].string()), call.operation};
+}
+KeyChange change_of(const EtcdCall& call) {
+  const Value& event = *call.event;
+  return change_of(call, event["Key"].string(), put_in(event) != nullptr ? &event : nullptr);
 }
 
 // A step of a transaction, or a range, in words.
@@ -87,6 +99,9 @@ std::string describe_request(const Operation& operation) {
   call.value = Value();
   if (call.f == "range") {
     call.f = step_in_words(Map{{"Type", "range"}, {"Range", request["Range"]}});
+  } else if (call.f == "watch") {
+    call.f += (request["Watch"]["WithPrefix"].boolean() ? " of the prefix " : " of ") +
+              to_json(request["Watch"]["Key"].string());
   } else if (call.f == "leaseRevoke") {
     call.f = "revocation of lease " + to_json(request["LeaseRevoke"]["LeaseID"]);
   } else if (call.f == "txn") {
@@ -113,13 +128,22 @@ class EtcdJudge {
       place_writers(call, call.operation->result()["Range"]);
       for (const Value& result : call.results()) place_writers(call, result);
     }
+    for (const EtcdCall& call : events_) {
+      if (put_in(*call.event) != nullptr) place_writer(call, *call.event, call.revision);
+    }
     judge_revisions();
+    calls_.insert(calls_.end(), events_.begin(), events_.end());
     std::ranges::stable_sort(calls_, {}, &EtcdCall::reads_at);
     for (const EtcdCall& call : calls_) {
       if (!progress.advance()) return;
       if (call.operation->f() == "txn") judge_transaction(call);
       if (call.operation->f() == "range")
         judge_range(call, call.operation->argument()["Range"], call.operation->result()["Range"], {});
+      if (call.event != nullptr) judge_event(call);
+    }
+    for (const Watch& watch : watches_) {
+      if (!progress.advance()) return;
+      feed_.check(watch);
     }
   }
 
@@ -130,7 +154,23 @@ class EtcdJudge {
  private:
   static constexpr const char* kExcused = "responses that an unanswered write or a revoked lease may explain";
 
+  void collect_watch(const Operation& operation) {
+    const Value& request = operation.argument()["Watch"];
+    Watch watch{&operation, request["Key"].string(), request["WithPrefix"].boolean(), request["Revision"].integer()};
+    for (const Value& response : operation.result()["Responses"].list()) {
+      watch.responses.push_back({{}, response["IsProgressNotify"].boolean() ? response["Revision"].integer() : 0});
+      for (const Value& event : response["Events"].list()) {
+        const int64_t revision = std::max<int64_t>(1, event["Revision"].integer());
+        events_.push_back({&operation, revision, false, true, kNever, &event});
+        watch.responses.back().events.push_back(change_of(events_.back()));
+        marks_creations_ = marks_creations_ || !event["IsCreate"].is_null();
+      }
+    }
+    watches_.push_back(std::move(watch));
+  }
+
   void collect(const Operation& operation) {
+    if (operation.f() == "watch") return collect_watch(operation);
     const Value& answer = operation.result();
     EtcdCall call{&operation, answer["Revision"].integer(), answer["Txn"]["Failure"].boolean(), false,
                   operation.returned};
@@ -162,10 +202,12 @@ class EtcdJudge {
     if (const auto [other, fresh] = writers_.emplace(call.revision, call.operation); !fresh)
       report("two writes at one revision", call, other->second,
              fmt::format("Both writes created revision {}", call.revision));
-    for (const Value& step : call.steps()) {
-      if (!is_range(step))
-        keys_[key_written(step)].states[call.revision] = {put_in(step) != nullptr ? call.revision : 0, call.operation,
-                                                          put_in(step)};
+    for (size_t i = 0; i < call.steps().size(); ++i) {
+      const Value &step = call.steps()[i], *put = put_in(step);
+      if (is_range(step)) continue;
+      keys_[key_written(step)].states[call.revision] = {put != nullptr ? call.revision : 0, call.operation, put};
+      if (put != nullptr || (i < call.results().size() && call.results()[i]["Deleted"].integer() > 0))
+        feed_.add(change_of(call, key_written(step), put));
     }
   }
 
@@ -181,14 +223,15 @@ class EtcdJudge {
   }
 
   void place_writers(const EtcdCall& reader, const Value& range) {
-    for (const Value& shown : range["KVs"].list()) {
-      const EtcdKey& key = keys_[shown["Key"].string()];
-      const int64_t revision = shown["ModRevision"].integer();
-      if (revision <= 0 || key.states.contains(revision)) continue;
-      const auto found = candidates(
-          key, reader, [&](const Value* put) { return put != nullptr && (*put)["Value"] == shown["Value"]; });
-      if (found.size() == 1) place({found[0].operation, revision, found[0].refused, true, reader.known_at});
-    }
+    for (const Value& shown : range["KVs"].list()) place_writer(reader, shown, shown["ModRevision"].integer());
+  }
+
+  void place_writer(const EtcdCall& reader, const Value& shown, int64_t revision) {
+    const EtcdKey& key = keys_[shown["Key"].string()];
+    if (revision <= 0 || key.states.contains(revision)) return;
+    const auto found =
+        candidates(key, reader, [&](const Value* put) { return put != nullptr && (*put)["Value"] == shown["Value"]; });
+    if (found.size() == 1) place({found[0].operation, revision, found[0].refused, true, reader.known_at});
   }
 
   // An empty store has revision 1, and each write adds one.
@@ -238,6 +281,22 @@ class EtcdJudge {
         found(call, key_written(step), call.reads_at(), 0);
       }
     }
+  }
+
+  // An event shows what its key held before and after the change.
+  void judge_event(const EtcdCall& call) {
+    const Value &event = *call.event, &before = event["PrevValue"];
+    const std::string& key = event["Key"].string();
+    const bool puts = put_in(event) != nullptr;
+    const int64_t violations = findings.count();
+    if (before.is_map()) found(call, key, call.reads_at(), before["ModRevision"].integer(), &before["Value"]);
+    if (event["IsCreate"].boolean()) {
+      found(call, key, call.reads_at(), 0);
+    } else if (!puts || marks_creations_) {
+      found_other(call, key, 0);
+    }
+    found(call, key, call.revision, puts ? call.revision : 0, puts ? &event["Value"] : nullptr);
+    if (findings.count() == violations) feed_.add(change_of(call));
   }
 
   // `written` has the keys that earlier steps of the same transaction wrote.
@@ -345,7 +404,10 @@ class EtcdJudge {
     });
   }
 
-  std::vector<EtcdCall> calls_;
+  std::vector<EtcdCall> calls_, events_;
+  std::vector<Watch> watches_;
+  ChangeFeed feed_{describe_request, findings};
+  bool marks_creations_ = false;       // older reports lack the field IsCreate
   std::set<const Operation*> placed_;  // the operations of calls_
   std::map<std::string, EtcdKey> keys_;
   std::map<int64_t, const Operation*> writers_;   // by revision
@@ -366,8 +428,8 @@ Result check_etcd(const CheckerInput& input) {
   }
   ProgressMeter progress(input.options, "etcd", input.operations.all().size());
   etcd.judge(progress);
-  result.summary = fmt::format("{} of {} in responses disagreed with what the key held at that revision",
-                               etcd.findings.count(), count(etcd.judged, "value"));
+  result.summary =
+      fmt::format("compared {} in responses and watch events with the writes", count(etcd.judged, "value"));
   result.evidence = {{"observations of a key", etcd.judged}};
   result.conclude(result.evidence[0]);
   for (const auto& [what, number] : etcd.left_out) result.leave_out(what, number);

@@ -1,4 +1,4 @@
-// The checker `etcd`: the operations in a report of etcd's robustness tests (docs/checkers.md).
+// The checker `etcd`: the operations and watches in a report of etcd's robustness tests (docs/checkers.md).
 #pragma once
 
 #include <string_view>
@@ -10,7 +10,8 @@ namespace checkers {
 struct CheckerInput;
 
 inline constexpr std::string_view kEtcdPromise =
-    "etcd's revisions follow real time, and every response shows the keys as they were at its revision";
+    "etcd's revisions follow real time, responses show the keys as they were at their revision, and watches miss "
+    "nothing";
 
 Result check_etcd(const CheckerInput& input);
 

@@ -343,10 +343,10 @@ DataType by_values(const History& history, const Names& seen, DataType data_type
 
 // Recognizes the two kinds of history whose `txn` is not a list of reads and writes. Returns "" for all others.
 std::string kafka_or_etcd(const History& history, const Names& seen) {
-  for (const std::string_view f : {"send", "poll", "txn", "range"}) {
+  for (const std::string_view f : {"send", "poll", "txn", "range", "watch"}) {
     if (!seen.contains(f)) continue;
     const Value& asked = first_value(history, f, EventType::kInvoke);
-    if (asked["Txn"].is_map() || asked["Range"].is_map()) return "etcd";
+    if (asked["Txn"].is_map() || asked["Range"].is_map() || asked["Watch"].is_map()) return "etcd";
     if (asked.list().empty() || asked.list()[0].list().empty()) continue;
     if (const std::string& step = asked.list()[0].list()[0].string(); step == "send" || step == "poll") return "kafka";
   }

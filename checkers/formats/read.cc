@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <charconv>
 #include <memory>
 
 #include "checkers/formats/characters.h"
@@ -247,13 +248,39 @@ tl::expected<PackedHistory, std::string> read_named(std::istream& in, const std:
   });
 }
 
+// Gives each watch of a client the form of an operation, which lasts from its first response to its last.
+static std::optional<ReadError> add_etcd_watches(RowTable& table, std::string_view text, int64_t client,
+                                                 const Reading& how) {
+  RowTable watches;
+  if (auto error = add_json_rows(watches, text, {}, how)) return error;
+  for (size_t i = 0; i < watches.rows().size(); ++i) {
+    const Value watch = watches.as_written(i);
+    const int64_t line = watches.rows()[i].line;
+    if (!watch["Request"].is_map()) return ReadError{line, 1, "expected a watch with \"Request\" and \"Responses\""};
+    const List& responses = watch["Responses"].list();
+    if (responses.empty()) continue;
+    const int64_t first = responses.front()["Time"].integer();
+    table.add("ClientId", client);
+    table.add("Input", Map{{"Type", "watch"}, {"Watch", watch["Request"]}});
+    table.add("Call", first);
+    table.add("Output", Map{{"Responses", watch["Responses"]}});
+    table.add("Return", std::max(first, responses.back()["Time"].integer()));
+    table.end_row(line);
+  }
+  return std::nullopt;
+}
+
 tl::expected<PackedHistory, std::string> read_etcd_report(const std::vector<ClientFile>& files, const Reading& how,
                                                           RowAccount& rows) {
   const auto table = std::make_shared<RowTable>();
   for (const ClientFile& file : files) {
     const size_t folder = file.name.rfind("client-");
-    table->begin_file(file.name.substr(folder != std::string::npos ? folder : 0));
-    if (const auto error = add_json_rows(*table, file.bytes, rows.given, how))
+    const std::string name = file.name.substr(folder != std::string::npos ? folder : 0);
+    table->begin_file(name);
+    uint32_t client = 0;
+    std::from_chars(&name[name.find('-') + 1], name.data() + name.size(), client);
+    if (const auto error = name.ends_with("watch.json") ? add_etcd_watches(*table, file.bytes, client, how)
+                                                        : add_json_rows(*table, file.bytes, rows.given, how))
       return tl::unexpected(clipped(to_string(*error, file.name)));
   }
   if (table->rows().empty())
@@ -264,7 +291,7 @@ tl::expected<PackedHistory, std::string> read_etcd_report(const std::vector<Clie
     const auto& [row, reason] = history.error();
     return tl::unexpected(clipped(to_string({table->rows()[row].line, 1, reason}, table->file_of(row))));
   }
-  history->rest.notes.emplace_back("only the clients' operations are checked, not their watches or the servers' data");
+  history->rest.notes.emplace_back("only the clients' operations and watches are checked, not the servers' data");
   return std::move(*history);
 }
 

@@ -6,6 +6,7 @@
 #include <iterator>
 
 #include "checkers/collections/log.h"
+#include "checkers/collections/watch.h"
 #include "checkers/common/effects.h"
 #include "checkers/durability/durability.h"
 #include "checkers/durability/recovery.h"
@@ -52,12 +53,13 @@ Promise convergence_row(const TestInfo& test, const Promises& promises) {
   }
   if (!promises.dumps) {
     return {"convergence", Status::kPromised,
-            "after the last fault, final reads return the same value from every node that answers"};
+            "at the end of the run, final reads return the same value from every node that answers"};
   }
   if (test.guarantees) {
     const std::optional<int> copies = test.guarantees->copies;
     return {"convergence", Status::kPromised,
-            fmt::format("{:.3g} s after the last fault, {} hold identical copies of every acknowledged key, whether or "
+            fmt::format("{:.3g} s after the workload and any faults have ended, {} hold identical copies of every "
+                        "acknowledged key, whether or "
                         "not it was read, and final reads agree",
                         in_seconds(test.convergence_limit), copies ? count(*copies, "node") : "all nodes")};
   }
@@ -72,7 +74,8 @@ Promise convergence_row(const TestInfo& test, const Promises& promises) {
             "nobody wrote are still a violation"};
   }
   return {"convergence", Status::kPromised,
-          fmt::format("{:.3g} s after the last fault, every acknowledged key has {} identical replicas, whether or not "
+          fmt::format("{:.3g} s after the workload and any faults have ended, every acknowledged key has {} identical "
+                      "replicas, whether or not "
                       "it was read, and no other copy or hint has an update that they lack",
                       in_seconds(test.convergence_limit), promises.replicas)};
 }
@@ -168,7 +171,7 @@ Promise availability_row(const TestInfo& test) {
   // which nodes should accept a write.
   if (!test.require_availability && !test.guarantees && test.has("sloppy") && test.has("dump")) {
     return {"availability", Status::kPromised,
-            "after the last fault, every node serves reads and writes; availability before that is only reported (set "
+            "at the end of the run, every node serves reads and writes; availability before that is only reported (set "
             "a minimum with --require-availability)"};
   }
   if (!test.require_availability) {
@@ -223,8 +226,9 @@ Promise linearizable_row(const TestInfo& test, const Promises& promises, const s
     return {"linearizable", Status::kPromised,
             text + limit_of_history(promises) + ": a node that lost its disk is refilled before it serves requests"};
   }
-  return {"linearizable", Status::kNotJudged,
-          text + ": these settings do not promise that, so it is checked only on request"};
+  return {
+      "linearizable", Status::kNotJudged,
+      test.workload.empty() ? text : text + ": these settings do not promise that, so it is checked only on request"};
 }
 
 // Dynamo has no linearizable sets or counters, and older histories did not promise this much.
@@ -304,7 +308,7 @@ Promises::Promises(const TestInfo& test)
           : Promise{bag, Status::kPromised,
                     (bag == "set"
                          ? "an acknowledged addition is in the final set, unless a removal may have removed that member"
-                         : "an acknowledged addition is in the final cart unless a removal may have hidden "
+                         : "an acknowledged addition is in the final cart unless a client may have removed "
                            "it") +
                         reduced};
   if (union_merge || last_write_wins) {
@@ -336,7 +340,7 @@ Promises::Promises(const TestInfo& test)
   counter_total = {"counter", Status::kPromised,
                    finals_complete ? "the final value is the sum of all acknowledged increments and any subset of the "
                                      "indeterminate ones, each counted " +
-                                         once + (mended ? ", the same through every node" : "") + reduced
+                                         once + (mended ? "; all nodes return that value" : "") + reduced
                                    : "the final value is the sum of a subset of the increments, each counted " + once +
                                          ". It may miss acknowledged ones: " + behind};
   counter_bounds = {"counter", Status::kPromised,
@@ -399,6 +403,8 @@ std::vector<Promise> derive_promises(const TestInfo& test) {
     table = {promises.elements_once, promises.elements_kept};
   } else if (test.workload == "log") {
     table = log_promises(promises.guarantees, limit_of_writes(test, promises));
+  } else if (test.workload == "watch") {
+    table = {{"watch", Status::kPromised, std::string(kWatchPromise) + limit_of_writes(test, promises)}};
   } else if (!stored) {
     table = promises_of_checkers(test.workload);
   }

@@ -168,10 +168,17 @@ class Bands {
   // matching "stop…", as in Jepsen.
   void unknown(const Event& event, bool done) {
     if (checkers::is_look(event.f)) return;
+    if (const std::string& custom = event.value["fault"].string(); !custom.empty() && !history_.test.workload.empty()) {
+      const std::string text = fmt::format("{} on {}", custom, checkers::join(targets_of(history_, event.value)));
+      if (event.f == "begin" && !done) begin("fault " + text, "", event, text);
+      if (event.f == "end") end("fault " + text, {""}, event, done);
+      return;
+    }
     constexpr std::string_view kStart = "start", kStop = "stop";
     if (event.f.starts_with(kStop)) return end("fault" + event.f.substr(kStop.size()), {""}, event, done);
     const std::string name = event.f.starts_with(kStart) ? event.f.substr(kStart.size()) : "-" + event.f;
-    begin("fault" + name, "", event, event.value.is_string() ? event.value.string() : event.f);
+    if (!event.fields["done"].boolean() || !latest_.contains({"fault" + name, ""}))
+      begin("fault" + name, "", event, event.value.is_string() ? event.value.string() : event.f);
     if (!event.f.starts_with(kStart)) end("fault" + name, {""}, event, done);
   }
 

@@ -43,8 +43,9 @@ void Members::set_limit() { limit_ = loop_.now() + kLimit; }
 void Members::step(Errand& errand) {
   if (loop_.now() >= limit_) {
     if (errand.refusal.empty()) stalled_.push_back(errand.node);
-    return finish(errand, fmt::format("after {} s {} is {}", kLimit.count(), errand.node,
-                                      errand.state.empty() ? "not known to the members" : errand.state) +
+    return finish(errand, fmt::format("the change had not finished after {} s: {} is {}", kLimit.count(), errand.node,
+                                      errand.state.empty() ? "not known to the members"
+                                                           : "still in the state \"" + errand.state + "\"") +
                               (errand.refusal.empty() ? "" : ": " + errand.refusal));
   }
   errand.again.arm(kInterval);

@@ -67,15 +67,18 @@ tl::expected<std::filesystem::path, std::string> history_in(const std::filesyste
     if (std::filesystem::exists(folder / name, ignored)) return folder / name;
   }
   return tl::unexpected(
-      fmt::format("{} contains no history: there is no {}", folder.string(), fmt::join(kNames, ", no ")));
+      fmt::format("{} contains no history: there is no {}. If it has a file for each client of one run, join these "
+                  "with cat and check the result",
+                  folder.string(), fmt::join(kNames, ", no ")));
 }
 
 bool is_of_etcd_client(const std::filesystem::path& file) {
-  return file.filename() == "operations.json" && file.parent_path().filename().string().starts_with("client-");
+  return (file.filename() == "operations.json" || file.filename() == "watch.json") &&
+         file.parent_path().filename().string().starts_with("client-");
 }
 
-// Reads a folder with a file for each client: etcd's client-N/operations.json, or Cobra's TN.log. If the folder has
-// neither, the error is `otherwise`.
+// Reads a folder with a file for each client: etcd's client-N/operations.json and watch.json, or Cobra's TN.log. If the
+// folder has neither, the error is `otherwise`.
 tl::expected<checkers::PackedHistory, std::string> read_clients(const std::filesystem::path& folder,
                                                                 const checkers::Reading& how,
                                                                 checkers::RowAccount& rows,
@@ -83,10 +86,11 @@ tl::expected<checkers::PackedHistory, std::string> read_clients(const std::files
   std::vector<checkers::ClientFile> etcd, cobra;
   std::error_code error;
   for (const auto& entry : std::filesystem::directory_iterator(folder, error)) {
-    const std::filesystem::path &path = entry.path(), operations = path / "operations.json";
+    const std::filesystem::path& path = entry.path();
     const std::string stem = path.stem().string();
-    if (is_of_etcd_client(operations) && (std::filesystem::exists(operations, error) || error))
-      etcd.push_back({operations, ""});
+    for (const std::filesystem::path& file : {path / "operations.json", path / "watch.json"}) {
+      if (is_of_etcd_client(file) && (std::filesystem::exists(file, error) || error)) etcd.push_back({file, ""});
+    }
     if (path.extension() == ".log" && stem.starts_with('T') && stem.find_last_not_of("-0123456789") == 0)
       cobra.push_back({path, ""});
   }

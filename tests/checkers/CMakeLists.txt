@@ -42,6 +42,7 @@ add_executable(checkers_test
   base/value_test.cc
   common/looks_test.cc
   collections/log_test.cc
+  collections/watch_test.cc
   collections/kafka_test.cc)
 # This file must see only the headers that it includes.
 set_source_files_properties(earlier_names_test.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
@@ -79,7 +80,7 @@ set_tests_properties(Edn.IsReadByClojureAsJepsenReadsIt PROPERTIES SKIP_RETURN_C
 # The same comparisons with brute force on more cases: for `bin/test --long`.
 add_test(NAME checkers_against_brute_force
   COMMAND checkers_test
-          --gtest_filter=GrowingSet.*:Queue.*:TotalQueue.*:UniqueIds.*:Siblings.*:DifferingKeys.*:Causal.*:Sessions.*:Live.*:Reads.*:Staleness.*:CounterFromElsewhere.*:Packed.*:Stats.*:Availability.*)
+          --gtest_filter=Watches.*:GrowingSet.*:Queue.*:TotalQueue.*:UniqueIds.*:Siblings.*:DifferingKeys.*:Causal.*:Sessions.*:Live.*:Reads.*:Staleness.*:CounterFromElsewhere.*:Packed.*:Stats.*:Availability.*)
 set_tests_properties(checkers_against_brute_force PROPERTIES ENVIRONMENT ORACLE_CASES=100000 LABELS long TIMEOUT 3600
   COST 60)
 add_test(NAME checkers_against_definitions

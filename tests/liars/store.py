@@ -26,7 +26,7 @@ def refusal(why: str) -> Json:
 def writes(operation: Json) -> bool:
     if operation["f"] == "txn":
         return any(step[0] != "r" for step in operation["value"])
-    return operation["f"] not in ("read", "echo", "poll", "dump") and not operation.get("key", "").endswith(":ping")
+    return operation["f"] not in ("read", "echo", "poll", "watch", "dump") and not operation.get("key", "").endswith(":ping")
 
 
 def key_numbers(operation: Json) -> list[int]:
@@ -71,6 +71,14 @@ class Data:
             case _, "dump":
                 held = {name: self.apply({"f": "read", "key": name})["value"] for name in values}
                 return OK | {"value": held}
+            case "watch", "watch":
+                return OK | {"value": {"events": [each for each in values.get(key, []) if each[0] >= value["from"]]}}
+            case "watch", _:
+                changes = values.setdefault(key, [])
+                if value is None and (not changes or changes[-1][1] is None):
+                    return OK
+                changes.append([3 * len(changes) + 2, value])  # revisions may have gaps
+                return OK | {"value": changes[-1][0]}
             case "cart", "read":
                 return OK | {"value": [addition for addition in values.get(key, {}).values() if addition]}
             case "cart", "add":
@@ -187,6 +195,21 @@ class Store:
             "invents": [*log, [10**6, "ghost"]],
         }.get(self.lie, log)
 
+    def watched(self, operation: Json, events: list[list[Any]]) -> Json:
+        """Returns what this node delivers of the events that a watch asks for."""
+        changes, start = self.data.values.get(operation["key"], []), operation["value"]["from"]
+        if self.lie in ("compacts", "compacts-too-much") and len(events) > 3:
+            return {"compacted": events[-3][0], "events": events[-3:] if self.lie == "compacts" else events[-2:]}
+        delivered = {
+            "hides-deletions": [each for each in events if each[1] is not None],
+            "invents-deletions": [*events, [events[-1][0] + 1, None]] if events else [],
+            "repeats-events": events + events[-1:],
+            "resumes-early": [each for each in changes if each[0] >= start - 1],
+            "resumes-late": events[1:] if start > 1 else events,
+            "trickles": events[:1] if start > 1 else events,
+        }
+        return {"events": delivered.get(self.lie, self.distorted(events))}
+
     def answer(self, operation: Json) -> Json:
         answer = self.carry_out(operation)
         if operation["f"] == "dump":
@@ -231,6 +254,8 @@ class Store:
             return OK | {"value": sorted({*answer["value"], *self.dirty.pop(operation["key"])})}
         if operation["f"] == "read" and operation.get("key", "").startswith("log:"):
             return answer | {"value": self.distorted(answer["value"])}
+        if operation["f"] == "watch":
+            return OK | {"value": self.watched(operation, answer["value"]["events"])}
         if not writes(operation) or answer["type"] != "ok":
             return answer
         self.written += 1

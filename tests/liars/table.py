@@ -92,6 +92,20 @@ LOG = KEYS | READ_ONLY | losses("log", "^lost record") | {
     "skips": {"log": "^read skips a record"},
     "invents": {"log": "^record from nowhere"},
 }
+WATCH = KEYS | READ_ONLY | losses("watch", "^(missing event|two writes at one revision|revision goes back)") | {
+    "applies-refused": {"watch": "^event (of a failed write|from nowhere)"},
+    "applies-twice": {"watch": "^write at two revisions"},
+    "stale-replica": {"watch": "^missing event.*never delivered.* through n3"},
+    "reorders": {"watch": "^reordered events"},
+    "diverges": {"watch": "^two writes at one revision"},
+    "invents": {"watch": "^event from nowhere"},
+    "invents-deletions": {"watch": "^event from nowhere.*deletion"},
+    "hides-deletions": {"watch": "^missing event.*deletion"},
+    "repeats-events": {"watch": "^duplicate event"},
+    "resumes-early": {"watch": "^watch goes back"},
+    "resumes-late": {"watch": "^missing event"},
+    "compacts-too-much": {"watch": "^missing event.*compacted"},
+}
 ECHO = ANY | {"garbles": {"echo": "^another answer"}}
 
 DIRTY: Row = {"shows-dirty": {"strong-set": "."}}
@@ -127,6 +141,7 @@ TARGET_FILES: dict[str, Row] = {
     "queue,eventual": QUEUE,
     "log,eventual": LOG,
     "log,linearizable": LOG | {"lags": {"log": "^stale read"}},
+    "watch,eventual": WATCH,
     "lin-kv,linearizable": LINEARIZABLE | {"compares-nothing": {"linearizable": "cas"}},
     "g-set,eventual": GROWING_SET | KEYS | READ_ONLY,
     "g-set,linearizable": also(GROWING_SET, "stale-replica", OLD_READS) | DIRTY,
@@ -188,7 +203,7 @@ NEMESES = {
 ONLY_REAL = ("drop-acks", "narrow-links", "damaged-files", "old-disk")  # for target files
 
 # Correct stores and clients with an awkward habit: the habit, the layout, and a regular expression for the rows.
-LAGGING, PLAIN = "^(register|counter|set|g-set|log),eventual", "^(register|counter),linearizable"
+LAGGING, PLAIN = "^(register|counter|set|g-set|log|watch),eventual", "^(register|counter),linearizable"
 AWKWARD = (
     ("catches-up-slowly", "all", LAGGING),  # reads are a second behind
     ("starts-slowly", "all", LAGGING),  # the same, and a restart takes longer than the time to settle
@@ -196,6 +211,8 @@ AWKWARD = (
     ("loads-shards", "all", "^register,eventual"),  # the same, but it answers the ping at once
     ("loads-shards-unseen", "all", "^(register|log),eventual"),  # the same, but it is done before the final reads
     ("always-loads", "all", "^register,eventual"),  # the same, also for a moment at its first start
+    ("compacts", "all", "^watch"),  # it keeps only the last three changes of a key, and says so
+    ("trickles", "all", "^watch"),  # a resumed watch delivers one event at a time
     ("has-primary-key", "all", "^g-set"),  # it refuses a member that any set has
     ("quits-slowly", "leader", "^register,linearizable"),  # it ends 2 s after its disk has failed
     ("talks", "all", EVERY_ROW),  # nodes and clients log alarming words on every stream that they may use

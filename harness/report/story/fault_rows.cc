@@ -105,6 +105,7 @@ void add_faults(Draft& draft) {
     for (const FaultBand& band : draft.background.bands) {  // a fault is shown on all its nodes
       if (band.from != draft.faults[i]) continue;
       draft.story.bands.push_back(band);
+      if (band.kind == "fault" && band.to != nullptr && band.to->f == band.from->f) continue;  // it took only a moment
       add(band.to, i < kEssentialFaults ? Moment::Weight::kCause : weight);
     }
   }

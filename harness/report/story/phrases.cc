@@ -113,6 +113,23 @@ std::string text_of_steps(const Value& steps, bool answered, const std::string& 
   return fmt::format("[{}]", checkers::join(texts));
 }
 
+bool is_watch(const Operation& operation) { return operation.f() == "watch" && operation.argument()["from"].is_int(); }
+
+// "revisions 4 (v1) and 7 (deleted)"
+std::string text_of_events(const Value& answer) {
+  std::vector<std::string> events;
+  for (const Value& event : answer["events"].list()) {
+    if (const checkers::List& pair = event.list(); pair.size() == 2)
+      events.push_back(fmt::format("{} ({})", text_of(pair[0]), pair[1].is_null() ? "deleted" : text_of(pair[1])));
+  }
+  std::string text = events.empty()
+                         ? "no event"
+                         : (events.size() == 1 ? "revision " : "revisions ") + checkers::excerpt(all_of(events));
+  if (const Value& oldest = answer["compacted"]; oldest.is_int())
+    text += fmt::format("; the store says that its history now begins at revision {}", oldest.integer());
+  return text;
+}
+
 }  // namespace
 
 std::string all_of(const std::vector<std::string>& names) {
@@ -137,6 +154,8 @@ std::string text_of_fault(const Event& event, size_t all) {
   if (const std::string& point = event.value["point"].string(); !point.empty())
     return event.f == "kill" ? fmt::format("{} {} killed {}", who, one ? "is" : "are", point)
                              : fmt::format("power cut at {} {}", who, point);
+  if (const Value& custom = event.value["fault"]; custom.is_string())
+    return fmt::format("{} {} on {}", to_json(custom), event.f == "end" ? "is over" : "begins", who);
   // These faults are more than their effect says.
   static constexpr std::pair<std::string_view, std::string_view> kByName[] = {
       {"cut-power", "power cut at {}: what was not synced to disk may be lost"},
@@ -149,6 +168,15 @@ std::string text_of_fault(const Event& event, size_t all) {
       {"bad-network", "the network begins to lose, duplicate or reorder messages"},
       {"good-network", "the network is reliable again"},
       {"hang-disk", "the disk of {} hangs: no write reaches it"},
+      {"reset-connections", "the connections of {} are reset"},
+      {"cut-clients", "clients are cut off from {}"},
+      {"admit-clients", "clients reach the nodes again"},
+      {"narrow-links", "some links lose most of their bandwidth"},
+      {"wide-links", "the links have their full bandwidth again"},
+      {"slow-disk", "the disk of {} becomes slow"},
+      {"fail-disk", "syncs begin to fail on {}"},
+      {"fill-disk", "the disk of {} is full"},
+      {"tear-disk", "the next crash of {} will leave a write half done"},
       {"pass-messages", "all messages are delivered again"},
   };
   for (const auto& [name, text] : kByName) {
@@ -200,6 +228,8 @@ std::string past_of_fault(const Event& event, size_t all) {
   if (const std::string& point = event.value["point"].string(); !point.empty())
     return event.f == "kill" ? fmt::format("{} {} killed {}", who, was, point)
                              : fmt::format("{} lost power {}", who, point);
+  if (const Value& custom = event.value["fault"]; custom.is_string())
+    return fmt::format("{} began on {}", to_json(custom), who);
   static constexpr std::pair<std::string_view, std::string_view> kByName[] = {
       {"cut-power", "{} lost power"},
       {"old-disk", "the disk of {} was restored from an old backup"},
@@ -208,6 +238,13 @@ std::string past_of_fault(const Event& event, size_t all) {
       {"slow-links", "some links became slow"},
       {"bad-network", "the network began to lose, duplicate or reorder messages"},
       {"hang-disk", "the disk of {} began to hang"},
+      {"reset-connections", "the connections of {} were reset"},
+      {"cut-clients", "clients were cut off from {}"},
+      {"narrow-links", "some links lost most of their bandwidth"},
+      {"slow-disk", "the disk of {} became slow"},
+      {"fail-disk", "syncs began to fail on {}"},
+      {"fill-disk", "the disk of {} became full"},
+      {"tear-disk", "the disk of {} was set to leave a write half done at the next crash"},
       {"lose-messages", "the network began to lose messages"},
       {"hold-messages", "the network began to hold back messages"},
   };
@@ -243,6 +280,7 @@ std::string capital(std::string text) {
 }
 
 std::string request_of(const Operation& write) {
+  if (is_watch(write)) return fmt::format("watches from revision {}", write.argument()["from"].integer());
   if (write.f() == "txn") return "begins " + text_of_steps(write.argument(), false);
   if (const auto value = value_written(write); value && write.f() == "cas")
     return fmt::format("replaces {} with {}", text_of(write.argument().list().front()), text_of(*value));
@@ -252,7 +290,7 @@ std::string request_of(const Operation& write) {
       {"enqueue", "enqueues"},    {"release", "releases the lock as"},
       {"dequeue", "dequeues"},    {"generate", "requests an id"},
       {"append", "appends"},      {"send", "sends"},
-      {"poll", "polls"},
+      {"poll", "polls"},          {"delete", "deletes"},
   };
   const auto* const verb =
       std::find_if(std::begin(kVerbs), std::end(kVerbs), [&](const auto& each) { return each.first == write.f(); });
@@ -294,6 +332,9 @@ std::string holders_of(const Operation& write) {
 
 std::string answer_of(const Operation& write, const std::string& key) {
   if (write.f() == "txn") return "commits " + steps_of(write, key);
+  if (is_watch(write)) return "gets " + text_of_events(write.result());
+  if (const Value& revision = write.result()["revision"]; revision.is_int() && write.result().map().size() == 1)
+    return fmt::format("gets OK, with revision {}", revision.integer());
   if (returns_a_value(write)) return "gets " + text_of(write.result());
   if (const Value& offset = write.field("offset"); offset.is_int())
     return fmt::format("gets OK: {} is at offset {}", name_of(write), offset.integer());

@@ -70,7 +70,9 @@ class Sentence {
     const Operation* last = kind == Contradiction::Kind::kFailedSeen ? write : read;
     for (const checkers::Event* each : draft_.faults) {
       if (last != nullptr && last->completion != nullptr && each->index > last->completion->index) continue;
-      if (faults.empty() || (faults.size() == 1 && faults.front()->f != each->f)) faults.push_back(each);
+      if (faults.empty() || (faults.size() == 1 &&
+                             (faults.front()->f != each->f || faults.front()->value["fault"] != each->value["fault"])))
+        faults.push_back(each);
     }
     std::ranges::sort(faults, {}, &checkers::Event::index);
     std::vector<std::string> clauses;

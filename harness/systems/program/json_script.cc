@@ -26,7 +26,7 @@ constexpr int kAttempts = 3;  // the most attempts at an increment; it carries a
 // True if the operation returns a value; false if it is only acknowledged.
 bool asks(const Operation& operation) {
   constexpr std::string_view kAsking[] = {"read", "dequeue", "generate", "echo", "txn", "send", "poll", "assign"};
-  return operation.kind == Kind::kCustom ||
+  return operation.kind == Kind::kCustom || operation.kind == Kind::kWatch ||
          std::find(std::begin(kAsking), std::end(kAsking), operation.f) != std::end(kAsking);
 }
 
@@ -192,6 +192,7 @@ std::unique_ptr<Script> context_script(const Operation& operation) {
 Request json_ping(DataType data) {
   if (data == DataType::kAppend) return {R"({"f":"txn","on":"lists","value":[["r",0,null]]})"};
   if (data == DataType::kTxnRegister) return {R"({"f":"txn","on":"registers","value":[["r",0,null]]})"};
+  if (data == DataType::kWatch) return {R"({"f":"watch","key":"watch:ping","value":{"from":1,"until":0}})"};
   constexpr std::pair<DataType, std::string_view> kHarmless[] = {{DataType::kQueue, "dequeue"},
                                                                  {DataType::kLock, "release"},
                                                                  {DataType::kUniqueIds, "generate"},

@@ -93,6 +93,35 @@ Parsed<Value> read_log(const Value& answer) {
   return Value(std::move(log));
 }
 
+bool is_revision(const Value& value) { return value.integer() > 0 && value.integer() < INT64_MAX; }
+
+// A deletion that finds nothing to delete need not make a revision.
+Parsed<Value> read_revision(const Operation& operation, const Value& answer) {
+  const Value revision = with_integers(answer);
+  if (is_revision(revision) || (answer.is_null() && operation.f == "delete")) return Value(Map{{"revision", revision}});
+  return expected("a revision, which is a whole number from 1 on", answer);
+}
+
+Parsed<Value> read_events(const Value& answer) {
+  constexpr std::string_view kForm = R"({"events": a list of [revision, string or null]})";
+  const auto is_events = [](const auto& field) {
+    return field.first == "events" && (field.second.is_list() || field.second.is_null());
+  };
+  if (std::ranges::none_of(answer.map(), is_events)) return expected(kForm, answer);
+  List events;
+  for (const Value& event : answer["events"].list()) {
+    const List& pair = event.list();
+    if (pair.size() != 2 || !is_revision(with_integers(pair[0])) || !(pair[1].is_string() || pair[1].is_null()))
+      return expected(kForm, event);
+    events.emplace_back(List{with_integers(pair[0]), pair[1]});
+  }
+  Value read = Map{{"events", std::move(events)}};
+  const Value compacted = with_integers(answer["compacted"]);
+  if (!compacted.is_null() && !compacted.is_int()) return expected("a revision in \"compacted\"", compacted);
+  if (is_revision(compacted)) read.set("compacted", compacted);
+  return read;
+}
+
 // Groups the additions that a cart holds by their items.
 Parsed<Value> read_additions(const Value& answer) {
   constexpr std::string_view kForm = R"(a list of {"item","quantity","tag"})";
@@ -156,6 +185,8 @@ Parsed<Value> value_of_answer(const Operation& operation, const Value& value) {
     }
     case Operation::Kind::kLog:
       return read_log(value);
+    case Operation::Kind::kWatch:
+      return operation.f == "watch" ? read_events(value) : read_revision(operation, value);
     case Operation::Kind::kElection:
     case Operation::Kind::kEcho:
     case Operation::Kind::kLock:

@@ -23,9 +23,9 @@ using Problem = tl::unexpected<std::string>;
 
 constexpr int kMostNodes = 50;
 constexpr int kMostMemoryMb = 1 << 20;
-constexpr std::string_view kWorkloads[] = {"counter", "register",     "lin-kv", "set",        "g-set",
-                                           "log",     "queue",        "lock",   "unique-ids", "echo",
-                                           "append",  "txn-register", "bank",   "custom",     "cart"};
+constexpr std::string_view kWorkloads[] = {"counter", "register", "lin-kv",     "set",  "g-set",  "log",
+                                           "queue",   "lock",     "unique-ids", "echo", "append", "txn-register",
+                                           "bank",    "custom",   "cart",       "watch"};
 constexpr std::string_view kLinearizable = "linearizable", kEventual = "eventual", kReadAfterWrite = "read-after-write";
 
 // The value of the placeholder `name`, or nothing if there is no such placeholder.

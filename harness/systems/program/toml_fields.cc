@@ -138,7 +138,9 @@ tl::expected<void, std::string> read_toml(const std::filesystem::path& file,
   try {
     if (const std::string error = read(toml::parse(checkers::as_utf8(text.str()))); !error.empty()) return bad(error);
   } catch (const toml::parse_error& error) {
-    return bad(fmt::format("line {}: {}", error.source().begin.line, error.description()));
+    const bool is_bare = error.description().ends_with("could not determine value type");
+    return bad(fmt::format("line {}: {}{}", error.source().begin.line, error.description(),
+                           is_bare ? "; text needs quotes, as in name = \"text\"" : ""));
   }
   return {};
 }

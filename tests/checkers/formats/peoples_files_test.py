@@ -323,6 +323,7 @@ class Readings(Case):
         self.expect(INVALID, lines(calls(put(1), put(2), get("1"))), "compared as text")
         self.expect(INVALID, lines(calls(put("a"), get("NotFound"))), "1 of them absent")
         self.expect(VALID, lines(calls(put("NotFound"), get("NotFound"))), "0 of them absent")
+        self.expect(VALID, lines(calls(get(), put("a"), get("a"))), "1 of them absent")
         for code, existed in ((VALID, False), (INVALID, True)):
             self.expect(code, lines(calls(put("a"), {"op": "delete", "found": True}, {"op": "delete", "found": existed},
                                           {"op": "delete", "found": False})))
@@ -534,6 +535,27 @@ def etcd_range(revision: int, value: str = "", modified: int = 0, at: int = 0) -
             "Output": {"Range": {"KVs": pairs, "Count": len(pairs)}, "Revision": revision}}
 
 
+class NumberedOperations(Case):
+    @staticmethod
+    def history(*each: tuple[int, str, str]) -> str:
+        return lines(calls(*({"op": op, "value": value, "output": output} for op, value, output in each)))
+
+    def test_a_put_is_no_append_because_it_is_the_end_of_another_value(self) -> None:
+        for read, code in ("49249", VALID), ("49", INVALID):
+            self.expect(code, self.history((1, "49", ""), (2, "249", ""), (0, "", "49249"), (0, "", read)))
+
+    def test_appends_without_puts_are_only_suggested(self) -> None:
+        self.expect(UNKNOWN, self.history((2, "a", ""), (2, "b", ""), (0, "", "ab")), "--operation 2=append")
+
+    def test_reads_may_carry_an_unused_value(self) -> None:
+        named = "--operation", "0=get", "--operation", "1=put"
+        for read, code in ("b", VALID), ("a", INVALID):
+            history = self.history((1, "a", ""), (1, "b", ""), (0, "c", read))
+            self.expect(UNKNOWN, history, "--operation 0=NAME")
+            self.expect(UNKNOWN, history, "--ignore input-of-reads", *named)
+            self.expect(code, history, "the input of reads is ignored", *named, "--ignore", "input-of-reads")
+
+
 class Etcd(Case):
     def test_reports(self) -> None:
         a, b = ({"Type": "put-operation", "Put": {"Key": "k", "Value": {"Value": value}, "LeaseID": 5}} for value in "ab")
@@ -558,6 +580,46 @@ class Etcd(Case):
                                                           indent=2).encode()
                 for i, one in enumerate([etcd_txn(a, 2), *later])}, says)
         self.expect(UNKNOWN, lines([etcd_range(9, "a", 2) | {"Call": 1, "Return": 2}]), "not empty at first")
+
+    def test_watches(self) -> None:
+        def put(key: str, value: str) -> Row:
+            return {"Type": "put-operation", "Put": {"Key": key, "Value": {"Value": value}}}
+
+        def event(revision: int, value: str = "", key: str = "k") -> Row:
+            kind = "put-operation" if value else "delete-operation"
+            return {"Type": kind, "Key": key, "Value": {"Value": value}, "Revision": revision, "IsCreate": bool(value)}
+
+        both = etcd_txn(put("k", "b"), 0)  # its revision is known only from the watch
+        both["Input"]["Txn"]["OperationsOnSuccess"] += [put("k2", "c"), put("j", "d")]
+        writes = [etcd_txn(put("k", "a"), 2), etcd_txn({"Type": "delete-operation", "Delete": {"Key": "k"}}, 3), both]
+        operations = "".join(json.dumps({"ClientId": 1, **one, "Call": 2 * i, "Return": 2 * i + 1}) for i, one in enumerate(writes))
+        a, gone, b, c = event(2, "a"), event(3), event(4, "b"), event(4, "c", "k2")
+        cases: list[tuple[int, str, int, list[list[Row] | int]]] = [  # a number is a progress notification
+            (VALID, "", 2, [[a], 2, [gone | {"PrevValue": {"Value": {"Value": "a"}, "ModRevision": 2}}, b, c], 4]),
+            (VALID, "", 0, [[gone]]),
+            (VALID, "", 2, []),
+            (INVALID, "skipped the deletion at revision 3", 2, [[a, b, c]]),
+            (INVALID, "client-2/watch.json:1", 2, [[gone]]),
+            (INVALID, "missing event", 0, [1, [a], 3]),
+            (INVALID, "missing event", 4, [[b]]),
+            (INVALID, "duplicate event", 2, [[a], [a]]),
+            (INVALID, "reordered events", 2, [[gone, a]]),
+            (INVALID, "watch goes back", 3, [[a, gone]]),
+            (INVALID, "split revision", 4, [[b], [c]]),
+            (INVALID, "wrong progress", 2, [2, [a]]),
+            (INVALID, "wrong progress", 2, [[a, gone], 2]),
+            (INVALID, "event of another key", 4, [[b, c, event(4, "d", "j")]]),
+            (INVALID, "wrong state", 2, [[event(2, "z")]]),
+            (INVALID, "wrong state", 2, [[a | {"IsCreate": False}, gone, b, c]]),
+            (INVALID, "wrong state", 3, [[gone | {"PrevValue": {"Value": {"Value": "z"}, "ModRevision": 2}}]]),
+        ]
+        for code, says, start, responses in cases:
+            watch = {"Request": {"Key": "k", "WithPrefix": True, "Revision": start}, "Responses": [
+                {"Time": 9, "Events": each} if isinstance(each, list) else {"Time": 9, "IsProgressNotify": True, "Revision": each}
+                for each in responses]}
+            twice = 2 * json.dumps(watch, indent=2)
+            self.expect(code, {"client-1/operations.json": operations.encode(), "client-2/watch.json": twice.encode()}, says)
+        self.expect(254, {"client-1/operations.json": operations.encode(), "client-2/watch.json": b"{}"}, "expected a watch")
 
 
 unittest.main()

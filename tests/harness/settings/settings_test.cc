@@ -102,7 +102,7 @@ TEST_F(SettingsTest, UnknownNamesAreRefusedWithThoseThatThereAre) {
       error(),
       "unknown workload \"cartt\": choose from cart, counter, register, set, broadcast, g-set, "
       "g-counter, pn-counter, lin-kv, retried-counter, quorum-kv, election, echo, unique-ids, lock, queue, append, "
-      "txn-register, txn-list-append, txn-rw-register, bank, kafka, log, custom; did you mean cart?");
+      "txn-register, txn-list-append, txn-rw-register, bank, kafka, log, watch, custom; did you mean cart?");
 }
 
 TEST_F(SettingsTest, NemesesThatContradictOneAnotherAreRefused) {

@@ -1,0 +1,226 @@
+#include "checkers/collections/watch.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <utility>
+
+#include "checkers/collections/watch_feed.h"
+#include "checkers/input.h"
+
+namespace checkers {
+namespace {
+
+struct WatchTally {
+  Findings findings;
+  int64_t events = 0;
+  int64_t watches = 0;
+  int64_t compacted = 0;  // changes that a final watch asked for, and that the store no longer had
+  int64_t late = 0;       // operations after disks were lost
+  int64_t behind = 0;     // final watches that fell short while the harness was starved
+};
+
+std::string describe_with_node(const Operation& operation) {
+  Event call = *operation.invocation;
+  if (call.f != "write") call.value = std::exchange(call.key, "");
+  Operation renamed = operation;
+  renamed.invocation = &call;
+  std::string text = describe(renamed) + (operation.node().empty() ? "" : " through " + operation.node());
+  if (const Value& oldest = operation.result()["compacted"]; oldest.is_int())
+    text += fmt::format(", which had compacted everything before revision {}", oldest.integer());
+  return text;
+}
+
+class WatchedKey {
+ public:
+  WatchedKey(const CheckerInput& input, const KeyOperations& of_key, WatchTally& tally)
+      : input_(input), name_(excerpt(to_json(of_key.key))), tally_(tally), feed_(describe_with_node, tally.findings) {
+    for (const Operation* each : of_key.operations) {
+      const bool late = input.lost_disks.excuse(*of_key.operations.front(), each->end());
+      tally.late += late;
+      if (each->f() == "write") writes_[to_json(each->argument())].operation = each;
+      if (each->ok() && !late) {
+        answered_.push_back(each);
+      } else if (each->f() == "delete" && !each->failed()) {
+        open_deletions_.push_back(each);
+      }
+    }
+    std::ranges::sort(answered_, {}, &Operation::returned);
+  }
+
+  void check() {
+    for (const Operation* each : answered_) {
+      if (each->f() == "watch") watches_.push_back(watch_of(*each));
+      if (const Value& revision = each->result()["revision"]; revision.is_int() && each->f() != "watch")
+        acknowledge({revision.integer(), each->key(), each->argument(), each});
+    }
+    for (const Watch& watch : watches_) {
+      ++tally_.watches;
+      for (const KeyChange& event : watch.responses.front().events) {
+        ++tally_.events;
+        if (!trace_to_its_write(event)) break;
+      }
+    }
+    check_revisions();
+    for (const Watch& watch : watches_) feed_.check(watch);
+    check_final_watches();
+  }
+
+ private:
+  struct Write {
+    const Operation* operation = nullptr;
+    std::optional<KeyChange> change;
+  };
+
+  static Watch watch_of(const Operation& operation) {
+    const int64_t from = std::max(operation.argument()["from"].integer(), operation.result()["compacted"].integer());
+    Watch watch{.operation = &operation, .key = operation.key(), .from = from, .responses = {{}}};
+    for (const Value& event : operation.result()["events"].list()) {
+      if (const List& pair = event.list(); pair.size() == 2)
+        watch.responses.front().events.push_back({pair[0].integer(), operation.key(), pair[1], &operation});
+    }
+    return watch;
+  }
+
+  void acknowledge(const KeyChange& change) {
+    if (!change.value.is_null()) writes_[to_json(change.value)] = {change.by, change};
+    const KeyChange& first = feed_.add(change);
+    if (first.by != change.by) report_shared_revision(change, first);
+  }
+
+  void report_shared_revision(const KeyChange& a, const KeyChange& b) {
+    feed_.report("two writes at one revision", fmt::format("Two changes of {} have revision {}", name_, a.revision),
+                 *a.by, b.by, fmt::format("A reports {}, and B reports {}", in_words(a), in_words(b)));
+  }
+
+  // An event that an unanswered write explains becomes a known change. Returns false after a violation.
+  bool trace_to_its_write(const KeyChange& event) {
+    const auto wrong = [&](const char* anomaly, const std::string& how, const Operation* other, const char* proof) {
+      feed_.report(anomaly, fmt::format("A watch of {} delivered {}, {}", name_, in_words(event), how), *event.by,
+                   other, proof);
+      return false;
+    };
+    const auto known = feed_.changes().find({event.revision, event.key});
+    const bool is_new = known == feed_.changes().end();
+    if (!is_new && !(known->second.value == event.value)) {
+      report_shared_revision(event, known->second);
+      return false;
+    }
+    // Deletions cannot be told apart, so the first that was delivered is matched with the first that began.
+    Write deletion;
+    if (event.value.is_null()) deletion.operation = is_new ? next_open_deletion() : known->second.by;
+    Write& write = event.value.is_null() ? deletion : writes_[to_json(event.value)];
+    if (write.operation == nullptr || write.operation->invoked > event.by->returned)
+      return wrong("event from nowhere", "which no operation explains", nullptr,
+                   "No operation that began before A returned can have made that change");
+    if (write.operation->failed())
+      return wrong("event of a failed write", "although that write was reported as failed", write.operation,
+                   "B failed, so it must have no effect");
+    if (write.change && write.change->revision != event.revision)
+      return wrong("write at two revisions", fmt::format("but that write has revision {}", write.change->revision),
+                   write.change->by, "The value was written once, yet A and B give it different revisions");
+    write.change = feed_.add(event);
+    return true;
+  }
+
+  const Operation* next_open_deletion() {
+    return matched_deletions_ < open_deletions_.size() ? open_deletions_[matched_deletions_++] : nullptr;
+  }
+
+  // A change comes after all those that were acknowledged or delivered before it began.
+  void check_revisions() {
+    auto watch = watches_.begin();
+    for (const Operation* each : answered_) {
+      const int64_t revision = each->f() == "watch" ? (watch++)->last_revision() : each->result()["revision"].integer();
+      if (revision > newest_before(kNever).revision && feed_.changes().contains({revision, each->key()}))
+        newest_[each->returned] = {revision, each};
+    }
+    auto open_deletion = open_deletions_.begin();
+    for (const auto& [place, change] : feed_.changes()) {
+      const bool is_guess = change.value.is_null() && change.by->f() == "watch";
+      const Operation& write = is_guess                 ? **open_deletion++
+                               : change.value.is_null() ? *change.by
+                                                        : *writes_.at(to_json(change.value)).operation;
+      const Known known = newest_before(write.invoked);
+      if (known.by == nullptr || change.revision >= known.revision) continue;
+      feed_.report("revision goes back",
+                   fmt::format("The revision of {} went back from {} to {}", name_, known.revision, change.revision),
+                   write, known.by,
+                   fmt::format("B returned revision {} before A began, yet A{} made {}", known.revision,
+                               is_guess ? " or a later deletion" : "", in_words(change)));
+    }
+  }
+
+  // Other watches may end early. After the time to settle, each node has to deliver what the watch waits for.
+  void check_final_watches() {
+    std::map<std::string, const Watch*> last_by_node;
+    int64_t oldest = 0;
+    for (const Watch& watch : watches_) {
+      if (watch.operation->final()) last_by_node[watch.operation->node()] = &watch;
+    }
+    for (const auto& [node, watch] : last_by_node) {
+      oldest = std::max(oldest, watch->from);
+      const int64_t until = watch->operation->argument()["until"].integer();
+      const auto awaited = feed_.changes().find({until, watch->key});
+      if (awaited == feed_.changes().end() || until < watch->from || until <= watch->last_revision()) continue;
+      if (input_.starved()) {
+        ++tally_.behind;
+        continue;
+      }
+      feed_.report("missing event", fmt::format("A watch of {} never delivered {}", name_, in_words(awaited->second)),
+                   *watch->operation, awaited->second.by,
+                   "B reported that change. A waited for it in vain, after the store had had its time to settle");
+    }
+    tally_.compacted += std::distance(feed_.changes().begin(), feed_.changes().lower_bound({oldest, ""}));
+  }
+
+  struct Known {
+    int64_t revision = 0;
+    const Operation* by = nullptr;
+  };
+  Known newest_before(int64_t event) const {
+    const auto later = newest_.lower_bound(event);
+    return later == newest_.begin() ? Known() : std::prev(later)->second;
+  }
+
+  const CheckerInput& input_;
+  const std::string name_;
+  WatchTally& tally_;
+  ChangeFeed feed_;
+  std::vector<const Operation*> answered_;        // in the order in which they returned
+  std::vector<Watch> watches_;                    // in the same order
+  std::map<std::string, Write> writes_;           // by value
+  std::vector<const Operation*> open_deletions_;  // of unknown outcome, in the order in which they began
+  size_t matched_deletions_ = 0;
+  std::map<int64_t, Known> newest_;  // by the event at which the key's known revision rose
+};
+
+}  // namespace
+
+Result check_watch(const CheckerInput& input) {
+  Result result = result_of("watch", std::string(kWatchPromise));
+  result.summary = other_than("watch", input.history, input.data_type);
+  if (!result.summary.empty()) return result;
+  WatchTally tally;
+  ProgressMeter progress(input.options, "watch", input.operations.by_key().size());
+  for (const KeyOperations& of_key : input.operations.by_key()) {
+    if (!progress.advance()) return result;
+    WatchedKey(input, of_key, tally).check();
+  }
+  result.summary = tally.findings.count() > 0 ? "the watches and the writes contradict each other"
+                   : tally.events == 0
+                       ? "no watch delivered an event"
+                       : fmt::format("{} arrived in order, once and without gaps", count(tally.events, "event"));
+  result.evidence = {{"events that watches delivered", tally.events}, {"watches", tally.watches}};
+  result.conclude(result.evidence[0]);
+  result.leave_out("changes that the store had compacted before the final watches", tally.compacted);
+  result.leave_out(LostDisks::kLateOperations, tally.late);
+  result.leave_out(kBehindWhileStarved, tally.behind);
+  if (tally.behind > 0) result.doubt(kAdviceForBusyMachine);
+  tally.findings.move_into(result);
+  return result;
+}
+
+}  // namespace checkers

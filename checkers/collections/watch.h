@@ -1,0 +1,17 @@
+// The checker `watch`: keys that clients write, delete and watch (docs/checkers.md).
+#pragma once
+
+#include <string_view>
+
+#include "checkers/verdict.h"
+
+namespace checkers {
+
+struct CheckerInput;
+
+inline constexpr std::string_view kWatchPromise =
+    "watches deliver every change of a key in order and once, and a key's revision never goes back";
+
+Result check_watch(const CheckerInput& input);
+
+}  // namespace checkers

@@ -1,0 +1,114 @@
+#include "checkers/collections/watch_feed.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+#include <string_view>
+
+namespace checkers {
+namespace {
+
+using DeliveredEvents = std::set<std::pair<int64_t, std::string_view>>;
+
+std::string a_watch_of(const std::string& key) { return "A watch of " + excerpt(to_json(key)); }
+
+}  // namespace
+
+std::string in_words(const KeyChange& change) {
+  const std::string what = change.value.is_null() ? "deletion" : "write of " + excerpt(to_json(change.value));
+  return fmt::format("the {} at revision {}", what, change.revision);
+}
+
+int64_t Watch::last_revision() const {
+  int64_t last = 0;
+  for (const Response& response : responses) {
+    last = std::max(last, response.progress);
+    for (const KeyChange& event : response.events) last = std::max(last, event.revision);
+  }
+  return last;
+}
+
+const KeyChange& ChangeFeed::add(const KeyChange& change) {
+  return changes_.try_emplace({change.revision, change.key}, change).first->second;
+}
+
+void ChangeFeed::check(const Watch& watch) {
+  if (check_order(watch)) check_gaps(watch);
+}
+
+bool ChangeFeed::check_order(const Watch& watch) {
+  DeliveredEvents delivered;
+  int64_t newest = 0, progress = 0;
+  for (const Watch::Response& response : watch.responses) {
+    const int64_t earlier = newest;
+    for (const KeyChange& event : response.events) {
+      const auto wrong = [&](const char* anomaly, const std::string& how, const char* rule) {
+        report(anomaly, fmt::format("{} delivered {}{}", a_watch_of(watch.key), in_words(event), how), *watch.operation,
+               nullptr, rule);
+        return false;
+      };
+      if (!watch.covers(event.key))
+        return wrong("event of another key", ", which belongs to " + excerpt(to_json(event.key)),
+                     "A did not ask for that key");
+      if (!delivered.emplace(event.revision, event.key).second)
+        return wrong("duplicate event", " twice", "A must deliver each change once");
+      if (event.revision < watch.from)
+        return wrong("watch goes back", fmt::format(", although it was to start at revision {}", watch.from),
+                     "A client that resumes a watch would get that change twice");
+      if (event.revision < newest)
+        return wrong("reordered events", fmt::format(" after revision {}", newest),
+                     "A must deliver changes in the order of their revisions");
+      if (event.revision <= progress)
+        return wrong("wrong progress", fmt::format(" after a progress notification for revision {}", progress),
+                     "Such a notification says that A has delivered everything up to its revision");
+      if (event.revision == earlier)
+        return wrong("split revision", " apart from the other changes of that revision",
+                     "A must deliver all changes of a transaction in one response");
+      newest = event.revision;
+    }
+    if (response.progress == 0) continue;
+    if (response.progress < std::max(newest, progress)) {
+      report("wrong progress",
+             fmt::format("{} got a progress notification for the old revision {}", a_watch_of(watch.key),
+                         response.progress),
+             *watch.operation, nullptr, fmt::format("A had already reached revision {}", std::max(newest, progress)));
+      return false;
+    }
+    progress = response.progress;
+  }
+  return true;
+}
+
+void ChangeFeed::check_gaps(const Watch& watch) {
+  DeliveredEvents delivered;
+  int64_t after = watch.from > 0 ? watch.from - 1 : kNever;
+  for (const Watch::Response& response : watch.responses) {
+    for (const KeyChange& event : response.events) {
+      delivered.emplace(event.revision, event.key);
+      if (after == kNever && event.revision > 0) after = event.revision - 1;
+    }
+    if (after == kNever && response.progress > 0) after = response.progress;
+  }
+  const int64_t last = watch.last_revision();
+  if (after >= last) return;
+  for (auto each = changes_.lower_bound({after + 1, ""}); each != changes_.end() && each->first.first <= last; ++each) {
+    const KeyChange& change = each->second;
+    if (!watch.covers(change.key) || delivered.contains({change.revision, change.key})) continue;
+    return report("missing event", fmt::format("{} skipped {}", a_watch_of(change.key), in_words(change)),
+                  *watch.operation, change.by,
+                  fmt::format("B {} that change. A went from revision {} to revision {} without delivering it",
+                              change.by->f() == "watch" ? "delivered" : "made", after + 1, last));
+  }
+}
+
+void ChangeFeed::report(const char* anomaly, const std::string& sentence, const Operation& a, const Operation* b,
+                        const std::string& proof) {
+  findings_.add([&] {
+    return make_witness(anomaly, {b != nullptr ? b : &a, &a},
+                        fmt::format("{}. Let A = {}{}. {}.", sentence, describe_(a),
+                                    b != nullptr ? ", B = " + describe_(*b) : "", proof));
+  });
+}
+
+}  // namespace checkers
