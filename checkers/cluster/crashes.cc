@@ -85,7 +85,8 @@ Result check_crashes(const CheckerInput& input) {
                                         : "no node was monitored for crashes";
   if (const int64_t broken = std::ranges::count_if(history.exits, breaks_rule);
       broken > 0 && broken == findings.count())
-    result.summary = count(broken, "violation") + " of the store's internal invariants, which this checker also covers";
+    result.summary =
+        "nodes violated an internal invariant, which counts like a failed assertion (" + count(broken, "time") + ")";
   // The harness killed a node for exceeding a resource limit. The limit may be too low even for a correct store, so the
   // verdict is unknown, not invalid.
   if (over_limit != nullptr) {

@@ -118,8 +118,8 @@ class KafkaJudge {
     if (next == nullptr || next->offset >= listed) return;
     findings_.add([&] {
       return offsets_.witness("offset that nobody committed", {&assignment, next->by},
-                              fmt::format("A was told that the committed offset is {}, yet no client had committed "
-                                          "even offset {}, which according to B holds a message",
+                              fmt::format("A returned {} as the committed offset, yet no client had committed that "
+                                          "far. A consumer that starts there would skip B's message at offset {}",
                                           listed, next->offset));
     });
   }

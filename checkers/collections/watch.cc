@@ -209,10 +209,11 @@ Result check_watch(const CheckerInput& input) {
     if (!progress.advance()) return result;
     WatchedKey(input, of_key, tally).check();
   }
-  result.summary = tally.findings.count() > 0 ? "the watches and the writes contradict each other"
-                   : tally.events == 0
-                       ? "no watch delivered an event"
-                       : fmt::format("{} arrived in order, once and without gaps", count(tally.events, "event"));
+  result.summary =
+      tally.findings.count() > 0 ? fmt::format("{}; watches delivered {}", count(tally.findings.count(), "violation"),
+                                               count(tally.events, "event"))
+      : tally.events == 0        ? "no watch delivered an event"
+                          : fmt::format("{} arrived in order, once and without gaps", count(tally.events, "event"));
   result.evidence = {{"events that watches delivered", tally.events}, {"watches", tally.watches}};
   result.conclude(result.evidence[0]);
   result.leave_out("changes that the store had compacted before the final watches", tally.compacted);

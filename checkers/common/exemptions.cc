@@ -28,7 +28,7 @@ std::string cause_in_words(const Cause& cause, const Operation& write) {
                           : cause.kind == Cause::kBusyMachine ? ", because the machine was busy (assumed)"
                                                               : " (assumed)";
   if (cause.rival == nullptr) return "a replica may have been behind" + why;
-  return fmt::format("the {} {} may have overwritten it if a replica was behind{}",
+  return fmt::format("the {} {} may have replaced the key's whole value on a replica that was behind{}",
                      cause.rival->invoked < write.invoked ? "earlier" : "later", rival, why);
 }
 

@@ -46,8 +46,7 @@ std::string durability_summary(const DurabilityTally& tally) {
               ", which is allowed because replicas are not promised to catch up";
   }
   if (const int64_t others = tally.findings.count() - tally.lost; others > 0)
-    summary += fmt::format("; reads returned {} from a failed or superseded write, or from no write at all",
-                           count(others, "value"));
+    summary += fmt::format("; final reads showed {} that should not be there", count(others, "value"));
   return summary;
 }
 

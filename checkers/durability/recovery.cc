@@ -99,7 +99,7 @@ Witness unanswered_witness(const std::string& key, const KeyRecovery& recovery, 
     text += fmt::format(" The lock should have been free since {}.", describe_with_end(*release));
     failures.push_back(release);
   }
-  text += others_answered ? " Requests for other keys succeeded." : " No other key was answered either.";
+  text += others_answered ? " Final reads of other keys had succeeded." : " No other key was answered either.";
   Witness witness = make_witness(others_answered ? "key is refused" : "no recovery", failures, std::move(text));
   witness.key = key;
   return witness;
@@ -135,8 +135,9 @@ Heal end_of_faults(const CheckerInput& input) {
   const auto last = std::find_if(records.rbegin(), records.rend(),
                                  [heal](const Event* record) { return record->time <= heal && !is_look(record->f); });
   if (last == records.rend()) return {heal, "into the final phase of the run"};
-  return {(*last)->time, effect_of(**last) == Effect::kUp ? "after the harness had restarted the nodes that were down"
-                                                          : "after the last fault"};
+  return {(*last)->time, effect_of(**last) == Effect::kUp
+                             ? "after the harness had restarted the killed or crashed nodes"
+                             : "after the last fault"};
 }
 
 bool is_cut_short(const History& history) {

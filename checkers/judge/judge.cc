@@ -97,6 +97,16 @@ void name_lost_disks(const CheckerInput& input, Result& result) {
   result.exemptions.push_back({left_out->count, 0, make_witness("unchecked write", {&*write}, why)});
 }
 
+// Beside "invalid", a summary that begins with lost_of()'s "no write was lost" would read as a contradiction.
+void put_bad_news_first(Result& result) {
+  constexpr std::string_view kEnd = " checked)";
+  const std::string& summary = result.summary;
+  const size_t rest = summary.find("; ");
+  if (result.verdict == Verdict::kInvalid && rest != std::string::npos && summary.starts_with("no ") &&
+      summary.substr(0, rest).ends_with(kEnd))
+    result.summary = summary.substr(rest + 2) + "; " + summary.substr(0, rest);
+}
+
 Judgement run_checkers(const CheckerInput& input) {
   std::optional<CheckerInput> unexcused;
   if (has_undeclared_excuse(input)) {
@@ -123,6 +133,7 @@ Judgement run_checkers(const CheckerInput& input) {
   const TestInfo& test = input.history.test;
   if (input.options.only.empty() && !test.workload.empty()) demand_every_promise(test, judgement.results);
   for (Result& result : judgement.results) {
+    put_bad_news_first(result);
     if (result.verdict != Verdict::kUnknown) {
       result.advice.clear();
     } else if (result.advice.empty()) {

@@ -128,8 +128,10 @@ Result check_quorum_reads(const CheckerInput& input) {
             : "a read reflects an acknowledged write if their quorums overlap, or if no replica can have been behind";
   }
   if (tally.findings.count() > 0)
-    result.summary += fmt::format("; in all, {} broke the promise by missing an acknowledged write",
-                                  count(tally.findings.count(), "read"));
+    result.summary += fmt::format("; {} missed a write that had to be visible{}", count(tally.findings.count(), "read"),
+                                  tally.findings.count() < tally.stale   ? " (the other stale reads are allowed)"
+                                  : tally.findings.count() > tally.stale ? " (final reads included)"
+                                                                         : "");
   if (!imported) tally.exemptions.move_into(result);
   result.details.set("pairs looked at one by one", tally.looked_at);
   result.details.set("versions_behind", std::move(versions));

@@ -151,7 +151,8 @@ void SiblingsChecker::check_lost(const RegisterHistory& history) {
           fmt::format("Let A = {}, B = {}. A happened before B ({}), and {}. Yet {}.{}", describe_with_end(operation),
                       describe_with_end(*missed), before("A", operation, "B", *missed),
                       write.children.empty() ? "no client overwrote A's value (no write had it in its causal context)"
-                                             : "none of the unanswered writes that tried to overwrite A shows up in B",
+                                             : "no acknowledged write overwrote A's value; none of the unanswered "
+                                               "writes that tried to do so took its place",
                       everywhere, where_held(input_.history, operation.key(), write.value)));
     });
   }
@@ -258,8 +259,9 @@ void SiblingsChecker::summarize() {
   findings_.move_into(result_);
   const int64_t others = findings_.count() - (complete() ? lost_ : 0);
   if (others > 0)
-    result_.summary += fmt::format("; reads returned {} from a failed or superseded write, or from no write at all",
-                                   count(others, "value"));
+    result_.summary +=
+        fmt::format("; reads returned {} that should not be there (overwritten, or not successfully written)",
+                    count(others, "value"));
 }
 
 }  // namespace

@@ -125,8 +125,9 @@ Result Sessions::check() {
     violations += answer.violations[g];
     if (answer.violations[g] > 0)
       found.push_back(fmt::format(
-          fmt::runtime(judge ? "{0} violated \"{1}\" ({2})" : "\"{1}\" is not promised and did not hold in {0} ({2})"),
-          count(answer.violations[g], "read"), name, percent(answer.violations[g], answer.judged[g])));
+          fmt::runtime(judge ? "{0} violated \"{1}\" (of {2} that it applied to)"
+                             : "\"{1}\" is not promised and did not hold in {0} (of {2} that it applied to)"),
+          count(answer.violations[g], "read"), name, answer.judged[g]));
   }
   result_.conclude({"reads that a guarantee applied to", judged});
   if (!judge && !history_.steps.empty()) result_.verdict = Verdict::kReported;

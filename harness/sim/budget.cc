@@ -102,8 +102,8 @@ std::string Budget::check(node::Instant now) {
   }
   const double late = static_cast<double>(setup_.late_messages) + requests_ * kBacklogLateMessages;
   if (passes(unpaid_late_messages_, late)) {
-    return "events: livelock: a chain of messages passed " + std::to_string(kLongExchange) +
-           " hops, followed by over " + whole(late) + " more messages than the requests explain";
+    return "events: livelock: the nodes keep answering each other, and have sent over " + whole(late) +
+           " messages in exchanges of more than " + std::to_string(kLongExchange) + " replies in a row";
   }
   const double bytes = static_cast<double>(setup_.message_bytes) + requests_ * kBacklogMessageBytes;
   if (passes(static_cast<double>(bytes_under_way_), bytes)) {

@@ -186,7 +186,7 @@ void RedisHost::try_commit() {
   count_if_failed(tried);
   if (!tried) {
     if (undisturbed)
-      world_.broke(node_, "exited although its Redis storage was available. Its error was: " + tried.error());
+      world_.broke(node_, "exited because of a Redis error that it should have survived: " + tried.error());
     return world_.fail_disk(node_, tried.error());
   }
   timer_.arm(tried->value_or(RedisKeeper::kSilence));

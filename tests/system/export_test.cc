@@ -62,6 +62,9 @@ Recipe recipe_of(Kind kind) {
     case Kind::kLog:
       return {"redis-everysec/redis-everysec.toml", ":f :append", "read", nullptr,
               json::parse(R"([[1000000,"ghost"]])")};
+    case Kind::kWatch:
+      return {"../../tests/liars/watch.toml", ":f :watch", "watch", json::parse(R"({"from":1,"until":0})"),
+              json::parse(R"({"events":[[1,"ghost"]]})")};
     case Kind::kElection:
       return {"maelstrom/../../../lab/15-elect-a-leader/solutions/python/node.py", ":term 1", "read", nullptr,
               json::parse(R"({"term":1,"leader":"ghost"})")};

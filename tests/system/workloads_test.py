@@ -1,4 +1,4 @@
-"""Tests the workloads log, lin-kv and g-set on real stores: workloads_test.py HARNESS [CLASS].
+"""Tests the workloads log, lin-kv, g-set and watch on real stores: workloads_test.py HARNESS [CLASS].
 
 The test class Long checks the results listed in docs/targets.md, "Logs, compare-and-set and growing sets".
 """
@@ -67,6 +67,12 @@ class Long(WithHarness):
         self.needs("etcd")
         for workload in ("lin-kv", "log"):
             self.assertFalse(self.violations("etcd", workload, "--nemesis partition,kill,pause"))
+
+    def test_watches_of_etcd_and_nats_resume_after_kills(self) -> None:
+        for target, program in ("etcd", "etcd"), ("nats-log", "nats-server"):
+            self.needs(program)
+            done = self.harness("run", "--sim", "--target", target, *"-w watch --nemesis kill --rate 20 --time-limit 10s --seed 1".split())
+            self.assertEqual(done.returncode, VALID, done.stdout + done.stderr)
 
     def test_redis_everysec_survives_a_kill_but_no_power_loss(self) -> None:
         self.needs("redis-server")

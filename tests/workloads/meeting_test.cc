@@ -48,7 +48,7 @@ class Meetings {
     } else if (f == "send") {
       write(operation.value["key"].string());
     } else if (operation.kind != Kind::kKafka && f != "release") {
-      const bool only_reads = f == "read" || f == "dequeue";
+      const bool only_reads = f == "read" || f == "dequeue" || f == "watch";
       if (only_reads || f == "acquire") read(operation.key);
       if (!only_reads) write(operation.key);
     }

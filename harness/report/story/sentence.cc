@@ -180,6 +180,8 @@ class Sentence {
         "process {}'s {}{}", process, operation.f(),
         operation.argument().is_null() || (operation.result().is_map() && item_of(operation).empty()) ? ""
                                                                                                       : " of " + name);
+    if (const checkers::Value& offset = operation.field("offset"); operation.ok() && offset.is_int())
+      return fmt::format("{} got offset {}", it, offset.integer());
     if (operation.ok() && !operation.acks().empty())
       return fmt::format("{} was acknowledged by {}", it, holders_of(operation));
     return returns_a_value(operation)

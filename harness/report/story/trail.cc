@@ -171,8 +171,12 @@ std::string tell_fate(Draft& draft, const Trail& trail) {
   if (!without.empty()) {
     const std::string why = why_absent(trail.copies, without, hints, the_write(trail));
     const std::string where = holders.empty() ? "on no replica of " + key
-                                              : fmt::format("on {}, and not on {}", all_of(holders), all_of(without));
-    conclude(draft, fmt::format("{} is {}: {}", it, where, why));
+                                              : fmt::format("on {}, and not on {}, which should hold this key",
+                                                            all_of(holders), all_of(without));
+    const bool is_cited =
+        draft.selection.cited.empty() || std::ranges::count(draft.selection.cited, &trail.trace.write()) > 0;
+    conclude(draft, fmt::format("{}{} is {}: {}", is_cited ? "" : "the nodes' logs explain another missing write; ", it,
+                                where, why));
     return at_the_read.empty() ? why : at_the_read;
   }
   if (const Operation* winner = trail.trace.removal() ? nullptr : hidden_by(draft, trail)) {

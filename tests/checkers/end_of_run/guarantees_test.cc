@@ -545,7 +545,7 @@ TEST(FinalReads, ProveNoRecoveryInARunThatWasCutShort) {
   s.phase("main").invoke(0, "add", "k", 1).ok(0).final_read(9, "k", "n1", 1);
   EXPECT_EQ(finding_of(s, "recovery"), "unknown");
   EXPECT_EQ(finding_of(s.phase("end"), "recovery"), "valid");
-  EXPECT_EQ(not_tested(judge(s.history)).back(), "nodes that answered no final read (n2, n3): 2");
+  EXPECT_EQ(not_tested(judge(s.history)).back(), "the final data of nodes that answered no final read (n2, n3)");
   EXPECT_EQ(finding_of(s.phase("cut-short"), "recovery"), "unknown");
 }
 
