@@ -49,6 +49,15 @@ Schedule schedule_of(const Lines& lines) {
   return schedule;
 }
 
+// The operations, the faults of these kinds, and the lines that end such faults.
+Lines with_only(std::set<Action> kinds, Schedule schedule) {
+  for (const Action kind : std::set(kinds)) {
+    if (!nemesis::info(kind).in_force.empty()) kinds.insert(nemesis::info(kind).undo);
+  }
+  std::erase_if(schedule.faults, [&kinds](const FaultEvent& fault) { return !kinds.contains(fault.action); });
+  return lines_in(schedule);
+}
+
 class Shrinker {
  public:
   Shrinker(const RunSettings& failing, const StillFails& still_fails, const ShrinkOptions& options,
@@ -150,23 +159,21 @@ class Shrinker {
 
   // With few runs to spend, whole kinds of faults go first: they make the failure depend on the timing of every line.
   void keep_few_faults() {
-    if (!options_.actual_faults.empty() && !has_performance_limits(settings_)) {
-      RunSettings actual = settings_;
-      actual.schedule->faults = options_.actual_faults;
-      for (FaultEvent& fault : actual.schedule->faults) fault.at = std::min(fault.at, settings_.time_limit);
-      if (text_of(actual) != text_of(settings_)) attempt(lines_in(*actual.schedule));
+    std::set<Action> kinds;
+    for (const FaultEvent& fault : settings_.schedule->faults) {
+      if (!only_ends_a_fault(fault.action)) kinds.insert(fault.action);
     }
-    for (const nemesis::Action& kind : nemesis::all_actions()) {
-      if (only_ends_a_fault(kind.id)) continue;
-      Schedule rest = *settings_.schedule;
-      if (std::erase_if(rest.faults, [&](const FaultEvent& each) { return each.action == kind.id; }) == 0) continue;
-      std::set<Action> needed;
-      for (const FaultEvent& each : rest.faults) {
-        if (const nemesis::Action& info = nemesis::info(each.action); !info.in_force.empty()) needed.insert(info.undo);
-      }
-      std::erase_if(rest.faults,
-                    [&](const auto& each) { return only_ends_a_fault(each.action) && !needed.contains(each.action); });
-      attempt(lines_in(rest));
+    Schedule actual = *settings_.schedule;
+    if (!options_.actual_faults.empty() && !has_performance_limits(settings_)) actual.faults = options_.actual_faults;
+    for (FaultEvent& fault : actual.faults) fault.at = std::min(fault.at, settings_.time_limit);
+    const auto is_of_other_key = [this](const OperationEvent& each) { return each.operation.key != options_.suspect; };
+    if (!std::ranges::all_of(actual.operations, is_of_other_key)) std::erase_if(actual.operations, is_of_other_key);
+    for (const Action kind : kinds) {
+      if (attempt(with_only({kind}, actual))) return;
+    }
+    for (const Action kind : std::set(kinds)) {
+      kinds.erase(kind);
+      if (!attempt(with_only(kinds, *settings_.schedule))) kinds.insert(kind);
     }
   }
 
@@ -446,7 +453,9 @@ class Shrinker {
       if (std::ranges::any_of(settings_.schedule->faults, is_its)) continue;
       try_settings([&](RunSettings& s) {
         s.nemeses.erase(s.nemeses.begin() + static_cast<std::ptrdiff_t>(i));
-        if (s.nemeses.empty()) s.nemeses = {"none"};
+        if (s.nemeses.empty())
+          s.nemeses = {std::ranges::count(s.schedule->faults, Action::kBeginCustom, &FaultEvent::action) > 0 ? "custom"
+                                                                                                             : "none"};
         if (std::ranges::count(s.nemeses, "custom") == 0) s.custom.clear();
         s.kill_targets.clear();
         s.partition_shape.clear();
