@@ -277,10 +277,11 @@ tl::expected<PackedHistory, std::string> read_etcd_report(const std::vector<Clie
     const size_t folder = file.name.rfind("client-");
     const std::string name = file.name.substr(folder != std::string::npos ? folder : 0);
     table->begin_file(name);
+    const std::string text = as_utf8(file.bytes);
     uint32_t client = 0;
     std::from_chars(&name[name.find('-') + 1], name.data() + name.size(), client);
-    if (const auto error = name.ends_with("watch.json") ? add_etcd_watches(*table, file.bytes, client, how)
-                                                        : add_json_rows(*table, file.bytes, rows.given, how))
+    if (const auto error = name.ends_with("watch.json") ? add_etcd_watches(*table, text, client, how)
+                                                        : add_json_rows(*table, text, rows.given, how))
       return tl::unexpected(clipped(to_string(*error, file.name)));
   }
   if (table->rows().empty())

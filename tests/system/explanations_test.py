@@ -135,7 +135,7 @@ class Short(Case):
         (self.folder / "given.txt").write_text(LOST_WRITE)
         results = json.loads(self.harness("run --sim --schedule given.txt --json"))["results"]
         (summary,) = [each["summary"] for each in results if each["checker"] == "quorum-reads"]
-        self.assertIn("broke the promise", summary)
+        self.assertIn("missed a write", summary)
         self.assertNotIn("stale", summary, "only final reads miss the write, and they are not counted as stale")
 
     def test_what_a_story_leaves_out_is_counted_and_can_be_shown(self) -> None:

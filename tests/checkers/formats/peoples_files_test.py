@@ -619,6 +619,7 @@ class Etcd(Case):
                 for each in responses]}
             twice = 2 * json.dumps(watch, indent=2)
             self.expect(code, {"client-1/operations.json": operations.encode(), "client-2/watch.json": twice.encode()}, says)
+        self.expect(INVALID, {"client-1/operations.json": operations.encode("utf-16"), "client-2/watch.json": twice.encode("utf-8-sig")})
         self.expect(254, {"client-1/operations.json": operations.encode(), "client-2/watch.json": b"{}"}, "expected a watch")
 
 
