@@ -167,7 +167,8 @@ test("shows what a real database logged after its restart, at a time after that 
   await open(join(folder, "real", "latest", "report.html"), async (page) => {
     await page.getByLabel("Filter log lines").fill("Ready to accept");
     const lines = await page.locator(".logs li", { hasText: /Ready to accept/ }).allTextContents();
-    const times = lines.map(Number.parseFloat);
+    // The first line is logged just before or just after time 0, and earlier lines have no number.
+    const times = lines.map((line) => (line.startsWith("start") ? 0 : Number.parseFloat(line)));
     assert.ok(times.length >= 2 && times[0] < times[1] && times[1] >= 1, lines.join("\n"));
   });
 });
