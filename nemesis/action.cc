@@ -253,6 +253,11 @@ void take_aim(FaultEvent& event, std::string_view placeholder, const std::string
   if (event.message_type.empty() || !std::ranges::all_of(event.cuts, is_loop)) std::erase_if(event.cuts, is_loop);
 }
 
+bool only_ends_a_fault(Id action) {
+  return std::ranges::any_of(all_actions(),
+                             [action](const Action& other) { return !other.in_force.empty() && other.undo == action; });
+}
+
 bool changes_members(Id action) { return info(action).operands == Operands::kMembers; }
 bool kills(Id action) { return info(action).effect == Effect::kDown || action == Id::kKillAckers; }
 

@@ -189,6 +189,7 @@ bool is_placeholder(std::string_view name, const FaultEvent& event);  // for a n
 bool aims_at_leader(const FaultEvent& event);
 // Puts `node` in the place of `placeholder`. A partition of that shape cuts it off from the rest of `all`.
 void take_aim(FaultEvent& event, std::string_view placeholder, const std::string& node, std::vector<std::string> all);
+bool only_ends_a_fault(FaultEvent::Action action);
 bool changes_members(FaultEvent::Action action);
 bool kills(FaultEvent::Action action);           // whether the action kills nodes but leaves their disks alone
 bool loses_unsynced(FaultEvent::Action action);  // whether it may undo writes that were not synced

@@ -8,7 +8,10 @@ target_sources(harness_search PRIVATE
   fuzz/anomalies.cc
   fuzz/combinations.cc
   fuzz/legal.cc
-  fuzz/shrink.cc)
+  fuzz/shrink.cc
+  fuzz/shrinking/removal.cc
+  fuzz/shrinking/simplify.cc
+  fuzz/shrinking/trial.cc)
 cold_sources(harness_search
   fuzz/built_in_strategy.cc
   fuzz/campaign.cc

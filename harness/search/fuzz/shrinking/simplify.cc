@@ -1,0 +1,219 @@
+#include "harness/search/fuzz/shrinking/simplify.h"
+
+#include <algorithm>
+#include <cassert>
+#include <map>
+
+#include "harness/search/fuzz/legal.h"
+#include "harness/settings/run_flags.h"
+#include "harness/systems/dynamo/settings.h"
+
+namespace harness::shrinking {
+namespace {
+
+// Reduces the share of messages and disk syncs that get a random latency. All others get the shortest latency.
+void fewer_drawn_times(Trial& trial) {
+  constexpr uint32_t kMostParts = 4096;
+  trial.try_settings([](RunSettings& s) { s.world.longest_latency = s.world.shortest_latency; });
+  trial.try_settings([](RunSettings& s) { s.world.longest_sync = s.world.shortest_sync; });
+  const auto leave = [&trial](uint32_t part, uint32_t of) {
+    assert(part < of);
+    return trial.try_settings([&](RunSettings& s) { s.world.drawn = {part, of}; });
+  };
+  if (leave(trial.settings().world.drawn.part, std::max(kMostParts, trial.settings().world.drawn.of)))
+    return;  // the usual outcome
+  for (uint32_t half = trial.settings().world.drawn.of; 2 * half <= kMostParts;
+       half *= 2) {  // halves the share each time
+    const uint32_t part = trial.settings().world.drawn.part;
+    if (!leave(part, 2 * half) && !leave(part + half, 2 * half)) return;
+  }
+}
+
+// Tries to remove the nemeses that have no line left. They affect only the title, and which guarantees are checked.
+void fewer_nemeses(Trial& trial) {
+  for (size_t i = trial.settings().nemeses.size(); i-- > 0;) {
+    const std::vector<Action>& actions = nemesis::find_nemesis(trial.settings().nemeses[i])->actions;
+    const auto is_its = [&](const FaultEvent& fault) { return std::ranges::count(actions, fault.action) > 0; };
+    if (std::ranges::any_of(trial.settings().schedule->faults, is_its)) continue;
+    trial.try_settings([&](RunSettings& s) {
+      s.nemeses.erase(s.nemeses.begin() + static_cast<std::ptrdiff_t>(i));
+      if (s.nemeses.empty())
+        s.nemeses = {std::ranges::count(s.schedule->faults, Action::kBeginCustom, &FaultEvent::action) > 0 ? "custom"
+                                                                                                           : "none"};
+      if (std::ranges::count(s.nemeses, "custom") == 0) s.custom.clear();
+      s.kill_targets.clear();
+      s.partition_shape.clear();
+    });
+  }
+}
+
+void drop_node(FaultEvent& fault, const std::string& node) {
+  std::erase(fault.nodes, node);
+  std::erase_if(fault.cuts, [&](const nemesis::Cut& cut) { return cut.from == node || cut.to == node; });
+  for (auto& side : fault.sides) std::erase(side, node);
+  std::erase_if(fault.sides, [](const auto& side) { return side.empty(); });
+}
+
+// Tries to remove the last node, from the cluster and from every line, until the run no longer fails.
+void fewer_nodes(Trial& trial) {
+  while (trial.settings().nodes > 2) {
+    const std::string last = node_names(trial.settings().nodes, trial.settings().programs.first_node).back();
+    RunSettings settings = trial.settings();
+    --settings.nodes;
+    count_replicas(settings);
+    if (settings.cluster.replicas > settings.nodes) return;
+    Lines lines;
+    for (Line line : trial.lines()) {
+      if (auto* fault = std::get_if<FaultEvent>(&line)) {
+        const bool had_links = !fault->cuts.empty(), had_nodes = !fault->nodes.empty();
+        drop_node(*fault, last);
+        if ((had_links && fault->cuts.empty()) || (had_nodes && fault->nodes.empty())) continue;
+      } else if (auto& operation = std::get<OperationEvent>(line); operation.node == last) {
+        operation.node = node_names(1, trial.settings().programs.first_node).front();
+      }
+      lines.push_back(std::move(line));
+    }
+    if (!trial.attempt(std::move(settings), std::move(lines))) return;
+  }
+}
+
+void fewer_clients(Trial& trial) {
+  std::map<int, int> numbers;
+  Lines lines = trial.lines();
+  for (Line& line : lines) {
+    auto* operation = std::get_if<OperationEvent>(&line);
+    if (operation == nullptr) continue;
+    const int client = operation->client % trial.settings().concurrency;
+    operation->client = numbers.try_emplace(client, static_cast<int>(numbers.size())).first->second;
+  }
+  RunSettings settings = trial.settings();
+  settings.concurrency = std::max<int>(1, static_cast<int>(numbers.size()));
+  trial.attempt(std::move(settings), std::move(lines));
+}
+
+bool replace(Trial& trial, size_t i, Line line) {
+  assert(line.index() == trial.lines()[i].index() && at(line) == at(trial.lines()[i]) &&
+         "a simpler line keeps its kind and time");
+  Lines lines = trial.lines();
+  lines[i] = std::move(line);
+  return trial.attempt(std::move(lines));
+}
+
+// Tries a crash at a time, which real processes can replay: at that of its line, or soon after one of the next lines.
+// Otherwise tries the first matching call, which needs the fewest operations.
+void simplify_crash_point(Trial& trial, size_t i) {
+  const auto* found = std::get_if<FaultEvent>(&trial.lines()[i]);
+  if (found == nullptr || !found->point) return;
+  FaultEvent earlier = *found, timed = *found;
+  timed.point.reset();
+  for (size_t next = i; next < std::min(trial.lines().size(), i + kFew); ++next) {
+    if (next > i) timed.at = std::min(at(trial.lines()[next]) + Millis(100), trial.settings().time_limit);
+    Lines lines = trial.lines();
+    lines[i] = timed;
+    std::ranges::stable_sort(lines, {}, at);
+    if (trial.attempt(std::move(lines))) return;
+  }
+  if (std::exchange(earlier.point->nth, 1) > 1) replace(trial, i, earlier);
+}
+
+// Tries to make the fault affect fewer nodes. For a partition, also tries to cut fewer links.
+void simplify_fault(Trial& trial, size_t i, FaultEvent fault) {
+  for (size_t n = fault.nodes.size(); n-- > 0 && fault.nodes.size() > 1;) {
+    FaultEvent fewer = fault;
+    fewer.nodes.erase(fewer.nodes.begin() + static_cast<std::ptrdiff_t>(n));
+    if (replace(trial, i, fewer)) fault = fewer;
+  }
+  if (fault.action != Action::kPartition) return;
+  for (size_t n = fault.cuts.size(); n-- > 0 && fault.cuts.size() > 1;) {
+    FaultEvent fewer = fault;
+    fewer.cuts.erase(fewer.cuts.begin() + static_cast<std::ptrdiff_t>(n));
+    fewer.sides.clear();  // with this link restored, the partition no longer splits the nodes into groups
+    fewer.shape = "some";
+    if (replace(trial, i, fewer)) fault = fewer;
+  }
+}
+
+void simplify_operation(Trial& trial, size_t i, OperationEvent operation) {
+  const checkers::Value value = operation.operation.value;
+  const auto with = [&](checkers::Value simpler) {
+    OperationEvent changed = operation;
+    changed.operation.value = std::move(simpler);
+    if (replace(trial, i, changed)) operation = changed;
+  };
+  if (value.is_int() && value.integer() != 1) with(1);
+  if (value["quantity"].is_int() && value["quantity"].integer() != 1) {
+    checkers::Value one = value;
+    one.set("quantity", 1);
+    with(std::move(one));
+  }
+}
+
+// Rounds times down to seconds, tenths or hundredths, which are easier to read.
+void round_times(Trial& trial) {
+  for (const Millis unit : {Millis(1000), Millis(100), Millis(10)}) {
+    for (size_t i = 0; i < trial.lines().size() && !trial.over(); ++i) {
+      const Millis rounded = at(trial.lines()[i]) / unit * unit;
+      if (rounded == at(trial.lines()[i])) continue;
+      Lines lines = trial.lines();
+      std::visit([&](auto& event) { event.at = rounded; }, lines[i]);
+      std::stable_sort(lines.begin(), lines.end(), [](const Line& a, const Line& b) { return at(a) < at(b); });
+      trial.attempt(std::move(lines));
+    }
+  }
+}
+
+}  // namespace
+
+void drop_performance_limits(Trial& trial) {
+  const auto drop = [&trial](auto change) {
+    return has_performance_limits(trial.settings()) && trial.try_settings(change);
+  };
+  drop([](RunSettings& s) {
+    s.require_availability.reset();
+    s.programs.most_msgs_per_op = 0;
+    s.programs.most_median_latency = s.programs.most_latency = Millis(0);
+  });
+  drop([](RunSettings& s) { s.require_availability.reset(); });
+  drop([](RunSettings& s) { s.programs.most_msgs_per_op = 0; });
+  drop([](RunSettings& s) { s.programs.most_median_latency = Millis(0); });
+  drop([](RunSettings& s) { s.programs.most_latency = Millis(0); });
+}
+
+void simplify_settings(Trial& trial) {
+  // Ends the main phase at the first whole second after the last line.
+  const Millis last = trial.lines().empty() ? Millis(0) : at(trial.lines().back());
+  const auto seconds = [](Millis time) { return std::chrono::ceil<std::chrono::seconds>(time + Millis(1)); };
+  if (seconds(last) < trial.settings().time_limit) {
+    trial.try_settings([&](RunSettings& s) { s.time_limit = seconds(last); });
+  }
+  const RunSettings& usual = trial.options().usual;
+  const ClusterSettings& usual_cluster = usual.cluster;
+  fewer_nemeses(trial);
+  trial.try_settings([&](RunSettings& s) { s.cluster.dynamo.rare_paths = 0; });
+  trial.try_settings([&](RunSettings& s) { s.coordination = usual.coordination; });
+  trial.try_settings([&](RunSettings& s) { s.cluster.dynamo.hints = true; });
+  trial.try_settings([&](RunSettings& s) { s.cluster.dynamo.anti_entropy = true; });
+  trial.try_settings([&](RunSettings& s) { s.cluster.dynamo.repair_first = true; });
+  trial.try_settings([&](RunSettings& s) { s.cluster.merge = usual_cluster.merge; });
+  trial.try_settings([&](RunSettings& s) { s.cluster.storage = usual_cluster.storage; });
+  trial.try_settings([&](RunSettings& s) { s.cluster.request_timeout = usual_cluster.request_timeout; });
+  trial.try_settings([&](RunSettings& s) { s.world = usual.world; });
+  fewer_nodes(trial);
+  fewer_clients(trial);
+  fewer_drawn_times(trial);
+}
+
+void simplify_lines(Trial& trial) {
+  if (has_performance_limits(trial.settings())) return;  // they were required for these faults, at these times
+  for (size_t i = 0; i < trial.lines().size() && !trial.over(); ++i) {
+    simplify_crash_point(trial, i);
+    if (const auto* fault = std::get_if<FaultEvent>(&trial.lines()[i])) {
+      simplify_fault(trial, i, *fault);
+    } else {
+      simplify_operation(trial, i, std::get<OperationEvent>(trial.lines()[i]));
+    }
+  }
+  round_times(trial);
+}
+
+}  // namespace harness::shrinking

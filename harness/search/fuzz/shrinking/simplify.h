@@ -1,0 +1,13 @@
+// The steps of shrinking that make settings and lines plainer.
+#pragma once
+
+#include "harness/search/fuzz/shrinking/trial.h"
+
+namespace harness::shrinking {
+
+// Keeps only the limits that the failure is about. A correct store may miss the others on a part of the schedule.
+void drop_performance_limits(Trial& trial);
+void simplify_settings(Trial& trial);
+void simplify_lines(Trial& trial);
+
+}  // namespace harness::shrinking
