@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <deque>
 #include <map>
 #include <optional>
 #include <utility>
@@ -18,6 +19,8 @@ struct WatchTally {
   int64_t events = 0;
   int64_t watches = 0;
   int64_t compacted = 0;  // changes that a final watch asked for, and that the store no longer had
+  Exemption shortened;    // watches that lack changes which a command may have compacted
+  std::string unasked;    // the first claim of a compaction that no command explains
   int64_t late = 0;       // operations after disks were lost
   int64_t behind = 0;     // final watches that fell short while the harness was starved
 };
@@ -32,6 +35,33 @@ std::string describe_with_node(const Operation& operation) {
     text += fmt::format(", which had compacted everything before revision {}", oldest.integer());
   return text;
 }
+
+// The commands of the target file's own faults. Any of them may be a compaction.
+class FaultCommands {
+ public:
+  explicit FaultCommands(const std::vector<const Event*>& faults) {
+    std::deque<const Event*> open;  // commands end in the order in which they were begun
+    for (const Event* each : faults) {
+      if (each->f != "begin") continue;
+      if (!each->fields["done"].boolean()) {
+        open.push_back(each);
+      } else if (!open.empty()) {
+        by_end_[each->index] = open.front();
+        open.pop_front();
+      }
+    }
+    if (!open.empty()) by_end_[kNever] = open.front();
+  }
+
+  // One that ran at some time between these two events, or null.
+  const Event* between(int64_t first, int64_t last) const {
+    const auto found = by_end_.upper_bound(first);
+    return found != by_end_.end() && found->second->index < last ? found->second : nullptr;
+  }
+
+ private:
+  std::map<int64_t, const Event*> by_end_;
+};
 
 class WatchedKey {
  public:
@@ -50,7 +80,7 @@ class WatchedKey {
     std::ranges::sort(answered_, {}, &Operation::returned);
   }
 
-  void check() {
+  void check(const FaultCommands& commands) {
     for (const Operation* each : answered_) {
       if (each->f() == "watch") watches_.push_back(watch_of(*each));
       if (const Value& revision = each->result()["revision"]; revision.is_int() && each->f() != "watch")
@@ -64,7 +94,10 @@ class WatchedKey {
       }
     }
     check_revisions();
-    for (const Watch& watch : watches_) feed_.check(watch);
+    for (const Watch& watch : watches_) {
+      feed_.check(watch);
+      check_compaction(watch, commands);
+    }
     check_final_watches();
   }
 
@@ -143,6 +176,7 @@ class WatchedKey {
       const Operation& write = is_guess                 ? **open_deletion++
                                : change.value.is_null() ? *change.by
                                                         : *writes_.at(to_json(change.value)).operation;
+      made_by_[change.revision] = &write;
       const Known known = newest_before(write.invoked);
       if (known.by == nullptr || change.revision >= known.revision) continue;
       feed_.report("revision goes back",
@@ -150,6 +184,26 @@ class WatchedKey {
                    write, known.by,
                    fmt::format("B returned revision {} before A began, yet A{} made {}", known.revision,
                                is_guess ? " or a later deletion" : "", in_words(change)));
+    }
+  }
+
+  // A store may drop a change only if it was asked to compact after that change was made.
+  void check_compaction(const Watch& watch, const FaultCommands& commands) {
+    const Operation& asked = *watch.operation;
+    const auto kept = made_by_.lower_bound(watch.from);
+    if (kept == made_by_.begin() || std::prev(kept)->first < asked.argument()["from"].integer()) return;
+    const auto [revision, write] = *std::prev(kept);
+    const Event* command = commands.between(write->invoked, asked.returned);
+    if (command == nullptr ? !tally_.unasked.empty() : tally_.shortened.count++ > 0) return;
+    const std::string what = fmt::format("the watch of {} at event {} was told that revision {} had been compacted",
+                                         name_, asked.invoked, revision);
+    if (command == nullptr) {
+      tally_.unasked = what + ", but no command had run since that change was made";
+    } else {
+      tally_.shortened.witness =
+          make_witness("compacted range", {write, &asked},
+                       fmt::format("{}, which is allowed: the command {} began at {}", what,
+                                   excerpt(to_json(command->value["fault"])), seconds(command->time)));
     }
   }
 
@@ -194,7 +248,8 @@ class WatchedKey {
   std::map<std::string, Write> writes_;           // by value
   std::vector<const Operation*> open_deletions_;  // of unknown outcome, in the order in which they began
   size_t matched_deletions_ = 0;
-  std::map<int64_t, Known> newest_;  // by the event at which the key's known revision rose
+  std::map<int64_t, const Operation*> made_by_;  // by revision
+  std::map<int64_t, Known> newest_;              // by the event at which the key's known revision rose
 };
 
 }  // namespace
@@ -204,10 +259,11 @@ Result check_watch(const CheckerInput& input) {
   result.summary = other_than("watch", input.history, input.data_type);
   if (!result.summary.empty()) return result;
   WatchTally tally;
+  const FaultCommands commands(input.operations.faults());
   ProgressMeter progress(input.options, "watch", input.operations.by_key().size());
   for (const KeyOperations& of_key : input.operations.by_key()) {
     if (!progress.advance()) return result;
-    WatchedKey(input, of_key, tally).check();
+    WatchedKey(input, of_key, tally).check(commands);
   }
   result.summary =
       tally.findings.count() > 0 ? fmt::format("{}; watches delivered {}", count(tally.findings.count(), "violation"),
@@ -220,6 +276,13 @@ Result check_watch(const CheckerInput& input) {
   result.leave_out(LostDisks::kLateOperations, tally.late);
   result.leave_out(kBehindWhileStarved, tally.behind);
   if (tally.behind > 0) result.doubt(kAdviceForBusyMachine);
+  if (tally.shortened.count > 0) result.exemptions.push_back(std::move(tally.shortened));
+  if (!tally.unasked.empty() && tally.findings.count() == 0) {
+    result.summary = "changes may have been lost: " + tally.unasked;
+    result.doubt(
+        "if the store drops old changes by itself, switch that off, and compact with a [fault.NAME] command of the "
+        "target file instead; otherwise the store has lost them");
+  }
   tally.findings.move_into(result);
   return result;
 }

@@ -3,13 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <set>
-#include <string_view>
 
 namespace checkers {
 namespace {
-
-using DeliveredEvents = std::set<std::pair<int64_t, std::string_view>>;
 
 std::string a_watch_of(const std::string& key) { return "A watch of " + excerpt(to_json(key)); }
 
@@ -34,11 +30,10 @@ const KeyChange& ChangeFeed::add(const KeyChange& change) {
 }
 
 void ChangeFeed::check(const Watch& watch) {
-  if (check_order(watch)) check_gaps(watch);
+  if (Delivered delivered; check_order(watch, delivered)) check_gaps(watch, delivered);
 }
 
-bool ChangeFeed::check_order(const Watch& watch) {
-  DeliveredEvents delivered;
+bool ChangeFeed::check_order(const Watch& watch, Delivered& delivered) {
   int64_t newest = 0, progress = 0;
   for (const Watch::Response& response : watch.responses) {
     const int64_t earlier = newest;
@@ -80,12 +75,10 @@ bool ChangeFeed::check_order(const Watch& watch) {
   return true;
 }
 
-void ChangeFeed::check_gaps(const Watch& watch) {
-  DeliveredEvents delivered;
+void ChangeFeed::check_gaps(const Watch& watch, const Delivered& delivered) {
   int64_t after = watch.from > 0 ? watch.from - 1 : kNever;
   for (const Watch::Response& response : watch.responses) {
     for (const KeyChange& event : response.events) {
-      delivered.emplace(event.revision, event.key);
       if (after == kNever && event.revision > 0) after = event.revision - 1;
     }
     if (after == kNever && response.progress > 0) after = response.progress;

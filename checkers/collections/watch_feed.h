@@ -3,7 +3,9 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -55,8 +57,9 @@ class ChangeFeed {
               const std::string& proof);
 
  private:
-  bool check_order(const Watch& watch);
-  void check_gaps(const Watch& watch);
+  using Delivered = std::set<std::pair<int64_t, std::string_view>>;
+  bool check_order(const Watch& watch, Delivered& delivered);
+  void check_gaps(const Watch& watch, const Delivered& delivered);
 
   Describe describe_;
   Findings& findings_;

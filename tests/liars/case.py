@@ -79,10 +79,11 @@ def target_file(folder: Path, case: Case) -> str:
     # The journal is on no node's disk. But lose-many-disks always takes more than is declared, which would excuse a liar.
     disks = "" if case.nemesis == "lose-many-disks" or habit == "keeps-leftovers" else "survives_lost_disks = 2\n"
     first, last = as_a_dynamo(case) if promises in FEATURES else (f'promises = "{promises}"\n', "")
+    chore = [*python, str(HERE / "client.py"), "compact", "{ip}:{port}"] if habit == "compacts" else ["true"]
     return (
         f'workloads = ["{workload}"]\n{first}settle_seconds = {settle}\nstop_seconds = 0\n'
         f'start_seconds = {5 if waits_in_vain else 30}\nlog_findings = ["panic:"]\n{disks}'
-        f'[node]\ncommand = {json.dumps(node)}\n[fault.idle]\nbegin = ["true"]\n[client]\n{client}\n{last}'
+        f'[node]\ncommand = {json.dumps(node)}\n[fault.chore]\nbegin = {json.dumps(chore)}\n[client]\n{client}\n{last}'
     )
 
 
@@ -109,6 +110,8 @@ def fault_flags(case: Case) -> list[str]:
         flags += ["--kill", "all"]
     if case.habit in ("takes-data-along", "exits-on-leaving", "exits-on-sigterm", "refuses-to-leave") and case.nemesis != "all":
         nemeses.add("membership")
+    if case.habit == "compacts" and case.nemesis != "all":
+        nemeses.add("custom")
     if nemeses:
         flags += ["--nemesis", ",".join(sorted(nemeses)), "--nemesis-interval", "1500ms"]
     elif case.habit == "says-no":

@@ -49,7 +49,7 @@ def say(line: bytes) -> None:
 
 CHATTER = (b"WARN trying again\n", b"\n", b'{"level":"warn"}\n', b'{"type":"info","message":"connected"}\n', b"\xff\n")
 habit = sys.argv[1]
-if habit in ("join", "leave"):
+if habit in ("join", "leave", "compact"):
     reply = ask(f'{{"f":"{habit}","address":"{sys.argv[2]}"}}\n'.encode())
     sys.exit(b'"ok"' not in reply and b'"closed"' not in reply)
 if habit == "talks":

@@ -58,6 +58,7 @@ class Data:
     def __init__(self, operations: list[Json]) -> None:
         self.values: dict[Any, Any] = {}
         self.versions: dict[str, list[Any]] = {}  # of registers; the greater one wins
+        self.oldest: dict[str, int] = {}  # of watched keys: the first revision that a compaction has kept
         self.accounts = {str(account): 100 for account in range(1, 9)}
         for operation in operations:
             self.apply(operation)
@@ -71,6 +72,8 @@ class Data:
             case _, "dump":
                 held = {name: self.apply({"f": "read", "key": name})["value"] for name in values}
                 return OK | {"value": held}
+            case _, "compact":
+                self.oldest = {name: changes[-1][0] for name, changes in values.items() if changes}
             case "watch", "watch":
                 return OK | {"value": {"events": [each for each in values.get(key, []) if each[0] >= value["from"]]}}
             case "watch", _:
@@ -198,8 +201,10 @@ class Store:
     def watched(self, operation: Json, events: list[list[Any]]) -> Json:
         """Returns what this node delivers of the events that a watch asks for."""
         changes, start = self.data.values.get(operation["key"], []), operation["value"]["from"]
-        if self.lie in ("compacts", "compacts-too-much") and len(events) > 3:
-            return {"compacted": events[-3][0], "events": events[-3:] if self.lie == "compacts" else events[-2:]}
+        if start < (oldest := self.data.oldest.get(operation["key"], 0)):
+            return {"compacted": oldest, "events": [each for each in events if each[0] >= oldest]}
+        if self.lie in ("claims-compaction", "compacts-too-much") and len(events) > 3:
+            return {"compacted": events[-3][0], "events": events[-3:] if self.lie == "claims-compaction" else events[-2:]}
         delivered = {
             "hides-deletions": [each for each in events if each[1] is not None],
             "invents-deletions": [*events, [events[-1][0] + 1, None]] if events else [],

@@ -183,7 +183,7 @@ MAELSTROM: dict[str, Row] = {
 }
 
 # Stores that give too little evidence, by their rows. The verdict must be unknown.
-UNDECIDED = {"set,dumps": ("dumps-nothing", "holds-aside"), "cart,members": ("refuses-to-leave",)}
+UNDECIDED = {"set,dumps": ("dumps-nothing", "holds-aside"), "cart,members": ("refuses-to-leave",), "watch,eventual": ("claims-compaction",)}
 
 # The data types that need no test cases in this table. The liars of custom workloads are in tests/system/models_test.py,
 # and those of elections in lab/15-elect-a-leader/solutions/mistakes.toml.
@@ -211,7 +211,7 @@ AWKWARD = (
     ("loads-shards", "all", "^register,eventual"),  # the same, but it answers the ping at once
     ("loads-shards-unseen", "all", "^(register|log),eventual"),  # the same, but it is done before the final reads
     ("always-loads", "all", "^register,eventual"),  # the same, also for a moment at its first start
-    ("compacts", "all", "^watch"),  # it keeps only the last three changes of a key, and says so
+    ("compacts", "all", "^watch"),  # when it is asked to, it drops all but the last change of each key
     ("trickles", "all", "^watch"),  # a resumed watch delivers one event at a time
     ("has-primary-key", "all", "^g-set"),  # it refuses a member that any set has
     ("quits-slowly", "leader", "^register,linearizable"),  # it ends 2 s after its disk has failed

@@ -100,8 +100,27 @@ TEST(Watches, MustCatchUpAtTheLastAttemptThroughEachNode) {
   EXPECT_EQ(after_final_watch(s, "n1", both), Verdict::kValid);
 }
 
+void compact(Scenario& s) {
+  s.fault("begin", Map{{"fault", "compact"}}).fault("begin", Map{{"fault", "compact"}}, true);
+}
+
+TEST(Watches, AreNotValidIfNoCommandCanHaveCompactedWhatTheyLack) {
+  Scenario late = written_and_deleted();
+  EXPECT_EQ(after_final_watch(late, "n1", {}, 4), Verdict::kUnknown);
+  compact(late);
+  EXPECT_EQ(check(late.history, "watch").verdict, Verdict::kUnknown);
+
+  Scenario early = written_and_deleted();
+  compact(early);
+  early.invoke(0, "write", "k", "b").ok(0, Map{{"revision", 5}});
+  EXPECT_EQ(after_final_watch(early, "n1", {}, 5), Verdict::kValid);
+  EXPECT_EQ(check(early.history, "watch").exemptions.at(0).count, 1);
+  EXPECT_EQ(after_final_watch(early, "n2", {}, 6), Verdict::kUnknown);
+}
+
 TEST(Watches, MayLackOnlyWhatIsOlderThanTheCompaction) {
   Scenario s = written_and_deleted();
+  compact(s);
   EXPECT_EQ(after_final_watch(s, "n1", {}, 4), Verdict::kValid);
   EXPECT_EQ(check(s.history, "watch").left_out.at(0).count, 2);
   EXPECT_EQ(after_final_watch(s, "n2", {}, 3), Verdict::kInvalid);
