@@ -296,6 +296,23 @@ void print_pace(Terminal& terminal, const Pace& pace) {
       "  " + wrap(fmt::format("on taking over, a new leader {}", fmt::join(parts, ", ")), 4, terminal.width()));
 }
 
+void print_processor_times(Terminal& terminal, const CampaignState& state) {
+  std::vector<std::pair<std::string, ProcessorTime>> times(state.processor_times.begin(), state.processor_times.end());
+  std::ranges::stable_sort(times, std::greater(), [](const auto& each) { return each.second.used; });
+  std::chrono::nanoseconds total{0};
+  for (const auto& [account, time] : times) total += time.used;
+  if (total.count() == 0) return;
+  std::vector<std::string> parts;
+  for (const auto& [account, time] : times) {
+    const int64_t starts = (time.starts + state.seeds / 2) / state.seeds;
+    parts.push_back(fmt::format("{} {} %{}", defused(account), (200 * time.used / total + 1) / 2,
+                                starts > 1 ? fmt::format(" ({} starts)", starts) : ""));
+  }
+  terminal.print_line("  " + wrap(fmt::format("a seed took {} of processor time: {}", to_text(total / state.seeds),
+                                              fmt::join(parts, ", ")),
+                                  4, terminal.width()));
+}
+
 void print_speed(Terminal& terminal, const CampaignState& state, const CampaignSettings& settings) {
   const double seconds = std::chrono::duration<double>(state.search_time).count();
   const double speed = seconds > 0 ? std::chrono::duration<double>(state.virtual_time).count() / seconds : 0;
@@ -304,6 +321,7 @@ void print_speed(Terminal& terminal, const CampaignState& state, const CampaignS
                                   simulated_time(state), to_text(state.search_time), settings.jobs,
                                   settings.jobs == 1 ? "process" : "processes",
                                   speed < 1 ? fmt::format("{:.2f}", speed) : with_commas(static_cast<int64_t>(speed))));
+  print_processor_times(terminal, state);
 }
 
 void print_remarks(Terminal& terminal, const CampaignState& state, const CampaignSettings& settings,

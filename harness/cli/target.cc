@@ -14,7 +14,7 @@
 #include "harness/report/terminal.h"
 #include "harness/report/wording.h"
 #include "harness/run/convergence.h"
-#include "harness/run/leader_aim.h"
+#include "harness/run/leader_search.h"
 #include "harness/run/node_log.h"
 #include "harness/search/fuzz/play.h"
 #include "harness/search/fuzz/repeatable.h"
@@ -137,23 +137,14 @@ class TargetCheck {
                                session_.first_crashed()));
   }
 
-  // Tries the command [leader], if the target has one. It comes last, because it may need keys that are in use.
+  // Tries the section [leader], if the target has one. It comes last, because it may need keys that are in use.
   Tried try_leader(Terminal& terminal) {
-    LeaderAim::Commands commands;
-    for (size_t i = 0; i < static_cast<size_t>(workloads_.front().nodes); ++i) {
-      Launch launch = system_.launch(workloads_.front().cluster, hosts_.hosts(), i);
-      if (launch.is_leader.empty()) return {};
-      commands[hosts_.hosts()[i].name] = std::move(launch.is_leader);
-    }
+    LeaderSearch search(session_.environment(), system_, workloads_.front().cluster);
+    if (!search.is_possible()) return {};
     std::optional<std::string> leader;
-    LeaderSearch search(*session_.environment().io, commands, [&](const std::string& found) { leader = found; });
+    search.start([&](const std::string& found) { leader = found; });
     loop_.run_until([&] { return leader.has_value(); });
-    if (leader->empty()) {
-      return trouble(
-          kBadArguments,
-          fmt::format("the [leader] command did not succeed on any node within {} s. The command for {} is: {}",
-                      LeaderSearch::kLimit.count(), commands.begin()->first, fmt::join(commands.begin()->second, " ")));
-    }
+    if (leader->empty()) return trouble(kBadArguments, search.why_not_found());
     terminal.print_line(fmt::format("  {}  {}", pad("[leader]", 12), *leader));
     return {};
   }

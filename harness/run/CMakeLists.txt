@@ -16,6 +16,7 @@ target_sources(harness_lib PRIVATE
   custom_faults.cc
   repeated_command.cc
   leader_aim.cc
+  leader_search.cc
   member_changes.cc
   member_commands.cc
   hosts_thread.cc

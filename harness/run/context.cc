@@ -45,16 +45,12 @@ Clients::Options client_options(RunContext& run) {
 void add_fault_handlers(RunContext& run) {
   Faults& faults = run.faults;
   const std::vector<Host>& hosts = run.environment.hosts.hosts();
-  LeaderAim::Commands leader_commands;
   CustomFaults::Commands custom_commands;
-  for (size_t i = 0; i < hosts.size(); ++i) {
-    Launch launch = run.system.launch(run.settings.cluster, hosts, i);
-    leader_commands[hosts[i].name] = std::move(launch.is_leader);
-    custom_commands[hosts[i].name] = std::move(launch.faults);
-  }
+  for (size_t i = 0; i < hosts.size(); ++i)
+    custom_commands[hosts[i].name] = run.system.launch(run.settings.cluster, hosts, i).faults;
   if (std::ranges::any_of(faults.scheduled(), [](const auto& fault) { return fault.trigger.has_value(); }))
     faults.add(std::make_unique<Triggers>(faults, run.loop, run.environment.hosts));
-  faults.add(std::make_unique<LeaderAim>(faults, run.environment, std::move(leader_commands)));
+  faults.add(std::make_unique<LeaderAim>(faults, run.environment, run.system, run.settings.cluster));
   if (std::ranges::any_of(faults.scheduled(), [](const auto& fault) { return fault.point.has_value(); })) {
     constexpr std::chrono::milliseconds kLead{10};  // by which the clock of a program may be ahead of the world
     faults.add(std::make_unique<CrashPoints>(faults, run.loop, run.environment.hosts,

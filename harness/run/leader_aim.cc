@@ -4,20 +4,11 @@
 #include <memory>
 #include <utility>
 
-#include "nemesis/undo.h"
+#include "nemesis/action.h"
 
 namespace harness {
 
 using nemesis::FaultEvent;
-
-LeaderSearch::LeaderSearch(Io& io, const Commands& commands, const std::function<void(const std::string&)>& found) {
-  for (const auto& [node, argv] : commands) {
-    asked_.emplace_back(io, argv, io.loop().now() + kLimit, [this, name = node, found](const Hosts::Status& leads) {
-      asked_.clear();
-      found(leads ? name : "");
-    });
-  }
-}
 
 bool LeaderAim::take(const FaultEvent& fault) {
   if (stopped_) return false;
@@ -41,21 +32,20 @@ bool LeaderAim::take(const FaultEvent& fault) {
 
 void LeaderAim::search() {
   searching_ = true;
-  if (!by_command()) {
+  if (!search_.is_possible()) {
     const auto busiest = std::make_shared<std::string>();
     return environment_.worker.run([busiest](Hosts& hosts) { *busiest = hosts.busiest(); },
                                    [this, busiest] { found(*busiest); });
   }
   // Maintenance may change the leader, so the search waits for it. But during another fault, the maintenance may itself
   // be waiting for a restart or a heal, which take() holds back.
-  const auto is_away = [this](const auto& each) { return faults_.is_away(each.first); };
-  const bool waits = faults_.sides().empty() && std::ranges::none_of(commands_, is_away);
+  const auto is_away = [this](const Host& each) { return faults_.is_away(each.name); };
+  const bool waits = faults_.sides().empty() && std::ranges::none_of(environment_.hosts.hosts(), is_away);
   const auto finish = [this, waits](const std::string& leader) {
     if (waits) faults_.end_turn();
     found(leader);
   };
-  faults_.take_turn([this, finish] { search_.emplace(*environment_.io, commands_, finish); },
-                    waits ? Faults::Turn::kExclusive : Faults::Turn::kNone);
+  faults_.take_turn([this, finish] { search_.start(finish); }, waits ? Faults::Turn::kExclusive : Faults::Turn::kNone);
 }
 
 void LeaderAim::found(const std::string& leader) {
@@ -77,12 +67,14 @@ void LeaderAim::pass_on(FaultEvent fault) {
   }
   if (leader_.empty()) {
     if (!only_ends_a_fault(action.id))
-      faults_.report_failure(fault, by_command() ? "the [leader] command did not identify any node as the leader"
-                                                 : "no node has sent any traffic recently");
+      faults_.report_failure(fault, search_.is_possible()
+                                        ? "[leader] of the target file did not identify any node as the leader"
+                                        : "no node has sent any traffic recently");
     return;
   }
   std::vector<std::string> nodes;
-  for (const auto& [node, command] : commands_) nodes.push_back(node);
+  for (const Host& host : environment_.hosts.hosts()) nodes.push_back(host.name);
+  std::ranges::sort(nodes);
   nemesis::take_aim(fault, nemesis::kLeader, leader_, std::move(nodes));
   faults_.begin(fault);
 }
@@ -91,8 +83,8 @@ void LeaderAim::stop() {
   stopped_ = true;
   for (const FaultEvent& fault : std::exchange(held_, {})) {
     if (!only_ends_a_fault(fault.action))
-      faults_.report_failure(fault,
-                             "the [leader] command did not identify any node as the leader before the run ended");
+      faults_.report_failure(
+          fault, "[leader] of the target file did not identify any node as the leader before the run ended");
   }
 }
 

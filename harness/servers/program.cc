@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/base/processor_time.h"
+
 namespace harness::servers {
 
 Program::Program(Kernel kernel, const sim::Clock& clock, std::vector<Program*>& all)
@@ -12,6 +14,7 @@ Program::Program(Kernel kernel, const sim::Clock& clock, std::vector<Program*>& 
 }
 
 Program::~Program() {
+  reap();
   kernel_.user->wake_by = nullptr;
   std::erase(all_, this);
   wake_neighbours();
@@ -33,10 +36,18 @@ tl::expected<void, std::string> Program::start(const std::vector<std::string>& a
   return {};
 }
 
+void Program::reap() {
+  if (Program::has_ended()) return;
+  charge_program(account, [this] {
+    started_->supervisor.reset();
+    started_->program.kill();
+  });
+}
+
 Subprocess::End Program::kill() {
   kernel_.aio_contexts.clear();  // their syncs must not end after a power cut
   killed_ = killed_ || (!has_ended() && started_->supervisor->is_alive());
-  started_->supervisor.reset();
+  reap();
   Subprocess::End end = started_->program.kill();
   end.killed = killed_;
   wake_neighbours();

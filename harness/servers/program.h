@@ -28,9 +28,11 @@ class Program : public Io::Program {
   std::vector<std::string> describe_threads() { return started_->supervisor->describe_threads(); }
   bool set_paused(bool paused);  // returns whether that was a change
 
+  std::string account;           // to which its processor time is charged when it ends
   std::function<void()> on_end;  // called if it ends by itself
 
  private:
+  void reap();
   void wake_by(Instant time);
   void take_turn();
   void wake_neighbours() const;

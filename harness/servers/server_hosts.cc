@@ -67,6 +67,10 @@ uint64_t ServerHosts::seed_for(const std::string& name) { return world_.draw({ha
 Io::Started ServerHosts::start(const std::vector<std::string>& argv, const Subprocess::Options& options) {
   const std::string name = std::filesystem::path(argv.front()).filename();
   auto program = make_program(name, clients_);
+  const auto script = std::find_if(argv.begin() + 1, argv.end(), [](const std::string& word) {
+    return word.starts_with('/') && ::access(word.c_str(), R_OK) == 0;
+  });
+  program->account = script == argv.end() ? name : std::filesystem::path(*script).filename().string();
   if (auto started = program->start(argv, options, seed_for(name)); !started) return tl::unexpected(started.error());
   return program;
 }
@@ -77,6 +81,7 @@ Hosts::Status ServerHosts::start(const std::string& name, const std::vector<std:
   network_.without_power.erase(process.machine->ip);
   process.argv = argv;
   process.program = make_program(name, *process.machine);
+  process.program->account = processes_.contains(storage_of(name)) ? "nodes" : "sidecars";
   process.program->on_end = [this, name] { report_end(name); };
   const Fd nothing = open_to_read("/dev/null");
   const int output = process.output.writer.get();

@@ -77,7 +77,7 @@ struct Traits {
   // Those of the flags replicas, read-quorum, write-quorum, merge and storage that reach the programs of an external
   // store.
   std::vector<std::string> passed_flags = {};
-  bool has_leader = false;                     // Launch::is_leader finds a leader, or else Hosts::busiest
+  bool has_leader = false;                     // the store can say who leads, or else Hosts::busiest does
   std::vector<std::string> log_findings = {};  // a node's log line that contains one of these texts is a violation
   std::filesystem::path folder = {};           // that of the target file
   std::vector<std::filesystem::path> may_change = {};  // what nodes may remove and overwrite besides their data
@@ -165,6 +165,8 @@ class System {
   // Returns the probe for whether a node is ready to serve. `calm` is the time since the last fault ended. The default
   // is ping().
   virtual Question ready(std::chrono::milliseconds calm) const;
+  // Returns the probe for whether a node is the leader, if the store has one. It replaces Launch::is_leader.
+  virtual std::optional<Question> leads() const { return std::nullopt; }
   // Returns requests that test whether a node serves reads and writes, using the unused key `key`. They must succeed at
   // every node after the faults have ended. By default there are none.
   virtual std::vector<Request> probe_requests(const std::string& key) const;

@@ -30,9 +30,10 @@ constexpr milliseconds kSaveInterval{5'000};
 int search_seeds(const CampaignSettings& settings, const SearchStrategy& strategy, uint64_t first,
                  const Report& report) {
   const auto step = static_cast<uint64_t>(settings.jobs), runs = static_cast<uint64_t>(settings.runs);
+  std::set<FailureClass> seen;
   for (uint64_t seed = first; runs == 0 || seed - settings.first_seed < runs; seed += step) {
     report(to_value(SeedReport{seed, SeedReport::Stage::kBegun}));
-    const SeedReport ended = run_seed(settings.frame, strategy, seed, seed == settings.first_seed);
+    const SeedReport ended = run_seed(settings.frame, strategy, seed, seed == settings.first_seed, seen);
     report(to_value(ended));
     if (ended.stage != SeedReport::Stage::kDone) break;
   }
@@ -112,6 +113,10 @@ class SeedSearch {
     count_seed(seed, !report.failures.empty());
     for (size_t rank = 0; rank < report.failures.size(); ++rank) count_failure(report.failures[rank], seed, rank, "");
     state_.virtual_time += report.virtual_time;
+    for (const auto& [account, time] : report.processor_times) {
+      state_.processor_times[account].used += time.used;
+      state_.processor_times[account].starts += time.starts;
+    }
     for (const auto& [guarantee, evidence] : report.evidence) {
       state_.evidence[guarantee].tested += evidence.tested;
       state_.evidence[guarantee].add_untested(evidence);

@@ -12,6 +12,7 @@
 #include <tl/expected.hpp>
 #include <vector>
 
+#include "harness/base/processor_time.h"
 #include "harness/search/fuzz/evidence.h"
 #include "harness/search/fuzz/play.h"
 #include "harness/search/fuzz/seed_set.h"
@@ -55,7 +56,8 @@ struct CampaignState {
   std::map<std::string, int64_t> protected_from_removal, protected_from_change;
   std::chrono::nanoseconds virtual_time{0};
   std::chrono::nanoseconds search_time{0};
-  std::vector<FoundClass> found;  // sorted by first seed, then by rank
+  ProcessorTimes processor_times;  // empty unless the store is a database
+  std::vector<FoundClass> found;   // sorted by first seed, then by rank
   // Describes how two runs of the same seed differed; empty if none did. Failures of a nondeterministic program cannot
   // be shrunk.
   std::string difference;

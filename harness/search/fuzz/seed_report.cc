@@ -71,13 +71,17 @@ constexpr std::pair<const char*, std::vector<std::string> SeedReport::*> kListsO
 
 }  // namespace
 
-SeedReport run_seed(const SwarmFrame& frame, const SearchStrategy& strategy, uint64_t seed, bool is_first) {
+SeedReport run_seed(const SwarmFrame& frame, const SearchStrategy& strategy, uint64_t seed, bool is_first,
+                    std::set<FailureClass>& seen) {
   using enum SeedReport::Stage;
   const System& system = strategy.system();
   const RunSettings settings = draw_swarm(frame, strategy, seed);
+  take_processor_times();
   const auto played = play(settings, system);
-  SeedReport report{seed, kDone};
-  if (played && !played->said.empty() && (is_first || !played->failures.empty()))
+  SeedReport report{.seed = seed, .stage = kDone, .processor_times = take_processor_times()};
+  const size_t classes = seen.size();
+  if (played) seen.insert(played->failures.begin(), played->failures.end());
+  if (played && !played->said.empty() && (is_first || seen.size() > classes))
     report.difference = first_difference(settings, system, played->said, after_real_time(std::chrono::hours(1)));
   if (Signals::interrupted()) return {seed, kInterrupted};
   if (!played) return {seed, played.error().needs_real_time ? kRefused : kFailed, played.error().message};
@@ -94,7 +98,9 @@ SeedReport run_seed(const SwarmFrame& frame, const SearchStrategy& strategy, uin
 }
 
 checkers::Value to_value(const SeedReport& report) {
-  checkers::List failures, evidence;
+  checkers::List failures, evidence, times;
+  for (const auto& [account, time] : report.processor_times)
+    times.push_back(checkers::List{account, time.used.count(), time.starts});
   for (const auto& [checker, anomaly] : report.failures)
     failures.push_back(checkers::Map{{"checker", checker}, {"anomaly", anomaly}});
   for (const auto& [guarantee, each] : report.evidence) {
@@ -105,11 +111,10 @@ checkers::Value to_value(const SeedReport& report) {
                                      {"promise", each.promise},
                                      {"why", without_tabs(each.why)}});
   }
-  checkers::Value value = checkers::Map{{"seed", std::to_string(report.seed)},
-                                        {"stage", static_cast<int>(report.stage)},
-                                        {"failures", std::move(failures)},
-                                        {"nanoseconds", report.virtual_time.count()},
-                                        {"evidence", std::move(evidence)}};
+  checkers::Value value =
+      checkers::Map{{"seed", std::to_string(report.seed)}, {"stage", static_cast<int>(report.stage)},
+                    {"failures", std::move(failures)},     {"nanoseconds", report.virtual_time.count()},
+                    {"times", std::move(times)},           {"evidence", std::move(evidence)}};
   for (const auto& [name, text] : kTextsOfSeed) value.set(name, without_tabs(report.*text));
   for (const auto& [name, list] : kListsOfSeed)
     value.set(name, checkers::List((report.*list).begin(), (report.*list).end()));
@@ -121,6 +126,10 @@ SeedReport seed_report_in(const checkers::Value& value) {
   for (const checkers::Value& each : value["failures"].list())
     report.failures.push_back({each["checker"].string(), each["anomaly"].string()});
   report.virtual_time = std::chrono::nanoseconds(value["nanoseconds"].integer());
+  for (const checkers::Value& each : value["times"].list()) {
+    const checkers::List& parts = each.list();
+    report.processor_times[parts[0].string()] = {std::chrono::nanoseconds(parts[1].integer()), parts[2].integer()};
+  }
   for (const checkers::Value& each : value["evidence"].list()) {
     GuaranteeEvidence& evidence = report.evidence[{each["workload"].string(), each["checker"].string()}];
     evidence = {each["tested"].integer(), {}, each["promise"].string(), each["why"].string()};

@@ -3,10 +3,12 @@
 
 #include <chrono>
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "checkers/value.h"
+#include "harness/base/processor_time.h"
 #include "harness/search/fuzz/evidence.h"
 #include "harness/search/fuzz/play.h"
 #include "harness/search/fuzz/swarm.h"
@@ -28,6 +30,7 @@ struct SeedReport {
   // The rest is set only for a seed that is done.
   std::vector<FailureClass> failures = {};  // as in Played
   std::chrono::nanoseconds virtual_time{0};
+  ProcessorTimes processor_times = {};
   SearchEvidence evidence = {};
   std::string why_unknown = {};              // empty unless the run gave too little evidence to check some guarantee
   std::string difference = {};               // how a second run of the seed differed from the first
@@ -37,9 +40,10 @@ struct SeedReport {
   std::vector<std::string> protected_from_removal = {}, protected_from_change = {};  // session/protection.h
 };
 
-// Generates and runs one seed. A user's program runs twice if the seed fails, because shrinking needs a repeatable
-// failure, and if it `is_first`, to warn early about a nondeterministic program.
-SeedReport run_seed(const SwarmFrame& frame, const SearchStrategy& strategy, uint64_t seed, bool is_first);
+// Generates and runs one seed. A user's program runs twice if it `is_first`, to warn early about a nondeterministic
+// program, and if it adds a class to the failures `seen`, because shrinking needs a repeatable failure.
+SeedReport run_seed(const SwarmFrame& frame, const SearchStrategy& strategy, uint64_t seed, bool is_first,
+                    std::set<FailureClass>& seen);
 
 checkers::Value to_value(const SeedReport& report);
 SeedReport seed_report_in(const checkers::Value& value);

@@ -52,9 +52,16 @@ class ProgramConnector::Process {
   void cancel() {
     deadline_.disarm();
     deferred_.disarm();
-    awaits_answer_ = false;
-    if (std::exchange(done_, nullptr)) end();
+    const bool is_open = std::exchange(awaits_answer_, false);
+    if (!std::exchange(done_, nullptr)) return;
+    if (waits_) {
+      to_drop_ += is_open;  // the harness's own requests change nothing, so they may run to their end
+    } else {
+      end();
+    }
   }
+
+  bool is_idle() const { return !done_; }
 
  private:
   // Returns an error, or "".
@@ -202,6 +209,30 @@ class ProgramConnection : public Connection {
   const Host host_;
 };
 
+// A connection of the harness itself, which borrows a process for each request.
+class BorrowingConnection : public Connection {
+ public:
+  using Borrow = std::function<std::shared_ptr<ProgramConnector::Process>()>;
+  BorrowingConnection(Borrow borrow, Host host) : borrow_(std::move(borrow)), host_(std::move(host)) {}
+  ~BorrowingConnection() override { BorrowingConnection::cancel(); }
+
+  void send(const Request& request, std::chrono::milliseconds timeout, Done done) override {
+    borrowed_ = borrow_();
+    borrowed_->send(host_, request, timeout, [this, then = std::move(done)](Outcome outcome) {
+      borrowed_.reset();
+      then(std::move(outcome));
+    });
+  }
+  void cancel() override {
+    if (borrowed_) std::exchange(borrowed_, nullptr)->cancel();
+  }
+
+ private:
+  const Borrow borrow_;
+  const Host host_;
+  std::shared_ptr<ProgramConnector::Process> borrowed_;
+};
+
 }  // namespace
 
 ProgramConnector::ProgramConnector(Io& io, std::vector<std::string> command) : io_(io), command_(std::move(command)) {
@@ -213,8 +244,16 @@ ProgramConnector::~ProgramConnector() = default;
 
 std::unique_ptr<Connection> ProgramConnector::connect(const Host& host, const std::vector<Request>& /*greeting*/,
                                                       uint64_t client) {
-  if (client == 0) return std::make_unique<ProgramConnection>(std::make_shared<Process>(io_, command_, true), host);
+  if (client == 0)
+    return std::make_unique<BorrowingConnection>(std::bind_front(&ProgramConnector::idle_process, this, host.name),
+                                                 host);
   return std::make_unique<ProgramConnection>(process_of(client), host);
+}
+
+std::shared_ptr<ProgramConnector::Process> ProgramConnector::idle_process(const std::string& node) {
+  std::vector<std::shared_ptr<Process>>& all = own_processes_[node];
+  const auto idle = std::ranges::find_if(all, &Process::is_idle);
+  return idle != all.end() ? *idle : all.emplace_back(std::make_shared<Process>(io_, command_, true));
 }
 
 void ProgramConnector::expect(uint64_t client, const Host& host) { process_of(client)->prepare(host); }

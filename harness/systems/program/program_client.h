@@ -26,12 +26,14 @@ class ProgramConnector : public Connector {
 
  private:
   std::shared_ptr<Process>& process_of(uint64_t client);
+  std::shared_ptr<Process> idle_process(const std::string& node);
 
   Io& io_;
   const std::vector<std::string> command_;
-  // The process of each client, which serves all of that client's connections. The harness itself (client 0) is the
-  // exception: it queries nodes in parallel, so it gets one process per connection.
+  // The process of each client, which serves all of that client's connections.
   std::map<uint64_t, std::shared_ptr<Process>> processes_;
+  // The harness itself (client 0) queries nodes in parallel, so it has processes for each node.
+  std::map<std::string, std::vector<std::shared_ptr<Process>>> own_processes_;
 };
 
 }  // namespace harness

@@ -119,7 +119,7 @@ Traits traits_of(const TargetFile& target) {
                 // Even a linearizable store needs a wait before the final reads. Otherwise a timed-out write could take
                 // effect between two final reads, and make them differ.
                 .settles_within = seconds(target.settle_seconds)};
-  traits.has_leader = !target.leader.empty();
+  traits.has_leader = !target.leader.empty() || !target.leader_request.empty();
   traits.log_findings = target.log_findings;
   traits.folder = target.file.parent_path();
   traits.may_change = target.may_change;
@@ -200,6 +200,10 @@ class ProgramTarget : public System {
     return {ping().request,
             [this](const Reply& reply) { return is_ready_answer(target_.requests, first_data(), reply); },
             [this](const Reply& reply) { return is_served_read(target_.requests, first_data(), reply); }};
+  }
+  std::optional<Question> leads() const override {
+    if (target_.leader_request.empty()) return std::nullopt;
+    return leader_question(target_.requests.protocol, target_.leader_request, target_.leader_answer);
   }
 
   Description describe(const ClusterSettings& settings, DataType data) const override {

@@ -224,11 +224,32 @@ std::vector<KnownRequest> known_requests(std::string_view workload) {
   return {};
 }
 
-std::string template_error(Protocol protocol, std::string_view operation, const std::string& text) {
-  if (protocol == Protocol::kHttp) {
-    const Request parts = http_parts(text);
-    if (parts[1].empty() || parts[1].front() != '/') return "expected a method and a path, as in \"GET /{key}\"";
+Request split_request(Protocol protocol, const std::string& text) {
+  if (protocol == Protocol::kHttp) return http_parts(text)[1].starts_with('/') ? http_parts(text) : Request();
+  Request words;
+  std::istringstream in(text);
+  for (std::string word; in >> word;) words.push_back(word);
+  return words;
+}
+
+Question leader_question(Protocol protocol, const std::string& request, const std::string& answer_contains) {
+  if (protocol == Protocol::kNone) {
+    return {{to_json(Map{{"f", request}})}, [](const Reply& reply) {
+              const Value answer = parsed(reply.text);
+              return answer["type"].string() == "ok" && answer["value"] == Value(true);
+            }};
   }
+  return {split_request(protocol, request), [protocol, answer_contains](const Reply& reply) {
+            const bool is_http = protocol == Protocol::kHttp;
+            const bool is_error = is_http ? reply.integer >= kElsewhere : reply.kind == Reply::Kind::kError;
+            return !is_error &&
+                   (is_http ? reply.text : plain(value_of(reply))).find(answer_contains) != std::string::npos;
+          }};
+}
+
+std::string template_error(Protocol protocol, std::string_view operation, const std::string& text) {
+  if (protocol == Protocol::kHttp && split_request(protocol, text).empty())
+    return "expected a method and a path, as in \"GET /{key}\"";
   if (text.find(kKey) == std::string::npos) return "the request must contain {key}";
   if (operation != "read" && text.find(kValue) == std::string::npos) return "the request must contain {value}";
   if (operation == "cas" && text.find(kExpected) == std::string::npos) return "the request must contain {expected}";
@@ -249,9 +270,8 @@ Request filled_request(const Requests& requests, DataType data, const Request& l
     return {parts[0], filled(parts[1], [](const Value& each) { return percent_encoded(plain(each)); }),
             filled(parts[2], [](const Value& each) { return to_json(each); })};
   }
-  Request words;
-  std::istringstream in(text);
-  for (std::string word; in >> word;) words.push_back(filled(word, plain));
+  Request words = split_request(requests.protocol, text);
+  for (std::string& word : words) word = filled(word, plain);
   return words;
 }
 

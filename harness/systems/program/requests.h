@@ -38,6 +38,9 @@ std::vector<KnownRequest> known_requests(std::string_view workload);
 // Says why `text` is not a valid template for `operation`; empty if the template is valid.
 std::string template_error(Requests::Protocol protocol, std::string_view operation, const std::string& text);
 
+// The parts of a request as a target file writes it, or none if it is malformed.
+Request split_request(Requests::Protocol protocol, const std::string& text);
+
 // Builds the store's request for an operation from its template. `line` is the operation, in the JSON format of client
 // programs.
 Request filled_request(const Requests& requests, DataType data, const Request& line);
@@ -47,6 +50,9 @@ Request filled_request(const Requests& requests, DataType data, const Request& l
 bool is_ready_answer(const Requests& requests, DataType data, const Reply& answer);
 // True if `answer`, to a read, is no error or refusal.
 bool is_served_read(const Requests& requests, DataType data, const Reply& answer);
+
+// The question of a section [leader]. A client program gets `request` as the name of an operation, and answers true.
+Question leader_question(Requests::Protocol protocol, const std::string& request, const std::string& answer_contains);
 
 // Adapts a script that speaks the JSON format of client programs, by translating its requests and replies to and from
 // the store's own protocol. `requests` must outlive the returned script.

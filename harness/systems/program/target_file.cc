@@ -69,10 +69,21 @@ std::string read_leader(Fields& fields, TargetFile& target) {
   read_words(fields, "command", target.leader, target);
   fields.seconds("election_seconds", std::chrono::milliseconds(10), std::chrono::hours(1),
                  target.settings.faults.elects_within);
+  fields.text("request", target.leader_request);
+  fields.text("answer_contains", target.leader_answer);
+  const Requests::Protocol protocol = target.requests.protocol;
+  const bool asks = !target.leader_request.empty(), needs_text = asks && protocol != Requests::Protocol::kNone;
+  if (asks && !target.leader.empty()) fields.refuse("request", "give either a request or a command, not both");
+  if (needs_text && split_request(protocol, target.leader_request).empty())
+    fields.refuse("request", R"(expected a request such as "GET /status" for HTTP, or "INFO replication" for Redis)");
+  if (needs_text && target.leader_answer.empty())
+    fields.refuse("request", "this field also needs answer_contains, a text that only the leader's answer contains");
+  if (!needs_text && fields.has("answer_contains"))
+    fields.refuse("answer_contains", "this field applies only to a request by HTTP or Redis' protocol");
   if (std::string error = fields.error(); !error.empty()) return error;
-  return target.leader.empty()
-             ? "[leader] command is missing: give a command that succeeds only for the node that is the leader"
-             : "";
+  return asks || !target.leader.empty()
+             ? ""
+             : "[leader] command is missing: give a command that succeeds only for the leader, or a request";
 }
 
 std::string read_members(Fields& fields, TargetFile& target) {

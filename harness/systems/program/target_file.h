@@ -54,6 +54,7 @@ struct TargetFile {
   std::vector<std::string> newcomer;     // replaces `node` for a node that joins
   std::vector<std::string> join, leave;  // each succeeds once the node has done that
   std::vector<std::string> client;
+  std::string leader_request, leader_answer;      // in place of `leader`: only the leader's answer contains the second
   std::vector<std::string> workload, model;       // they draw and judge the operations of the workload `custom`
   std::map<std::string, TargetFault> faults;      // the file's own faults, keyed by name
   std::vector<std::string> environment;           // variables for nodes and sidecars: "NAME=value", with placeholders
