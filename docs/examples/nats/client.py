@@ -1,36 +1,41 @@
 """A client for registers in a stream of NATS JetStream: a write publishes to a subject, a read gets its last message.
 
 Reads one operation per line, and prints one outcome per line (docs/targets.md).
+
+    --timeout SECONDS        for a request
+    --direct                 any replica may answer a read, not only the leader
+    --create-stream ADDRESS  creates the stream, and exits
+    --is-leader ADDRESS      exits with 0 if the node that --name gives leads the stream
+    --elect                  with --is-leader: if another node leads, asks it to step down
 """
 
-import argparse
-import base64
+from __future__ import annotations
+
+import binascii
 import json
+import os
 import socket
 import sys
-import uuid
-from typing import Any
 
-Json = dict[str, Any]
+TYPE_CHECKING = False  # a search starts this program thousands of times, so it imports little
+if TYPE_CHECKING:
+    from typing import Any
+
+Json = dict[str, "Any"]
 STREAM = "registers"
 NO_MESSAGE = 10037  # JetStream's error code
 
-parser = argparse.ArgumentParser()
-parser.add_argument("--timeout", type=float, default=2, help="seconds for a request")
-parser.add_argument("--direct", action="store_true", help="any replica may answer a read, not only the leader")
-parser.add_argument("--create-stream", metavar="ADDRESS", help="creates the stream, and exits")
-parser.add_argument("--is-leader", metavar="ADDRESS", help="exits with 0 if the node --name leads the stream")
-parser.add_argument("--elect", action="store_true", help="with --is-leader: if another node leads, asks it to step down")
-parser.add_argument("--name")
-flags = parser.parse_args()
+
+def option(name: str, otherwise: str) -> str:
+    return sys.argv[sys.argv.index(name) + 1] if name in sys.argv else otherwise
 
 
 class Connection:
     def __init__(self, address: str) -> None:
         host, port = address.split(":")
-        self.socket = socket.create_connection((host, int(port)), flags.timeout)
+        self.socket = socket.create_connection((host, int(port)), float(option("--timeout", "2")))
         self.lines = self.socket.makefile("rb")
-        self.inbox = f"_INBOX.{uuid.uuid4().hex}"
+        self.inbox = f"_INBOX.{os.urandom(16).hex()}"
         self.requests = 0
         self.socket.sendall(f'CONNECT {{"verbose":false,"headers":true}}\r\nSUB {self.inbox}.* 1\r\n'.encode())
 
@@ -63,16 +68,22 @@ def read_directly(connection: Connection, subject: str) -> Json:
     return {"type": "ok", "value": None} if status.startswith("404") else {"type": "fail", "error": status}
 
 
+def leader_of(connection: Connection) -> Any:
+    return connection.request(f"$JS.API.STREAM.INFO.{STREAM}", "").get("cluster", {}).get("leader")
+
+
 def carry_out(connection: Connection, operation: Json) -> Json:
+    if operation["f"] == "is-leader":
+        return {"type": "ok", "value": leader_of(connection) == operation["node"]}
     subject = f"{STREAM}.{operation['key']}"
     if operation["f"] == "write":
         answer = connection.request(subject, operation["value"])
         return {"type": "info", "error": answer["error"]["description"]} if "error" in answer else {"type": "ok"}
-    if flags.direct:
+    if "--direct" in sys.argv:
         return read_directly(connection, subject)
     answer = connection.request(f"$JS.API.STREAM.MSG.GET.{STREAM}", json.dumps({"last_by_subj": subject}))
     if "error" not in answer:
-        return {"type": "ok", "value": base64.b64decode(answer["message"]["data"]).decode(errors="replace")}
+        return {"type": "ok", "value": binascii.a2b_base64(answer["message"]["data"]).decode(errors="replace")}
     if answer["error"].get("err_code") == NO_MESSAGE:
         return {"type": "ok", "value": None}
     return {"type": "fail", "error": answer["error"]["description"]}
@@ -93,15 +104,15 @@ def serve() -> None:
         print(json.dumps(outcome), flush=True)
 
 
-if flags.create_stream:
+if through := option("--create-stream", ""):
     stream = {"name": STREAM, "subjects": [f"{STREAM}.>"], "num_replicas": 3, "storage": "file", "allow_direct": True}
-    created = Connection(flags.create_stream).request(f"$JS.API.STREAM.CREATE.{STREAM}", json.dumps(stream))
+    created = Connection(through).request(f"$JS.API.STREAM.CREATE.{STREAM}", json.dumps(stream))
     sys.exit(created.get("error", {}).get("description"))
-elif flags.is_leader:
-    node = Connection(flags.is_leader)
-    leader = node.request(f"$JS.API.STREAM.INFO.{STREAM}", "").get("cluster", {}).get("leader")
-    if flags.elect and leader not in (None, flags.name):
+elif through := option("--is-leader", ""):
+    node, name = Connection(through), option("--name", "")
+    leader = leader_of(node)
+    if "--elect" in sys.argv and leader not in (None, name):
         node.request(f"$JS.API.STREAM.LEADER.STEPDOWN.{STREAM}", "")
-    sys.exit(leader != flags.name)
+    sys.exit(leader != name)
 else:
     serve()
