@@ -58,8 +58,8 @@ tl::expected<Schedule, std::string> draw_with_rest(Settings settings, Millis res
     nemesis->draw(builder);
     if (builder.faults().size() > before) continue;
     return tl::make_unexpected(fmt::format(
-        "a time limit of {} ms is too short for the nemesis {} at an interval of {} ms{}", settings.time_limit.count(),
-        nemesis->name, settings.interval.count(),
+        "a time limit of {} ms is too short for the nemesis {}, which acts about every {} ms (--nemesis-interval){}",
+        settings.time_limit.count(), nemesis->name, settings.interval.count(),
         before == 0 ? "" : ": its faults must not overlap those of other nemeses, or the repairs after them"));
   }
   Schedule schedule;

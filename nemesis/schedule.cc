@@ -80,7 +80,8 @@ Parsed parse_partition(FaultEvent event, const Words& words) {
     }
   }
   if (event.cuts.empty() && !is_placeholder(event.shape, event))
-    return tl::make_unexpected("a partition needs at least one link to cut: expected from>to");
+    return tl::make_unexpected(
+        "a partition needs a name and at least one link to cut, as in: partition some n1>n2 n2>n1");
   return event;
 }
 
@@ -225,7 +226,7 @@ Parsed parse_event(Words words) {
   const auto time = parse_time(words[0]);
   if (!time)
     return tl::make_unexpected(
-        fmt::format("\"{}\" is not a time: expected @SECONDS.MILLISECONDSs, as in @1.500s", words[0]));
+        fmt::format("\"{}\" is not a time: a line begins with @ and its time in seconds, as in @1.500s", words[0]));
   event.at = *time;
   if (words.size() > 1 && words[1] == kOn) {
     auto trigger = take_trigger(words);

@@ -32,8 +32,8 @@ Result check_answers(const CheckerInput& input) {
     if (malformed.is_null()) continue;
     findings.add([&] {
       return make_witness("malformed answer", {&operation},
-                          fmt::format("Let A = {}. Its response is neither an error nor a valid value: {}.",
-                                      describe(operation), excerpt(operation.field("error").string())));
+                          fmt::format("Let A = {}. Its response could not be interpreted ({}).", describe(operation),
+                                      excerpt(operation.field("error").string())));
     });
   }
   for (const Event* probe : input.operations.faults()) {

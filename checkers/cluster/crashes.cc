@@ -33,7 +33,7 @@ std::string explained(const NodeExit& exit) {
     const std::string what = exit.report.substr(std::string_view(NodeExit::kBrokenRule).size());
     if (passed_budget(exit))
       return fmt::format("The simulation was stopped for exceeding its budget of {}.", what.substr(kOverBudget.size()));
-    return fmt::format("The harness saw a node violate an internal invariant of the store: {}.", what);
+    return fmt::format("An assertion about the nodes' internal state failed: {}.", what);
   }
   const std::string how = exit.signal != 0 ? fmt::format("was killed by signal {}", exit.signal)
                                            : fmt::format("exited with code {}", exit.code);
@@ -86,7 +86,7 @@ Result check_crashes(const CheckerInput& input) {
   if (const int64_t broken = std::ranges::count_if(history.exits, breaks_rule);
       broken > 0 && broken == findings.count())
     result.summary =
-        "nodes violated an internal invariant, which counts like a failed assertion (" + count(broken, "time") + ")";
+        "no node crashed, but an assertion about the nodes' internal state failed (" + count(broken, "time") + ")";
   // The harness killed a node for exceeding a resource limit. The limit may be too low even for a correct store, so the
   // verdict is unknown, not invalid.
   if (over_limit != nullptr) {

@@ -217,8 +217,8 @@ Result check_election(const CheckerInput& input) {
   result.leave_out("whether terms had one leader, for answers after a node had lost its data",
                    rules.answers_after_a_loss());
   result.summary =
-      fmt::format("{} named the leaders of {}; a majority had to have a leader in {}", count(rules.answers(), "answer"),
-                  count(rules.terms(), "term"), count(periods, "undisturbed period"));
+      fmt::format("checked the leaders that {} named for {}, and whether there was a leader in {} without faults",
+                  count(rules.answers(), "response"), count(rules.terms(), "term"), count(periods, "period"));
   if (rules.terms() == 0) result.doubt("let the run last until a leader is elected, before any node loses its data");
   rules.findings.move_into(result);
   return result;

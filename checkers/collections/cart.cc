@@ -233,8 +233,8 @@ void CartChecker::check_lost(const CartHistory& cart, const Addition& addition) 
             : fmt::format("the final reads through {} do not show A's addition", join(without));
     const std::string hidden =
         cart.removals_of(addition.item) == 0
-            ? fmt::format("no removal of {} can have taken effect", addition.item)
-            : fmt::format("no removal of {} can have removed A's tag {}", addition.item, addition.tag);
+            ? fmt::format("no client removed {}", addition.item)
+            : fmt::format("no removal of {} covered this addition (tag {})", addition.item, addition.tag);
     return make_witness(
         "lost addition", {&add, &read},
         fmt::format("Let A = {}, B = {}. A happened before B ({}), and {}. Yet {}.{}{}", describe_with_end(add),
@@ -416,7 +416,7 @@ void CartChecker::summarize() {
     result_.doubt();
     result_.summary += "; every read was empty, so the store may not be storing anything";
   }
-  if (returned_ > 0 || !returned_judged) {
+  if (returned_ > 0 || (!returned_judged && violations_.count() == 0)) {
     result_.summary +=
         fmt::format("; {} came back{}", count(returned_, "removed item"),
                     returned_judged || violations_.count() > 0
@@ -424,11 +424,11 @@ void CartChecker::summarize() {
                         : fmt::format(" (expected with {}){}", expected_of("union"), example(returned_names_)));
   }
   if (!returned_judged && violations_.count() > 0)
-    result_.summary += fmt::format("; merging by {1} allows some anomalies, but not {0} of those that occurred",
-                                   violations_.count(), expected_of("union"));
+    result_.summary += fmt::format("; merging by {1} cannot explain {0} of these anomalies", violations_.count(),
+                                   expected_of("union"));
   exemptions_.move_into(result_);
   if (dishonest_.count() > 0)
-    result_.summary += fmt::format("; reads showed {} wrong {} (never added, duplicated, or of another quantity)",
+    result_.summary += fmt::format("; reads showed {} wrong {} (never added, duplicated, or with a wrong quantity)",
                                    dishonest_.count(), dishonest_.count() == 1 ? "entry" : "entries");
 }
 

@@ -10,7 +10,8 @@ namespace checkers {
 struct CheckerInput;
 
 inline constexpr std::string_view kKafkaPromise =
-    "each message has one offset and each offset one message; polls neither skip nor repeat offsets, except after a "
+    "each message has exactly one offset, and no two messages share one; polls neither skip nor repeat offsets, except "
+    "after a "
     "node was killed";
 
 Result check_kafka(const CheckerInput& input);

@@ -12,7 +12,7 @@ namespace checkers {
 struct CheckerInput;
 
 inline constexpr std::string_view kLogPromise =
-    "no record of a log is lost, doubled, moved or invented, and all nodes show the same records";
+    "no record of a log is lost, duplicated, moved or invented, and all nodes show the same records";
 
 // Returns this checker's rows for the table of the run's guarantees. `limit` is appended to the wording of a guarantee,
 // to state its exception for lost disks. `limit` may be empty.

@@ -261,7 +261,7 @@ void Queues::summarize() {
   result_.summary = fmt::format("{} enqueued, {} dequeued: {} unexpected, {} duplicated", count(put_in_, "element"),
                                 taken_, unexpected_, duplicated_);
   if (recovered_ > 0) result_.summary += fmt::format("; {} dequeued after an enqueue of unknown outcome", recovered_);
-  if (!total_ && taken_ == 0) result_.summary += "; with no dequeued element there is nothing to check";
+  if (!total_ && taken_ == 0) result_.summary += "; nothing can be checked without a dequeue that returns an element";
   if (total_) {
     if (emptied_ > 0) result_.summary += fmt::format("; {} missing from drained queues", count(lost_, "element"));
     if (left_ > 0)

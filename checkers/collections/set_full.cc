@@ -267,7 +267,7 @@ void GrowingSets::report_lost(const Element& element, const Fate& fate) {
       text += ". No read shows A's element";
     }
     text += fmt::format(
-        "; the element was known to be in the set from event {} on, and B began at event {}, yet neither B nor any "
+        ". The element was certainly in the set at event {}, and B began later, at event {}. Yet neither B nor any "
         "later read shows it.",
         fate.known, misses.invoked);
     return make_witness("lost element", operations, std::move(text));

@@ -90,7 +90,7 @@ void ChangeFeed::check_gaps(const Watch& watch, const Delivered& delivered) {
     if (!watch.covers(change.key) || delivered.contains({change.revision, change.key})) continue;
     return report("missing event", fmt::format("{} skipped {}", a_watch_of(change.key), in_words(change)),
                   *watch.operation, change.by,
-                  fmt::format("B {} that change. A went from revision {} to revision {} without delivering it",
+                  fmt::format("B {} that change. A covered revisions {} to {}, but left it out",
                               change.by->f() == "watch" ? "delivered" : "made", after + 1, last));
   }
 }

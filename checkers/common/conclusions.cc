@@ -15,16 +15,16 @@ constexpr struct {
   std::string_view anomalies;  // separated by |
   std::string_view sentence;   // {} is the key
 } kConclusions[] = {
-    {"lost addition|lost element", "Something that was added to {} is lost."},
+    {"lost addition|lost element", "An element that was added to {} is lost."},
     {"lost write", "An acknowledged write to {} is lost."},
     {"lost record|lost message", "An entry of {} is lost."},
-    {"lost transaction", "What a committed transaction wrote to {} is lost."},
+    {"lost transaction", "A committed write to {} is lost."},
     {"lost transfer", "The balances are wrong, as if an acknowledged transfer were lost."},
     {"failed transfer kept", "The balances are wrong, as if a failed transfer had taken effect."},
-    {"returned item|lost removal", "Something that was removed from {} is there again."},
+    {"returned item|lost removal", "An element that was removed from {} has come back."},
     {"applied twice", "An operation on {} took effect more than once."},
-    {"stale read", "A client found {} in a state that was already out of date."},
-    {"stale replica", "At the end of the run, some nodes still give a wrong answer for {}."},
+    {"stale read", "A client read an outdated state of {}."},
+    {"stale replica", "At the end of the run, some nodes still return a wrong value for {}."},
     {"new value, then old|replaced value seen|superseded value returned",
      "A value of {} was seen after it had been replaced."},
     {"superseded sibling", "A read of {} returned a value together with the one that had replaced it."},
@@ -39,14 +39,14 @@ constexpr struct {
     {"additions out of order", "A read of {} shows a later addition without an earlier one."},
     {"value from nowhere|item from nowhere|element from nowhere|record from nowhere|message from "
      "nowhere|garbage-read|ThinAir",
-     "A client found something in {} that no write explains."},
+     "A client read a value from {} that nobody had written."},
     {"value from the future|item from the future|element from the future|future-read",
-     "A client found something in {} before it was written."},
+     "A client read a value from {} before it was written."},
     {"failed write|failed write seen|failed write kept|failed addition|failed element|failed append|failed send",
      "A write to {} was reported as failed, yet took effect."},
     {"doubled item|doubled addition|duplicate element|duplicate-elements|duplicate record|duplicate message|append "
      "seen twice",
-     "Something that was added to {} once appears in it more than once."},
+     "An element was duplicated in {}."},
     {"append seen in two places", "Two reads of {} disagree about the order of its appends."},
     {"wrong quantity|wrong item", "A read of {} shows an item or a quantity that differs from what was added."},
     {"increment counted twice", "The value of {} is too high, as if an increment had counted twice."},
@@ -65,7 +65,7 @@ constexpr struct {
     {"more homes than replicas", "More than N different nodes acted as replicas of {} when they acknowledged writes."},
     {"two tables of one epoch", "The same epoch has two different routing tables."},
     {"epoch went back", "A node went back to an older routing table."},
-    {"key is refused|no recovery", "At the end of the run, the store does not answer requests for {}."},
+    {"key is refused|no recovery", "At the end of the run, the store rejects or ignores all requests for {}."},
     {"malformed answer|malformed range", "The store sent a malformed response."},
     {"another answer", "The reply to an echo request differs from the message that was sent."},
     {"duplicate id", "The same id was given out twice."},
@@ -109,14 +109,16 @@ constexpr struct {
 std::string conclusion_of(const Witness& witness) {
   std::string_view anomaly = witness.anomaly;
   if (anomaly == "no recovery" && witness.key == "echo")
-    return "At the end of the run, the store does not answer requests.";
+    return "At the end of the run, the store rejects or ignores all requests.";
   for (const std::string_view order : {"-process", "-realtime"}) {
     if (anomaly.ends_with(order)) anomaly.remove_suffix(order.size());
   }
   // "register:1" is plainly a key, but "0" and "broadcast" are not.
   const char* label = witness.key.find(':') == std::string::npos ? "key " : "";
   const bool of_all = anomaly == "applied twice" || anomaly == "stale replica" || anomaly == "no recovery";
-  const char* unnamed = of_all ? "the data" : "the key";
+  const char* unnamed = of_all                                              ? "the data"
+                        : anomaly.find("element") != std::string_view::npos ? "the collection"
+                                                                            : "the key";
   const std::string key = witness.key.empty() ? unnamed : fmt::format("{}\"{}\"", label, excerpt(witness.key));
   for (const auto& [anomalies, sentence] : kConclusions) {
     if (fmt::format("|{}|", anomalies).find(fmt::format("|{}|", anomaly)) == std::string::npos) continue;

@@ -128,7 +128,7 @@ std::string describe_with_end(const Operation& operation) {
   if (operation.f() == "remove" && operation.result()["removed"].is_list()) {
     const Value& tags = operation.result()["removed"];
     text += tags.list().empty() ? ", which found nothing to remove"
-                                : ", which removed the additions tagged " + excerpt(to_json(tags));
+                                : ", which covered the additions tagged " + excerpt(to_json(tags));
   }
   if (operation.failed()) return text + ", which failed";
   if (!operation.ok()) return text + ", whose outcome is unknown";

@@ -97,6 +97,7 @@ static std::string describe_left_out(const std::string& what, int64_t number) {
   if (what.starts_with("exits and error reports caused"))
     return fmt::format("whether nodes keep running on a failing or damaged disk: {} ignored for that reason",
                        count(number, "node failure"));
+  if (what.starts_with("the order of elements")) return what;
   if (what.starts_with("whether failed cas")) return fmt::format("{}: {}", what, count(number, "operation"));
   if (what.starts_with("whether reads")) return fmt::format("{}: {}", what, count(number, "read"));
   if (what.find("nodes accept writes") != std::string::npos) return fmt::format("{}: {}", what, count(number, "node"));

@@ -87,8 +87,8 @@ void CounterChecker::check_bounds(const CounterHistory& counter) {
       CounterBlame guess = blame(counter, {.off = value - bound, .ended = read->returned, .shortage = false});
       guess.suspects.push_back(read);
       return make_witness(guess.anomaly, guess.suspects,
-                          fmt::format("Let A = {}. Even with every {} that could have taken effect by then, and no {}, "
-                                      "the counter would be {}. Yet A returned {}.{}",
+                          fmt::format("Let A = {}. Counting every {} that could have taken effect by then, and "
+                                      "ignoring all {}s, gives only {}. Yet A returned {}.{}",
                                       describe_with_end(*read), above ? "increment" : "decrement",
                                       above ? "decrement" : "increment", bound, value, guess.words));
     });
@@ -153,10 +153,8 @@ void CounterChecker::report_final(const CounterHistory& counter, const Operation
     }
     text += off == 0 ? "." : fmt::format(", which is too {} by {}.", off < 0 ? "low" : "high", std::abs(off));
     if (in_dump)
-      text += fmt::format(
-          " A replica's dump shows totals of +{} and -{}, whereas the clients' updates (without failed ones) total +{} "
-          "and -{}.",
-          in_dump->up, std::abs(in_dump->down), must.up + may.up, std::abs(must.down + may.down));
+      text += fmt::format(" A replica has counted {0} up and {1} down, but clients sent {2} up and {3} down.",
+                          in_dump->up, std::abs(in_dump->down), must.up + may.up, std::abs(must.down + may.down));
     text += guess.words;
     if (const Operation* missing = off != 0 && fault.shortage ? unheld(counter, read, off < 0) : nullptr) {
       if (missing != last) operations.push_back(missing);
@@ -417,14 +415,14 @@ void CounterChecker::summarize() {
   } else if (must_count_ + findings_.count() == 0) {
     result_.summary = "nothing was checked: no acknowledged increment could be compared with a final read";
   } else {
-    result_.summary = fmt::format("{} consistent with {} and {} of unknown outcome",
-                                  findings_.count() == 0 ? "final values are" : "not all values are",
-                                  count(acknowledged_, "acknowledged update"), indeterminate_);
+    result_.summary = fmt::format(
+        "{} the updates ({} acknowledged, {} of unknown outcome)",
+        findings_.count() == 0 ? "final values match" : count(findings_.count(), "value") + " did not match",
+        acknowledged_, indeterminate_);
   }
   findings_.move_into(result_);
-  if (findings_.count() > 0) result_.summary += "; " + count(findings_.count(), "violation");
   if (findings_.count() > 0 && lost_ + doubled_ > 0)
-    result_.summary += fmt::format(" ({} too low, {} too high)", count(lost_, "value"), doubled_);
+    result_.summary += fmt::format(": {} too low, {} too high", lost_, doubled_);
   if (unread_keys_ > 0) result_.summary += fmt::format("; {} had no final read", count(unread_keys_, "counter"));
 }
 

@@ -40,7 +40,9 @@ std::string durability_summary(const DurabilityTally& tally) {
   if (!tally.losers.empty() && (*tally.losers.begin())->f() == "txn")
     summary +=
         "; the lost writes belong to " + count(static_cast<int64_t>(tally.losers.size()), "committed transaction");
-  if (tally.lost_in_places > 0) summary += fmt::format("; {} of them missing on only some nodes", tally.lost_in_places);
+  if (tally.lost_in_places > 0)
+    summary += fmt::format("; for {} of the lost writes, some nodes still return them and others do not",
+                           tally.lost_in_places);
   if (tally.lost_as_expected > 0) {
     summary = (tally.lost > 0 ? summary + "; another " : "") + lost_of(tally.lost_as_expected, tally.judged, "write") +
               ", which is allowed because replicas are not promised to catch up";

@@ -134,7 +134,7 @@ Heal end_of_faults(const CheckerInput& input) {
   const std::vector<const Event*>& records = input.operations.faults();
   const auto last = std::find_if(records.rbegin(), records.rend(),
                                  [heal](const Event* record) { return record->time <= heal && !is_look(record->f); });
-  if (last == records.rend()) return {heal, "into the final phase of the run"};
+  if (last == records.rend()) return {heal, "after the workload had ended"};
   return {(*last)->time, effect_of(**last) == Effect::kUp
                              ? "after the harness had restarted the killed or crashed nodes"
                              : "after the last fault"};
@@ -274,8 +274,8 @@ Result check_recovery(const CheckerInput& input) {
                                  join(first), named.size() > kNamed ? ", …" : "");
     note_excuse();
   } else if (const Event* probe = refused_write(input)) {
-    result.summary =
-        fmt::format("{} served at the end of the run, but no node accepted a write", count(answered, "key"));
+    result.summary = fmt::format("{} could still be read at the end of the run, but no node accepted a write",
+                                 count(answered, "key"));
     note_excuse();
     if (!excuse && probe->time >= limit) findings.add([&] { return read_only_witness(*probe, heal); });
   } else if (answered == 0) {
@@ -284,7 +284,7 @@ Result check_recovery(const CheckerInput& input) {
     result.summary = "the run was stopped before its final phase";
   } else {
     result.conclude({"keys answered at the end", answered});
-    result.summary = fmt::format("{} served at the end of the run", count(answered, "key"));
+    result.summary = fmt::format("{} could still be read at the end of the run", count(answered, "key"));
     note_unread(input, answering, std::ssize(keys) - answered, result);
   }
   result.details.set("unanswered", std::move(named));

@@ -109,8 +109,8 @@ void judge_register_end(const std::string& key, const KeyEnd& end, DurabilityTal
   const Operation* older = first.shown != nullptr && first.shown->operation != &lost ? first.shown->operation : nullptr;
   if (older != nullptr && missed.size() == end.reads.size() && tally.rule_to_suggest.empty())
     tally.rule_to_suggest = rule_that_allows(key, *older, lost, tally);
-  tally.add_loss(key, lost, fmt::format("wrote {} to key {}", excerpt(to_json(*first.lost->value)), key), missed,
-                 end.reads.size(), older);
+  tally.add_loss(key, lost, fmt::format("wrote {}", excerpt(to_json(*first.lost->value))), missed, end.reads.size(),
+                 older);
 }
 
 }  // namespace checkers

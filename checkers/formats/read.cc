@@ -238,7 +238,7 @@ tl::expected<PackedHistory, std::string> read_named(std::istream& in, const std:
   const bool may_be_csv = known == nullptr && first_line.find_first_of(",;\t| ") != std::string_view::npos;
   return read_as(known, text, how, rows).map_error([&](const ReadError& error) {
     return fmt::format(
-        "{}\na good line: {}{}{}", to_string(error, name), unrecognized ? kGoodRow : known->example,
+        "{}\nexample of a valid line: {}{}{}", to_string(error, name), unrecognized ? kGoodRow : known->example,
         unrecognized ? "\nif the fields have other names: --field start=NAME --field end=NAME --field operation=NAME"
                      : "",
         may_be_csv ? "\nif it is CSV without a header or a log, name its columns: --columns "

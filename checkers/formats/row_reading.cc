@@ -27,8 +27,7 @@ constexpr ReadingFlagHelp kReadingFlags[] = {
      "unused value"},
     {"operation", "NAME=F", "maps an operation name in the file to a known one, such as 0=get"},
     {"absent", "TEXT",
-     "the status, error or output that means a read found no value, such as 'redis: nil'; FIELD=TEXT tests any field; "
-     "* is a wildcard"},
+     "how the history says that a read found no value, such as 'redis: nil' or status=404; * matches any text"},
     {"refused", "TEXT",
      "the status, error or output of a conditional operation (such as a cas) whose condition was false, for example "
      "conflict; FIELD=TEXT tests any field; * is a wildcard"},

@@ -92,8 +92,8 @@ void name_lost_disks(const CheckerInput& input, Result& result) {
   });
   if (write == all.end()) return;
   const std::string why =
-      fmt::format("the {} at event {} need not survive, because afterwards these nodes lost their data: {}", write->f(),
-                  write->invoked, input.lost_disks.describe(*write));
+      fmt::format("the {} at event {} was not required to survive, because injected faults later wiped the data of {}",
+                  write->f(), write->invoked, input.lost_disks.describe(*write));
   result.exemptions.push_back({left_out->count, 0, make_witness("unchecked write", {&*write}, why)});
 }
 

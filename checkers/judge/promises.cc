@@ -58,9 +58,8 @@ Promise convergence_row(const TestInfo& test, const Promises& promises) {
   if (test.guarantees) {
     const std::optional<int> copies = test.guarantees->copies;
     return {"convergence", Status::kPromised,
-            fmt::format("{:.3g} s after the workload and any faults have ended, {} hold identical copies of every "
-                        "acknowledged key, whether or "
-                        "not it was read, and final reads agree",
+            fmt::format("within {:.3g} s after the workload and any faults have ended, {} hold identical copies of "
+                        "every written key, and final reads agree",
                         in_seconds(test.convergence_limit), copies ? count(*copies, "node") : "all nodes")};
   }
   if (!test.experiment.empty()) {
@@ -74,9 +73,8 @@ Promise convergence_row(const TestInfo& test, const Promises& promises) {
             "nobody wrote are still a violation"};
   }
   return {"convergence", Status::kPromised,
-          fmt::format("{:.3g} s after the workload and any faults have ended, every acknowledged key has {} identical "
-                      "replicas, whether or not "
-                      "it was read, and no other copy or hint has an update that they lack",
+          fmt::format("{:.3g} s after the workload and any faults have ended, every written key has {} identical "
+                      "replicas, and no update is left behind on another node",
                       in_seconds(test.convergence_limit), promises.replicas)};
 }
 
@@ -117,9 +115,9 @@ Promise quorum_reads_row(const TestInfo& test, const Promises& promises, const s
             "stale reads are only reported: with sloppy quorums, a read quorum and a write quorum may not overlap"};
   }
   if (promises.black_box && promises.guarantees.linearizable())
-    return {
-        "quorum-reads", Status::kPromised,
-        "a read reflects every write acknowledged before it began: the store promises to be linearizable" + reduced};
+    return {"quorum-reads", Status::kPromised,
+            "a read reflects every write acknowledged before it began, because the store promises to be linearizable" +
+                reduced};
   if (promises.by_clock && promises.fresh_but_for_clocks()) {
     return {"quorum-reads", Status::kPromised,
             "a read reflects every write acknowledged before it began, unless clock skew lets an earlier write win" +
@@ -141,9 +139,9 @@ Promise quorum_reads_row(const TestInfo& test, const Promises& promises, const s
             fmt::format("stale reads are only reported: R+W = {}+{} does not exceed N = {}", r, w, n)};
   }
   return {"quorum-reads", Status::kPromised,
-          fmt::format(
-              "a strict read reflects every strict write acknowledged before it began: R+W = {}+{} exceeds N = {}{}", r,
-              w, n, reduced)};
+          fmt::format("with strict quorums, a read reflects every write acknowledged before it began, since R+W = "
+                      "{}+{} exceeds N = {}{}",
+                      r, w, n, reduced)};
 }
 
 Promise sessions_row(const Promises& promises, const std::string& reduced) {
@@ -193,8 +191,8 @@ std::string limit_of_writes(const TestInfo& test, const Promises& promises) {
   const int64_t survived = promises.guarantees.spare_disks(nodes_of(test));
   if (promises.foreign && kills && survived == 0) return kUntilAKill;
   if (promises.foreign) {
-    return fmt::format(", until {} or more have {}", count(survived + 1, "node"),
-                       kills ? "been killed (nodes keep nothing on disk)" : "lost their disks");
+    return fmt::format(" (promised only until {} or more have {})", count(survived + 1, "node"),
+                       kills ? "been killed, since nodes keep nothing on disk" : "lost their disks");
   }
   return fmt::format(", as long as at most W-1 = {} of the nodes that acknowledged it {}; other writes are not checked",
                      survived,
@@ -202,13 +200,13 @@ std::string limit_of_writes(const TestInfo& test, const Promises& promises) {
                            : "lose their disks or are removed afterwards");
 }
 
-// Returns the clause that limits a guarantee about the whole history, such as linearizability. An example is ", until
-// more than 1 node lost its disk".
+// Returns the clause that limits a guarantee about the whole history, such as linearizability.
 std::string limit_of_history(const Promises& promises) {
-  const bool one = promises.spare_disks == 1;
-  const char* what = promises.foreign && promises.kill_loses_disk ? (one ? "was killed" : "were killed")
-                                                                  : (one ? "lost its disk" : "lost their disks");
-  return fmt::format(", until more than {} {}", count(promises.spare_disks, "node"), what);
+  const bool one = promises.spare_disks <= 1;
+  const char* what = promises.foreign && promises.kill_loses_disk ? (one ? "is killed" : "are killed")
+                                                                  : (one ? "loses its disk" : "lose their disks");
+  return fmt::format(", as long as {} {}",
+                     promises.spare_disks == 0 ? "no node" : "at most " + count(promises.spare_disks, "node"), what);
 }
 
 Promise linearizable_row(const TestInfo& test, const Promises& promises, const std::string& reduced) {
@@ -223,8 +221,7 @@ Promise linearizable_row(const TestInfo& test, const Promises& promises, const s
   if (linearizable && promises.foreign)
     return {"linearizable", Status::kPromised, text + (reduced.empty() ? "" : limit_of_history(promises))};
   if (linearizable) {
-    return {"linearizable", Status::kPromised,
-            text + limit_of_history(promises) + ": a node that lost its disk is refilled before it serves requests"};
+    return {"linearizable", Status::kPromised, text + limit_of_history(promises)};
   }
   return {
       "linearizable", Status::kNotJudged,
@@ -294,9 +291,10 @@ Promises::Promises(const TestInfo& test)
   power_cycle = power_cycle_row(test, *this);
   quorum_reads = quorum_reads_row(test, *this, reduced);
   availability = availability_row(test);
-  crashes = {"crashes", Status::kPromised,
-             std::string("no node exits unexpectedly, or reports a memory error or a failed assertion") +
-                 (test.guarantees ? "" : " (exit code 75, for a full or failing disk, does not count as a crash)")};
+  crashes = {
+      "crashes", Status::kPromised,
+      std::string("no node exits unexpectedly, or reports a memory error, a failed assertion or a broken invariant") +
+          (test.guarantees ? "" : " (a node may exit if its disk is full or failing)")};
 
   lost_additions =
       last_write_wins
@@ -307,7 +305,7 @@ Promises::Promises(const TestInfo& test)
           ? Promise{bag, Status::kExpected, "final reads may miss acknowledged additions: " + behind}
           : Promise{bag, Status::kPromised,
                     (bag == "set"
-                         ? "an acknowledged addition is in the final set, unless a removal may have removed that member"
+                         ? "an acknowledged addition is in the final set, unless a client may have removed that member"
                          : "an acknowledged addition is in the final cart unless a client may have removed "
                            "it") +
                         reduced};
@@ -336,7 +334,7 @@ Promises::Promises(const TestInfo& test)
       std::string("every read shows only additions that a client attempted, each once and with the correct ") +
           (bag == "set" ? "member" : "quantity")};
 
-  const std::string once = identified ? "once" : "at most once per attempt (the target has no operation ids)";
+  const std::string once = identified ? "once" : "at most once per attempt (the store cannot recognise a retry)";
   counter_total = {"counter", Status::kPromised,
                    finals_complete ? "the final value is the sum of all acknowledged increments and any subset of the "
                                      "indeterminate ones, each counted " +
@@ -362,11 +360,12 @@ Promises::Promises(const TestInfo& test)
       contexts && !finals_complete
           ? Promise{"siblings", Status::kExpected,
                     "final reads may miss acknowledged writes and return the values that those replaced: " + behind}
-      : contexts
-          ? Promise{"siblings", Status::kPromised,
-                    "an acknowledged write is among the final siblings unless a later write superseded it" + reduced}
-          : Promise{"siblings", Status::kNotJudged,
-                    "the store keeps one value per key, so the durability checker looks for lost writes"};
+      : contexts ? Promise{"siblings", Status::kPromised,
+                           "an acknowledged write is among the concurrent values (siblings) that final reads return, "
+                           "unless a later write superseded it" +
+                               reduced}
+                 : Promise{"siblings", Status::kNotJudged,
+                           "the store keeps one value per key, so the durability checker looks for lost writes"};
   honest_values = {"siblings", Status::kPromised,
                    contexts
                        ? "no read returns a value that nobody wrote, or a value together with one that superseded it"

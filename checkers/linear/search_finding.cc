@@ -126,7 +126,7 @@ std::string found_by(const Operation& operation) {
     case Kind::kRead:
       return "find what it returned";
     case Kind::kCas:
-      return "find what it replaced";
+      return "succeed";
     case Kind::kTransaction:
       return "find what it read";
     case Kind::kWrite:
@@ -161,12 +161,11 @@ Finding explain_search(const History& history, std::span<const uint32_t> positio
   std::vector<uint32_t> shown = cast;
   shown.push_back(answer.stuck);
   const Letters letters(history.operations, shown);
-  return {
-      "no order", letters.cast(),
-      fmt::format("The {0} operations that began before {1} returned at event {2} cannot be linearized; {3} of them "
-                  "suffice to show this. Without {1} they can be linearized, but no linearization lets {1} {4}{5}.",
-                  excerpt.size(), letters.of(answer.stuck), stuck.returned, enough, found_by(stuck),
-                  cast.empty() ? "" : fmt::format(", with or without the concurrent {}", letters.list(cast)))};
+  return {"no order", letters.cast(),
+          fmt::format("Up to event {2}, this key has {0} operations, of which {3} matter here. They are linearizable "
+                      "without {1}, but in no valid order can {1} {4}{5}.",
+                      excerpt.size(), letters.of(answer.stuck), stuck.returned, enough, found_by(stuck),
+                      cast.empty() ? "" : fmt::format(", with or without the concurrent {}", letters.list(cast)))};
 }
 
 }  // namespace checkers::linear

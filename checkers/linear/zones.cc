@@ -412,8 +412,8 @@ Finding Register::contradiction(uint32_t x, uint32_t y) const {
     add_proofs(to_show, cast);
     const Letters letters(operations_, cast);
     return {"stale read", letters.cast(),
-            fmt::format("{}; the value of {} came from a write, so the initial value had been overwritten, and nobody "
-                        "wrote the initial value again. Yet {} still found the initial value{}.{}",
+            fmt::format("{}. {} shows that the initial value had been overwritten by then, and no write restored it. "
+                        "Yet {} still found the initial value{}.{}",
                         letters.before(of_y.first_over, of_x.last_called), letters.of(of_y.first_over),
                         letters.of(of_x.last_called), made(of_x), shown(letters, to_show))};
   }
@@ -431,8 +431,8 @@ Finding Register::contradiction(uint32_t x, uint32_t y) const {
     return fmt::format("the value of {}{}", letters.list({block.first_over, block.last_called}), made(block));
   };
   return {is_stale ? "stale read" : "new value, then old", letters.cast(),
-          fmt::format("Let u be {}, and v {}. Each was written only once, so it cannot reappear after it is "
-                      "overwritten. Yet {}, so u came before v; and {}, so v came before u.{}",
+          fmt::format("{2}, so the key changed from {0} to {1}. And {3}, so it also changed the other way. That is "
+                      "impossible, because each value was written only once.{4}",
                       of_one_value(of_x), of_one_value(of_y), letters.before(of_x.first_over, of_y.last_called),
                       letters.before(of_y.first_over, of_x.last_called), shown(letters, to_show))};
 }

@@ -159,7 +159,7 @@ void CartReads::report(const Operation& observer, const Addition& addition, cons
     return make_witness(
         "stale read", {&add, &observer},
         fmt::format("Let A = {}, B = {}. {}A happened before B, because {}, and no removal that could have undone A "
-                    "had begun when B returned. So B had to see it, because {}; yet B does not show it{}.{}",
+                    "had begun when B returned. So B had to see A, because {}. Yet B does not show A's addition{}.{}",
                     describe_with_end(add), describe_with_end(observer),
                     observer.f() == "read" ? "" : "A removal first reads what is there. ",
                     before("A", add, "B", observer), why_read_must_see(observer, add, input_), more,

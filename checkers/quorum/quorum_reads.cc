@@ -106,17 +106,24 @@ Result check_quorum_reads(const CheckerInput& input) {
     result.verdict = Verdict::kReported;
     result.summary = fmt::format("{} answered", count(tally.reads, "read"));
   }
-  if (tally.stale == 0) {
-    const bool counts_reads = tally.judged > 0 || result.verdict == Verdict::kReported;
-    if (counts_reads && tally.findings.count() == 0)
-      result.summary += ", none stale";  // `stale` does not count final reads
-  } else {
-    result.summary += fmt::format(
-        ", {} of {} stale ({}); stale reads lagged by a median of {} and {} (worst: {}, {})", tally.stale,
-        tally.judged == 0 || tally.judged == tally.reads ? "them" : "the " + count(tally.reads, "non-final read"),
-        percent(tally.stale, tally.reads), count(versions["p50"].integer(), "version"),
-        duration(Nanos(nanos["p50"].integer())), count(versions["max"].integer(), "version"),
-        duration(Nanos(nanos["max"].integer())));
+  if (const int64_t wrong = tally.findings.count(); wrong > 0) {
+    result.summary += fmt::format("; {} missed a write that had to be visible", count(wrong, "read"));
+    if (wrong < tally.stale) result.summary += " (other reads were stale too, but were allowed to be)";
+  } else if (tally.stale > 0) {  // `stale` does not count final reads
+    result.summary += fmt::format(", {} of {} stale ({})", tally.stale,
+                                  tally.judged == 0 || tally.judged == tally.reads
+                                      ? "them"
+                                      : fmt::format("the {} during the workload", tally.reads),
+                                  percent(tally.stale, tally.reads));
+  } else if (tally.judged + tally.reads > 0) {
+    if (tally.judged > 0 || result.verdict == Verdict::kReported) result.summary += ", none stale";
+  } else if (result.verdict == Verdict::kReported) {
+    result.summary = "no read was answered during the workload";
+  }
+  if (tally.stale > 0) {
+    result.summary += fmt::format("; stale reads lagged by a median of {} and {} (worst: {}, {})",
+                                  count(versions["p50"].integer(), "version"), duration(Nanos(nanos["p50"].integer())),
+                                  count(versions["max"].integer(), "version"), duration(Nanos(nanos["max"].integer())));
   }
   if (!quorums_known) result.summary += "; not checked, because N, R and W are unknown (pass --quorums N,R,W)";
   tally.findings.move_into(result);
@@ -127,11 +134,6 @@ Result check_quorum_reads(const CheckerInput& input) {
             ? "a read may be stale only while a fault or replication lag can explain it"
             : "a read reflects an acknowledged write if their quorums overlap, or if no replica can have been behind";
   }
-  if (tally.findings.count() > 0)
-    result.summary += fmt::format("; {} missed a write that had to be visible{}", count(tally.findings.count(), "read"),
-                                  tally.findings.count() < tally.stale   ? " (the other stale reads are allowed)"
-                                  : tally.findings.count() > tally.stale ? " (final reads included)"
-                                                                         : "");
   if (!imported) tally.exemptions.move_into(result);
   result.details.set("pairs looked at one by one", tally.looked_at);
   result.details.set("versions_behind", std::move(versions));

@@ -200,11 +200,12 @@ void RegisterReads::report(const RegisterRead& read, Missed missed) {
     std::vector<const Operation*> operations = {&a, &b};
     std::string yet = "yet B returned no value at all";
     if (!read.siblings.empty()) {
-      yet = "yet among the values that B returned";
+      yet = "yet";
       for (const size_t sibling : read.siblings) {
         const Write& write = history_.writes()[sibling];
+        const char* comma = sibling == read.siblings.front() ? "" : ",";
         if (began_after(*write.operation, b)) {
-          yet += fmt::format(", \"{}\" had not been written yet", write.value);
+          yet += fmt::format("{} B's \"{}\" had not been written yet", comma, write.value);
           continue;
         }
         if (operations.size() < 6) operations.push_back(write.operation);
@@ -212,7 +213,7 @@ void RegisterReads::report(const RegisterRead& read, Missed missed) {
         for (const size_t parent : write.parents)
           parents.push_back(fmt::format("\"{}\"", history_.writes()[parent].value));
         yet += fmt::format(
-            ", \"{}\" (events {}{}) ", write.value, write.operation->invoked,
+            "{} B's \"{}\" (events {}{}) ", comma, write.value, write.operation->invoked,
             write.operation->completion != nullptr ? fmt::format(" and {}", write.operation->completion->index) : "");
         if (write.plain && write.operation->returned == kNever && over_at(*write.operation) < a.invoked) {
           yet += fmt::format("had been read at event {}, before A began", over_at(*write.operation));

@@ -75,8 +75,8 @@ void SiblingsChecker::check_read(const RegisterHistory& history, const RegisterR
       findings_.add([&] {
         return make_witness(
             "superseded sibling", {write.operation, &later, &operation},
-            fmt::format("Let A = {}, B = {}, C = {}. Then A came before B, because B was written with a context that "
-                        "covered A's value, yet C returned both side by side.",
+            fmt::format("Let A = {}, B = {}, C = {}. B's client had seen A's value, so B should have replaced it. Yet "
+                        "C returned both values as siblings.",
                         describe_with_end(*write.operation), describe_with_end(later), describe_with_end(operation)));
       });
     }
@@ -151,8 +151,8 @@ void SiblingsChecker::check_lost(const RegisterHistory& history) {
           fmt::format("Let A = {}, B = {}. A happened before B ({}), and {}. Yet {}.{}", describe_with_end(operation),
                       describe_with_end(*missed), before("A", operation, "B", *missed),
                       write.children.empty() ? "no client overwrote A's value (no write had it in its causal context)"
-                                             : "no acknowledged write overwrote A's value; none of the unanswered "
-                                               "writes that tried to do so took its place",
+                                             : "no acknowledged write overwrote A's value (some writes of unknown "
+                                               "outcome tried to, but the final reads do not show their values either)",
                       everywhere, where_held(input_.history, operation.key(), write.value)));
     });
   }
@@ -248,9 +248,10 @@ void SiblingsChecker::summarize() {
         "nothing was checked: every write was unacknowledged, or a later write or a fault could explain its absence";
   } else {
     result_.conclude({"writes that had to be there at the end", judged_}, complete());
-    result_.summary = lost_of(lost_, judged_, "write") +
-                      (complete() ? "" : " (expected, because lagging replicas are not repaired)") +
-                      fmt::format("; at most {} in a read", count(most_siblings_, "sibling"));
+    result_.summary =
+        lost_of(lost_, judged_, "write") + (complete() ? "" : " (expected, because lagging replicas are not repaired)");
+    if (most_siblings_ > 1 && findings_.count() == 0)
+      result_.summary += fmt::format("; reads returned up to {} concurrent values", most_siblings_);
   }
   result_.leave_out(LostDisks::kExcusedWrites, excused_);
   result_.leave_out(kBehindWhileStarved, in_doubt_);
@@ -259,9 +260,8 @@ void SiblingsChecker::summarize() {
   findings_.move_into(result_);
   const int64_t others = findings_.count() - (complete() ? lost_ : 0);
   if (others > 0)
-    result_.summary +=
-        fmt::format("; reads returned {} that should not be there (overwritten, or not successfully written)",
-                    count(others, "value"));
+    result_.summary += fmt::format("; reads returned {} that had been overwritten or never successfully written",
+                                   count(others, "value"));
 }
 
 }  // namespace

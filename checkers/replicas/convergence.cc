@@ -230,8 +230,8 @@ Witness Convergence::differing_witness(const KeyCopies& key, const KeyAgreement&
       if (!has) witness.replicas.push_back(dump->node);
     }
     explanation += fmt::format(
-        "The {} ended at {}, and the harness began to dump the replicas at {}, before the final reads. By then {} "
-        "nodes should have held equal copies of \"{}\", yet at most {} did: {}.",
+        "The {} ended at {}, and the harness compared the replicas at {}. By then {} nodes should have held equal "
+        "copies of \"{}\", yet only {} did: {}.",
         what_ended(input_), seconds(healed(stage)), seconds(stage.time), needed, key.key, found.holders,
         who_holds_what(key, stage.dumps));
   } else {
@@ -423,7 +423,7 @@ void Convergence::describe_time(const Stage& stage) {
   if (equal_since != nullptr && differing_.count() == 0 && result_.verdict != Verdict::kUnknown) {
     const Nanos took = equal_since->time - heal;
     result_.details.set("converged_after_ns", static_cast<int64_t>(took.count()));
-    result_.summary += broken_.count() > 0 ? "; apart from that, they" : ",";
+    result_.summary += broken_.count() > 0 ? "; otherwise the replicas" : ",";
     result_.summary += fmt::format(" converged {} after the {} ended", duration(took), what_ended(input_));
     if (first->differing > 0) result_.summary += fmt::format(" ({} differed at first)", count(first->differing, "key"));
   }
@@ -457,7 +457,7 @@ void Convergence::judge(const Stage& stage) {
     result_.conclude({"keys whose replicas were compared", compared_});
     if (compared_ == 0)
       result_.summary = result_.left_out.empty()
-                            ? "nothing was checked: the dumps have no key with an acknowledged write"
+                            ? "nothing was checked: the replicas hold none of the keys that clients wrote"
                             : "nothing was checked: lost disks could explain the loss of any key";
     if (!stage.missing.empty()) {
       result_.doubt("look at the logs in the run's nodes/ folder to see why a node could not be dumped");

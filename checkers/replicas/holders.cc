@@ -105,10 +105,11 @@ Result check_holders(const CheckerInput& input) {
   result.evidence = {{"acknowledged writes", judged}, {"of which strict", strict}};
   result.conclude({"acknowledged writes", judged});
   const std::string writes = count(judged, "acknowledged write");
-  result.summary = findings.count() > 0 ? fmt::format("{} of {} were confirmed by too few nodes, or by the wrong ones",
-                                                      findings.count(), writes)
-                   : judged > 0 ? fmt::format("every acknowledged write was confirmed by W nodes ({} checked)", judged)
-                                : "no reply named the nodes that store a write";
+  result.summary =
+      findings.count() > 0
+          ? fmt::format("the write quorum had too few nodes, or the wrong ones, for {} of {}", findings.count(), writes)
+      : judged > 0 ? fmt::format("every acknowledged write reached its write quorum ({} checked)", judged)
+                   : "no reply named the nodes that store a write";
   findings.move_into(result);
   return result;
 }

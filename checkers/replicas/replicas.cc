@@ -257,7 +257,7 @@ std::string describe_version(const Value& version) {
     return fmt::format("{} x {} (tag {})", version["quantity"].integer(), item.string(), tag.string());
   }
   if (version["seq"].is_int()) {
-    return fmt::format("client {}'s subtotal +{}/-{} as of its update #{}", version["id"].string(),
+    return fmt::format("{1} up and {2} down from client {0} (version {3})", version["id"].string(),
                        version["plus"].integer(), version["minus"].integer(), version["seq"].integer());
   }
   if (!version["value"].is_null()) return to_json(version["value"]);
@@ -296,7 +296,7 @@ std::string where_held(const History& history, std::string_view key, std::string
     if (holds) holders += (holders.empty() ? "" : ", ") + dump.node;
   }
   if (!dumped) return "";
-  return fmt::format(" Dumps taken before the final reads show it on {}.", holders.empty() ? "no replica" : holders);
+  return fmt::format(" Just before the final reads, it was stored on {}.", holders.empty() ? "no replica" : holders);
 }
 
 }  // namespace checkers

@@ -93,10 +93,10 @@ Result check_routing(const CheckerInput& input) {
   const int64_t compared = std::ssize(shared);
   result.evidence = {{"epochs", static_cast<int64_t>(first.size())}, {"epochs compared between nodes", compared}};
   result.conclude({"epochs that several nodes reported", compared});
-  result.summary = findings.count() > 0 ? count(findings.count(), "contradiction")
-                   : compared > 0
-                       ? fmt::format("the nodes had the same routing table in each of {}", count(compared, "epoch"))
-                       : "no two nodes reported the same epoch";
+  result.summary =
+      findings.count() > 0 ? "the nodes' routing tables contradict each other in " + count(findings.count(), "case")
+      : compared > 0       ? fmt::format("the nodes had the same routing table in each of {}", count(compared, "epoch"))
+                           : "no two nodes reported the same epoch";
   findings.move_into(result);
   return result;
 }

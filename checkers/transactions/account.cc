@@ -171,7 +171,11 @@ std::string Account::summary() const {
   for (const auto& [name, count] : counts_) found.push_back(count == 1 ? name : fmt::format("{} ({})", name, count));
   const std::vector<Model> left = standing_.strongest(), open = standing_.open();
   std::string text;
-  if (!found.empty()) {
+  if (!found.empty() && findings_.count() == 0 && !standing_.is_open(asked_)) {
+    text = fmt::format(": {} holds, and allows the anomalies that were found: {}. They rule out {}", name_of(asked_),
+                       join(found), names_of(standing_.weakest_broken()));
+    if (!left.empty()) text += "; the history still satisfies " + names_of(left);
+  } else if (!found.empty()) {
     text = fmt::format(": {}. That rules out {}", join(found), names_of(standing_.weakest_broken()));
     if (!left.empty()) text += "; the history still satisfies " + names_of(left);
     if (left.empty() && open.empty()) text += "; no model holds";

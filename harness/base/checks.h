@@ -43,8 +43,8 @@ Checked check_name(std::string_view what, std::string_view name, const Table& ta
 }
 
 inline Checked check_range(std::string_view what, int64_t value, int64_t least, int64_t most) {
-  if (value < least) return tl::unexpected(fmt::format("{} {} is less than {}", what, value, least));
-  if (value > most) return tl::unexpected(fmt::format("{} {} exceeds {}", what, value, most));
+  if (value < least) return tl::unexpected(fmt::format("{0} must be at least {2}, not {1}", what, value, least));
+  if (value > most) return tl::unexpected(fmt::format("{0} must be at most {2}, not {1}", what, value, most));
   return {};
 }
 

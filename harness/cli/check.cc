@@ -242,8 +242,10 @@ int check_command(CheckFlags flags, const std::string& junit) {
   print_subject(terminal, facts, history, judgement, flags, read - began, judged - read);
   // The verdict of a whole run is as brief as the run printed it.
   const bool is_run = !history.test.promises.empty();
-  const Detail detail = is_run && flags.checkers.empty() && !flags.verbose ? Detail::kBrief : Detail::kFull;
-  if (is_run && detail == Detail::kFull) print_promises(terminal, history.test.promises, history.test);
+  const Detail detail = flags.verbose                      ? Detail::kFull
+                        : is_run && flags.checkers.empty() ? Detail::kBrief
+                                                           : Detail::kFigures;
+  if (is_run && detail != Detail::kBrief) print_promises(terminal, history.test.promises, history.test);
   if (flags.report) {
     const auto zero = clock_zero(recorded_results(flags.history));
     const auto stories = tell_witnesses(history, judgement, flags.history, zero);

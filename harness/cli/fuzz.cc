@@ -81,7 +81,7 @@ void add_challenge_flags(CLI::App& app, FuzzFlags& f) {
   };
   TestFlags& test = f.challenge;
   add("--node-count", test.node_count, "COUNT",
-      "number of nodes; with --bin, it also names the nodes n0, n1, … and runs them as Maelstrom would (default: "
+      "number of nodes; Maelstrom nodes (--bin) are then named n0, n1, … (default: "
       "random)")
       ->check(from_one_to(kMaxNodes));
   add("--rate", test.rate, "RATE", "total operations per second (default: random)");

@@ -416,11 +416,10 @@ times, and counts as failing if any of those runs fails. The final schedule runs
   const auto choose = [&f](ShrinkFlags::World world) { return [&f, world] { f.world = world; }; };
   app.add_flag_callback("--real", choose(ShrinkFlags::World::kReal),
                         "use real processes even if the run also fails in simulation");
-  app.add_flag_callback(
-         "--sim", choose(ShrinkFlags::World::kSimulated),
-         "try to shrink in simulation first, even if the run used real processes started from a target file")
+  app.add_flag_callback("--sim", choose(ShrinkFlags::World::kSimulated),
+                        "try the simulator first, which is faster, even for a run on real processes")
       ->excludes("--real");
-  app.add_option("--repeats", f.repeats, "with real processes: attempts to reproduce the failure with each candidate")
+  app.add_option("--repeats", f.repeats, "how often to try each smaller schedule on real processes")
       ->type_name("COUNT")
       ->capture_default_str()
       ->check(CLI::Range(1, 100));

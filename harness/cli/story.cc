@@ -143,8 +143,7 @@ CarryOut add_story(CLI::App& app) {
   app.add_option("--witness", f.witness,
                  "which violation to explain: 1 is the first, 2 the second, and so on (default: 1)")
       ->type_name("NUMBER");
-  app.add_option("--checker", f.checker, "choose the violation to explain only from those that this checker found")
-      ->type_name("NAME");
+  app.add_option("--checker", f.checker, "explain a violation that this checker found")->type_name("NAME");
   app.add_flag("--all", f.all, "show up to 200 rows for a violation instead of 25");
   app.add_option("--html", f.html, "also write an HTML page with a diagram")->type_name("FILE");
   app.add_flag("--json", f.json, "print the story as JSON");

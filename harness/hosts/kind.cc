@@ -21,7 +21,7 @@ std::string why_not_simulated(nemesis::FaultEvent::Action action) {
     case Id::kTruncateFile:
     case Id::kBeginCustom:
     case Id::kEndCustom:
-      return fmt::format("only real hosts can do {}", nemesis::to_string(action));
+      return fmt::format("the simulator cannot inject the fault {}: run without --sim", nemesis::to_string(action));
     default:
       return "";
   }

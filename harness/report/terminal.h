@@ -15,7 +15,8 @@ namespace harness {
 
 enum class Colour { kNone, kBold, kDim, kGreen, kRed, kYellow, kCyan };
 
-enum class Detail { kBrief, kFull };  // how much a run prints: kBrief by default, kFull with -v
+// How much is printed: kBrief for a run, kFigures for an imported history, and kFull with -v.
+enum class Detail { kBrief, kFigures, kFull };
 
 class Terminal {
  public:

@@ -38,7 +38,7 @@ Look look_of(Verdict verdict) {
     case Verdict::kUnknown:
       return {"?", "unknown", Colour::kYellow};
     case Verdict::kReported:
-      return {"·", "reported", Colour::kDim};
+      return {"·", "measured", Colour::kDim};
   }
   return {};
 }
@@ -101,7 +101,7 @@ void print_result(Terminal& terminal, const checkers::Result& result, const std:
   const std::string summary = on_one_line(result.summary);
   print_row(terminal, lossy ? kAllowedLoss : look_of(result.verdict), name,
             shortened ? first_clauses(summary, terminal.width() - kTextColumn) : summary);
-  if (detail == Detail::kBrief || result.evidence.empty()) return;
+  if (detail != Detail::kFull || result.evidence.empty()) return;
   terminal.print_line(pad("", kTextColumn) + terminal.paint(Colour::kDim, wrap(evidence_text(result.evidence),
                                                                                kTextColumn, terminal.width())));
 }
@@ -132,8 +132,8 @@ void print_others(Terminal& terminal, const Finding& finding, const checkers::Te
   if (!finding.others.empty()) terminal.print_line("\n  On the same keys or operations:");
   for (const checkers::Result* other : finding.others) {
     const checkers::Witness& witness = other->witnesses.front();
-    const std::string line = fmt::format("{} {} too ({}): {}.", shown_name(other->checker, test),
-                                         other->verdict == Verdict::kInvalid ? "is violated" : "saw an anomaly",
+    const std::string line = fmt::format("The {} checker {} too ({}): {}.", shown_name(other->checker, test),
+                                         other->verdict == Verdict::kInvalid ? "found a violation" : "saw an anomaly",
                                          witness.anomaly, conclusion_of(witness));
     terminal.print_line("     " + wrap(on_one_line(line), 5, terminal.width()));
   }
@@ -142,9 +142,11 @@ void print_others(Terminal& terminal, const Finding& finding, const checkers::Te
 void print_witnesses(Terminal& terminal, const checkers::Result& result, const std::string& name) {
   const bool invalid = result.verdict == Verdict::kInvalid;
   const int width = terminal.width();
-  heading(terminal, fmt::format("{} {}", name, invalid ? "is violated" : "saw an anomaly, but reached no verdict"));
+  heading(terminal, fmt::format("The {} checker {}", name,
+                                invalid ? "found a violation" : "saw an anomaly, but reached no verdict"));
   if (!result.promise.empty())
-    terminal.print_line("  " + terminal.paint(Colour::kDim, wrap("promise: " + result.promise, 2, width)));
+    terminal.print_line("  " +
+                        terminal.paint(Colour::kDim, wrap("It checks this promise: " + result.promise, 2, width)));
   constexpr int kShown = 2;  // how many example violations to print; the report and results.json have more
   int number = 0;
   for (const checkers::Witness& witness : result.witnesses) {
@@ -192,11 +194,11 @@ void print_judgement(Terminal& terminal, const checkers::Judgement& judgement, c
                      const checkers::TestInfo& test, Detail detail, const std::string& sentence) {
   heading(terminal, "Verdict");
   for (const checkers::Result& result : judgement.results) {
-    const bool is_table = result.checker == "stats" || (result.checker == "availability" && detail == Detail::kFull);
+    const bool is_table = result.checker == "stats" || (result.checker == "availability" && detail != Detail::kBrief);
     if (is_table && result.verdict == Verdict::kReported && !result.details.map().empty()) continue;
     print_result(terminal, result, shown_name(result.checker, test), detail);
   }
-  if (detail == Detail::kFull) print_operations_table(terminal, judgement);
+  if (detail != Detail::kBrief) print_operations_table(terminal, judgement);
   // Details of "unknown" verdicts are shown only if no checker found a violation.
   const bool any_invalid = judgement.verdict == Verdict::kInvalid;
   if (any_invalid && !sentence.empty()) {

@@ -84,7 +84,7 @@ Checked check_cart_layout(const RunSettings& s) {
 
 Checked check_rate(double rate) {
   if (std::isnan(rate)) return tl::unexpected(std::string("rate nan is not a number"));
-  if (rate < 0) return tl::unexpected(fmt::format("rate {} is less than 0", rate));
+  if (rate < 0) return tl::unexpected(fmt::format("rate must be at least 0, not {}", rate));
   if (rate > 1e6) return tl::unexpected(fmt::format("rate {} exceeds 1000000", rate));
   return {};
 }
@@ -135,7 +135,7 @@ tl::expected<int, std::string> parse_concurrency(const std::string& text, int no
   auto [rest, error] = std::from_chars(text.data(), text.data() + text.size(), number);
   std::string_view unit(rest, static_cast<size_t>(text.data() + text.size() - rest));
   if (error == std::errc::result_out_of_range || number > kMaxConcurrency) {
-    return tl::unexpected(fmt::format("concurrency {} exceeds {}", text, kMaxConcurrency));
+    return tl::unexpected(fmt::format("concurrency must be at most {1}, not {0}", text, kMaxConcurrency));
   }
   if (error != std::errc() || !(unit.empty() || unit == "n") || number < 1) {
     return tl::unexpected(

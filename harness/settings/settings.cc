@@ -46,8 +46,10 @@ tl::expected<void, std::string> validate(const RunSettings& settings, const Syst
 }
 
 Checked check_time(std::string_view what, Millis value, Millis least, Millis most) {
-  if (value < least) return tl::unexpected(fmt::format("{} {} is less than {}", what, to_flag(value), to_flag(least)));
-  if (value > most) return tl::unexpected(fmt::format("{} {} exceeds {}", what, to_flag(value), to_flag(most)));
+  if (value < least)
+    return tl::unexpected(fmt::format("{0} must be at least {2}, not {1}", what, to_flag(value), to_flag(least)));
+  if (value > most)
+    return tl::unexpected(fmt::format("{0} must be at most {2}, not {1}", what, to_flag(value), to_flag(most)));
   return {};
 }
 

@@ -105,7 +105,7 @@ void Audit::on_copy_kept(int node, std::string_view request) {
     if (has_on_disk(node, *copy)) return;
     known = true;
   }
-  if (known) broke_(node, "acknowledged a copy of a write that is not on its disk");
+  if (known) broke_(node, "acknowledged a replicated write before storing it on its disk");
 }
 
 // Returns true if the replicated write is on the node's disk, either in the key's record or in a hint. A hint counts

@@ -256,7 +256,7 @@ void Quorums::on_answer(int node, const node::Words& request, const std::string&
   if (!is_on_quorum(write)) std::for_each(sent.begin(), recent, add_copy);
   if (!is_on_quorum(write)) {
     return broke_(node, reads ? "answered a linearizable read with a value that is not stored on a majority"
-                              : "acknowledged a write that fewer than W of its N replicas store");
+                              : "acknowledged a write although fewer than W of the key's N replicas had stored it");
   }
   // Keep checking the write, unless every disk that had it was lost before the acknowledgement.
   if (!lost(write)) acknowledged_[write.key.bytes].push_back(std::move(write));

@@ -1,7 +1,9 @@
 #include "harness/systems/all.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <unistd.h>
+#include "harness/base/nearest.h"
 
 #include <functional>
 #include <map>
@@ -68,10 +70,11 @@ tl::expected<std::unique_ptr<System>, std::string> make_system(std::string_view 
   if (const auto shipped = shipped_targets(); shipped.contains(name))
     return make_program_target(shipped.find(name)->second);
   if (!target_file_of(name).empty()) return make_program_target(name);
-  std::string known;
-  for (const SystemInfo& system : all_systems()) known += (known.empty() ? "" : ", ") + std::string(system.name);
-  for (const auto& [shipped, path] : shipped_targets()) known += ", " + shipped;
-  return tl::unexpected(fmt::format("unknown target \"{}\": choose from {}, or name a file NAME.toml", name, known));
+  std::vector<std::string> known;
+  for (const SystemInfo& system : all_systems()) known.emplace_back(system.name);
+  for (const auto& [shipped, path] : shipped_targets()) known.push_back(shipped);
+  return tl::unexpected(fmt::format("unknown target \"{}\": choose from {}, or name a file NAME.toml{}", name,
+                                    fmt::join(known, ", "), did_you_mean(name, known)));
 }
 
 fs::path target_file_of(std::string_view name) {

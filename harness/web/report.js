@@ -129,7 +129,7 @@ function resultRow(result) {
   return h(
     "tr",
     {},
-    h("td", { class: `sign ${look}` }, `${sign} ${allowed ? "allowed" : result.verdict}`),
+    h("td", { class: `sign ${look}` }, `${sign} ${allowed ? "allowed" : result.verdict.replace("reported", "measured")}`),
     h("th", { scope: "row" }, nameOf(result.checker)),
     h(
       "td",

@@ -86,7 +86,7 @@ DECLARATIONS: dict[str, tuple[str, list[Store]]] = {
         Store("forgets-all", 'promises = "linearizable"', f"--workload lin-kv {KILL}", VALID, "lost their data: n1 at"),
         Store("drops-writes", "", f"--workload g-set {KILL}", INVALID, "lost addition"),
         Store("never-recovers", "", f"--workload g-set {KILL}", INVALID, "no recovery"),
-        Store("compares-nothing-after-restart", "", f"--workload lin-kv {KILL}", INVALID, "linearizable is violated"),
+        Store("compares-nothing-after-restart", "", f"--workload lin-kv {KILL}", INVALID, "The linearizable checker found a violation"),
     ]),
     "survives-no-power-loss": ("survives_power_loss = false", [
         Store("forgets-last", ONE, f"--workload g-set {POWER}", VALID, "lost their data: n1 at"),

@@ -153,12 +153,14 @@ TEST(Schedule, AnEmptyFileHasNoFaults) { EXPECT_TRUE(parse_schedule("")->faults.
 
 TEST(Schedule, ErrorsNameTheLineAndWhatWasExpected) {
   EXPECT_EQ(error_of("# x\n@1.200 heal"),
-            "line 2: \"@1.200\" is not a time: expected @SECONDS.MILLISECONDSs, as in @1.500s");
+            "line 2: \"@1.200\" is not a time: a line begins with @ and its time in seconds, as in @1.500s");
   EXPECT_EQ(error_of("@1.2345s heal"),
-            "line 1: \"@1.2345s\" is not a time: expected @SECONDS.MILLISECONDSs, as in @1.500s");
-  EXPECT_EQ(error_of("@-1s heal"), "line 1: \"@-1s\" is not a time: expected @SECONDS.MILLISECONDSs, as in @1.500s");
-  EXPECT_EQ(error_of("@99999999999999999999s heal"),
-            "line 1: \"@99999999999999999999s\" is not a time: expected @SECONDS.MILLISECONDSs, as in @1.500s");
+            "line 1: \"@1.2345s\" is not a time: a line begins with @ and its time in seconds, as in @1.500s");
+  EXPECT_EQ(error_of("@-1s heal"),
+            "line 1: \"@-1s\" is not a time: a line begins with @ and its time in seconds, as in @1.500s");
+  EXPECT_EQ(
+      error_of("@99999999999999999999s heal"),
+      "line 1: \"@99999999999999999999s\" is not a time: a line begins with @ and its time in seconds, as in @1.500s");
   EXPECT_EQ(
       error_of("@1s explode n1"),
       "line 1: \"explode\" is not an action: expected one of partition, heal, drop-acks, pass-acks, cut-clients, "
@@ -179,7 +181,7 @@ TEST(Schedule, ErrorsNameTheLineAndWhatWasExpected) {
   EXPECT_EQ(error_of("@1s kill-ackers 1000"), "line 1: kill-ackers: expected a number of nodes, at most 999");
   EXPECT_EQ(error_of("@1s partition"), "line 1: partition: expected the name of its shape");
   EXPECT_EQ(error_of("@1s partition halves n1|n2"),
-            "line 1: a partition needs at least one link to cut: expected from>to");
+            "line 1: a partition needs a name and at least one link to cut, as in: partition some n1>n2 n2>n1");
   EXPECT_EQ(error_of("@1s partition halves n1>n2 n3"), "line 1: \"n3\" is not a link to cut: expected from>to");
   EXPECT_EQ(error_of("@1s partition halves n1>n2>n3"), "line 1: \"n1>n2>n3\" is not a link to cut: expected from>to");
   EXPECT_EQ(error_of("@1s partition halves n1>"), "line 1: \"n1>\" is not a link to cut: expected from>to");

@@ -123,7 +123,7 @@ class Short(Case):
     def test_a_lost_write_is_told_once_and_by_the_plainest_checker(self) -> None:
         (self.folder / "given.txt").write_text(LOST_WRITE)
         said = self.harness("run --sim --schedule given.txt")
-        self.assertRegex(said, "siblings is violated promise.* 1. lost write .* On the same keys or operations: quorum-reads is violated too")
+        self.assertRegex(said, "siblings checker found a violation It checks.* 1. lost write .* On the same keys or operations: quorum-reads is violated too")
         self.assertEqual(said.count("Let A ="), 1, said)
         self.assertEqual(self.report()["findings"][0][:2], ["siblings", "quorum-reads"])
         sentence = json.loads(self.harness("story --json"))["sentence"]

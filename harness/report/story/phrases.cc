@@ -259,9 +259,9 @@ std::string past_of_fault(const Event& event, size_t all) {
     case Effect::kPaused:
       return fmt::format("{} {} paused", who, was);
     case Effect::kDiskLost:
-      return fmt::format("the disk of {} was lost", who);
+      return fmt::format("the data of {} was wiped", who);
     case Effect::kRepliesLost:
-      return fmt::format("{} began to lose replies to clients", who);
+      return fmt::format("replies from {} to clients began to be dropped", who);
     case Effect::kJoins:
       return who + (failed ? " failed to join" : " began to join");
     case Effect::kLeaves:

@@ -108,7 +108,9 @@ void add_origins(Selection& s, const checkers::KeyOperations& of_key) {
     for (const Operation* other : origin->operations) {
       if (std::find(s.chosen.begin(), s.chosen.end(), other) == s.chosen.end()) s.chosen.push_back(other);
     }
-    if (!origin->conclusion.empty() && explained.insert(checkers::to_json(operation->result())).second)
+    // The sentence and the proof already give the sum of a counter.
+    if (!origin->conclusion.empty() && origin->sum.empty() &&
+        explained.insert(checkers::to_json(operation->result())).second)
       s.conclusions.push_back(origin->conclusion);
   }
   std::sort(s.chosen.begin(), s.chosen.end(), [](const auto* a, const auto* b) { return a->invoked < b->invoked; });

@@ -1,7 +1,7 @@
 // The sentence with which a story begins: what was acknowledged, what was read instead, and why.
 //
-// What follows a colon is a reason, and comes from the nodes' logs or messages. Faults are only named, after a
-// semicolon, because no record says that a fault was the cause.
+// A reason comes from the nodes' logs or messages. Faults are only named, in
+// brackets, because no record says that a fault was the cause.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -79,12 +79,14 @@ class Sentence {
     clauses.reserve(faults.size());
     for (const checkers::Event* each : faults)
       clauses.push_back(past_of_fault(*each, draft_.background.nodes.size()) + at(each->time));
-    const char* lead = draft_.faults_came_before ? "; earlier, " : "; ";
-    if (!clauses.empty()) return lead + checkers::join(clauses, ", and ");
+    if (!clauses.empty()) {
+      return fmt::format(" ({} fault{}: {})", draft_.faults_came_before ? "earlier" : "injected",
+                         clauses.size() > 1 ? "s" : "", checkers::join(clauses, ", and "));
+    }
     // Only the history of a run is known to record all faults.
     const std::vector<FaultBand>& bands = draft_.background.bands;
     const bool none = bands.empty() || bands.front().from->time > draft_.last_time();
-    return none && !draft_.history.test.promises.empty() ? "; no fault had been injected" : "";
+    return none && !draft_.history.test.promises.empty() ? " (no fault had been injected)" : "";
   }
 
  private:
@@ -93,8 +95,10 @@ class Sentence {
 
   // "the write of 3 to x was acknowledged at 1.200 s"
   std::string outcome(const Operation& write) const {
-    const std::string name = set_off(name_of(write), write.argument());
     const std::string& f = write.f();
+    const checkers::Value& member = write.argument()["member"];
+    const std::string name = f == "add" && member.is_string() ? checkers::excerpt(to_json(member))
+                                                              : set_off(name_of(write), write.argument());
     const std::string noun = f == "add" ? "addition" : f == "append" || f == "enqueue" ? f : "write";
     const std::string it = f == "remove" ? fmt::format("the {}{}", name, of_key(" from "))
                                          : fmt::format("the {} of {}{}", noun, name, of_key(" to "));
@@ -138,7 +142,7 @@ class Sentence {
     const std::string sum = origin == draft_.selection.wrong.end() ? "" : origin->second.sum;
     if (missed == nullptr)
       return fmt::format("the updates{} add up to {}, but {}", of_key(" of "), sum, observed(read));
-    return fmt::format("{}, but {}, which omits that addition{}", outcome(*missed), observed(read),
+    return fmt::format("{}, but {}, without that addition{}", outcome(*missed), observed(read),
                        sum.empty() ? "" : fmt::format(" (expected: {})", sum));
   }
 
@@ -166,11 +170,14 @@ class Sentence {
     if (is_read(operation) && operation.ok()) return observed(operation);
     const int64_t process = operation.invocation->process;
     const char* ended = operation.ok() ? "succeeded" : operation.failed() ? "failed" : "got no definite answer";
-    if (!operation.ok() && draft_.subject.found == "malformed answer") ended = "got that response";
+    if (!operation.ok() && draft_.subject.found == "malformed answer") ended = "received it";
     if (const std::string text = operation.ok() ? on_kafka_log(operation) : ""; !text.empty())
       return fmt::format("process {}'s {}", process, text);
     if (operation.f() == "echo" && !operation.ok()) return fmt::format("process {}'s echo request {}", process, ended);
     if (operation.f() == "txn") {
+      if (const checkers::List& steps = operation.result().list();
+          operation.final() && operation.ok() && steps.size() == 1 && steps[0].list().size() == 3)
+        return fmt::format("the final read returned {}", text_of(steps[0].list()[2]));
       return fmt::format("process {}'s transaction {} {}", process, steps_of(operation, draft_.subject.key),
                          operation.ok() ? "committed" : ended);
     }
@@ -204,7 +211,7 @@ class Sentence {
     return "";
   }
 
-  // The checker's conclusion, and the evidence for it in brackets.
+  // The checker's conclusion, and the evidence for it.
   std::string by_the_proof() const {
     const Subject& subject = draft_.subject;
     const std::string conclusion = subject.conclusion.empty() ? subject.found : subject.conclusion;
@@ -226,7 +233,9 @@ class Sentence {
       if (!others.empty() && draft_.reason.empty()) evidence.push_back(did(*others.back()));
       evidence.push_back(did(*read));
     }
-    return evidence.empty() ? conclusion : fmt::format("{} ({})", conclusion, checkers::join(evidence, ", and "));
+    if (evidence.empty()) return conclusion;
+    return fmt::format(fmt::runtime(draft_.reason.empty() ? "{}: {}" : "{} ({})"), conclusion,
+                       checkers::join(evidence, ", and "));
   }
 
   const Draft& draft_;

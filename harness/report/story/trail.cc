@@ -19,6 +19,11 @@ void conclude(Draft& draft, const std::string& text) {
 
 std::string the_write(const Trail& trail) { return trail.trace.removal() ? "the removal" : "the write"; }
 
+std::string logs_show(const Trail& trail) {
+  return fmt::format("the nodes' logs show that process {}'s {}{}", trail.trace.write().invocation->process,
+                     trail.trace.removal() ? "" : "write of ", trail.trace.name());
+}
+
 // A write that no log shows was thrown away at once, or was not yet stored when its nodes went down.
 std::string never_stored(Draft& draft, const Trail& trail) {
   const Operation& write = trail.trace.write();
@@ -26,7 +31,7 @@ std::string never_stored(Draft& draft, const Trail& trail) {
   const bool whole_carts = draft.history.test.merge == "union" || draft.history.test.merge == "last-write-wins";
   if (!trail.trace.readable() || (trail.trace.removal() && whole_carts)) return "";
   if (!write.ok()) return "no node had stored " + the_write(trail);
-  conclude(draft, whose(trail.trace) + " was acknowledged, but no node had stored it");
+  conclude(draft, logs_show(trail) + " was acknowledged, but never stored");
   draft.clues.clocks = true;
   for (const std::string& node : write.acks()) {
     const bool handled = std::ranges::any_of(trail.life.changes, [&](const Change& change) {
@@ -144,7 +149,7 @@ std::string state_behind_the_read(const Draft& draft, const Trail& trail) {
   std::vector<std::string> having = read->acks();
   std::erase_if(having, [&](const std::string& node) { return !holds(trail.before_read, node); });
   if (having.empty()) {
-    return fmt::format("the read was answered by {}, and {}", all_of(read->acks()),
+    return fmt::format("that read used the copies on {}, and {}", all_of(read->acks()),
                        why_absent(trail.before_read, read->acks(), {}, the_write(trail)));
   }
   return fmt::format("{} had stored the write, and took part in the read", all_of(having));
@@ -165,18 +170,18 @@ std::string tell_fate(Draft& draft, const Trail& trail) {
   const std::string it = whose(trail.trace), &key = draft.subject.key;
   std::string at_the_read = state_behind_the_read(draft, trail);
   if (holders.empty() && hints.empty() && !trail.loss.empty()) {
-    conclude(draft, fmt::format("{} is no longer stored on any node: {}", it, trail.loss));
+    conclude(draft, fmt::format("{} is no longer stored on any node: {}", logs_show(trail), trail.loss));
     return trail.loss + ", and no node kept a copy";
   }
   if (!without.empty()) {
     const std::string why = why_absent(trail.copies, without, hints, the_write(trail));
-    const std::string where = holders.empty() ? "on no replica of " + key
-                                              : fmt::format("on {}, and not on {}, which should hold this key",
-                                                            all_of(holders), all_of(without));
+    const std::string where = holders.empty()
+                                  ? "on no replica of " + key
+                                  : fmt::format("on {}, but missing from {}", all_of(holders), all_of(without));
     const bool is_cited =
         draft.selection.cited.empty() || std::ranges::count(draft.selection.cited, &trail.trace.write()) > 0;
-    conclude(draft, fmt::format("{}{} is {}: {}", is_cited ? "" : "the nodes' logs explain another missing write; ", it,
-                                where, why));
+    if (is_cited || draft.story.conclusions.empty())
+      conclude(draft, fmt::format("{} is {}: {}", logs_show(trail), where, why));
     return at_the_read.empty() ? why : at_the_read;
   }
   if (const Operation* winner = trail.trace.removal() ? nullptr : hidden_by(draft, trail)) {

@@ -390,6 +390,9 @@ void read_guarantees(Fields& top, TargetFile& target) {
 std::string read(const toml::table& table, TargetFile& target) {
   Fields top(table, "");
   std::string start = "together";
+  if (table["nodes"].is_table()) top.refuse("nodes", "there is no such section; did you mean [node]?");
+  if (top.has("workload") && !table["workload"].is_table())
+    top.refuse("workload", "there is no such field; did you mean workloads?");
   top.text("name", target.name);
   top.number("nodes", 1, kMostNodes, target.nodes);
   top.words("workloads", target.workloads);

@@ -155,8 +155,8 @@ class Operations(Case):
             self.expect(code, f"op,key,value,call,return\nput,k,1,1,2\nappend,k,2,3,4\nget,k,1{seen},5,6")
 
     def test_a_refusal_shows_a_good_line(self) -> None:
-        self.expect(REFUSED, '{"what": 1}\n', 'a good line: {"process":0,"f":"put"')
-        self.expect(REFUSED, "{:f :read}\n", "a good line: {:process 0")
+        self.expect(REFUSED, '{"what": 1}\n', 'example of a valid line: {"process":0,"f":"put"')
+        self.expect(REFUSED, "{:f :read}\n", "example of a valid line: {:process 0")
         for cells, why in (("5,4", "h:2:1: the operation ends at 4"), (",4", "no start"), ("1,2,3", "4 cells"),
                            ("1.7E+18,1.7E+18", "rounded"), ("1/2/2026,", "a time must be"), ('"1,2', "quote"),
                            ("1,2026-01-31T12:00:00", "all numbers")):
