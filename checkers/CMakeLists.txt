@@ -36,6 +36,7 @@ add_library(checkers STATIC
   common/disturbances.cc
   common/effects.cc
   common/exemptions.cc
+  common/left_out.cc
   common/explain.cc
   common/lag.cc
   judge/judge.cc

@@ -81,7 +81,8 @@ Parsed parse_partition(FaultEvent event, const Words& words) {
   }
   if (event.cuts.empty() && !is_placeholder(event.shape, event))
     return tl::make_unexpected(
-        "a partition needs a name and at least one link to cut, as in: partition some n1>n2 n2>n1");
+        "a partition needs a name and at least one link to cut, as in: partition my-split n1>n2 (which drops messages "
+        "from n1 to n2)");
   return event;
 }
 

@@ -64,19 +64,19 @@ class Faults {
 
   // The node's side of the partition or, if the partition has no sides, how many nodes it still reaches.
   NetworkPlace place(const std::string& node) const {
-    if (partition_.is_null()) return {"whole network", "no partition: the nodes"};
+    if (partition_.is_null()) return {"whole network", "without a partition, the nodes"};
     const std::string shape = partition_["shape"].is_string() ? partition_["shape"].string() : "partition";
     for (const Value& side : partition_["sides"].list()) {
       const std::vector<std::string> members = strings(side);
       if (std::find(members.begin(), members.end(), node) != members.end()) {
         // From five nodes on, only the middle of a bridge is alone on its side.
-        const char* alone = shape != "bridge"    ? ": the isolated node"
-                            : nodes_.size() >= 5 ? ": the node that reaches both sides"
-                                                 : ": the sides with one node";
+        const char* alone = shape != "bridge"    ? "the isolated node"
+                            : nodes_.size() >= 5 ? "the node that reaches both sides"
+                                                 : "the sides with one node";
         return {fmt::format("{}: side of {} of {}", shape, members.size(), nodes_.size()),
-                members.size() == 1
-                    ? shape + alone
-                    : fmt::format("{}: the side with {} of {} nodes", shape, members.size(), nodes_.size())};
+                members.size() == 1 ? fmt::format("during the partition \"{}\", {}", shape, alone)
+                                    : fmt::format("during the partition \"{}\", the side with {} of {} nodes", shape,
+                                                  members.size(), nodes_.size())};
       }
     }
     // The nodes that are cut off from `node`. A cut in either direction keeps requests from being answered.
@@ -87,8 +87,9 @@ class Faults {
       if (ends.size() == 2 && ends[1] == node) apart.insert(ends[0]);
     }
     const size_t reached = nodes_.size() - std::min(nodes_.size(), apart.size());
-    return {fmt::format("{}: node that reaches {} of {}", shape, reached, nodes_.size()),
-            fmt::format("{}: nodes that can reach {} of {} nodes", shape, reached, nodes_.size())};
+    return {
+        fmt::format("{}: node that reaches {} of {}", shape, reached, nodes_.size()),
+        fmt::format("during the partition \"{}\", nodes that can reach {} of {} nodes", shape, reached, nodes_.size())};
   }
 
  private:
@@ -285,8 +286,9 @@ Result check_availability(const CheckerInput& input) {
       witness.anomaly = "unavailable";
       witness.events = std::move(refused);
       witness.explanation = fmt::format(
-          "{} of {} operations were answered ({}), but {:.4g} % were required: {}. This report lists {}.", all.answered,
-          all.all, percent(all.answered, all.all), *history.test.require_availability * 100, join(shares, "; "),
+          "{} of {} operations were answered ({}), but {:.4g} % were required. In detail, {}. This report lists {}.",
+          all.answered, all.all, percent(all.answered, all.all), *history.test.require_availability * 100,
+          join(shares, "; "),
           all.all - all.answered > static_cast<int64_t>(kUnansweredShown) ? "some of the unanswered operations"
                                                                           : "the unanswered operations");
       result.witnesses.push_back(std::move(witness));

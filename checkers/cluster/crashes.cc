@@ -38,7 +38,7 @@ std::string explained(const NodeExit& exit) {
   const std::string how = exit.signal != 0 ? fmt::format("was killed by signal {}", exit.signal)
                                            : fmt::format("exited with code {}", exit.code);
   if (exit.expected && !exit.report.empty())
-    return fmt::format("Node {} ran until the harness stopped it at {}, but its log says: {}", exit.node,
+    return fmt::format("Node {} did not crash (the harness stopped it at {}), but its log says: \"{}\"", exit.node,
                        seconds(exit.time), exit.report);
   return fmt::format("Node {} {} at {}, {}.{}", exit.node, how, seconds(exit.time),
                      exit.expected ? "when the harness stopped it" : "although the harness had not killed it",

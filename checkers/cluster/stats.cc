@@ -66,7 +66,7 @@ Result check_stats(const CheckerInput& input) {
   std::string never;
   for (auto& [f, counts] : by_f) {
     if (counts.ok == 0) {
-      never += fmt::format("; no {} succeeded", f);
+      never += fmt::format("no {0} succeeded, so the operation \"{0}\" was not tested; ", f);
       if (asked && ok > 0 && all_seen)
         findings.add([&input, &name = f, &seen = counts] {
           const Operation& first = input.sweep.at(seen.first);
@@ -85,7 +85,7 @@ Result check_stats(const CheckerInput& input) {
     result.leave_out("whether failed cas operations should have succeeded", by_f["cas"].fail);
   if (input.history.test.has(kNoFinalReads) && by_f.contains("txn"))
     result.leave_out("the durability of commits, because there are no final reads", by_f["txn"].ok);
-  if (ok > 0) result.summary += never;
+  if (ok > 0) result.summary.insert(0, never);
   if (!never.empty() && !input.history.test.workload.empty())
     result.doubt(
         "look in the report for why one kind of operation never succeeded; if it was rarely tried, raise --time-limit");

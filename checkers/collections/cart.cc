@@ -311,10 +311,10 @@ void CartChecker::check_removed_members(const KeyOperations& key) {
       return make_witness(
           "lost removal", {&add, &remove, &read},
           fmt::format("Let A = {}, B = {}, C = {}. Every addition of {} (A is the last) was acknowledged{} before B "
-                      "began. B happened before C ({}). Yet C still shows {}.{}",
+                      "began, so B had to remove it. B happened before C ({}). Yet C still shows {}.{}",
                       describe_with_end(add), describe_with_end(remove), describe_read_of(entry.first, read),
-                      entry.first, by_same_node ? " by B's node " + remove.node() : "", before("B", remove, "C", read),
-                      entry.first, merges_.no_cause_of_return(add, read)));
+                      entry.first, by_same_node ? " by " + remove.node() + ", the node that B went through," : "",
+                      before("B", remove, "C", read), entry.first, merges_.no_cause_of_return(add, read)));
     });
   }
 }
@@ -377,7 +377,7 @@ std::string example(const List& named) {
   if (named.empty()) return "";
   const Value& first = named.front();
   const std::string& member = first["member"].string();
-  return fmt::format(", for example {} in \"{}\" (event {})",
+  return fmt::format(", for example {} in \"{}\" (added at event {})",
                      member.empty() ? with_quantity(first["item"].string(), first["quantity"].integer()) : member,
                      first["key"].string(), first["event"].integer());
 }
@@ -404,7 +404,8 @@ void CartChecker::summarize() {
     result_.summary = "no final read succeeded";
   } else if (judged_ == 0) {
     result_.summary =
-        "nothing was checked: every addition was unacknowledged, or a removal or a fault could explain its absence";
+        "nothing was checked: no addition had to survive (each was unacknowledged, possibly removed, or on a wiped "
+        "node)";
   } else {
     result_.summary = lost_of(lost_, judged_, "addition");
     if (!lost_judged && lost_ > 0 && violations_.count() == 0) {
@@ -424,8 +425,7 @@ void CartChecker::summarize() {
                         : fmt::format(" (expected with {}){}", expected_of("union"), example(returned_names_)));
   }
   if (!returned_judged && violations_.count() > 0)
-    result_.summary += fmt::format("; merging by {1} cannot explain {0} of these anomalies", violations_.count(),
-                                   expected_of("union"));
+    result_.summary += fmt::format("; although the store merges by {1}, that cannot explain {0}", count(violations_.count(), "case"), expected_of("union"));
   exemptions_.move_into(result_);
   if (dishonest_.count() > 0)
     result_.summary += fmt::format("; reads showed {} wrong {} (never added, duplicated, or with a wrong quantity)",

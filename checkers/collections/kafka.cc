@@ -162,7 +162,7 @@ Result check_kafka(const CheckerInput& input) {
     result.summary += fmt::format("; checked only until {}, when a node lost its in-memory state", seconds(*killed));
   } else if (unjudged > 0) {
     result.summary +=
-        fmt::format("; {} could not be checked, because no final poll read that far", count(unjudged, "other message"));
+        fmt::format("; the final polls did not reach {}, so a loss there would not show", count(unjudged, "message"));
   }
   if (const int64_t others = findings.count() - lost; others > 0)
     result.summary += fmt::format("; sends, polls and commits disagree about offsets in {}", count(others, "case"));

@@ -354,14 +354,14 @@ void GrowingSets::summarize() {
   findings_.move_into(result_);
   result_.summary =
       all_reads_ == 0 ? "no read succeeded"
-                      : fmt::format("{} stable, {} lost, {} never read", count(stable_, "element"), lost_, never_read_);
+                      : fmt::format("{} stable, {} lost{}", count(stable_, "element"), lost_, never_read_ == 0 ? "" : fmt::format(", {} more never read", never_read_));
   if (unexpected_ + duplicates_ > 0)
     result_.summary += fmt::format("; {} unexpected, {} duplicated", unexpected_, duplicates_);
   if (unexpected_ > 0 && !input_.options.initial && input_.history.test.workload.empty())
     result_.summary += "; if the set was not empty at first, list its elements with --initial";
   if (strong_ && result_.verdict != Verdict::kUnknown)
     result_.summary += findings_.count() > 0
-                           ? fmt::format("; not linearizable: {}", count(findings_.count(), "violation"))
+                           ? fmt::format("; in {}, reads were not linearizable", count(findings_.count(), "case"))
                            : "; linearizable";
 }
 

@@ -32,7 +32,7 @@ std::string describe_with_node(const Operation& operation) {
   renamed.invocation = &call;
   std::string text = describe(renamed) + (operation.node().empty() ? "" : " through " + operation.node());
   if (const Value& oldest = operation.result()["compacted"]; oldest.is_int())
-    text += fmt::format(", which had compacted everything before revision {}", oldest.integer());
+    text += fmt::format(" (that node had compacted only the revisions below {})", oldest.integer());
   return text;
 }
 
@@ -125,7 +125,7 @@ class WatchedKey {
 
   void report_shared_revision(const KeyChange& a, const KeyChange& b) {
     feed_.report("two writes at one revision", fmt::format("Two changes of {} have revision {}", name_, a.revision),
-                 *a.by, b.by, fmt::format("A reports {}, and B reports {}", in_words(a), in_words(b)));
+                 *a.by, b.by, fmt::format("According to A it is {}, but according to B it is {}", in_words(a), in_words(b)));
   }
 
   // An event that an unanswered write explains becomes a known change. Returns false after a violation.
@@ -146,7 +146,7 @@ class WatchedKey {
     if (event.value.is_null()) deletion.operation = is_new ? next_open_deletion() : known->second.by;
     Write& write = event.value.is_null() ? deletion : writes_[to_json(event.value)];
     if (write.operation == nullptr || write.operation->invoked > event.by->returned)
-      return wrong("event from nowhere", "which no operation explains", nullptr,
+      return wrong("event from nowhere", "although no client had made such a change", nullptr,
                    "No operation that began before A returned can have made that change");
     if (write.operation->failed())
       return wrong("event of a failed write", "although that write was reported as failed", write.operation,

@@ -13,7 +13,7 @@ std::string a_watch_of(const std::string& key) { return "A watch of " + excerpt(
 
 std::string in_words(const KeyChange& change) {
   const std::string what = change.value.is_null() ? "deletion" : "write of " + excerpt(to_json(change.value));
-  return fmt::format("the {} at revision {}", what, change.revision);
+  return fmt::format("{} {} at revision {}", change.value.is_null() ? "a" : "the", what, change.revision);
 }
 
 int64_t Watch::last_revision() const {
@@ -90,8 +90,8 @@ void ChangeFeed::check_gaps(const Watch& watch, const Delivered& delivered) {
     if (!watch.covers(change.key) || delivered.contains({change.revision, change.key})) continue;
     return report("missing event", fmt::format("{} skipped {}", a_watch_of(change.key), in_words(change)),
                   *watch.operation, change.by,
-                  fmt::format("B {} that change. A covered revisions {} to {}, but left it out",
-                              change.by->f() == "watch" ? "delivered" : "made", after + 1, last));
+                  fmt::format("B {} revision {}. A watched revisions {} to {}, but never delivered it",
+                              change.by->f() == "watch" ? "delivered" : "created", change.revision, after + 1, last));
   }
 }
 

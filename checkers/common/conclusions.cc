@@ -19,7 +19,7 @@ constexpr struct {
     {"lost write", "An acknowledged write to {} is lost."},
     {"lost record|lost message", "An entry of {} is lost."},
     {"lost transaction", "A committed write to {} is lost."},
-    {"lost transfer", "The balances are wrong, as if an acknowledged transfer were lost."},
+    {"lost transfer", "The balances are wrong, as if acknowledged transfers were lost."},
     {"failed transfer kept", "The balances are wrong, as if a failed transfer had taken effect."},
     {"returned item|lost removal", "An element that was removed from {} has come back."},
     {"applied twice", "An operation on {} took effect more than once."},
@@ -65,7 +65,7 @@ constexpr struct {
     {"more homes than replicas", "More than N different nodes acted as replicas of {} when they acknowledged writes."},
     {"two tables of one epoch", "The same epoch has two different routing tables."},
     {"epoch went back", "A node went back to an older routing table."},
-    {"key is refused|no recovery", "At the end of the run, the store rejects or ignores all requests for {}."},
+    {"key is refused|no recovery", "At the end of the run, no node serves {}."},
     {"malformed answer|malformed range", "The store sent a malformed response."},
     {"another answer", "The reply to an echo request differs from the message that was sent."},
     {"duplicate id", "The same id was given out twice."},
@@ -96,8 +96,7 @@ constexpr struct {
     {"G1b", "A transaction read an intermediate state of another."},
     {"G1c", "Some transactions depend on each other in a cycle."},
     {"G-single-item", "A transaction missed a write that it had to see."},
-    {"G-nonadjacent-item|G2-item",
-     "Some transactions each missed a write of another, so no serial order explains them."},
+    {"G-nonadjacent-item|G2-item", "Some transactions missed each other's writes, so no serial order explains them."},
     {"fractured-read", "A transaction saw only a part of what another wrote."},
     {"causality-violation", "A transaction saw an effect, but missed its cause."},
     {"dirty-update", "A transaction updated a value that a failed transaction had written."},
@@ -108,8 +107,7 @@ constexpr struct {
 
 std::string conclusion_of(const Witness& witness) {
   std::string_view anomaly = witness.anomaly;
-  if (anomaly == "no recovery" && witness.key == "echo")
-    return "At the end of the run, the store rejects or ignores all requests.";
+  if (anomaly == "no recovery" && witness.key == "echo") return "At the end of the run, no node serves requests.";
   for (const std::string_view order : {"-process", "-realtime"}) {
     if (anomaly.ends_with(order)) anomaly.remove_suffix(order.size());
   }

@@ -25,7 +25,7 @@ std::string percent(int64_t part, int64_t whole) {
 std::string count(int64_t n, std::string_view noun) { return fmt::format("{} {}{}", n, noun, n == 1 ? "" : "s"); }
 
 std::string lost_of(int64_t lost, int64_t all, std::string_view noun) {
-  if (lost == 0) return fmt::format("no {} was lost ({} checked)", noun, all);
+  if (lost == 0) return fmt::format("no {} was lost ({} checked)", noun, count(all, noun));
   return fmt::format("{} of {} {} lost", lost, count(all, noun), lost == 1 ? "was" : "were");
 }
 
@@ -83,6 +83,7 @@ std::string describe(const Operation& operation) {
     when = fmt::format("events {} and {}", began.index, operation.completion->index);
     if (timed) when += fmt::format(", {} to {}", seconds(began.time), seconds(operation.completion->time));
   }
+  if (began.f == "assign") what += ", which fetches the committed offsets";
   if (began.key.empty() || began.f == "echo") {
     return fmt::format("process {}'s {}{}{} ({})", began.process, operation.final() ? "final " : "", began.f, what,
                        when);

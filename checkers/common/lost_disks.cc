@@ -14,7 +14,7 @@ namespace {
 
 // The longest time that a node may need to write its in-memory data back to a storage server that came back empty. If
 // the node exits within this time, its data counts as lost.
-constexpr Nanos kWriteBack = std::chrono::seconds(5);
+constexpr Nanos kWriteBackTime = std::chrono::seconds(5);
 // The longest time that a starting node needs to load its data. This includes waiting for its previous process to stop.
 constexpr Nanos kStarted = std::chrono::seconds(10);
 
@@ -106,7 +106,7 @@ LostDisks::LostDisks(const History& history, const std::vector<const Event*>& fa
   // An emptied storage server counts as a lost disk, unless its node stayed up long enough to write the data back from
   // memory.
   for (const auto& [since, node] : emptied) {
-    const Nanos written = done_after(faults_of[node], since, Effect::kStorageBack, kWriteBack);
+    const Nanos written = done_after(faults_of[node], since, Effect::kStorageBack, kWriteBackTime);
     std::optional<Nanos> before;  // the node's last exit before its storage server was emptied
     for (const Nanos end : ends[node]) {
       if (end < since) before = end;

@@ -17,7 +17,7 @@ inline Witness seen_too_early(std::string anomaly, const Operation& read, const 
   return make_witness(
       std::move(anomaly), {&read},
       fmt::format(
-          "Let A = {}. A shows {} at event {}, but no operation that could have written it began before event {}.",
+          "Let A = {}. A returned {} too early: A ended at event {}, and the first write of it began only at event {}.",
           describe_with_end(read), what, read.returned, first.invoked));
 }
 

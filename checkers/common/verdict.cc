@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "checkers/common/left_out.h"
 #include "checkers/explain.h"
 
 namespace checkers {
@@ -88,22 +89,6 @@ void Result::leave_out(std::string what, int64_t count) {
   if (count > 0) left_out.push_back({std::move(what), count});
 }
 
-// `what` is the name of a field in results.json. Some of these names do not say what is counted.
-static std::string describe_left_out(const std::string& what, int64_t number) {
-  if (what == "missing elements on nodes that were not drained")
-    return fmt::format("the loss of {}: never dequeued, but perhaps still on a node that was not drained",
-                       count(number, "enqueued element"));
-  if (what.starts_with("nodes that answered no final read")) return "the final data of " + what;
-  if (what.starts_with("exits and error reports caused"))
-    return fmt::format("whether nodes keep running on a failing or damaged disk: {} ignored for that reason",
-                       count(number, "node failure"));
-  if (what.starts_with("the order of elements")) return what;
-  if (what.starts_with("whether failed cas")) return fmt::format("{}: {}", what, count(number, "operation"));
-  if (what.starts_with("whether reads")) return fmt::format("{}: {}", what, count(number, "read"));
-  if (what.find("nodes accept writes") != std::string::npos) return fmt::format("{}: {}", what, count(number, "node"));
-  return fmt::format("{}: {}", what, number);
-}
-
 std::vector<std::string> not_tested(const Judgement& judgement) {
   std::vector<std::string> lines;
   for (const Result& result : judgement.results) {
@@ -125,7 +110,7 @@ std::vector<std::string> allowed(const Judgement& judgement) {
       kinds.push_back(witness.anomaly);
       const std::string some =
           assumed > 0 && assumed < number ? fmt::format(" ({} with an assumed cause)", assumed) : "";
-      lines.push_back(fmt::format("{}{}{} {}", count(number, witness.anomaly), some,
+      lines.push_back(fmt::format("{}{}{} {}", describe_exempted(witness.anomaly, number), some,
                                   number == 1 ? ":" : "; for example,", witness.explanation));
     }
   }

@@ -153,7 +153,7 @@ void CounterChecker::report_final(const CounterHistory& counter, const Operation
     }
     text += off == 0 ? "." : fmt::format(", which is too {} by {}.", off < 0 ? "low" : "high", std::abs(off));
     if (in_dump)
-      text += fmt::format(" A replica has counted {0} up and {1} down, but clients sent {2} up and {3} down.",
+      text += fmt::format(" On one replica the increments total {0} and the decrements {1}; the updates that did not fail total {2} and {3}.",
                           in_dump->up, std::abs(in_dump->down), must.up + may.up, std::abs(must.down + may.down));
     text += guess.words;
     if (const Operation* missing = off != 0 && fault.shortage ? unheld(counter, read, off < 0) : nullptr) {
@@ -417,13 +417,14 @@ void CounterChecker::summarize() {
   } else {
     result_.summary = fmt::format(
         "{} the updates ({} acknowledged, {} of unknown outcome)",
-        findings_.count() == 0 ? "final values match" : count(findings_.count(), "value") + " did not match",
+        findings_.count() == 0 ? "final values match" : count(findings_.count(), "read") + " did not match",
         acknowledged_, indeterminate_);
   }
   findings_.move_into(result_);
   if (findings_.count() > 0 && lost_ + doubled_ > 0)
     result_.summary += fmt::format(": {} too low, {} too high", lost_, doubled_);
-  if (unread_keys_ > 0) result_.summary += fmt::format("; {} had no final read", count(unread_keys_, "counter"));
+  if (unread_keys_ > 0 && final_reads_ > 0)
+    result_.summary += fmt::format("; {} had no final read", count(unread_keys_, "counter"));
 }
 
 }  // namespace

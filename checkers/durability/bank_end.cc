@@ -143,11 +143,10 @@ class BankEnd {
         run = run_that_makes(cause.transfers, plus({}, plus(plus(shown, expected_, -1), *some, -1), cause.sign));
       if (!run) continue;
       witness.anomaly = ++fitting == 1 ? cause.anomaly : "wrong balance";
-      const std::string which = run->length == 1
-                                    ? describe_with_end(*run->first) + ","
-                                    : fmt::format("the {} {} transfers, starting with {} and ending with {},",
-                                                  run->length, run->first->failed() ? "failed" : "acknowledged",
-                                                  describe(*run->first), describe(*run->last));
+      const std::string which = run->length == 1 ? describe_with_end(*run->first) + ","
+                                                 : fmt::format("{} of the {} transfers, from {} to {},", run->length,
+                                                               run->first->failed() ? "failed" : "acknowledged",
+                                                               describe(*run->first), describe(*run->last));
       witness.explanation +=
           fmt::format(" The balances {}fit if {} {}.", fitting > 1 ? "also " : "", which, cause.words);
       witness.events.push_back(run->first->invoked);

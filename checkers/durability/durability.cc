@@ -31,7 +31,8 @@ std::string durability_summary(const DurabilityTally& tally) {
   if (tally.final_reads == 0) return "no final read succeeded";
   if (tally.acknowledged == 0) return "no write was acknowledged";
   if (tally.judged == 0)
-    return "nothing was checked: every write was unacknowledged, or a later write or a fault could explain its absence";
+    return "nothing was checked: no write had to survive (each was unacknowledged, possibly overwritten, or on a wiped "
+           "node)";
   if (bank) {
     return fmt::format("the final balances {} {}", tally.findings.count() == 0 ? "follow from" : "contradict",
                        count(tally.judged, "acknowledged transfer"));
@@ -41,11 +42,10 @@ std::string durability_summary(const DurabilityTally& tally) {
     summary +=
         "; the lost writes belong to " + count(static_cast<int64_t>(tally.losers.size()), "committed transaction");
   if (tally.lost_in_places > 0)
-    summary += fmt::format("; for {} of the lost writes, some nodes still return them and others do not",
-                           tally.lost_in_places);
+    summary += fmt::format("; {} of the writes are missing on some nodes, though present on others", tally.lost_in_places);
   if (tally.lost_as_expected > 0) {
     summary = (tally.lost > 0 ? summary + "; another " : "") + lost_of(tally.lost_as_expected, tally.judged, "write") +
-              ", which is allowed because replicas are not promised to catch up";
+              ", which is allowed: this store does not promise that writes reach the replicas that were read";
   }
   if (const int64_t others = tally.findings.count() - tally.lost; others > 0)
     summary += fmt::format("; final reads showed {} that should not be there", count(others, "value"));

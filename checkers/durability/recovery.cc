@@ -92,9 +92,8 @@ Witness unanswered_witness(const std::string& key, const KeyRecovery& recovery, 
     const std::string node = read->node() + ": ", error = excerpt(read->field("error").string());
     errors.push_back(error.starts_with(node) ? error : node + error);
   }
-  std::string text =
-      fmt::format("Let A = {}. It began {} {}, and still no node answered the request successfully ({}).",
-                  describe(*failures.front()), duration(waited), heal.since, join(errors, "; "));
+  std::string text = fmt::format("Let A = {}. It began {} {}, and still every node failed to answer it (errors: {}).",
+                                 describe(*failures.front()), duration(waited), heal.since, join(errors, "; "));
   if (const Operation* release = recovery.last_release()) {
     text += fmt::format(" The lock should have been free since {}.", describe_with_end(*release));
     failures.push_back(release);
@@ -115,8 +114,8 @@ Witness read_only_witness(const Event& probe, Heal heal) {
   witness.anomaly = "writes are refused";
   witness.events = {probe.index};
   witness.explanation = fmt::format(
-      "The store accepts no writes at the end of the run. All keys could be read, but writes were "
-      "retried on every node until {} {}, and none was acknowledged. The last \"{}\" got these errors: {}.",
+      "The store accepts no writes at the end of the run. All keys could be read, but no node acknowledged a write. "
+      "Writes were still failing {} {}. The last \"{}\" got these errors: {}.",
       duration(probe.time - heal.time), heal.since, probe.value["f"].string(), join(errors, "; "));
   return witness;
 }
@@ -270,8 +269,8 @@ Result check_recovery(const CheckerInput& input) {
     constexpr size_t kNamed = 5;
     std::vector<std::string> first;
     for (size_t i = 0; i < std::min(kNamed, named.size()); ++i) first.push_back(key_in_words(named[i].string()));
-    result.summary = fmt::format("no node answered for {} of {}: {}{}", unanswered, count(answered + unanswered, "key"),
-                                 join(first), named.size() > kNamed ? ", …" : "");
+    result.summary = fmt::format("{} of {} could not be read through any node at the end of the run: {}{}", unanswered,
+                                 count(answered + unanswered, "key"), join(first), named.size() > kNamed ? ", …" : "");
     note_excuse();
   } else if (const Event* probe = refused_write(input)) {
     result.summary = fmt::format("{} could still be read at the end of the run, but no node accepted a write",

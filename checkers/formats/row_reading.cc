@@ -20,8 +20,7 @@ constexpr ReadingFlagHelp kReadingFlags[] = {
     {"columns", "NAMES",
      "the names of the columns of a CSV file that has no header, such as process,operation,key,value,start,end"},
     {"field", "ROLE=PATH",
-     "which field of the history holds the key, start, end, output, etc., such as key=Input.Key or "
-     "duration=latency_ms; key= means that there is no key"},
+     "read ROLE (key, start, end, output, …) from the field PATH of each record, as in start=t0; use \"--field key=\" if records have no key"},
     {"ignore", "PATH",
      "ignore this field in every row of the history, such as meta.trace_id; or input-of-reads, if reads carry an "
      "unused value"},

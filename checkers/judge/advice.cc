@@ -13,8 +13,8 @@ std::string advice_for(const CheckerInput& input, const Result& result) {
     return "tell the harness the history's data type with --model, or choose another checker with --checker (see "
            "harness list checkers)";
   if (input.history.test.workload.empty())
-    return "record a history in which reads follow acknowledged writes, or name its data type with --model or "
-           "--checker";
+    return "if the data type was not recognised, name it with --model; otherwise record a history in which reads "
+           "follow acknowledged writes";
   if (input.history.phase_time(kCutShort)) return "run the test again and let it finish";
   if (input.history.lateness > kStarved) return kAdviceForBusyMachine;
   if (std::ranges::none_of(all, [](const Operation& each) { return each.ok() && !each.final(); })) {

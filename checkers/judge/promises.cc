@@ -74,7 +74,7 @@ Promise convergence_row(const TestInfo& test, const Promises& promises) {
   }
   return {"convergence", Status::kPromised,
           fmt::format("{:.3g} s after the workload and any faults have ended, every written key has {} identical "
-                      "replicas, and no update is left behind on another node",
+                      "replicas, and no other node holds an update that these replicas lack",
                       in_seconds(test.convergence_limit), promises.replicas)};
 }
 
@@ -191,7 +191,7 @@ std::string limit_of_writes(const TestInfo& test, const Promises& promises) {
   const int64_t survived = promises.guarantees.spare_disks(nodes_of(test));
   if (promises.foreign && kills && survived == 0) return kUntilAKill;
   if (promises.foreign) {
-    return fmt::format(" (promised only until {} or more have {})", count(survived + 1, "node"),
+    return fmt::format(" (this holds while fewer than {} have {})", count(survived + 1, "node"),
                        kills ? "been killed, since nodes keep nothing on disk" : "lost their disks");
   }
   return fmt::format(", as long as at most W-1 = {} of the nodes that acknowledged it {}; other writes are not checked",
@@ -334,7 +334,8 @@ Promises::Promises(const TestInfo& test)
       std::string("every read shows only additions that a client attempted, each once and with the correct ") +
           (bag == "set" ? "member" : "quantity")};
 
-  const std::string once = identified ? "once" : "at most once per attempt (the store cannot recognise a retry)";
+  const std::string once =
+      identified ? "once" : "once (or once more for each retry, since this store does not deduplicate)";
   counter_total = {"counter", Status::kPromised,
                    finals_complete ? "the final value is the sum of all acknowledged increments and any subset of the "
                                      "indeterminate ones, each counted " +

@@ -45,7 +45,7 @@ std::string wrong_answer_of(const linear::Violation& violation, const Translatio
     if (!wrong->texts.empty()) return end_of_text(wrong->texts[number]);
     if (number == 0) return is_lock ? "free" : "nothing";
     if (number > translation.values.size()) return "held";  // a mutex does not record its holder
-    return (is_lock ? "held by " : "") + excerpt(to_json(translation.values[number - 1]));
+    return (is_lock ? "held by owner " : "") + excerpt(to_json(translation.values[number - 1]));
   };
   std::vector<std::string> possible;
   for (const linear::Value value : wrong->possible) possible.push_back(name(value));
@@ -60,7 +60,7 @@ std::string wrong_answer_of(const linear::Violation& violation, const Translatio
   const std::string it = !key.empty() ? fmt::format("\"{}\"", excerpt(key)) : is_lock ? "the lock" : "the key";
   const std::string who = fmt::format("Process {}'s {}", reader.invocation->process, reader.f());
   if (is_lock) {
-    return fmt::format("{} found {} {} at event {}, when it could only have been {}. ", who, it, name(wrong->found),
+    return fmt::format("{} found {} {} at event {}, when it must have been {}. ", who, it, name(wrong->found),
                        reader.returned, either);
   }
   const std::string state = either == "nothing"             ? "only have been empty"

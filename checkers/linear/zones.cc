@@ -320,9 +320,7 @@ Finding Register::forked(uint32_t one, uint32_t other) const {
   add_proofs({one, other}, cast);
   const Letters letters(operations_, cast);
   return {"value replaced twice", letters.cast(),
-          fmt::format("{} both started from the same old value, as if neither had seen the other. With {} that is "
-                      "impossible: whichever came second had to start from the result of the first.{}",
-                      letters.list({a, b}), made_by_, shown(letters, {one, other}))};
+          fmt::format("{} both succeeded from the same state, as if the other had not happened. But whichever came second had to see the effect of the first.{}", letters.list({a, b}), shown(letters, {one, other}))};
 }
 
 Finding Register::circular(uint32_t cluster) const {
@@ -427,14 +425,11 @@ Finding Register::contradiction(uint32_t x, uint32_t y) const {
     return before.returned < after.called && after.returned < at(of_old.last_called).called;
   };
   const bool is_stale = stale(x, of_x, y) || stale(y, of_y, x);
-  const auto of_one_value = [&](const Ends& block) {
-    return fmt::format("the value of {}{}", letters.list({block.first_over, block.last_called}), made(block));
-  };
+  const bool is_x_first = at(of_x.first_over).returned <= at(of_y.first_over).returned;
+  const Ends &old = is_x_first ? of_x : of_y, &fresh = is_x_first ? of_y : of_x;
   return {is_stale ? "stale read" : "new value, then old", letters.cast(),
-          fmt::format("{2}, so the key changed from {0} to {1}. And {3}, so it also changed the other way. That is "
-                      "impossible, because each value was written only once.{4}",
-                      of_one_value(of_x), of_one_value(of_y), letters.before(of_x.first_over, of_y.last_called),
-                      letters.before(of_y.first_over, of_x.last_called), shown(letters, to_show))};
+          fmt::format("{0}, so {1}'s value had replaced {2}'s. The new value{3} was in place before {4} ({5}). Yet {4} has {2}'s old value{6}, which nobody wrote again.{7}",
+   letters.before(old.first_over, fresh.last_called), letters.of(fresh.last_called), letters.of(old.first_over), made(fresh), letters.of(old.last_called), letters.before(fresh.first_over, old.last_called), made(old), shown(letters, to_show))};
 }
 
 }  // namespace

@@ -186,8 +186,8 @@ void CartReads::judge_shown(const Operation& read, std::string_view tag, Missed&
   tally_.findings.add([&] {
     return make_witness(
         "stale read", {addition->operation, &removal, &read},
-        fmt::format("Let A = {}, B = {}, C = {}. B removed A's addition (tag {}), B happened before C, because {}, and "
-                    "C had to reflect it, because {}; yet C shows {}.{}",
+        fmt::format("Let A = {}, B = {}, C = {}. B removed A's addition (tag {}), and happened before C ({}). So C had "
+                    "to see the removal, because {}. Yet C still shows the tag {}.{}",
                     describe_with_end(*addition->operation), describe_with_end(removal), describe_with_end(read), tag,
                     before("B", removal, "C", read), why_read_must_see(read, removal, input_), tag,
                     merges_.no_cause_of_return(*addition->operation, read)));
@@ -215,12 +215,12 @@ void CartReads::judge_shown_item(const Operation& read, std::string_view item) {
     tally_.findings.add([&] {
       return make_witness(
           "stale read", {last, removal, &read},
-          fmt::format("Let A = {}, B = {}, C = {}. A is the last addition of {}, and all additions of that item "
-                      "happened before B, because {}; B removed every addition that it saw, and happened before C, "
-                      "because {}; and each operation had to reflect the earlier ones, because {}; yet C shows {}.{}",
-                      describe_with_end(*last), describe_with_end(*removal), describe_with_end(read), item,
-                      before("A", *last, "B", *removal), before("B", *removal, "C", read),
-                      why_read_must_see(read, *removal, input_), item, merges_.no_cause_of_return(*last, read)));
+          fmt::format(
+              "Let A = {}, B = {}, C = {}. A is the last addition of {}. It happened before B ({}), so B had to remove "
+              "it. B happened before C ({}), so C had to see the removal, because {}. Yet C still shows {}.{}",
+              describe_with_end(*last), describe_with_end(*removal), describe_with_end(read), item,
+              before("A", *last, "B", *removal), before("B", *removal, "C", read),
+              why_read_must_see(read, *removal, input_), item, merges_.no_cause_of_return(*last, read)));
     });
     return;
   }

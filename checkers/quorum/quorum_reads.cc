@@ -62,7 +62,7 @@ std::string why_read_must_see(const Operation& read, const Operation& write, con
   if (!quorums_overlap(read, write, promises.replicas)) {
     if (input.history.test.nodes.size() == 1) return "the store has only one node, so no replica can lag";
     if (promises.guarantees.copies == 1) return "the store keeps one copy of each key, and no fault was active";
-    return fmt::format("no fault was active, and the store's settle time ({}, settle_seconds) had passed",
+    return fmt::format("no fault was active, and the target file allows replicas to lag by only {} (settle_seconds)",
                        duration(input.history.test.convergence_limit));
   }
   if (promises.black_box && promises.guarantees.linearizable()) return "the store promises to be linearizable";
@@ -107,7 +107,7 @@ Result check_quorum_reads(const CheckerInput& input) {
     result.summary = fmt::format("{} answered", count(tally.reads, "read"));
   }
   if (const int64_t wrong = tally.findings.count(); wrong > 0) {
-    result.summary += fmt::format("; {} missed a write that had to be visible", count(wrong, "read"));
+    result.summary = fmt::format("{} missed a write that had to be visible", count(wrong, "read"));
     if (wrong < tally.stale) result.summary += " (other reads were stale too, but were allowed to be)";
   } else if (tally.stale > 0) {  // `stale` does not count final reads
     result.summary += fmt::format(", {} of {} stale ({})", tally.stale,

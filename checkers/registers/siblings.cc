@@ -189,14 +189,13 @@ void SiblingsChecker::check_returned(const RegisterHistory& history) {
           std::find(successor.parents.begin(), successor.parents.end(), sibling) != successor.parents.end();
       const Operation& later = *successor.operation;
       findings_.add([&] {
-        return make_witness(
-            "superseded value returned", {write.operation, &later, read->operation},
-            fmt::format("Let A = {}, B = {}, C = {}. Then A came before B, because B's context covered {}, and B "
-                        "happened before C, because {}; yet C returned A's value.",
-                        describe_with_end(*write.operation), describe_with_end(later),
-                        describe_with_end(*read->operation),
-                        direct ? "A's value" : "a value that was in turn built on A's",
-                        before("B", later, "C", *read->operation)));
+        return make_witness("superseded value returned", {write.operation, &later, read->operation},
+                            fmt::format("Let A = {}, B = {}, C = {}. B's client had seen {}, so B replaced it. B "
+                                        "happened before C ({}). Yet C returned A's value.",
+                                        describe_with_end(*write.operation), describe_with_end(later),
+                                        describe_with_end(*read->operation),
+                                        direct ? "A's value" : "a value that was in turn built on A's",
+                                        before("B", later, "C", *read->operation)));
       });
     }
   }
@@ -239,13 +238,15 @@ void SiblingsChecker::summarize() {
     result_.conclude({"reads of written keys", reads_of_written_},
                      !input_.promises.guarantees.linearizable() && !input_.history.test.workload.empty());
     result_.summary = findings_.count() == 0
-                          ? fmt::format("{} returned only values that clients wrote", count(reads_, "read"))
+                          ? fmt::format("{} returned only values that clients wrote{}", count(reads_, "read"),
+                                        result_.verdict == Verdict::kReported ? " (for information)" : "")
                           : fmt::format("{} checked", count(reads_, "read"));
   } else if (final_reads_ == 0) {
     result_.summary = "no final read succeeded";
   } else if (judged_ == 0) {
     result_.summary =
-        "nothing was checked: every write was unacknowledged, or a later write or a fault could explain its absence";
+        "nothing was checked: no write had to survive (each was unacknowledged, possibly overwritten, or on a wiped "
+        "node)";
   } else {
     result_.conclude({"writes that had to be there at the end", judged_}, complete());
     result_.summary =

@@ -230,9 +230,8 @@ Witness Convergence::differing_witness(const KeyCopies& key, const KeyAgreement&
       if (!has) witness.replicas.push_back(dump->node);
     }
     explanation += fmt::format(
-        "The {} ended at {}, and the harness compared the replicas at {}. By then {} nodes should have held equal "
-        "copies of \"{}\", yet only {} did: {}.",
-        what_ended(input_), seconds(healed(stage)), seconds(stage.time), needed, key.key, found.holders,
+        "The {} ended at {}, and the harness compared the replicas at {}. By then the {} replicas of \"{}\" should have been equal. This is what all nodes held: {}.",
+        what_ended(input_), seconds(healed(stage)), seconds(stage.time), needed, key.key,
         who_holds_what(key, stage.dumps));
   } else {
     witness.anomaly = "update held aside";
@@ -423,7 +422,7 @@ void Convergence::describe_time(const Stage& stage) {
   if (equal_since != nullptr && differing_.count() == 0 && result_.verdict != Verdict::kUnknown) {
     const Nanos took = equal_since->time - heal;
     result_.details.set("converged_after_ns", static_cast<int64_t>(took.count()));
-    result_.summary += broken_.count() > 0 ? "; otherwise the replicas" : ",";
+    result_.summary += broken_.count() > 0 ? "; apart from that, the replicas" : ",";
     result_.summary += fmt::format(" converged {} after the {} ended", duration(took), what_ended(input_));
     if (first->differing > 0) result_.summary += fmt::format(" ({} differed at first)", count(first->differing, "key"));
   }
@@ -492,8 +491,8 @@ void Convergence::judge(const Stage& stage) {
   }
   if (broken_.count() > 0) {
     broken_.move_into(result_);
-    result_.summary += fmt::format("; replicas held {} (never written by a client, or altered by a restart)",
-                                   count(broken_.count(), "wrong version"));
+    result_.summary += fmt::format("; replicas held {} (never written, or altered by a restart)",
+                                   count(broken_.count(), "unexpected value"));
   }
 }
 

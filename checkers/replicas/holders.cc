@@ -54,8 +54,7 @@ bool names_any_holders(const CheckerInput& input) {
 
 Result check_holders(const CheckerInput& input) {
   Result result = result_of("holders",
-                            "a write is acknowledged only after W different nodes have it on disk; in strict and lin "
-                            "mode, only the key's N replicas count");
+                            "a write is acknowledged only after W different nodes have it on disk; with --strict or --lin, these must be among the key's N replicas");
   Findings findings;
   int64_t judged = 0, strict = 0;
   const bool homes_stay = !members_change(input);
@@ -105,11 +104,10 @@ Result check_holders(const CheckerInput& input) {
   result.evidence = {{"acknowledged writes", judged}, {"of which strict", strict}};
   result.conclude({"acknowledged writes", judged});
   const std::string writes = count(judged, "acknowledged write");
-  result.summary =
-      findings.count() > 0
-          ? fmt::format("the write quorum had too few nodes, or the wrong ones, for {} of {}", findings.count(), writes)
-      : judged > 0 ? fmt::format("every acknowledged write reached its write quorum ({} checked)", judged)
-                   : "no reply named the nodes that store a write";
+  result.summary = findings.count() > 0
+                       ? fmt::format("{} of {} did not reach W of the key's replicas", findings.count(), writes)
+                   : judged > 0 ? fmt::format("every acknowledged write reached its write quorum ({} checked)", judged)
+                                : "no reply named the nodes that store a write";
   findings.move_into(result);
   return result;
 }

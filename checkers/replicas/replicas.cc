@@ -257,7 +257,7 @@ std::string describe_version(const Value& version) {
     return fmt::format("{} x {} (tag {})", version["quantity"].integer(), item.string(), tag.string());
   }
   if (version["seq"].is_int()) {
-    return fmt::format("{1} up and {2} down from client {0} (version {3})", version["id"].string(),
+    return fmt::format("a subtotal of +{1} -{2} for session {0}, version {3}", version["id"].string(),
                        version["plus"].integer(), version["minus"].integer(), version["seq"].integer());
   }
   if (!version["value"].is_null()) return to_json(version["value"]);

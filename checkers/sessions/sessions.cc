@@ -50,9 +50,8 @@ std::string Sessions::why_older(const SessionFlaw& flaw) const {
   int64_t latest = history_.writes[read.write].happened;
   for (uint32_t k = 0; k < read.more_count; ++k)
     latest = std::max(latest, history_.writes[history_.siblings[read.more + k]].happened);
-  return fmt::format(
-      "{} R returned is older than W: it had been written by event {}, and W did not begin until event {}",
-      read.more_count == 0 ? "what" : "all that", latest, write(flaw.write).invoked);
+  return fmt::format("{} R found is older than W: it was written no later than event {}, and W began at event {}",
+                     read.more_count == 0 ? "the value that" : "each value that", latest, write(flaw.write).invoked);
 }
 
 // Returns the earliest read (by time of return) that saw the write `number`, or null.

@@ -168,7 +168,8 @@ void Account::count_entries() {
 
 std::string Account::summary() const {
   std::vector<std::string> found;
-  for (const auto& [name, count] : counts_) found.push_back(count == 1 ? name : fmt::format("{} ({})", name, count));
+  for (const auto& [name, count] : counts_)
+    found.push_back(count == 1 ? name : fmt::format("{} ({} times)", name, count));
   const std::vector<Model> left = standing_.strongest(), open = standing_.open();
   std::string text;
   if (!found.empty() && findings_.count() == 0 && !standing_.is_open(asked_)) {
@@ -178,7 +179,7 @@ std::string Account::summary() const {
   } else if (!found.empty()) {
     text = fmt::format(": {}. That rules out {}", join(found), names_of(standing_.weakest_broken()));
     if (!left.empty()) text += "; the history still satisfies " + names_of(left);
-    if (left.empty() && open.empty()) text += "; no model holds";
+    if (left.empty() && open.empty()) text += " and all stronger levels";
   } else if (!left.empty()) {
     text = ": the history satisfies " + names_of(left);
   }

@@ -40,8 +40,8 @@ std::string end_of(const Value& value) {
 std::string first_difference(const List& one, const List& other) {
   const auto [mine, theirs] = std::ranges::mismatch(one, other);
   if (mine == one.end() || theirs == other.end()) return "";
-  return fmt::format(": element {} is {} in the first, and {} in the second", mine - one.begin() + 1, text_of(*mine),
-                     text_of(*theirs));
+  return fmt::format(": at position {}, the first has the value {}, and the second has the value {}",
+                     mine - one.begin() + 1, text_of(*mine), text_of(*theirs));
 }
 
 // Builds the text of a proof. It names the transactions A, B …, and tracks which of their reads and writes are
@@ -276,7 +276,7 @@ class Reason {
         if (read == kNone || same == kNone || !write.write || write.key != step.key) continue;
         const std::string shows = proof_.read(reader, read);
         proof_.step(writer, same);
-        return fmt::format("{} misses {}, and {} had read the same value before it wrote", shows,
+        return fmt::format("{} misses {} ({} read the same value, and then overwrote it)", shows,
                            proof_.write(write.what), proof_.letter(writer));
       }
     }

@@ -316,7 +316,7 @@ CarryOut add_check(CLI::App& app) {
       ->required(false)
       ->check(why_no_name)
       ->description(
-          "a history file, the folder of a run or a search, or - for standard input (default: the newest "
+          "a history file, a results folder of harness run or fuzz, or - for standard input (default: the newest "
           "in store/)");
   app.add_option("--checker", f.checkers,
                  "run only these checkers; see harness list checkers (default: chosen by data type)")
@@ -328,7 +328,7 @@ CarryOut add_check(CLI::App& app) {
                  "detected; for transactions, strict-serializable)")
       ->type_name("NAME");
   app.add_option("--initial", f.initial,
-                 "value of a key before its first write, as JSON or EDN; for a bank, its total or its accounts")
+                 "value of a key before its first write, as JSON or EDN; for the bank workload, the starting total or balances")
       ->type_name("VALUE");
   app.add_option("--quorums", f.quorums,
                  "N, R and W, if the history does not record them (for the checker quorum-reads)")

@@ -80,9 +80,7 @@ void add_challenge_flags(CLI::App& app, FuzzFlags& f) {
     return app.add_option(name, into, help)->type_name(type);
   };
   TestFlags& test = f.challenge;
-  add("--node-count", test.node_count, "COUNT",
-      "number of nodes; Maelstrom nodes (--bin) are then named n0, n1, … (default: "
-      "random)")
+  add("--node-count", test.node_count, "COUNT", "number of nodes, as in Maelstrom (default: a random number)")
       ->check(from_one_to(kMaxNodes));
   add("--rate", test.rate, "RATE", "total operations per second (default: random)");
   add("--concurrency", test.concurrency, "COUNT", "number of clients; 2n means two per node (default: random)");
@@ -438,7 +436,8 @@ the results with harness fuzz merge.
   app.add_flag("--sim")->description("has no effect: a search is always simulated");
   app.add_flag("--json", f.json, "print the results as JSON; other output goes to stderr");
   CLI::App* reconcile = app.add_subcommand("reconcile", "test a CRDT or a merge function");
-  CLI::App* placement = app.add_subcommand("placement", "test a program that assigns keys to nodes");
+  CLI::App* placement =
+      app.add_subcommand("placement", "test your own function that assigns keys to nodes, such as a hash ring");
   CLI::App* merge = app.add_subcommand("merge", "combine searches that ran on several machines");
   const std::vector<std::pair<const CLI::App*, CarryOut>> subcommands = {
       {reconcile, add_reconcile(*reconcile)}, {placement, add_placement(*placement)}, {merge, add_fuzz_merge(*merge)}};

@@ -39,11 +39,11 @@ std::string help_entry(const CLI::App& command, const CLI::Option& option) {
   const auto note = [&notes](const char* words, const std::string& text) {
     if (!text.empty()) notes.push_back(words + text);
   };
-  note("not with ", sorted_flags(option.get_excludes()));
+  note("cannot be used with ", sorted_flags(option.get_excludes()));
   note("needs ", sorted_flags(option.get_needs()));
   note("", range_of(option));
   if (takes_value(option)) note("default ", option.get_default_str());
-  note("also ", fmt::format("{}", fmt::join(other_spellings(command, option), ", ")));
+  note("alias: ", fmt::format("{}", fmt::join(other_spellings(command, option), ", ")));
 
   std::string text = option.get_description();
   if (!notes.empty()) {

@@ -403,7 +403,8 @@ same failure occurs. Real runs vary, so each candidate runs up to --repeats
 times, and counts as failing if any of those runs fails. The final schedule runs
 --repeats times, and the output shows how many of those runs failed.
 )");
-  app.add_option("RUN", f.what, "a schedule, or the folder of a run or a search (default: the newest in store/)")
+  app.add_option("RUN", f.what,
+                 "a schedule, or a results folder of harness run or fuzz (default: the newest in store/)")
       ->check(why_no_name)
       ->type_name("");
   app.add_option("--failure", f.failure,
@@ -415,9 +416,9 @@ times, and counts as failing if any of those runs fails. The final schedule runs
       ->type_name("TIME");
   const auto choose = [&f](ShrinkFlags::World world) { return [&f, world] { f.world = world; }; };
   app.add_flag_callback("--real", choose(ShrinkFlags::World::kReal),
-                        "use real processes even if the run also fails in simulation");
+                        "shrink on real processes; by default the faster simulator is used if it shows the failure");
   app.add_flag_callback("--sim", choose(ShrinkFlags::World::kSimulated),
-                        "try the simulator first, which is faster, even for a run on real processes")
+                        "if the run tested your own store on real processes, try to shrink it in the faster simulator")
       ->excludes("--real");
   app.add_option("--repeats", f.repeats, "how often to try each smaller schedule on real processes")
       ->type_name("COUNT")

@@ -142,6 +142,9 @@ std::string wrong_usage(const CLI::App& command, std::string error) {
   } else if (error == "A subcommand is required") {
     error = fmt::format("a command must follow: {}", fmt::join(command_names(command), ", "));
   }
+  for (const CLI::Option* option : command.get_options()) {
+    if (error == option->get_name() + " is required") error += ": " + option->get_description();
+  }
   return fmt::format("{} (see {} --help)", error, full_name(command));
 }
 

@@ -133,11 +133,11 @@ CarryOut add_story(CLI::App& app) {
   StoryFlags& f = *flags;
   app.footer(kStoryExamples);
   app.option_defaults()->multi_option_policy(CLI::MultiOptionPolicy::TakeLast);
-  app.add_option("RUN", f.run, "the folder of a run or a search, or a history (default: the newest in store/)")
+  app.add_option("RUN", f.run, "a results folder of harness run or fuzz, or a history (default: the newest in store/)")
       ->check(why_no_name)
       ->type_name("");
   app.add_option("--key", f.key, "show all that happened to this key")->type_name("KEY");
-  app.add_option("--item", f.item, "with --key: show only this item")->type_name("ITEM");
+  app.add_option("--item", f.item, "with --key: show only this item of a cart or set")->type_name("ITEM");
   app.add_option("--op", f.operation, "show what happened to one write, given by its index in the history")
       ->type_name("EVENT");
   app.add_option("--witness", f.witness,

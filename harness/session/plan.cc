@@ -10,6 +10,9 @@
 namespace harness {
 
 std::string title_of(const RunSettings& settings) {
+  if (settings.nemeses == std::vector<std::string>{"none"})
+    return settings.workload +
+           (settings.schedule && !settings.schedule->faults.empty() ? " under scheduled faults" : " without faults");
   return fmt::format("{} under {}", settings.workload, fmt::join(settings.nemeses, ", "));
 }
 

@@ -55,7 +55,8 @@ Checked check_needs(const nemesis::Nemesis& nemesis, const RunSettings& s, const
 Checked check_leader(const System& system, std::string_view what) {
   if (system.traits().has_leader) return {};
   return tl::unexpected(
-      fmt::format("{} needs a target file with a [leader] command, and {} has none", what, system.name()));
+      fmt::format("{}: the store \"{}\" declares no leader; that needs a target file with a [leader] command", what,
+                  system.name()));
 }
 
 Checked check_custom_fault(const RunSettings& s, const std::string& name) {

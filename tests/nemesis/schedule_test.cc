@@ -181,7 +181,8 @@ TEST(Schedule, ErrorsNameTheLineAndWhatWasExpected) {
   EXPECT_EQ(error_of("@1s kill-ackers 1000"), "line 1: kill-ackers: expected a number of nodes, at most 999");
   EXPECT_EQ(error_of("@1s partition"), "line 1: partition: expected the name of its shape");
   EXPECT_EQ(error_of("@1s partition halves n1|n2"),
-            "line 1: a partition needs a name and at least one link to cut, as in: partition some n1>n2 n2>n1");
+            "line 1: a partition needs a name and at least one link to cut, as in: partition my-split n1>n2 (which "
+            "drops messages from n1 to n2)");
   EXPECT_EQ(error_of("@1s partition halves n1>n2 n3"), "line 1: \"n3\" is not a link to cut: expected from>to");
   EXPECT_EQ(error_of("@1s partition halves n1>n2>n3"), "line 1: \"n1>n2>n3\" is not a link to cut: expected from>to");
   EXPECT_EQ(error_of("@1s partition halves n1>"), "line 1: \"n1>\" is not a link to cut: expected from>to");

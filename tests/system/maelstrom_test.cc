@@ -137,10 +137,10 @@ for message in map(json.loads, sys.stdin):
     return;
   }
   const std::string hang = "@0.200s hang-disk n1\n@0.500s kill n1\n";
-  EXPECT_THAT(after(node, "@0.500s kill n1\n"), HasSubstr("no addition was lost (2 checked)"));
-  EXPECT_THAT(after(node, hang), HasSubstr("no addition was lost (1 checked)"));
+  EXPECT_THAT(after(node, "@0.500s kill n1\n"), HasSubstr("no addition was lost (2 additions checked)"));
+  EXPECT_THAT(after(node, hang), HasSubstr("no addition was lost (1 addition checked)"));
   EXPECT_THAT(after(node, "@0.200s fail-disk n1\n"),
-              testing::AllOf(HasSubstr("no addition was lost (1 checked)"), Not(HasSubstr("INVALID"))));
+              testing::AllOf(HasSubstr("no addition was lost (1 addition checked)"), Not(HasSubstr("INVALID"))));
   EXPECT_THAT(after(node + " hasty", hang), HasSubstr("1 of 2 additions"));
 }
 

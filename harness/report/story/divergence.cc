@@ -43,7 +43,7 @@ std::vector<Rival> rivals_on(const std::vector<std::string>& homes, const KeyLif
   for (const Change& change : life.changes) {
     if (change.time > time) break;
     if (change.home.empty() && last.contains(change.node)) last[change.node] = &change;
-    everywhere[change.home.empty() ? change.node : change.node + " (in its hint for " + change.home + ")"] = &change;
+    everywhere[change.home.empty() ? change.node : change.node + "'s hint for " + change.home] = &change;
   }
   const auto has = [](const Trace& trace, const Change* state) {
     return state != nullptr && trace.in(state->record, state->versions);

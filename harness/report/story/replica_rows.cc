@@ -158,7 +158,9 @@ class Follower {
 
   Loss loss_of_copy(const Change& change, const Change* earlier) {
     const std::string& node = change.node;
-    if (change.restart) return {fmt::format("{} restarts without {}", node, it()), node + " restarted without " + it()};
+    if (change.restart)
+      return {fmt::format("{} restarts without {}", node, it()),
+              node + " restarted without " + (trail_.trace.removal() ? "" : "the write of ") + it()};
     if (change.cause.kind == node::Cause::Kind::kReap)
       return {fmt::format("{} forgets {}: it drops the tombstone", node, it()), node + " dropped the tombstone", true};
     if (change.versions.empty() && change.record.empty()) {
@@ -172,8 +174,10 @@ class Follower {
     const checkers::Value& parents = rival == nullptr ? checkers::Value() : rival->field("parents");
     const bool unrelated = parents.is_list() && parents.list().empty();
     return {fmt::format("{} gets {}, and {} is no longer there", node, news, whose(trail_.trace)),
-            fmt::format("{} replaced {} with {}{}", node, it(), news,
-                        unrelated ? ", whose writer had not read " + it() : ""),
+            rival == nullptr ? fmt::format("{}'s copy was overwritten{} with a version that lacked {}", node,
+                                           route_of(change), trail_.trace.removal() ? "the removal" : "that write")
+                             : fmt::format("{} replaced {} with {}{}", node, it(), news,
+                                           unrelated ? ", whose writer had not read " + it() : ""),
             false, change.cause.peer};
   }
 
@@ -252,8 +256,8 @@ void add_counts(Draft& draft, const std::vector<const Operation*>& increments) {
     const std::string often = by.size() == 2 ? "twice" : fmt::format("{} times", by.size());
     by.erase(std::unique(by.begin(), by.end()), by.end());
     const std::string it = whose(Trace(*write));
-    draft.story.conclusions.push_back(
-        fmt::format("{} (event {}) was counted {}: by {}.", capital(it), write->invoked, often, all_of(by)));
+    draft.story.conclusions.push_back(fmt::format("The nodes' logs confirm that {} (event {}) was counted {}: by {}.",
+                                                  it, write->invoked, often, all_of(by)));
     draft.clues.explained = true;
     const bool retried = write->field("attempts").list().size() > 1;
     if (draft.reason.empty())

@@ -48,13 +48,13 @@ class Sentence {
         if (write != nullptr && !value_written(*write))
           return fmt::format("{} returned {}{}, but {}", a_read(*earlier), name_of(*write), of_key(" in "),
                              misses(*read, *write));
-        return fmt::format("{}{}, but later {}", observed(*earlier), of_key(" for "), observed(*read));
+        return fmt::format("{}{}, but later {}", observed(*earlier), of_key(" as the value of "), observed(*read));
       case Contradiction::Kind::kSum:
         return wrong_sum(*read, write);
       case Contradiction::Kind::kDiverged: {
         const Rival& side = draft_.selection.sides.back();
-        return fmt::format("{}, but at the end of the run {} had it, and {} did not", outcome(*write),
-                           all_of(side.having), all_of(side.lacking));
+        return fmt::format("{}, but at the end of the run that {} was recorded only on {}",
+                           outcome(*write), write->f() == "remove" ? "removal" : "write", all_of(side.having));
       }
       case Contradiction::Kind::kOther:
         break;
@@ -134,7 +134,14 @@ class Sentence {
   }
 
   std::string misses(const Operation& read, const Operation& write) const {
-    return value_written(write) || read.values_read().empty() ? observed(read) : a_read(read) + " did not return it";
+    if (!value_written(write)) return a_read(read) + " did not return it";
+    const auto other = std::ranges::find_if(
+        draft_.selection.writes, [&](const Operation* each) { return is_read(read) && Trace(*each).in(read); });
+    if (other == draft_.selection.writes.end() || read.values_read().size() != 1) return observed(read);
+    if (draft_.subject.found == "lost write" && draft_.history.test.has("contexts") &&
+        (*other)->returned > write.invoked)
+      return observed(read) + ", whose writer had not seen it";
+    return observed(read) + ((*other)->returned < write.invoked ? ", an older value" : "");
   }
 
   std::string wrong_sum(const Operation& read, const Operation* missed) const {
@@ -170,14 +177,10 @@ class Sentence {
     if (is_read(operation) && operation.ok()) return observed(operation);
     const int64_t process = operation.invocation->process;
     const char* ended = operation.ok() ? "succeeded" : operation.failed() ? "failed" : "got no definite answer";
-    if (!operation.ok() && draft_.subject.found == "malformed answer") ended = "received it";
     if (const std::string text = operation.ok() ? on_kafka_log(operation) : ""; !text.empty())
       return fmt::format("process {}'s {}", process, text);
     if (operation.f() == "echo" && !operation.ok()) return fmt::format("process {}'s echo request {}", process, ended);
     if (operation.f() == "txn") {
-      if (const checkers::List& steps = operation.result().list();
-          operation.final() && operation.ok() && steps.size() == 1 && steps[0].list().size() == 3)
-        return fmt::format("the final read returned {}", text_of(steps[0].list()[2]));
       return fmt::format("process {}'s transaction {} {}", process, steps_of(operation, draft_.subject.key),
                          operation.ok() ? "committed" : ended);
     }
@@ -217,11 +220,14 @@ class Sentence {
     const std::string conclusion = subject.conclusion.empty() ? subject.found : subject.conclusion;
     std::vector<std::string> evidence;
     constexpr size_t kMaxEdges = 4;
-    for (const CycleStep& step : draft_.story.cycle) evidence.push_back(step.reason);
+    for (const CycleStep& step : draft_.story.cycle) evidence.push_back((evidence.empty() ? "transaction " : "") + step.reason);
     if (evidence.size() > kMaxEdges) evidence = {fmt::format("a cycle of {}", evidence.size())};
     const Operation* read = draft_.contradiction.read;
     // These conclusions name their evidence themselves.
-    const bool is_complete = conclusion.starts_with("Process ") || conclusion.find(" revision ") != std::string::npos;
+    const bool is_complete = conclusion.starts_with("Process ") || conclusion.starts_with("In the log ") ||
+                             conclusion.starts_with("At the end of the run, no node") ||
+                             subject.found.find("transfer") != std::string::npos ||
+                             conclusion.find(" revision ") != std::string::npos;
     if (read != nullptr && !is_complete) {
       std::vector<const Operation*> others = draft_.selection.cited;
       std::erase(others, read);
@@ -230,8 +236,18 @@ class Sentence {
         return fmt::format("{} returned the element \"{}\"{}, but later {} did not", a_read(*others[0]), gone,
                            of_key(" of "), a_read(*read));
       }
+      if (subject.found == "malformed answer")
+        return fmt::format("{} to process {}'s {}", conclusion, read->invocation->process, read->f());
+      if (subject.found == "superseded sibling" && others.size() == 2) {
+        return fmt::format("the write of {}{} replaced the value {}, but {} returned both", name_of(*others[1]),
+                           of_key(" to "), name_of(*others[0]), a_read(*read));
+      }
       if (!others.empty() && draft_.reason.empty()) evidence.push_back(did(*others.back()));
-      evidence.push_back(did(*read));
+      evidence.push_back(subject.found == "lost transaction" ? "the final read does not show that write" : did(*read));
+      if (subject.found == "duplicate id" && evidence.size() == 2) {
+        evidence[0] += at(others.back()->end());
+        evidence[1] += at(read->end());
+      }
     }
     if (evidence.empty()) return conclusion;
     return fmt::format(fmt::runtime(draft_.reason.empty() ? "{}: {}" : "{} ({})"), conclusion,

@@ -1,6 +1,8 @@
 #include "harness/report/story/subject.h"
 
 #include <algorithm>
+#include <optional>
+#include <sstream>
 
 #include "checkers/formats/json.h"
 #include "harness/base/read_file.h"
@@ -12,13 +14,35 @@ using checkers::Value;
 
 namespace {
 
+// Only the argument of a proof about a log says which offset is wrong. Returns its first sentence, with "process 0's
+// append" in place of each letter.
+std::optional<std::string> particulars_of_log(const std::string& proof) {
+  const size_t argument = proof.find(". In the log \"");
+  if (argument == std::string::npos) return std::nullopt;
+  std::string text;
+  std::istringstream words(proof.substr(argument + 2));
+  for (std::string word; !text.ends_with('.') && words >> word;) {
+    const bool is_quoted = std::ranges::count(text, '"') % 2 == 1;
+    const size_t defined = proof.rfind(" " + word.substr(0, word.find_first_of(",.;'")) + " = process ", argument);
+    if (!is_quoted && defined != std::string::npos) {
+      const size_t begin = proof.find("process ", defined);
+      const std::string name =
+          proof.substr(begin, std::min(proof.find(" of ", begin), proof.find(" (", begin)) - begin);
+      if (word.ends_with("'s")) return std::nullopt;
+      word.replace(0, 1, name);
+    }
+    text += (text.empty() ? "" : " ") + word;
+  }
+  return text.substr(0, text.size() - 1);
+}
+
 Subject subject_of_witness(const checkers::Witness& witness) {
   return {.key = witness.key,
           .events = witness.events,
           .found = witness.anomaly,
           .of_replicas = !witness.replicas.empty(),
           .cycle = witness.cycle,
-          .conclusion = conclusion_of(witness)};
+          .conclusion = particulars_of_log(witness.explanation).value_or(conclusion_of(witness))};
 }
 
 // Reads back as much of a result in results.json as stories need.

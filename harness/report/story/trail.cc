@@ -114,7 +114,7 @@ std::vector<std::string> remaining_hints(Draft& draft, const Trail& trail) {
     draft.clues.unsafe.emplace_back(node, trail.trace.write().start());
     draft.add(Moment::Weight::kCause, dump->time, Moment::Kind::kLost, node,
               fmt::format("{} has forgotten its hint for {}: {}", node, home, trail.trace.name()));
-    hints.push_back(fmt::format("{} had forgotten its hint for {}, which was still on its disk", node, home));
+    hints.push_back(fmt::format("{} had stored it as a hint for {}, but lost track of that hint", node, home));
   }
   return hints;
 }
@@ -176,8 +176,8 @@ std::string tell_fate(Draft& draft, const Trail& trail) {
   if (!without.empty()) {
     const std::string why = why_absent(trail.copies, without, hints, the_write(trail));
     const std::string where = holders.empty()
-                                  ? "on no replica of " + key
-                                  : fmt::format("on {}, but missing from {}", all_of(holders), all_of(without));
+                                  ? "recorded on no replica of " + key
+                                  : fmt::format("recorded on {}, but not on {}", all_of(holders), all_of(without));
     const bool is_cited =
         draft.selection.cited.empty() || std::ranges::count(draft.selection.cited, &trail.trace.write()) > 0;
     if (is_cited || draft.story.conclusions.empty())

@@ -224,7 +224,8 @@ std::string read_client(Fields& client, TargetFile& target) {
   if (!protocol.empty() && client.error().empty()) {
     for (const std::string& workload : target.workloads) {
       if (known_requests(workload).empty()) {
-        client.refuse("protocol", fmt::format("{} needs a client program: set command instead of protocol", workload));
+        client.refuse("protocol",
+                      fmt::format("\"{}\" in workloads needs a client program: replace client.protocol with client.command", workload));
       } else if (std::string error = read_requests(client, workloads::data_of(workload), target); !error.empty()) {
         return error;
       }

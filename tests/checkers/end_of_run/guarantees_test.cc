@@ -305,7 +305,8 @@ TEST(Guarantees, LostDisksExcuseOnlyBeyondTheDeclaredNumber) {
   const Judgement beyond = judge(set_after_lost_disks(one, {"n1", "n2"}, {"b"}).history, {.only = {"set"}});
   EXPECT_EQ(beyond.verdict, Verdict::kValid);
   EXPECT_EQ(not_tested(beyond),
-            std::vector<std::string>{"acknowledged writes that nodes may have lost with their data: 1"});
+            std::vector<std::string>{
+                "acknowledged writes on nodes whose data was wiped afterwards (1 write): they need not survive"});
 }
 
 TEST(Guarantees, AnUndeclaredExcuseNeitherAcquitsNorCondemns) {

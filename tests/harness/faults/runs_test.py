@@ -342,6 +342,22 @@ class TargetFiles(Run):
             self.assertEqual(check.returncode, code, check.stdout + check.stderr)
             self.assertIn(said, " ".join((check.stdout + check.stderr).split()))
 
+    def test_a_request_finds_the_leader(self) -> None:
+        for fields, code, said in (
+            ('request = "GET /number/"\nanswer_contains = "node 2"', VALID, "[leader] n2"),
+            ('request = "GET /number/"\nanswer_contains = "node 9"', BAD_INPUT, "this is node 1"),
+            ('request = "GET /number/"', BAD_INPUT, "also needs answer_contains"),
+            ('request = "number"\nanswer_contains = "2"', BAD_INPUT, "expected a request such as"),
+            ('request = "GET /"\ncommand = ["true"]', BAD_INPUT, "not both"),
+        ):
+            self.target("nodes = 2", more=f"[leader]\n{fields}\n")
+            (self.folder / "store.toml").write_text((self.folder / "store.toml").read_text().replace("{data}", "{folder}/shared"))
+            (self.folder / "shared").mkdir(exist_ok=True)
+            check = subprocess.run([HARNESS, "target", "check", "store.toml"], cwd=self.folder, capture_output=True, text=True)
+            shutil.rmtree(self.folder / "shared")
+            self.assertEqual(check.returncode, code, check.stdout + check.stderr)
+            self.assertIn(said, " ".join((check.stdout + check.stderr).split()))
+
     def test_a_partition_cuts_the_leader_off(self) -> None:
         self.needs("queue")
         self.run_faults("@0s partition leader")

@@ -30,7 +30,9 @@ class Node(socketserver.StreamRequestHandler):
                 file.write(checksum(value.encode()) + value.encode())
                 file.flush()
                 os.fsync(file.fileno())
-        if (folder / key).exists():
+        if key == "number":
+            self.wfile.write(f"HTTP/1.0 200 OK\r\n\r\nthis is node {os.environ['NUMBER']}".encode())
+        elif (folder / key).exists():
             text = (folder / key).read_bytes()[CHECKSUM_BYTES:].decode("latin-1")
             self.wfile.write(b"HTTP/1.0 200 OK\r\n\r\n" + text.encode())
         else:

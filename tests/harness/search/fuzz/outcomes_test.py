@@ -3,6 +3,7 @@ outcomes_test.py HARNESS CLASS"""
 
 import json
 import os
+import re
 import signal
 import subprocess
 import sys
@@ -85,6 +86,15 @@ class Targets(InFolder):
         said = self.search(VALID, "--runs", 6)
         self.assertIn("not tested in 6 of them: nemesis kill (the store does not promise to survive it)", said)
         self.assertNotIn("ended as unknown", said)
+
+    def test_the_processor_time_of_a_seed_is_split_among_its_programs(self) -> None:
+        self.write_target('workloads = ["register"]\nnodes = 2', '[initialise]\ncommand = ["true"]\n')
+        said = self.search(VALID, "--nemesis", "none", "--runs", 2)
+        shares = dict(re.findall(r"(\S+) (\d+) %", said.partition("of processor time:")[2]))
+        self.assertLessEqual({"nodes", "harness", "true"}, shares.keys())
+        self.assertAlmostEqual(sum(map(int, shares.values())), 100, delta=3)
+        self.assertGreater(int(shares["nodes"]), int(shares["true"]))
+        self.assertRegex(said, r"nodes \d+ % \(2 starts\)")
 
     def test_members_change_on_as_many_nodes_as_replicas(self) -> None:
         self.write_target('workloads = ["register"]\nnodes = 3\nreplicas = 3', '[members]\njoin = ["true"]\nleave = ["true"]\n')

@@ -1,0 +1,61 @@
+#include "checkers/common/left_out.h"
+
+#include <fmt/format.h>
+
+#include <string_view>
+
+#include "checkers/explain.h"
+
+namespace checkers {
+namespace {
+
+constexpr struct {
+  std::string_view beginning;  // of the name; the first row that fits is used
+  std::string_view unit;
+  std::string_view text;  // {0} is the number with its unit, and {1} the name
+} kLeftOut[] = {
+    {"acknowledged writes that nodes may", "write",
+     "acknowledged writes on nodes whose data was wiped afterwards ({0}): they need not survive"},
+    {"operations after too many", "operation",
+     "{0} that ran after faults had wiped more nodes than the store promises to survive"},
+    {"reads after too many", "read",
+     "{0} that ran after faults had wiped more nodes than the store promises to survive"},
+    {"changes that the store had compacted", "change",
+     "the replay of {0}, which the store had compacted before the final watches began"},
+    {"counters without a final read", "counter", "the final value of {0}, because no final read succeeded"},
+    {"differences between final reads", "case",
+     "whether final reads agree: they differed in {0}, but a write of unknown outcome may have taken effect between "
+     "them"},
+    {"exits and error reports caused", "node failure",
+     "whether nodes keep running on a failing or damaged disk: {0} ignored for that reason"},
+    {"missing elements on nodes", "enqueued element",
+     "the loss of {0}: never dequeued, but perhaps still on a node that was not drained"},
+    {"missing elements that unanswered", "enqueued element",
+     "the loss of {0}: never seen again, but perhaps taken by a dequeue that got no response"},
+    {"nodes that answered no final read", "", "the final data of {1}"},
+    {"whether failed cas", "failed compare-and-set operation",
+     "{0}: the harness did not check that the value really differed"},
+    {"whether restarted nodes", "", "whether nodes accept writes after their restart"},
+    {"whether ", "", "{1}"},
+    {"the order of ", "", "{1}"},
+    {"the durability of ", "", "{1}"},
+    {"uniqueness", "", "{1}"},
+};
+
+}  // namespace
+
+std::string describe_left_out(const std::string& name, int64_t number) {
+  for (const auto& [beginning, unit, text] : kLeftOut) {
+    if (name.starts_with(beginning)) return fmt::format(fmt::runtime(text), count(number, unit), name);
+  }
+  // A name with a semicolon ends in its own unit, as in "…; attempts".
+  return fmt::format(fmt::runtime(name.find(';') == std::string::npos ? "{} ({} in all)" : "{}: {}"), name, number);
+}
+
+std::string describe_exempted(const std::string& anomaly, int64_t number) {
+  if (anomaly == "returned item") return count(number, "removed item") + " came back";
+  if (anomaly == "unchecked write") return count(number, "write") + " that did not have to survive";
+  return count(number, anomaly);
+}
+
+}  // namespace checkers
