@@ -35,6 +35,7 @@ Status mount_disks(const std::vector<std::string>& hosts) {
   if (::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) == 0 && in_memory(Sandbox::kFolder) &&
       std::ranges::all_of(hosts, [&](const std::string& host) { return in_memory(Sandbox::kFolder + ("/" + host)); }))
     return {};
+  if (errno != EACCES && errno != EPERM) return errno_error(fmt::format("mounting the disks on {}", Sandbox::kFolder));
   return tl::unexpected(errno_text("mounting the disks") + container_remedy("--security-opt apparmor=unconfined"));
 }
 

@@ -18,6 +18,7 @@ mount -t tmpfs none /run
 mkdir /run/dev
 mount -t tmpfs -o mode=755 none /run/dev
 cp -a /dev/{null,zero,random,urandom,fd,stdin,stdout,stderr} /run/dev
+mkdir -m 1777 /run/dev/shm
 mount --bind /run/dev /dev
 hide /.dockerenv
 unset container KUBERNETES_SERVICE_HOST

@@ -55,6 +55,12 @@ if harness-faults probe disk; then
 fi
 if harness-faults probe clock; then says container,seccomp 254 "--cap-add SYS_PTRACE" "$run clock"; fi
 
+simulated="harness run --sim --target redis --workload counter --time-limit 1s --rate 20 --seed 7"
+says container,seccomp 254 "--cap-add SYS_PTRACE" "$simulated"
+says container 254 "--security-opt apparmor=unconfined\` (Docker, Podman), or by \`docker compose run --rm dynamocs-full" "$simulated"
+says ubuntu,user 254 "sysctl kernel.apparmor_restrict_unprivileged_userns=0" "$simulated"
+says container,unconfined 0 "no violation" "$simulated"
+
 for traits in container,seccomp container,user ubuntu,user; do says $traits 1 "milk is added at r1" "$lab"; done
 says container,no-capabilities 255 "--user" "$lab"
 says no-user-namespaces 255 "as an ordinary user" "$lab"

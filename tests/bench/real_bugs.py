@@ -32,7 +32,7 @@ STORES = (
     Store("redis-cluster/redis-cluster", {"Redis Cluster failover": "lost"}),
     Store("zookeeper/sync", {"ZooKeeper sync": "stale read"}),
 )
-parser = argparse.ArgumentParser(prog="bin/bench bugs", description=__doc__)
+parser = argparse.ArgumentParser(prog="bin/bench real-bugs", description=__doc__)
 parser.add_argument("--only", default="", metavar="REGEX", help="the bugs whose name matches")
 parser.add_argument("--time", type=int, default=600, metavar="SECONDS", help="of processor time for each search (600)")
 parser.add_argument("--shrink-time", default="5m", metavar="TIME")
