@@ -353,8 +353,10 @@ void GrowingSets::summarize() {
   if (undecided_ > 0) result_.doubt(kAdviceForBudget);
   findings_.move_into(result_);
   result_.summary =
-      all_reads_ == 0 ? "no read succeeded"
-                      : fmt::format("{} stable, {} lost{}", count(stable_, "element"), lost_, never_read_ == 0 ? "" : fmt::format(", {} more never read", never_read_));
+      all_reads_ == 0
+          ? "no read succeeded"
+          : fmt::format("{}{}", lost_of(lost_, stable_ + lost_, "element"),
+                        never_read_ == 0 ? "" : fmt::format("; {} more never appeared in a read", never_read_));
   if (unexpected_ + duplicates_ > 0)
     result_.summary += fmt::format("; {} unexpected, {} duplicated", unexpected_, duplicates_);
   if (unexpected_ > 0 && !input_.options.initial && input_.history.test.workload.empty())

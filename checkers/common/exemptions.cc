@@ -24,13 +24,12 @@ std::string cause_in_words(const Cause& cause, const Operation& write) {
     return fmt::format("the concurrent {} may have written the old version back (assumed)", rival);
   if (cause.kind == Cause::kWrongClock)
     return fmt::format("the earlier {} may have won, because of {}", rival, describe_fault(*cause.fault));
-  const std::string why = cause.kind == Cause::kFault         ? " after " + describe_fault(*cause.fault)
+  const std::string why = cause.kind == Cause::kFault         ? ", because of " + describe_fault(*cause.fault)
                           : cause.kind == Cause::kBusyMachine ? ", because the machine was busy (assumed)"
                                                               : " (assumed)";
   if (cause.rival == nullptr) return "a replica may have been behind" + why;
-  return fmt::format(
-      "each write replaces the key's whole value, and the {} {} may have been based on a stale copy{}",
-      cause.rival->invoked < write.invoked ? "earlier" : "later", rival, why);
+  return fmt::format("each write replaces the key's whole value, and the {} {} may have been based on a stale copy{}",
+                     cause.rival->invoked < write.invoked ? "earlier" : "later", rival, why);
 }
 
 }  // namespace
@@ -60,8 +59,8 @@ void Exemptions::add(std::string_view anomaly, const Operation& write, const Ope
   if (cause.rival != nullptr) cast.push_back(cause.rival);
   kind->witness = make_witness(
       std::string(anomaly), cast,
-      fmt::format("in \"{}\", the {} does not reflect the {}. The store's settings allow that, because {}",
-                  excerpt(read.key()), at_its_event(read), at_its_event(write), cause_in_words(cause, write)));
+      fmt::format("in \"{}\", the {} does not reflect the {}. The store's settings allow that: {}", excerpt(read.key()),
+                  at_its_event(read), at_its_event(write), cause_in_words(cause, write)));
   std::vector<int64_t>& events = kind->witness.events;
   if (cause.fault != nullptr) events.insert(std::ranges::lower_bound(events, cause.fault->index), cause.fault->index);
 }

@@ -15,7 +15,7 @@ constexpr struct {
   std::string_view text;  // {0} is the number with its unit, and {1} the name
 } kLeftOut[] = {
     {"acknowledged writes that nodes may", "write",
-     "acknowledged writes on nodes whose data was wiped afterwards ({0}): they need not survive"},
+     "acknowledged writes that may be lost, because faults wiped more nodes than the store tolerates ({0})"},
     {"operations after too many", "operation",
      "{0} that ran after faults had wiped more nodes than the store promises to survive"},
     {"reads after too many", "read",
@@ -32,6 +32,10 @@ constexpr struct {
      "the loss of {0}: never dequeued, but perhaps still on a node that was not drained"},
     {"missing elements that unanswered", "enqueued element",
      "the loss of {0}: never seen again, but perhaps taken by a dequeue that got no response"},
+    {"increments of unknown outcome", "increment",
+     "whether {0} of unknown outcome took effect, and so masked the loss of another"},
+    {"transfers of unknown outcome", "transfer",
+     "whether {0} of unknown outcome took effect, and so masked the loss of another"},
     {"nodes that answered no final read", "", "the final data of {1}"},
     {"whether failed cas", "failed compare-and-set operation",
      "{0}: the harness did not check that the value really differed"},

@@ -153,8 +153,10 @@ void CounterChecker::report_final(const CounterHistory& counter, const Operation
     }
     text += off == 0 ? "." : fmt::format(", which is too {} by {}.", off < 0 ? "low" : "high", std::abs(off));
     if (in_dump)
-      text += fmt::format(" On one replica the increments total {0} and the decrements {1}; the updates that did not fail total {2} and {3}.",
-                          in_dump->up, std::abs(in_dump->down), must.up + may.up, std::abs(must.down + may.down));
+      text += fmt::format(
+          " On one replica the increments total {0} and the decrements {1}; the updates that did not fail total {2} "
+          "and {3}.",
+          in_dump->up, std::abs(in_dump->down), must.up + may.up, std::abs(must.down + may.down));
     text += guess.words;
     if (const Operation* missing = off != 0 && fault.shortage ? unheld(counter, read, off < 0) : nullptr) {
       if (missing != last) operations.push_back(missing);
@@ -301,8 +303,9 @@ void CounterChecker::check_session(const CounterHistory& counter, const std::vec
     const std::string known =
         last != nullptr ? fmt::format("Let A = {}. ", describe_with_end(*last)) : "A replica holds a wrong count. ";
     witness.explanation = fmt::format(
-        "{}Up to sequence number {}, session {} had sent increments of \"{}\" that add up to {:+d} and {:+d}{}. Yet "
-        "the dump of {} at {} shows that session at sequence number {} with {:+d} and {:+d}.{}",
+        "{}Up to its update number {}, the client with the session id {} had changed \"{}\" by {:+d} in increments and "
+        "{} in decrements{}. Yet the copy on {} at {} has, up to that same update {}, {:+d} in increments and {} in "
+        "decrements.{}",
         known, seq, version["id"].string(), witness.key, sent.up, sent.down,
         last != nullptr ? ", A being the last" : "", dump.node, seconds(dump.time), seq, held.up, held.down, failed);
     return witness;
@@ -415,10 +418,10 @@ void CounterChecker::summarize() {
   } else if (must_count_ + findings_.count() == 0) {
     result_.summary = "nothing was checked: no acknowledged increment could be compared with a final read";
   } else {
-    result_.summary = fmt::format(
-        "{} the updates ({} acknowledged, {} of unknown outcome)",
-        findings_.count() == 0 ? "final values match" : count(findings_.count(), "read") + " did not match",
-        acknowledged_, indeterminate_);
+    result_.summary =
+        fmt::format("{} the updates ({} acknowledged, {} of unknown outcome)",
+                    findings_.count() == 0 ? "final values match" : count(findings_.count(), "read") + " did not match",
+                    acknowledged_, indeterminate_);
   }
   findings_.move_into(result_);
   if (findings_.count() > 0 && lost_ + doubled_ > 0)

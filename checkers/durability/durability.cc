@@ -39,10 +39,9 @@ std::string durability_summary(const DurabilityTally& tally) {
   }
   std::string summary = lost_of(tally.lost, tally.judged, "write");
   if (!tally.losers.empty() && (*tally.losers.begin())->f() == "txn")
-    summary +=
-        "; the lost writes belong to " + count(static_cast<int64_t>(tally.losers.size()), "committed transaction");
+    summary += " (from " + count(static_cast<int64_t>(tally.losers.size()), "committed transaction") + ")";
   if (tally.lost_in_places > 0)
-    summary += fmt::format("; {} of the writes are missing on some nodes, though present on others", tally.lost_in_places);
+    summary += fmt::format("; for {}, the loss affects only some nodes", count(tally.lost_in_places, "write"));
   if (tally.lost_as_expected > 0) {
     summary = (tally.lost > 0 ? summary + "; another " : "") + lost_of(tally.lost_as_expected, tally.judged, "write") +
               ", which is allowed: this store does not promise that writes reach the replicas that were read";

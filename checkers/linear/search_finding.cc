@@ -162,10 +162,11 @@ Finding explain_search(const History& history, std::span<const uint32_t> positio
   shown.push_back(answer.stuck);
   const Letters letters(history.operations, shown);
   return {"no order", letters.cast(),
-          fmt::format("Up to event {2}, this key has {0} operations, of which {3} matter here. They are linearizable "
-                      "without {1}, but in no valid order can {1} {4}{5}.",
-                      excerpt.size(), letters.of(answer.stuck), stuck.returned, enough, found_by(stuck),
-                      cast.empty() ? "" : fmt::format(", with or without the concurrent {}", letters.list(cast)))};
+          fmt::format(
+              "Up to event {2}, this key has {0} operations ({3} of them suffice for the proof). They are linearizable "
+              "without {1}, but in no valid order can {1} {4}{5}.",
+              excerpt.size(), letters.of(answer.stuck), stuck.returned, enough, found_by(stuck),
+              cast.empty() ? "" : fmt::format(", with or without the concurrent {}", letters.list(cast)))};
 }
 
 }  // namespace checkers::linear

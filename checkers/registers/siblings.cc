@@ -261,8 +261,9 @@ void SiblingsChecker::summarize() {
   findings_.move_into(result_);
   const int64_t others = findings_.count() - (complete() ? lost_ : 0);
   if (others > 0)
-    result_.summary += fmt::format("; reads returned {} that had been overwritten or never successfully written",
-                                   count(others, "value"));
+    result_.summary +=
+        fmt::format("; in {}, a read returned a value that had been overwritten or never successfully written",
+                    count(others, "case"));
 }
 
 }  // namespace

@@ -506,9 +506,8 @@ Witness prove(const Steps& steps, const Anomaly& anomaly) {
       });
       const std::string one = proof.read(a, anomaly.step);
       const std::string other = proof.read(longest.reader, static_cast<uint32_t>(read - all.begin()));
-      because =
-          fmt::format("Neither of {} and {} is a prefix of the other{}. A list that only grows cannot have held both.",
-                      one, other, first_difference(steps.words(a, anomaly.step)[2].list(), *longest.list));
+      because = fmt::format("Compare {} with {}{}. In a list that only grows, one read must be a prefix of the other.",
+                            one, other, first_difference(steps.words(a, anomaly.step)[2].list(), *longest.list));
       break;
     }
     case AnomalyKind::kLostUpdate:

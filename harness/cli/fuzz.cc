@@ -432,7 +432,7 @@ the results with harness fuzz merge.
   app.add_option("--shrink-time", f.shrink_time,
                  "time to shrink each kind of failure; 0s turns shrinking off (default 30s, or 3m with a target file)")
       ->type_name("TIME");
-  app.add_option("--store", f.store, "the results folder")->type_name("DIR")->capture_default_str();
+  app.add_option("--store", f.store, "the name of the results folder")->type_name("DIR")->capture_default_str();
   app.add_flag("--sim")->description("has no effect: a search is always simulated");
   app.add_flag("--json", f.json, "print the results as JSON; other output goes to stderr");
   CLI::App* reconcile = app.add_subcommand("reconcile", "test a CRDT or a merge function");

@@ -21,7 +21,7 @@ CampaignProgress progress_on(Terminal& terminal);
 // shrunk.
 void print_findings(Terminal& terminal, const CampaignState& state, const std::vector<std::string>& arguments);
 
-// Explains why a schedule is still long, if it is and if it requires a limit (harness/search/fuzz/legal.h).
+// Explains why a schedule is still long, if it is and if it requires a limit (harness/search/shrink/legal.h).
 void print_why_long(Terminal& terminal, const Smallest& smallest, const std::string& indent);
 
 // Names the story, the report and the picture of messages, as far as the folder of a failure has them.

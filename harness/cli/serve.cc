@@ -52,7 +52,7 @@ CarryOut add_serve(CLI::App& app) {
   auto typed = std::make_shared<Typed>();
   app.footer(kServeExamples);
   app.option_defaults()->multi_option_policy(CLI::MultiOptionPolicy::TakeLast);
-  app.add_option("--store", typed->store, "the results folder")->type_name("DIR")->capture_default_str();
+  app.add_option("--store", typed->store, "the name of the results folder")->type_name("DIR")->capture_default_str();
   app.add_option("--listen", typed->listen,
                  "address to listen on; port 0 picks any free port (default 127.0.0.1:8420, or the next free port)")
       ->type_name("IP:PORT");

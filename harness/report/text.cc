@@ -162,7 +162,7 @@ void print_witnesses(Terminal& terminal, const checkers::Result& result, const s
 // Prints the overall verdict. If a valid run lost data, prints the loss instead of a green tick.
 void print_headline(Terminal& terminal, Verdict verdict, const std::string& losses) {
   const Look look = look_of(verdict);
-  const std::string_view meaning = verdict == Verdict::kValid     ? "found no violation of the store's guarantees"
+  const std::string_view meaning = verdict == Verdict::kValid     ? "no violation of the store's guarantees was found"
                                    : verdict == Verdict::kInvalid ? "a promise was broken; the proof is above"
                                                                   : "there was too little evidence for a verdict";
   const std::string label = terminal.paint(look.colour, fmt::format("{} {}", look.mark, look.word));

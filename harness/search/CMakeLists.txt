@@ -7,11 +7,11 @@ target_sources(harness_search PRIVATE
   explore/tiny_world.cc
   fuzz/anomalies.cc
   fuzz/combinations.cc
-  fuzz/legal.cc
-  fuzz/shrink.cc
-  fuzz/shrinking/removal.cc
-  fuzz/shrinking/simplify.cc
-  fuzz/shrinking/trial.cc)
+  shrink/legal.cc
+  shrink/shrink.cc
+  shrink/removal.cc
+  shrink/simplify.cc
+  shrink/trial.cc)
 cold_sources(harness_search
   fuzz/built_in_strategy.cc
   fuzz/campaign.cc

@@ -4,9 +4,12 @@ namespace harness {
 
 std::vector<RunFlag> output_flags() {
   return {
-      rows::unwritten(
-          {.name = "store", .argument = "DIR", .group = kOutputFlags, .help = "the results folder", .usual = "store"},
-          &RunSettings::store),
+      rows::unwritten({.name = "store",
+                       .argument = "DIR",
+                       .group = kOutputFlags,
+                       .help = "the name of the results folder",
+                       .usual = "store"},
+                      &RunSettings::store),
       rows::unwritten({"json", "", kOutputFlags, "print the results as JSON; other output goes to stderr"},
                       &RunSettings::json),
       rows::unwritten({"trace", "FILE", kOutputFlags, "with --sim: log every event to FILE, to compare two runs"},

@@ -32,5 +32,5 @@ def seconds_per_seed(checkout: Path, target: str) -> float:
 print("processor seconds per seed: this checkout, then each other one with its ratio")
 for name in filter(re.compile(flags.only).search, ("etcd", "nats", "redis-sentinel")):
     rounds = [[seconds_per_seed(each, name) for each in checkouts] for _ in range(flags.rounds)]
-    own, *others = map(statistics.median, zip(*rounds))
+    own, *others = (float(statistics.median(each)) for each in zip(*rounds))
     print(f"  {name:16}{own:6.2f}", *(f"{other:8.2f} ({other / own:.1f} ×)" for other in others), flush=True)

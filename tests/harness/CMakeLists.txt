@@ -18,10 +18,10 @@ add_executable(harness_test
   search/fuzz/anomalies_test.cc
   search/fuzz/campaign_test.cc
   search/fuzz/drawn_runs_test.cc
-  search/fuzz/legal_test.cc
+  search/shrink/legal_test.cc
   search/fuzz/programs_test.cc
   search/fuzz/repeat_test.cc
-  search/fuzz/shrink_test.cc
+  search/shrink/shrink_test.cc
   session/children_test.cc
   maelstrom/dialect_test.cc
   maelstrom/message_log_test.cc

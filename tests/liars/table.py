@@ -154,7 +154,7 @@ TARGET_FILES: dict[str, Row] = {
     "register,read-after-write": QUORUM_REGISTER,
     "register,siblings": DUMPS | GARBAGE | READ_ONLY | {
         "drops-siblings": {"siblings": "^lost write"},
-        "tears-overwrites": {"siblings": "^lost write.*none of the unanswered writes"},
+        "tears-overwrites": {"siblings": "^lost write.*writes of unknown outcome tried to"},
         "ignores-contexts": {"siblings": "^superseded"},
     },
     "set,dumps": DUMPS | {"stale-cache": DIFFER, "drops-removals": SET["drops-removals"]},

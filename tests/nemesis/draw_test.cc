@@ -436,7 +436,9 @@ TEST(Draw, ErrorsNameWhatDoesNotFit) {
             "nemesis lose-disk needs a write quorum of at least 2: with 1, any lost disk may lose data");
   settings = settings_for({"pause"}, 1);
   settings.time_limit = Millis(900);
-  EXPECT_EQ(error_of(settings), "a time limit of 900 ms is too short for the nemesis pause at an interval of 4000 ms");
+  EXPECT_EQ(
+      error_of(settings),
+      "a time limit of 900 ms is too short for the nemesis pause, which acts about every 4000 ms (--nemesis-interval)");
   settings.interval = Millis(10);
   EXPECT_EQ(error_of(settings), "the interval between faults is 10 ms, but must be at least 100 ms");
 }

@@ -33,7 +33,7 @@ TEST_F(Check, PicksTheCheckersThatFitAndSaysSo) {
   write("lost.jsonl", kLost);
   const Ended ended = workshop_.run({"check", "lost.jsonl"});
   EXPECT_EQ(ended.exit_code, 1) << ended.errors;
-  EXPECT_NE(ended.output.find("counter: its operations are add, read"), std::string::npos) << ended.output;
+  EXPECT_NE(ended.output.find("counter: its operations are named add, read"), std::string::npos) << ended.output;
   EXPECT_NE(ended.output.find("lost increment"), std::string::npos) << ended.output;
 }
 

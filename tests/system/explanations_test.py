@@ -96,7 +96,7 @@ class Short(Case):
             "# workload=counter nodes=3 concurrency=2 time-limit=2s bug=double-increment seed=1\n@0.1s pause n1\n"
             "@0.2s p0 counter.add c 1 via n1\n@0.2s p1 counter.add c 1 via n1\n@1.6s resume n1\n"
         )
-        self.assertRegex(story, r"Process 0's \+1 .* counted twice.* Process 1's \+1 .* counted twice")
+        self.assertRegex(story, r"that process 0's \+1 .* counted twice.* that process 1's \+1 .* counted twice")
 
     def test_a_proof_of_linearizability_says_what_the_key_could_have_held(self) -> None:
         events = [(0, kind, "write", value) for value in range(300) for kind in ("invoke", "ok")]
@@ -118,16 +118,16 @@ class Short(Case):
         transactions = [[["append", "x", n] for n in one], [["r", "x", one]], [["r", "x", other]]]
         events = [{"process": 0, "type": kind, "f": "txn", "value": each} for each in transactions for kind in ("invoke", "ok")]
         (self.folder / "lists.jsonl").write_text("".join(json.dumps(event) + "\n" for event in events))
-        self.assertRegex(self.harness("check lists.jsonl --explain"), "element 2 is [23] in the first, and [23] in the second")
+        self.assertRegex(self.harness("check lists.jsonl --explain"), "at position 2, the first has the value [23], and the second has the value [23]")
 
     def test_a_lost_write_is_told_once_and_by_the_plainest_checker(self) -> None:
         (self.folder / "given.txt").write_text(LOST_WRITE)
         said = self.harness("run --sim --schedule given.txt")
-        self.assertRegex(said, "siblings checker found a violation It checks.* 1. lost write .* On the same keys or operations: quorum-reads is violated too")
+        self.assertRegex(said, "siblings checker found a violation It checks.* 1. lost write .* On the same keys or operations: The quorum-reads checker")
         self.assertEqual(said.count("Let A ="), 1, said)
         self.assertEqual(self.report()["findings"][0][:2], ["siblings", "quorum-reads"])
         sentence = json.loads(self.harness("story --json"))["sentence"]
-        self.assertRegex(sentence, "^The write of .* was acknowledged at 0.5.* returned nothing: .*; all nodes were killed at 0.600 s")
+        self.assertRegex(sentence, "^The write of .* was acknowledged at 0.5.* returned nothing: .*fault: all nodes were killed at 0.600 s")
         self.assertIn(sentence, said)
         self.assertTrue(self.harness("story").startswith(sentence))
 
@@ -152,7 +152,7 @@ class Short(Case):
             "@0.1s partition some n1>n2 n1>n3\n@0.11s p0 counter.add c 5 via n1\n@0.12s p1 counter.add c 2 via n2\n"
             "@0.2s p2 counter.read c via n2\n"
         )
-        self.assertRegex(story, r"^The addition of \+5 to c .* returned 2, which omits that addition .* had not reached n[23] and n[23]")
+        self.assertRegex(story, r"^The addition of \+5 to c .* returned 2, without that addition .* had not reached n[23] and n[23]")
 
     def test_log_lines_have_the_virtual_time_at_which_they_were_written(self) -> None:
         (start, _), *lines = self.logs_of_talker(1)["n1"]["lines"]
@@ -209,7 +209,7 @@ class Short(Case):
             "@2s p0 set.add door milk via n1\n@2s p1 set.add door soap via n2\n@3s heal\n@4s pause n1\n@4.1s resume n1\n"
         )
         story = self.harness("story --checker convergence")
-        for part in ("milk is on n1, and not on n2", "soap is on n2, and not on n1", "the network is cut"):
+        for part in ("milk is recorded on n1, but not on n2", "soap is recorded on n2, but not on n1", "the network is cut"):
             self.assertIn(part, story)
         self.assertNotIn("paused", story)
 

@@ -65,8 +65,8 @@ TEST_F(Story, SaysWhoKeptTheLastCopyAndWhatBecameOfIt) {
   EXPECT_TRUE(has(story, "is missing"));
   EXPECT_TRUE(has(story, "all nodes are killed"));
   EXPECT_TRUE(has(story, " had not reached n"));
-  EXPECT_TRUE(has(story, "which was still on its disk"));
-  EXPECT_TRUE(has(verdict, "had forgotten its hint for n")) << "the verdict tells the same";
+  EXPECT_TRUE(has(story, "but lost track of that hint"));
+  EXPECT_TRUE(has(verdict, "had stored it as a hint for n")) << "the verdict tells the same";
 }
 
 TEST_F(Story, SaysThatATombstoneWasForgotten) {
@@ -95,7 +95,7 @@ TEST_F(Story, OfTransactionsTellsWhatTheyReadAndTheirCycle) {
 TEST_F(Story, KnowsWhichKeyHoldsAnItemOfASegregatedCart) {
   std::vector<std::string> run = kForgotten;
   run.insert(run.end(), {"--cart-layout", "segregated", "--seed", "3"});
-  EXPECT_TRUE(has(told(run, 1), "which was still on its disk"));
+  EXPECT_TRUE(has(told(run, 1), "but lost track of that hint"));
 }
 
 TEST_F(Story, SaysWhoCountedAnIncrementTwice) {

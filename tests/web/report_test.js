@@ -52,7 +52,7 @@ before(() =>
 test("says first what went wrong, and shows it", () =>
   open(broken, async (page) => {
     assert.match(await page.locator("h1").innerText(), /^✗ invalid dynamo/);
-    assert.match(await page.locator(".headline").first().innerText(), /was acknowledged at .* its hint for n\d/);
+    assert.match(await page.locator(".headline").first().innerText(), /was acknowledged at .* a hint for n\d/);
     const picture = await page.locator(".story .picture").first().boundingBox();
     assert.ok(picture && picture.y + picture.height <= 800, "the picture is on the first screen");
     const witness = page.locator(".witness").first();

@@ -36,7 +36,7 @@ test("shows who kept what, and the faults around it", async () => {
     await open(
       join(folder, "story.html"),
       async (page) => {
-        assert.match(await page.locator(".sentence").innerText(), /not reached n\d, and n\d had forgotten its hint for n\d/);
+        assert.match(await page.locator(".sentence").innerText(), /not reached n\d, and n\d had stored it as a hint for n\d/);
         await page.locator("svg .life.keeps").first().waitFor({ state: "attached" });
         assert.ok((await page.locator("svg .band.down").count()) > 0);
         assert.ok((await page.locator("svg .band.side0").count()) > 0);

@@ -53,8 +53,9 @@ class Sentence {
         return wrong_sum(*read, write);
       case Contradiction::Kind::kDiverged: {
         const Rival& side = draft_.selection.sides.back();
-        return fmt::format("{}, but at the end of the run that {} was recorded only on {}",
-                           outcome(*write), write->f() == "remove" ? "removal" : "write", all_of(side.having));
+        return fmt::format(
+            "{}, but at the end of the run that {} was recorded only on {}, although all replicas should have it",
+            outcome(*write), write->f() == "remove" ? "removal" : "write", all_of(side.having));
       }
       case Contradiction::Kind::kOther:
         break;
@@ -220,7 +221,8 @@ class Sentence {
     const std::string conclusion = subject.conclusion.empty() ? subject.found : subject.conclusion;
     std::vector<std::string> evidence;
     constexpr size_t kMaxEdges = 4;
-    for (const CycleStep& step : draft_.story.cycle) evidence.push_back((evidence.empty() ? "transaction " : "") + step.reason);
+    for (const CycleStep& step : draft_.story.cycle)
+      evidence.push_back((evidence.empty() ? "transaction " : "") + step.reason);
     if (evidence.size() > kMaxEdges) evidence = {fmt::format("a cycle of {}", evidence.size())};
     const Operation* read = draft_.contradiction.read;
     // These conclusions name their evidence themselves.

@@ -180,7 +180,7 @@ std::string tell_fate(Draft& draft, const Trail& trail) {
                                   : fmt::format("recorded on {}, but not on {}", all_of(holders), all_of(without));
     const bool is_cited =
         draft.selection.cited.empty() || std::ranges::count(draft.selection.cited, &trail.trace.write()) > 0;
-    if (is_cited || draft.story.conclusions.empty())
+    if (is_cited || trail.replacer == nullptr || draft.story.conclusions.empty())
       conclude(draft, fmt::format("{} is {}: {}", logs_show(trail), where, why));
     return at_the_read.empty() ? why : at_the_read;
   }

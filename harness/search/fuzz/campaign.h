@@ -16,9 +16,9 @@
 #include "harness/search/fuzz/evidence.h"
 #include "harness/search/fuzz/play.h"
 #include "harness/search/fuzz/seed_set.h"
-#include "harness/search/fuzz/shrink.h"
 #include "harness/search/fuzz/strategy.h"
 #include "harness/search/fuzz/swarm.h"
+#include "harness/search/shrink/shrink.h"
 
 namespace harness {
 

@@ -10,8 +10,9 @@
 #include <tl/expected.hpp>
 #include <vector>
 
-#include "harness/search/fuzz/shrink.h"
+#include "harness/search/fuzz/play.h"
 #include "harness/search/fuzz/swarm.h"
+#include "harness/search/shrink/shrink.h"
 
 namespace harness {
 

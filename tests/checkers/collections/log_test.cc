@@ -114,12 +114,18 @@ TEST(Log, ConcurrentOperationsMayComeInEitherOrder) {
 TEST(Log, SaysWhichPartWasLost) {
   const auto told = [](const std::string& rest) {
     const std::string text = OneLog().ends_with(rest).result().witnesses.at(0).explanation;
-    return text.substr(text.find("No final read does. ") + 20);
+    return text.substr(text.find("either. ") + 8);
   };
-  EXPECT_EQ(told("10a"), "2 of 3 records are missing, appended from 0.040 s to 0.060 s: the end of the log.");
-  EXPECT_EQ(told("30c"), "2 of 3 records are missing, appended from 0.020 s to 0.040 s: the beginning of the log.");
-  EXPECT_EQ(told(""), "3 of 3 records are missing, appended from 0.020 s to 0.060 s: the whole log.");
-  EXPECT_EQ(told("20b"), "2 of 3 records are missing, appended from 0.020 s to 0.060 s: scattered over the log.");
+  EXPECT_EQ(told("10a"),
+            "In all, 2 of 3 records are missing (the end of the log); they were appended between 0.040 s and 0.060 s.");
+  EXPECT_EQ(
+      told("30c"),
+      "In all, 2 of 3 records are missing (the beginning of the log); they were appended between 0.020 s and 0.040 s.");
+  EXPECT_EQ(told(""),
+            "In all, 3 of 3 records are missing (the whole log); they were appended between 0.020 s and 0.060 s.");
+  EXPECT_EQ(
+      told("20b"),
+      "In all, 2 of 3 records are missing (scattered over the log); they were appended between 0.020 s and 0.060 s.");
   EXPECT_EQ(told("10a 30c"), "It is the only one of 3 records that is missing: from the middle of the log.");
 }
 

@@ -58,7 +58,8 @@ TEST(Queue, IsValidExactlyIfWhatCameOutCanBeMatchedWithWhatWentIn) {
     const Result result = check(history, "queue");
     ASSERT_EQ(result.verdict != Verdict::kInvalid, expected);
     if (result.verdict == Verdict::kValid) {
-      ASSERT_TRUE(result.summary.starts_with(std::to_string(in.size()) + " element")) << result.summary;
+      ASSERT_TRUE(result.summary.find("0 had never been enqueued and 0 came out twice") != std::string::npos)
+          << result.summary;
     }
     ++(expected ? valid : invalid);
   });

@@ -304,9 +304,10 @@ TEST(Guarantees, LostDisksExcuseOnlyBeyondTheDeclaredNumber) {
   EXPECT_EQ(check(set_after_lost_disks(one, {"n1"}, {"b"}).history, "set").verdict, Verdict::kInvalid);
   const Judgement beyond = judge(set_after_lost_disks(one, {"n1", "n2"}, {"b"}).history, {.only = {"set"}});
   EXPECT_EQ(beyond.verdict, Verdict::kValid);
-  EXPECT_EQ(not_tested(beyond),
-            std::vector<std::string>{
-                "acknowledged writes on nodes whose data was wiped afterwards (1 write): they need not survive"});
+  EXPECT_EQ(
+      not_tested(beyond),
+      std::vector<std::string>{
+          "acknowledged writes that may be lost, because faults wiped more nodes than the store tolerates (1 write)"});
 }
 
 TEST(Guarantees, AnUndeclaredExcuseNeitherAcquitsNorCondemns) {
@@ -430,9 +431,10 @@ TEST(Faults, ARunIsUnknownUntilOneOfThemHasAnEffect) {
   EXPECT_EQ(finding_of(s, "faults"), "unknown");
   s.fault("pause", Map{{"stopped_processes", 1}}, true);
   EXPECT_EQ(finding_of(s, "faults"), "reported");
-  EXPECT_EQ(not_tested(judge(s.history)), (std::vector<std::string>{"cut-power, which never had an effect; attempts: 1",
-                                                                    "kill, which never had an effect; attempts: 1",
-                                                                    "faults that could not be carried out: 1"}));
+  EXPECT_EQ(not_tested(judge(s.history)),
+            (std::vector<std::string>{"cut-power, which never had an effect; attempts: 1",
+                                      "kill, which never had an effect; attempts: 1",
+                                      "faults that could not be carried out (1 in all)"}));
 }
 
 TEST(Transactions, ThatMeetOnNoKeyBeforeTheEndShowNoIsolation) {

@@ -145,8 +145,7 @@ TEST(Promises, AForeignStoreIsNeverDescribedInDynamosTerms) {
   const std::string of_dynamo = all_rows_of({"dump", "contexts", "sloppy"}) + all_rows_of({});
   for (const std::vector<std::string>& capabilities : kForeignStores) {
     const std::string rows = all_rows_of(capabilities);
-    for (const char* word :
-         {"R+W", "W-1", "N =", "sibling", "quorum", "MODE lin", "anti-entropy", "dump", "refilled"}) {
+    for (const char* word : {"R+W", "W-1", "N =", "sibling", "quorum", "MODE lin", "anti-entropy", "dump"}) {
       EXPECT_NE(of_dynamo.find(word), std::string::npos) << word;
       EXPECT_EQ(rows.find(word), std::string::npos) << word << " in a row of " << capabilities.front();
     }
@@ -187,7 +186,7 @@ TEST(Promises, WhereNobodyMendsReplicasTheEndIsPromisedByQuorumsThatMeet) {
 TEST(Promises, ModeLinSparesAMinorityOfDisks) {
   TestInfo test = info("register", "lin");
   EXPECT_EQ(Promises(test).spare_disks, 1);
-  EXPECT_NE(Promises(test).linearizable.text.find("until more than 1 node lost its disk"), std::string::npos);
+  EXPECT_NE(Promises(test).linearizable.text.find("as long as at most 1 node loses its disk"), std::string::npos);
   test.replicas = 5;
   test.nodes = {"n1", "n2", "n3", "n4", "n5"};
   EXPECT_EQ(Promises(test).spare_disks, 2);

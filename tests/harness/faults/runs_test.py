@@ -402,7 +402,7 @@ class TargetFiles(Run):
             ("--nemesis custom", "", "[fault.NAME]"),
             (f"{self.flags} --nemesis custom --custom compact", "", "hand-over"),
             (self.flags, "@0s begin compact n1", "hand-over"),
-            ("--sim --nemesis damaged-files", "", "only real hosts"),
+            ("--sim --nemesis damaged-files", "", "run without --sim"),
             ("--storage memory --nemesis power-loss", "", "nothing on disk"),
         ):
             self.assertIn(reason, " ".join(self.expect(BAD_INPUT, flags, schedule).split()))

@@ -45,7 +45,7 @@ TEST_F(SettingsTest, AQuorumBeyondTheReplicasNamesBothNumbers) {
   settings_.cluster.write_quorum = 5;
   EXPECT_EQ(error(), "write_quorum 5 exceeds replicas 3");
   settings_.cluster.write_quorum = 0;
-  EXPECT_EQ(error(), "write_quorum 0 is less than 1");
+  EXPECT_EQ(error(), "write_quorum must be at least 1, not 0");
   settings_.cluster.replicas = 6;
   settings_.cluster.write_quorum = 2;
   EXPECT_EQ(error(), "replicas 6 exceeds nodes 5");
@@ -154,16 +154,16 @@ TEST_F(SettingsTest, NemesesThatFindNothingToHurtAreRefused) {
 
 TEST_F(SettingsTest, OutOfRangeValuesNameValueAndLimit) {
   settings_.concurrency = 0;
-  EXPECT_EQ(error(), "concurrency 0 is less than 1");
+  EXPECT_EQ(error(), "concurrency must be at least 1, not 0");
   settings_.concurrency = 10;
   settings_.nodes = 51;
-  EXPECT_EQ(error(), "nodes 51 exceeds 50");
+  EXPECT_EQ(error(), "nodes must be at most 50, not 51");
   settings_.nodes = 5;
   settings_.time_limit = 5ms;
-  EXPECT_EQ(error(), "time-limit 5ms is less than 100ms");
+  EXPECT_EQ(error(), "time-limit must be at least 100ms, not 5ms");
   settings_.time_limit = 20s;
   settings_.rate = -1;
-  EXPECT_EQ(error(), "rate -1 is less than 0");
+  EXPECT_EQ(error(), "rate must be at least 0, not -1");
   settings_.rate = 200;
   settings_.require_availability = 1.5;
   EXPECT_EQ(error(), "require-availability 1.5 is not between 0 and 1");

@@ -89,7 +89,7 @@ class Targets(InFolder):
 
     def test_the_processor_time_of_a_seed_is_split_among_its_programs(self) -> None:
         self.write_target('workloads = ["register"]\nnodes = 2', '[initialise]\ncommand = ["true"]\n')
-        said = self.search(VALID, "--nemesis", "none", "--runs", 2)
+        said = self.search(INVALID, "--nemesis", "none", "--runs", 2)  # the nodes do not replicate
         shares = dict(re.findall(r"(\S+) (\d+) %", said.partition("of processor time:")[2]))
         self.assertLessEqual({"nodes", "harness", "true"}, shares.keys())
         self.assertAlmostEqual(sum(map(int, shares.values())), 100, delta=3)

@@ -4,7 +4,7 @@
 
 #include <set>
 
-#include "harness/search/fuzz/shrink.h"
+#include "harness/search/shrink/shrink.h"
 
 namespace harness {
 namespace {

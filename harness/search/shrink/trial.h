@@ -8,7 +8,7 @@
 #include <variant>
 #include <vector>
 
-#include "harness/search/fuzz/shrink.h"
+#include "harness/search/shrink/shrink.h"
 
 namespace harness::shrinking {
 

@@ -1,10 +1,10 @@
-#include "harness/search/fuzz/shrinking/trial.h"
+#include "harness/search/shrink/trial.h"
 
 #include <algorithm>
 #include <cassert>
 
 #include "harness/base/signals.h"
-#include "harness/search/fuzz/legal.h"
+#include "harness/search/shrink/legal.h"
 #include "harness/settings/run_flags.h"
 
 namespace harness::shrinking {

@@ -1,5 +1,5 @@
 // Each test shrinks for a failure that shows in every run, so that only legality keeps anything in the schedule.
-#include "harness/search/fuzz/legal.h"
+#include "harness/search/shrink/legal.h"
 
 #include <gtest/gtest.h>
 
@@ -7,8 +7,8 @@
 #include <csignal>
 
 #include "harness/base/signals.h"
-#include "harness/search/fuzz/shrink.h"
 #include "harness/search/fuzz/strategy.h"
+#include "harness/search/shrink/shrink.h"
 
 namespace harness {
 namespace {

@@ -1,7 +1,7 @@
 // The steps of shrinking that remove lines.
 #pragma once
 
-#include "harness/search/fuzz/shrinking/trial.h"
+#include "harness/search/shrink/trial.h"
 
 namespace harness::shrinking {
 

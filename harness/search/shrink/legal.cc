@@ -1,4 +1,4 @@
-#include "harness/search/fuzz/legal.h"
+#include "harness/search/shrink/legal.h"
 
 #include <algorithm>
 

@@ -1,9 +1,9 @@
-#include "harness/search/fuzz/shrink.h"
+#include "harness/search/shrink/shrink.h"
 
 #include <algorithm>
 
-#include "harness/search/fuzz/shrinking/removal.h"
-#include "harness/search/fuzz/shrinking/simplify.h"
+#include "harness/search/shrink/removal.h"
+#include "harness/search/shrink/simplify.h"
 #include "harness/settings/run_flags.h"
 #include "nemesis/action.h"
 

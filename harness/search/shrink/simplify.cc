@@ -1,10 +1,10 @@
-#include "harness/search/fuzz/shrinking/simplify.h"
+#include "harness/search/shrink/simplify.h"
 
 #include <algorithm>
 #include <cassert>
 #include <map>
 
-#include "harness/search/fuzz/legal.h"
+#include "harness/search/shrink/legal.h"
 #include "harness/settings/run_flags.h"
 #include "harness/systems/dynamo/settings.h"
 

@@ -1,11 +1,11 @@
-#include "harness/search/fuzz/shrinking/removal.h"
+#include "harness/search/shrink/removal.h"
 
 #include <algorithm>
 #include <cassert>
 #include <map>
 #include <set>
 
-#include "harness/search/fuzz/legal.h"
+#include "harness/search/shrink/legal.h"
 #include "nemesis/action.h"
 
 namespace harness::shrinking {

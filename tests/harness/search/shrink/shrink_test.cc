@@ -1,4 +1,4 @@
-#include "harness/search/fuzz/shrink.h"
+#include "harness/search/shrink/shrink.h"
 
 #include <gtest/gtest.h>
 

@@ -11,7 +11,7 @@
 #include <string>
 #include <tl/expected.hpp>
 
-#include "harness/search/fuzz/play.h"
+#include "checkers/history.h"
 #include "harness/settings/settings.h"
 
 namespace harness {
