@@ -196,7 +196,8 @@ class WholeLogJudge {
     for (const Operation* read : first.missed_by) {
       if (std::find(nodes.begin(), nodes.end(), read->node()) == nodes.end()) nodes.push_back(read->node());
     }
-    const std::string where = everywhere ? "No other final read shows it either" : fmt::format("It is missing only at {}", join(nodes));
+    const std::string where =
+        everywhere ? "No other final read shows it either" : fmt::format("It is missing only at {}", join(nodes));
     Witness witness = miss_witness(everywhere ? "lost record" : "stale replica", first, *first.missed_by.front(),
                                    fmt::format(". {}. {}", where, extent_of(records)));
     if (!everywhere) witness.replicas = nodes;
@@ -215,8 +216,8 @@ class WholeLogJudge {
                                               : "from the middle of the log";
     const std::string all = count(std::ssize(known_), "record");
     if (records.size() == 1) return fmt::format("It is the only one of {} that is missing: {}", all, part);
-    return fmt::format("In all, {0} of {1} are missing ({4}); they were appended between {2} and {3}", records.size(), all,
-                       seconds(records.front()->by->end()), seconds(records.back()->by->end()), part);
+    return fmt::format("In all, {0} of {1} are missing ({4}); they were appended between {2} and {3}", records.size(),
+                       all, seconds(records.front()->by->end()), seconds(records.back()->by->end()), part);
   }
 
   const CheckerInput& input_;

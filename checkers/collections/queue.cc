@@ -258,14 +258,17 @@ void Queues::summarize() {
     result_.doubt("look in the report for why the final dequeues failed: every node must answer them");
   if (total_ && emptied_ == 0 && !input_.operations.all().empty())
     result_.verdict = imported ? Verdict::kReported : Verdict::kUnknown;
-  result_.summary = fmt::format("of {}, {} had never been enqueued and {} came out twice", count(taken_, "dequeued element"), unexpected_, duplicated_);
+  result_.summary = fmt::format("of {}, {} had never been enqueued and {} came out twice",
+                                count(taken_, "dequeued element"), unexpected_, duplicated_);
   if (recovered_ > 0) result_.summary += fmt::format("; {} dequeued after an enqueue of unknown outcome", recovered_);
   if (!total_ && taken_ == 0) result_.summary += "; nothing can be checked without a dequeue that returns an element";
   if (total_) {
-    if (emptied_ > 0) result_.summary += fmt::format("; of {}, {} never came out", count(put_in_, "enqueued element"), lost_);
+    if (emptied_ > 0)
+      result_.summary += fmt::format("; of {}, {} never came out", count(put_in_, "enqueued element"), lost_);
     if (left_ > 0)
       result_.summary += fmt::format("; {} may still be in a queue that was not drained", count(left_, "element"));
-    if (emptied_ == 0 && left_ == 0) result_.summary += "; losses were not checked, because no queue was drained at the end";
+    if (emptied_ == 0 && left_ == 0)
+      result_.summary += "; losses were not checked, because no queue was drained at the end";
     if (excused_ > 0)
       result_.summary += fmt::format("; dequeues of unknown outcome can explain at most {} of them", excused_);
     if (acknowledged_ == 0) result_.summary += "; no enqueue was acknowledged, so none can be lost";

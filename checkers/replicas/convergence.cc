@@ -230,7 +230,8 @@ Witness Convergence::differing_witness(const KeyCopies& key, const KeyAgreement&
       if (!has) witness.replicas.push_back(dump->node);
     }
     explanation += fmt::format(
-        "The {} ended at {}, and the harness compared the replicas at {}. By then the {} replicas of \"{}\" should have been equal. This is what all nodes held: {}.",
+        "The {} ended at {}, and the harness compared the replicas at {}. By then the {} replicas of \"{}\" should "
+        "have been equal. This is what all nodes held: {}.",
         what_ended(input_), seconds(healed(stage)), seconds(stage.time), needed, key.key,
         who_holds_what(key, stage.dumps));
   } else {

@@ -54,7 +54,8 @@ bool names_any_holders(const CheckerInput& input) {
 
 Result check_holders(const CheckerInput& input) {
   Result result = result_of("holders",
-                            "a write is acknowledged only after W different nodes have it on disk; with --strict or --lin, these must be among the key's N replicas");
+                            "a write is acknowledged only after W different nodes have it on disk; with --strict or "
+                            "--lin, these must be among the key's N replicas");
   Findings findings;
   int64_t judged = 0, strict = 0;
   const bool homes_stay = !members_change(input);

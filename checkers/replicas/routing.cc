@@ -95,8 +95,9 @@ Result check_routing(const CheckerInput& input) {
   result.conclude({"epochs that several nodes reported", compared});
   result.summary =
       findings.count() > 0 ? "the nodes' routing tables contradict each other in " + count(findings.count(), "case")
-      : compared > 0       ? fmt::format("all nodes agreed on the routing table ({} of it compared)", count(compared, "version"))
-                           : "no two nodes reported the same epoch";
+      : compared > 0
+          ? fmt::format("all nodes agreed on the routing table ({} of it compared)", count(compared, "version"))
+          : "no two nodes reported the same epoch";
   findings.move_into(result);
   return result;
 }

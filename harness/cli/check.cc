@@ -327,8 +327,9 @@ CarryOut add_check(CLI::App& app) {
                  "what to check against: a data type, an isolation level, or your own model as ./PROGRAM (default: "
                  "detected; for transactions, strict-serializable)")
       ->type_name("NAME");
-  app.add_option("--initial", f.initial,
-                 "value of a key before its first write, as JSON or EDN; for the bank workload, the starting total or balances")
+  app.add_option(
+         "--initial", f.initial,
+         "value of a key before its first write, as JSON or EDN; for the bank workload, the starting total or balances")
       ->type_name("VALUE");
   app.add_option("--quorums", f.quorums,
                  "N, R and W, if the history does not record them (for the checker quorum-reads)")

@@ -195,7 +195,9 @@ Exit codes
   1 a seed failed
   2 no seed failed, but some are missing, or a guarantee was never tested
 )");
-  app.add_option("DIR", f.folders, "folders with results of harness fuzz; subfolders are included")->required()->type_name("");
+  app.add_option("DIR", f.folders, "folders with results of harness fuzz; subfolders are included")
+      ->required()
+      ->type_name("");
   CLI::Option* runs =
       app.add_option("--runs", f.runs, "total number of seeds expected (default: all from the lowest to the highest)")
           ->type_name("COUNT")

@@ -49,7 +49,8 @@ class ServerTestbed : public Testbed {
     return "";
   }
   std::string advice_for_failed_start() const override {
-    return "\nIf the node starts without --sim, it may need something that the simulator lacks: see the simulator's messages (marked WORLD) in nodes/timeline.txt (docs/simulated-stores.md)";
+    return "\nIf the node starts without --sim, it may need something that the simulator lacks: see the simulator's "
+           "messages (marked WORLD) in nodes/timeline.txt (docs/simulated-stores.md)";
   }
   const FileGuard& guard() const override { return hosts_.guard(); }
   std::vector<ProtectedPath> protected_paths() const override { return hosts_.protected_paths(); }

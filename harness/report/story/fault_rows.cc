@@ -56,7 +56,9 @@ void note_circumstances(Draft& draft) {
            each->time <= write.end();
   };
   if (value_written(write) && std::ranges::any_of(draft.faults, is_wrong_clock))
-    notes.emplace_back("A clock was wrong on purpose, so a store that uses last-write-wins may have taken this write for the older one.");
+    notes.emplace_back(
+        "A clock was wrong on purpose, so a store that uses last-write-wins may have taken this write for the older "
+        "one.");
 }
 
 // Any fault of a short schedule may explain why a node's state changed. Slow clocks are left out, because they

@@ -224,8 +224,10 @@ std::string read_client(Fields& client, TargetFile& target) {
   if (!protocol.empty() && client.error().empty()) {
     for (const std::string& workload : target.workloads) {
       if (known_requests(workload).empty()) {
-        client.refuse("protocol",
-                      fmt::format("\"{}\" in workloads needs a client program: replace client.protocol with client.command", workload));
+        client.refuse(
+            "protocol",
+            fmt::format("\"{}\" in workloads needs a client program: replace client.protocol with client.command",
+                        workload));
       } else if (std::string error = read_requests(client, workloads::data_of(workload), target); !error.empty()) {
         return error;
       }
