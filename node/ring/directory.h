@@ -22,7 +22,11 @@ class Directory {
   struct Backwards {
     using is_transparent = void;
     bool operator()(std::string_view a, std::string_view b) const {
-      return std::lexicographical_compare(a.rbegin(), a.rend(), b.rbegin(), b.rend());
+      size_t i = a.size(), j = b.size();
+      while (i > 0 && j > 0) {
+        if (a[--i] != b[--j]) return a[i] < b[j];
+      }
+      return j > 0;
     }
   };
 

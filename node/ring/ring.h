@@ -28,6 +28,9 @@ struct Point {
 };
 using Points = std::vector<Point>;  // sorted by slot; no slot occurs twice
 
+// Puts `member` first. If the list did not have it, the last entry is dropped.
+void move_to_front(std::vector<NodeIndex>& list, NodeIndex member);
+
 class Ring {
  public:
   // `members` lists all members on the ring. Members without a point come last in every preference list.

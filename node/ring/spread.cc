@@ -21,48 +21,45 @@ Spread::Spread(Points points, std::vector<int> weights, size_t replicas, std::ve
     if (!contains(owners, point.member)) owners.push_back(point.member);
   }
   replicas_ = std::min(replicas, owners.size());
-  for (size_t start = 0; start < points_.size(); ++start) count(start, 1);
+  // A member's cost is load² / weight. Weight 0 is treated as 1, to avoid dividing by zero.
+  constexpr int64_t kPrecision = 100 * Member::kHeaviest;
+  for (const int weight : weights_) prices_.push_back(kPrecision / std::max(weight, 1));
+  count(0, points_.size(), 1);
 }
 
 void Spread::add(int64_t& load, int64_t more, NodeIndex member, int64_t& cost) const {
-  constexpr int64_t kPrecision = 100 * Member::kHeaviest;
-  // A member's cost is load² / weight. Weight 0 is treated as 1, to avoid dividing by zero.
-  const int64_t price = kPrecision / std::max(weights_[member], 1);
-  cost -= load * load * price;
+  cost += (2 * load + more) * more * prices_[member];  // by how much load² grows
   load += more;
-  cost += load * load * price;
 }
 
-// Adds the load of one range to each of the range's replicas, or subtracts it if `sign` is -1. The range is the one
-// that ends at point `start`.
-void Spread::count(size_t start, int64_t sign) {
-  const int64_t load = sign * static_cast<int64_t>(loads_[start]);
+// Adds the loads of some ranges to their replicas, or subtracts them if `sign` is -1. The ranges are the one that ends
+// at point `last`, and those before it.
+void Spread::count(size_t last, size_t ranges, int64_t sign) {
   met_.clear();
-  for (size_t i = start, steps = 0; steps < points_.size() && met_.size() < replicas_; ++steps) {
-    const NodeIndex member = points_[i].member;
-    if (!contains(met_, member)) {
-      met_.push_back(member);
-      add(kept_[member], load, member, cost_.kept);
-    }
+  for (size_t i = last, steps = 0; steps < points_.size() && met_.size() < replicas_; ++steps) {
+    if (!contains(met_, points_[i].member)) met_.push_back(points_[i].member);
     if (++i == points_.size()) i = 0;
   }
-  const NodeIndex first = points_[start].member;
-  add(first_[first], load, first, cost_.first);
+  for (size_t i = last; ranges > 0; --ranges, i = previous(i)) {
+    const int64_t load = sign * static_cast<int64_t>(loads_[i]);
+    const NodeIndex first = points_[i].member;
+    move_to_front(met_, first);
+    for (const NodeIndex member : met_) add(kept_[member], load, member, cost_.kept);
+    add(first_[first], load, first, cost_.first);
+  }
 }
 
 void Spread::hand_over(size_t point, NodeIndex taker) {
   // Find the ranges whose replicas may change when this ring point gets a new owner. To do so, walk backwards from the
   // point until N distinct members have been passed.
-  starts_.clear();
-  between_.clear();
-  for (size_t i = point; starts_.size() < points_.size() && between_.size() < replicas_;) {
-    starts_.push_back(i);
-    i = i == 0 ? points_.size() - 1 : i - 1;
-    if (!contains(between_, points_[i].member)) between_.push_back(points_[i].member);
+  size_t ranges = 0;
+  met_.clear();
+  for (size_t i = previous(point); ranges < points_.size() && met_.size() < replicas_; ++ranges, i = previous(i)) {
+    if (!contains(met_, points_[i].member)) met_.push_back(points_[i].member);
   }
-  for (size_t start : starts_) count(start, -1);
+  count(point, ranges, -1);
   points_[point].member = taker;
-  for (size_t start : starts_) count(start, 1);
+  count(point, ranges, 1);
 }
 
 Spread::Cost Spread::cost_after(size_t point, NodeIndex taker) {

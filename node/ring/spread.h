@@ -37,12 +37,14 @@ class Spread {
   };
   Cost cost_after(size_t point, NodeIndex taker);
   void hand_over(size_t point, NodeIndex taker);
-  void count(size_t start, int64_t sign);
+  void count(size_t last, size_t ranges, int64_t sign);
+  size_t previous(size_t point) const { return (point == 0 ? points_.size() : point) - 1; }
   void add(int64_t& load, int64_t more, NodeIndex member, int64_t& cost) const;
   std::vector<NodeIndex> by_need(std::vector<NodeIndex> takers) const;
 
   Points points_;
   std::vector<int> weights_;
+  std::vector<int64_t> prices_;  // per member: the cost of a load of 1
   size_t replicas_;
   std::vector<uint32_t> loads_;
   std::vector<int64_t> kept_;   // per member: the load of the ranges that the member keeps
@@ -51,8 +53,6 @@ class Spread {
   std::vector<int64_t> kept_before_;  // Scratch buffers from here on, kept to avoid allocations.
   std::vector<int64_t> first_before_;
   std::vector<NodeIndex> met_;
-  std::vector<NodeIndex> between_;
-  std::vector<size_t> starts_;
 };
 
 }  // namespace node
