@@ -1,15 +1,12 @@
 """How soon `harness fuzz` finds the bugs of tests/bench/nodes, and how small it makes them: bin/bench search"""
 
 import argparse
-import json
-import resource
 import statistics
 import subprocess
-import tempfile
-from pathlib import Path
 from typing import Any
 
-PROGRAMS = Path(__file__).resolve().parents[2] / "build/release/bin"
+from searching import PROGRAMS, Search, name_of
+
 NODE, SEEDS_APART = PROGRAMS / "buggy-node", 1_000_000
 parser = argparse.ArgumentParser(prog="bin/bench search", description=__doc__, epilog="Other flags go to harness fuzz.")
 parser.add_argument("--bug", metavar="NAME,…", help="only these; `none` searches the nodes without a bug")
@@ -21,42 +18,30 @@ parser.add_argument("--harness", default=PROGRAMS / "harness", metavar="PROGRAM"
 flags, more_flags = parser.parse_known_args()
 
 
-def fuzz(workload: str, bug: str, *more: object) -> tuple[float, Any]:
-    """The processor seconds of a search with all its processes, and its results."""
-    before = sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
-    with tempfile.TemporaryDirectory() as store:
-        command = [flags.harness, "fuzz", "-w", workload, "--bin", f"'{NODE}' {workload} {bug}", "--store", store]
-        done = subprocess.run([*command, "--jobs", "1", "--json", *more_flags, *map(str, more)], capture_output=True, text=True)
-    assert done.returncode <= 2, done.stderr
-    return sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - before, json.loads(done.stdout)
+def search_of(workload: str, bug: str) -> Search:
+    return Search(flags.harness, ["-w", workload, "--bin", f"'{NODE}' {workload} {bug}", *more_flags])
 
 
-def search(workload: str, bug: str, first: int) -> tuple[float, int, Any]:
+def first_finding(workload: str, bug: str, first: int) -> tuple[float, int, Any]:
     """Processor seconds and seeds until the first finding, and that finding after shrinking, or None."""
-    seconds, seeds = 0.0, 0
-    while seconds < flags.time:  # --time is wall time, of which a busy machine needs more
-        left = f"{flags.time - seconds + 1:.0f}s"
-        spent, results = fuzz(workload, bug, "--first-only", "--shrink-time=0s", "--seed", first + seeds, "--time", left)
-        seconds, seeds = seconds + spent, seeds + results["seeds"]
-        for found in results["found"]:
-            again = ("--seed", found["first_seed"], "--runs", 1, "--shrink-time", flags.shrink_time)
-            return seconds, seeds, fuzz(workload, bug, "--first-only", *again)[1]["found"][0]
-    return seconds, seeds, None
+    search = search_of(workload, bug)
+    found = next(search.findings(flags.time, first), None)
+    return search.seconds, search.seeds, found and search.shrink(found, flags.shrink_time)[1]
 
 
 def print_bug(workload: str, bug: str) -> None:
-    rounds = [search(workload, bug, 1 + SEEDS_APART * each) for each in range(flags.rounds)]
+    rounds = [first_finding(workload, bug, 1 + SEEDS_APART * each) for each in range(flags.rounds)]
     seconds, seeds, found = sorted(rounds, key=lambda each: (each[2] is None, each[0]))[len(rounds) // 2]
     lines = [each["smallest"]["lines_after"] for *_, each in rounds if each and "smallest" in each]
     size = f"{statistics.median_high(lines):7}" if lines else " " * 7
-    what = f"{found['checker']}: {found['anomaly']}" if found else "NOT FOUND"
+    what = name_of(found) if found else "NOT FOUND"
     print(f"  {bug:32}{seconds:7.1f}{seeds:7}{size}  {what}", flush=True)
 
 
 bugs = [line.split("\t") for line in subprocess.check_output([NODE], text=True).splitlines()]
 if flags.bug == "none":
     for name in dict.fromkeys(row[0] for row in bugs):
-        took, all_seeds = fuzz(name, "", "--runs", flags.seeds, "--shrink-time=0s")
+        took, all_seeds = search_of(name, "").run("--runs", flags.seeds, "--shrink-time=0s")
         print(f"  {name}: {all_seeds['failed_seeds']} of {all_seeds['seeds']} seeds fail, {all_seeds['unknown_seeds']} are "
               f"unknown; {took:.0f} processor seconds", *all_seeds["found"], flush=True)
 elif unknown := set((flags.bug or "").split(",")) - {"", *(row[1] for row in bugs)}:

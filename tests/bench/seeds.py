@@ -3,12 +3,10 @@ uses its own target files."""
 
 import argparse
 import re
-import resource
 import statistics
-import subprocess
-import sys
-import tempfile
 from pathlib import Path
+
+from searching import ROOT, Search
 
 parser = argparse.ArgumentParser(prog="bin/bench seeds", description=__doc__)
 parser.add_argument("others", nargs="*", type=Path, metavar="CHECKOUT")
@@ -16,17 +14,12 @@ parser.add_argument("--only", default="", metavar="REGEX", help="the targets who
 parser.add_argument("--seeds", type=int, default=20, help="of each search (20)")
 parser.add_argument("--rounds", type=int, default=3, help="of which the median counts (3)")
 flags = parser.parse_args()
-checkouts = [Path(__file__).resolve().parents[2], *flags.others]
+checkouts = [ROOT, *flags.others]
 
 
 def seconds_per_seed(checkout: Path, target: str) -> float:
-    command = [str(checkout / "build/release/bin/harness"), "fuzz", "--target", target, "--runs", str(flags.seeds), "--time=1h"]
-    before = sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
-    with tempfile.TemporaryDirectory() as store:
-        done = subprocess.run([*command, "--jobs=1", "--shrink-time=0s", "--store", store], capture_output=True, text=True)
-    if done.returncode > 2:
-        sys.exit(done.stderr + "--only chooses other targets")
-    return float((sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - before) / flags.seeds)
+    search = Search(checkout / "build/release/bin/harness", ["--target", target, "--time=1h", "--shrink-time=0s"])
+    return search.run("--runs", flags.seeds)[0] / int(flags.seeds)
 
 
 print("processor seconds per seed: this checkout, then each other one with its ratio")

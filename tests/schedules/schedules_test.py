@@ -12,7 +12,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from mutant import HERE, build_mutant, edited_sources, former_bugs
+from mutant import FORMER_BUGS, HERE, build_mutant, edited_sources, former_bugs
 
 HARNESS = Path(sys.argv.pop(1)).resolve()
 VALID, INVALID = 0, 1
@@ -41,7 +41,10 @@ class Short(Replay):
         self.assertCountEqual([name for bug in former_bugs() for name in bug.schedules], [file.stem for file in SCHEDULES])
         for bug in former_bugs():
             self.assertTrue(bug.edits and bug.anomaly or bug.unreached, bug.name)
-        edited_sources()  # fails if an edit does not apply
+        edited_sources(FORMER_BUGS)  # fails if an edit does not apply
+
+    def test_the_edits_of_the_mutation_benchmark_still_apply(self) -> None:
+        self.assertTrue(edited_sources(HERE.parent / "bench/mutants.toml"))
 
     def test_each_schedule_of_a_planted_bug_is_invalid_with_it_and_valid_without_it(self) -> None:
         schedules = sorted(HERE.glob("planted/*.txt"))
@@ -54,7 +57,7 @@ class Short(Replay):
 
 class Long(Replay):
     def test_each_schedule_fails_when_its_bug_is_put_back(self) -> None:
-        mutant = build_mutant(HARNESS.parents[1], Path(self.enterContext(tempfile.TemporaryDirectory())))
+        mutant = build_mutant(HARNESS.parents[1], Path(self.enterContext(tempfile.TemporaryDirectory())), optimised=False)
         for bug in former_bugs():
             for name in [] if bug.unreached else bug.schedules:
                 with self.subTest(name):
