@@ -40,13 +40,13 @@ void Removal::make_short() {
 
 void Removal::shorten_with_few_runs() {
   keep_few_faults();
-  keep_proof();
+  if (!keep_proof(0) && !keep_proof(2)) keep_proof(trial_.lines().size());
   if (const std::vector<std::string> keys = likely_keys(); !keys.empty()) trial_.attempt(with_only_key(keys.front()));
   take_lines_away();
 }
 
 void Removal::shorten_with_many_runs() {
-  keep_proof();
+  keep_proof(0);
   keep_one_key();
   // Remove only large chunks at first. Small chunks need many runs, and each run is slow while the schedule is long.
   take_chunks_away(std::max<size_t>(2, (trial_.lines().size() + 1) / 4));
@@ -90,15 +90,25 @@ void Removal::cut_idle_time() {
   }
 }
 
-void Removal::keep_proof() {
+// Tries the operations that the checker cited. With them stay so many `earlier` ones of each of their clients, which
+// may have opened a session or kept the client waiting.
+bool Removal::keep_proof(size_t earlier) {
   const std::vector<OperationEvent>& proof = trial_.options().proof;
-  if (proof.empty()) return;
-  leave_out([&proof](const Line& line) {
-    const auto* own = std::get_if<OperationEvent>(&line);
-    return own != nullptr && std::ranges::none_of(proof, [own](const OperationEvent& each) {
-             return each.at == own->at && each.client == own->client && each.operation.key == own->operation.key;
-           });
-  });
+  std::map<int64_t, size_t> wanted;  // by client
+  Lines lines;
+  for (auto line = trial_.lines().rbegin(); line != trial_.lines().rend(); ++line) {
+    if (const auto* own = std::get_if<OperationEvent>(&*line)) {
+      const auto is_own = [own](const OperationEvent& each) {
+        return each.at == own->at && each.client == own->client && each.operation.key == own->operation.key;
+      };
+      if (std::ranges::any_of(proof, is_own)) wanted[own->client] = 1 + earlier;
+      if (wanted[own->client] == 0) continue;
+      --wanted[own->client];
+    }
+    lines.push_back(*line);
+  }
+  std::ranges::reverse(lines);
+  return !proof.empty() && !over() && lines.size() < trial_.lines().size() && trial_.attempt(std::move(lines));
 }
 
 // The key that the checker named, and then the others from the rarest on.

@@ -70,6 +70,18 @@ TEST(Shrink, MakesSlowRunsShortWithFewOfThem) {
   EXPECT_LE(shrunk.settings.time_limit, 2s);
 }
 
+TEST(Shrink, TriesTheProofWithWhatItsClientsDidJustBefore) {
+  const RunSettings failing = long_run();
+  const auto fails = [](const RunSettings& run) {
+    return has_item(*run.schedule, "item189") && has_item(*run.schedule, "item199");
+  };
+  const ShrinkOptions options{.most_runs = 4,
+                              .proof = {failing.schedule->operations.back()},
+                              .keeps_convergence_limit = true,
+                              .runs_are_slow = true};
+  EXPECT_LE(shrink(failing, fails, options, nullptr).settings.schedule->operations.size(), 3u);
+}
+
 TEST(Shrink, MovesMaintenanceToTheTimeAtWhichItSucceeded) {
   checkers::History history;
   checkers::Event& done = history.events.emplace_back();
