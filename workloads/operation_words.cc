@@ -163,7 +163,7 @@ std::string to_words(const Operation& operation) {
     if (form.key.empty()) return std::string(form.word) + words_of_several_keys(operation);
     words = std::string(form.word) + " " + operation.key;
   }
-  if (operation.f == "read") return operation.ahead ? words + " ahead" : words;
+  if (operation.f == "read") return words + (operation.around ? " around" : operation.ahead ? " ahead" : "");
   switch (operation.kind) {
     case Kind::kCart:
       words += " " + operation.value["item"].string();
@@ -200,7 +200,8 @@ tl::expected<Operation, std::string> parse_operation(const Words& words) {
   operation.key = words[1];
   Words operands(words.begin() + 2, words.end());
   if (form->f == "read") {
-    operation.ahead = take(operands, "ahead");
+    operation.around = take(operands, "around");
+    operation.ahead = operation.around || take(operands, "ahead");
     if (!operands.empty()) return expected(*form);
   } else if (form->operands.empty()) {
     if (!operands.empty()) return expected(*form);

@@ -72,6 +72,7 @@ struct Operation {
   bool segregated = false;         // cart: each item is stored under its own key
   std::vector<std::string> items;  // a read of a segregated cart: the items to read, one after another
   bool ahead = false;              // a read that is pipelined: sent without waiting for the previous operation's reply
+  bool around = false;  // such a read that is also sent twice before that operation; those replies are dropped
   bool final = false;
 };
 

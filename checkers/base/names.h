@@ -28,7 +28,8 @@ inline constexpr std::string_view kOutcomeFields = " ok success succeeded status
 
 // Words in the names of fields that say by whom, where or when an operation was made.
 inline constexpr std::string_view kBookkeepingWords =
-    " acks addr address ahead attempt attempts blind client comment conn connection coordinator debug description "
+    " acks addr address ahead around attempt attempts blind client comment conn connection coordinator debug "
+    "description "
     "duration elapsed endpoint error exception final goroutine hints host hostname index ip latency leader level line "
     "logger metadata mode node note notes parents peer phase pid port process r region replica request req retries "
     "retry seq server session span step test thread tid time timestamp trace ts unnamed uuid w worker zone ";

@@ -186,6 +186,7 @@ Map Clients::operation_fields(const workloads::Operation& operation, size_t node
   if (operation.final) fields.emplace_back("final", true);
   if (operation.blind) fields.emplace_back("blind", true);
   if (operation.ahead) fields.emplace_back("ahead", true);
+  if (operation.ahead && operation.around) fields.emplace_back("around", true);
   fields.emplace_back("node", names_[node]);
   return fields;
 }
@@ -217,7 +218,8 @@ void Clients::begin(Worker& worker, workloads::Operation operation, size_t node,
   open.epoch = epoch;
   ++open_;
   const workloads::Operation& begun = worker.open->operation;
-  const bool one_request = begun.f == "add" && !begun.segregated;
+  const bool one_request =
+      (begun.f == "add" && !begun.segregated) || (begun.f == "write" && options_.cluster.mode() == Mode::kLin);
   if (running_ && !routes_ && one_request) worker.behind = operations_.behind(worker.index, worker.process, begun);
   send(worker);
 }
@@ -243,7 +245,8 @@ void Clients::send(Worker& worker) {
   };
   if (std::exchange(worker.under_way, false)) return connection->await_behind(timeout, done);
   if (worker.behind && open.attempts.empty()) {
-    worker.behind->ahead = connection->send_behind(system_.script(*worker.behind)->request());
+    worker.behind->ahead =
+        connection->send_behind(system_.script(*worker.behind)->request(), worker.behind->around ? 2 : 0);
   }
   connection->send(request, timeout, done);
 }

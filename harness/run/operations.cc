@@ -46,6 +46,7 @@ std::optional<workloads::Operation> DrawnOperations::behind(int number, int64_t 
   workloads::Operation read = workload_.final_read(sent.key);
   read.final = false;
   read.ahead = true;
+  read.around = ++pipelined_ % 3 == 0;
   return workload_.bind(process, std::move(read));
 }
 

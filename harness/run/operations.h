@@ -46,7 +46,7 @@ class DrawnOperations : public Operations {
     double rate = 200;  // operations per second over all clients; 0: unlimited
     uint64_t seed = 0;
     std::chrono::nanoseconds time_step{1};  // send times are rounded up to multiples of this
-    int send_ahead = 0;  // percent of the additions that are followed by a pipelined read of their key
+    int send_ahead = 0;                     // percent of the writes that are followed by a pipelined read of their key
   };
   DrawnOperations(workloads::Workload& workload, const Options& options);
   void begin(SteadyClock::time_point start) override;
@@ -65,6 +65,7 @@ class DrawnOperations : public Operations {
   const Pacer pacer_;
   SteadyClock::time_point start_;
   std::vector<Client> clients_;
+  uint64_t pipelined_ = 0;  // reads so far
 };
 
 // Supplies the operations that a schedule lists. An operation of process pN is sent by client number N mod `clients`.

@@ -17,6 +17,7 @@ cold_sources(harness_search
   fuzz/campaign.cc
   fuzz/evidence.cc
   fuzz/finding.cc
+  fuzz/focus.cc
   fuzz/maelstrom_strategy.cc
   fuzz/merge.cc
   fuzz/crash_sites.cc

@@ -28,6 +28,7 @@ nemesis::OperationEvent operation_of(const Event& event, workloads::Operation::K
   line.operation.has_observed = !event.fields["observed"].is_null();
   line.operation.blind = event.fields["blind"].boolean();
   line.operation.ahead = event.fields["ahead"].boolean();
+  line.operation.around = event.fields["around"].boolean();
   line.operation.identified = !event.fields["session"].is_null();
   line.operation.unidentified = !line.operation.identified;
   return line;

@@ -109,7 +109,8 @@ std::vector<RunFlag> load_flags() {
        },
        .write = [](const RunSettings& s) { return rows::Written(std::to_string(s.concurrency)); }},
       rows::number({"send-ahead", "PERCENT", kLoadFlags,
-                    "with --sim: percentage of add operations after which the client sends a read of the same key "
+                    "with --sim: percentage of additions and linearizable writes after which the client sends a read "
+                    "of the same key "
                     "without waiting for the reply (default 0)"},
                    &RunSettings::send_ahead),
       rows::number({"keys", "COUNT", kLoadFlags, "number of keys in use at a time (default: two per client)"},

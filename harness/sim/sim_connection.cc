@@ -49,8 +49,8 @@ class SimConnection : public Connection {
     arrival_.arm(latency(kThere));
   }
 
-  bool send_behind(const Request& request) override {
-    behind_ = Behind{request, ++behinds_};
+  bool send_behind(const Request& request, uint64_t copies_before) override {
+    behind_ = Behind{request, ++behinds_, copies_before};
     return true;
   }
 
@@ -99,6 +99,9 @@ class SimConnection : public Connection {
     }
     written_ = true;
     const ClientId asked = connected_;
+    for (uint64_t copy = 0; behind_ && copy < behind_->copies_before; ++copy)
+      world_.submit(
+          node_, behind_->request, connected_, [](const std::string*) {}, draw(cause_, {kBehind, copy}));
     world_.submit(
         node_, request_, connected_, [this, asked](const std::string* reply) { replied(asked, reply); }, cause_);
     if (!behind_ || asked != connected_) return;
@@ -196,6 +199,7 @@ class SimConnection : public Connection {
   struct Behind {
     Request request;
     uint64_t number = 0;
+    uint64_t copies_before = 0;
     bool sent = false;
     bool awaited = false;
     bool answered = false;

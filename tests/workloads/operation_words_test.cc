@@ -36,7 +36,8 @@ TEST(OperationWords, SayAllThatWasDrawnOfEveryWorkloadsOperations) {
 }
 
 TEST(OperationWords, AReadMayBeSentBehindWhatCameBefore) {
-  for (const char* words : {"cart.read c ahead", "set.read s ahead", "counter.read n ahead", "register.read r ahead"}) {
+  for (const char* words : {"cart.read c ahead", "set.read s ahead", "counter.read n ahead", "register.read r ahead",
+                            "set.read s around"}) {
     const auto parsed = parse_operation(split(words));
     ASSERT_TRUE(parsed) << parsed.error();
     EXPECT_TRUE(parsed->ahead);

@@ -1,23 +1,20 @@
 // The search of the built-in store. Its settings vary from seed to seed, and its nodes run inside the worker process.
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <set>
 #include <utility>
 
 #include "harness/base/signals.h"
 #include "harness/search/fuzz/combinations.h"
+#include "harness/search/fuzz/focus.h"
 #include "harness/search/fuzz/seed_report.h"
 #include "harness/search/fuzz/strategy.h"
 #include "harness/session/children.h"
 #include "nemesis/nemesis.h"
-#include "nemesis/track.h"
 
 namespace harness {
 
 namespace {
 
-using nemesis::between;
 using workloads::Random;
 
 std::string any_workload(const System& system, Random& random) {
@@ -77,56 +74,6 @@ void draw_redis(RunSettings& s, const System& system, Random& random) {
   if (is_possible(on_redis, system)) s = std::move(on_redis);
 }
 
-// Changes of members that lost and held messages keep open, while clients retry, read what few homes have, and empty
-// their keys. Among all the other faults such runs are rare: most of those rule out a removal, or excuse a loss.
-void draw_slow_changes(RunSettings& s, Random& random) {
-  ClusterSettings& c = s.cluster;
-  s.nemeses = {random.chance(50) ? "membership" : "change-at-ack", "messages"};
-  if (random.chance(50)) s.nemeses.emplace_back("partition");
-  s.kill_targets.clear();
-  s.message_types = {"FETCH", "FETCHED", "TABLE", "WRITE"};
-  c.storage = Storage::kLmdb;
-  c.spares = spares_needed(s);
-  if (!by_majorities(s)) c.read_quorum = c.replicas + 1 - c.write_quorum;
-  if (has_items(data_of(s))) s.shape.items = 1;
-}
-
-// With sloppy quorums of one, a node that has noticed a cut answers everything. A node that overlooks a one-way cut
-// loses no data, so no other run would show it.
-void draw_one_way_cut(RunSettings& s, const System& system, Random& random) {
-  constexpr int kSecondsToNotice = 2, kKeys = 20;
-  const RunSettings drawn = std::exchange(s, simulated_run(system));
-  s.workload = "register";
-  s.nemeses = {"partition"};
-  s.nodes = 3;  // so each is the home of some of the keys
-  s.cluster.seed = drawn.cluster.seed;
-  s.cluster.replicas = s.cluster.read_quorum = s.cluster.write_quorum = 1;
-  s.cluster.dynamo.bug = drawn.cluster.dynamo.bug;
-  s.require_availability = 1;
-  s.time_limit = std::chrono::seconds(2 * kSecondsToNotice);
-  const std::vector<std::string> nodes = nemesis::shuffled(node_names(s.nodes), random);
-  const int first_key = between(0, 1000, random);
-  std::string lines = fmt::format("@0s partition one-way {}>{}\n", nodes[0], nodes[1]);
-  for (int i = 0; i < 2 * kKeys; ++i) {
-    lines += fmt::format("@{}s p{} register.{} register:{} via {}\n", kSecondsToNotice + i / kKeys, i % s.concurrency,
-                         i < kKeys ? "write" : "read", first_key + i % kKeys, nodes[i < kKeys ? 0 : random.below(2)]);
-  }
-  s.schedule = nemesis::parse_schedule(lines).value();
-}
-
-// Gives some seeds to the combinations that independent draws hardly ever reach.
-void draw_combination(RunSettings& s, const SwarmFrame& frame, const System& system, Random& random) {
-  const bool is_free = frame.workload.empty() && !frame.mode && !frame.time_limit && frame.flags.empty() &&
-                       frame.plugin_file.empty() && !frame.require_availability;
-  RunSettings combined = s;
-  if (random.chance(15)) {
-    draw_slow_changes(combined, random);
-  } else if (is_free && random.chance(2)) {
-    draw_one_way_cut(combined, system, random);
-  }
-  if (is_possible(combined, system)) s = std::move(combined);
-}
-
 class BuiltInStrategy : public SearchStrategy {
  public:
   using SearchStrategy::SearchStrategy;
@@ -166,7 +113,7 @@ class BuiltInStrategy : public SearchStrategy {
     }
     if (!frame.nemeses.empty()) return;
     draw_redis(s, system_, random);
-    if (s.cluster.storage != Storage::kRedis) draw_combination(s, frame, system_, random);
+    if (s.cluster.storage != Storage::kRedis) focus_some_seeds(s, frame, system_, random);
   }
 
   void observe(const Played& played, SeedReport& report) const override {

@@ -152,6 +152,19 @@ class MaelstromStrategy : public SearchStrategy {
     return s;
   }
 
+  // A program that takes half of its nodes for a majority fails only if an even number of them is split in the middle.
+  void vary(RunSettings& s, const SwarmFrame& frame, Random& random) const override {
+    if (s.cluster.seed % 16 != 0 || !s.restless || s.require_availability || !allows(frame, "partition")) return;
+    RunSettings even = s;
+    even.nodes = random.chance(50) ? 2 : 4;
+    even.nemeses = {"partition"};
+    even.takeover.clear();
+    even.in_rounds = false;
+    (void)read_flags(frame.flags, even);  // they may fix the number of nodes
+    count_replicas(even);
+    if (even.nodes % 2 == 0 && is_possible(even, system_)) s = std::move(even);
+  }
+
   // As in Maelstrom, a program passes if it sends nothing that a partition could drop. The search says so: "not
   // tested".
   bool lacks_evidence(const checkers::Result& result, const RunSettings& settings) const override {

@@ -97,6 +97,32 @@ RunSettings draw_for_servers(const SwarmFrame& frame, const System& system, uint
   return s;
 }
 
+// Bugs of isolation need no fault, but many short transactions at once. Short-lived keys mix inserts with updates.
+void draw_contention(RunSettings& s, Random& random) {
+  s.nemeses = {"none"};
+  s.custom.clear();
+  s.aim.clear();
+  s.time_limit = std::chrono::seconds(4);
+  spread_over_the_run(1500, s);
+  s.concurrency = 10;
+  s.keys = between(2, 5, random);
+  s.shape.txn_length = between(2, 3, random);
+  s.shape.key_life = between(6, 12, random);
+}
+
+// A leader that was paused and replaced may still answer what waits in its sockets. So clients outwait the pause, and
+// there are enough of them that some ask only after the election.
+void draw_waiting_clients(RunSettings& s) {
+  s.nemeses = {"pause"};
+  s.custom.clear();
+  s.aim = nemesis::kLeader;
+  s.cluster.request_timeout = std::max(s.cluster.request_timeout, 2 * s.nemesis_interval);
+  s.time_limit = 5 * s.nemesis_interval;
+  s.concurrency = 8 * s.nodes;
+  s.keys = workloads::find_workload(s.workload)->least_keys;
+  spread_over_the_run(15 * s.concurrency, s);
+}
+
 class ServerStrategy : public SearchStrategy {
  public:
   using SearchStrategy::SearchStrategy;
@@ -121,6 +147,15 @@ class ServerStrategy : public SearchStrategy {
 
   RunSettings candidate(const SwarmFrame& frame, uint64_t seed, Random& random) const override {
     return draw_for_servers(frame, system_, seed, random);
+  }
+
+  void vary(RunSettings& s, const SwarmFrame& frame, Random& random) const override {
+    if (!frame.nemeses.empty() || frame.time_limit || s.workload == "custom") return;
+    RunSettings varied = s;
+    if (s.cluster.seed % 4 == 3 && is_transactional(data_of(s))) draw_contention(varied, random);
+    if (s.cluster.seed % 8 == 5 && system_.traits().has_leader) draw_waiting_clients(varied);
+    (void)read_flags(frame.flags, varied);
+    if (is_possible(varied, system_)) s = std::move(varied);
   }
 
   // The store states its guarantees for its own number of nodes, and for its own time to settle.

@@ -43,6 +43,7 @@ constexpr Bug kBugs[] = {
      "after a conflict a transaction is retried on the old data (Jepsen on TiDB 2.1.7)"},
     {"txn-list-append", "checks-then-writes", false,
      "an entry that was just seen free is written without compare-and-set (Delta Lake on S3)"},
+    {"lin-kv", "half-is-a-majority", false, "half of an even number of nodes can elect and commit"},
     {"lin-kv", "votes-count-twice", true, "a candidate counts a doubled vote twice (akka-raft, found by DEMi)"},
     {"lin-kv", "old-acks-count", true, "a leader counts acks of its earlier terms (Students' Guide to Raft)"},
     {"lin-kv", "answers-by-index", true,

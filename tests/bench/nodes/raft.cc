@@ -68,7 +68,7 @@ class Raft : public Node {
   std::vector<Json> after_index(size_t index) const {
     return {log_.begin() + static_cast<ptrdiff_t>(index), log_.end()};
   }
-  bool is_majority(size_t nodes) const { return 2 * nodes > peers_.size() + 1; }
+  bool is_majority(size_t nodes) const { return 2 * nodes > peers_.size() + !has_bug("half-is-a-majority"); }
 
   void submit(const Json& request) override {
     if (request["body"]["type"] == "status") {

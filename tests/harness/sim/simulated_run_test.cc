@@ -110,6 +110,7 @@ TEST_F(SimulatedRun, IsPlayedAgainWithWhatItsClientsSentAhead) {
     drawn.send_ahead = 50;
     const Seen first = play(drawn);
     EXPECT_NE(first.history.find("\"ahead\":true"), std::string::npos);
+    EXPECT_NE(first.history.find("\"around\":true"), std::string::npos);
     EXPECT_NE(first.verdict, checkers::Verdict::kInvalid) << workload;
     drawn.schedule = first.schedule;
     const Seen again = play(drawn);

@@ -64,6 +64,20 @@ TEST(Swarm, CatchesANodeThatOverlooksAOneWayCut) {
   EXPECT_EQ(play(run, *dynamo).value().failures, (std::vector<FailureClass>{{"availability", "unavailable"}}));
 }
 
+TEST(Swarm, LeavesOnlyOneMechanismOfRepairInSomeSeeds) {
+  const auto dynamo = make_dynamo("dynamo-node", "");
+  const auto first = [&](const auto& is_wanted) {
+    for (uint64_t seed = 1; seed < 500; ++seed) {
+      if (RunSettings run = draw_swarm({}, *search_strategy(*dynamo), seed); is_wanted(run)) return run;
+    }
+    throw std::runtime_error("no such seed");
+  };
+  RunSettings merkle = first([](const RunSettings& run) { return run.shape.keys_a_slot > 64; });
+  EXPECT_TRUE(play(merkle, *dynamo).value().failures.empty());
+  merkle.cluster.dynamo.bug = "no-anti-entropy";
+  EXPECT_FALSE(play(merkle, *dynamo).value().failures.empty());
+}
+
 TEST(Combinations, AreWhatHappenedWhileAFaultWasInForce) {
   const auto dynamo = make_dynamo("dynamo-node", "");
   RunSettings run = default_settings(*dynamo);

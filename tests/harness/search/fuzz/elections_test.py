@@ -109,7 +109,8 @@ class Faults(InFolder):
 class Searches(InFolder):
     def test_bugs_that_need_an_election_are_found_and_the_right_node_passes_their_schedules(self) -> None:
         bugs = [("lin-kv", "old-votes-count"), ("kafka", "truncates-to-high-watermark"), ("lin-kv", "suffix-not-cut"),
-                ("kafka", "unclean-election"), ("lin-kv", "votes-count-twice"), ("txn-list-append", "old-transactor-reads")]
+                ("kafka", "unclean-election"), ("lin-kv", "votes-count-twice"), ("txn-list-append", "old-transactor-reads"),
+                ("lin-kv", "half-is-a-majority")]
         for workload, bug in bugs[int(os.environ["TEST_SAMPLE"]) % 3 :: 3] if "TEST_SAMPLE" in os.environ else bugs:
             node = f"{NODE} {workload}"
             said = self.harness((INVALID,), "fuzz", "-w", workload, "--bin", f"{node} {bug}", "--runs", 200, "--jobs", 1,
