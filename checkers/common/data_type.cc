@@ -79,6 +79,14 @@ const Value& first_value(const History& history, std::string_view f, EventType t
   return kNone;
 }
 
+// Skips invocations without a value, such as a write of null that deletes its key.
+const Value& first_argument(const History& history, std::string_view f) {
+  const auto found = std::ranges::find_if(history.events, [f](const Event& event) {
+    return event.type == EventType::kInvoke && event.f == f && is_client(event) && !event.value.is_null();
+  });
+  return found != history.events.end() ? found->value : first_value(history, f, EventType::kInvoke);
+}
+
 bool is_like(const Value& a, const Value& b) {
   return a.is_list() == b.is_list() && a.is_map() == b.is_map() && a.is_string() == b.is_string();
 }
@@ -162,7 +170,7 @@ class Shapes {
   // Says why the history's values do not fit a register, or returns an empty string if they fit. Looks only at the
   // first value of each kind of operation, because the history may be a sample that holds no more (see judge_packed()).
   std::string unlike_register(std::string_view read, std::string_view write) const {
-    const Value &written = asked(write), &shown = answered(read);
+    const Value &written = first_argument(history_, write), &shown = answered(read);
     if (!written.is_null() && !written.is_list() && shown.is_list())
       return "reads return lists, but writes do not write lists; pass --checker set-full to check them as a set of all "
              "writes";

@@ -11,6 +11,7 @@ add_library(history_formats STATIC
   edn_history.cc
   edn_operation.cc
   edn_read.cc
+  edn_rows.cc
   edn_write.cc
   exported_run.cc
   history_builder.cc

@@ -41,6 +41,8 @@ class EdnReader {
   std::optional<std::string_view> keyword();
   // Consumes a tag (`#jepsen.history.Op`) if it is next.
   void skip_tag();
+  // Consumes a number, and a colon after it, as some recorders write in front of each map. Null if none is next.
+  Value time_before_map();
   // The line number of the next character, counted from 1.
   int64_t line() const { return line_; }
   // Offsets in the text: line_start() is where the current line starts, and offset() is where the next character is.

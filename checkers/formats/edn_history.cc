@@ -152,11 +152,7 @@ tl::expected<void, Reason> EdnHistory::add(Event&& event, int64_t line) {
 
 tl::expected<void, ReadError> EdnHistory::read_operation(EdnReader& reader) {
   const ReadError start = reader.error("");
-  Value time;  // some recorders write it in front of the map
-  if (around_ == Around::kOperations && is_digit(reader.peek())) {
-    time = reader.read().value_or(Value());
-    reader.peek();
-  }
+  Value time = around_ == Around::kOperations ? reader.time_before_map() : Value();
   const EdnReader before = reader;
   begin(event_);
   tl::expected<void, Reason> done;

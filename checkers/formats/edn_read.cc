@@ -283,6 +283,17 @@ std::optional<std::string_view> EdnReader::keyword() {
   return name;
 }
 
+Value EdnReader::time_before_map() {
+  if (!is_digit(peek())) return {};
+  const size_t end = std::min(text_.find_first_of(",: \t\r\n{", next_), text_.size());
+  Value time = edn_number(text_.substr(next_, end - next_));
+  if (time.is_null()) return time;
+  next_ = end;
+  skip(':');
+  peek();
+  return time;
+}
+
 void EdnReader::skip_tag() {
   if (peek() != '#' || !is_letter(at(1))) return;
   const size_t start = next_++;

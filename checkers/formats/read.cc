@@ -8,6 +8,7 @@
 #include <memory>
 
 #include "checkers/formats/characters.h"
+#include "checkers/formats/edn.h"
 #include "checkers/formats/history_builder.h"
 #include "checkers/formats/json.h"
 #include "checkers/formats/rows.h"
@@ -44,10 +45,19 @@ bool looks_like_edn(std::string_view head) {
   const std::string_view line = head.substr(0, head.find('\n'));
   if (line.starts_with('[') && line.find("] ") < line.find('{') && (is_letter(line[1]) || is_digit(line[1])))
     return false;
-  if (const size_t map = line.find_first_not_of("0123456789, \t");
+  if (const size_t map = line.find_first_not_of("0123456789:, \t");
       map != std::string_view::npos && line.substr(map).starts_with("{:"))
     return true;
   return !head.empty() && std::string_view("{[(#;^").find(head[0]) != std::string_view::npos;
+}
+
+// Jepsen's times are integers. Times with a fraction come from another recorder.
+bool looks_like_timed_edn(std::string_view head) {
+  EdnReader edn(head);
+  Value time = edn.time_before_map();
+  if (EdnReader map = edn; !map.skip('{') || map.peek() != ':') return false;
+  if (time.is_null()) time = edn.read().value_or(Value())["time"];
+  return time.is_double();
 }
 
 // Tries to read the file as a Jepsen log, after format detection has failed. Detection looks only at the start of the
@@ -67,7 +77,7 @@ struct Known {
   bool (*looks_like)(std::string_view head);  // detects the format; null if another format's detector also matches it
   Reader read;
   std::string_view example;      // a good line
-  RowParser add_rows = nullptr;  // in place of `read`
+  RowParser add_rows = nullptr;  // in place of `read`, if that is null or if flags correct the reading
 };
 
 constexpr std::string_view kGoodRow =
@@ -93,6 +103,11 @@ const Known kKnown[] = {
      nullptr,
      "0,put,k,a,,12,15 below the header process,f,key,input,output,start,end",
      add_csv_rows},
+    {{"timed-edn", "operation maps in EDN, whose times have a fraction"},
+     looks_like_timed_edn,
+     nullptr,
+     "12.5 {:process 0, :type :invoke, :f :write, :value 1}",
+     add_edn_rows},
     {{"jsonl", "history.jsonl of this harness, or any JSON objects with type, process, f and value"},
      looks_like_json,
      read_json_lines,
@@ -104,7 +119,8 @@ const Known kKnown[] = {
     {{"edn", "operation maps in Jepsen's EDN"},
      looks_like_edn,
      read_edn,
-     "{:process 0, :type :invoke, :f :write, :value 1}"},
+     "{:process 0, :type :invoke, :f :write, :value 1}",
+     add_edn_rows},
     {{"kv", "EDN operation maps that each have a :key, as in Porcupine's key-value tests"},
      nullptr,
      read_edn,
@@ -167,10 +183,11 @@ tl::expected<PackedHistory, ReadError> parse_as(const Known* known, TextInput& t
     return tl::unexpected(
         ReadError{1, 1, "this looks like the log of a single Cobra client: pass the folder that contains it"});
   if (known == nullptr && !how.format.empty()) return tl::unexpected(ReadError{1, 1, "unknown format " + how.format});
-  const RowParser add_rows = known != nullptr ? known->add_rows : nullptr;
+  const RowParser add_rows =
+      known != nullptr && (known->read == nullptr || rows.given.has_flags) ? known->add_rows : nullptr;
   if (add_rows == nullptr && rows.given.has_flags)
-    return tl::unexpected(
-        ReadError{1, 1, "flags that change how fields are interpreted apply only to the formats operations and csv"});
+    return tl::unexpected(ReadError{
+        1, 1, "flags that change how fields are interpreted apply only to the formats operations, csv and edn"});
   auto history = add_rows != nullptr ? read_table(add_rows, text, how, rows)
                                      : (known != nullptr ? known->read : read_late_log)(text, how);
   if (history) {

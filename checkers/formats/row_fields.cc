@@ -25,7 +25,7 @@ constexpr std::string_view kColumnNames[kRoleCount] = {
     " f op operation optype operationtype opname opkind method function action command cmd kind type call inputop ",
     " key inputkey k ",
     " input in argument arguments arg args writevalue ",
-    " output out result response reply return returned ret observed got readvalue ",
+    " output out result response reply return returned ret observed got readvalue read ",
     " value v data payload ",
     " expected expect old from ",
     " new to ",
@@ -302,6 +302,8 @@ class FieldGuess {
   // or if they are plainly no values of a key-value store.
   void open_structs() {
     uint32_t input = first_map({kOperation, kInput, kValue});
+    if (input == RowTable::kTop && fields_.has(kInput) && !fields_.has(kOperation))
+      input = columns_[fields_[kInput][0]].parent;  // the user has named a part of the struct
     if (const uint32_t tagged = input == RowTable::kTop ? input : table_.column_at(columns_[input].path + ".*");
         tagged != RowTable::kTop && !given_.for_program) {
       if (!fields_.has(kOperation) && is_free(kOperation)) claim(kOperation, input);
@@ -459,7 +461,10 @@ bool is_call_word(const Value& event) {
 }
 
 bool is_flag(const RowTable::Column& column) {
-  const auto fits = [](const Value& value) { return value.is_bool() || value == Value(0) || value == Value(1); };
+  const auto fits = [](const Value& value) {
+    return value.is_bool() || value == Value(0) || value == Value(1) || value.string() == "true" ||
+           value.string() == "false";
+  };
   return !column.samples.empty() && column.maps + column.lists == 0 && std::ranges::all_of(column.samples, fits);
 }
 

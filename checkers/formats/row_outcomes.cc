@@ -42,7 +42,7 @@ std::optional<Meaning> negative_answer(Verb verb) {
   return verb == KeyValueVerb::kGet ? Meaning::kAbsent : Meaning::kRefused;
 }
 bool is_conditional(Verb verb) { return verb == KeyValueVerb::kCas || verb == KeyValueVerb::kPutIfAbsent; }
-bool is_set(const Value& flag) { return flag.boolean() || flag.integer() == 1; }
+bool is_set(const Value& flag) { return flag.boolean() || flag.integer() == 1 || flag.string() == "true"; }
 
 // Puts * for the key and for numbers, so that one pattern covers the errors of many rows. A status code stays.
 std::string as_pattern(const std::string& error, const std::string& key) {

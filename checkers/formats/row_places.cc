@@ -174,7 +174,7 @@ class ProofText {
 std::vector<std::pair<std::string, std::string>> reading_in_words(const RowAccount& account) {
   std::vector<std::string> how = {account.fields.has(FieldRole::kEvent) ? "a row for each call and each return"
                                                                         : "a row for each operation"};
-  if (!account.table->rows_path.empty()) how[0] += ", in " + to_json(Value(account.table->rows_path));
+  if (!account.table->rows_path.empty()) how[0] += ", in the JSON array " + to_json(Value(account.table->rows_path));
   if (account.fields.has(FieldRole::kEvent) && !account.fields.has(FieldRole::kTime))
     how.emplace_back("the rows are taken to be in chronological order");
   how.insert(how.end(), account.conventions.begin(), account.conventions.end());
@@ -189,14 +189,17 @@ std::vector<std::pair<std::string, std::string>> reading_in_words(const RowAccou
     const RowCounts& counts = counts_of(account, meaning);
     if (counts.empty() && (meaning == Meaning::kRefused || meaning == Meaning::kSkipped)) continue;
     const std::string said = counts_in_words(counts, 3);
-    outcomes.push_back(fmt::format(
-        "{} {}{}{}", total_of(counts), meaning == Meaning::kAbsent || meaning == Meaning::kRefused ? "of them " : "",
-        meaning == Meaning::kSkipped ? "skipped" : name_of(meaning), said.empty() ? "" : " (" + said + ")"));
+    outcomes.push_back(fmt::format("{} {}{}{}", total_of(counts),
+                                   meaning == Meaning::kAbsent || meaning == Meaning::kRefused ? "of them " : "",
+                                   meaning == Meaning::kSkipped  ? "skipped"
+                                   : meaning == Meaning::kAbsent ? "found no value"
+                                                                 : name_of(meaning),
+                                   said.empty() ? "" : " (" + said + ")"));
   }
   std::vector<std::string> ignored = {counts_in_words(account.ignored, 12)};
   if (account.fields.has(FieldRole::kIgnored)) ignored.push_back("as asked: " + account.paths(FieldRole::kIgnored));
   if (!account.table->beside.empty())
-    ignored.push_back(clipped(fmt::format("beside the rows: {}", fmt::join(account.table->beside, ", "))));
+    ignored.push_back(clipped(fmt::format("outside the array: {}", fmt::join(account.table->beside, ", "))));
   std::erase(ignored, "");
   const auto joined = [](const std::vector<std::string>& parts, std::string_view between) {
     return fmt::format("{}", fmt::join(parts, between));

@@ -48,6 +48,8 @@ constexpr ReadingFlagHelp kReadingFlags[] = {
      "as returns"},
     {"values", "HOW",
      "how to compare values in the history: exact (1 and \"1\" differ) or text (1 and \"1\" are equal)"},
+    {"append-output", "HOW",
+     "exact if an append returns the value just before or after it, or ignored if the store reads that value later"},
     {"times", "HOW",
      "a history with coarse timestamps is refused unless you say how to read them: exact (as written) or rounded (an "
      "operation may have ended one clock tick later)"},
@@ -122,6 +124,9 @@ std::string RowReading::set(const ReadingFlag& flag) {
   } else if (name == "values") {
     values_as_text = argument == "text";
     if (argument != "text" && argument != "exact") why = "expected exact or text";
+  } else if (name == "append-output") {
+    ignores_output_of_appends = argument == "ignored";
+    if (argument != "ignored" && argument != "exact") why = "expected exact or ignored";
   } else if (name == "times") {
     times = argument == "rounded" ? Times::kRounded : Times::kExact;
     if (argument != "rounded" && argument != "exact") why = "expected exact or rounded";

@@ -70,6 +70,7 @@ struct RowReading {
   std::map<FieldRole, int64_t> units;                    // of kStart and kDuration, in nanoseconds
   std::optional<Times> times;
   std::optional<bool> values_as_text;
+  std::optional<bool> ignores_output_of_appends;
   bool ignores_input_of_reads = false;
   bool has_flags = false;
   bool for_program = false;  // the user's own model interprets names and values, so they stay as they are

@@ -32,6 +32,7 @@ class RowValues {
     }
     const bool of_store = find_verbs();
     if (account_.given.ignores_input_of_reads) drop_input_of_reads();
+    if (account_.given.ignores_output_of_appends == true) drop_output_of_appends();
     if (of_store && has_zeros_) drop_zero_values();
     if (account_.given.values_as_text == true) make_text();
     if (!of_store) return;
@@ -46,6 +47,12 @@ class RowValues {
         make_text();
         survey();
       }
+    }
+    if (!account_.given.ignores_output_of_appends && appends_may_return_later_values()) {
+      account_.doubts.push_back({ReadingDoubt::Effect::kLaxer,
+                                 "an append may return a later value than the one that it made",
+                                 {{"append-output", "exact"}},
+                                 {{"append-output", "ignored"}}});
     }
     explain_unwritten();
     count_null_reads();
@@ -95,6 +102,27 @@ class RowValues {
       if (verbs_[i] == kGet) intervals_[i].invocation.value = Value();
     }
     account_.conventions.emplace_back("the input of reads is ignored");
+  }
+
+  void drop_output_of_appends() {
+    for (size_t i = 0; i < intervals_.size(); ++i) {
+      if (verbs_[i] == kAppend) intervals_[i].output = Value();
+    }
+    account_.conventions.emplace_back("the output of appends is ignored");
+  }
+
+  // Some servers look up their reply after the append, when other writes may have followed it. Then most replies
+  // contain what was appended, but not all end with it.
+  bool appends_may_return_later_values() const {
+    int64_t answers = 0, containing = 0, ending = 0;
+    for (size_t i = 0; i < intervals_.size(); ++i) {
+      const std::string &input = intervals_[i].invocation.value.string(), &output = intervals_[i].output.string();
+      if (verbs_[i] != kAppend || intervals_[i].outcome != EventType::kOk) continue;
+      ++answers;
+      containing += output.find(input) != std::string::npos;
+      ending += output.ends_with(input);
+    }
+    return 2 * containing > answers && ending < answers;
   }
 
   // A struct has 0 or "" as the input of every read, and as the output of every plain write.

@@ -90,7 +90,10 @@ class RowCells {
       const bool is_data = static_cast<FieldRole>(role) >= kInput && static_cast<FieldRole>(role) <= kNew;
       for (const uint32_t column : fields[static_cast<FieldRole>(role)]) note(column, !is_data);
     }
-    for (const uint32_t column : of_outcomes) note(column, true);
+    for (const uint32_t column : of_outcomes) {
+      if (!used_[column] && std::ranges::count(fields[kOutput], column) == 0) only_tested_.insert(column);
+      note(column, true);
+    }
   }
 
   void begin(const RowTable::Row& row) {
@@ -104,7 +107,7 @@ class RowCells {
     if (cell == nullptr) return {};
     const auto place = static_cast<size_t>(cell - row_->cells.data());
     Value rest;
-    const bool in_parts = opened_[cell->column] && cell->value.is_map() && cell->nested > 0;
+    const bool in_parts = opened_[cell->column] && cell->value.is_map() && cell->nested > 0 && !is_bare_tag(place);
     for (size_t i = place + 1; in_parts && i <= place + cell->nested; i += 1 + row_->cells[i].nested) {
       const RowTable::Cell& part = row_->cells[i];
       if (!used_[part.column] && !taken_[i] && !opened_[part.column])
@@ -134,6 +137,12 @@ class RowCells {
   const std::vector<int64_t>& left() const { return left_; }  // for each column, the rows in which it had no role
 
  private:
+  // In {"mismatch": null} the name is the answer. A flag that tests the field's value does not explain that row.
+  bool is_bare_tag(size_t place) const {
+    const RowTable::Cell& part = row_->cells[place + 1];
+    return row_->cells[place].nested == 1 && part.value.is_null() && only_tested_.contains(part.column);
+  }
+
   void note(uint32_t column, bool always_used) {
     used_[column] = used_[column] || always_used;
     for (uint32_t around = columns_[column].parent; around != RowTable::kTop; around = columns_[around].parent)
@@ -144,6 +153,7 @@ class RowCells {
   const std::vector<RowTable::Column>& columns_;
   const RowFields& fields_;
   std::vector<bool> used_, opened_, taken_;
+  std::set<uint32_t> only_tested_;  // columns without a role that a flag such as --refused names
   std::vector<int64_t> left_;
   const RowTable::Row* row_ = nullptr;
 };
@@ -161,6 +171,7 @@ class RowInterpreter {
     if (auto error = find_pairs()) return tl::unexpected(std::move(*error));
     name_operations(account_);
     if (auto error = read_operations()) return tl::unexpected(std::move(*error));
+    if (auto error = why_reads_cannot_match_writes()) return tl::unexpected(std::move(*error));
     if (!named_.empty()) number_names();
     long double unit = 1;
     if (auto error = read_times(account_, intervals_, unit)) return tl::unexpected(std::move(*error));
@@ -196,6 +207,8 @@ class RowInterpreter {
           i == 0 && std::ranges::none_of(std::array{kStart, kEnd, kEvent, kOperation, kInput, kValue}, is_filled);
       if (is_title || rules.is_skipped(row)) {
         ++account_.meanings[Meaning::kSkipped][is_title ? "a title" : ""];
+      } else if (fields_.has(kEvent) && fields_.value(row, kProcess).string() == "nemesis") {
+        ++account_.meanings[Meaning::kSkipped]["nemesis"];  // Jepsen's records of faults are no calls and returns
       } else if (!fields_.has(kEvent)) {
         account_.pairs.push_back({i, i});
       } else if (std::string why = events.add(i); !why.empty()) {
@@ -243,6 +256,31 @@ class RowInterpreter {
     outcomes.add_doubts();
     if (delete_refused_ && !fields_.has(kFound) && !account_.given.for_program) mark_deletes_as_found();
     left_ = cells.left();
+    return std::nullopt;
+  }
+
+  // With a field in the wrong role, every read would pass or every read would fail, whatever the store did.
+  std::optional<RowError> why_reads_cannot_match_writes() const {
+    if (account_.given.for_program) return std::nullopt;
+    bool writes = false, write_has_key = false, read_has_key = false, read_found = false, read_has_value = false;
+    for (size_t i = 0; i < intervals_.size() && !(write_has_key && read_has_value); ++i) {
+      const std::optional<KeyValueVerb> verb = key_value_verb(intervals_[i].invocation.f);
+      if (!verb) return std::nullopt;
+      const bool reads = verb == KeyValueVerb::kGet;
+      writes |= !reads;
+      (reads ? read_has_key : write_has_key) |= !intervals_[i].invocation.key.empty();
+      if (!reads || account_.pairs[i].answer == RowPair::kNoReturn) continue;
+      const RowTable::Row& answer = table_.rows()[account_.pairs[i].answer];
+      read_found |= fields_.value(answer, kFound).boolean();
+      read_has_value |= fields_.cell(answer, kOutput) != nullptr || fields_.cell(answer, kValue) != nullptr;
+    }
+    if (writes && read_has_key && !write_has_key)
+      return RowError{0, fmt::format("no write has the field \"{}\", so it cannot be the key: name another with "
+                                     "--field key=NAME, or none with --field key=",
+                                     account_.paths(kKey))};
+    if (read_found && !read_has_value)
+      return RowError{0,
+                      "reads found their key, but no field holds what they returned: name it with --field output=NAME"};
     return std::nullopt;
   }
 

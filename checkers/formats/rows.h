@@ -51,6 +51,8 @@ bool looks_like_json_rows(std::string_view head);
 // Adds objects that follow one another or stand in arrays, or in one array inside an object.
 std::optional<ReadError> add_json_rows(RowTable& table, std::string_view text, const RowReading& given,
                                        const Reading& how);
+std::optional<ReadError> add_edn_rows(RowTable& table, std::string_view text, const RowReading& given,
+                                      const Reading& how);
 bool looks_like_csv(std::string_view head);
 std::optional<ReadError> add_csv_rows(RowTable& table, std::string_view text, const RowReading& given,
                                       const Reading& how);

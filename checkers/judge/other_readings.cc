@@ -112,10 +112,10 @@ std::string advice_on_reading(const RowAccount& account, const Judgement& judgem
       return result.summary.find("field \"" + name) != std::string::npos ||
              result.summary.find("_" + name) != std::string::npos;
     };
+    const bool may_be_key = !account.fields.has(FieldRole::kKey) && std::cmp_greater_equal(rows, account.pairs.size());
     if (std::ranges::any_of(judgement.results, names_it))
       return fmt::format("pass {} if that field does not matter, or give it a role, as in {}",
-                         as_typed({{"ignore", path}}),
-                         as_typed({{"field", (account.fields.has(FieldRole::kKey) ? "output=" : "key=") + path}}));
+                         as_typed({{"ignore", path}}), as_typed({{"field", (may_be_key ? "key=" : "output=") + path}}));
   }
   if (account.fields.has(FieldRole::kKey) &&
       judgement.data_type.why.find("reads have an argument") != std::string::npos)
@@ -125,10 +125,11 @@ std::string advice_on_reading(const RowAccount& account, const Judgement& judgem
   };
   if (std::ranges::any_of(judgement.results, lacks_meaning))
     return "specify what that answer means: --refused TEXT if the store rejected the operation, --failed TEXT or "
-           "--unknown TEXT for an error";
+           "--unknown TEXT for an error (in TEXT, * stands for anything, as in '*conflict*')";
   if (judgement.data_type.name.empty() && !account.ignored.empty())
     return "name the fields that are written and read with --field input=PATH and --field output=PATH, and the "
-           "operations with --operation NAME=put or =get; to use your own model, pass --model ./PROGRAM";
+           "operations with --operation NAME=get, put, append, delete or cas; to use your own model, pass --model "
+           "./PROGRAM";
   const auto stricter = std::ranges::find(account.doubts, ReadingDoubt::Effect::kStricter, &ReadingDoubt::effect);
   return stricter == account.doubts.end() ? ""
                                           : fmt::format("{}: if so, pass {}", stricter->why, as_typed(stricter->other));
@@ -139,7 +140,8 @@ void advise(const RowAccount& account, Judgement& judgement) {
   if (advice.empty()) return;
   const auto unknown = std::ranges::find(judgement.results, Verdict::kUnknown, &Result::verdict);
   if (unknown != judgement.results.end()) {
-    unknown->advice = advice + (unknown->advice.empty() ? "" : "; or " + unknown->advice);
+    const bool replaces = unknown->advice.empty() || unknown->summary.starts_with("not checked");
+    unknown->advice = advice + (replaces ? "" : "; or " + unknown->advice);
     return;
   }
   Result& result = judgement.results.emplace_back(result_of(kReadingResult, kReadingPromise));

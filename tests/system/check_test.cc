@@ -98,7 +98,7 @@ TEST_F(Check, AFormatMayBeForced) {
   EXPECT_EQ(forced.exit_code, 254);
   const Ended unknown = workshop_.run({"check", "lost.jsonl", "--format", "xml"});
   EXPECT_EQ(unknown.exit_code, 254);
-  EXPECT_NE(unknown.errors.find("choose from dbcop, plume, operations, csv, jsonl, jepsen-log, edn, kv"),
+  EXPECT_NE(unknown.errors.find("choose from dbcop, plume, operations, csv, timed-edn, jsonl, jepsen-log, edn, kv"),
             std::string::npos)
       << unknown.errors;
 }

@@ -238,7 +238,7 @@ class Readings(Case):
 
     def test_a_status_that_only_some_answered_reads_have_stays_in_doubt(self) -> None:
         self.expect(UNKNOWN, lines(calls(put("a"), put("b"), get("b", status="ok"), get("a", status="cached"))), "--ok cached")
-        self.expect(INVALID, lines(calls(put("a", status="ok"), get(status="nil"))), "1 of them absent")
+        self.expect(INVALID, lines(calls(put("a", status="ok"), get(status="nil"))), "1 of them found no value")
 
     def test_a_swap_may_return_the_value_that_it_left(self) -> None:
         swap = {"op": "cas", "expected": "a", "new": "b", "swapped": True, "output": "b"}
@@ -321,9 +321,9 @@ class Readings(Case):
                            {"op": "cas", "old": "a", "value": "c", "swapped": True}, get("c"))):
             self.expect(VALID, lines(rows))
         self.expect(INVALID, lines(calls(put(1), put(2), get("1"))), "compared as text")
-        self.expect(INVALID, lines(calls(put("a"), get("NotFound"))), "1 of them absent")
-        self.expect(VALID, lines(calls(put("NotFound"), get("NotFound"))), "0 of them absent")
-        self.expect(VALID, lines(calls(get(), put("a"), get("a"))), "1 of them absent")
+        self.expect(INVALID, lines(calls(put("a"), get("NotFound"))), "1 of them found no value")
+        self.expect(VALID, lines(calls(put("NotFound"), get("NotFound"))), "0 of them found no value")
+        self.expect(VALID, lines(calls(get(), put("a"), get("a"))), "1 of them found no value")
         for code, existed in ((VALID, False), (INVALID, True)):
             self.expect(code, lines(calls(put("a"), {"op": "delete", "found": True}, {"op": "delete", "found": existed},
                                           {"op": "delete", "found": False})))
@@ -372,7 +372,7 @@ class Readings(Case):
         for says, flag in (("no row has the field", "--field=key=k"), ("the roles are", "--field=keys=key"),
                            ("no such array", "--rows=a"), ("exact or text", "--values=7"), ("ns, us, ms or s", "--unit=start=days")):
             self.expect(REFUSED, plain, says, flag)
-        self.expect(REFUSED, "{:process 0 :type :invoke :f :read}\n", "apply only to", "--absent=0")
+        self.expect(REFUSED, "0 :invoke :read nil\n", "apply only to", "--absent=0")
         self.expect(REFUSED, json.dumps({"a": calls(put("a")), "b": calls(get("a"))}), "--rows a, --rows b")
         self.expect(UNKNOWN, lines({"op": f, "input": asked, "output": got, "start": at, "end": at}
                                    for f, asked, got, at in (("store", 1, None, 1), ("load", None, 1, 2))),
@@ -554,6 +554,49 @@ class NumberedOperations(Case):
             self.expect(UNKNOWN, history, "--operation 0=NAME")
             self.expect(UNKNOWN, history, "--ignore input-of-reads", *named)
             self.expect(code, history, "the input of reads is ignored", *named, "--ignore", "input-of-reads")
+
+
+class Corrections(Case):
+    def test_an_append_may_return_a_later_value(self) -> None:
+        appends = [row(0, "append", "a", 1, 4) | {"output": "ab"}, row(1, "append", "b", 2, 3) | {"output": "ab"}]
+        history = lines([*appends, row(0, "read", "ab", 5, 6)])
+        self.expect(UNKNOWN, history, "--append-output ignored")
+        self.expect(VALID, history, "the output of appends is ignored", "--append-output", "ignored")
+        self.expect(INVALID, history, "", "--append-output", "exact")
+        self.expect(INVALID, lines([*appends, row(0, "read", "a", 5, 6)]))
+
+    def test_a_refusal_that_a_flag_misses_is_no_success(self) -> None:
+        history = lines([row(0, "cas", ["x", "y"], 1, 2) | {"output": {"mismatch": None}}, row(0, "write", "a", 3, 4),
+                         row(0, "cas", ["x", "y"], 5, 6) | {"output": {"mismatch": "a"}}, row(0, "read", "a", 7, 8)])
+        self.expect(UNKNOWN, history, "would ignore", "--refused", "output.mismatch=*")
+        self.expect(VALID, history, "", "--refused", "*mismatch*")
+
+    def test_a_field_in_an_impossible_role_is_refused(self) -> None:
+        history = lines({"start": 2 * i, "end": 2 * i + 1, **one} for i, one in enumerate[Row](
+            [{"op": "put", "value": "a"}, {"op": "put", "value": "b"}, {"op": "get", "present": True, "saw": "a"}]))
+        self.expect(REFUSED, history, "cannot be the key", "--field", "key=saw")
+        self.expect(REFUSED, history, "--field output=NAME", "--ignore", "saw")
+        self.expect(INVALID, history, "", "--field", "output=saw")
+
+    def test_flags_apply_to_edn(self) -> None:
+        for success, code in ("false", VALID), ("true", INVALID):
+            history = "".join(f'{{:process 0, :type :invoke, :key "k", :f {call}}}\n{{:process 0, :type :ok, :key "k", :f {answer}}}\n'
+                              for call, answer in ((':set, :value "a"', ":set"), (":get", ':get, :value "a"'),
+                                                   (':cas, :value "c", :oldValue "b"', f':cas, :success "{success}"')))
+            self.expect(UNKNOWN, history, "--field ROLE=NAME")
+            self.expect(code, history, "", "--field", "expected=oldValue")
+            self.expect(code, f"[{history}]", "", "--field", "expected=oldValue")
+            self.expect(REFUSED, f"[{history}", "", "--field", "expected=oldValue")
+
+    def test_times_in_edn_may_have_a_fraction(self) -> None:
+        for seen, code in (2, VALID), (1, INVALID):
+            rows = events([row(0, "write", 1, 0.5, 1), row(0, "read", seen, 3.5, 4), row(1, "write", 2, 2, 2.5)])
+            for form in "{time} : {{{}}}\n", "{{{}, :time {time}}}\n":
+                fields = ":process {process}, :type :{type}, :f :{f}, :value {value}"
+                self.expect(code, "".join(form.format(fields.format(**one), **one) for one in rows).replace("None", "nil"))
+
+    def test_the_first_write_may_delete(self) -> None:
+        self.expect(VALID, lines(events([row(0, "write", None, 1, 2), row(0, "write", 1, 3, 4) | {"output": 1}, row(0, "read", 1, 5, 6)])))
 
 
 class Etcd(Case):
