@@ -217,10 +217,12 @@ Result check_election(const CheckerInput& input) {
   result.leave_out("whether terms had one leader, for answers after a node had lost its data",
                    rules.answers_after_a_loss());
   result.summary =
-      fmt::format("checked the leaders that {} named for {}, and whether there was a leader in {} without faults",
-                  count(rules.answers(), "response"), count(rules.terms(), "term"), count(periods, "period"));
+      fmt::format("checked {} and {} without faults, by asking nodes {} who leads",
+                  count(rules.terms(), "election term"), count(periods, "period"), count(rules.answers(), "time"));
   if (rules.terms() == 0) result.doubt("let the run last until a leader is elected, before any node loses its data");
   rules.findings.move_into(result);
+  if (!result.witnesses.empty())
+    result.summary = fmt::format("found \"{}\"; {}", result.witnesses[0].anomaly, result.summary);
   return result;
 }
 

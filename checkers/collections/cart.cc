@@ -425,8 +425,9 @@ void CartChecker::summarize() {
                         : fmt::format(" (expected with {}){}", expected_of("union"), example(returned_names_)));
   }
   if (!returned_judged && violations_.count() > 0)
-    result_.summary += fmt::format("; although the store merges by {1}, that cannot explain {0}",
-                                   count(violations_.count(), "case"), expected_of("union"));
+    result_.summary +=
+        fmt::format("; merging by {1} does not excuse {0} of these", violations_.count(), expected_of("union"));
+  if (lost_ == 0 && returned_ > 0 && violations_.count() > 0) result_.promise = input_.promises.returned_items.text;
   exemptions_.move_into(result_);
   if (dishonest_.count() > 0)
     result_.summary += fmt::format("; reads showed {} wrong {} (never added, duplicated, or with a wrong quantity)",

@@ -165,7 +165,8 @@ Result check_kafka(const CheckerInput& input) {
         fmt::format("; the final polls did not reach {}, so a loss there would not show", count(unjudged, "message"));
   }
   if (const int64_t others = findings.count() - lost; others > 0)
-    result.summary += fmt::format("; sends, polls and commits disagree about offsets in {}", count(others, "case"));
+    result.summary +=
+        fmt::format("; found {} between what was sent, polled and committed", count(others, "contradiction"));
   if (!logs.cycle.empty()) {
     result.summary += "; transactions poll each other's messages";
     findings.add([&] {

@@ -125,8 +125,7 @@ class WatchedKey {
 
   void report_shared_revision(const KeyChange& a, const KeyChange& b) {
     feed_.report("two writes at one revision", fmt::format("Two changes of {} have revision {}", name_, a.revision),
-                 *a.by, b.by,
-                 fmt::format("According to A it is {}, but according to B it is {}", in_words(a), in_words(b)));
+                 *a.by, b.by, fmt::format("A reports {}, but B reports {}", in_words(a), in_words(b)));
   }
 
   // An event that an unanswered write explains becomes a known change. Returns false after a violation.

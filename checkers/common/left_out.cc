@@ -15,7 +15,7 @@ constexpr struct {
   std::string_view text;  // {0} is the number with its unit, and {1} the name
 } kLeftOut[] = {
     {"acknowledged writes that nodes may", "write",
-     "acknowledged writes that may be lost, because faults wiped more nodes than the store tolerates ({0})"},
+     "whether {0} survived, because faults wiped more nodes than the store tolerates"},
     {"operations after too many", "operation",
      "{0} that ran after faults had wiped more nodes than the store promises to survive"},
     {"reads after too many", "read",
@@ -29,9 +29,9 @@ constexpr struct {
     {"exits and error reports caused", "node failure",
      "whether nodes keep running on a failing or damaged disk: {0} ignored for that reason"},
     {"missing elements on nodes", "enqueued element",
-     "the loss of {0}: never dequeued, but perhaps still on a node that was not drained"},
+     "whether the store lost {0}: never dequeued, but perhaps still on a node that was not drained"},
     {"missing elements that unanswered", "enqueued element",
-     "the loss of {0}: never seen again, but perhaps taken by a dequeue that got no response"},
+     "whether the store lost {0}: never seen again, but perhaps taken by a dequeue that got no response"},
     {"increments of unknown outcome", "increment",
      "whether {0} of unknown outcome took effect, and so masked the loss of another"},
     {"transfers of unknown outcome", "transfer",
@@ -58,7 +58,7 @@ std::string describe_left_out(const std::string& name, int64_t number) {
 
 std::string describe_exempted(const std::string& anomaly, int64_t number) {
   if (anomaly == "returned item") return count(number, "removed item") + " came back";
-  if (anomaly == "unchecked write") return count(number, "write") + " that did not have to survive";
+  if (anomaly == "unchecked write") return count(number, "write") + " exempt from the check for loss";
   return count(number, anomaly);
 }
 

@@ -201,11 +201,13 @@ void Sweep::report(const Operation& read, const Under& under, const CounterInter
     return make_witness(
         outside ? guess.anomaly : "impossible sum", few,
         fmt::format("Let A = {}. The increments acknowledged before A began (event {}) add up to {}. {} So A must be "
-                    "{} {} and {}, yet it is {}.{}",
+                    "{}{}, yet it is {}.{}",
                     describe_with_end(read), read.invoked, must,
                     open.empty() ? "No add was concurrent with A."
                                  : "These adds were concurrent with A and may have counted: " + open + ".",
-                    outside ? "between" : "that sum plus a subset of these, between", interval.low, interval.high,
+                    outside ? "" : "that sum plus a subset of these, ",
+                    interval.low == interval.high ? fmt::format("{}", interval.low)
+                                                  : fmt::format("between {} and {}", interval.low, interval.high),
                     value, guess.words));
   });
 }

@@ -41,7 +41,7 @@ std::string durability_summary(const DurabilityTally& tally) {
   if (!tally.losers.empty() && (*tally.losers.begin())->f() == "txn")
     summary += " (from " + count(static_cast<int64_t>(tally.losers.size()), "committed transaction") + ")";
   if (tally.lost_in_places > 0)
-    summary += fmt::format("; for {}, the loss affects only some nodes", count(tally.lost_in_places, "write"));
+    summary += fmt::format(" on at least one node; other nodes still have {} of them", tally.lost_in_places);
   if (tally.lost_as_expected > 0) {
     summary = (tally.lost > 0 ? summary + "; another " : "") + lost_of(tally.lost_as_expected, tally.judged, "write") +
               ", which is allowed: this store does not promise that writes reach the replicas that were read";

@@ -366,7 +366,7 @@ Finding Register::out_of_order(uint32_t head, uint32_t later) const {
   add_proofs({later}, cast);
   const Letters letters(operations_, cast);
   return {"replaced value seen", letters.cast(),
-          fmt::format("{} by {}, so the older value, which {} has, was overwritten and cannot be seen again. Yet {}.{}",
+          fmt::format("{} by {}. {} saw or wrote that older value, so it must have come first. Yet {}.{}",
                       second == made ? fmt::format("{} replaced an older value", letters.of(made))
                                      : fmt::format("The value of {}, which {} wrote, replaced an older one",
                                                    letters.of(second), letters.of(made)),
@@ -429,12 +429,14 @@ Finding Register::contradiction(uint32_t x, uint32_t y) const {
   const bool is_stale = stale(x, of_x, y) || stale(y, of_y, x);
   const bool is_x_first = at(of_x.first_over).returned <= at(of_y.first_over).returned;
   const Ends &old = is_x_first ? of_x : of_y, &fresh = is_x_first ? of_y : of_x;
-  return {is_stale ? "stale read" : "new value, then old", letters.cast(),
-          fmt::format("{0}, so {1}'s value had replaced {2}'s. The new value{3} was in place before {4} ({5}). Yet {4} "
-                      "has {2}'s old value{6}, which nobody wrote again.{7}",
-                      letters.before(old.first_over, fresh.last_called), letters.of(fresh.last_called),
-                      letters.of(old.first_over), made(fresh), letters.of(old.last_called),
-                      letters.before(fresh.first_over, old.last_called), made(old), shown(letters, to_show))};
+  return {
+      is_stale ? "stale read" : "new value, then old", letters.cast(),
+      fmt::format(
+          "{0}, so the value that {1} has is newer than {2}'s. The new value{3} was in place before {4} ({5}). Yet {4} "
+          "has {2}'s old value{6}, which nobody wrote again.{7}",
+          letters.before(old.first_over, fresh.last_called), letters.of(fresh.last_called), letters.of(old.first_over),
+          made(fresh), letters.of(old.last_called), letters.before(fresh.first_over, old.last_called), made(old),
+          shown(letters, to_show))};
 }
 
 }  // namespace

@@ -231,7 +231,7 @@ Witness Convergence::differing_witness(const KeyCopies& key, const KeyAgreement&
     }
     explanation += fmt::format(
         "The {} ended at {}, and the harness compared the replicas at {}. By then the {} replicas of \"{}\" should "
-        "have been equal. This is what all nodes held: {}.",
+        "have been equal. This is what every node held, replica or not: {}.",
         what_ended(input_), seconds(healed(stage)), seconds(stage.time), needed, key.key,
         who_holds_what(key, stage.dumps));
   } else {
@@ -492,8 +492,8 @@ void Convergence::judge(const Stage& stage) {
   }
   if (broken_.count() > 0) {
     broken_.move_into(result_);
-    result_.summary += fmt::format("; replicas held {} (never written, or altered by a restart)",
-                                   count(broken_.count(), "unexpected value"));
+    result_.summary += fmt::format("; in {}, a replica's data changed without a write, for example at a restart",
+                                   count(broken_.count(), "case"));
   }
 }
 

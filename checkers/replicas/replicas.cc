@@ -257,8 +257,9 @@ std::string describe_version(const Value& version) {
     return fmt::format("{} x {} (tag {})", version["quantity"].integer(), item.string(), tag.string());
   }
   if (version["seq"].is_int()) {
-    return fmt::format("a subtotal of +{1} -{2} for session {0}, version {3}", version["id"].string(),
-                       version["plus"].integer(), version["minus"].integer(), version["seq"].integer());
+    return fmt::format("the sum of client session {0} (added {1}, subtracted {2}, up to its operation {3})",
+                       version["id"].string(), version["plus"].integer(), version["minus"].integer(),
+                       version["seq"].integer());
   }
   if (!version["value"].is_null()) return to_json(version["value"]);
   return to_json(version);

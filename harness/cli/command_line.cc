@@ -66,7 +66,7 @@ std::vector<CommandRow> all_commands(SteadyClock::time_point began) {
       {"up", "start a cluster with an interactive dashboard", add_up},
       {"target", "validate the target file for your own store", add_target},
       {"serve", "browse saved runs and findings in a web browser", add_serve},
-      {"lab", "work on the course's exercises, or grade them", nullptr},
+      {"lab", "work on the included exercises for students, or grade them", nullptr},
       {"list", "list the workloads, nemeses, checkers and more", add_list},
       {"version", "print the version", add_version},
       {"analyze", "Jepsen's name for check; without a history it checks store/latest", add_analyze, true},

@@ -121,7 +121,7 @@ void print_combinations(Terminal& terminal, std::map<std::string, int64_t> reach
     for (const std::string_view work : kCombinedWork) row += fmt::format("{:>{}}", cell_of(work), work.size() + 6);
     terminal.print_line(row);
   };
-  terminal.print_line("  Coverage: the number of seeds in which each activity happened during each fault");
+  terminal.print_line("  Coverage: how many seeds had a read, retry, hinted handoff or tombstone during each fault");
   print_row("", [](std::string_view work) { return work; });
   for (const std::string_view fault : kCombinedFaults) {
     print_row(combination_of(" ", fault),

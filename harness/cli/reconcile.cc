@@ -102,9 +102,10 @@ std::string hint_at_laws(const KindReport& report) {
       !(is_map && (cause == Cause::kWrongValue || cause == Cause::kBadAnswer)))
     return "";
   const bool may_be_timed = kind == "map:lww-register" || kind == "map:register";
-  return fmt::format("{}If your type has different semantics from {}, test it with --kind laws.",
-                     may_be_timed ? "If timestamps decide between a delete and a write, use --kind lww-map. " : "",
-                     kind);
+  return fmt::format(
+      "{}If your type has different semantics from {}, test it with --kind laws, which assumes none and checks general "
+      "laws, such as that merges commute.",
+      may_be_timed ? "If timestamps decide between a delete and a write, use --kind lww-map. " : "", kind);
 }
 
 std::string hint_for(const KindReport& report, const ReconcileFlags& flags) {
@@ -333,8 +334,9 @@ CarryOut add_reconcile(CLI::App& app) {
       ->each([](const std::string& command) {
         if (words_of(command).empty()) throw CLI::ValidationError("the command is empty");
       });
-  CLI::Option* local =
-      app.add_flag("--local", f.local, "updates apply to the replica's current state, as in most CRDT libraries");
+  CLI::Option* local = app.add_flag("--local", f.local,
+                                    "base each update on its replica's current state, as most CRDT libraries do, and "
+                                    "not on what its client last read");
   // These flags cannot be combined with --replay, because a saved history contains their settings.
   const std::vector<CLI::Option*> of_a_search = {
       local,

@@ -75,8 +75,8 @@ std::string coverage_text(const reconcile::Rules& rules, const Coverage& covered
   const auto [fewest, most] = std::minmax_element(covered.updates.begin(), covered.updates.end());
   std::vector<std::string> parts{
       updates.size() <= kMostReplicasListed
-          ? fmt::format("updates: {}", fmt::join(updates, ", "))
-          : fmt::format("updates: {} to {} at each replica", with_commas(*fewest), with_commas(*most)),
+          ? fmt::format("covered: updates ({})", fmt::join(updates, ", "))
+          : fmt::format("covered: {} to {} updates at each replica", with_commas(*fewest), with_commas(*most)),
       counted(covered.concurrent_pairs, "concurrent pair")};
   if (covered.removals > 0) parts.push_back(counted(covered.removals, "removal"));
   if (covered.equal_writes > 0) parts.push_back(counted(covered.equal_writes, "repeated value"));
@@ -91,8 +91,8 @@ std::string coverage_text(const reconcile::Rules& rules, const Coverage& covered
                                 with_commas(covered.deltas_out_of_order), with_commas(covered.deltas_repeated)));
   }
   parts.push_back(counted(covered.crashes, "crash", "crashes"));
-  parts.push_back("up to " + counted(covered.most_actors, "actor"));
-  parts.push_back(fmt::format("up to {} by one actor", counted(covered.most_updates, "update")));
+  parts.push_back("up to " + counted(covered.most_actors, "writer id"));
+  parts.push_back(fmt::format("up to {} by one writer", counted(covered.most_updates, "update")));
   if (covered.most_items > 0) parts.push_back("up to " + counted(covered.most_items, "item"));
   if (covered.most_keys > 0) parts.push_back("up to " + counted(covered.most_keys, "key"));
   if (covered.awkward_names > 0) parts.push_back(counted(covered.awkward_names, "unusual name"));
@@ -122,8 +122,8 @@ std::vector<std::string> never_drawn(const reconcile::Rules& rules, const Covera
       {timed && covered.earlier_times == 0, "clocks that step back"},
       {timed, fmt::format("times outside 1 to {}", covered.latest_time)},
       {rules.kind == "register" || rules.kind.ends_with("map:register"), "times (only an lww-register gets them)"},
-      {covered.has_names && covered.awkward_names == 0, "unusual names"},
-      {covered.most_updates < kManyUpdates, "hundreds of updates by one actor"},
+      {covered.has_names && covered.awkward_names == 0, "unusual item names"},
+      {covered.most_updates < kManyUpdates, "hundreds of updates by one writer"},
       {rules.limits != reconcile::Limits(), "anything beyond the limits " + abbreviated(to_json(rules.limits).dump())}};
   std::vector<std::string> never;
   for (const auto& [missing, what] : cases) {
@@ -164,7 +164,8 @@ void print_search(Terminal& terminal, const KindReport& report) {
     const std::string tried =
         fmt::format("{} {} of {}", found.histories, found.histories == 1 ? "history" : "histories",
                     counted(report.rules.replicas, "replica"));
-    const char* result = reconcile::is_laws(report.rules.kind) ? "all laws hold" : "all match the causal model";
+    const char* result =
+        reconcile::is_laws(report.rules.kind) ? "all laws hold" : "all reads match the reference model";
     print_headline(terminal, report,
                    found.histories < report.wanted ? fmt::format("{} after {}; none failed", report.stopped, tried)
                    : found.coverage.changes == 0   ? tried + ", but no update changed the value of any replica"
@@ -172,7 +173,7 @@ void print_search(Terminal& terminal, const KindReport& report) {
     print_wrapped(terminal, report.hint);
     if (found.histories == 0) return;
     if (const auto never = never_drawn(report.rules, found.coverage); !never.empty())
-      print_wrapped(terminal, fmt::format("never generated: {}", fmt::join(never, "; ")));
+      print_wrapped(terminal, fmt::format("not covered by these histories: {}", fmt::join(never, "; ")));
     print_wrapped(terminal, coverage_text(report.rules, found.coverage, terminal.columns() - kStoryIndent),
                   Colour::kDim);
     return;

@@ -151,7 +151,7 @@ std::optional<int> shrink_simulated(const Task& task, Terminal& terminal) {
   mark_as_own(task.out, all_flags(task.settings));
   const Smallest& smallest = result->smallest;
   if (task.flags.json) print_results(to_value(*failure, smallest, task.out));
-  terminal.print_line(fmt::format("  {}: {} lines shrunk to {} in {} runs, {}", to_text(*failure),
+  terminal.print_line(fmt::format("  {}: schedule of {} lines shrunk to {} in {} runs, {}", to_text(*failure),
                                   smallest.lines_before, smallest.lines_after, smallest.runs, to_text(smallest.time)));
   print_why_unfinished(terminal, smallest, command_to_shrink_further(task.out));
   print_why_long(terminal, smallest, "  ");
@@ -304,9 +304,9 @@ int shrink_real(const Task& task, Terminal& terminal) {
     }
     print_results(value);
   }
-  terminal.print_line(fmt::format("  {}: {} lines shrunk to {} after {} candidates in {} runs, {}", to_text(*failure),
-                                  small.lines_before, small.lines_after, small.runs, repeated.plays(),
-                                  to_text(small.time)));
+  terminal.print_line(fmt::format("  {}: schedule of {} lines shrunk to {} after {} candidates in {} runs, {}",
+                                  to_text(*failure), small.lines_before, small.lines_after, small.runs,
+                                  repeated.plays(), to_text(small.time)));
   print_why_unfinished(terminal, small,
                        fmt::format("{} shrink {} --real", program_name(), shell_quoted(shown(task.out))));
   terminal.print_line(

@@ -52,7 +52,8 @@ std::string some_keys(const checkers::Operations& operations) {
   for (const checkers::KeyOperations& of_key : operations.by_key()) {
     if (keys.size() < kNamed) keys.emplace_back(of_key.key);
   }
-  return checkers::join(keys) + (operations.by_key().size() > kNamed ? ", …" : "");
+  if (keys.empty()) return "this run has no keys";
+  return "the keys are " + checkers::join(keys) + (operations.by_key().size() > kNamed ? ", …" : "");
 }
 
 tl::expected<Subject, std::string> subject_of(const StoryFlags& flags, const checkers::Value& results,
@@ -70,9 +71,9 @@ tl::expected<Subject, std::string> subject_of(const StoryFlags& flags, const che
     const bool known =
         std::any_of(keys.begin(), keys.end(), [&](const auto& of_key) { return of_key.key == flags.key; });
     if (known) return Subject{flags.key, flags.item};
-    return tl::unexpected(flags.key.empty() ? fmt::format("--item {}: name its key too, with --key", flags.item)
-                                            : fmt::format("--key {}: no operation uses this key; the keys are {}",
-                                                          flags.key, some_keys(operations)));
+    return tl::unexpected(
+        flags.key.empty() ? fmt::format("--item {}: name its key too, with --key", flags.item)
+                          : fmt::format("--key {}: no operation uses this key; {}", flags.key, some_keys(operations)));
   }
   const std::vector<Subject> subjects = subjects_of(results, flags.checker);
   if (subjects.empty() && !flags.checker.empty())
@@ -82,7 +83,7 @@ tl::expected<Subject, std::string> subject_of(const StoryFlags& flags, const che
     return tl::unexpected(
         std::string("this run has no operations for a story to follow: see its verdict with harness check"));
   if (subjects.empty()) {
-    return tl::unexpected(fmt::format("{} with --key; the keys are {}",
+    return tl::unexpected(fmt::format("{} with --key; {}",
                                       results["verdict"].string() == "invalid"
                                           ? "no violation refers to a specific operation: name a key"
                                           : "nothing went wrong with any key: name one",

@@ -117,10 +117,11 @@ void add_test_flags(CLI::App& app, TestFlags& f) {
     return app.add_option(name, into, help)->type_name(type);
   };
   add("--bin", f.bin, "FILE", "the node's executable, or a command such as \"python3 node.py\"")->required();
-  add("ARGUMENTS", f.arguments, "", "arguments for that program; put them after -- if they begin with a dash")
+  add("ARGUMENTS", f.arguments, "", "arguments for the program of --bin; put them after -- if they begin with a dash")
       ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);
   add("-w,--workload", f.workload, "NAME", "the workload; see docs/maelstrom.md (default lin-kv)");
-  add("--node-count", f.node_count, "COUNT", "number of nodes, named n0, n1, … (default: n1 to n5)")
+  add("--node-count", f.node_count, "COUNT",
+      "number of nodes (default 5); with this flag their names begin at n0, as in Maelstrom, and otherwise at n1")
       ->check(from_one_to(kMaxNodes));
   add("-n,--node,--nodes", f.nodes, "LIST", "the names of the nodes, or their number")
       ->delimiter(',')

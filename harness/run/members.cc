@@ -43,10 +43,11 @@ void Members::set_limit() { limit_ = loop_.now() + kLimit; }
 void Members::step(Errand& errand) {
   if (loop_.now() >= limit_) {
     if (errand.refusal.empty()) stalled_.push_back(errand.node);
-    return finish(errand, fmt::format("the change had not finished after {} s: {} is {}", kLimit.count(), errand.node,
-                                      errand.state.empty() ? "not known to the members"
-                                                           : "still in the state \"" + errand.state + "\"") +
-                              (errand.refusal.empty() ? "" : ": " + errand.refusal));
+    return finish(
+        errand,
+        fmt::format("the membership change had not finished after {} s: {} is {}", kLimit.count(), errand.node,
+                    errand.state.empty() ? "not known to the members" : "still in the state \"" + errand.state + "\"") +
+            (errand.refusal.empty() ? "" : ": " + errand.refusal));
   }
   errand.again.arm(kInterval);
   for (size_t tried = 0; tried < hosts_.size(); ++tried) {

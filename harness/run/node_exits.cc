@@ -29,8 +29,8 @@ void NodeExits::crashed(const ProcessEnd& end, const std::string& report) {
   const std::string how =
       end.signal != 0 ? fmt::format("signal {}", end.signal) : fmt::format("exit code {}", end.code);
   if (!startup_.done()) {
-    return startup_.fail(fmt::format("node {} exited during startup, {}{}{}", end.host, how,
-                                     report.empty() ? "" : ". Its last output:\n", report));
+    return startup_.fail(
+        fmt::format("node {} exited during startup, {}{}{}", end.host, how, report.empty() ? "" : ":\n", report));
   }
   run_.display.note(end.why.empty() ? fmt::format("node {} exited unexpectedly: {}", end.host, how)
                                     : fmt::format("{}: {}", end.host, end.why));

@@ -17,7 +17,8 @@ std::string title_of(const RunSettings& settings) {
 }
 
 std::string cluster_text(const RunSettings& settings, const System& system) {
-  return fmt::format("{} {} of {}, {}", settings.nodes, settings.nodes == 1 ? "node" : "nodes", system.name(),
+  return fmt::format("{} {} of {}, {}", settings.nodes, settings.nodes == 1 ? "node" : "nodes",
+                     settings.cluster.program.empty() ? std::string(system.name()) : "your program",
                      system.describe(settings.cluster, data_of(settings)).front().second);
 }
 

@@ -72,12 +72,13 @@ Checked System::check_faults(const ClusterSettings& /*settings*/, const std::vec
 }
 
 System::Description System::describe(const ClusterSettings& settings, DataType data) const {
-  constexpr std::string_view kOrders[] = {"eventual", "no stale reads", "linearizable"};
+  constexpr std::string_view kOrders[] = {"eventual consistency", "no stale reads", "linearizability"};
   std::string_view promise = kOrders[static_cast<size_t>(order_of(settings))];
   const bool transactions = is_transactional(data) || data == DataType::kBank;
   if (transactions && !settings.isolation.empty()) promise = settings.isolation;
-  return {{"cluster", fmt::format("{}promises: {}, survives: {}", settings.rules->describe(settings), promise,
-                                  settings.survives_kill() ? "kill" : "nothing")}};
+  return {{"cluster",
+           fmt::format("{}the store promises {}, and {} its data when a node is killed",
+                       settings.rules->describe(settings), promise, settings.survives_kill() ? "keeps" : "may lose")}};
 }
 
 void System::record(const ClusterSettings& /*settings*/, checkers::TestInfo& /*test*/) const {}

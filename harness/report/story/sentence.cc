@@ -168,6 +168,22 @@ class Sentence {
     return fmt::format("poll of that log returned the messages [{}]", checkers::excerpt(checkers::join(messages)));
   }
 
+  // A long list is shown only by its end, which may hide the element that a failed transaction appended.
+  std::string failed_element_in(const Operation& reader) const {
+    for (const Operation* writer : draft_.selection.chosen) {
+      for (const checkers::Value& step : writer->argument().list()) {
+        const checkers::List& written = step.list();
+        const auto shows_it = [&written](const checkers::Value& each) {
+          const checkers::List& read = each.list();
+          return read.size() == 3 && read[1] == written[1] && std::ranges::count(read[2].list(), written[2]) > 0;
+        };
+        if (writer->failed() && written.size() == 3 && std::ranges::any_of(reader.result().list(), shows_it))
+          return " after reading a list that contains " + text_of(written[2]);
+      }
+    }
+    return "";
+  }
+
   // Any operation with its outcome: "process 1's dequeue returned 5".
   std::string did(const Operation& operation) const {
     if (is_read(operation) && draft_.subject.found == "wrong total") {
@@ -183,7 +199,7 @@ class Sentence {
     if (operation.f() == "echo" && !operation.ok()) return fmt::format("process {}'s echo request {}", process, ended);
     if (operation.f() == "txn") {
       return fmt::format("process {}'s transaction {} {}", process, steps_of(operation, draft_.subject.key),
-                         operation.ok() ? "committed" : ended);
+                         operation.ok() ? "committed" + failed_element_in(operation) : ended);
     }
     const std::string name =
         operation.f() == "remove" ? item_of(operation) : set_off(name_of(operation), operation.argument());

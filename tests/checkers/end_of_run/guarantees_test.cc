@@ -306,8 +306,7 @@ TEST(Guarantees, LostDisksExcuseOnlyBeyondTheDeclaredNumber) {
   EXPECT_EQ(beyond.verdict, Verdict::kValid);
   EXPECT_EQ(
       not_tested(beyond),
-      std::vector<std::string>{
-          "acknowledged writes that may be lost, because faults wiped more nodes than the store tolerates (1 write)"});
+      std::vector<std::string>{"whether 1 write survived, because faults wiped more nodes than the store tolerates"});
 }
 
 TEST(Guarantees, AnUndeclaredExcuseNeitherAcquitsNorCondemns) {
