@@ -48,7 +48,7 @@ DECLARATIONS: dict[str, tuple[str, list[Store]]] = {
         Store("rewrites-old-carts", f"{FRESH}; settle_seconds = 2", "--workload cart", INVALID, "stale read"),
     ]),
     "union": ('merge = "union"', [
-        Store("merges-by-union", FRESH, "--workload cart", VALID, r"allowed \d+ returned items?.*the concurrent"),
+        Store("merges-by-union", FRESH, "--workload cart", VALID, r"allowed \d+ removed items? came back.*the concurrent"),
         Store("merges-by-union", ONE, "--workload set", VALID, "valid"),
         Store("drops-removals", ONE, f"--workload cart {ALONE}", INVALID, NO_COPY),
         Store("drops-removals", FRESH, "--workload set", INVALID, NO_COPY),

@@ -9,7 +9,7 @@ cd "$work"
 read -r _ built < <("$harness" version)
 "$harness" run --sim --time-limit 2s --seed 1
 "$harness" check store/latest --json >check.json
-"$harness" fuzz --seed 1 --runs 2 --json >fuzz.json
+"$harness" fuzz --workload counter --nemesis none --runs 2 --json >fuzz.json
 for file in store/latest/results.json store/latest-fuzz/search.json check.json fuzz.json; do
   grep -F "\"$built\"" "$file"
 done

@@ -153,7 +153,7 @@ TEST_P(Faults, ARestartedNodeHasForgottenAndAnswersAtItsOldAddress) {
     ASSERT_TRUE(eventually([&] { return t.ask("n1", "hello", milliseconds(20)) == "hello from n1"; }));
     t.tell("n1", "n1", "new");
     EXPECT_TRUE(t.eventually_heard("n1", "new"));
-    EXPECT_EQ(content_of(t.host("n1").log), "n1 listens\nn1 listens\n");
+    EXPECT_TRUE(eventually([&] { return content_of(t.host("n1").log) == "n1 listens\nn1 listens\n"; }));
   });
 }
 

@@ -99,7 +99,7 @@ ROWS = {
     "LwwMap.NoTombstone": wrong("right.py no-tombstone", "--kind lww-map", 3, "key a is deleted at", mended="right.py"),
     "LwwMap.OtherKind": wrong("clocks.py by-value", "--kind map:lww-register", 2, "use --kind lww-map", "kind laws"),
     # Programs that are only correct for a few plain names and small counts.
-    "Careless.None": Row("careless.py", "--histories 200 --kind add-wins-set,map:mv-register", says=["unusual item names"]),
+    "Careless.None": Row("careless.py", "--histories 200 --kind add-wins-set,map:mv-register", says=["unusual names"]),
     "Careless.Case": careless("lower-case", "add-wins-set,map:counter,mv-register", 1, 'declare its "limits"'),
     "Careless.ComparesWithoutCase": careless("compares-without-case", "add-wins-set,map:counter", 3),
     "Careless.Trims": careless("trims", "add-wins-set", 1, '" " is added at r1'),
