@@ -13,7 +13,7 @@ std::optional<ReadError> add_edn_rows(RowTable& table, std::string_view text, co
   while (in_vector ? !edn.skip(']') : edn.peek() != '\0') {
     const size_t from = edn.offset();
     const Value time = edn.time_before_map();
-    const ReadError no_map = edn.error("expected the map of an operation");
+    ReadError no_map = edn.error("expected the map of an operation");
     edn.skip_tag();
     const auto form = edn.read();
     if (!form) return form.error();

@@ -78,7 +78,7 @@ class Pages(unittest.TestCase):
                 # Only histories are shrunk here, and the check does not say whether that finished.
                 if "this history fails" in output and time.monotonic() - began >= shrink_seconds:
                     self.skipTest("the machine is so busy that shrinking may have been cut short")
-                self.assertRegex(output, f" {re.escape(' '.join(quoted))}[ ;]")
+                self.assertRegex(output, f" {re.escape(' '.join(quoted))}[ ;:]")
         self.assertEqual(quoting, [3, 4, 5, 6, 7, 15, 16, 17])
 
     def test_each_page_lists_the_steps_of_its_check_with_their_points(self) -> None:

@@ -78,7 +78,7 @@ test("draws what clients did where the history names no nodes", async () => {
   writeFileSync(join(folder, "clients.jsonl"), all.join("\n"));
   harness("story clients.jsonl --html clients.html");
   await open(join(folder, "clients.html"), async (page) => {
-    await page.getByText("The write of 2 was acknowledged, but a read by process 2 returned 1.").waitFor();
+    await page.getByText("The write of 2 was acknowledged, but a read by process 2 returned 1, an older value.").waitFor();
     assert.equal(await page.locator("svg .life.has").count(), 2, "a green bar for each write");
     assert.equal(await page.locator("svg .life.wrong").count(), 1, "and a red one for the read");
     await accessible(page);

@@ -234,7 +234,7 @@ class Sentence {
   // The checker's conclusion, and the evidence for it.
   std::string by_the_proof() const {
     const Subject& subject = draft_.subject;
-    const std::string conclusion = subject.conclusion.empty() ? subject.found : subject.conclusion;
+    std::string conclusion = subject.conclusion.empty() ? subject.found : subject.conclusion;
     std::vector<std::string> evidence;
     constexpr size_t kMaxEdges = 4;
     for (const CycleStep& step : draft_.story.cycle)
