@@ -17,19 +17,20 @@ root=$folder/root groups=()
 trap 'rm -rf --one-file-system "$folder"; for group in "${groups[@]}"; do rmdir "$group"; done' EXIT
 make_debian "$suite" "$root"
 
-# limit CONTROLLER FILE VALUE: sets one limit of the test's control group.
+# limit CONTROLLER FILE=VALUE...: makes a control group for the test, with these settings.
 limit() {
-  local group
+  local group setting
   group=/sys/fs/cgroup/$1$(sed -n "s/^[0-9]*:$1[^:s]*://p" /proc/self/cgroup | head -1)/lab-gradescope-$$
-  if [[ -e ${group%/*}/$2 ]] && mkdir "$group"; then
+  if [[ -e ${group%/*}/${2%=*} ]] && mkdir "$group"; then
     groups+=("$group")
-    echo "$3" >"$group/$2"
+    for setting in "${@:2}"; do echo "${setting#*=}" >"$group/${setting%=*}"; done
   else
     echo "not limited: $1"
   fi
 }
-limit memory memory.limit_in_bytes 768M
-limit cpu cpu.cfs_quota_us 50000
+limit memory memory.limit_in_bytes=768M
+# Grading has a time limit, so it must also get its half processor while other tests run.
+limit cpu cpu.cfs_quota_us=50000 cpu.shares=65536
 
 for each in "$@"; do
   exercise=${each%/*} language=${each#*/}
@@ -46,7 +47,7 @@ for each in "$@"; do
   (
     for group in "${groups[@]}"; do echo "$BASHPID" >"$group/cgroup.procs"; done
     cp "$tree/tests/lab/restricted.py" "$root/usr/local/bin"
-    in_debian "$root" 'cd /autograder; restricted.py namespaces,landlock timeout 600 ./run_autograder >results/stdout 2>&1'
+    in_debian "$root" 'cd /autograder; restricted.py namespaces,landlock nice -n -15 timeout 600 ./run_autograder >results/stdout 2>&1'
   )
   python3 - "$root/autograder/results/results.json" <<'PYTHON'
 import json
