@@ -204,7 +204,7 @@ bool Node::Core::load(StoredItem& item) {
     item.key = std::move(key.bytes);
     return false;
   }
-  hooks.on_loaded(item.table, key);
+  hooks.on_loaded();
   return true;
 }
 

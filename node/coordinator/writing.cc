@@ -65,7 +65,6 @@ Coordinating Coordinator::coordinating(Turn& turn, const std::string& key, const
 }
 
 void Coordinator::remember(const std::string& key, const Record& delta) {
-  hooks.count_write(key);
   OwnPast& past = own_past_[key];
   past.last_n = std::max(past.last_n, delta.context.last(replica_.incarnation()));
   // Keep whichever counter totals are newer. Those in `delta` can be outdated: `delta` may be an old record that is

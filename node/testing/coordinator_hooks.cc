@@ -110,29 +110,20 @@ void CoordinatorHooks::replace_base(const std::string& key, Record& local) const
 
 // Replaces `applied`, the correct result of apply_write(), with a wrong one.
 void CoordinatorHooks::spoil_write(const Command& command, const Record& local, const Record* seen,
-                                   const Coordinating& by, Result<Applied>& applied) const {
+                                   const Coordinating& by, Result<Applied>& applied) {
   if (on_.planted(Bug::kClockDecides) && clock_is_behind(command, local, by.wall_ms)) throw_away(command, applied);
   if (on_.planted(Bug::kDoubleIncrement) && command.kind == Command::Kind::kCounterIncr) {
     Command anonymous = command;
     anonymous.session = {};
     applied = apply_write(anonymous, local, seen == nullptr ? local : *seen, by);
   }
-  if (on_.planted(Bug::kReuseActor)) {
-    const auto count = write_counts_.find(command.key);
+  if (on_.planted(Bug::kReuseActor) && !found_data_) {
+    uint64_t& count = write_counts_[command.key];
     Coordinating forgetful = by;
-    forgetful.next_n = count == write_counts_.end() ? 1 : count->second + 1;
+    forgetful.next_n = std::max(count, coordinator_.replica_.reaped_dots()) + 1;
     applied = apply_write(command, local, seen == nullptr ? local : *seen, forgetful);
+    if (applied && applied->delta.context.contains(Dot{by.actor, forgetful.next_n})) count = forgetful.next_n;
   }
-}
-
-void CoordinatorHooks::count_write(const std::string& key) {
-  if (on_.planted(Bug::kReuseActor)) ++write_counts_[key];
-}
-
-void CoordinatorHooks::recall(const StoredKey& key) {
-  if (!on_.planted(Bug::kReuseActor)) return;
-  const Replica& replica = coordinator_.replica_;
-  write_counts_[key_of_storage_key(key.bytes)] = replica.records.visible(key).context.last(replica.incarnation());
 }
 
 // Sends the write to W homes that are chosen at random, and to no others.

@@ -145,10 +145,9 @@ class CoordinatorHooks {
   void skip_forwarding(const Request& request, NodeIndex& home) const;
   void replace_base(const std::string& key, Record& local) const;
   void spoil_write(const Command& command, const Record& local, const Record* seen, const Coordinating& by,
-                   Result<Applied>& applied) const;
+                   Result<Applied>& applied);
   bool takes_over_write(Turn& turn, Request& request, const Record& delta);
   void narrow_write(const Turn& turn, const Request& request, std::vector<NodeIndex>& homes) const;
-  void count_write(const std::string& key);
 
   // ---- forwarding.cc
   bool lets_anyone_coordinate() const { return on_.non_expanding(); }
@@ -156,7 +155,7 @@ class CoordinatorHooks {
   bool repeats_write(Turn& turn, const Request& request);
 
   // ---- For NodeHooks and a student's plug-in
-  void recall(const StoredKey& key);  // called for each record that is loaded from disk
+  void on_loaded() { found_data_ = true; }
   // Replaces the built-in read repair if it is set. It is called when the answers to a read differ, and must call
   // on_repaired() to release the reply to the client.
   std::function<void(const Request& request)> repair_elsewhere;
@@ -169,6 +168,7 @@ class CoordinatorHooks {
   TestSwitches on_;
   NonExpanding experiment_;
   std::map<std::string, uint64_t> write_counts_;  // by key; Bug::kReuseActor derives the next dot from this count
+  bool found_data_ = false;                       // the node started with records or hints on its disk
 };
 
 }  // namespace node

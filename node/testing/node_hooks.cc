@@ -13,9 +13,7 @@ bool NodeHooks::ignores_stored(const StoredItem& item) const {
   return item.table == Table::kHints && on_.planted(Bug::kForgetHints);
 }
 
-void NodeHooks::on_loaded(Table table, const StoredKey& key) {
-  if (table != Table::kHints) coordinator_.hooks.recall(key);
-}
+void NodeHooks::on_loaded() { coordinator_.hooks.on_loaded(); }
 
 void NodeHooks::begin(Turn& turn) {
   if (replica_.options().plug != nullptr) {

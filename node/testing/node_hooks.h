@@ -18,7 +18,7 @@ class NodeHooks {
   // ---- Start-up
   static void shrink_limits(Options& options);
   bool ignores_stored(const StoredItem& item) const;
-  void on_loaded(Table table, const StoredKey& key);
+  void on_loaded();
   void begin(Turn& turn);
   bool skips_anti_entropy() const;
 

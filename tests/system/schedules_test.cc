@@ -68,7 +68,7 @@ TEST(ShrinkReal, TakesLinesAwayAndSaysHowOftenTheRestFails) {
   const Workshop workshop;
   std::ifstream planted(std::filesystem::path(SCHEDULES) / "planted" / "reuse-actor.txt");
   std::stringstream text;
-  text << planted.rdbuf() << "@0.100s p0 set.add set:1 ada via n1\n@0.300s p1 set.add set:1 bob via n3\n";
+  text << planted.rdbuf() << "@0.200s p2 set.add set:1 ada via n1\n@0.300s p3 set.add set:1 bob via n3\n";
   const std::filesystem::path file = workshop.path() / "failing.txt";
   std::ofstream(file) << text.str();
   const Ended ended = workshop.run({"shrink", file.string(), "--real", "--repeats", "2", "--time", "20s", "--bug",
@@ -91,7 +91,7 @@ TEST(ShrinkReal, SaysWhenItsTimeWasUp) {
   std::filesystem::copy_file(std::filesystem::path(SCHEDULES) / "planted" / "reuse-actor.txt", file);
   // A schedule of a few lines would count as finished.
   for (int line = 0; line < 40; ++line) {
-    std::ofstream(file, std::ios::app) << "@0." << 500 + 10 * line << "s p0 set.add set:3 dennis via n2\n";
+    std::ofstream(file, std::ios::app) << "@0." << 500 + 10 * line << "s p2 set.add set:1 dennis via n1\n";
   }
   const Ended ended =
       workshop.run({"shrink", file.string(), "--real", "--repeats", "2", "--time", "1ms", "--bug", "reuse-actor"});
