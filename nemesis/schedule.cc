@@ -238,9 +238,9 @@ Parsed parse_event(Words words) {
   if (action == nullptr) {
     Words names;
     for (const Action& known : all_actions()) names.emplace_back(known.name);
-    return tl::make_unexpected(fmt::format("{} is not an action: expected one of {}, or pNUMBER for an operation",
-                                           words.size() > 1 ? '"' + words[1] + '"' : "the end of the line",
-                                           fmt::join(names, ", ")));
+    return tl::make_unexpected(
+        fmt::format("{} is not an action: expected one of {}, or a client such as p0 and its operation",
+                    words.size() > 1 ? '"' + words[1] + '"' : "the end of the line", fmt::join(names, ", ")));
   }
   event.action = action->id;
   if (event.trigger && event.trigger->length && action->in_force.empty())

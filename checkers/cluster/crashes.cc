@@ -95,7 +95,9 @@ Result check_crashes(const CheckerInput& input) {
                                   over_limit->report.substr(kPassedLimit.size()));
   }
   if (std::any_of(history.exits.begin(), history.exits.end(), passed_budget)) {
-    result.summary = "the simulated run exceeded its budget of events or memory before the nodes became idle";
+    result.summary =
+        "the nodes kept working without end, as in a livelock, until the simulator's limit of events or memory stopped "
+        "the run";
   }
   return result;
 }

@@ -169,11 +169,11 @@ class ElectionRules {
       if (side.contains(leader_in(*read)) && leader_in(*read) == leader_in(first) && term_in(*read) == term_in(first))
         continue;
       const std::string peace =
-          fmt::format("although {} had reached each other without disturbance for {}",
-                      join(std::vector(side.begin(), side.end())), duration(read->start() - since));
+          fmt::format("although {} had been up and connected for {}", join(std::vector(side.begin(), side.end())),
+                      duration(read->start() - since));
       if (!side.contains(leader_in(*read)))
         return add("no leader", "A majority has no leader of its own, " + peace, {read});
-      return add("unstable leader", "The nodes do not keep to one leader and term, " + peace, {&first, read});
+      return add("unstable leader", "The nodes have not settled on one leader and term, " + peace, {&first, read});
     }
   }
 
@@ -217,7 +217,7 @@ Result check_election(const CheckerInput& input) {
   result.leave_out("whether terms had one leader, for answers after a node had lost its data",
                    rules.answers_after_a_loss());
   result.summary =
-      fmt::format("checked {} and {} without faults, by asking nodes {} who leads",
+      fmt::format("nodes were asked {2} who leads; checked {0}, and {1} in which a majority had time to elect a leader",
                   count(rules.terms(), "election term"), count(periods, "period"), count(rules.answers(), "time"));
   if (rules.terms() == 0) result.doubt("let the run last until a leader is elected, before any node loses its data");
   rules.findings.move_into(result);

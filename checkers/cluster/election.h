@@ -7,8 +7,8 @@
 namespace checkers {
 
 inline constexpr const char* kElectionPromise =
-    "a term has at most one leader, whom a majority has elected; while a majority of nodes is up and connected, it "
-    "agrees on one of them as leader";
+    "a term has at most one leader, whom a majority has elected; while a majority of nodes is up and connected, these "
+    "nodes must agree on a leader among them";
 
 Result check_election(const CheckerInput& input);
 

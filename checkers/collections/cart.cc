@@ -313,7 +313,7 @@ void CartChecker::check_removed_members(const KeyOperations& key) {
           fmt::format("Let A = {}, B = {}, C = {}. Every addition of {} (A is the last) was acknowledged{} before B "
                       "began, so B had to remove it. B happened before C ({}). Yet C still shows {}.{}",
                       describe_with_end(add), describe_with_end(remove), describe_read_of(entry.first, read),
-                      entry.first, by_same_node ? " by " + remove.node() + ", the node that B went through," : "",
+                      entry.first, by_same_node ? " by " + remove.node() + " (which also served B)" : "",
                       before("B", remove, "C", read), entry.first, merges_.no_cause_of_return(add, read)));
     });
   }
@@ -425,8 +425,8 @@ void CartChecker::summarize() {
                         : fmt::format(" (expected with {}){}", expected_of("union"), example(returned_names_)));
   }
   if (!returned_judged && violations_.count() > 0)
-    result_.summary +=
-        fmt::format("; merging by {1} does not excuse {0} of these", violations_.count(), expected_of("union"));
+    result_.summary += fmt::format("; {0} of these cannot be explained by the merge rule ({1})", violations_.count(),
+                                   expected_of("union"));
   if (lost_ == 0 && returned_ > 0 && violations_.count() > 0) result_.promise = input_.promises.returned_items.text;
   exemptions_.move_into(result_);
   if (dishonest_.count() > 0)

@@ -196,8 +196,8 @@ class WholeLogJudge {
     for (const Operation* read : first.missed_by) {
       if (std::find(nodes.begin(), nodes.end(), read->node()) == nodes.end()) nodes.push_back(read->node());
     }
-    const std::string where =
-        everywhere ? "No other final read shows it either" : fmt::format("It is missing only at {}", join(nodes));
+    const std::string where = everywhere ? "No other final read shows it either"
+                                         : fmt::format("That record is missing only at {}", join(nodes));
     Witness witness = miss_witness(everywhere ? "lost record" : "stale replica", first, *first.missed_by.front(),
                                    fmt::format(". {}. {}", where, extent_of(records)));
     if (!everywhere) witness.replicas = nodes;
@@ -249,7 +249,8 @@ std::string log_summary(const LogTally& tally) {
       : tally.acknowledged == 0 ? "no append was acknowledged"
                                 : "nothing was checked: no acknowledged record could be compared with a final read"};
   if (tally.on_some_nodes > 0)
-    parts.push_back(fmt::format("{} missing at some nodes", count(tally.on_some_nodes, "record")));
+    parts.push_back(
+        fmt::format("{} missing on some nodes but present on others", count(tally.on_some_nodes, "record")));
   for (const auto& [anomaly, times] : tally.anomalies)
     parts.push_back(fmt::format("{} ({})", meaning_of(anomaly), count(times, "time")));
   if (tally.stale_reads > 0)

@@ -125,7 +125,9 @@ class WatchedKey {
 
   void report_shared_revision(const KeyChange& a, const KeyChange& b) {
     feed_.report("two writes at one revision", fmt::format("Two changes of {} have revision {}", name_, a.revision),
-                 *a.by, b.by, fmt::format("A reports {}, but B reports {}", in_words(a), in_words(b)));
+                 *a.by, b.by,
+                 in_words(a) == in_words(b) ? "A and B are separate changes, yet both report " + in_words(a)
+                                            : fmt::format("A reports {}, but B reports {}", in_words(a), in_words(b)));
   }
 
   // An event that an unanswered write explains becomes a known change. Returns false after a violation.

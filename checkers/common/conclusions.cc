@@ -108,12 +108,14 @@ constexpr struct {
 std::string conclusion_of(const Witness& witness) {
   std::string_view anomaly = witness.anomaly;
   if (anomaly == "no recovery" && witness.key == "echo") return "At the end of the run, no node serves requests.";
+  if (anomaly == "applied twice" && witness.key.empty())
+    return "The final balances are wrong, as if transfers had been applied twice.";
   for (const std::string_view order : {"-process", "-realtime"}) {
     if (anomaly.ends_with(order)) anomaly.remove_suffix(order.size());
   }
   // "register:1" is plainly a key, but "0" and "broadcast" are not.
   const char* label = witness.key.find(':') == std::string::npos ? "key " : "";
-  const bool of_all = anomaly == "applied twice" || anomaly == "stale replica" || anomaly == "no recovery";
+  const bool of_all = anomaly == "stale replica" || anomaly == "no recovery";
   const char* unnamed = of_all                                              ? "the data"
                         : anomaly.find("element") != std::string_view::npos ? "the collection"
                                                                             : "the key";

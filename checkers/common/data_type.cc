@@ -380,7 +380,8 @@ DataType data_type_of(const History& history, const std::vector<std::string_view
     return {data_type_of_run(history.test.workload), "the history's first line names the workload"};
   const Names seen(names.begin(), names.end());
   if (seen.empty()) return {"", "it has no operations"};
-  const std::string why = "its operations are named " + join(std::vector<std::string>(seen.begin(), seen.end()));
+  const std::string why =
+      "the history has operations named " + join(std::vector<std::string>(seen.begin(), seen.end()));
   if (std::string name = kafka_or_etcd(history, seen); !name.empty()) return {std::move(name), why};
   return by_values(history, seen, {std::string(guess_by_names(seen)), why});
 }

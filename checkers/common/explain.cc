@@ -72,6 +72,7 @@ std::string describe(const Operation& operation) {
   const bool by_owner = began.f == "acquire" || began.f == "release";
   std::string what =
       began.value.is_null() ? "" : fmt::format(" {} {}", by_owner ? "as owner" : "of", excerpt(argument_of(began)));
+  if (began.f == "write" && began.value.is_null()) what = " of null";
   if (began.f == "echo" || began.f == "generate") what = " request";
   if (const List& pair = began.value.list(); began.f == "cas" && pair.size() == 2)
     what = fmt::format(" from {} to {}", excerpt(to_json(pair[0])), excerpt(to_json(pair[1])));
@@ -129,7 +130,7 @@ std::string describe_with_end(const Operation& operation) {
   if (operation.f() == "remove" && operation.result()["removed"].is_list()) {
     const Value& tags = operation.result()["removed"];
     text += tags.list().empty() ? ", which found nothing to remove"
-                                : ", which covered the additions tagged " + excerpt(to_json(tags));
+                                : ", which removed the additions tagged " + excerpt(to_json(tags));
   }
   if (operation.failed()) return text + ", which failed";
   if (!operation.ok()) return text + ", whose outcome is unknown";

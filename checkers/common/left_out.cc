@@ -37,8 +37,7 @@ constexpr struct {
     {"transfers of unknown outcome", "transfer",
      "whether {0} of unknown outcome took effect, and so masked the loss of another"},
     {"nodes that answered no final read", "", "the final data of {1}"},
-    {"whether failed cas", "failed compare-and-set operation",
-     "{0}: the harness did not check that the value really differed"},
+    {"whether failed cas", "compare-and-set operation", "whether the store was right to reject {0}"},
     {"whether restarted nodes", "", "whether nodes accept writes after their restart"},
     {"whether ", "", "{1}"},
     {"the order of ", "", "{1}"},
@@ -58,7 +57,7 @@ std::string describe_left_out(const std::string& name, int64_t number) {
 
 std::string describe_exempted(const std::string& anomaly, int64_t number) {
   if (anomaly == "returned item") return count(number, "removed item") + " came back";
-  if (anomaly == "unchecked write") return count(number, "write") + " exempt from the check for loss";
+  if (anomaly == "unchecked write") return count(number, "write") + " not checked for loss";
   return count(number, anomaly);
 }
 

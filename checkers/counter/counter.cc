@@ -80,7 +80,7 @@ void CounterChecker::check_bounds(const CounterHistory& counter) {
     const Bounds bounds = counter.attempted(*read);
     const int64_t value = read->result().integer();
     if (value >= bounds.low && value <= bounds.high) continue;
-    ++doubled_;
+    ++(value > bounds.high ? doubled_ : lost_);
     findings_.add([&] {
       const bool above = value > bounds.high;
       const int64_t bound = above ? bounds.high : bounds.low;
@@ -136,7 +136,7 @@ void CounterChecker::report_final(const CounterHistory& counter, const Operation
       }
     }
     if (last != nullptr) operations.push_back(last);
-    std::string text = fmt::format("Let A = the acknowledged updates of \"{}\" ({} in all, sum {:+d}), B = {}. ",
+    std::string text = fmt::format("Let A = the acknowledged updates of \"{}\" (count {}, sum {:+d}), B = {}. ",
                                    read.key(), final.definite_adds, must.total(), describe_with_end(read));
     if (last != nullptr)
       text += fmt::format("The last update in A returned at event {}, and B began at event {}. ", last->returned,
@@ -154,8 +154,8 @@ void CounterChecker::report_final(const CounterHistory& counter, const Operation
     text += off == 0 ? "." : fmt::format(", which is too {} by {}.", off < 0 ? "low" : "high", std::abs(off));
     if (in_dump)
       text += fmt::format(
-          " On one replica the increments total {0} and the decrements {1}; the updates that did not fail total {2} "
-          "and {3}.",
+          " One replica's totals are {0} added and {1} subtracted. Clients can have added at most "
+          "{2}, and subtracted at most {3}.",
           in_dump->up, std::abs(in_dump->down), must.up + may.up, std::abs(must.down + may.down));
     text += guess.words;
     if (const Operation* missing = off != 0 && fault.shortage ? unheld(counter, read, off < 0) : nullptr) {
@@ -397,8 +397,8 @@ void CounterChecker::summarize() {
                           ? fmt::format("{} consistent with the increments", count(judged, "read"))
                           : fmt::format("{} in {}", count(findings_.count(), "violation"), count(judged, "read"));
     if (reads_ > 0)
-      result_.summary +=
-          fmt::format("; {} may be stale, which is allowed before the final reads", count(reads_, "earlier read"));
+      result_.summary += fmt::format("; {} not checked for staleness: only final reads must be current",
+                                     count(reads_, "earlier read"));
     if (perhaps_at_first_ != 0)
       result_.summary += fmt::format("; if the counter started at {0}, pass --initial {0}", perhaps_at_first_);
     findings_.move_into(result_);
@@ -418,10 +418,10 @@ void CounterChecker::summarize() {
   } else if (must_count_ + findings_.count() == 0) {
     result_.summary = "nothing was checked: no acknowledged increment could be compared with a final read";
   } else {
-    result_.summary =
-        fmt::format("{} the updates ({} acknowledged, {} of unknown outcome)",
-                    findings_.count() == 0 ? "final values match" : count(findings_.count(), "read") + " did not match",
-                    acknowledged_, indeterminate_);
+    result_.summary = fmt::format(
+        "{} the updates ({} acknowledged, {} of unknown outcome)",
+        findings_.count() == 0 ? "final values match" : count(findings_.count(), "read") + " did not match the sum of",
+        acknowledged_, indeterminate_);
   }
   findings_.move_into(result_);
   if (findings_.count() > 0 && lost_ + doubled_ > 0)

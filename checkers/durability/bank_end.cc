@@ -143,12 +143,12 @@ class BankEnd {
         run = run_that_makes(cause.transfers, plus({}, plus(plus(shown, expected_, -1), *some, -1), cause.sign));
       if (!run) continue;
       witness.anomaly = ++fitting == 1 ? cause.anomaly : "wrong balance";
-      const std::string which = run->length == 1 ? describe_with_end(*run->first) + ","
-                                                 : fmt::format("{} of the {} transfers, from {} to {},", run->length,
-                                                               run->first->failed() ? "failed" : "acknowledged",
-                                                               describe(*run->first), describe(*run->last));
-      witness.explanation +=
-          fmt::format(" The balances {}fit if {} {}.", fitting > 1 ? "also " : "", which, cause.words);
+      const std::string which = run->length == 1
+                                    ? fmt::format("{}, {}", describe_with_end(*run->first), cause.words)
+                                    : fmt::format("{} {} transfers {}. The first of them is {}, and the last is {}",
+                                                  run->length, run->first->failed() ? "failed" : "acknowledged",
+                                                  cause.words, describe(*run->first), describe(*run->last));
+      witness.explanation += fmt::format(" The balances {}fit if {}.", fitting > 1 ? "also " : "", which);
       witness.events.push_back(run->first->invoked);
     }
     if (fitting == 0)

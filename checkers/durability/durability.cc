@@ -16,8 +16,8 @@ namespace {
 // durability.
 std::string_view durability_rule(const std::string& workload, const Promises& promises) {
   if (workload == "append")
-    return "final reads show each element that a committed transaction appended exactly once, and none from a failed "
-           "transaction";
+    return "each append of a committed transaction appears exactly once in the final reads, and no append of a failed "
+           "one appears";
   if (workload == "bank")
     return "the final balances result from all acknowledged transfers, plus some of those of unknown outcome";
   if (workload == "txn-register" || (workload == "register" && !promises.contexts))
@@ -41,7 +41,7 @@ std::string durability_summary(const DurabilityTally& tally) {
   if (!tally.losers.empty() && (*tally.losers.begin())->f() == "txn")
     summary += " (from " + count(static_cast<int64_t>(tally.losers.size()), "committed transaction") + ")";
   if (tally.lost_in_places > 0)
-    summary += fmt::format(" on at least one node; other nodes still have {} of them", tally.lost_in_places);
+    summary += fmt::format("; for {} of those, only some nodes lacked the write", tally.lost_in_places);
   if (tally.lost_as_expected > 0) {
     summary = (tally.lost > 0 ? summary + "; another " : "") + lost_of(tally.lost_as_expected, tally.judged, "write") +
               ", which is allowed: this store does not promise that writes reach the replicas that were read";

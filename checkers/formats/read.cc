@@ -258,7 +258,7 @@ tl::expected<PackedHistory, std::string> read_named(std::istream& in, const std:
         "{}\nexample of a valid line: {}{}{}", to_string(error, name), unrecognized ? kGoodRow : known->example,
         unrecognized ? "\nif the fields have other names: --field start=NAME --field end=NAME --field operation=NAME"
                      : "",
-        may_be_csv ? "\nif it is CSV without a header or a log, name its columns: --columns "
+        may_be_csv ? "\nif it is a log, or CSV without a header, name its columns: --columns "
                      "process,operation,key,value,start,end"
                      "\nor, if calls and returns are separate lines: --columns process,event,operation,value"
                    : "");

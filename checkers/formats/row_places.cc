@@ -199,7 +199,7 @@ std::vector<std::pair<std::string, std::string>> reading_in_words(const RowAccou
   std::vector<std::string> ignored = {counts_in_words(account.ignored, 12)};
   if (account.fields.has(FieldRole::kIgnored)) ignored.push_back("as asked: " + account.paths(FieldRole::kIgnored));
   if (!account.table->beside.empty())
-    ignored.push_back(clipped(fmt::format("outside the array: {}", fmt::join(account.table->beside, ", "))));
+    ignored.push_back(clipped(fmt::format("top-level fields: {}", fmt::join(account.table->beside, ", "))));
   std::erase(ignored, "");
   const auto joined = [](const std::vector<std::string>& parts, std::string_view between) {
     return fmt::format("{}", fmt::join(parts, between));

@@ -20,7 +20,7 @@ constexpr ReadingFlagHelp kReadingFlags[] = {
     {"columns", "NAMES",
      "the names of the columns of a CSV file that has no header, such as process,operation,key,value,start,end"},
     {"field", "ROLE=PATH",
-     "read ROLE (key, start, end, output, …) from the field PATH of each record, as in start=t0; use \"--field key=\" "
+     "which field of a record holds its key, start, end, output and so on, as in start=t0; use \"--field key=\" "
      "if records have no key"},
     {"ignore", "PATH",
      "ignore this field in every row of the history, such as meta.trace_id; or input-of-reads, if reads carry an "

@@ -149,8 +149,8 @@ Promise sessions_row(const Promises& promises, const std::string& reduced) {
   const std::string four = "read your writes, monotonic reads, monotonic writes, writes follow reads";
   if (linearizable && reduced.empty()) {
     return {"sessions", Status::kPromised,
-            fmt::format("every session has the four session guarantees ({}): {}", four,
-                        promises.foreign ? "the store promises to be linearizable" : "MODE lin")};
+            fmt::format("every session has the four session guarantees ({}), because {}", four,
+                        promises.foreign ? "the store promises to be linearizable" : "clients use MODE lin")};
   }
   if (promises.foreign) {
     return {"sessions", Status::kExpected,
@@ -194,8 +194,7 @@ std::string limit_of_writes(const TestInfo& test, const Promises& promises) {
     return fmt::format(" (this holds while fewer than {} have {})", count(survived + 1, "node"),
                        kills ? "been killed, since nodes keep nothing on disk" : "lost their disks");
   }
-  return fmt::format(", as long as at most W-1 = {} of the nodes that acknowledged it {}; other writes are not checked",
-                     survived,
+  return fmt::format("; a write is not checked if more than W-1 = {} of the nodes that acknowledged it {}", survived,
                      kills ? "are killed afterwards (with memory storage, a killed node loses its data)"
                            : "lose their disks or are removed afterwards");
 }
@@ -322,12 +321,16 @@ Promises::Promises(const TestInfo& test)
         bag, Status::kExpected,
         "a removed member may stay in the set if the removal reached only replicas that had missed the addition"};
   } else if (bag == "set" && opaque()) {
-    returned_items = {bag, Status::kPromised,
-                      "a member stays out of the final set if its removal was acknowledged after all its additions" +
-                          std::string(strict ? "" : ", by the same node") + reduced};
+    returned_items = {
+        bag, Status::kPromised,
+        fmt::format(
+            "an element must not be in the final set if {} acknowledged every addition of it and then its removal",
+            strict ? "the store" : "the same node") +
+            reduced};
   } else {
-    returned_items = {bag, Status::kPromised,
-                      "an addition that an acknowledged removal named stays out of the final " + bag + reduced};
+    returned_items = {
+        bag, Status::kPromised,
+        "once a removal is acknowledged, the additions that it removed must not be in the final " + bag + reduced};
   }
   honest_items = {
       bag, Status::kPromised,
@@ -335,7 +338,7 @@ Promises::Promises(const TestInfo& test)
           (bag == "set" ? "member" : "quantity")};
 
   const std::string once =
-      identified ? "once" : "once (or once more for each retry, since this store does not deduplicate)";
+      identified ? "once" : "once (only a client's retry may count again, since this store does not deduplicate)";
   counter_total = {"counter", Status::kPromised,
                    finals_complete ? "the final value is the sum of all acknowledged increments and any subset of the "
                                      "indeterminate ones, each counted " +

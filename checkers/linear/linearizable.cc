@@ -49,19 +49,19 @@ std::string wrong_answer_of(const linear::Violation& violation, const Translatio
   };
   std::vector<std::string> possible;
   for (const linear::Value value : wrong->possible) possible.push_back(name(value));
-  if (possible.size() > kMostValues) {
-    possible.resize(kMostValues);
-    possible.back() = fmt::format("one of {} other values", wrong->possible.size() - kMostValues + 1);
-  }
   std::string either = possible.back();
   if (possible.size() > 1) either = join({possible.begin(), possible.end() - 1}) + " or " + either;
   const Operation& reader = input.sweep.at(translation.sources[wrong->operation]);
   const std::string& key = translation.keys[static_cast<size_t>(wrong->key)];
   const std::string it = !key.empty() ? fmt::format("\"{}\"", excerpt(key)) : is_lock ? "the lock" : "the key";
   const std::string who = fmt::format("Process {}'s {}", reader.invocation->process, reader.f());
-  if (is_lock) {
+  if (is_lock && possible.size() <= kMostValues) {
     return fmt::format("{} found {} {} at event {}, when it must have been {}. ", who, it, name(wrong->found),
                        reader.returned, either);
+  }
+  if (possible.size() > kMostValues) {
+    return fmt::format("{} found {} at event {}, when {} could not have been in that state. ", who, name(wrong->found),
+                       reader.returned, it);
   }
   const std::string state = either == "nothing"             ? "only have been empty"
                             : possible.front() == "nothing" ? "have held " + either
@@ -103,7 +103,7 @@ Witness witness_of(const linear::Violation& violation, const Translation& transl
   std::string because = violation.because;
   if (const Operation* failed = failed_write_behind(operations, input.sweep)) {
     operations.push_back(failed);
-    because += fmt::format(" The value may come from {}, which must then have taken effect although it failed.",
+    because += fmt::format(" The value may come from {}. If so, that took effect although it was reported as failed.",
                            describe(*failed));
   }
   return make_witness(violation.anomaly, operations, conclusion + cast + ". " + because);
@@ -237,8 +237,7 @@ Result check_linearizable(const CheckerInput& input) {
     if (input.data_type.name == "reentrant-mutex" && input.options.model.empty()) {
       // The lock was only guessed to be reentrant.
       result.doubt("say whether the lock is reentrant with --model mutex or --model reentrant-mutex");
-      result.summary +=
-          " if the holder may acquire the lock again: pass --model reentrant-mutex if it may, --model mutex if not";
+      result.summary += " only if the lock is reentrant: pass --model reentrant-mutex if it is, --model mutex if not";
     }
   }
   if (!answer.undecided.empty()) {

@@ -151,8 +151,8 @@ Finding explain_search(const History& history, std::span<const uint32_t> positio
       return {"no order", letters.cast(),
               "A saw a value that cannot come from any operation that began before A returned."};
     return {"no order", letters.cast(),
-            fmt::format("{} cannot be linearized even on their own: in every order that their times allow, one of them "
-                        "would have seen a different value.",
+            fmt::format("No linearization of {} exists: in every order that their times allow, one of them would have "
+                        "seen a different value.",
                         letters.list(cast))};
   }
   cast = answer.under_way;
@@ -166,7 +166,7 @@ Finding explain_search(const History& history, std::span<const uint32_t> positio
               "Up to event {2}, this key has {0} operations ({3} of them suffice for the proof). They are linearizable "
               "without {1}, but in no valid order can {1} {4}{5}.",
               excerpt.size(), letters.of(answer.stuck), stuck.returned, enough, found_by(stuck),
-              cast.empty() ? "" : fmt::format(", with or without the concurrent {}", letters.list(cast)))};
+              cast.empty() ? "" : fmt::format(", whether or not the concurrent {} came first", letters.list(cast)))};
 }
 
 }  // namespace checkers::linear

@@ -220,8 +220,8 @@ class StepCheck {
     return make_witness(
         "no order", operations,
         fmt::format(
-            "Process {0}'s {1} was impossible at event {2}, when {3} could have held {4}. Let {5}. The model allows an "
-            "order of the operations that returned before {6}, but {6} cannot be added to any such order.",
+            "Process {0}'s {1} returned an impossible result at event {2}, when {3} could have held {4}. Let {5}. The "
+            "history is linearizable until {6} returns, but no order of the operations explains the result of {6}.",
             operations.back()->invocation->process, operations.back()->f(), stuck.returned,
             name.is_null() ? "the state" : excerpt(to_json(name)), possible_states(model, answer), join(names),
             names.back().front()));

@@ -319,10 +319,11 @@ Finding Register::forked(uint32_t one, uint32_t other) const {
   std::vector<uint32_t> cast = {a, b};
   add_proofs({one, other}, cast);
   const Letters letters(operations_, cast);
-  return {"value replaced twice", letters.cast(),
-          fmt::format("{} both succeeded from the same state, as if the other had not happened. But whichever came "
-                      "second had to see the effect of the first.{}",
-                      letters.list({a, b}), shown(letters, {one, other}))};
+  return {
+      "value replaced twice", letters.cast(),
+      fmt::format(
+          "{} both succeeded, but only one of them could: whichever came second had to see the effect of the first.{}",
+          letters.list({a, b}), shown(letters, {one, other}))};
 }
 
 Finding Register::circular(uint32_t cluster) const {
@@ -412,7 +413,7 @@ Finding Register::contradiction(uint32_t x, uint32_t y) const {
     add_proofs(to_show, cast);
     const Letters letters(operations_, cast);
     return {"stale read", letters.cast(),
-            fmt::format("{}. {} shows that the initial value had been overwritten by then, and no write restored it. "
+            fmt::format("{}. So the initial value was gone by the end of {}, and no write restored it. "
                         "Yet {} still found the initial value{}.{}",
                         letters.before(of_y.first_over, of_x.last_called), letters.of(of_y.first_over),
                         letters.of(of_x.last_called), made(of_x), shown(letters, to_show))};
@@ -429,14 +430,12 @@ Finding Register::contradiction(uint32_t x, uint32_t y) const {
   const bool is_stale = stale(x, of_x, y) || stale(y, of_y, x);
   const bool is_x_first = at(of_x.first_over).returned <= at(of_y.first_over).returned;
   const Ends &old = is_x_first ? of_x : of_y, &fresh = is_x_first ? of_y : of_x;
-  return {
-      is_stale ? "stale read" : "new value, then old", letters.cast(),
-      fmt::format(
-          "{0}, so the value that {1} has is newer than {2}'s. The new value{3} was in place before {4} ({5}). Yet {4} "
-          "has {2}'s old value{6}, which nobody wrote again.{7}",
-          letters.before(old.first_over, fresh.last_called), letters.of(fresh.last_called), letters.of(old.first_over),
-          made(fresh), letters.of(old.last_called), letters.before(fresh.first_over, old.last_called), made(old),
-          shown(letters, to_show))};
+  return {is_stale ? "stale read" : "new value, then old", letters.cast(),
+          fmt::format("{0}, so {1}'s value is newer than {2}'s. The new value{3} was in place before {4} ({5}). Yet "
+                      "{4} saw {2}'s old value{6}, which nobody wrote again.{7}",
+                      letters.before(old.first_over, fresh.last_called), letters.of(fresh.last_called),
+                      letters.of(old.first_over), made(fresh), letters.of(old.last_called),
+                      letters.before(fresh.first_over, old.last_called), made(old), shown(letters, to_show))};
 }
 
 }  // namespace

@@ -492,8 +492,9 @@ void Convergence::judge(const Stage& stage) {
   }
   if (broken_.count() > 0) {
     broken_.move_into(result_);
-    result_.summary += fmt::format("; in {}, a replica's data changed without a write, for example at a restart",
-                                   count(broken_.count(), "case"));
+    result_.summary +=
+        fmt::format("; in {}, a restart changed stored data, or a node held a value that no client had written",
+                    count(broken_.count(), "case"));
   }
 }
 

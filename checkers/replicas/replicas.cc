@@ -253,13 +253,13 @@ std::string describe_version(const Value& version) {
     if (tag.is_null()) return item.string();
     if (!version["quantity"].is_int()) return fmt::format("{} ({})", item.string(), tag.string());
     if (version["quantity"].integer() < 0)
-      return fmt::format("{} (quantity {}, tag {})", item.string(), version["quantity"].integer(), tag.string());
+      return fmt::format("{} (quantity change {}, tag {})", item.string(), version["quantity"].integer(), tag.string());
     return fmt::format("{} x {} (tag {})", version["quantity"].integer(), item.string(), tag.string());
   }
   if (version["seq"].is_int()) {
-    return fmt::format("the sum of client session {0} (added {1}, subtracted {2}, up to its operation {3})",
-                       version["id"].string(), version["plus"].integer(), version["minus"].integer(),
-                       version["seq"].integer());
+    return fmt::format(
+        "client session {0}'s share of the counter (added {1}, subtracted {2}, up to its update number {3})",
+        version["id"].string(), version["plus"].integer(), version["minus"].integer(), version["seq"].integer());
   }
   if (!version["value"].is_null()) return to_json(version["value"]);
   return to_json(version);

@@ -123,9 +123,10 @@ Result Sessions::check() {
     judged += answer.judged[g];
     violations += answer.violations[g];
     if (answer.violations[g] > 0)
-      found.push_back(fmt::format(fmt::runtime(judge ? "{0} violated \"{1}\" ({2} checked)"
-                                                     : "{0} violated \"{1}\" (allowed here; {2} checked)"),
-                                  count(answer.violations[g], "read"), name, answer.judged[g]));
+      found.push_back(
+          fmt::format(fmt::runtime(judge ? "{0} violated \"{1}\" ({2} checked)"
+                                         : "{0} violated \"{1}\", which is not promised here ({2} checked)"),
+                      count(answer.violations[g], "read"), name, answer.judged[g]));
   }
   result_.conclude({"reads that a guarantee applied to", judged});
   if (!judge && !history_.steps.empty()) result_.verdict = Verdict::kReported;

@@ -38,7 +38,7 @@ constexpr int kUnknown = 2;
 
 constexpr const char* kCheckExamples = R"(Examples
   harness check
-      Check the history of the newest run or finding again.
+      Check the history of the newest run, or fuzz failure, again.
   harness check history.edn --explain --report history.html
       Check a Jepsen history, show each violation, and write an HTML report.
   harness check history.edn --checker linearizable --model cas-register \
@@ -48,7 +48,8 @@ constexpr const char* kCheckExamples = R"(Examples
   harness check history.jsonl --model ./model.py
       Check linearizability against your own model (docs/models.md).
   harness check ops.csv --field key=Account --absent 'redis: nil'
-      Check a file from your own recorder (docs/reading-histories.md).
+      Check a CSV history whose keys are in the column Account, and in which
+      'redis: nil' means not found (docs/reading-histories.md).
   zcat big.jsonl.gz | harness check - --time-budget 5m
 
 Models for single keys: register, cas-register, multi-register, list-append,
@@ -155,9 +156,10 @@ void print_subject(Terminal& terminal, std::vector<Fact> facts, const checkers::
   }
   if (history.test.workload.empty()) {
     const checkers::DataType& data_type = judgement.data_type;
-    facts.push_back({"checked as", data_type.name.empty()
-                                       ? fmt::format("(the data type could not be inferred) {}", data_type.why)
-                                       : fmt::format("{}: {}", data_type.name, data_type.why)});
+    facts.push_back(
+        {"checked as", data_type.name.empty()
+                           ? fmt::format("no particular data type, because none could be inferred ({})", data_type.why)
+                           : fmt::format("{}: {}", data_type.name, data_type.why)});
     if (flags.checkers.empty())
       facts.push_back({"checkers", fmt::format("{} ({}; select others with --checker)", fmt::join(ran, ", "),
                                                data_type.name.empty() ? "statistics only" : "chosen by data type")});

@@ -28,13 +28,13 @@ constexpr const char* kExamples = R"(Examples
   harness test -w broadcast --bin ./node.py --node-count 5
       Test a Maelstrom node.
   harness check history.edn
-      Check a history that Jepsen or your own recorder wrote.
+      Check a history that Jepsen or your own test wrote.
   harness fuzz --time 10m
       Search simulated runs for failures, and shrink them.
   harness story
-      Explain the first violation of the newest run or finding.
+      Explain the first violation of the newest run or fuzz failure.
   harness serve
-      Browse all runs and findings.
+      Browse all runs and fuzz failures.
 
 Exit codes
   0 valid  1 invalid  2 unknown  254 bad arguments  255 the harness failed
@@ -57,15 +57,15 @@ std::vector<CommandRow> all_commands(SteadyClock::time_point began) {
       {"test", "test a Maelstrom node, with Maelstrom's flags",
        [began](CLI::App& app) { return add_test(app, began); }},
       {"fuzz", "search many simulated runs for failures", add_fuzz},
-      {"matrix", "compare a store's modes under each kind of fault", add_matrix},
+      {"matrix", "compare consistency settings under each kind of fault", add_matrix},
       {"explore", "try every interleaving of a few operations", add_explore},
       {"shrink", "reduce a failing run to a minimal schedule", add_shrink},
       {"check", "check a recorded history", add_check},
       {"story", "explain a violation step by step", add_story},
       {"convert", "convert a history to another format", add_convert},
       {"up", "start a cluster with an interactive dashboard", add_up},
-      {"target", "validate the target file for your own store", add_target},
-      {"serve", "browse saved runs and findings in a web browser", add_serve},
+      {"target", "validate the TOML file that describes your own store", add_target},
+      {"serve", "browse saved runs and fuzz failures", add_serve},
       {"lab", "work on the included exercises for students, or grade them", nullptr},
       {"list", "list the workloads, nemeses, checkers and more", add_list},
       {"version", "print the version", add_version},
@@ -154,7 +154,11 @@ int harness_main(int argc, const char* const* argv, SteadyClock::time_point bega
       return complain(kBadArguments,
                       "harness test needs --bin PROGRAM, as maelstrom test does. To test a database as with Jepsen, "
                       "use harness run");
-    return complain(kBadArguments, wrong_usage(typed_command(app), error.what()));
+    std::string why = error.what();
+    constexpr std::string_view kExcludes = " excludes ";
+    if (const size_t at = why.find(kExcludes); error.get_name() == "ExcludesError" && at != std::string::npos)
+      why.replace(at, kExcludes.size(), " cannot be used together with ");
+    return complain(kBadArguments, wrong_usage(typed_command(app), why));
   }
   if (const std::string unknown = leftover_argument(app); !unknown.empty()) return complain(kBadArguments, unknown);
   const auto parsed =

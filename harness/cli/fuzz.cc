@@ -314,7 +314,7 @@ void print_processor_times(Terminal& terminal, const CampaignState& state) {
 void print_speed(Terminal& terminal, const CampaignState& state, const CampaignSettings& settings) {
   const double seconds = std::chrono::duration<double>(state.search_time).count();
   const double speed = seconds > 0 ? std::chrono::duration<double>(state.virtual_time).count() / seconds : 0;
-  terminal.print_line(fmt::format("  {} seed{} from {} on, {} in {} with {} {}: {} × real time",
+  terminal.print_line(fmt::format("  {} seed{} starting at {}, {} in {} with {} {}: {} × real time",
                                   with_commas(state.seeds), state.seeds == 1 ? "" : "s", settings.first_seed,
                                   simulated_time(state), to_text(state.search_time), settings.jobs,
                                   settings.jobs == 1 ? "process" : "processes",

@@ -38,7 +38,7 @@ void print_class(Terminal& terminal, const FoundClass& found, const CampaignStat
                  const std::vector<std::string>& arguments) {
   terminal.print_line("");
   terminal.print_line("  " + terminal.paint(Colour::kRed, "✗ " + to_text(found.failure)) +
-                      fmt::format("   {} of {}, the first is seed {}", with_commas(found.seeds.size()),
+                      fmt::format("   found in {} of {}, first in seed {}", with_commas(found.seeds.size()),
                                   seeds_in_words(state.seeds), found.first_seed));
   const auto first_crash =
       std::ranges::find(state.found, "crashes", [](const FoundClass& each) { return each.failure.checker; });
@@ -121,7 +121,7 @@ void print_combinations(Terminal& terminal, std::map<std::string, int64_t> reach
     for (const std::string_view work : kCombinedWork) row += fmt::format("{:>{}}", cell_of(work), work.size() + 6);
     terminal.print_line(row);
   };
-  terminal.print_line("  Coverage: how many seeds had a read, retry, hinted handoff or tombstone during each fault");
+  terminal.print_line("  Coverage: in how many seeds each event (column) occurred during each fault (row)");
   print_row("", [](std::string_view work) { return work; });
   for (const std::string_view fault : kCombinedFaults) {
     print_row(combination_of(" ", fault),
@@ -187,7 +187,8 @@ void print_findings(Terminal& terminal, const CampaignState& state, const std::v
     // What few seeds have left out, others have tested.
     if (state.found.empty() && seeds > (state.seeds - 1) / 4)
       terminal.print_line(
-          "  " + wrap(fmt::format("not tested in {} of them: {}", with_commas(seeds), what), 4, terminal.width()));
+          "  " + wrap(fmt::format("not tested in {} of {}: {}", with_commas(seeds), seeds_in_words(state.seeds), what),
+                      4, terminal.width()));
   }
   std::vector<ProtectedPath> paths;
   for (const auto& [path, seeds] : state.protected_from_removal) paths.push_back({path, true});

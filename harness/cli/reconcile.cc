@@ -103,8 +103,8 @@ std::string hint_at_laws(const KindReport& report) {
     return "";
   const bool may_be_timed = kind == "map:lww-register" || kind == "map:register";
   return fmt::format(
-      "{}If your type has different semantics from {}, test it with --kind laws, which assumes none and checks general "
-      "laws, such as that merges commute.",
+      "{}If your type has different semantics from {}, test it with --kind laws, which checks only general laws, such "
+      "as that merges commute.",
       may_be_timed ? "If timestamps decide between a delete and a write, use --kind lww-map. " : "", kind);
 }
 
@@ -335,8 +335,8 @@ CarryOut add_reconcile(CLI::App& app) {
         if (words_of(command).empty()) throw CLI::ValidationError("the command is empty");
       });
   CLI::Option* local = app.add_flag("--local", f.local,
-                                    "base each update on its replica's current state, as most CRDT libraries do, and "
-                                    "not on what its client last read");
+                                    "base each update on the replica's current state, as most CRDT libraries do, and "
+                                    "not on the causal context of its client's last read");
   // These flags cannot be combined with --replay, because a saved history contains their settings.
   const std::vector<CLI::Option*> of_a_search = {
       local,

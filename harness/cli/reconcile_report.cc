@@ -75,11 +75,12 @@ std::string coverage_text(const reconcile::Rules& rules, const Coverage& covered
   const auto [fewest, most] = std::minmax_element(covered.updates.begin(), covered.updates.end());
   std::vector<std::string> parts{
       updates.size() <= kMostReplicasListed
-          ? fmt::format("covered: updates ({})", fmt::join(updates, ", "))
+          ? fmt::format("covered: updates per replica ({})", fmt::join(updates, ", "))
           : fmt::format("covered: {} to {} updates at each replica", with_commas(*fewest), with_commas(*most)),
-      counted(covered.concurrent_pairs, "concurrent pair")};
+      counted(covered.concurrent_pairs, "pair") + " of concurrent updates"};
   if (covered.removals > 0) parts.push_back(counted(covered.removals, "removal"));
-  if (covered.equal_writes > 0) parts.push_back(counted(covered.equal_writes, "repeated value"));
+  if (covered.equal_writes > 0)
+    parts.push_back(counted(covered.equal_writes, "write") + " of a value that was written before");
   if (covered.equal_times > 0) parts.push_back(counted(covered.equal_times, "equal time"));
   if (covered.earlier_times > 0) parts.push_back(counted(covered.earlier_times, "earlier time"));
   if (const auto& amounts = covered.amounts) {
@@ -91,7 +92,7 @@ std::string coverage_text(const reconcile::Rules& rules, const Coverage& covered
                                 with_commas(covered.deltas_out_of_order), with_commas(covered.deltas_repeated)));
   }
   parts.push_back(counted(covered.crashes, "crash", "crashes"));
-  parts.push_back("up to " + counted(covered.most_actors, "writer id"));
+  parts.push_back("up to " + counted(covered.most_actors, "writer"));
   parts.push_back(fmt::format("up to {} by one writer", counted(covered.most_updates, "update")));
   if (covered.most_items > 0) parts.push_back("up to " + counted(covered.most_items, "item"));
   if (covered.most_keys > 0) parts.push_back("up to " + counted(covered.most_keys, "key"));
@@ -183,7 +184,7 @@ void print_search(Terminal& terminal, const KindReport& report) {
   if (!report.hint.empty()) print_wrapped(terminal, report.hint);
   print_wrapped(
       terminal,
-      fmt::format("Found in history {}, which had {}.{}", found.histories,
+      fmt::format("Found in history {}, which had {} before shrinking.{}", found.histories,
                   counted(static_cast<int64_t>(found.steps_before_shrinking), "step"),
                   found.shrinking_unfinished ? " Shrinking was stopped early, so a smaller history may fail too." : ""),
       Colour::kDim);

@@ -392,8 +392,8 @@ CarryOut add_shrink(CLI::App& app) {
   ShrinkFlags& f = *flags;
   app.footer(R"(Examples
   harness shrink
-      Shrink the newest run or finding: in simulation if it fails there,
-      otherwise with real processes.
+      Shrink the newest run or fuzz failure. This uses the simulator if the
+      violation reproduces there, and real processes otherwise.
   harness shrink failing.txt --failure cart:lost-addition
   harness shrink store/latest --real --repeats 5 --time 30m
       Shrink with real processes.
@@ -404,7 +404,8 @@ times, and counts as failing if any of those runs fails. The final schedule runs
 --repeats times, and the output shows how many of those runs failed.
 )");
   app.add_option("RUN", f.what,
-                 "a schedule, or a results folder of harness run or fuzz (default: the newest in store/)")
+                 "a results folder of harness run or fuzz, or its schedule.txt, the list of operations and faults "
+                 "(default: the newest in store/)")
       ->check(why_no_name)
       ->type_name("");
   app.add_option("--failure", f.failure,
@@ -418,7 +419,7 @@ times, and counts as failing if any of those runs fails. The final schedule runs
   app.add_flag_callback("--real", choose(ShrinkFlags::World::kReal),
                         "shrink on real processes; by default the faster simulator is used if it shows the failure");
   app.add_flag_callback("--sim", choose(ShrinkFlags::World::kSimulated),
-                        "if the run tested your own store on real processes, try to shrink it in the faster simulator")
+                        "try shrinking in the simulator first, even if the failing run was not simulated")
       ->excludes("--real");
   app.add_option("--repeats", f.repeats, "how often to try each smaller schedule on real processes")
       ->type_name("COUNT")

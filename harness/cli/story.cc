@@ -20,7 +20,7 @@ namespace {
 
 constexpr const char* kStoryExamples = R"(Examples
   harness story
-      explain the first violation of the newest run or finding
+      explain the first violation of the newest run or fuzz failure
   harness story --witness 2
       explain the second violation
   harness story store/latest --key cart:17 --item milk
@@ -85,7 +85,8 @@ tl::expected<Subject, std::string> subject_of(const StoryFlags& flags, const che
   if (subjects.empty()) {
     return tl::unexpected(fmt::format("{} with --key; {}",
                                       results["verdict"].string() == "invalid"
-                                          ? "no violation refers to a specific operation: name a key"
+                                          ? "this run's violation is not tied to a client's operation; harness check "
+                                            "shows it. For the story of a key, name one"
                                           : "nothing went wrong with any key: name one",
                                       some_keys(operations)));
   }

@@ -12,6 +12,7 @@ target_sources(harness_lib PRIVATE
   story/messages.cc
   story/node_states.cc
   story/origin.cc
+  story/other_reads.cc
   story/replica_life.cc
   story/replica_rows.cc
   story/selection.cc

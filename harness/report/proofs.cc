@@ -57,8 +57,8 @@ void print_proofs(Terminal& terminal, const checkers::Judgement& judgement, cons
       terminal.print_line("");
       terminal.print_line(terminal.paint(
           Colour::kBold,
-          fmt::format("Proof {} of {} by {}: {}", ++number, with_commas(static_cast<int64_t>(result.witnesses.size())),
-                      name, witness.anomaly)));
+          fmt::format("Proof {} of {} by the {} checker: {}", ++number,
+                      with_commas(static_cast<int64_t>(result.witnesses.size())), name, witness.anomaly)));
       if (!witness.key.empty()) terminal.print_line("     key " + wrap(on_one_line(witness.key), 9, terminal.width()));
       terminal.print_line("     " + wrap(witness.explanation, 5, terminal.width()));
       print_lines_of(terminal, witness, history, rows);

@@ -30,7 +30,8 @@ std::string rate_text(const RunSettings& settings) {
 namespace {
 
 std::string clients_text(const RunSettings& settings) {
-  return fmt::format("{}, {}, for {}{}", settings.concurrency, rate_text(settings), to_flag(settings.time_limit),
+  return fmt::format("{} client{}, {}, for {}{}", settings.concurrency, settings.concurrency == 1 ? "" : "s",
+                     rate_text(settings), to_flag(settings.time_limit),
                      client_driven(settings) ? ", each operation sent directly to a replica of its key" : "");
 }
 

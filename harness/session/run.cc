@@ -284,8 +284,8 @@ std::vector<std::string> Run::notes() const {
   if (!protected_.empty()) notes.push_back(protection_note(protected_));
   if (session_->testbed().over_budget()) {
     notes.emplace_back(
-        "The run exceeded its budget of simulated events or memory (docs/fuzzing.md), and was checked only up to that "
-        "point.");
+        "The simulator stopped this run early, at its limit of events or memory (docs/fuzzing.md). Nothing later was "
+        "tested.");
   }
   if (std::string why = session_->testbed().malformed_answer(); !why.empty()) notes.push_back(std::move(why));
   if (settings().live) notes.push_back(live_note(session_->recorder().live(), phases().stopped_early()));

@@ -77,8 +77,8 @@ System::Description System::describe(const ClusterSettings& settings, DataType d
   const bool transactions = is_transactional(data) || data == DataType::kBank;
   if (transactions && !settings.isolation.empty()) promise = settings.isolation;
   return {{"cluster",
-           fmt::format("{}the store promises {}, and {} its data when a node is killed",
-                       settings.rules->describe(settings), promise, settings.survives_kill() ? "keeps" : "may lose")}};
+           fmt::format("{}expected to guarantee {}; a killed node {} its data", settings.rules->describe(settings),
+                       promise, settings.survives_kill() ? "must keep" : "is allowed to lose")}};
 }
 
 void System::record(const ClusterSettings& /*settings*/, checkers::TestInfo& /*test*/) const {}

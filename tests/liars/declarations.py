@@ -83,13 +83,13 @@ DECLARATIONS: dict[str, tuple[str, list[Store]]] = {
         Store("keeps-nothing", "", "--workload register", INVALID, "lost write"),
     ]),
     "survives-nothing": ('survives = "nothing"; nodes = 1', [
-        Store("forgets-all", 'promises = "linearizable"', f"--workload lin-kv {KILL}", VALID, "lose their data: n1 at"),
+        Store("forgets-all", 'promises = "linearizable"', f"--workload lin-kv {KILL}", VALID, "wiped the data of n1 at"),
         Store("drops-writes", "", f"--workload g-set {KILL}", INVALID, "lost addition"),
         Store("never-recovers", "", f"--workload g-set {KILL}", INVALID, "no recovery"),
         Store("compares-nothing-after-restart", "", f"--workload lin-kv {KILL}", INVALID, "The linearizable checker found a violation"),
     ]),
     "survives-no-power-loss": ("survives_power_loss = false", [
-        Store("forgets-last", ONE, f"--workload g-set {POWER}", VALID, "lose their data: n1 at"),
+        Store("forgets-last", ONE, f"--workload g-set {POWER}", VALID, "wiped the data of n1 at"),
         Store("forgets-last", ONE, f"--workload g-set {KILL}", INVALID, "lost addition"),
     ]),
     "members": ("", [

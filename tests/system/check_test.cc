@@ -33,7 +33,8 @@ TEST_F(Check, PicksTheCheckersThatFitAndSaysSo) {
   write("lost.jsonl", kLost);
   const Ended ended = workshop_.run({"check", "lost.jsonl"});
   EXPECT_EQ(ended.exit_code, 1) << ended.errors;
-  EXPECT_NE(ended.output.find("counter: its operations are named add, read"), std::string::npos) << ended.output;
+  EXPECT_NE(ended.output.find("counter: the history has operations named add, read"), std::string::npos)
+      << ended.output;
   EXPECT_NE(ended.output.find("lost increment"), std::string::npos) << ended.output;
 }
 
@@ -79,7 +80,7 @@ TEST_F(Check, ExplainsWithTheLinesThatContradictEachOther) {
   write("lost.jsonl", kLost);
   const Ended ended = workshop_.run({"check", "lost.jsonl", "--checker", "counter", "--explain"});
   EXPECT_EQ(ended.exit_code, 1) << ended.errors;
-  EXPECT_NE(ended.output.find("Proof 1 of 1 by counter"), std::string::npos) << ended.output;
+  EXPECT_NE(ended.output.find("Proof 1 of 1 by the counter checker"), std::string::npos) << ended.output;
   EXPECT_NE(ended.output.find("process 1   ok     read  0"), std::string::npos) << ended.output;
 }
 

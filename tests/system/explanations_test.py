@@ -152,7 +152,7 @@ class Short(Case):
             "@0.1s partition some n1>n2 n1>n3\n@0.11s p0 counter.add c 5 via n1\n@0.12s p1 counter.add c 2 via n2\n"
             "@0.2s p2 counter.read c via n2\n"
         )
-        self.assertRegex(story, r"^The addition of \+5 to c .* returned 2, without that addition .* had not reached n[23] and n[23]")
+        self.assertRegex(story, r"^The addition of \+5 to c .* returned 2 when it should have been 7: .* had not reached n[23] and n[23]")
 
     def test_log_lines_have_the_virtual_time_at_which_they_were_written(self) -> None:
         (start, _), *lines = self.logs_of_talker(1)["n1"]["lines"]
@@ -209,7 +209,7 @@ class Short(Case):
             "@2s p0 set.add door milk via n1\n@2s p1 set.add door soap via n2\n@3s heal\n@4s pause n1\n@4.1s resume n1\n"
         )
         story = self.harness("story --checker convergence")
-        for part in ("milk is recorded on n1, but not on n2", "soap is recorded on n2, but not on n1", "the network is cut"):
+        for part in ('"milk" is recorded on n1, but not on n2', '"soap" is recorded on n2, but not on n1', "the network is cut"):
             self.assertIn(part, story)
         self.assertNotIn("paused", story)
 
@@ -218,7 +218,50 @@ class Short(Case):
         self.assertIn("Last-write-wins dropped process", self.harness("story"))
         planted = TESTS / "schedules/planted"
         self.assertIn("last-write-wins", self.story((planted / "clock-decides.txt").read_text(), "--sim --bug clock-decides"))
+        self.assertIn("writes v0.1", self.harness("story"), "the write that won")
         self.assertNotIn("write-wins", self.story((planted / "reuse-actor.txt").read_text(), "--sim --bug reuse-actor"))
+
+    def test_the_first_sentence_names_what_a_planted_bug_did(self) -> None:
+        causes = {
+            "acknowledge-early": r"by only n4 \(W = 3\)",
+            "misdeliver-hints": "n3 handed a hint off to n1, which is not a replica",
+            "reap-early": "n6 dropped the tombstone, and at .* back from n1 by hinted handoff; n1 had never stored the removal",
+            "reuse-actor": '"dennis" without advancing its version vector.*the data of n2 was wiped',
+            "reuse-request-ids": r"no node had stored the write.*\(injected fault: n6 was killed",
+            "skip-range": "anti-entropy did not repair that in the last 30",
+        }
+        for bug, cause in causes.items():
+            story = self.story((TESTS / f"schedules/planted/{bug}.txt").read_text(), f"--sim --bug {bug}")
+            self.assertRegex(story.partition("The story of")[0], cause)
+
+    def test_a_reused_actor_does_no_harm_until_the_node_restarts(self) -> None:
+        self.assertIn("✓ valid no violation", self.harness("run --sim --seed 1 --bug reuse-actor --workload register --time-limit 3s"))
+
+    def test_a_reused_dot_is_named(self) -> None:
+        self.harness("run --sim --seed 6 --bug reuse-actor --workload register --storage memory --nemesis kill --kill one "
+                     "--time-limit 8s --nemesis-interval 2s")
+        self.assertIn("the same version id (dot)", (self.folder / "store/latest/results.json").read_text())
+
+    def test_a_long_count_is_cut_down_to_the_increment_that_slipped(self) -> None:
+        for factor, words in ((0, "off by -27 at 1.070 s, as if an acknowledged +27 had not"), (2, "a +27 had counted twice")):
+            events: list[dict[str, object]] = []
+            total = 0
+            for amount in range(1, 31):
+                total += amount * (factor if amount == 27 else 1)
+                events += [{"type": kind, "f": "add", "value": amount} for kind in ("invoke", "ok")]
+                events += [{"type": "invoke", "f": "read"}, {"type": "ok", "f": "read", "value": total}]
+            lines = [json.dumps(event | {"process": 0, "time": 10**7 * number}) for number, event in enumerate(events)]
+            (self.folder / "counter.jsonl").write_text("\n".join(lines) + "\n")
+            self.assertIn(words, self.harness("story counter.jsonl"))
+
+    def test_the_story_of_a_black_box_says_which_nodes_still_have_the_write(self) -> None:
+        (self.folder / "loner.py").write_text(LONER)
+        (self.folder / "loner.py").chmod(0o755)
+        story = self.story(
+            "# workload=broadcast target=maelstrom nodes=3 time-limit=1s seed=1\n@0.1s p0 set.add broadcast 5 via n2\n",
+            "--sim --bin ./loner.py",
+        )
+        self.assertIn("At the end, n2 returned 5, but n1 and n3 did not.", story)
 
     def test_the_outage_that_took_a_write_is_shown_by_its_name(self) -> None:
         story = self.story((TESTS / "schedules/planted/forget-hints.txt").read_text(), "--sim --bug forget-hints")
@@ -247,7 +290,7 @@ class Short(Case):
         for name, seed in ("b", "1"), ("c", "2"), ("twice", "2"):
             (self.folder / name).mkdir()
             (self.folder / name / "search.json").write_text(json.dumps({**search, "first_seed": seed}))
-        self.assertIn("not tested in 2 of them: something", self.harness("fuzz merge b c twice"))
+        self.assertRegex(self.harness("fuzz merge b c twice"), r"not tested in 2 of \d+ seeds: something")
 
 
 class Long(Case):

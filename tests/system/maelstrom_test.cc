@@ -585,7 +585,7 @@ TEST(Targets, ALivelockIsAFindingWithItsSeed) {
                     "--time-limit", "500ms", "--runs", "1", "--jobs", "1", "--shrink-time", "0s"});
   EXPECT_EQ(search.exit_code, 1) << search.output << search.errors;
   EXPECT_NE(search.output.find("crashes: over budget"), std::string::npos) << search.output;
-  EXPECT_NE(search.output.find("the first is seed 1"), std::string::npos) << search.output;
+  EXPECT_NE(search.output.find("first in seed 1"), std::string::npos) << search.output;
 }
 
 TEST(Targets, AProgramThatIsNoNodeIsSaidWithItsLastWords) {

@@ -67,7 +67,7 @@ TEST_F(LongRunawayNodes, AreAViolationInAScheduleWhichHasNoRunInRealTime) {
   ASSERT_EQ(test("greets", {"--time-limit", "0.5"}).exit_code, 0);
   const Ended ended = workshop_.run({"run", "--sim", "--schedule", "store/latest/schedule.txt"});
   EXPECT_EQ(ended.exit_code, 1) << ended.output << ended.errors;
-  EXPECT_THAT(ended.output, AllOf(HasSubstr("exceeded its budget"), Not(HasSubstr("the run in real time"))));
+  EXPECT_THAT(ended.output, AllOf(HasSubstr("stopped this run early"), Not(HasSubstr("the run in real time"))));
 }
 
 TEST_F(LongRunawayNodes, ThatWriteTooMuchInOneStepWhileTheyStartAreJudgedInRealTime) {

@@ -146,7 +146,7 @@ test("leaves the texts of a history what they are", async () => {
   );
   harness(`story odd.jsonl --key ${key} --html odd.html`);
   await open(join(folder, "odd.html"), async (page) => {
-    assert.equal(await page.locator("h1").innerText(), `The story of ${key}`);
+    assert.equal(await page.locator("h1").innerText(), `The story of key "${key}"`);
     assert.ok((await page.locator(".what", { hasText: "<img src=x" }).count()) > 0);
   });
 });

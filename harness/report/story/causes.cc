@@ -56,12 +56,12 @@ class Suspects {
   }
 
   bool had_a_part(const FaultBand& band) const {
-    if (silences_.contains(&band)) return true;
+    if (silences_.contains(&band) || (outages_.contains(&band) && band.from->time <= clues_.settled)) return true;
     if (!in_force(band, begin_, clues_.settled)) return false;
     const Effect effect = checkers::effect_of(*band.from);
     if (!clues_.logged) return effect != Effect::kCut || may_have_lost_a_message(band);
     if (!hits_the_nodes(band)) return false;
-    if (!clues_.explained || outages_.contains(&band)) return true;
+    if (!clues_.explained) return true;
     switch (effect) {
       case Effect::kJoins:
       case Effect::kLeaves:

@@ -49,14 +49,18 @@ std::string finding_of(const Draft& draft, const Operation& read) {
   std::string found = "finds " + value_read(read, there);
   if (central != nullptr && draft.contradiction.kind == Contradiction::Kind::kBack)
     return fmt::format("{}; {} is still there", found, item_of(*central));
+  if (const auto origin = draft.selection.wrong.find(&read);
+      origin != draft.selection.wrong.end() && !origin->second.sum.empty())
+    return fmt::format("{}; it should be {}", found, origin->second.sum);
   if (missing.empty()) return found;
   if (of_register) return fmt::format("{}, not {}", found, all_of(missing));
   const auto is_same_item = [central](const checkers::Value& each) {
     return central != nullptr && !item_of(*central).empty() && item_in(each) == item_of(*central);
   };
-  return fmt::format(
-      "{}; {} {} missing{}", found, all_of(missing), missing.size() == 1 ? "is" : "are",
-      std::ranges::any_of(read.result().list(), is_same_item) ? " (it shows other additions of that item)" : "");
+  return fmt::format("{}; {} {} missing{}", found, all_of(missing), missing.size() == 1 ? "is" : "are",
+                     std::ranges::any_of(read.result().list(), is_same_item)
+                         ? " (the item is there, but only from other additions)"
+                         : "");
 }
 
 std::string outcome_of(const Draft& draft, const Operation& operation) {

@@ -37,11 +37,16 @@ void gather_clues(Draft& draft, checkers::Nanos end) {
     clues.settled = std::min(end, known_as_lost(*write, selection.reads));
 }
 
-// States the circumstances of a missing write that a reader may overlook. They are facts, and not called its cause.
+// States the circumstances of a violation that a reader may overlook. They are facts, and not called its cause.
 void note_circumstances(Draft& draft) {
+  std::vector<std::string>& notes = draft.story.conclusions;
+  if (const Operation* read = draft.contradiction.read;
+      read != nullptr && is_read(*read) && read->field("ahead").boolean())
+    notes.emplace_back(
+        "The read was pipelined: it was sent before the previous request on its connection was answered, and must not "
+        "overtake that request.");
   if (draft.contradiction.kind != Contradiction::Kind::kMissing) return;
   const Operation& write = *draft.contradiction.write;
-  std::vector<std::string>& notes = draft.story.conclusions;
   const auto power_cut = std::ranges::find_if(
       draft.faults, [&](const Event* each) { return each->f == "cut-power" && each->time >= write.end(); });
   if (power_cut != draft.faults.end()) {
@@ -57,8 +62,8 @@ void note_circumstances(Draft& draft) {
   };
   if (value_written(write) && std::ranges::any_of(draft.faults, is_wrong_clock))
     notes.emplace_back(
-        "A clock was wrong on purpose, so a store that uses last-write-wins may have taken this write for the older "
-        "one.");
+        "The harness had skewed a clock. If the store uses last-write-wins, it may have discarded this write because "
+        "of its timestamp.");
 }
 
 // Any fault of a short schedule may explain why a node's state changed. Slow clocks are left out, because they

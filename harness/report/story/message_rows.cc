@@ -57,11 +57,15 @@ std::string reason_in_messages(const Draft& draft, const Message* repeated) {
 
 void add_message(Draft& draft, const Delivery& delivery, Moment::Weight weight) {
   const Message& message = *delivery.message;
-  const std::string what = text_of(message), peer = message.from_client ? "" : message.from;
+  const std::string what = text_of(message), peer = message.from_client || message.passed_on ? "" : message.from;
   const auto add = [&](Moment::Kind kind, std::string text) {
     draft.add(weight, message.received.value_or(message.sent), kind, message.to, std::move(text)).peer = peer;
   };
-  if (!message.received) {
+  if (message.passed_on) {
+    add(message.received ? Moment::Kind::kDelivered : Moment::Kind::kUndelivered,
+        fmt::format("a client's request is forwarded to {}{}: {}", message.to,
+                    message.received ? "" : ", but never arrives", what));
+  } else if (!message.received) {
     add(Moment::Kind::kUndelivered, fmt::format("{} sends {} to {}, and it never arrives", peer, what, message.to));
   } else if (message.from_client) {
     add(Moment::Kind::kRepeated, fmt::format("the client retries its request at {}: {}", message.to, what));
@@ -90,6 +94,10 @@ void add_messages(Draft& draft) {
     const bool carries =
         std::ranges::binary_search(about, &message) &&
         told.emplace(message.from, message.to, message.type, message.received.has_value(), each.repeated).second;
+    if (message.passed_on && !carries) {  // another client's request
+      ++draft.other_messages;
+      continue;
+    }
     const bool odd = !message.received || each.repeated;
     const bool at_the_reader = draft.contradiction.read != nullptr && message.to == draft.contradiction.read->node();
     if (carries && each.repeated && (repeated == nullptr || at_the_reader)) repeated = &message;

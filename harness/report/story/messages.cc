@@ -39,6 +39,7 @@ class MessageReader {
   void add_sent(Nanos time, const Value& envelope) {
     Message message = message_of(time, envelope);
     if (is_client_name(message.to) || message.to == "clock") return;
+    message.passed_on = is_client_name(message.from);
     message.request = handling_[message.from];
     if (is_service_name(message.to)) {
       message.received = time;

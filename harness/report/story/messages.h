@@ -19,6 +19,7 @@ struct Message {
   checkers::Nanos sent{0};
   std::optional<checkers::Nanos> received = {};  // when the message arrived; empty if it never did
   bool from_client = false;
+  bool passed_on = false;  // a node sent it under a client's name, so the log does not say which node
   // The log index of the client request that caused this message; empty if a timer caused it. The cause is a guess:
   // each message that a node sends is assumed to result from the last message that it received.
   std::optional<size_t> request = {};

@@ -97,6 +97,8 @@ Origin sum_behind(const Operation& found, const KeyOperations& all) {
   if (origin.operations.size() > kShown) origin.operations.clear();
   const int64_t value = found.result().integer();
   if (value >= least && value <= most) return origin;
+  constexpr int64_t kFar = int64_t{1} << 62;  // a store may return any number
+  origin.excess = std::clamp(value, -kFar, kFar) - std::clamp(value, least, most);
   origin.sum = least == most ? std::to_string(least) : fmt::format("between {} and {}", least, most);
   origin.conclusion = fmt::format("Process {} read {}, but an up-to-date read would have returned {}.",
                                   found.invocation->process, value, origin.sum);

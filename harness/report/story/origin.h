@@ -19,6 +19,7 @@ struct Origin {
   const checkers::Operation* newer = nullptr;
   const checkers::Operation* refused = nullptr;
   std::string sum;
+  int64_t excess = 0;  // how far the counter is above the nearest possible sum; negative if it is below
 };
 
 // The value that a write or a cas puts in a register; empty for other operations.

@@ -160,7 +160,7 @@ std::string text_of_fault(const Event& event, size_t all) {
   static constexpr std::pair<std::string_view, std::string_view> kByName[] = {
       {"cut-power", "power cut at {}: what was not synced to disk may be lost"},
       {"unplug", "the host of {} is unplugged"},
-      {"old-disk", "the disk of {} is replaced by an old backup"},
+      {"old-disk", "the data on {} is replaced by an old backup"},
       {"flip-bit", "a bit is flipped in a file after killing {}"},
       {"truncate-file", "a file is truncated after killing {}"},
       {"slow-links", "some links become slow"},
@@ -177,6 +177,11 @@ std::string text_of_fault(const Event& event, size_t all) {
       {"fail-disk", "syncs begin to fail on {}"},
       {"fill-disk", "the disk of {} is full"},
       {"tear-disk", "the next crash of {} will leave a write half done"},
+      {"stall-storage", "the Redis of {} begins to reject commands"},
+      {"lru-storage", "the Redis of {} is set to evict data"},
+      {"lazy-storage", "the Redis of {} is set not to sync"},
+      {"tight-storage", "the Redis of {} becomes short of memory"},
+      {"evict-storage", "the Redis of {} evicts a table"},
       {"pass-messages", "all messages are delivered again"},
   };
   for (const auto& [name, text] : kByName) {
@@ -232,7 +237,7 @@ std::string past_of_fault(const Event& event, size_t all) {
     return fmt::format("{} began on {}", to_json(custom), who);
   static constexpr std::pair<std::string_view, std::string_view> kByName[] = {
       {"cut-power", "{} lost power"},
-      {"old-disk", "the disk of {} was restored from an old backup"},
+      {"old-disk", "the data on {} was restored from an old backup"},
       {"flip-bit", "a bit was flipped in a file of {}"},
       {"truncate-file", "a file of {} was truncated"},
       {"slow-links", "some links became slow"},
@@ -245,6 +250,11 @@ std::string past_of_fault(const Event& event, size_t all) {
       {"fail-disk", "syncs began to fail on {}"},
       {"fill-disk", "the disk of {} became full"},
       {"tear-disk", "the disk of {} was set to leave a write half done at the next crash"},
+      {"stall-storage", "the Redis of {} began to reject commands"},
+      {"lru-storage", "the Redis of {} was set to evict data"},
+      {"lazy-storage", "the Redis of {} was set not to sync"},
+      {"tight-storage", "the Redis of {} became short of memory"},
+      {"evict-storage", "the Redis of {} evicted a table"},
       {"lose-messages", "the network began to lose messages"},
       {"hold-messages", "the network began to hold back messages"},
   };
@@ -281,6 +291,7 @@ std::string capital(std::string text) {
 
 std::string request_of(const Operation& write) {
   if (is_watch(write)) return fmt::format("watches from revision {}", write.argument()["from"].integer());
+  if (write.f() == "poll" && write.argument().is_map()) return "polls these logs from these offsets: " + name_of(write);
   if (write.f() == "txn") return "begins " + text_of_steps(write.argument(), false);
   if (const auto value = value_written(write); value && write.f() == "cas")
     return fmt::format("replaces {} with {}", text_of(write.argument().list().front()), text_of(*value));
@@ -305,7 +316,7 @@ std::string ways_of(const Operation& operation) {
   if (nodes.front().empty()) return "";
   const std::string first = " through " + nodes.front();
   nodes.erase(nodes.begin());
-  return nodes.empty() ? first : fmt::format("{}, then {}", first, all_of(nodes));
+  return nodes.empty() ? first : fmt::format("{}, and retries through {}", first, all_of(nodes));
 }
 
 bool returns_a_value(const Operation& operation) {
@@ -313,6 +324,11 @@ bool returns_a_value(const Operation& operation) {
   if (!operation.ok() || f == "remove") return false;
   return f == "generate" || f == "dequeue" || f == "echo" ||
          (!operation.result().is_null() && operation.result() != operation.argument());
+}
+
+bool lacks_quorum(const Operation& write) {
+  const int64_t acks = std::ssize(write.acks());
+  return acks > 0 && acks < write.field("w").integer() && write.field("mode").string() != "lin";
 }
 
 std::string holders_of(const Operation& write) {
@@ -327,7 +343,8 @@ std::string holders_of(const Operation& write) {
     having.erase(others, having.end());
   }
   for (const std::string& node : keeping) having.push_back(node + " (as a hint)");
-  return all_of(having);
+  const std::string nodes = all_of(having);
+  return lacks_quorum(write) ? fmt::format("only {} (W = {})", nodes, write.field("w").integer()) : nodes;
 }
 
 std::string answer_of(const Operation& write, const std::string& key) {
@@ -335,6 +352,8 @@ std::string answer_of(const Operation& write, const std::string& key) {
   if (is_watch(write)) return "gets " + text_of_events(write.result());
   if (const Value& revision = write.result()["revision"]; revision.is_int() && write.result().map().size() == 1)
     return fmt::format("gets OK, with revision {}", revision.integer());
+  if (const Value& pairs = write.result()[key]; write.f() == "poll" && pairs.is_list())
+    return fmt::format("gets these [offset, message] pairs of log \"{}\": {}", checkers::excerpt(key), text_of(pairs));
   if (returns_a_value(write)) return "gets " + text_of(write.result());
   if (const Value& offset = write.field("offset"); offset.is_int())
     return fmt::format("gets OK: {} is at offset {}", name_of(write), offset.integer());

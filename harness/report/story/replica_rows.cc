@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <set>
 
 #include "checkers/explain.h"
 #include "harness/report/story/counts.h"
@@ -16,29 +17,37 @@ namespace {
 
 using checkers::Operation;
 
-// How a change came to its node: " from n2 by read repair".
-std::string route_of(const Change& change) {
+std::string_view means_of(const Change& change) {
   using Why = node::Cause::Kind;
-  std::string from = change.cause.peer.empty() ? "" : " from " + change.cause.peer;
   switch (change.cause.kind) {
-    case Why::kCopy:
-      return from;
     case Why::kHandoff:
-      return from + " by hinted handoff";
+      return " by hinted handoff";
     case Why::kRepair:
-      return from + " by read repair";
+      return " by read repair";
     case Why::kSync:
-      return from + " by anti-entropy";
+      return " by anti-entropy";
     case Why::kRefill:
-      return from + " while refilling its empty disk";
+      return " while refilling its empty disk";
     case Why::kTransfer:
-      return from + " as a new replica";
+      return " as a new replica";
+    case Why::kCopy:
     case Why::kWrite:
     case Why::kReap:
     case Why::kOther:
       break;
   }
   return "";
+}
+
+// The node whose data `change` brought, or "". The peer of a write only forwarded the request.
+std::string source_of(const Change& change) {
+  return change.cause.kind == node::Cause::Kind::kCopy || !means_of(change).empty() ? change.cause.peer : "";
+}
+
+// How a change came to its node: " from n2 by read repair".
+std::string route_of(const Change& change) {
+  const std::string source = source_of(change);
+  return fmt::format("{}{}", source.empty() ? "" : " from " + source, means_of(change));
 }
 
 std::string text_of_gain(const Trace& trace, const Change& change, bool first) {
@@ -50,7 +59,8 @@ std::string text_of_gain(const Trace& trace, const Change& change, bool first) {
     const std::string from = change.cause.peer.empty() ? "" : " from " + change.cause.peer;
     return fmt::format("{} stores {}{} as a hint for {}", node, it, from, change.home);
   }
-  if (change.cause.kind != node::Cause::Kind::kWrite) return fmt::format("{} gets {}{}", node, it, route_of(change));
+  if (const std::string route = route_of(change); change.cause.kind != node::Cause::Kind::kWrite)
+    return fmt::format("{} stores {}{}", node, it, route.empty() ? "" : ", copied" + route);
   const bool retried = !first && trace.write().field("attempts").list().size() > 1;
   return fmt::format("{} stores {} and replicates it{}", node, it, retried ? ": the client has retried" : "");
 }
@@ -70,11 +80,10 @@ class Follower {
       const Change* earlier = std::exchange(before[place], &change);
       const bool now = trail_.trace.in(change.record, change.versions), first = trail_.copies.empty();
       if (now == (trail_.copies.contains(place) && trail_.copies[place].held)) continue;
+      const bool again = trail_.copies.contains(place);
       trail_.copies[place].held = now;
       if (now) {
-        gained_[place] = change.time;
-        add(change, change.home.empty() ? Moment::Kind::kTaken : Moment::Kind::kKept, change.cause.peer,
-            text_of_gain(trail_.trace, change, first));
+        gain(change, first, again);
       } else {
         lose(change, earlier);
       }
@@ -113,18 +122,56 @@ class Follower {
     const bool plain = kind == Moment::Kind::kTaken || kind == Moment::Kind::kDropped;
     const auto weight = !is_central() ? (plain ? Moment::Weight::kContext : Moment::Weight::kCarrier)
                                       : (plain ? Moment::Weight::kCarrier : Moment::Weight::kCause);
-    Moment& row = draft_.add(weight, change.time, kind, change.node, std::move(text));
+    const Operation* read = draft_.contradiction.read;
+    const bool afterwards = read != nullptr && is_read(*read) && change.time > read->end();
+    Moment& row =
+        draft_.add(afterwards ? Moment::Weight::kContext : weight, change.time, kind, change.node, std::move(text));
     row.peer = peer;
     row.about = number_;
     return row;
   }
 
+  // `first`: no node has had the write before. `again`: this place has.
+  void gain(const Change& change, bool first, bool again) {
+    gained_[{change.node, change.home}] = change.time;
+    Moment& row = add(change, change.home.empty() ? Moment::Kind::kTaken : Moment::Kind::kKept, change.cause.peer,
+                      text_of_gain(trail_.trace, change, first));
+    if (!change.home.empty() || change.restart) return;
+    constexpr std::chrono::milliseconds kClockError{50};  // between the logs of different machines
+    const Operation& write = trail_.trace.write();
+    if (!again && change.time > write.end() + kClockError && write.field("hints").integer() == 0 &&
+        std::ranges::count(write.acks(), change.node) > 0)
+      row.text += fmt::format(" (it had acknowledged that {} earlier)", checkers::duration(change.time - write.end()));
+    const auto has_the_node = [&change](const Homes& homes) {
+      return std::ranges::count(homes.nodes, change.node) > 0;
+    };
+    if (change.cause.kind == node::Cause::Kind::kHandoff && trail_.stray == nullptr && is_central() &&
+        !trail_.life.homes.empty() && std::ranges::none_of(trail_.life.homes, has_the_node)) {
+      trail_.stray = &change;
+      row.text += fmt::format(", although {} is not a replica of {}", change.node, draft_.subject.key);
+      row.weight = Moment::Weight::kEssential;
+    }
+    if (again && removed_from_.contains(change.node) && trail_.revival == nullptr) {
+      trail_.revival = &change;
+      row.text = fmt::format("{} gets {} back{}", change.node, it(), route_of(change));
+      row.weight = Moment::Weight::kEssential;
+    }
+  }
+
   void lose(const Change& change, const Change* earlier) {
+    // The row of the central write already says that this one is replaced or removed.
+    const auto& [kind, read, central, seen] = draft_.contradiction;
+    if (!is_central() && (kind == Contradiction::Kind::kBack || kind == Contradiction::Kind::kWentBack) &&
+        Trace(*central).readable() && Trace(*central).in(change.record, change.versions)) {
+      if (change.home.empty()) removed_from_.insert(change.node);
+      return;
+    }
     if (trail_.replacer == nullptr && trail_.winner == nullptr) tell_the_winner(change);
     const Loss loss = change.home.empty() ? loss_of_copy(change, earlier) : loss_of_hint(change);
     add(change, loss.normal ? Moment::Kind::kDropped : Moment::Kind::kLost, loss.peer, loss.row).of_hint =
         !change.home.empty();
     trail_.copies[{change.node, change.home}].loss = loss.clause;
+    trail_.copies[{change.node, change.home}].reaped = change.cause.kind == node::Cause::Kind::kReap;
     if (loss.normal) return;
     const Telling telling = telling_of(change);
     if (change.restart || telling_ == Telling::kAny || telling > telling_) {
@@ -169,16 +216,48 @@ class Follower {
               node + " dropped its copy", true};
     }
     const Operation* rival = brought_by(change, earlier);
-    const std::string news = (rival == nullptr ? "another version" : whose(Trace(*rival))) + route_of(change);
-    // A write of a register records which versions its client had read.
-    const checkers::Value& parents = rival == nullptr ? checkers::Value() : rival->field("parents");
-    const bool unrelated = parents.is_list() && parents.list().empty();
+    if (const Operation* write = rival == nullptr ? write_without_a_dot(change, earlier) : nullptr) {
+      draft_.selection.rivals.insert(write);
+      const std::string what = whose(Trace(*write)) + " without advancing its version vector";
+      return {fmt::format("{} applies {}, and its copy no longer has {}", node, what, it()),
+              fmt::format("{} lost it by applying {}", node, what)};
+    }
+    if (rival == nullptr) {
+      const std::string route = route_of(change);
+      return {fmt::format("{} gets another version{}, and its copy no longer has {}", node, route, it()),
+              fmt::format("{}'s copy was overwritten{} with a version that lacked {}", node, route,
+                          trail_.trace.removal() ? "the removal" : "that write"),
+              false, change.cause.peer};
+    }
+    const std::string news = whose(Trace(*rival)) + route_of(change);
     return {fmt::format("{} gets {}, and {} is no longer there", node, news, whose(trail_.trace)),
-            rival == nullptr ? fmt::format("{}'s copy was overwritten{} with a version that lacked {}", node,
-                                           route_of(change), trail_.trace.removal() ? "the removal" : "that write")
-                             : fmt::format("{} replaced {} with {}{}", node, it(), news,
-                                           unrelated ? ", whose writer had not read " + it() : ""),
-            false, change.cause.peer};
+            fmt::format("{} replaced {} with {}{}", node, it(), news, basis_of(*rival)), false, change.cause.peer};
+  }
+
+  // A write of a register records which versions its client had read. Returns what is odd about those, or "".
+  std::string basis_of(const Operation& rival) const {
+    const checkers::Value& parents = rival.field("parents");
+    for (const checkers::Value& parent : parents.list()) {
+      const auto wrote_it = [&](const Operation* each) {
+        return each->invoked < rival.returned && value_written(*each) == parent;
+      };
+      if (std::ranges::none_of(draft_.selection.writes, wrote_it))
+        return fmt::format(", whose writer had just read {}, a value that nobody had written to this key",
+                           text_of(parent));
+    }
+    return parents.is_list() && parents.list().empty() ? ", whose writer had not read " + it() : "";
+  }
+
+  // The write that the node coordinated in `change`, if that took no new dot although it adds a value; otherwise null.
+  const Operation* write_without_a_dot(const Change& change, const Change* earlier) const {
+    if (change.cause.kind != node::Cause::Kind::kWrite || earlier == nullptr ||
+        earlier->record.context != change.record.context)
+      return nullptr;
+    std::vector<const Operation*> open = draft_.selection.writes;
+    std::erase_if(open,
+                  [&](const Operation* each) { return each->start() > change.time || each->end() < change.time; });
+    const bool is_certain = open.size() == 1 && open[0]->field("coordinator").string() == change.node;
+    return is_certain && (open[0]->f() == "add" || value_written(*open[0])) ? open[0] : nullptr;
   }
 
   // The write that `change` brought to the node, or null. `earlier` is the node's state before the change.
@@ -236,8 +315,9 @@ class Follower {
   Trail trail_;
   const int number_;
   std::map<Trail::Place, checkers::Nanos> gained_;  // when each place last got the write
-  std::optional<size_t> loss_row_;                  // the row of Trail::loss
-  Telling telling_ = Telling::kAny;                 // of Trail::loss
+  std::set<std::string> removed_from_;  // the replicas on which the central write replaced or removed this one
+  std::optional<size_t> loss_row_;      // the row of Trail::loss
+  Telling telling_ = Telling::kAny;     // of Trail::loss
 };
 
 // Increments without an id leave no trail. The logs show only how the totals grew.
@@ -248,7 +328,8 @@ void add_counts(Draft& draft, const std::vector<const Operation*>& increments) {
   for (const auto& [change, amount, sum, write] : counts_of(*draft.selection.life, draft.selection.writes)) {
     if (!counted_by.contains(write)) continue;
     counted_by[write].push_back(fmt::format("{} at {}", change->node, checkers::seconds(change->time)));
-    const std::string text = fmt::format("{} counts {:+}: {} becomes {}", change->node, amount, sum - amount, sum);
+    const std::string text =
+        fmt::format("{} applies {:+}: its total of {} becomes {}", change->node, amount, sum - amount, sum);
     draft.add(Moment::Weight::kCause, change->time, Moment::Kind::kTaken, change->node, text).peer = change->cause.peer;
   }
   for (auto& [write, by] : counted_by) {
@@ -256,13 +337,29 @@ void add_counts(Draft& draft, const std::vector<const Operation*>& increments) {
     const std::string often = by.size() == 2 ? "twice" : fmt::format("{} times", by.size());
     by.erase(std::unique(by.begin(), by.end()), by.end());
     const std::string it = whose(Trace(*write));
-    draft.story.conclusions.push_back(fmt::format("The nodes' logs confirm that {} (event {}) was counted {}: by {}.",
-                                                  it, write->invoked, often, all_of(by)));
+    draft.story.conclusions.push_back(fmt::format("The nodes' logs show that {} (event {}) was counted {}: by {}.", it,
+                                                  write->invoked, often, all_of(by)));
     draft.clues.explained = true;
     const bool retried = write->field("attempts").list().size() > 1;
     if (draft.reason.empty())
-      draft.reason = fmt::format("{} was {}counted {}, by {}", it, retried ? "retried and " : "", often, all_of(by));
+      draft.reason =
+          fmt::format("{} was {} counted {}, by {}", it, retried ? "retried and" : "sent once but", often, all_of(by));
   }
+}
+
+// Explains a removed item that a replica got back. Returns "" if the logs show no such thing.
+std::string why_back(const Trail& addition, const Trail& removal) {
+  if (addition.revival == nullptr) return "";
+  const Change& change = *addition.revival;
+  const auto copy = removal.copies.find({change.node, ""});
+  if (copy == removal.copies.end() || !copy->second.reaped) return "";
+  const std::string source = source_of(change);
+  const auto is_at_source = [&source](const auto& each) { return each.first.first == source; };
+  return fmt::format("{} dropped the tombstone, and at {} it got the item back{}{}", change.node,
+                     checkers::seconds(change.time), route_of(change),
+                     source.empty() || std::ranges::any_of(removal.copies, is_at_source)
+                         ? ""
+                         : fmt::format("; {} had never stored the removal", source));
 }
 
 }  // namespace
@@ -274,15 +371,19 @@ void add_replica_changes(Draft& draft) {
   // The picture draws the lines of the first write.
   const Operation* central = draft.contradiction.write;
   std::ranges::stable_partition(writes, [central](const Operation* each) { return each == central; });
-  int number = 0;
+  std::vector<Trail> trails;
   for (const Operation* write : writes) {
     const KeyLife* life = life_of(draft.history, draft.lives, *write);
     if (life == nullptr) continue;
-    const Trail trail = Follower(draft, *write, *life, number++).follow();
-    if (trail.copies.empty() && write->argument().is_int()) {
+    const Trail& trail = trails.emplace_back(Follower(draft, *write, *life, static_cast<int>(trails.size())).follow());
+    if (write == central) {
+      draft.reason = tell_fate(draft, trail);
+    } else if (trail.copies.empty() && write->argument().is_int()) {
       if (!write->failed()) uncounted.push_back(write);
-    } else if (std::string fate = tell_fate(draft, trail); write == central) {
-      draft.reason = std::move(fate);
+    } else if (draft.contradiction.kind == Contradiction::Kind::kBack) {
+      if (std::string why = why_back(trail, trails.front()); !why.empty()) draft.reason = std::move(why);
+    } else if (central == nullptr || draft.contradiction.kind != Contradiction::Kind::kWentBack) {
+      tell_fate(draft, trail);
     }
   }
   add_counts(draft, uncounted);

@@ -8,6 +8,7 @@
 #include "harness/report/story/counts.h"
 #include "harness/report/story/divergence.h"
 #include "harness/report/story/origin.h"
+#include "harness/report/story/other_reads.h"
 #include "harness/report/story/phrases.h"
 #include "harness/report/story/trace.h"
 #include "harness/systems/segregated_cart.h"
@@ -52,8 +53,14 @@ void choose_instead(Selection& s, const std::vector<const Operation*>& writes) {
 
 void choose_rivals(Selection& s, const Subject& subject) {
   const bool logged = s.life != nullptr;
+  // The final reads repair the replicas, so these are compared as the first of them found them.
+  const auto first_final = std::ranges::find_if(s.reads, &Operation::final);
+  if (logged && first_final != s.reads.end()) s.end = std::min(s.end, (*first_final)->start());
   std::vector<const Operation*> writes;
   s.sides = logged ? rivals_on(homes_at(*s.life, s.end), *s.life, s.end, s.writes) : rivals_in(s.reads, s.writes);
+  // The proof's own write is the best example.
+  const auto is_traceable = [](const Operation* each) { return each->f() == "append" || !item_of(*each).empty(); };
+  if (!logged && subject.found == "stale replica" && std::ranges::any_of(s.cited, is_traceable)) return;
   for (const auto& [write, having, lacking] : s.sides) {
     writes.push_back(write);
     if (logged) continue;  // the story follows the write through the logs
@@ -109,6 +116,14 @@ void add_origins(Selection& s, const checkers::KeyOperations& of_key) {
     for (const Operation* other : origin->operations) {
       if (std::find(s.chosen.begin(), s.chosen.end(), other) == s.chosen.end()) s.chosen.push_back(other);
     }
+    // A long count is cut down to one place where it went wrong.
+    const bool is_long_count = !origin->sum.empty() && origin->operations.empty() && s.wrong.size() == 1;
+    if (const auto slip = is_long_count ? slip_before(*operation, of_key) : std::nullopt) {
+      choose_instead(s, slip->increments);
+      s.rivals.insert(slip->reads.begin(), slip->reads.end());
+      s.slip = slip->text;
+      s.wrong.emplace(slip->reads.front(), origin_of(*slip->reads.front(), of_key).value_or(Origin()));
+    }
     // The sentence and the proof already give the sum of a counter.
     if (!origin->conclusion.empty() && origin->sum.empty() &&
         explained.insert(checkers::to_json(operation->result())).second)
@@ -121,7 +136,8 @@ void add_origins(Selection& s, const checkers::KeyOperations& of_key) {
 void add_cited_of_other_keys(Selection& s, const Subject& subject, const checkers::Operations& operations) {
   for (const int64_t event : subject.events) {
     const auto found = std::ranges::lower_bound(operations.all(), event, {}, &Operation::invoked);
-    if (found == operations.all().end() || found->invoked != event || std::ranges::count(s.chosen, &*found) > 0)
+    if (found == operations.all().end() || found->invoked != event ||
+        std::ranges::count(s.chosen, &*found) + std::ranges::count(s.cited, &*found) > 0)
       continue;
     s.chosen.push_back(&*found);
     s.cited.push_back(&*found);

@@ -22,6 +22,7 @@ struct Selection {
   std::set<const Operation*> rivals;                 // what replaced one of `chosen`: writes, and reads that repaired
   std::vector<std::string> conclusions;              // what the clients' operations alone show
   const Operation* missed_increment = nullptr;       // for a wrong sum: one that the logs show to be missing
+  std::string slip;                                  // for a wrong sum without logs: Slip::text
   const Operation* final_read = nullptr;
   const KeyLife* life = nullptr;  // life_of() the first write
   bool of_transactions = false;

@@ -21,7 +21,9 @@ using checkers::Operation;
 // "register:1" and "x" read as names, but "broadcast" reads as a word and "0" as a value.
 std::string name_of_key(const std::string& key) {
   const bool letter = key.size() == 1 && std::isalpha(static_cast<unsigned char>(key[0])) != 0;
-  return key.empty() || letter || key.find(':') != std::string::npos ? key : fmt::format("key \"{}\"", key);
+  return key.empty() || letter || (key.find(':') != std::string::npos && key[0] != '{')
+             ? key
+             : fmt::format("key \"{}\"", key);
 }
 
 // `text` describes `value`. A string with spaces needs quotes to stand out from the sentence.
@@ -103,7 +105,8 @@ class Sentence {
     const std::string noun = f == "add" ? "addition" : f == "append" || f == "enqueue" ? f : "write";
     const std::string it = f == "remove" ? fmt::format("the {}{}", name, of_key(" from "))
                                          : fmt::format("the {} of {}{}", noun, name, of_key(" to "));
-    if (write.ok()) return it + " was acknowledged" + at(write.end());
+    if (write.ok())
+      return it + " was acknowledged" + at(write.end()) + (lacks_quorum(write) ? " by " + holders_of(write) : "");
     return write.failed() ? it + " was reported as failed" + at(write.end()) : it + " got no definite answer";
   }
 
@@ -149,9 +152,10 @@ class Sentence {
     const auto origin = draft_.selection.wrong.find(&read);
     const std::string sum = origin == draft_.selection.wrong.end() ? "" : origin->second.sum;
     if (missed == nullptr)
-      return fmt::format("the updates{} add up to {}, but {}", of_key(" of "), sum, observed(read));
-    return fmt::format("{}, but {}, without that addition{}", outcome(*missed), observed(read),
-                       sum.empty() ? "" : fmt::format(" (expected: {})", sum));
+      return fmt::format("the updates{} add up to {}, but {}{}", of_key(" of "), sum, observed(read),
+                         draft_.selection.slip);
+    return fmt::format("{}, but {}{}", outcome(*missed), observed(read),
+                       sum.empty() ? ", without that addition" : " when it should have been " + sum);
   }
 
   // What a successful operation of the workload `kafka` says about the log in question, or "".
@@ -245,6 +249,7 @@ class Sentence {
     const bool is_complete = conclusion.starts_with("Process ") || conclusion.starts_with("In the log ") ||
                              conclusion.starts_with("At the end of the run, no node") ||
                              subject.found.find("transfer") != std::string::npos ||
+                             conclusion.starts_with("The final balances") ||
                              conclusion.find(" revision ") != std::string::npos;
     if (read != nullptr && !is_complete) {
       std::vector<const Operation*> others = draft_.selection.cited;

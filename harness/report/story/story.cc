@@ -3,11 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
 #include <set>
 
 #include "checkers/explain.h"
 #include "harness/base/printable.h"
 #include "harness/report/story/draft.h"
+#include "harness/report/story/other_reads.h"
+#include "harness/report/story/trace.h"
 
 namespace harness {
 
@@ -18,7 +21,11 @@ namespace {
 
 std::string title_of(const Subject& subject, const Selection& selection) {
   if (selection.of_transactions) return checkers::count(static_cast<int64_t>(selection.chosen.size()), "transaction");
-  const std::string key = subject.key.empty() ? "the only key" : subject.key;
+  if (subject.key.empty() && !subject.found.empty()) return "this violation";
+  const bool is_word = std::isalpha(static_cast<unsigned char>(subject.key[0])) != 0;
+  const std::string key = subject.key.empty() ? "the only key"
+                          : is_word           ? subject.key
+                                              : fmt::format("key \"{}\"", subject.key);
   return subject.item.empty() ? key : fmt::format("{} in {}", subject.item, key);
 }
 
@@ -36,6 +43,26 @@ void add_finding(Draft& draft) {
   if (!draft.is_violation() || draft.contradiction.read != nullptr) return;
   draft.add(Moment::Weight::kEssential, std::max(draft.selection.end, draft.last_time()), Moment::Kind::kFound, "",
             draft.subject.found);
+}
+
+// The rival of a missing write to a register is the write whose value was read instead.
+void add_winner(Draft& draft) {
+  const Operation *read = draft.contradiction.read, *write = draft.contradiction.write;
+  if (draft.contradiction.kind != Contradiction::Kind::kMissing || read == nullptr || !value_written(*write)) return;
+  Selection& selection = draft.selection;
+  const auto winner =
+      std::ranges::find_if(selection.writes, [read](const Operation* each) { return Trace(*each).in(*read); });
+  // Without logs, the origin of the value is part of the story already.
+  if (selection.life != nullptr && selection.rivals.empty() && winner != selection.writes.end())
+    selection.rivals.insert(*winner);
+}
+
+void add_other_reads(Draft& draft) {
+  const auto& [kind, read, write, earlier] = draft.contradiction;
+  if (draft.selection.life != nullptr || (kind != Contradiction::Kind::kMissing && kind != Contradiction::Kind::kBack))
+    return;
+  if (std::string text = who_shows(*write, draft.selection.reads); !text.empty())
+    draft.story.conclusions.push_back(std::move(text));
 }
 
 void tidy(Story& story) {
@@ -88,6 +115,8 @@ Story tell(const Background& background, const Subject& subject, const Lives* li
   const Selection& selection = draft.selection;
   for (const Operation* operation : selection.chosen) add_operation(draft, *operation);
   add_replica_changes(draft);
+  add_winner(draft);
+  add_other_reads(draft);
   for (const Operation* rival : selection.rivals) {
     if (std::ranges::count(selection.chosen, rival) == 0) add_operation(draft, *rival);
   }

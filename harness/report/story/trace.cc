@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
 
 #include "checkers/common/register_writes.h"
 #include "checkers/explain.h"
@@ -47,6 +48,8 @@ std::string text_of(const Value& value) {
 std::string name_of(const Operation& write) {
   const Value& value = write.argument();
   std::string item = item_of(write);
+  // A member such as "rich" would read as a word of the sentence.
+  if (value["member"].is_string() && std::isdigit(static_cast<unsigned char>(item[0])) == 0) item = '"' + item + '"';
   if (write.f() == "remove") return "removal of " + item;
   if (write.f() == "send" && value["key"].is_string() && !value["msg"].is_null())
     return fmt::format("message {} to log \"{}\"", text_of(value["msg"]), text_of(value["key"]));

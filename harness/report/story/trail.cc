@@ -24,6 +24,64 @@ std::string logs_show(const Trail& trail) {
                      trail.trace.removal() ? "" : "write of ", trail.trace.name());
 }
 
+// Notes a restart that may have left the write's nodes confused. It is a fact, and not called the cause.
+void note_restarts(Draft& draft, const Trail& trail) {
+  const Operation& write = trail.trace.write();
+  const std::string& coordinator = write.field("coordinator").string();
+  const auto note = [&draft](const std::string& node, checkers::Nanos restart, std::string text) {
+    draft.clues.restarts.emplace_back(node, restart);
+    draft.story.conclusions.push_back(std::move(text));
+  };
+  for (auto change = trail.life.changes.rbegin(); change != trail.life.changes.rend(); ++change) {
+    if (change->time > write.end() || change->node != coordinator || !change->home.empty()) continue;
+    if (!change->restart || !change->record.empty()) continue;
+    return note(
+        coordinator, change->time,
+        fmt::format("The write was coordinated by {}, which had restarted at {} without its earlier versions of {}.",
+                    coordinator, checkers::seconds(change->time), draft.subject.key));
+  }
+  constexpr std::chrono::milliseconds kRecently{500};
+  for (auto band = draft.background.bands.rbegin(); band != draft.background.bands.rend(); ++band) {
+    if (band->kind != "down" || band->node != write.node() || band->to == nullptr) continue;
+    const checkers::Nanos restart = band->to->time;
+    if (restart > write.end() || restart < write.end() - kRecently) continue;
+    return note(band->node, restart,
+                fmt::format("The client got its OK from {}, only {} after that node was restarted.", band->node,
+                            checkers::duration(write.end() - restart)));
+  }
+}
+
+// "n2 stored it under the same version id …", or "" if the first version with the write had a new id.
+std::string reused_id(const Trail& trail) {
+  std::map<std::string, const Change*> others;  // by id: where a version without the write first appeared
+  for (const Change& change : trail.life.changes) {
+    for (const checkers::Value& version : change.versions) {
+      if (trail.trace.removal() || version["seq"].is_int()) return "";  // a counter's totals keep their id
+      const std::string& id = version["id"].string();
+      if (!trail.trace.in(change.record, checkers::List(1, version))) {
+        others.try_emplace(id, &change);
+        continue;
+      }
+      if (!others.contains(id)) return "";
+      return fmt::format("{} stored it under the same version id (dot) as a write that {} had stored at {}",
+                         change.node, others.at(id)->node, checkers::seconds(others.at(id)->time));
+    }
+  }
+  return "";
+}
+
+// How long anti-entropy had to bring a write to all replicas, as a clause that begins with ", and"; or "".
+std::string left_unrepaired(const Draft& draft, const Trail& trail) {
+  if (draft.contradiction.kind != Contradiction::Kind::kDiverged || !draft.history.test.anti_entropy) return "";
+  checkers::Nanos calm = trail.trace.write().end();
+  for (const FaultBand& band : draft.background.bands) {
+    if (band.from->time < draft.selection.end) calm = std::max(calm, (band.to != nullptr ? band.to : band.from)->time);
+  }
+  if (calm >= draft.selection.end) return "";
+  return fmt::format(", and anti-entropy did not repair that in the last {}, when no fault was active",
+                     checkers::duration(draft.selection.end - calm));
+}
+
 // A write that no log shows was thrown away at once, or was not yet stored when its nodes went down.
 std::string never_stored(Draft& draft, const Trail& trail) {
   const Operation& write = trail.trace.write();
@@ -32,15 +90,26 @@ std::string never_stored(Draft& draft, const Trail& trail) {
   if (!trail.trace.readable() || (trail.trace.removal() && whole_carts)) return "";
   if (!write.ok()) return "no node had stored " + the_write(trail);
   conclude(draft, logs_show(trail) + " was acknowledged, but never stored");
-  draft.clues.clocks = true;
+  draft.clues.clocks = trail.trace.replaceable() || draft.history.test.merge == "last-write-wins";
+  note_restarts(draft, trail);
+  const bool restarted = !draft.clues.restarts.empty();
   for (const std::string& node : write.acks()) {
     const bool handled = std::ranges::any_of(trail.life.changes, [&](const Change& change) {
       return change.node == node && change.time >= write.start() && change.time <= write.end();
     });
     if (!handled) draft.clues.unsafe.emplace_back(node, write.start());
   }
+  const auto outage = std::ranges::find_if(draft.background.bands, [&write](const FaultBand& band) {
+    return band.kind == "down" && std::ranges::count(write.acks(), band.node) > 0 && band.from->time >= write.end() &&
+           band.from->time < write.end() + std::chrono::seconds(1);
+  });
+  if (outage != draft.background.bands.end() && !restarted) {
+    return fmt::format("{} had acknowledged {}, but no node had stored it yet when {} went down {} later",
+                       all_of(write.acks()), the_write(trail), outage->node,
+                       checkers::duration(outage->from->time - write.end()));
+  }
   return "no node had stored " + the_write(trail) +
-         (write.acks().empty() ? "" : ", although " + all_of(write.acks()) + " acknowledged it");
+         (write.acks().empty() ? "" : ", although the reply said that " + all_of(write.acks()) + " had");
 }
 
 // Names last-write-wins if it took an addition away, which neither a restart nor a client can have done.
@@ -122,15 +191,18 @@ std::vector<std::string> remaining_hints(Draft& draft, const Trail& trail) {
 // Why `nodes` lack the write: "the write had not reached n2, and n1 had not handed off its hint for n2".
 std::string why_absent(const Trail::Copies& copies, const std::vector<std::string>& nodes,
                        const std::vector<std::string>& hints, std::string_view it) {
-  std::vector<std::string> clauses, unreached;
+  std::vector<std::string> clauses, unreached, reaped;
   for (const std::string& node : nodes) {
     const auto copy = copies.find({node, ""});
     if (copy == copies.end()) {
       unreached.push_back(node);
+    } else if (copy->second.reaped) {
+      reaped.push_back(node);
     } else if (clauses.empty()) {
       clauses.push_back(copy->second.loss);
     }
   }
+  if (!reaped.empty()) clauses.push_back(all_of(reaped) + " dropped the tombstone");
   if (!unreached.empty()) {
     clauses.push_back(fmt::format("{} had not reached {}", it, all_of(unreached)));
     const auto lost_hint = std::ranges::find_if(copies, [&](const auto& each) {
@@ -149,7 +221,7 @@ std::string state_behind_the_read(const Draft& draft, const Trail& trail) {
   std::vector<std::string> having = read->acks();
   std::erase_if(having, [&](const std::string& node) { return !holds(trail.before_read, node); });
   if (having.empty()) {
-    return fmt::format("that read used the copies on {}, and {}", all_of(read->acks()),
+    return fmt::format("that read got its data from {}, and {}", all_of(read->acks()),
                        why_absent(trail.before_read, read->acks(), {}, the_write(trail)));
   }
   return fmt::format("{} had stored the write, and took part in the read", all_of(having));
@@ -160,6 +232,11 @@ std::string state_behind_the_read(const Draft& draft, const Trail& trail) {
 std::string tell_fate(Draft& draft, const Trail& trail) {
   if (trail.copies.empty()) return never_stored(draft, trail);
   if (std::string merge = dropped_by_the_merge(draft, trail); !merge.empty()) return merge;
+  if (std::string reused = reused_id(trail); !reused.empty()) {
+    conclude(draft, fmt::format("{} could not be told from an older write: {}", logs_show(trail), reused));
+    note_restarts(draft, trail);
+    return reused;
+  }
   const std::vector<std::string> hints = remaining_hints(draft, trail);
   const std::vector<std::string> homes = homes_at(trail.life, draft.selection.end);
   std::vector<std::string> holders, without;
@@ -170,19 +247,23 @@ std::string tell_fate(Draft& draft, const Trail& trail) {
   const std::string it = whose(trail.trace), &key = draft.subject.key;
   std::string at_the_read = state_behind_the_read(draft, trail);
   if (holders.empty() && hints.empty() && !trail.loss.empty()) {
-    conclude(draft, fmt::format("{} is no longer stored on any node: {}", logs_show(trail), trail.loss));
-    return trail.loss + ", and no node kept a copy";
+    conclude(draft, fmt::format("{} is no longer stored on any node; for example, {}", logs_show(trail), trail.loss));
+    return trail.loss + (trail.copies.size() == 1 ? ", and that was the only copy" : ", and in the end no node had it");
   }
   if (!without.empty()) {
     const std::string why = why_absent(trail.copies, without, hints, the_write(trail));
     const std::string where = holders.empty()
                                   ? "recorded on no replica of " + key
                                   : fmt::format("recorded on {}, but not on {}", all_of(holders), all_of(without));
+    const bool says_no_more = why == why_absent({}, without, {}, the_write(trail));
     const bool is_cited =
         draft.selection.cited.empty() || std::ranges::count(draft.selection.cited, &trail.trace.write()) > 0;
     if (is_cited || trail.replacer == nullptr || draft.story.conclusions.empty())
-      conclude(draft, fmt::format("{} is {}: {}", logs_show(trail), where, why));
-    return at_the_read.empty() ? why : at_the_read;
+      conclude(draft, fmt::format("{} is {}{}", logs_show(trail), where, says_no_more ? "" : ": " + why));
+    if (!at_the_read.empty()) return at_the_read;
+    if (trail.stray == nullptr) return why + left_unrepaired(draft, trail);
+    return fmt::format("{} handed a hint off to {}, which is not a replica; {}", trail.stray->cause.peer,
+                       trail.stray->node, why);
   }
   if (const Operation* winner = trail.trace.removal() ? nullptr : hidden_by(draft, trail)) {
     draft.selection.rivals.insert(winner);

@@ -15,6 +15,7 @@ struct Trail {
   struct Copy {
     bool held = false;
     std::string loss = {};  // how it last went away, as a clause: "n1 restarted without it"
+    bool reaped = false;    // it last went away with its tombstone
   };
   using Copies = std::map<Place, Copy>;  // each replica or hint that has ever held the write
 
@@ -27,6 +28,8 @@ struct Trail {
   std::string loss = {};
   const checkers::Operation* replacer = nullptr;  // the first write that took its place
   const Change* winner = nullptr;                 // the change that made the cart that won by last-write-wins
+  const Change* revival = nullptr;                // the first change that brought it back to a replica
+  const Change* stray = nullptr;                  // the first handoff of it to a node that is never a replica
 };
 
 inline bool holds(const Trail::Copies& copies, const std::string& node) {

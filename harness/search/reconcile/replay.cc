@@ -289,7 +289,7 @@ class Replay {
                                .operation = planned[0]},
                               "");
     State& before = replica.before_update.emplace(replica.state);
-    before.name = fmt::format("{} before step {}", replica.state.name, taken.step.number);
+    before.name = fmt::format("[the state of {} before step {}]", replica.state.name, taken.step.number);
     deltas_.push_back({{states_.updates()}, given_number_, taken.step.number});
     const std::string remark = remark_on(view);
     const Prepared first = prepare(replica, view, taken.operations.emplace_back(planned[0]));

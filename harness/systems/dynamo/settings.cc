@@ -216,9 +216,10 @@ Checked check_dynamo_faults(const ClusterSettings& cluster, std::vector<std::str
 
 std::string dynamo_text(const ClusterSettings& cluster, DataType data) {
   const DynamoSettings& own = cluster.dynamo;
-  std::string text =
-      fmt::format("N={} R={} W={}, {} quorums", cluster.replicas, cluster.read_quorum, cluster.write_quorum,
-                  cluster.linearizable() ? "linearizable with majority" : to_string(cluster.mode()));
+  std::string text = cluster.linearizable()
+                         ? fmt::format("N={}, linearizable mode", cluster.replicas)
+                         : fmt::format("N={} R={} W={}, {} quorums", cluster.replicas, cluster.read_quorum,
+                                       cluster.write_quorum, to_string(cluster.mode()));
   if (data == DataType::kRegister && cluster.one_value()) text += ", one value per key";
   if (!own.ring.empty()) text += ", ring " + own.ring;
   if (!own.experiment.empty()) text += ", experiment " + own.experiment;

@@ -140,8 +140,11 @@ tl::expected<void, std::string> read_toml(const std::filesystem::path& file,
     if (const std::string error = read(toml::parse(checkers::as_utf8(text.str()))); !error.empty()) return bad(error);
   } catch (const toml::parse_error& error) {
     const bool is_bare = error.description().ends_with("could not determine value type");
-    return bad(fmt::format("line {}: {}{}", error.source().begin.line, error.description(),
-                           is_bare ? "; text needs quotes, as in name = \"text\"" : ""));
+    const bool is_open = error.description().find("unescaped control characters") != std::string_view::npos;
+    return bad(
+        fmt::format("line {}: {}{}", error.source().begin.line,
+                    is_open ? "a string has no closing quote, or contains a control character" : error.description(),
+                    is_bare ? "; text needs quotes, as in name = \"text\"" : ""));
   }
   return {};
 }

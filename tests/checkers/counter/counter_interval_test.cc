@@ -27,6 +27,13 @@ TEST(CounterFromElsewhere, AReadShowsWhatWasAcknowledgedBeforeIt) {
             "increment counted twice");
 }
 
+TEST(CounterOfARun, AReadBelowEveryPossibleSumCountsAsTooLow) {
+  const Result result =
+      counter(Scenario("counter").invoke(0, "add", "k", -3).ok(0).invoke(1, "read", "k").ok(1, -6).history);
+  EXPECT_EQ(result.details["values too low"].integer(), 1);
+  EXPECT_EQ(result.details["values too high"].integer(), 0);
+}
+
 TEST(CounterFromElsewhere, AnAdditionOfZeroIsNeverBlamed) {
   const History history =
       elsewhere().invoke(0, "add", "k", 0).ok(0).invoke(0, "add", "k", 3).ok(0).invoke(1, "read", "k").ok(1, 0).history;

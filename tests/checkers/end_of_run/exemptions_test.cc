@@ -365,8 +365,8 @@ TEST(LostData, APowerCutCountsOnlyIfTheStoreDoesNotSurviveOne) {
     inject(put_in(s, "a"), fault == "tear-disk" ? "kill" : fault, "down", {"n1"});
     return ending_with(put_in(s, "b"), {"b"});
   };
-  EXPECT_WITNESS(outcome("tear-disk", false), "these nodes lose their data: n1 at");
-  EXPECT_WITNESS(outcome("cut-power", false), "these nodes lose their data: n1 at");
+  EXPECT_WITNESS(outcome("tear-disk", false), "wiped the data of n1 at");
+  EXPECT_WITNESS(outcome("cut-power", false), "wiped the data of n1 at");
   EXPECT_EQ(outcome("cut-power", true), "lost addition");
   EXPECT_EQ(outcome("kill", false), "lost addition");
 }

@@ -157,7 +157,7 @@ TEST(Promises, KillWithMemoryStorageIsALostDiskAndSaysSo) {
   test.nemesis = {"partition", "kill"};
   EXPECT_EQ(Promises(test).lost_additions.text.find("killed"), std::string::npos) << "LMDB keeps what it has";
   test.storage = "memory";
-  EXPECT_NE(Promises(test).lost_additions.text.find("at most W-1 = 1 of the nodes"), std::string::npos);
+  EXPECT_NE(Promises(test).lost_additions.text.find("more than W-1 = 1 of the nodes"), std::string::npos);
   EXPECT_EQ(Promises(test).power_cycle.status, Status::kNotJudged);
 }
 
@@ -197,7 +197,7 @@ TEST(Promises, LostDisksReduceWhatIsPromisedOnAnyStorage) {
   for (const char* nemesis : {"lose-disk", "kill-storage"}) {
     test.nemesis = {nemesis};
     EXPECT_NE(
-        Promises(test).counter_total.text.find("at most W-1 = 1 of the nodes that acknowledged it lose their disks"),
+        Promises(test).counter_total.text.find("more than W-1 = 1 of the nodes that acknowledged it lose their disks"),
         std::string::npos);
   }
   test.nemesis = {"kill-ackers"};

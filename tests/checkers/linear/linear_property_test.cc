@@ -20,9 +20,9 @@ using Data = Shape::Data;
 using Verdict = Answer::Verdict;
 
 // True if brute force confirms that the operations cited by the violation are not linearizable. Brute force also gets
-// all writes of the history, unless the violation says that the cited operations conflict "even on their own".
+// all writes of the history, unless the violation says that the cited operations have no linearization of their own.
 bool convicts(const History& history, const Violation& violation) {
-  const bool alone = violation.because.find("even on their own") != std::string::npos;
+  const bool alone = violation.because.find("No linearization of") != std::string::npos;
   History part = history;
   part.operations.clear();
   for (size_t i = 0; i < history.operations.size(); ++i) {

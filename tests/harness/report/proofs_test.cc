@@ -39,9 +39,9 @@ TEST(Proofs, SpeakOfQuorumsOnlyToAStoreThatHasThem) {
   judgement.results.emplace_back().checker = "quorum-reads";
   judgement.results.back().witnesses.emplace_back();
   checkers::History history;
-  EXPECT_NE(printed(judgement, history).find("by quorum-reads"), std::string::npos);
+  EXPECT_NE(printed(judgement, history).find("by the quorum-reads"), std::string::npos);
   history.test.guarantees = checkers::Guarantees{};
-  EXPECT_NE(printed(judgement, history).find("by fresh-reads"), std::string::npos);
+  EXPECT_NE(printed(judgement, history).find("by the fresh-reads"), std::string::npos);
 }
 
 TEST(Proofs, EveryCheckerThatRejectsShowsTheLinesThatContradictEachOther) {
@@ -60,7 +60,8 @@ TEST(Proofs, EveryCheckerThatRejectsShowsTheLinesThatContradictEachOther) {
     ASSERT_EQ(judgement.verdict, checkers::Verdict::kInvalid);
     const std::string proof = printed(judgement, *history);
     for (const checkers::Witness& witness : judgement.results.at(0).witnesses) {
-      EXPECT_NE(proof.find(" by " + shown_name(checker, history->test) + ": " + witness.anomaly), std::string::npos)
+      EXPECT_NE(proof.find(" by the " + shown_name(checker, history->test) + " checker: " + witness.anomaly),
+                std::string::npos)
           << proof;
       EXPECT_NE(proof.find(witness.explanation.substr(0, 40)), std::string::npos) << proof;
       for (const int64_t index : witness.events) EXPECT_TRUE(shows_event(proof, index)) << index << "\n" << proof;
@@ -82,7 +83,7 @@ TEST(Proofs, ALineOfALogIsShownWithItsNode) {
   const std::string proof = printed(
       checkers::judge(history, {.only = {"logs"}, .logs = {{"n2", "fine\nfatal: no\n"}}, .log_patterns = {"fatal"}}),
       history);
-  EXPECT_NE(proof.find("Proof 1 of 1 by logs: unwanted line"), std::string::npos) << proof;
+  EXPECT_NE(proof.find("Proof 1 of 1 by the logs checker: unwanted line"), std::string::npos) << proof;
   EXPECT_NE(proof.find("Line 2 of the log of n2 matches \"fatal\": fatal: no"), std::string::npos) << proof;
 }
 

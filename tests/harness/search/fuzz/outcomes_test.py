@@ -84,7 +84,7 @@ class Targets(InFolder):
     def test_faults_that_the_store_does_not_survive_are_left_out_and_named(self) -> None:
         self.write_target('workloads = ["register"]\nnodes = 1')
         said = self.search(VALID, "--runs", 6)
-        self.assertIn("not tested in 6 of them: nemesis kill (the store does not promise to survive it)", said)
+        self.assertIn("not tested in 6 of 6 seeds: nemesis kill (the store does not promise to survive it)", said)
         self.assertNotIn("ended as unknown", said)
 
     def test_the_processor_time_of_a_seed_is_split_among_its_programs(self) -> None:

@@ -1,0 +1,89 @@
+#include "harness/report/story/other_reads.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "checkers/explain.h"
+#include "harness/report/story/phrases.h"
+#include "harness/report/story/selection.h"
+#include "harness/report/story/trace.h"
+
+namespace harness {
+
+using checkers::Operation;
+
+std::string who_shows(const Operation& write, const std::vector<const Operation*>& reads) {
+  const Trace trace(write);
+  if (value_written(write)) return "";  // a later write may rightly have replaced it
+  std::map<std::string, bool> finals;
+  const Operation* last_seen = nullptr;
+  for (const Operation* read : reads) {
+    if (!trace.shows_in(*read) || read->node().empty() || read->returned < write.invoked) continue;
+    const bool shown = trace.in(*read);
+    if (read->final()) finals[read->node()] |= shown;
+    if (shown) last_seen = read;
+  }
+  if (finals.empty()) return "";
+  std::vector<std::string> with, without;
+  for (const auto& [node, shown] : finals) (shown ? with : without).push_back(node);
+  const std::string it = trace.removal() ? item_of(write) : trace.name();
+  if (without.empty()) return fmt::format("At the end, every node that was read returned {}.", it);
+  if (!with.empty())
+    return fmt::format("At the end, {} returned {}, but {} did not.", all_of(with), it, all_of(without));
+  if (trace.removal()) return "";
+  if (last_seen == nullptr) return fmt::format("No read through any node ever returned {}.", it);
+  return fmt::format("No node returned {} at the end. The last read that did was at {}, through {}.", it,
+                     checkers::seconds(last_seen->end()), last_seen->node());
+}
+
+std::optional<Slip> slip_before(const Operation& last, const checkers::KeyOperations& all) {
+  constexpr size_t kMaxIncrements = 8;
+  std::vector<const Operation*> reads(all.operations.begin(), all.operations.end());
+  std::erase_if(reads,
+                [](const Operation* each) { return !is_read(*each) || !each->ok() || !each->result().is_int(); });
+  // If the nodes end with different values, only this node's reads show when it went wrong.
+  const bool differ = std::ranges::any_of(
+      reads, [&](const Operation* each) { return each->final() && each->result() != last.result(); });
+  std::erase_if(reads, [&](const Operation* each) {
+    return each->invoked > last.invoked || (differ && each->node() != last.node());
+  });
+  if (reads.empty()) return {};
+  const auto error_of = [&all](const Operation* read) { return origin_of(*read, all).value_or(Origin()).excess; };
+  // Each probe adds up all increments, so this bisects. The read before `begin` is right, and that at `end` is wrong.
+  size_t begin = 0, end = reads.size() - 1;
+  while (begin < end) {
+    if (const size_t middle = (begin + end) / 2; error_of(reads[middle]) == 0) {
+      begin = middle + 1;
+    } else {
+      end = middle;
+    }
+  }
+  const Operation *right = end == 0 ? nullptr : reads[end - 1], *wrong = reads[end];
+  const int64_t error = error_of(wrong);
+  Slip slip{{wrong}, {}, "; the value was "};
+  if (right != nullptr) {
+    slip.reads.push_back(right);
+    slip.text += fmt::format("still correct at {}, and ", checkers::seconds(right->end()));
+  }
+  slip.text += fmt::format("off by {:+} at {}", error, checkers::seconds(wrong->end()));
+  std::set<std::string> fitting;
+  for (const Operation* each : all.operations) {
+    const bool between = (right == nullptr || each->returned > right->invoked) && each->invoked < wrong->returned;
+    if (each->f() != "add" || !between) continue;
+    slip.increments.push_back(each);
+    const int64_t amount = each->argument().integer();
+    if (amount == error)
+      fitting.insert(
+          fmt::format(fmt::runtime(each->failed() ? "a failed {:+} had counted" : "a {:+} had counted twice"), amount));
+    if (amount == -error && each->ok())
+      fitting.insert(fmt::format("an acknowledged {:+} had not been applied", amount));
+  }
+  if (slip.increments.empty() || slip.increments.size() > kMaxIncrements) return {};
+  if (!fitting.empty()) slip.text += fmt::format(", as if {}", fmt::join(fitting, ", or "));
+  return slip;
+}
+
+}  // namespace harness
