@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "checkers/explain.h"
 #include "harness/base/duration.h"
 #include "harness/report/text.h"
 #include "harness/session/store.h"
@@ -30,8 +31,8 @@ std::string rate_text(const RunSettings& settings) {
 namespace {
 
 std::string clients_text(const RunSettings& settings) {
-  return fmt::format("{} client{}, {}, for {}{}", settings.concurrency, settings.concurrency == 1 ? "" : "s",
-                     rate_text(settings), to_flag(settings.time_limit),
+  return fmt::format("{}, {}, for {}{}", checkers::count(settings.concurrency, "client"), rate_text(settings),
+                     to_flag(settings.time_limit),
                      client_driven(settings) ? ", each operation sent directly to a replica of its key" : "");
 }
 

@@ -78,12 +78,11 @@ class Follower {
       if (change.time > draft_.selection.end || !trail_.trace.readable()) break;
       const Trail::Place place{change.node, change.home};
       const Change* earlier = std::exchange(before[place], &change);
-      const bool now = trail_.trace.in(change.record, change.versions), first = trail_.copies.empty();
+      const bool now = trail_.trace.in(change.record, change.versions);
       if (now == (trail_.copies.contains(place) && trail_.copies[place].held)) continue;
-      const bool again = trail_.copies.contains(place);
       trail_.copies[place].held = now;
       if (now) {
-        gain(change, first, again);
+        gain(change);
       } else {
         lose(change, earlier);
       }
@@ -131,8 +130,8 @@ class Follower {
     return row;
   }
 
-  // `first`: no node has had the write before. `again`: this place has.
-  void gain(const Change& change, bool first, bool again) {
+  void gain(const Change& change) {
+    const bool first = gained_.empty(), again = gained_.contains({change.node, change.home});
     gained_[{change.node, change.home}] = change.time;
     Moment& row = add(change, change.home.empty() ? Moment::Kind::kTaken : Moment::Kind::kKept, change.cause.peer,
                       text_of_gain(trail_.trace, change, first));
@@ -151,7 +150,7 @@ class Follower {
       row.text += fmt::format(", although {} is not a replica of {}", change.node, draft_.subject.key);
       row.weight = Moment::Weight::kEssential;
     }
-    if (again && removed_from_.contains(change.node) && trail_.revival == nullptr) {
+    if (removed_from_.contains(change.node) && trail_.revival == nullptr) {
       trail_.revival = &change;
       row.text = fmt::format("{} gets {} back{}", change.node, it(), route_of(change));
       row.weight = Moment::Weight::kEssential;
@@ -216,22 +215,26 @@ class Follower {
               node + " dropped its copy", true};
     }
     const Operation* rival = brought_by(change, earlier);
-    if (const Operation* write = rival == nullptr ? write_without_a_dot(change, earlier) : nullptr) {
+    if (rival == nullptr) return loss_without_rival(change, earlier);
+    const std::string news = whose(Trace(*rival)) + route_of(change);
+    return {fmt::format("{} gets {}, and {} is no longer there", node, news, whose(trail_.trace)),
+            fmt::format("{} replaced {} with {}{}", node, it(), news, basis_of(*rival)), false, change.cause.peer};
+  }
+
+  // `change` took the write away, and brought no other one.
+  Loss loss_without_rival(const Change& change, const Change* earlier) {
+    const std::string& node = change.node;
+    if (const Operation* write = write_without_a_dot(change, earlier)) {
       draft_.selection.rivals.insert(write);
       const std::string what = whose(Trace(*write)) + " without advancing its version vector";
       return {fmt::format("{} applies {}, and its copy no longer has {}", node, what, it()),
               fmt::format("{} lost it by applying {}", node, what)};
     }
-    if (rival == nullptr) {
-      const std::string route = route_of(change);
-      return {fmt::format("{} gets another version{}, and its copy no longer has {}", node, route, it()),
-              fmt::format("{}'s copy was overwritten{} with a version that lacked {}", node, route,
-                          trail_.trace.removal() ? "the removal" : "that write"),
-              false, change.cause.peer};
-    }
-    const std::string news = whose(Trace(*rival)) + route_of(change);
-    return {fmt::format("{} gets {}, and {} is no longer there", node, news, whose(trail_.trace)),
-            fmt::format("{} replaced {} with {}{}", node, it(), news, basis_of(*rival)), false, change.cause.peer};
+    const std::string route = route_of(change);
+    return {fmt::format("{} gets another version{}, and its copy no longer has {}", node, route, it()),
+            fmt::format("{}'s copy was overwritten{} with a version that lacked {}", node, route,
+                        trail_.trace.removal() ? "the removal" : "that write"),
+            false, change.cause.peer};
   }
 
   // A write of a register records which versions its client had read. Returns what is odd about those, or "".

@@ -40,6 +40,7 @@ void note_restarts(Draft& draft, const Trail& trail) {
         fmt::format("The write was coordinated by {}, which had restarted at {} without its earlier versions of {}.",
                     coordinator, checkers::seconds(change->time), draft.subject.key));
   }
+  if (!write.ok()) return;
   constexpr std::chrono::milliseconds kRecently{500};
   for (auto band = draft.background.bands.rbegin(); band != draft.background.bands.rend(); ++band) {
     if (band->kind != "down" || band->node != write.node() || band->to == nullptr) continue;
