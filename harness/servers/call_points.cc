@@ -47,12 +47,17 @@ std::optional<nemesis::CrashPoint> point_before(Kernel& kernel, const vtime::Cal
   const auto* row = std::ranges::find(kPointRows, call.tracee.call(), &PointRow::number);
   if (row == std::end(kPointRows)) return std::nullopt;
   if (row->descriptor == kNone && row->path == kNone) return nemesis::CrashPoint{.call = row->call};
-  const Fd file = row->path == kNone
-                      ? call.descriptor(row->descriptor)
-                      : open_as(call, row->descriptor, call.tracee.text_at(call.tracee.argument(row->path)), false);
-  if (const Socket* socket = kernel.tcp.find(file); socket != nullptr && socket->remote.ip == Network::kClients)
-    return nemesis::CrashPoint{.call = PointCall::kAnswer};
-  const std::string name = kernel.disk->name_of(file);
+  if (row->path == kNone) {
+    const ino_t inode =
+        row->descriptor == 0 ? inode_of_socket(call.first_status()) : inode_of_socket(call.descriptor(row->descriptor));
+    if (const Socket* socket = kernel.tcp.find(inode)) {
+      if (socket->remote.ip != Network::kClients) return std::nullopt;
+      return nemesis::CrashPoint{.call = PointCall::kAnswer};
+    }
+  }
+  const std::string name = kernel.disk->name_of(
+      row->path == kNone ? call.descriptor(row->descriptor)
+                         : open_as(call, row->descriptor, call.tracee.text_at(call.tracee.argument(row->path)), false));
   return name.empty() ? std::nullopt : std::optional(nemesis::CrashPoint{.call = row->call, .file = name});
 }
 

@@ -111,7 +111,7 @@ Handled on_stream_call(const SocketCall& it, UdpSocket& /*socket*/) { return it.
 // Most programs never make such a socket, and their reads need not be looked at twice.
 template <Handled (*kHandle)(const SocketCall&, UdpSocket&)>
 Handled on_udp(Kernel& kernel, const vtime::Call& call) {
-  UdpSocket* socket = kernel.uses_udp ? kernel.udp.find(call.first_descriptor()) : nullptr;
+  UdpSocket* socket = kernel.uses_udp ? kernel.udp.find(inode_of_socket(call.first_status())) : nullptr;
   if (socket == nullptr) return {};
   const SocketCall it{kernel, call, call.first_descriptor(), *socket};
   return it.ends(kHandle(it, *socket));

@@ -45,7 +45,7 @@ struct Kernel : vtime::Extension {
   Handled handle(const vtime::Call& call) override;
   void note_denial(const std::string& what) override { withhold(what); }
   std::chrono::milliseconds send_timeout(const Fd& descriptor) override {
-    const Socket* socket = tcp.find(descriptor);
+    const Socket* socket = tcp.find(inode_of_socket(descriptor));
     return std::chrono::milliseconds(socket == nullptr ? 0 : socket->option(SOL_SOCKET, SO_SNDTIMEO));
   }
 

@@ -114,11 +114,16 @@ void offer_files_of_thread(const Call& call, const vtime::Thread& thread, const 
 ProcFiles files_at(const Call& call, const std::string& path) {
   ProcSearch search{path};
   offer_files_of_machine(call, search);
-  for (const vtime::Thread& thread : call.scheduler.threads()) {
-    const std::string process = fmt::format("/proc/{}", call.scheduler.shown_id(thread.process->id));
-    const std::string task = fmt::format("{}/task/{}", process, call.scheduler.shown_id(thread.tracee.id()));
-    if (thread.tracee.id() == thread.process->id) offer_files_of_thread(call, thread, process, search);
-    offer_files_of_thread(call, thread, task, search);
+  for (const vtime::Process& process : call.scheduler.processes()) {
+    const std::string folder = fmt::format("/proc/{}", call.scheduler.shown_id(process.id));
+    const bool wants_tasks = search.meets(folder + "/task");
+    for (const vtime::Thread& thread : call.scheduler.threads()) {
+      if (thread.process != &process) continue;
+      if (thread.tracee.id() == process.id) offer_files_of_thread(call, thread, folder, search);
+      if (wants_tasks)
+        offer_files_of_thread(call, thread,
+                              fmt::format("{}/task/{}", folder, call.scheduler.shown_id(thread.tracee.id())), search);
+    }
   }
   return std::move(search.found);
 }

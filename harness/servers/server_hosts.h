@@ -55,7 +55,7 @@ class ServerHosts : public Hosts, public Io {
   std::unique_ptr<Watch> watch(int descriptor, Ready ready, Loop::Call call) override;
   using Hosts::watch;
   tl::expected<Fd, int> connect(const sockaddr_in& address) override;
-  int connect_error(const Fd& socket) override { return tcp_.find(socket)->error; }
+  int connect_error(const Fd& socket) override { return tcp_.find(inode_of_socket(socket))->error; }
   Started start(const std::vector<std::string>& argv, const Subprocess::Options& options) override;
 
   // Something that a node or sidecar asked for under load, as the first of them, and did not get.

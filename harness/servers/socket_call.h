@@ -62,8 +62,8 @@ struct SocketCall {
 template <vtime::Outcome (*kHandle)(const SocketCall&)>
 Handled on_network(Kernel& kernel, const vtime::Call& call) {
   const Fd& near = call.first_descriptor();
-  Socket* socket = kernel.tcp.find(near);
-  if (socket == nullptr) socket = kernel.udp.find(near);
+  Socket* socket = kernel.tcp.find(inode_of_socket(call.first_status()));
+  if (socket == nullptr) socket = kernel.udp.find(inode_of_socket(call.first_status()));
   if (socket == nullptr) return {};
   const SocketCall it{kernel, call, near, *socket};
   return it.ends(kHandle(it));

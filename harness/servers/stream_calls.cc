@@ -63,7 +63,7 @@ Outcome on_shutdown(const SocketCall& it) {
 // SIOCOUTQ counts the bytes that the peer has not acknowledged.
 Handled on_ioctl(Kernel& kernel, const Call& call) {
   if (call.tracee.int_argument(1) != SIOCOUTQ) return {};
-  const Socket* socket = kernel.tcp.find(call.descriptor(0));
+  const Socket* socket = kernel.tcp.find(inode_of_socket(call.first_status()));
   if (socket == nullptr) return Outcome::kPassed;
   int unread = 1;  // the far end always keeps one byte
   ::ioctl(socket->far.get(), FIONREAD, &unread);
@@ -94,7 +94,7 @@ long copy_to_socket(Tcp& tcp, Socket& socket, const Fd& near, const Fd& source, 
 template <int kSocket, int kSource, int kOffset, int kSize>
 Handled on_transfer(Kernel& kernel, const Call& call) {
   const Fd near = call.descriptor(kSocket), source = call.descriptor(kSource);
-  Socket* socket = kernel.tcp.find(near);
+  Socket* socket = kernel.tcp.find(inode_of_socket(near));
   if (socket == nullptr || !source) return {};
   const SocketCall it{kernel, call, near, *socket};
   if (const Handled not_open = unless_open(it, 0, kSocket)) return it.ends(not_open);
@@ -157,7 +157,7 @@ Outcome on_stream_read(const SocketCall& it) {
 // Programs read many files before they make a socket.
 template <Outcome (*kHandle)(const SocketCall&)>
 Handled on_stream(Kernel& kernel, const Call& call) {
-  Socket* socket = kernel.uses_tcp ? kernel.tcp.find(call.first_descriptor()) : nullptr;
+  Socket* socket = kernel.uses_tcp ? kernel.tcp.find(inode_of_socket(call.first_status())) : nullptr;
   if (socket == nullptr) return {};
   const SocketCall it{kernel, call, call.first_descriptor(), *socket};
   return it.ends(kHandle(it));

@@ -63,7 +63,7 @@ int Socket::why_not_bound_to(Endpoint address) const {
 
 ino_t inode_of_socket(const Fd& near) {
   struct stat status {};
-  return ::fstat(near.get(), &status) == 0 && S_ISSOCK(status.st_mode) ? status.st_ino : 0;
+  return ::fstat(near.get(), &status) == 0 ? inode_of_socket(status) : 0;
 }
 
 short events_of(const Fd& descriptor, short events) {
@@ -94,8 +94,8 @@ void Tcp::attach(Socket& socket, const Fd& near) {
   });
 }
 
-Socket* Tcp::find(const Fd& near) {
-  const auto found = by_inode_.find(inode_of_socket(near));
+Socket* Tcp::find(ino_t near) {
+  const auto found = by_inode_.find(near);
   return found == by_inode_.end() ? nullptr : found->second;
 }
 

@@ -5,6 +5,7 @@
 // time-outs and keep-alive. Not modelled: bandwidth, congestion, and limits of the backlog.
 #pragma once
 
+#include <sys/stat.h>
 #include <sys/time.h>
 
 #include <deque>
@@ -72,7 +73,9 @@ struct Socket {
   int why_not_bound_to(Endpoint address) const;  // an errno or 0, whatever other sockets there are
 };
 
-ino_t inode_of_socket(const Fd& near);  // 0 if it is no socket
+// Both return 0 for a file that is no socket.
+inline ino_t inode_of_socket(const struct stat& near) { return S_ISSOCK(near.st_mode) ? near.st_ino : 0; }
+ino_t inode_of_socket(const Fd& near);
 // Which of poll(2)'s `events` a descriptor has now, and whether it has a hang-up or an error. The result of poll()
 // itself would depend on real time: with nothing ready it is -1 if a tick of the supervisor comes
 // (harness/vtime/watchdog.h).
@@ -85,7 +88,7 @@ class Tcp {
 
   // ---- The calls of programs. An int is 0 or an errno.
   Socket& open(const Fd& near, std::shared_ptr<SocketUser> user);
-  Socket* find(const Fd& near);  // null if it is no socket of this network
+  Socket* find(ino_t near);  // null if it is no socket of this network
   int bind(Socket& socket, Endpoint local);
   int listen(Socket& socket);
   // The socket gets writable when it is connected, or has an error.

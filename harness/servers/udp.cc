@@ -38,8 +38,8 @@ UdpSocket& Udp::open(const Fd& near, std::shared_ptr<SocketUser> user) {
   return socket;
 }
 
-UdpSocket* Udp::find(const Fd& near) {
-  const auto found = by_inode_.find(inode_of_socket(near));
+UdpSocket* Udp::find(ino_t near) {
+  const auto found = by_inode_.find(near);
   return found == by_inode_.end() ? nullptr : found->second.get();
 }
 

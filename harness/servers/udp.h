@@ -34,7 +34,7 @@ class Udp {
 
   // The calls of programs. An int is 0 or an errno.
   UdpSocket& open(const Fd& near, std::shared_ptr<SocketUser> user);
-  UdpSocket* find(const Fd& near);
+  UdpSocket* find(ino_t near);
   int bind(UdpSocket& socket, Endpoint local);
   int connect(UdpSocket& socket, Endpoint remote);
   int send(UdpSocket& socket, Endpoint remote, std::string bytes);

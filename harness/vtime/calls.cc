@@ -44,6 +44,11 @@ Fd Call::descriptor(int argument) const {
 
 const Fd& Call::first_descriptor() const { return first_copy = descriptor(0); }
 
+const struct stat& Call::first_status() const {
+  if (!first_stat) ::fstat(first_descriptor().get(), &first_stat.emplace());
+  return *first_stat;
+}
+
 Nanos Call::after(Nanos time) const {
   if (time == kNever) return kNever;
   return time == Nanos(0) ? scheduler.now : scheduler.now + time + kTimerSlack;

@@ -2,7 +2,10 @@
 // go straight to the kernel, so files, memory and writes are real.
 #pragma once
 
+#include <sys/stat.h>
+
 #include <csignal>
+#include <optional>
 #include <span>
 #include <utility>
 #include <vector>
@@ -26,7 +29,8 @@ struct Call {
   Tracee& tracee = thread.tracee;
   Process& process = *thread.process;
   mutable std::pair<Address, timespec> time_read = {};  // a read of the program's memory costs a system call
-  mutable Fd first_copy = {};                           // and so does the copy of a descriptor
+  mutable Fd first_copy = {};                           // and so does the copy of a descriptor,
+  mutable std::optional<struct stat> first_stat = {};   // and its status
 
   Outcome answer(long result) const;
   Outcome park(Wait wait) const;
@@ -35,8 +39,9 @@ struct Call {
   Outcome answer_in_vain(long result) const;
   Outcome repeat_after(Wait wait) const;  // the thread waits, and then makes its call again
   long run_instead(long number, std::initializer_list<uint64_t> arguments) const;  // as Tracee::run_instead()
-  Fd descriptor(int argument) const;   // a copy of the one that this argument names
-  const Fd& first_descriptor() const;  // the same for argument 0, lent until the next descriptor(0)
+  Fd descriptor(int argument) const;        // a copy of the one that this argument names
+  const Fd& first_descriptor() const;       // the same for argument 0, lent until the next descriptor(0)
+  const struct stat& first_status() const;  // zeros if argument 0 is no descriptor
 
   // These functions turn a duration into a deadline on the monotonic clock.
   Nanos after(Nanos time) const;

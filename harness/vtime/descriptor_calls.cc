@@ -30,7 +30,9 @@ Outcome pass_ready(const Call& call, Wait wait) {
 
 Outcome pass_or_park(const Call& call, Wait wait) {
   wait.what = Wait::For::kDescriptors;
-  return wait.has_ready_descriptor() ? pass_ready(call, std::move(wait)) : call.park(std::move(wait));
+  if (wait.has_ready_descriptor()) return pass_ready(call, std::move(wait));
+  call.scheduler.note_polled(wait);
+  return call.park(std::move(wait));
 }
 
 Nanos after_milliseconds(const Call& call, int time) {
@@ -61,6 +63,9 @@ Outcome on_read(const Call& call) {
                     : tracee.call() == SYS_recvmsg ? tracee.int_argument(2)
                                                    : 0;
   if ((flags & (MSG_OOB | MSG_ERRQUEUE)) != 0) return Outcome::kPassed;  // these never wait
+  // Never yield on a read of a regular file. The number of files that a language runtime reads differs between
+  // machines, and must not affect the order of threads.
+  if (S_ISREG(call.first_status().st_mode)) return Outcome::kPassed;
   Wait wait{.what = Wait::For::kDescriptors};
   if (!wait.add_descriptor(call.descriptor(0), POLLIN)) return Outcome::kPassed;
   const int descriptor = wait.borrowed.front().get();
@@ -69,14 +74,10 @@ Outcome on_read(const Call& call) {
     if (read_rest(call.tracee, wait)) return Outcome::kPassed;
     wait.move_rest = read_rest;
   } else if (wait.has_ready_descriptor()) {
-    struct stat file {};
-    ::fstat(descriptor, &file);
-    if (tracee.call() == SYS_read && is_random_device(file)) {
+    if (tracee.call() == SYS_read && is_random_device(call.first_status())) {
       return call.answer(call.scheduler.fill_randomly(tracee, tracee.argument(1), tracee.argument(2)));
     }
-    // Never yield on a read of a regular file. The number of files that a language runtime reads differs between
-    // machines, and must not affect the order of threads.
-    return S_ISREG(file.st_mode) ? Outcome::kPassed : pass_ready(call, std::move(wait));
+    return pass_ready(call, std::move(wait));
   }
   const int mode = ::fcntl(descriptor, F_GETFL);
   if ((mode & O_ACCMODE) == O_WRONLY || (tracee.call() == SYS_read && tracee.argument(2) == 0)) return Outcome::kPassed;

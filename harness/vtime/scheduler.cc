@@ -241,6 +241,10 @@ void Scheduler::report_time_left(const Thread& thread) const {
 
 void Scheduler::poll_descriptors() {
   if (std::exchange(polled_at_change_, changes_) == changes_) return;
+  const auto is_idle = [this](const Thread* each) {
+    return each->wait.descriptors.empty() || each->wait.idle_at_change == changes_;
+  };
+  if (std::ranges::all_of(waiting_, is_idle)) return;
   polled_.clear();
   for (const Thread* thread : waiting_) {
     polled_.insert(polled_.end(), thread->wait.descriptors.begin(), thread->wait.descriptors.end());

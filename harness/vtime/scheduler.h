@@ -60,6 +60,7 @@ struct Wait {
 
   std::vector<Fd> borrowed = {};
   std::vector<pollfd> descriptors = {};  // the supervisor's copies of the descriptors waited for
+  uint64_t idle_at_change = 0;           // the value of Scheduler::changes_ at which none of them was ready
   // For a call that returns only when all bytes are moved: moves more, and returns false if the thread must wait again.
   bool (*move_rest)(Tracee&, Wait&) = nullptr;
   // Called just before the thread goes on with its call, which it may answer instead.
@@ -142,6 +143,8 @@ class Scheduler {
   void end_stretched_sleeps();
   void note_signal() { signals_may_be_pending_ = signal_is_new_ = true; }
   void note_changed_descriptors() { ++changes_; }
+  // The running thread has found no descriptor of `wait` ready, and parks next.
+  void note_polled(Wait& wait) const { wait.idle_at_change = changes_; }
 
   // The next thread to run. If all threads wait, the clock advances, at most to `horizon`. Null if no thread can run by
   // then.

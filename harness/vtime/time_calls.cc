@@ -6,6 +6,7 @@
 #include <sys/timerfd.h>
 #include <sys/times.h>
 #include <sys/timex.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -162,7 +163,8 @@ Outcome on_timerfd_create(const Call& call) {
     call.scheduler.timers.add({.kind = Timer::Kind::kDescriptor,
                                .id = id,
                                .on_wall_clock = is_wall_clock(call.tracee.int_argument(0)),
-                               .event = borrow_descriptor(call.process.pidfd, descriptor)});
+                               .event = borrow_descriptor(call.process.pidfd, descriptor),
+                               .supervisor = ::getpid()});
   }
   return Outcome::kAnswered;
 }

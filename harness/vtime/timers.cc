@@ -53,7 +53,7 @@ timespec to_timespec(Nanos time) { return {time.count() / kNanosPerSecond, time.
 // Erlang sets its timer before each wait. kcmp(2) is much quicker than /proc, but a kernel may lack it.
 bool Timer::is_behind(pid_t holder, int descriptor) const {
   if (!event) return false;
-  const long order = ::syscall(SYS_kcmp, ::getpid(), holder, KCMP_FILE, event.get(), descriptor);
+  const long order = ::syscall(SYS_kcmp, supervisor, holder, KCMP_FILE, event.get(), descriptor);
   return order >= 0 || errno == EBADF ? order == 0 : event_id_in(descriptor_info(holder, descriptor)) == id;
 }
 

@@ -33,9 +33,10 @@ struct Timer {
   Nanos due = kNever;
   Nanos interval{0};  // the time between repetitions; 0 if the timer goes off only once
 
-  Fd event = {};     // for kDescriptor: an eventfd that the program reads like a timerfd
-  int signal = 0;    // for all kinds but kDescriptor: the signal to send; 0: none
-  pid_t thread = 0;  // the thread that gets the signal; 0: any
+  Fd event = {};         // for kDescriptor: an eventfd that the program reads like a timerfd
+  pid_t supervisor = 0;  // for kDescriptor: the process that holds `event`
+  int signal = 0;        // for all kinds but kDescriptor: the signal to send; 0: none
+  pid_t thread = 0;      // the thread that gets the signal; 0: any
   uint64_t value = 0;
   mutable std::pair<pid_t, int> last_seen = {};  // for kDescriptor: a process and its descriptor
 
