@@ -67,7 +67,7 @@ void World::note(const std::string& who, const std::string& whom, std::string_vi
 }
 
 void World::refuse(std::string why) {
-  if (refusal_.empty()) refusal_ = std::move(why) + ". Run this store without --sim";
+  if (refusal_.empty()) refusal_ = std::move(why) + ". Test this store on real processes: harness run, without --sim";
 }
 
 uint64_t hash_of(std::string_view text) { return std::hash<std::string_view>()(text); }

@@ -48,7 +48,7 @@ constexpr CallGroup kCallGroups[] = {
     {Treatment::kForbidden, "they would change or show the real machine",
      "settimeofday clock_settime sethostname setdomainname reboot kexec_load kexec_file_load swapon swapoff acct "
      "init_module finit_module delete_module iopl ioperm vhangup syslog quotactl quotactl_fd bpf fanotify_init "
-     "fanotify_mark open_by_handle_at userfaultfd add_key request_key keyctl"},
+     "fanotify_mark open_by_handle_at userfaultfd add_key request_key keyctl perf_event_open"},
     {Treatment::kMissing, "the kernel would act unseen, and libraries do without them",
      "rseq io_uring_setup io_uring_enter io_uring_register"},
     {Treatment::kMissing, "the filter cannot see its flags, and libraries then call clone", "clone3"},
@@ -58,7 +58,7 @@ constexpr CallGroup kCallGroups[] = {
     {Treatment::kRefused, "they, or the objects that they make, wait in real time or show real ids",
      "signalfd signalfd4 semget semop semtimedop semctl msgget msgsnd msgrcv msgctl shmget mq_open mq_unlink "
      "mq_timedsend mq_timedreceive mq_notify mq_getsetattr io_setup io_destroy io_submit io_cancel io_getevents "
-     "io_pgetevents recvmmsg futex_waitv timer_getoverrun ptrace perf_event_open"},
+     "io_pgetevents recvmmsg futex_waitv timer_getoverrun ptrace"},
 };
 
 }  // namespace

@@ -275,6 +275,11 @@ class Limits(Simulated):
         self.assertIn(f"-1 {errno.EPERM}\n-1 {errno.ENOSYS}\n", self.log("n1"))
         self.assertRegex((self.latest / "nodes/timeline.txt").read_text(), "asks for syslog.*\n.*asks for system call 500")
 
+    def test_a_store_may_probe_for_performance_counters(self) -> None:
+        probe = "import ctypes; c = ctypes.CDLL(None, use_errno=True); print(c.syscall(298, 0, 0, 0), ctypes.get_errno(), flush=True)"
+        self.expect(VALID, self.store_that("pass", probe))
+        self.assertIn(f"-1 {errno.EPERM}\n", self.log("n1"))
+
     def test_a_flag_or_command_without_a_row_is_denied_by_name(self) -> None:
         denied = {"prctl with PR_SET_TSC": ((157, 26, 1), errno.EINVAL), "ioctl with command 0x1234": ((16, 0, 0x1234), errno.ENOTTY),
                   "clone with CLONE_UNTRACED": ((56, 0x800011, 0), errno.EINVAL),
