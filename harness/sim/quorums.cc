@@ -18,20 +18,7 @@ namespace {
 
 constexpr size_t kCopiesRemembered = 4096;  // how many replicated writes are remembered per key
 
-// Returns one field of the metadata in the reply to a command with the option META. Such a reply is an array of two:
-// the reply proper, and an array of names and values. `before` is the field's name with the RESP framing around it.
 constexpr std::string_view kModeField = "\r\nmode\r\n$", kWField = "\r\nw\r\n$";
-std::string_view field(std::string_view reply, std::string_view before) {
-  if (!reply.starts_with("*2\r\n")) return {};
-  // Look for the name's first letter, which is much rarer than a line end.
-  size_t at = reply.rfind(before[2]);
-  while (at != std::string_view::npos && at > 2 && !reply.substr(at - 2).starts_with(before)) {
-    at = reply.rfind(before[2], at - 1);
-  }
-  if (at == std::string_view::npos || at <= 2) return {};
-  const size_t begin = reply.find("\r\n", at - 2 + before.size()) + 2;
-  return reply.substr(begin, reply.find("\r\n", begin) - begin);
-}
 
 // The value in the reply to a GET with META.
 std::string value_in(std::string_view reply) {
@@ -62,6 +49,18 @@ bool contains_effect(const Record& delta, const Command& command) {
 
 }  // namespace
 
+std::string_view meta_field(std::string_view reply, std::string_view before) {
+  if (!reply.starts_with("*2\r\n")) return {};
+  // Look for the name's first letter, which is much rarer than a line end.
+  size_t at = reply.rfind(before[2]);
+  while (at != std::string_view::npos && at > 2 && !reply.substr(at - 2).starts_with(before)) {
+    at = reply.rfind(before[2], at - 1);
+  }
+  if (at == std::string_view::npos || at <= 2) return {};
+  const size_t begin = reply.find("\r\n", at - 2 + before.size()) + 2;
+  return reply.substr(begin, reply.find("\r\n", begin) - begin);
+}
+
 // ---- Which nodes own a key
 
 void Quorums::on_start(const node::Options& options) {
@@ -72,6 +71,7 @@ void Quorums::use(const node::RoutingTable& table) {
   if (table.epoch <= epoch_) return;
   epoch_ = table.epoch;
   in_transition_ = table.in_transition();
+  has_seen_a_change_ |= in_transition_;
   for (auto& [node, until] : refetching_) {
     if (!in_transition_) until = std::min(until, epoch_);
   }
@@ -83,6 +83,15 @@ void Quorums::use(const node::RoutingTable& table) {
     const bool there = found != nodes_.end() && member != nullptr && member->state != node::Member::State::kLost;
     node_of_member_.push_back(there ? static_cast<int>(found - nodes_.begin()) : -1);
   }
+}
+
+std::vector<int> Quorums::owners_of(const node::StoredKey& key) const {
+  std::vector<int> nodes;
+  nodes.reserve(nodes_.size());
+  for (const node::NodeIndex owner : layout_.at(key.slot()).owners.front()) {
+    if (node_of_member_[owner] >= 0) nodes.push_back(node_of_member_[owner]);
+  }
+  return nodes;
 }
 
 uint64_t Quorums::stored_epoch(int node) const {
@@ -109,22 +118,20 @@ void Quorums::on_copy(const std::string& storage_key, const std::string& delta) 
   sent.deltas.push_back(delta);
 }
 
+bool Quorums::has_on_disk(int node, const node::StoredKey& key, const std::string& delta) {
+  const std::string* record = disk_of_(node).find(node::Table::kRecords, key.bytes);
+  if (record == nullptr) return false;
+  std::string joined;
+  if (asked_.read(delta) && asked_.merge_into(*record, joined) == node::EncodedRecord::Joined::kSame) return true;
+  Record held, asked;
+  return Record::decode(*record, held) && Record::decode(delta, asked) && !held.merge(asked);
+}
+
 Quorums::Spread Quorums::spread(const node::StoredKey& key, const std::string& delta) {
   Spread spread;
-  for (const node::NodeIndex owner : layout_.at(key.slot()).owners.front()) {
-    const int node = node_of_member_[owner];
-    if (node < 0 || !is_complete(node)) continue;
-    const std::string* record = disk_of_(node).find(node::Table::kRecords, key.bytes);
-    if (record == nullptr) {
-      ++spread.lacking;
-      continue;
-    }
-    std::string joined;
-    bool has = asked_.read(delta) && asked_.merge_into(*record, joined) == node::EncodedRecord::Joined::kSame;
-    if (!has) {
-      Record held, asked;
-      has = Record::decode(*record, held) && Record::decode(delta, asked) && !held.merge(asked);
-    }
+  for (const int node : owners_of(key)) {
+    if (!is_complete(node)) continue;
+    const bool has = has_on_disk(node, key, delta);
     spread.lacking += !has;
     spread.somewhere |= has;
   }
@@ -190,9 +197,7 @@ void Quorums::on_persist(int node, const node::Persist& persist) {
 // Called when the key's replicas have agreed to purge a tombstone. From now on, the writes that the tombstone deleted
 // need not be on any disk.
 void Quorums::on_erased(int node, const node::StoredKey& key) {
-  const auto& owners = layout_.at(key.slot()).owners.front();
-  const bool owns =
-      std::any_of(owners.begin(), owners.end(), [&](node::NodeIndex owner) { return node_of_member_[owner] == node; });
+  const bool owns = node::contains(owners_of(key), node);
   const auto writes = acknowledged_.find(key.bytes);
   const std::string* bytes = disk_of_(node).latest(node::Table::kRecords, key.bytes);
   Record tombstone;
@@ -216,9 +221,8 @@ void Quorums::on_synced(int node, uint64_t through) {
 // not enough to find these records: a coordinator sends no message to itself, and a retry may have been stored under
 // another identifier.
 void Quorums::add_held(Write& write, const Command& command) {
-  for (const node::NodeIndex owner : layout_.at(write.key.slot()).owners.front()) {
-    const int node = node_of_member_[owner];
-    const std::string* bytes = node < 0 ? nullptr : disk_of_(node).find(node::Table::kRecords, write.key.bytes);
+  for (const int node : owners_of(write.key)) {
+    const std::string* bytes = disk_of_(node).find(node::Table::kRecords, write.key.bytes);
     Record record;
     if (bytes != nullptr && Record::decode(*bytes, record) && contains_effect(record, command))
       write.deltas.push_back(*bytes);
@@ -227,7 +231,7 @@ void Quorums::add_held(Write& write, const Command& command) {
 
 void Quorums::on_answer(int node, const node::Words& request, const std::string& reply) {
   if (request.empty() || request.front() == "DEBUG") return;  // a dump is long, and has no metadata
-  const std::string_view mode = field(reply, kModeField);
+  const std::string_view mode = meta_field(reply, kModeField);
   if (mode != "strict" && mode != "lin") return;
   auto command = node::parse_command(request, {});
   if (!command) return;
@@ -235,7 +239,7 @@ void Quorums::on_answer(int node, const node::Words& request, const std::string&
   if (reads && mode == "lin") command->value = value_in(reply);
   Write write{node::StoredKey::of(command->key), {}, 0};
   const size_t owners = layout_.at(write.key.slot()).owners.front().size();
-  const std::string_view w = field(reply, kWField);
+  const std::string_view w = meta_field(reply, kWField);
   std::from_chars(w.data(), w.data() + w.size(), write.needed);
   if (mode == "lin") write.needed = owners / 2 + 1;
   const auto copies = copies_.find(write.key.bytes);

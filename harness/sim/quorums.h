@@ -29,6 +29,10 @@
 
 namespace harness::sim {
 
+// Returns one field of the metadata in the reply to a command with the option META. Such a reply is an array of two:
+// the reply proper, and an array of names and values. `before` is the field's name with the RESP framing around it.
+std::string_view meta_field(std::string_view reply, std::string_view before);
+
 class Quorums {
  public:
   Quorums(Audit::DiskOf disk_of, Audit::Broke broke, std::vector<std::string> nodes)
@@ -42,6 +46,10 @@ class Quorums {
   void on_lost_disk();
   void on_old_disk(int node);  // the node's disk was replaced by an older backup
   void on_answer(int node, const node::Words& request, const std::string& reply);
+
+  bool has_seen_a_change() const { return has_seen_a_change_; }  // of members, of their ranges or of quorums
+  std::vector<int> owners_of(const node::StoredKey& key) const;  // without those that were removed as lost
+  bool has_on_disk(int node, const node::StoredKey& key, const std::string& delta);
 
  private:
   struct Write {
@@ -80,7 +88,7 @@ class Quorums {
   const std::vector<std::string> nodes_;
   std::set<int> outdated_;  // nodes that run on an old backup and have not yet refilled their disk
   std::set<int> ever_complete_;
-  bool in_transition_ = false;
+  bool in_transition_ = false, has_seen_a_change_ = false;
   // Nodes that refilled a lost disk during a membership change, each with the epoch in which that change ends. In that
   // epoch such a node may have to fetch its data again, and answers no reads meanwhile
   // (node/reconfiguration/transfer.h). So once that epoch starts, the node does not count as a replica until it has

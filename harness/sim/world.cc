@@ -67,7 +67,8 @@ World::World(const WorldSetup& setup, std::vector<node::Options> nodes)
       network_(draw(setup.seed, {kNetwork}), setup.network, nodes.size()),
       machines_(nodes.size()),
       audit_(disk_of(), on_broken(), names_of(nodes)),
-      quorums_(disk_of(), on_broken(), names_of(nodes)) {
+      quorums_(disk_of(), on_broken(), names_of(nodes)),
+      steady_(disk_of(), on_broken(), names_of(nodes), quorums_) {
   if (setup.budget) budget_.emplace(*setup.budget, size());
   for (int node = 0; node < size(); ++node) {
     configure(node, std::move(nodes[static_cast<size_t>(node)]));
@@ -103,7 +104,9 @@ World::Ticket World::submit(int node, Words words, ClientId client, OnReply repl
     return ticket;
   }
   if (budget_) budget_->on_request();
-  questions_.emplace_hint(questions_.end(), ticket, Question{node, client, std::move(reply), words});
+  auto before =
+      setup_.audited ? steady_.on_request(words, machine(node).clock.monotonic(now())) : SteadyCluster::Before();
+  questions_.emplace_hint(questions_.end(), ticket, Question{node, client, std::move(reply), words, std::move(before)});
   input(node, node::ClientRequest{client, ticket, std::move(words)}, cause);
   return ticket;
 }
@@ -124,7 +127,10 @@ void World::answer(int node, const node::Reply& reply) {
   auto question = questions_.find(reply.ticket);
   if (question == questions_.end()) return;  // the client has hung up
   const OnReply tell = std::move(question->second.reply);
-  if (setup_.audited) quorums_.on_answer(node, question->second.words, reply.resp);
+  if (const Question& asked = question->second; setup_.audited) {
+    quorums_.on_answer(node, asked.words, reply.resp);
+    steady_.on_answer(node, asked.words, reply.resp, asked.before, machine(node).clock.monotonic(now()));
+  }
   questions_.erase(question);
   tell(&reply.resp);
 }
@@ -175,6 +181,7 @@ void World::start(int node) {
   const uint64_t high = bits(0);
   const uint64_t low = bits(1);
   quorums_.on_start(m.options);
+  steady_.on_start(m.options);
   step(node, node::Start{{high, low}, m.disk.image()}, 0);
   for (int other = 0; other < size(); ++other) {
     if (machine(other).broken_links.count(node) > 0) link_changes(other, node, true);
@@ -183,6 +190,7 @@ void World::start(int node) {
 
 void World::replace_disk(int node, const std::vector<StoredItem>& image, bool lost) {
   machine(node).disk.replace(image);
+  steady_.on_replaced_disk();
   if (!lost) return;
   audit_.on_lost_disk();
   quorums_.on_lost_disk();
@@ -192,6 +200,7 @@ void World::put_back_disk(int node) {
   machine(node).disk.put_back_image();
   audit_.on_lost_disk();
   quorums_.on_old_disk(node);
+  steady_.on_replaced_disk();
 }
 
 void World::pause(int node) {
@@ -454,8 +463,9 @@ void World::send(int node, node::Send& send) {
   ++traffic_[kind].messages;
   traffic_[kind].bytes += send.packet.size();
   if (watcher_) watcher_(node, to, send.packet);
-  if (setup_.audited) {
-    if (const auto* copy = audit_.on_send(node, to, send.packet)) quorums_.on_copy(copy->key, copy->delta);
+  if (const auto* copy = setup_.audited ? audit_.on_send(node, to, send.packet) : nullptr) {
+    quorums_.on_copy(copy->key, copy->delta);
+    steady_.on_copy(node, *copy);
   }
   const bool cut = network_.is_cut(node, to);
   if (cut) ++cut_messages_;

@@ -33,6 +33,7 @@
 #include "harness/sim/program.h"
 #include "harness/sim/quorums.h"
 #include "harness/sim/remembered.h"
+#include "harness/sim/steady_cluster.h"
 #include "harness/sim/world_setup.h"
 #include "node/change_log.h"
 #include "node/node.h"
@@ -218,6 +219,7 @@ class World {
     ClientId client = 0;
     OnReply reply;
     Words words;
+    SteadyCluster::Before before;
   };
 
   Machine& machine(int node) { return machines_[static_cast<size_t>(node)]; }
@@ -283,6 +285,7 @@ class World {
   std::vector<std::string> violations_;
   Audit audit_;
   Quorums quorums_;
+  SteadyCluster steady_;
 };
 
 }  // namespace harness::sim

@@ -1,5 +1,6 @@
 #include "node/ring/ring.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "node/base/hash.h"
@@ -36,9 +37,9 @@ Ring::Ring(const Points& points, const std::vector<NodeIndex>& members) : list_o
     }
   }
   ends_.reserve(points.size());
-  size_t next = 0;  // the first slot that has no preference list yet
   for (const Point& point : points) {
-    for (; next <= point.slot; ++next) list_of_slot_[next] = static_cast<uint16_t>(ends_.size());
+    std::fill(list_of_slot_.begin() + (ends_.empty() ? 0 : ends_.back()), list_of_slot_.begin() + point.slot + 1,
+              static_cast<uint16_t>(ends_.size()));
     ends_.push_back(point.slot + 1u);
   }
   // The slots after the last point belong to the first point, so their entries in list_of_slot_ stay 0.

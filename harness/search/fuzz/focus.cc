@@ -16,6 +16,47 @@ using nemesis::between;
 using workloads::Random;
 using Names = std::vector<std::string>;
 
+// Writes the schedule of a focus whose steps must come in a certain order. Times are in seconds.
+class Scenario {
+ public:
+  Scenario(RunSettings& s, Random& random)
+      : members(nemesis::shuffled(node_names(s.nodes), random)), s_(s), random_(random) {}
+
+  template <typename... Values>
+  void at(double time, fmt::format_string<Values...> line, Values&&... values) {
+    lines_ += fmt::format("@{:.3f}s {}\n", time, fmt::format(line, std::forward<Values>(values)...));
+  }
+  // Sends the operation for each key in turn, through any of the nodes `via`. Its "{}" stands for the key's number.
+  void for_each_key(double from, double until, std::string_view operation, const Names& via) {
+    for (int key = 0; key < kKeys; ++key) {
+      at(from + (until - from) * key / kKeys, "p{} {} via {}", key % s_.concurrency,
+         fmt::format(fmt::runtime(operation), first_key_ + key), one_of(via, random_));
+    }
+  }
+  // The first member gets no writes from the others.
+  void lose_writes_to_first() {
+    for (const std::string& node : others) at(0, "lose-messages WRITE {}>{}", node, members[0]);
+  }
+  // Stops anti-entropy, background read repair, and the handover of records by their former homes.
+  void lose_repairs() {
+    for (const char* type : {"SYNC.GROUPS", "REPAIR", "STRAYS"}) at(0, "lose-messages {}", type);
+  }
+  void end_at(std::chrono::seconds time) {
+    s_.time_limit = time;
+    s_.schedule = nemesis::parse_schedule(lines_).value();
+  }
+
+  static constexpr int kKeys = 40;
+  const Names members;  // in a random order
+  const Names others{members.begin() + 1, members.end()};
+
+ private:
+  RunSettings& s_;
+  Random& random_;
+  const int first_key_ = between(0, 1000, random_);
+  std::string lines_;
+};
+
 // Changes of members that lost and held messages keep open, while clients retry, read what few homes have, and empty
 // their keys. Among all the other faults such runs are rare: most of those rule out a removal, or excuse a loss.
 void draw_slow_changes(RunSettings& s, Random& random) {
@@ -30,24 +71,19 @@ void draw_slow_changes(RunSettings& s, Random& random) {
   if (has_items(data_of(s))) s.shape.items = 1;
 }
 
-// With sloppy quorums of one, a node that has noticed a cut answers everything. A node that overlooks a one-way cut
-// loses no data, so no other run would show it.
+// With sloppy quorums of one, a node that has had 2 s to notice a cut answers everything. A node that overlooks a
+// one-way cut loses no data, so no other run would show it.
 void draw_one_way_cut(RunSettings& s, Random& random) {
-  constexpr int kSecondsToNotice = 2, kKeys = 20;
   s.workload = "register";
   s.nemeses = {"partition"};
   s.nodes = 3;  // so each is the home of some of the keys
   s.cluster.replicas = s.cluster.read_quorum = s.cluster.write_quorum = 1;
   s.require_availability = 1;
-  s.time_limit = std::chrono::seconds(2 * kSecondsToNotice);
-  const std::vector<std::string> nodes = nemesis::shuffled(node_names(s.nodes), random);
-  const int first_key = between(0, 1000, random);
-  std::string lines = fmt::format("@0s partition one-way {}>{}\n", nodes[0], nodes[1]);
-  for (int i = 0; i < 2 * kKeys; ++i) {
-    lines += fmt::format("@{}s p{} register.{} register:{} via {}\n", kSecondsToNotice + i / kKeys, i % s.concurrency,
-                         i < kKeys ? "write" : "read", first_key + i % kKeys, nodes[i < kKeys ? 0 : random.below(2)]);
-  }
-  s.schedule = nemesis::parse_schedule(lines).value();
+  Scenario run(s, random);
+  run.at(0, "partition one-way {}>{}", run.members[0], run.members[1]);
+  run.for_each_key(2, 2, "register.write register:{}", {run.members[0]});
+  run.for_each_key(3, 3, "register.read register:{}", {run.members[0], run.members[1]});
+  run.end_at(4s);
 }
 
 // A short run of few nodes, in which faults follow each other quickly.
@@ -110,24 +146,93 @@ void draw_transfers_alone(RunSettings& s, Random& random) {
   s.cluster.set_mode(Mode::kStrict);
   s.cluster.dynamo.hints = false;
   const Names all = node_names(s.nodes + between(1, 2, random)), joining(all.begin() + s.nodes, all.end());
-  const Names members = nemesis::shuffled(node_names(s.nodes), random);
-  std::string lines = "@0s lose-messages SYNC.GROUPS\n@0s lose-messages REPAIR\n";
-  for (const std::string& node : std::span(members).subspan(1))
-    lines += fmt::format("@0s lose-messages WRITE {}>{}\n", node, members[0]);
-  for (const std::string& from : members) {
+  Scenario run(s, random);
+  run.lose_repairs();
+  run.lose_writes_to_first();
+  run.for_each_key(0, 0.8, "counter.add counter:{} 1", run.members);
+  for (const std::string& from : run.members) {
     const std::string type = one_of<std::string>({"*", "*", "HOLDS", "TABLE", "VOTE.ACCEPTED"}, random);
-    if (random.chance(50)) lines += fmt::format("@0.9s hold-messages {} {}>{}\n", type, from, joining[0]);
+    if (random.chance(50)) run.at(0.9, "hold-messages {} {}>{}", type, from, joining[0]);
   }
-  lines += fmt::format("@1s join {}\n", fmt::join(joining, " "));
-  if (random.chance(40))
-    lines += fmt::format("@1.{1}s lose-messages SYNC.PAGE\n@1.{1}s lose-disk {0}\n@1.{1}s restart {0}\n", members[1],
-                         between(1, 6, random));
-  for (int i = 0; i < 150; ++i) {
-    const bool writes = i < 40 || random.chance(20);
-    lines += fmt::format("@{:.2f}s p{} counter.{} counter:{}{} via {}\n", i * 0.02, i % s.concurrency,
-                         writes ? "add" : "read", i % 40, writes ? " 1" : "", one_of(members, random));
+  run.at(1, "join {}", fmt::join(joining, " "));
+  if (random.chance(40)) {
+    const double time = 1 + 0.1 * between(1, 6, random);
+    run.at(time, "lose-messages SYNC.PAGE");
+    for (const char* action : {"lose-disk", "restart"}) run.at(time, "{} {}", action, run.others[0]);
   }
-  s.schedule = nemesis::parse_schedule(lines + "@3s pass-messages\n").value();
+  run.for_each_key(0.8, 3, "counter.add counter:{} 1", run.members);
+  for (const double from : {1, 2}) run.for_each_key(from, from + 1, "counter.read counter:{}", run.members);
+  run.at(3, "pass-messages");
+  run.end_at(3s);
+}
+
+// Reads at a stale replica begin during a join, and get their answers only when it is over.
+void draw_reads_across_a_join(RunSettings& s, Random& random) {
+  draw_brief_run(s, {"counter"}, {{"membership", 100}}, random);
+  s.cluster.set_mode(Mode::kStrict);
+  s.cluster.dynamo.hints = false;
+  s.cluster.request_timeout = 2s;  // a new node waits for as long before it fetches
+  s.concurrency = Scenario::kKeys;
+  Scenario run(s, random);
+  run.lose_repairs();
+  run.lose_writes_to_first();
+  run.for_each_key(0, 0.5, "counter.add counter:{} 1", run.others);
+  for (const std::string& node : run.others) run.at(0.9, "lose-messages HOLDS {}>{}", node, run.members[0]);
+  run.at(0.9, "hold-messages HOLDS");
+  run.at(1, "join n{}", s.nodes + 1);
+  run.for_each_key(2.3, 3, "counter.read counter:{}", {run.members[0]});
+  run.at(4, "pass-messages");
+  run.end_at(4s);
+}
+
+// The first attempts of linearizable writes stop halfway, or arrive after the next writes of their clients.
+void draw_late_attempts(RunSettings& s, Random& random) {
+  draw_brief_run(s, {"register"}, {{"messages", 100}}, random);
+  s.cluster.set_mode(Mode::kLin);
+  s.concurrency = Scenario::kKeys;
+  Scenario run(s, random);
+  run.lose_repairs();
+  const char* type = random.chance(50) ? "WRITE" : "FORWARD";
+  for (const std::string& node : run.others) run.at(0.5, "hold-messages {} {}>{}", type, run.members[0], node);
+  for (const double from : {0.5, 1.5})
+    run.for_each_key(from, from + 0.2, "register.write register:{} identified", run.members);
+  run.at(2.5, "pass-messages");
+  run.for_each_key(2.5, 3, "register.read register:{}", run.members);
+  run.end_at(3s);
+}
+
+// Rare paths shorten the times for which hints are accepted and tombstones are kept to seconds.
+void draw_short_lives(RunSettings& s, Random& random) {
+  draw_brief_run(s, {"set"}, {{"messages", 100}}, random);
+  s.cluster.dynamo.rare_paths = 1 + random.below(1'000'000);
+  s.cluster.replicas = s.cluster.write_quorum = 2;
+}
+
+// A home is down until fallbacks refuse its hints. Then another node loses its disk.
+void draw_refused_hints(RunSettings& s, Random& random) {
+  draw_short_lives(s, random);
+  s.nemeses = {"kill", "lose-disk"};
+  Scenario run(s, random);
+  run.at(0.2, "kill {}", run.members[0]);
+  run.for_each_key(2, 3, "set.add set:{} a", run.others);
+  run.at(3.5, "lose-disk {}", run.others[0]);
+  run.at(3.6, "restart {} {}", run.members[0], run.others[0]);
+  run.end_at(4s);
+}
+
+// A fallback cannot deliver its hints until their keys are emptied, and their tombstones are old enough to be erased.
+void draw_late_hints(RunSettings& s, Random& random) {
+  draw_short_lives(s, random);
+  Scenario run(s, random);
+  run.lose_writes_to_first();
+  run.for_each_key(0, 1, "set.add set:{} a", run.others);
+  run.at(1.5, "pass-messages");
+  run.at(1.5, "lose-messages WRITE {}>{}", run.others[0], run.members[0]);
+  run.for_each_key(1.5, 2, "set.read set:{}", run.members);
+  run.for_each_key(2, 3, "set.remove set:{} a", run.members);
+  run.at(3, "p0 set.add set:kept a");
+  run.at(14, "pass-messages");
+  run.end_at(14s);
 }
 
 // Only with strict quorums does a read have to show the write that was sent before it.
@@ -141,8 +246,10 @@ struct Focus {
   void (*draw)(RunSettings&, Random&);  // starts from the default settings
   uint64_t percent;
 };
-constexpr Focus kFocuses[] = {{draw_one_way_cut, 2},        {draw_linearizable_writes, 15}, {draw_hints_alone, 15},
-                              {draw_anti_entropy_alone, 3}, {draw_transfers_alone, 12},     {draw_pipelines, 3}};
+constexpr Focus kFocuses[] = {{draw_one_way_cut, 2},         {draw_linearizable_writes, 15}, {draw_hints_alone, 15},
+                              {draw_anti_entropy_alone, 3},  {draw_transfers_alone, 12},     {draw_pipelines, 3},
+                              {draw_reads_across_a_join, 3}, {draw_refused_hints, 2},        {draw_late_hints, 2},
+                              {draw_late_attempts, 3}};
 
 // Null for the share of seeds that the table leaves.
 const Focus* any_focus(Random& random) {

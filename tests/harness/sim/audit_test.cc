@@ -1,4 +1,4 @@
-// Tests the invariants of harness/sim/audit.h and quorums.h: correct behaviour passes, and each violation is reported.
+// Tests the invariants that the simulator checks: correct behaviour passes, and each violation is reported.
 #include "harness/sim/audit.h"
 
 #include <gtest/gtest.h>
@@ -6,6 +6,7 @@
 #include <map>
 
 #include "harness/sim/quorums.h"
+#include "harness/sim/steady_cluster.h"
 #include "node/antientropy/recovery.h"
 #include "node/base/hash.h"
 #include "node/reconfiguration/paxos.h"
@@ -185,6 +186,62 @@ TEST_F(AnAcknowledgedWrite, IsOnWOwnersFromThenOn) {
   EXPECT_EQ(broken_.size(), 1u);
   put(1, Table::kState, node::Recovery::kCompleteKey, "");
   EXPECT_EQ(broken_.size(), 2u);
+}
+
+class ASteadyCluster : public Rules {
+ protected:
+  // A new cluster agrees on a second table at once, with the same members.
+  ASteadyCluster() { put(0, Table::kState, node::Replica::kTableKey, table_of(2, names_)); }
+
+  void answer_read(const SteadyCluster::Before& before, node::Duration took) {
+    steady_.on_answer(0, get_, answer("strict"), before, before.time + took);
+  }
+  void send_attempt(uint64_t seq, uint64_t tag) {
+    node::Record delta;
+    delta.linear.tag = {tag, kIncarnation};
+    delta.linear.value = "v";
+    delta.linear.claims = {{kIncarnation, seq, delta.linear.tag}};
+    steady_.on_copy(0, {0, stored("k"), delta.encode()});
+  }
+
+  const node::Words get_ = {"GET", "k"};
+  node::Options options_;
+  SteadyCluster steady_{disk_of_, broke_, names_, quorums_};
+};
+
+TEST_F(ASteadyCluster, RepairsTheQuorumOfAReadBeforeItAnswers) {
+  steady_.on_start(options_);
+  put(0, Table::kRecords, stored("k"), record("v"));
+  const SteadyCluster::Before before = steady_.on_request(get_, {});
+  answer_read(before, options_.hint_timeout);
+  EXPECT_TRUE(broken_.empty()) << "it has waited long enough";
+  answer_read(before, options_.hint_timeout / 2);
+  EXPECT_EQ(broken_.size(), 1u);
+  put(1, Table::kRecords, stored("k"), record("v"));
+  answer_read(before, options_.hint_timeout / 2);
+  EXPECT_EQ(broken_.size(), 1u) << "n3 was not in the quorum";
+}
+
+TEST_F(ASteadyCluster, NeedNotRepairForLongerThanARequestMayTake) {
+  options_.request_timeout = options_.hint_timeout / 3;
+  steady_.on_start(options_);
+  put(0, Table::kRecords, stored("k"), record("v"));
+  answer_read(steady_.on_request(get_, {}), options_.request_timeout);
+  EXPECT_TRUE(broken_.empty());
+}
+
+TEST_F(ASteadyCluster, GivesAllAttemptsOfAWriteOneTagUntilANodeRestarts) {
+  options_.mode = node::Mode::kLin;
+  steady_.on_start(options_);
+  send_attempt(1, 1);
+  send_attempt(2, 2);
+  send_attempt(1, 1);
+  EXPECT_TRUE(broken_.empty());
+  send_attempt(1, 3);
+  EXPECT_EQ(broken_.size(), 1u);
+  steady_.on_start(options_);
+  send_attempt(2, 4);
+  EXPECT_EQ(broken_.size(), 1u);
 }
 
 }  // namespace
