@@ -85,8 +85,7 @@ Result check_crashes(const CheckerInput& input) {
                                         : "no node was monitored for crashes";
   if (const int64_t broken = std::ranges::count_if(history.exits, breaks_rule);
       broken > 0 && broken == findings.count())
-    result.summary =
-        "no node crashed, but an assertion about the nodes' internal state failed (" + count(broken, "time") + ")";
+    result.summary = count(broken, "assertion") + " about the nodes' internal state failed";
   // The harness killed a node for exceeding a resource limit. The limit may be too low even for a correct store, so the
   // verdict is unknown, not invalid.
   if (over_limit != nullptr) {
@@ -95,9 +94,7 @@ Result check_crashes(const CheckerInput& input) {
                                   over_limit->report.substr(kPassedLimit.size()));
   }
   if (std::any_of(history.exits.begin(), history.exits.end(), passed_budget)) {
-    result.summary =
-        "the nodes kept working without end, as in a livelock, until the simulator's limit of events or memory stopped "
-        "the run";
+    result.summary = "livelock: the nodes stayed busy until the simulator's limit of events or memory stopped the run";
   }
   return result;
 }

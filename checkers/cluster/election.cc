@@ -88,7 +88,8 @@ class ElectionRules {
       const auto other =
           std::ranges::find_if(reads, [&](const Operation* each) { return leader_in(*each) != leader_in(first); });
       if (other == reads.end()) continue;
-      add("two leaders", fmt::format("Election Safety is violated: term {} has two leaders", term), {&first, *other});
+      add("two leaders", fmt::format("Term {} has two leaders, which violates Election Safety", term),
+          {&first, *other});
     }
   }
 
@@ -216,13 +217,11 @@ Result check_election(const CheckerInput& input) {
   result.conclude({"terms with a leader", rules.terms()});
   result.leave_out("whether terms had one leader, for answers after a node had lost its data",
                    rules.answers_after_a_loss());
-  result.summary =
-      fmt::format("nodes were asked {2} who leads; checked {0}, and {1} in which a majority had time to elect a leader",
-                  count(rules.terms(), "election term"), count(periods, "period"), count(rules.answers(), "time"));
+  result.summary = fmt::format("checked the leaders of {}, as reported in {}", count(rules.terms(), "election term"),
+                               count(rules.answers(), "answer"));
   if (rules.terms() == 0) result.doubt("let the run last until a leader is elected, before any node loses its data");
   rules.findings.move_into(result);
-  if (!result.witnesses.empty())
-    result.summary = fmt::format("found \"{}\"; {}", result.witnesses[0].anomaly, result.summary);
+  if (!result.witnesses.empty()) result.summary = fmt::format("{}; {}", result.witnesses[0].anomaly, result.summary);
   return result;
 }
 

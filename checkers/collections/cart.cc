@@ -33,10 +33,11 @@ std::string describe_read_of(std::string_view item, const Operation& read) {
   const auto entry = std::ranges::find_if(entries, [&](const Value& each) { return item_of(each).string() == item; });
   std::vector<std::string> tags;
   if (entry != entries.end()) for_each_tag(*entry, [&](std::string_view tag, int64_t) { tags.emplace_back(tag); });
-  return fmt::format("{}{}, which returned {}, {} \"{}\"{}", describe(read),
-                     read.node().empty() ? "" : " through " + read.node(), count(std::ssize(entries), "item"),
-                     entry == entries.end() ? "but not" : "including", item,
-                     tags.empty() ? "" : fmt::format(" (tag{} {})", tags.size() == 1 ? "" : "s", excerpt(join(tags))));
+  return fmt::format(
+      "{}{}, which returned {}, {} \"{}\"{}", describe(read), read.node().empty() ? "" : " through " + read.node(),
+      count(std::ssize(entries), "item"), entry == entries.end() ? "but not" : "including", item,
+      tags.empty() ? ""
+                   : fmt::format(" (from the addition{} tagged {})", tags.size() == 1 ? "" : "s", excerpt(join(tags))));
 }
 
 class CartChecker {
@@ -234,7 +235,7 @@ void CartChecker::check_lost(const CartHistory& cart, const Addition& addition) 
     const std::string hidden =
         cart.removals_of(addition.item) == 0
             ? fmt::format("no client removed {}", addition.item)
-            : fmt::format("no removal of {} covered this addition (tag {})", addition.item, addition.tag);
+            : fmt::format("no removal of {} had seen this addition, so none could remove it", addition.item);
     return make_witness(
         "lost addition", {&add, &read},
         fmt::format("Let A = {}, B = {}. A happened before B ({}), and {}. Yet {}.{}{}", describe_with_end(add),

@@ -55,7 +55,7 @@ static std::string argument_of(const Event& began) {
   if ((began.f == "add" || began.f == "remove") && item.is_string()) {
     std::vector<std::string> details;
     if (value["quantity"].is_int()) details.push_back("quantity " + to_json(value["quantity"]));
-    if (value["tag"].is_string()) details.push_back("tag " + value["tag"].string());
+    if (value["tag"].is_string()) details.push_back("unique tag " + value["tag"].string());
     return to_json(item) + (details.empty() ? "" : " (" + join(details) + ")");
   }
   if (began.f == "send" && value["key"].is_string() && !value["msg"].is_null())

@@ -41,7 +41,7 @@ std::string durability_summary(const DurabilityTally& tally) {
   if (!tally.losers.empty() && (*tally.losers.begin())->f() == "txn")
     summary += " (from " + count(static_cast<int64_t>(tally.losers.size()), "committed transaction") + ")";
   if (tally.lost_in_places > 0)
-    summary += fmt::format("; for {} of those, only some nodes lacked the write", tally.lost_in_places);
+    summary += fmt::format(" (on only some of the nodes in {} of those cases)", tally.lost_in_places);
   if (tally.lost_as_expected > 0) {
     summary = (tally.lost > 0 ? summary + "; another " : "") + lost_of(tally.lost_as_expected, tally.judged, "write") +
               ", which is allowed: this store does not promise that writes reach the replicas that were read";

@@ -10,7 +10,8 @@ std::string advice_for(const CheckerInput& input, const Result& result) {
   const std::vector<Operation>& all = input.operations.all();
   if (input.options.stopped()) return "run the check again without interrupting it";
   if (result.summary.find("would ignore the field") != std::string::npos)
-    return "say what that field is with --field ROLE=NAME, where ROLE is key, input, output, expected, new or outcome, "
+    return "the history has a field that was not recognised: give its role with --field ROLE=NAME, where ROLE is key, "
+           "input, output, expected, new or outcome, "
            "or leave it out with --ignore NAME";
   if (result.summary.find("must be written once") != std::string::npos)
     return "record a history in which no value is written to the same key twice";

@@ -96,14 +96,18 @@ void name_lost_disks(const CheckerInput& input, Result& result) {
   result.exemptions.push_back({left_out->count, 0, make_witness("unchecked write", {&*write}, why)});
 }
 
-// Beside "invalid", a summary that begins with lost_of()'s "no write was lost" would read as a contradiction.
+// Beside "invalid", a summary that begins with "no write was lost" or "nothing was checked" would read as a
+// contradiction.
 void put_bad_news_first(Result& result) {
-  constexpr std::string_view kEnd = " checked)";
-  const std::string& summary = result.summary;
-  const size_t rest = summary.find("; ");
-  if (result.verdict == Verdict::kInvalid && rest != std::string::npos && summary.starts_with("no ") &&
-      summary.substr(0, rest).ends_with(kEnd))
-    result.summary = summary.substr(rest + 2) + "; " + summary.substr(0, rest);
+  if (result.verdict != Verdict::kInvalid) return;
+  const size_t end = result.summary.find("; ");
+  const std::string first = result.summary.substr(0, end),
+                    rest = end == std::string::npos ? "" : result.summary.substr(end + 2);
+  if (first.starts_with("nothing was checked")) {
+    result.summary = rest.empty() ? "found " + count(result.violations, "violation") : rest;
+  } else if (!rest.empty() && first.starts_with("no ") && first.ends_with(" checked)")) {
+    result.summary = rest + "; " + first;
+  }
 }
 
 Judgement run_checkers(const CheckerInput& input) {

@@ -121,8 +121,7 @@ Result check_quorum_reads(const CheckerInput& input) {
     result.summary = "no read was answered during the workload";
   }
   if (tally.stale > 0) {
-    result.summary += fmt::format("; stale reads lagged by a median of {} and {} (worst: {}, {})",
-                                  count(versions["p50"].integer(), "version"), duration(Nanos(nanos["p50"].integer())),
+    result.summary += fmt::format("; stale reads were up to {} and {} behind",
                                   count(versions["max"].integer(), "version"), duration(Nanos(nanos["max"].integer())));
   }
   if (!quorums_known) result.summary += "; not checked, because N, R and W are unknown (pass --quorums N,R,W)";

@@ -150,7 +150,7 @@ void SiblingsChecker::check_lost(const RegisterHistory& history) {
           "lost write", {&operation, missed},
           fmt::format("Let A = {}, B = {}. A happened before B ({}), and {}. Yet {}.{}", describe_with_end(operation),
                       describe_with_end(*missed), before("A", operation, "B", *missed),
-                      write.children.empty() ? "no client overwrote A's value (no write had it in its causal context)"
+                      write.children.empty() ? "no later writer had read A's value, so it had to survive as a sibling"
                                              : "no acknowledged write overwrote A's value (some writes of unknown "
                                                "outcome tried to, but the final reads do not show their values either)",
                       everywhere, where_held(input_.history, operation.key(), write.value)));

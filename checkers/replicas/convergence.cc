@@ -231,7 +231,7 @@ Witness Convergence::differing_witness(const KeyCopies& key, const KeyAgreement&
     }
     explanation += fmt::format(
         "The {} ended at {}, and the harness compared the replicas at {}. By then the {} replicas of \"{}\" should "
-        "have been equal. This is what every node held, replica or not: {}.",
+        "have been equal. Instead, {}.",
         what_ended(input_), seconds(healed(stage)), seconds(stage.time), needed, key.key,
         who_holds_what(key, stage.dumps));
   } else {

@@ -106,7 +106,8 @@ Result compare_final_reads(const CheckerInput& input) {
                                     count(compared, "pair"));
   if (written == 0 && excused > 0) result.summary = "nothing was checked: lost disks could explain the loss of any key";
   if (differing.count() == 0) return result;
-  result.summary = fmt::format("{} of final reads through different nodes differ", count(differing.count(), "pair"));
+  result.summary = fmt::format("{} of final reads through different nodes differ{}", count(differing.count(), "pair"),
+                               differing.count() == 1 ? "s" : "");
   if (reads_are_judged || !input.starved()) {
     differing.move_into(result);
   } else {

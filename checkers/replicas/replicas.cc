@@ -257,9 +257,8 @@ std::string describe_version(const Value& version) {
     return fmt::format("{} x {} (tag {})", version["quantity"].integer(), item.string(), tag.string());
   }
   if (version["seq"].is_int()) {
-    return fmt::format(
-        "client session {0}'s share of the counter (added {1}, subtracted {2}, up to its update number {3})",
-        version["id"].string(), version["plus"].integer(), version["minus"].integer(), version["seq"].integer());
+    return fmt::format("client {0}'s updates up to number {3} (added {1}, subtracted {2})", version["id"].string(),
+                       version["plus"].integer(), version["minus"].integer(), version["seq"].integer());
   }
   if (!version["value"].is_null()) return to_json(version["value"]);
   return to_json(version);

@@ -184,8 +184,12 @@ std::string Account::summary() const {
     text = ": the history satisfies " + names_of(left);
   }
   // Without this, a history seems to fail a weak level and to pass a stronger one.
-  if (!found.empty() && text.find("strong-session-") != std::string::npos)
-    text += " (the prefix strong- adds real-time order to a level; strong-session- adds only each process's own order)";
+  if (!found.empty() && text.find("strong-") != std::string::npos) {
+    text +=
+        text.find("strong-session-") == std::string::npos
+            ? " (\"strong\" levels also respect real-time order)"
+            : " (\"strong\" levels also respect real-time order, \"strong-session\" levels only each client's order)";
+  }
   if (standing_.is_open(asked_)) {
     text += fmt::format("; whether {} holds is not known: {}", name_of(asked_),
                         cut_short_.empty() ? "this model is not checked directly, and the results for stronger and "

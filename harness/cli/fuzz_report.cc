@@ -175,8 +175,9 @@ CampaignProgress progress_on(Terminal& terminal) {
 
 void print_findings(Terminal& terminal, const CampaignState& state, const std::vector<std::string>& arguments) {
   if (!state.unknown_seeds.empty()) {
-    terminal.print_line(fmt::format("  {} of them ended as unknown, because a checker had nothing to check",
-                                    with_commas(state.unknown_seeds.size())));
+    terminal.print_line(
+        fmt::format("  {} of them ended as unknown: a checker had nothing to check, or no fault took effect",
+                    with_commas(state.unknown_seeds.size())));
     const auto is_named = [](const auto& each) { return each.second.is_mostly_untested(); };
     if (state.unknown_seeds.size() > state.seeds / 2 && std::ranges::none_of(state.evidence, is_named)) {
       terminal.print_line(

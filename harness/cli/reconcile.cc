@@ -302,7 +302,7 @@ std::string reconcile_footer() {
   harness fuzz reconcile
       Test the merge code of the built-in store.
   harness fuzz reconcile --reconciler "python3 counter.py" --histories 10000
-      Test every data type that this program supports.
+      Test your own merge function, with each data type that it declares.
   harness fuzz reconcile --kind cart --local --reconciler ./my-set
   harness fuzz reconcile --replay store/latest-reconcile/cart.json \
     --reconciler ./my-set
@@ -335,8 +335,8 @@ CarryOut add_reconcile(CLI::App& app) {
         if (words_of(command).empty()) throw CLI::ValidationError("the command is empty");
       });
   CLI::Option* local = app.add_flag("--local", f.local,
-                                    "base each update on the replica's current state, as most CRDT libraries do, and "
-                                    "not on the causal context of its client's last read");
+                                    "base each update on the replica's current state, as most CRDT libraries do, "
+                                    "instead of on what the client last read");
   // These flags cannot be combined with --replay, because a saved history contains their settings.
   const std::vector<CLI::Option*> of_a_search = {
       local,

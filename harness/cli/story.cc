@@ -26,7 +26,7 @@ constexpr const char* kStoryExamples = R"(Examples
   harness story store/latest --key cart:17 --item milk
       show all that happened to one item
   harness story --op 1204
-      follow the write of event 1204 of the history
+      show what happened to the write at index 1204 of the history
   harness story --html story.html
       also draw the story on an HTML page
 
@@ -85,8 +85,8 @@ tl::expected<Subject, std::string> subject_of(const StoryFlags& flags, const che
   if (subjects.empty()) {
     return tl::unexpected(fmt::format("{} with --key; {}",
                                       results["verdict"].string() == "invalid"
-                                          ? "this run's violation is not tied to a client's operation; harness check "
-                                            "shows it. For the story of a key, name one"
+                                          ? "there is no story, because the violation concerns a node and not an "
+                                            "operation: see it with harness check. To follow a key instead, name one"
                                           : "nothing went wrong with any key: name one",
                                       some_keys(operations)));
   }

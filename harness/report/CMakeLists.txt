@@ -8,6 +8,8 @@ target_sources(harness_lib PRIVATE
   story/counts.cc
   story/divergence.cc
   story/folding.cc
+  story/follower.cc
+  story/heirs.cc
   story/message_rows.cc
   story/messages.cc
   story/node_states.cc

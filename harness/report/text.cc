@@ -114,19 +114,6 @@ std::string where(const checkers::Witness& witness) {
   return fmt::format("{}", fmt::join(parts, " · "));
 }
 
-// Starts a line for each definition of "Conclusion. Let A = …, B = …. Argument", and one for the argument.
-std::string in_lines(std::string proof) {
-  size_t at = proof.find(". Let ");
-  if (at == std::string::npos) return proof;
-  proof[++at] = '\n';
-  for (; at + 6 < proof.size(); ++at) {
-    const bool ends = proof.compare(at, 2, ". ") == 0;
-    if (ends || (proof.compare(at, 2, ", ") == 0 && proof.compare(at + 3, 3, " = ") == 0)) proof[at + 1] = '\n';
-    if (ends) break;
-  }
-  return proof;
-}
-
 // One line for each checker that saw the same as the leading one. Their proofs are in the report and in results.json.
 void print_others(Terminal& terminal, const Finding& finding, const checkers::TestInfo& test) {
   if (!finding.others.empty()) terminal.print_line("\n  On the same keys or operations:");
@@ -134,7 +121,7 @@ void print_others(Terminal& terminal, const Finding& finding, const checkers::Te
     const checkers::Witness& witness = other->witnesses.front();
     const std::string line = fmt::format("The {} checker {} too ({}): {}.", shown_name(other->checker, test),
                                          other->verdict == Verdict::kInvalid ? "found a violation" : "saw an anomaly",
-                                         witness.anomaly, conclusion_of(witness));
+                                         shown_anomaly(witness.anomaly), conclusion_of(witness));
     terminal.print_line("     " + wrap(on_one_line(line), 5, terminal.width()));
   }
 }
@@ -151,7 +138,8 @@ void print_witnesses(Terminal& terminal, const checkers::Result& result, const s
   int number = 0;
   for (const checkers::Witness& witness : result.witnesses) {
     if (number == kShown) break;
-    const std::string anomaly = terminal.paint(invalid ? Colour::kRed : Colour::kYellow, witness.anomaly);
+    const std::string anomaly =
+        terminal.paint(invalid ? Colour::kRed : Colour::kYellow, shown_anomaly(witness.anomaly));
     terminal.print_line(fmt::format("\n  {}. {}", ++number, wrap(anomaly + "  " + where(witness), 5, width)));
     terminal.print_line("     " + wrap(in_lines(witness.explanation), 5, width));
   }

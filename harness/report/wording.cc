@@ -36,6 +36,35 @@ std::string shown_name(const std::string& checker, const checkers::TestInfo& tes
   return checker == "siblings" && !has_siblings ? "values" : checker;
 }
 
+std::string shown_anomaly(const std::string& anomaly) {
+  constexpr std::pair<std::string_view, std::string_view> kNames[] = {
+      {"returned item", "removed item came back"},
+      {"value replaced twice", "conflicting operations both succeeded"},
+      {"another answer", "wrong reply"},
+      {"update held aside", "update never reached the replicas"},
+      {"too few holders", "too few acknowledgements"},
+      {"failed write kept", "failed write took effect"},
+      {"failed send", "failed send took effect"},
+      {"no order", "not linearizable"},
+      {"changed by a power cycle", "changed by a restart"}};
+  for (const auto& [name, shown] : kNames) {
+    if (name == anomaly) return std::string(shown);
+  }
+  return anomaly;
+}
+
+std::string in_lines(std::string proof) {
+  const size_t start = proof.find(". Let ");
+  bool is_quoted = false;
+  for (size_t at = start; start != std::string::npos && at + 6 < proof.size(); ++at) {
+    if (proof[at] == '"' && proof[at - 1] != '\\') is_quoted = !is_quoted;
+    if (proof.compare(at, 3, "…") == 0) is_quoted = false;  // a truncated string has no closing quote
+    const bool ends = proof[at] == '.' || (proof[at] == ',' && proof.compare(at + 3, 3, " = ") == 0);
+    if (ends && !is_quoted && proof[at + 1] == ' ') proof[at + 1] = '\n';
+  }
+  return proof;
+}
+
 bool has_allowed_loss(const checkers::Result& result) {
   return std::any_of(std::begin(kKindsOfLoss), std::end(kKindsOfLoss),
                      [&result](const KindOfLoss& kind) { return allowed_count(result, kind) > 0; });

@@ -31,7 +31,10 @@ std::string rate_text(const RunSettings& settings) {
 namespace {
 
 std::string clients_text(const RunSettings& settings) {
-  return fmt::format("{}, {}, for {}{}", checkers::count(settings.concurrency, "client"), rate_text(settings),
+  const size_t listed = settings.schedule ? settings.schedule->operations.size() : 0;
+  const std::string load =
+      listed == 0 ? rate_text(settings) : checkers::count(static_cast<int64_t>(listed), "scheduled operation");
+  return fmt::format("{}, {}, for {}{}", checkers::count(settings.concurrency, "client"), load,
                      to_flag(settings.time_limit),
                      client_driven(settings) ? ", each operation sent directly to a replica of its key" : "");
 }

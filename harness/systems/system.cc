@@ -76,9 +76,10 @@ System::Description System::describe(const ClusterSettings& settings, DataType d
   std::string_view promise = kOrders[static_cast<size_t>(order_of(settings))];
   const bool transactions = is_transactional(data) || data == DataType::kBank;
   if (transactions && !settings.isolation.empty()) promise = settings.isolation;
-  return {{"cluster",
-           fmt::format("{}expected to guarantee {}; a killed node {} its data", settings.rules->describe(settings),
-                       promise, settings.survives_kill() ? "must keep" : "is allowed to lose")}};
+  return {{"cluster", fmt::format("{}expected to guarantee {}{}{}", settings.rules->describe(settings), promise,
+                                  promise.ends_with("serializable") ? " isolation" : "",
+                                  settings.survives_kill() ? ", and to keep data across crashes"
+                                                           : ", but not required to keep data across crashes")}};
 }
 
 void System::record(const ClusterSettings& /*settings*/, checkers::TestInfo& /*test*/) const {}

@@ -82,6 +82,34 @@ class Case(unittest.TestCase):
 
 
 class Short(Case):
+    def test_a_write_is_followed_through_the_one_that_rightly_replaced_it(self) -> None:
+        story = self.story(
+            "# workload=register nodes=1 replicas=1 read-quorum=1 write-quorum=1 lin bug=show-early sim-sync=300ms-300ms"
+            " concurrency=3 time-limit=5s seed=2\n"
+            "@4s p0 register.write x\n@4.05s p1 register.read x\n@4.1s p2 register.write x\n@4.2s kill n1\n"
+        )
+        self.assertIn("stores v2.1, which correctly supersedes v0.1", story)
+        self.assertIn("restarts without v2.1 (a successor of v0.1), which it had not synced to disk", story)
+
+    def test_a_story_tells_idle_anti_entropy_from_one_that_misses_a_key(self) -> None:
+        for bug, told in ("no-anti-entropy", "repaired no record of any key"), ("skip-range", "but missed this difference"):
+            writes = "".join(f"@0.5s p{key % 5} counter.add k{key} 1 via n1\n" for key in range(40))
+            header = f"# workload=counter nodes=3 strict no-hints bug={bug} time-limit=1s convergence-limit=5s seed=1\n"
+            self.assertIn(told, self.story(header + "@0s lose-messages WRITE n1>n3\n" + writes))
+
+    def test_a_lost_element_is_shown_between_its_neighbours(self) -> None:
+        steps = [("enqueue", 1), ("enqueue", 2), ("enqueue", 3), ("dequeue", 1), ("drain", [3])]
+        events = ({"process": 0, "type": kind, "f": f, "value": value} for f, value in steps for kind in ("invoke", "ok"))
+        (self.folder / "queue.jsonl").write_text("".join(json.dumps(each) + "\n" for each in events))
+        self.assertRegex(self.harness("story queue.jsonl"), "before it, 1, was dequeued.* after it, 3, was dequeued")
+
+    def test_an_invalid_row_never_says_that_nothing_was_checked(self) -> None:
+        self.story(
+            "# workload=set nodes=3 strict bug=persist-late time-limit=4s seed=1\n"
+            "@1s p0 set.add s a\n@2s p0 set.read s\n@3s p0 set.remove s a\n@3.1s kill n1 n2 n3\n"
+        )
+        self.assertIn("INVALID set 1 removed item came back", self.harness("check"))
+
     def test_every_proof_begins_with_its_conclusion_and_repeats_no_sentence(self) -> None:
         for history in (TESTS / "checkers/histories/bad").iterdir():
             checker = json.loads(history.read_text().partition("\n")[0])["checker"]
@@ -227,8 +255,8 @@ class Short(Case):
             "misdeliver-hints": "n3 handed a hint off to n1, which is not a replica",
             "reap-early": "n6 dropped the tombstone, and at .* back from n1 by hinted handoff; n1 had never stored the removal",
             "reuse-actor": '"dennis" without advancing its version vector.*the data of n2 was wiped',
-            "reuse-request-ids": r"no node had stored the write.*\(injected fault: n6 was killed",
-            "skip-range": "anti-entropy did not repair that in the last 30",
+            "reuse-request-ids": r"but no node stored it.*\(injected fault: n6 was killed",
+            "skip-range": "anti-entropy did not repair that in the 30",
         }
         for bug, cause in causes.items():
             story = self.story((TESTS / f"schedules/planted/{bug}.txt").read_text(), f"--sim --bug {bug}")

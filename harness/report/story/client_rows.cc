@@ -59,7 +59,7 @@ std::string finding_of(const Draft& draft, const Operation& read) {
   };
   return fmt::format("{}; {} {} missing{}", found, all_of(missing), missing.size() == 1 ? "is" : "are",
                      std::ranges::any_of(read.result().list(), is_same_item)
-                         ? " (the item is there, but only from other additions)"
+                         ? " (the read shows only other additions of that item)"
                          : "");
 }
 

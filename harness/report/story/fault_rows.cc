@@ -43,8 +43,8 @@ void note_circumstances(Draft& draft) {
   if (const Operation* read = draft.contradiction.read;
       read != nullptr && is_read(*read) && read->field("ahead").boolean())
     notes.emplace_back(
-        "The read was pipelined: it was sent before the previous request on its connection was answered, and must not "
-        "overtake that request.");
+        "The read was pipelined behind a write on the same connection. Such requests must run in order, so the read "
+        "counts as beginning when that write returned.");
   if (draft.contradiction.kind != Contradiction::Kind::kMissing) return;
   const Operation& write = *draft.contradiction.write;
   const auto power_cut = std::ranges::find_if(

@@ -39,6 +39,32 @@ std::string who_shows(const Operation& write, const std::vector<const Operation*
                      checkers::seconds(last_seen->end()), last_seen->node());
 }
 
+std::string fate_of_neighbours(const Operation& lost, const std::vector<const Operation*>& all) {
+  std::set<std::string> returned;
+  int64_t in_doubt = 0;
+  for (const Operation* each : all) {
+    if (each->f() == "enqueue" || each->failed()) continue;
+    in_doubt += !each->ok();
+    returned.insert(text_of(each->result()));
+    for (const checkers::Value& element : each->result().list()) returned.insert(text_of(element));
+  }
+  const Operation *before = nullptr, *after = nullptr;
+  for (const Operation* each : all) {
+    if (each->f() != "enqueue" || !each->ok()) continue;
+    if (each->invoked < lost.invoked) before = each;
+    if (each->invoked > lost.invoked && after == nullptr) after = each;
+  }
+  std::vector<std::string> sentences;
+  for (const Operation* each : {before, after}) {
+    if (each == nullptr) continue;
+    sentences.push_back(
+        fmt::format("The element enqueued just {} it, {}, {}.", each == before ? "before" : "after", name_of(*each),
+                    returned.contains(text_of(each->argument())) ? "was dequeued" : "was never dequeued either"));
+  }
+  if (in_doubt == 0) sentences.emplace_back("No dequeue timed out, so none can have removed the element unseen.");
+  return checkers::join(sentences, " ");
+}
+
 std::optional<Slip> slip_before(const Operation& last, const checkers::KeyOperations& all) {
   constexpr size_t kMaxIncrements = 8;
   std::vector<const Operation*> reads(all.operations.begin(), all.operations.end());

@@ -8,6 +8,7 @@
 #include "harness/report/story/phrases.h"
 #include "harness/report/story/story.h"
 #include "harness/report/terminal.h"
+#include "harness/report/wording.h"
 
 namespace harness {
 
@@ -33,7 +34,7 @@ Sign sign_of(Moment::Kind kind) {
 
 void print_story(Terminal& terminal, const Story& story) {
   constexpr int kIndent = 14;
-  const std::string anomaly = story.anomaly.empty() ? "" : " (" + story.anomaly + ")";
+  const std::string anomaly = story.anomaly.empty() ? "" : " (" + shown_anomaly(story.anomaly) + ")";
   if (!story.sentence.empty()) terminal.print_line(terminal.paint(Colour::kBold, wrap(story.sentence, 0)) + "\n");
   terminal.print_line(terminal.paint(Colour::kBold, on_one_line("The story of " + story.title + anomaly)));
   std::vector<std::string> replicas;

@@ -59,7 +59,7 @@ class NodeLog {
     for (auto& [place, copy] : copies_) by_hash_[{place.first, node::hash64(place.second)}] = &copy;
   }
 
-  tl::expected<void, std::string> read(std::string_view log, RoutingTables& tables) {
+  tl::expected<void, std::string> read(std::string_view log, RoutingTables& tables, int64_t& repairs) {
     while (const auto entry = ChangeLog::read(log)) {
       if (const auto* started = std::get_if<ChangeLog::Started>(&*entry)) {
         settle_start();
@@ -83,6 +83,7 @@ class NodeLog {
         if (changed->table == Table::kState) {
           tables.add(time(changed->at), changed->bytes);
         } else {
+          repairs += changed->cause == node::Cause::Kind::kSync;
           take(*changed);
         }
       }
@@ -186,10 +187,11 @@ tl::expected<Lives, std::string> read_lives(const std::filesystem::path& run, co
   std::vector<std::string> names;
   for (const auto& [node, path] : logs) names.push_back(node);
   RoutingTables tables;
+  int64_t repairs = 0;
   for (const auto& [node, path] : logs) {
     const auto log = read_file(path);
     if (!log) return tl::unexpected(log.error());
-    if (auto read = NodeLog(node, names, lives, zero + clock_offset(path)).read(*log, tables); !read) {
+    if (auto read = NodeLog(node, names, lives, zero + clock_offset(path)).read(*log, tables, repairs); !read) {
       return tl::unexpected(fmt::format("{}: {}", path.string(), read.error()));
     }
   }
@@ -197,6 +199,7 @@ tl::expected<Lives, std::string> read_lives(const std::filesystem::path& run, co
     std::stable_sort(life.changes.begin(), life.changes.end(),
                      [](const Change& a, const Change& b) { return a.time < b.time; });
     find_homes(tables, key, life);
+    life.repairs_of_all_keys = repairs;
   }
   return lives;
 }

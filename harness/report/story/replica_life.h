@@ -34,6 +34,7 @@ struct Homes {
 struct KeyLife {
   std::vector<Change> changes;  // in order of time
   std::vector<Homes> homes;
+  int64_t repairs_of_all_keys = 0;  // how many records anti-entropy changed in the run
 };
 
 std::vector<std::string> homes_at(const KeyLife& life, checkers::Nanos time);

@@ -64,9 +64,8 @@ void choose_rivals(Selection& s, const Subject& subject) {
   for (const auto& [write, having, lacking] : s.sides) {
     writes.push_back(write);
     if (logged) continue;  // the story follows the write through the logs
-    s.conclusions.push_back(fmt::format(
-        "The nodes still disagree at the end: for example, {} is visible in reads from {}, but not in reads from {}.",
-        whose(Trace(*write)), all_of(having), all_of(lacking)));
+    s.conclusions.push_back(fmt::format("At the end, {} is visible in reads from {}, but not in reads from {}.",
+                                        whose(Trace(*write)), all_of(having), all_of(lacking)));
   }
   if (subject.found != "stale replica") return choose_instead(s, writes);
   s.rivals.insert(writes.begin(), writes.end());  // here the cited write is one of the sides

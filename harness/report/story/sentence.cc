@@ -55,6 +55,7 @@ class Sentence {
         return wrong_sum(*read, write);
       case Contradiction::Kind::kDiverged: {
         const Rival& side = draft_.selection.sides.back();
+        if (draft_.selection.life == nullptr) return differing_reads(side, draft_.selection.sides.front());
         return fmt::format(
             "{}, but at the end of the run that {} was recorded only on {}, although all replicas should have it",
             outcome(*write), write->f() == "remove" ? "removal" : "write", all_of(side.having));
@@ -148,6 +149,16 @@ class Sentence {
     return observed(read) + ((*other)->returned < write.invoked ? ", an older value" : "");
   }
 
+  // Without logs, only reads show what the nodes hold.
+  std::string differing_reads(const Rival& side, const Rival& other) const {
+    std::string text =
+        fmt::format("{}, but at the end of the run only {} returned it", outcome(*side.write), all_of(side.having));
+    if (&other == &side || !value_written(*other.write)) return text;
+    const bool overlap = other.write->returned > side.write->invoked;
+    return fmt::format("{}, while {} returned {}, the value of {} write", text, all_of(other.having),
+                       name_of(*other.write), overlap ? "a concurrent" : "an earlier");
+  }
+
   std::string wrong_sum(const Operation& read, const Operation* missed) const {
     const auto origin = draft_.selection.wrong.find(&read);
     const std::string sum = origin == draft_.selection.wrong.end() ? "" : origin->second.sum;
@@ -182,7 +193,7 @@ class Sentence {
           return read.size() == 3 && read[1] == written[1] && std::ranges::count(read[2].list(), written[2]) > 0;
         };
         if (writer->failed() && written.size() == 3 && std::ranges::any_of(reader.result().list(), shows_it))
-          return " after reading a list that contains " + text_of(written[2]);
+          return text_of(written[2]);
       }
     }
     return "";
@@ -202,8 +213,10 @@ class Sentence {
       return fmt::format("process {}'s {}", process, text);
     if (operation.f() == "echo" && !operation.ok()) return fmt::format("process {}'s echo request {}", process, ended);
     if (operation.f() == "txn") {
+      if (const std::string element = operation.ok() ? failed_element_in(operation) : ""; !element.empty())
+        return "another transaction read a list that contains " + element;
       return fmt::format("process {}'s transaction {} {}", process, steps_of(operation, draft_.subject.key),
-                         operation.ok() ? "committed" + failed_element_in(operation) : ended);
+                         operation.ok() ? "committed" : ended);
     }
     const std::string name =
         operation.f() == "remove" ? item_of(operation) : set_off(name_of(operation), operation.argument());

@@ -61,8 +61,9 @@ void add_other_reads(Draft& draft) {
   const auto& [kind, read, write, earlier] = draft.contradiction;
   if (draft.selection.life != nullptr || (kind != Contradiction::Kind::kMissing && kind != Contradiction::Kind::kBack))
     return;
-  if (std::string text = who_shows(*write, draft.selection.reads); !text.empty())
-    draft.story.conclusions.push_back(std::move(text));
+  std::string text = write->f() == "enqueue" ? fate_of_neighbours(*write, draft.selection.all)
+                                             : who_shows(*write, draft.selection.reads);
+  if (!text.empty()) draft.story.conclusions.push_back(std::move(text));
 }
 
 void tidy(Story& story) {

@@ -53,7 +53,7 @@ std::string name_of(const Operation& write) {
   if (write.f() == "remove") return "removal of " + item;
   if (write.f() == "send" && value["key"].is_string() && !value["msg"].is_null())
     return fmt::format("message {} to log \"{}\"", text_of(value["msg"]), text_of(value["key"]));
-  if (value["quantity"].integer() < 0) return fmt::format("{} (quantity {})", item, value["quantity"].integer());
+  if (value["quantity"].integer() < 0) return fmt::format("{} x {} (a decrease)", value["quantity"].integer(), item);
   if (value["quantity"].is_int()) return fmt::format("{} x {}", value["quantity"].integer(), item);
   if (!item.empty()) return item;
   if (write.f() == "add" && value.is_int()) return fmt::format("{:+}", value.integer());

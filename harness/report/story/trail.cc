@@ -72,15 +72,21 @@ std::string reused_id(const Trail& trail) {
 }
 
 // How long anti-entropy had to bring a write to all replicas, as a clause that begins with ", and"; or "".
-std::string left_unrepaired(const Draft& draft, const Trail& trail) {
+std::string left_unrepaired(Draft& draft, const Trail& trail) {
   if (draft.contradiction.kind != Contradiction::Kind::kDiverged || !draft.history.test.anti_entropy) return "";
   checkers::Nanos calm = trail.trace.write().end();
   for (const FaultBand& band : draft.background.bands) {
     if (band.from->time < draft.selection.end) calm = std::max(calm, (band.to != nullptr ? band.to : band.from)->time);
   }
   if (calm >= draft.selection.end) return "";
-  return fmt::format(", and anti-entropy did not repair that in the last {}, when no fault was active",
-                     checkers::duration(draft.selection.end - calm));
+  const int64_t repairs = trail.life.repairs_of_all_keys;
+  conclude(draft, repairs == 0
+                      ? "anti-entropy repaired no record of any key in this run"
+                      : fmt::format("anti-entropy was running: it made {} in this run, but missed this difference",
+                                    checkers::count(repairs, "repair")));
+  return fmt::format(", and anti-entropy did not repair that in the {} after the {}",
+                     checkers::duration(draft.selection.end - calm),
+                     calm == trail.trace.write().end() ? "write" : "last fault had ended");
 }
 
 // A write that no log shows was thrown away at once, or was not yet stored when its nodes went down.
@@ -109,8 +115,8 @@ std::string never_stored(Draft& draft, const Trail& trail) {
                        all_of(write.acks()), the_write(trail), outage->node,
                        checkers::duration(outage->from->time - write.end()));
   }
-  return "no node had stored " + the_write(trail) +
-         (write.acks().empty() ? "" : ", although the reply said that " + all_of(write.acks()) + " had");
+  if (write.acks().empty()) return "no node had stored " + the_write(trail);
+  return fmt::format("{} acknowledged {}, but no node stored it", all_of(write.acks()), the_write(trail));
 }
 
 // Names last-write-wins if it took an addition away, which neither a restart nor a client can have done.

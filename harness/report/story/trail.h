@@ -36,6 +36,11 @@ inline bool holds(const Trail::Copies& copies, const std::string& node) {
   return copies.contains({node, ""}) && copies.at({node, ""}).held;
 }
 
+// These three are in follower.cc. The first adds the rows of the story's write with this number.
+Trail follow(Draft& draft, const checkers::Operation& write, const KeyLife& life, int number);
+std::string source_of(const Change& change);  // the node whose data it brought, or ""
+std::string route_of(const Change& change);   // how it came to its node: " from n2 by read repair"
+
 // Adds a conclusion on where the write was in the end. Returns the same as a clause for the story's sentence, or "" if
 // the logs show nothing that is wrong.
 std::string tell_fate(Draft& draft, const Trail& trail);

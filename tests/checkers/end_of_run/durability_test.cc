@@ -88,7 +88,7 @@ TEST(Durability, OneNodeThatIsBehindIsNamedUnlessTheHarnessWasStarved) {
   EXPECT_EQ(finding_of(s, "durability"), "stale replica");
   EXPECT_EQ(check(s.history, "durability").witnesses.at(0).replicas, std::vector<std::string>{"n3"});
   EXPECT_TRUE(
-      check(s.history, "durability").summary.ends_with("was lost; for 1 of those, only some nodes lacked the write"));
+      check(s.history, "durability").summary.ends_with("was lost (on only some of the nodes in 1 of those cases)"));
   s.history.lateness = std::chrono::seconds(2);
   EXPECT_EQ(finding_of(s, "durability"), "unknown");
 }

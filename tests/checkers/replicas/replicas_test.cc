@@ -165,7 +165,7 @@ TEST(Replicas, VersionsAreDescribedInTheWordsOfTheWorkload) {
   EXPECT_EQ(describe_version(register_version("a")), "\"a\"");
   EXPECT_EQ(describe_version(Value(Map{{"id", "s1:1"}, {"item", "milk"}, {"quantity", 2}})), "2 x milk (tag s1:1)");
   EXPECT_EQ(describe_version(Value(Map{{"id", "s1"}, {"seq", 7}, {"plus", 14}, {"minus", 2}})),
-            "client session s1's share of the counter (added 14, subtracted 2, up to its update number 7)");
+            "client s1's updates up to number 7 (added 14, subtracted 2)");
   EXPECT_EQ(describe_version(
                 Value(Map{{"id", "d"}, {"entries", List{addition("milk", 2, "s1:1"), addition("bread", 1, "s2:1")}}})),
             "{2 x milk (tag s1:1), 1 x bread (tag s2:1)}");

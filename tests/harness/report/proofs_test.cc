@@ -60,10 +60,13 @@ TEST(Proofs, EveryCheckerThatRejectsShowsTheLinesThatContradictEachOther) {
     ASSERT_EQ(judgement.verdict, checkers::Verdict::kInvalid);
     const std::string proof = printed(judgement, *history);
     for (const checkers::Witness& witness : judgement.results.at(0).witnesses) {
-      EXPECT_NE(proof.find(" by the " + shown_name(checker, history->test) + " checker: " + witness.anomaly),
+      EXPECT_NE(
+          proof.find(" by the " + shown_name(checker, history->test) + " checker: " + shown_anomaly(witness.anomaly)),
+          std::string::npos)
+          << proof;
+      EXPECT_NE(proof.find(witness.explanation.substr(0, std::min<size_t>(40, witness.explanation.find(". ")))),
                 std::string::npos)
           << proof;
-      EXPECT_NE(proof.find(witness.explanation.substr(0, 40)), std::string::npos) << proof;
       for (const int64_t index : witness.events) EXPECT_TRUE(shows_event(proof, index)) << index << "\n" << proof;
       // The evidence for a violation must cite operations or replicas.
       EXPECT_FALSE(witness.events.empty() && witness.replicas.empty());

@@ -4,6 +4,8 @@
 
 #include <sstream>
 
+#include "harness/report/wording.h"
+
 namespace harness {
 namespace {
 
@@ -40,6 +42,11 @@ checkers::Judgement lost_addition() {
       "Let A = the addition of milk, B = the final read. Then A happened before B, yet B does not show it.";
   result.witnesses = {witness};
   return {Verdict::kInvalid, {result}, {}};
+}
+
+TEST(AProof, HasALineForEachDefinitionAndSentenceButLeavesValuesWhole) {
+  EXPECT_EQ(in_lines(R"(It is lost. Let A = a write of "x. Y, C = z", B = a read. A came first. Yet B missed it.)"),
+            "It is lost.\nLet A = a write of \"x. Y, C = z\",\nB = a read.\nA came first.\nYet B missed it.");
 }
 
 TEST_F(TextTest, AnInvalidVerdictIsToldWithItsEvidenceAndItsProof) {
