@@ -13,7 +13,7 @@ void SteadyCluster::on_start(const node::Options& options) {
   is_linearizable_ |= options.mode == node::Mode::kLin;
   const bool waits =
       options.repair_first && options.rare_paths == 0 && !is_linearizable_;  // a rare path skips the wait
-  repair_wait_ = waits ? std::min({repair_wait_, options.hint_timeout, options.request_timeout}) : node::Duration(0);
+  repair_wait_ = waits ? std::min(repair_wait_, options.hint_timeout) : node::Duration(0);
 }
 
 SteadyCluster::Before SteadyCluster::on_request(const node::Words& request, node::Instant now) const {

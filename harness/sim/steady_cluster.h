@@ -2,7 +2,7 @@
 // of the start. They need not hold afterwards, so the checks end there.
 //
 //   Repair before reply   a read is answered only when the homes among its R answers hold each other's data, unless it
-//                         has waited for hint_timeout or request_timeout
+//                         has waited for hint_timeout
 //   One tag per write     all attempts of a linearizable write with an ID get the same tag
 #pragma once
 

@@ -222,14 +222,6 @@ TEST_F(ASteadyCluster, RepairsTheQuorumOfAReadBeforeItAnswers) {
   EXPECT_EQ(broken_.size(), 1u) << "n3 was not in the quorum";
 }
 
-TEST_F(ASteadyCluster, NeedNotRepairForLongerThanARequestMayTake) {
-  options_.request_timeout = options_.hint_timeout / 3;
-  steady_.on_start(options_);
-  put(0, Table::kRecords, stored("k"), record("v"));
-  answer_read(steady_.on_request(get_, {}), options_.request_timeout);
-  EXPECT_TRUE(broken_.empty());
-}
-
 TEST_F(ASteadyCluster, GivesAllAttemptsOfAWriteOneTagUntilANodeRestarts) {
   options_.mode = node::Mode::kLin;
   steady_.on_start(options_);
