@@ -103,13 +103,14 @@ void Recovery::on_pull(Turn& turn, NodeIndex from, const SyncPull& message) {
   const Slot first = message.next.size() < 2 ? 0 : slot_of_storage_key(message.next);
   auto theirs = message.digests.begin();
   bool all = true;
-  for (auto slot = std::lower_bound(shared.begin(), shared.end(), first);
-       all && slot != shared.end() && *slot <= message.until; ++slot) {
-    while (theirs != message.digests.end() && theirs->first < *slot) ++theirs;
-    const uint64_t digest = theirs != message.digests.end() && theirs->first == *slot ? theirs->second : 0;
-    if (tree.empty(*slot) || tree.digest(*slot) == digest) continue;
-    const bool goes_on = *slot == first && message.next.size() > 2;
-    all = tree.each_in_slot_from(goes_on ? message.next : storage_key(*slot, ""), take);
+  for (unsigned next = tree.next_filled(first); all && next < kSlots && next <= message.until;
+       next = tree.next_filled(next + 1)) {
+    const auto slot = static_cast<Slot>(next);
+    while (theirs != message.digests.end() && theirs->first < slot) ++theirs;
+    const uint64_t digest = theirs != message.digests.end() && theirs->first == slot ? theirs->second : 0;
+    if (tree.digest(slot) == digest || !std::ranges::binary_search(shared, slot)) continue;
+    const bool goes_on = slot == first && message.next.size() > 2;
+    all = tree.each_in_slot_from(goes_on ? message.next : storage_key(slot, ""), take);
   }
   if (all && message.until + 1 < kSlots) page.next = storage_key(static_cast<Slot>(message.until + 1), "");
   replica_.send(turn, from, {}, std::move(page));

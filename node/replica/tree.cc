@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <cassert>
 #include <utility>
 
 namespace node {
@@ -20,22 +21,23 @@ constexpr unsigned kWord = 64;
 }  // namespace
 
 Tree::Tree(size_t leaf_items)
-    : leaf_items_(leaf_items),
-      slots_(kSlots),
-      digests_(kSlots, 0),
-      changed_(kSlots, Instant{0}),
-      holds_(kSlots / kWord, 0),
-      is_news_(kSlots, false) {}
+    : leaf_items_(leaf_items), slots_(kSlots), holds_(kSlots / kWord, 0), is_news_(kSlots, false) {}
 Tree::~Tree() = default;
 
 Tree::Branch& Tree::branch_of(Slot slot) {
-  if (slots_[slot] == nullptr) slots_[slot] = std::make_unique<Branch>();
-  return *slots_[slot];
+  if (slots_[slot] == 0) {
+    slots_[slot] = static_cast<uint16_t>(roots_.size());
+    roots_.emplace_back();
+    digests_.emplace_back(0);
+    changed_.emplace_back(0);
+  }
+  return roots_[slots_[slot]];
 }
 
 void Tree::change(Slot slot, uint64_t digest, Instant now) {
-  digests_[slot] ^= digest;
-  changed_[slot] = now;
+  assert(slots_[slot] != 0 && "the shared root stays empty");
+  digests_[slots_[slot]] ^= digest;
+  changed_[slots_[slot]] = now;
   if (is_news_[slot]) return;
   is_news_[slot] = true;
   news_.push_back(slot);
@@ -70,35 +72,30 @@ size_t Tree::place_of(const std::vector<Kept>& items, const StoredKey& key) {
   return place;
 }
 
-const Tree::Branch* Tree::leaf_of(const StoredKey& key) const {
-  const Branch* branch = slots_[key.slot()].get();
-  if (branch == nullptr) return nullptr;
+const Tree::Branch& Tree::leaf_of(const StoredKey& key) const {
+  const Branch* branch = &root_of(key.slot());
   for (unsigned depth = 0; branch->children != nullptr; ++depth) branch = &(*branch->children)[nibble(key.hash, depth)];
-  return branch;
+  return *branch;
 }
 
 void Tree::prefetch(std::span<const StoredKey> keys) const {
+  for (const StoredKey& key : keys) prefetch_bytes(&root_of(key.slot()), sizeof(Branch));
   for (const StoredKey& key : keys) {
-    if (const Branch* root = slots_[key.slot()].get()) prefetch_bytes(root, sizeof(Branch));
+    const std::vector<Kept>& items = leaf_of(key).items;
+    prefetch_bytes(items.data(), items.size() * sizeof(Kept));
   }
   for (const StoredKey& key : keys) {
-    if (const Branch* leaf = leaf_of(key)) prefetch_bytes(leaf->items.data(), leaf->items.size() * sizeof(Kept));
-  }
-  for (const StoredKey& key : keys) {
-    const Branch* leaf = leaf_of(key);
-    if (leaf == nullptr) continue;
-    for (const Kept& kept : leaf->items) {
+    for (const Kept& kept : leaf_of(key).items) {
       if (kept.hash == key.hash) prefetch_bytes(kept.text.get(), size_t{kept.key_size} + kept.bytes_size);
     }
   }
 }
 
 std::optional<Tree::Item> Tree::find(const StoredKey& key) const {
-  const Branch* branch = leaf_of(key);
-  if (branch == nullptr) return std::nullopt;
-  const size_t place = place_of(branch->items, key);
-  if (place == branch->items.size() || !branch->items[place].is(key)) return std::nullopt;
-  return branch->items[place].item();
+  const std::vector<Kept>& items = leaf_of(key).items;
+  const size_t place = place_of(items, key);
+  if (place == items.size() || !items[place].is(key)) return std::nullopt;
+  return items[place].item();
 }
 
 void Tree::put(const StoredKey& key, std::string_view bytes, uint64_t digest, Instant now) {
@@ -168,8 +165,7 @@ void Tree::erase(const StoredKey& key, Instant now) {
 }
 
 const Tree::Branch& Tree::closest(const Region& region) const {
-  static const Branch kNothing;
-  const Branch* branch = slots_[region.slot] == nullptr ? &kNothing : slots_[region.slot].get();
+  const Branch* branch = &root_of(region.slot);
   for (unsigned depth = 0; depth < region.depth && branch->children != nullptr; ++depth) {
     branch = &(*branch->children)[nibble(region.prefix, depth)];
   }

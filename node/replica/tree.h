@@ -8,6 +8,7 @@
 
 #include <array>
 #include <cstdint>
+#include <deque>
 #include <memory>
 #include <optional>
 #include <span>
@@ -43,15 +44,15 @@ class Tree {
 
   size_t size() const { return size_; }
   size_t bytes() const { return bytes_; }  // total size of keys and values
-  uint64_t digest(Slot slot) const { return digests_[slot]; }
+  uint64_t digest(Slot slot) const { return digests_[slots_[slot]]; }
   // Counts how often an empty slot has received an item. A caller can compare two readings to see whether any slot has
   // become non-empty in between.
   uint64_t filled() const { return filled_; }
-  bool empty(Slot slot) const { return slots_[slot] == nullptr || slots_[slot]->count == 0; }
+  bool empty(Slot slot) const { return root_of(slot).count == 0; }
   // The first non-empty slot at or after `slot`, or kSlots if there is none.
   unsigned next_filled(unsigned slot) const;
   uint64_t digest(const Region& region) const;
-  Instant changed(Slot slot) const { return changed_[slot]; }  // the time of the slot's last change
+  Instant changed(Slot slot) const { return changed_[slots_[slot]]; }  // the time of the slot's last change
   // The slots that were changed since the last call, each once.
   std::vector<Slot> take_changed();
   size_t count(const Region& region) const;
@@ -109,7 +110,7 @@ class Tree {
   static unsigned nibble(uint64_t hash, unsigned depth) { return static_cast<unsigned>(hash >> (60 - 4 * depth)) & 15; }
   // The index of the key in `items`, or the index at which it would be inserted.
   static size_t place_of(const std::vector<Kept>& items, const StoredKey& key);
-  const Branch* leaf_of(const StoredKey& key) const;  // null if the key's slot never held an item
+  const Branch& leaf_of(const StoredKey& key) const;
   Branch& branch_of(Slot slot);
   void change(Slot slot, uint64_t digest, Instant now);
   void mark(Slot slot, bool holds);
@@ -132,10 +133,13 @@ class Tree {
   }
 
   size_t leaf_items_;
-  std::vector<std::unique_ptr<Branch>> slots_;  // the root of each slot's tree; null for a slot that never held an item
+  const Branch& root_of(Slot slot) const { return roots_[slots_[slot]]; }
+
+  std::vector<uint16_t> slots_;  // for each slot, the index of its root
+  std::deque<Branch> roots_{1};  // the first stays empty, and stands for all slots that never held an item
   // The root digest of each slot, stored contiguously because anti-entropy scans all of them.
-  std::vector<uint64_t> digests_;
-  std::vector<Instant> changed_;
+  std::vector<uint64_t> digests_{0};  // these two have an entry for each root
+  std::vector<Instant> changed_{Instant{0}};
   std::vector<uint64_t> holds_;  // a bit for each slot that holds something
   std::vector<Slot> news_;       // the slots changed since the last take_changed()
   std::vector<bool> is_news_;
