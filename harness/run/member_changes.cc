@@ -20,6 +20,7 @@ MemberChanges::MemberChanges(RunContext& run)
       tables_(run.loop, run.environment.connector, run.system, run.environment.hosts.hosts(), run.recorder,
               [this](const std::string& node) { return changing(node); }) {
   const std::vector<Host>& hosts = run.environment.hosts.hosts();
+  max_absent_ = std::ssize(hosts) - run.settings.cluster.replicas;
   for (auto i = static_cast<size_t>(run.settings.nodes); i < hosts.size(); ++i) {
     auto& commands = commands_[hosts[i].name];
     const Launch launch = run.system.launch(run.settings.cluster, hosts, i);
@@ -99,11 +100,17 @@ void MemberChanges::change(FaultEvent fault, const checkers::Value& more) {
 }
 
 // Returns true if the membership change `one` must wait.
-//   - A removal waits for all other changes, so that pending joins finish first and enough members remain.
+//   - A removal waits for all other changes, so that pending joins finish first and enough members remain. But a join
+//     may be waiting for a member that is down, so such a member is removed during joins if N others remain.
 //   - A leave waits for all removals, and for the same node's unfinished join.
 bool MemberChanges::must_wait(const FaultEvent& one) const {
   if (one.action == FaultEvent::Action::kJoin) return false;
-  if (one.action == FaultEvent::Action::kRemove) return !changing_.empty();
+  if (one.action == FaultEvent::Action::kRemove) {
+    const auto joins = [this](const std::string& node) { return !roster_.has(node) && !removed_.contains(node); };
+    const std::string& node = one.nodes.front();
+    const bool is_urgent = roster_.has(node) && faults_.is_away(node) && roster_.absent() < max_absent_;
+    return is_urgent ? !std::ranges::all_of(changing_, joins) : !changing_.empty();
+  }
   const auto dead = [this](const std::string& node) { return removed_.contains(node); };
   return changing_.contains(one.nodes.front()) || std::any_of(changing_.begin(), changing_.end(), dead);
 }

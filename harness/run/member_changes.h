@@ -49,6 +49,7 @@ class MemberChanges : public FaultHandler {
   Tables tables_;
   // For each node that may join: the processes to start, each with its command.
   std::map<std::string, std::vector<std::pair<std::string, std::vector<std::string>>>> commands_;
+  int64_t max_absent_ = 0;  // with more hosts outside the roster, fewer than N members would remain
   int under_way_ = 0;
   std::set<std::string> changing_;  // nodes that are joining, leaving or being removed
   std::set<std::string> removed_;

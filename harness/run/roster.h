@@ -18,6 +18,7 @@ class Roster {
     for (size_t i = hosts.size() - static_cast<size_t>(spares); i < hosts.size(); ++i) out_.insert(hosts[i].name);
   }
   bool has(const std::string& node) const { return out_.count(node) == 0; }
+  auto absent() const { return std::ssize(out_); }
   void enter(const std::string& node) { out_.erase(node); }
   void leave(const std::string& node) { out_.insert(node); }
 

@@ -38,8 +38,8 @@ class Scenario {
     for (const std::string& node : others) at(0, "lose-messages WRITE {}>{}", node, members[0]);
   }
   // Stops anti-entropy, background read repair, and the handover of records by their former homes.
-  void lose_repairs() {
-    for (const char* type : {"SYNC.GROUPS", "REPAIR", "STRAYS"}) at(0, "lose-messages {}", type);
+  void lose_repairs(double from = 0) {
+    for (const char* type : {"SYNC.GROUPS", "REPAIR", "STRAYS"}) at(from, "lose-messages {}", type);
   }
   void end_at(std::chrono::seconds time) {
     s_.time_limit = time;
@@ -185,6 +185,26 @@ void draw_reads_across_a_join(RunSettings& s, Random& random) {
   run.end_at(4s);
 }
 
+// A member dies and is removed while a join is held up, so one change of the ring both adds and takes away owners.
+void draw_removal_during_a_join(RunSettings& s, Random& random) {
+  draw_brief_run(s, {"counter"}, {{"membership", 100}, {"kill", 100}}, random);
+  s.cluster.set_mode(Mode::kStrict);
+  s.cluster.replicas = s.cluster.write_quorum = 2;
+  s.cluster.read_quorum = 1;
+  Scenario run(s, random);
+  run.lose_repairs();
+  run.for_each_key(0, 0.5, "counter.add counter:{} 1", run.members);
+  run.at(0.9, "hold-messages FETCH");
+  run.at(1, "join n{}", s.nodes + 1);
+  run.at(1.5, "kill {}", run.members[0]);
+  run.at(1.6, "remove {}", run.members[0]);
+  run.at(4, "pass-messages");
+  run.lose_repairs(4);
+  for (const double from : {4, 5, 6}) run.for_each_key(from, from + 1, "counter.read counter:{}", run.others);
+  run.at(7, "pass-messages");
+  run.end_at(7s);
+}
+
 // The first attempts of linearizable writes stop halfway, or arrive after the next writes of their clients.
 void draw_late_attempts(RunSettings& s, Random& random) {
   draw_brief_run(s, {"register"}, {{"messages", 100}}, random);
@@ -249,7 +269,7 @@ struct Focus {
 constexpr Focus kFocuses[] = {{draw_one_way_cut, 2},         {draw_linearizable_writes, 15}, {draw_hints_alone, 15},
                               {draw_anti_entropy_alone, 3},  {draw_transfers_alone, 12},     {draw_pipelines, 3},
                               {draw_reads_across_a_join, 3}, {draw_refused_hints, 2},        {draw_late_hints, 2},
-                              {draw_late_attempts, 3}};
+                              {draw_late_attempts, 3},       {draw_removal_during_a_join, 3}};
 
 // Null for the share of seeds that the table leaves.
 const Focus* any_focus(Random& random) {
@@ -266,6 +286,9 @@ const Focus* any_focus(Random& random) {
 void focus_some_seeds(RunSettings& s, const SwarmFrame& frame, const System& system, Random& random) {
   const bool is_free = frame.workload.empty() && !frame.mode && !frame.time_limit && frame.flags.empty() &&
                        frame.plugin_file.empty() && !frame.require_availability;
+  // A small ring is as good for most bugs, and a change of members costs far less on it.
+  if (std::string& ring = s.cluster.dynamo.ring; is_free && s.cluster.seed % 8 != 0)
+    ring = ring.starts_with("equal") ? "equal:32" : fmt::format("tokens:{}", 1 << s.cluster.seed % 5);
   RunSettings focused = s;
   if (random.chance(15)) {
     draw_slow_changes(focused, random);
