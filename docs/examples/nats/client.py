@@ -16,6 +16,7 @@ import json
 import os
 import socket
 import sys
+import time
 
 TYPE_CHECKING = False  # a search starts this program thousands of times, so it imports little
 if TYPE_CHECKING:
@@ -104,10 +105,20 @@ def serve() -> None:
         print(json.dumps(outcome), flush=True)
 
 
-if through := option("--create-stream", ""):
+def create_stream(address: str) -> str | None:
+    """Returns an error. It retries while the servers elect a leader, which costs less than being started again and again."""
     stream = {"name": STREAM, "subjects": [f"{STREAM}.>"], "num_replicas": 3, "storage": "file", "allow_direct": True}
-    created = Connection(through).request(f"$JS.API.STREAM.CREATE.{STREAM}", json.dumps(stream))
-    sys.exit(created.get("error", {}).get("description"))
+    connection = Connection(address)
+    for _ in range(20):
+        answer = connection.request(f"$JS.API.STREAM.CREATE.{STREAM}", json.dumps(stream))
+        if "error" not in answer:
+            return None
+        time.sleep(0.25)
+    return str(answer["error"]["description"])
+
+
+if through := option("--create-stream", ""):
+    sys.exit(create_stream(through))
 elif through := option("--is-leader", ""):
     node, name = Connection(through), option("--name", "")
     leader = leader_of(node)
