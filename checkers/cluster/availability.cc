@@ -183,9 +183,8 @@ int64_t judge_probes(const CheckerInput& input, Findings& findings) {
       witness.events = {event->index};
       witness.replicas = {probe["node"].string()};
       witness.explanation = fmt::format(
-          "A node refuses requests at the end of the run. After the final reads, {} was sent {} requests to "
-          "write and read some keys, with "
-          "retries. It answered {} of them. The first failure was: {}",
+          "Node {0} does not serve requests at the end of the run, after all faults have ended. It answered {2} of {1} "
+          "reads and writes. The first error was \"{3}\".",
           probe["node"].string(), probe["asked"].integer(), probe["answered"].integer(), probe["error"].string());
       return witness;
     });

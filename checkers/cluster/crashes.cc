@@ -9,6 +9,7 @@
 #include "checkers/common/over_budget.h"
 #include "checkers/explain.h"
 #include "checkers/input.h"
+#include "checkers/replicas/checks.h"
 
 namespace checkers {
 namespace {
@@ -33,7 +34,7 @@ std::string explained(const NodeExit& exit) {
     const std::string what = exit.report.substr(std::string_view(NodeExit::kBrokenRule).size());
     if (passed_budget(exit))
       return fmt::format("The simulation was stopped for exceeding its budget of {}.", what.substr(kOverBudget.size()));
-    return fmt::format("An assertion about the nodes' internal state failed: {}.", what);
+    return fmt::format("An internal assertion failed: {}.", what);
   }
   const std::string how = exit.signal != 0 ? fmt::format("was killed by signal {}", exit.signal)
                                            : fmt::format("exited with code {}", exit.code);
@@ -68,7 +69,7 @@ Result check_crashes(const CheckerInput& input) {
       Witness witness;
       witness.anomaly = anomaly_of(exit);
       witness.replicas = {exit.node};
-      witness.explanation = explained(exit);
+      witness.explanation = explained(exit) + (breaks_rule(exit) ? differing_epochs(input) : "");
       return witness;
     });
   }

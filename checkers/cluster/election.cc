@@ -217,11 +217,12 @@ Result check_election(const CheckerInput& input) {
   result.conclude({"terms with a leader", rules.terms()});
   result.leave_out("whether terms had one leader, for answers after a node had lost its data",
                    rules.answers_after_a_loss());
-  result.summary = fmt::format("checked the leaders of {}, as reported in {}", count(rules.terms(), "election term"),
-                               count(rules.answers(), "answer"));
+  result.summary = fmt::format("checked {} about who leads, covering {}", count(rules.answers(), "answer"),
+                               count(rules.terms(), "election term"));
   if (rules.terms() == 0) result.doubt("let the run last until a leader is elected, before any node loses its data");
   rules.findings.move_into(result);
-  if (!result.witnesses.empty()) result.summary = fmt::format("{}; {}", result.witnesses[0].anomaly, result.summary);
+  if (!result.witnesses.empty())
+    result.summary = fmt::format("violation found ({}); {}", result.witnesses[0].anomaly, result.summary);
   return result;
 }
 

@@ -41,14 +41,14 @@ Result check_messages(const CheckerInput& input) {
       {"operations", operations}, {"messages between servers", servers}, {"messages of clients", clients}};
   result.details.set("servers_msgs_per_op", per_operation);
   result.details.set("all_msgs_per_op", static_cast<double>(servers + clients) / static_cast<double>(operations));
-  result.summary = fmt::format("{:.2f} messages between servers per operation", per_operation);
+  result.summary = fmt::format("the servers sent each other {:.2f} messages per client operation", per_operation);
   const bool sampled = std::any_of(
       all.begin(), all.end(), [](const Operation& each) { return each.f() == "read" && each.ok() && !each.final(); });
   const Value stable =
       input.history.test.workload == "set" && sampled ? check_set_full(input).details["stable_after_ns"] : Value();
   if (!stable.is_null()) {
     result.details.set("stable_latencies_ns", stable);
-    result.summary += fmt::format("; time until every read shows a new element (stable latency): median {}, max {}",
+    result.summary += fmt::format("; time until a new element is visible to all reads: median {}, max {}",
                                   duration(Nanos(stable["p50"].integer())), duration(Nanos(stable["max"].integer())));
   }
 

@@ -66,7 +66,7 @@ Result check_stats(const CheckerInput& input) {
   std::string never;
   for (auto& [f, counts] : by_f) {
     if (counts.ok == 0) {
-      never += fmt::format("no {0} succeeded, so the operation \"{0}\" was not tested; ", f);
+      never += fmt::format("no {0} succeeded, so that kind of operation was not tested; ", f);
       if (asked && ok > 0 && all_seen)
         findings.add([&input, &name = f, &seen = counts] {
           const Operation& first = input.sweep.at(seen.first);

@@ -26,18 +26,17 @@ std::string with_quantity(std::string_view item, int64_t quantity) {
   return quantity < 0 ? fmt::format("{} (quantity {})", item, quantity) : fmt::format("{} x {}", quantity, item);
 }
 
+bool has_item(const Operation& read, std::string_view item) {
+  return std::ranges::any_of(read.result().list(), [&](const Value& each) { return item_of(each).string() == item; });
+}
+
 // Like describe_with_end(), but gives only what `read` returned about `item`.
 std::string describe_read_of(std::string_view item, const Operation& read) {
   const List& entries = read.result().list();
   if (entries.empty()) return describe_with_end(read);
-  const auto entry = std::ranges::find_if(entries, [&](const Value& each) { return item_of(each).string() == item; });
-  std::vector<std::string> tags;
-  if (entry != entries.end()) for_each_tag(*entry, [&](std::string_view tag, int64_t) { tags.emplace_back(tag); });
-  return fmt::format(
-      "{}{}, which returned {}, {} \"{}\"{}", describe(read), read.node().empty() ? "" : " through " + read.node(),
-      count(std::ssize(entries), "item"), entry == entries.end() ? "but not" : "including", item,
-      tags.empty() ? ""
-                   : fmt::format(" (from the addition{} tagged {})", tags.size() == 1 ? "" : "s", excerpt(join(tags))));
+  return fmt::format("{}{}, which returned {}, {} \"{}\"", describe(read),
+                     read.node().empty() ? "" : " through " + read.node(), count(std::ssize(entries), "item"),
+                     has_item(read, item) ? "including" : "but not", item);
 }
 
 class CartChecker {
@@ -228,19 +227,20 @@ void CartChecker::check_lost(const CartHistory& cart, const Addition& addition) 
   name(lost_names_, addition);
   if (cause) return exemptions_.add("lost addition", add, read, *cause);
   violations_.add([&] {
-    const std::string everywhere =
-        without.size() == finals_.size()
-            ? "neither B nor any other final read shows A's addition"
-            : fmt::format("the final reads through {} do not show A's addition", join(without));
+    std::string everywhere = without.size() == finals_.size()
+                                 ? "neither B nor any other final read shows A's addition"
+                                 : fmt::format("the final reads through {} do not show A's addition", join(without));
+    if (has_item(read, addition.item))
+      everywhere += fmt::format(": the {} in B has only the tags of other additions", addition.item);
     const std::string hidden =
         cart.removals_of(addition.item) == 0
             ? fmt::format("no client removed {}", addition.item)
-            : fmt::format("no removal of {} had seen this addition, so none could remove it", addition.item);
+            : fmt::format("no client that removed {} had seen A, so A must survive", addition.item);
     return make_witness(
         "lost addition", {&add, &read},
-        fmt::format("Let A = {}, B = {}. A happened before B ({}), and {}. Yet {}.{}{}", describe_with_end(add),
-                    describe_read_of(addition.item, read), before("A", add, "B", read), hidden, everywhere,
-                    merges_.no_cause_of_loss(add, read), where_held(input_.history, add.key(), addition.tag)));
+        fmt::format("Let A = {}, B = {}. A returned before B began, and {}. Yet {}.{}{}", describe_with_end(add),
+                    describe_read_of(addition.item, read), hidden, everywhere, merges_.no_cause_of_loss(add, read),
+                    where_held(input_.history, add.key(), addition.tag)));
   });
 }
 
@@ -260,11 +260,10 @@ void CartChecker::check_returned(const Addition& addition) {
   violations_.add([&] {
     return make_witness(
         "returned item", {&add, &removal, &read},
-        fmt::format("Let A = {}, B = {}, C = {}. B removed A's tag {}, and happened before C ({}). Yet C still shows "
+        fmt::format("Let A = {}, B = {}, C = {}. B removed A's tag {}, and returned before C began. Yet C still shows "
                     "the tag {}.{}",
                     describe_with_end(add), describe_with_end(removal), describe_read_of(addition.item, read),
-                    addition.tag, before("B", removal, "C", read), addition.tag,
-                    merges_.no_cause_of_return(add, read)));
+                    addition.tag, addition.tag, merges_.no_cause_of_return(add, read)));
   });
 }
 
@@ -311,11 +310,12 @@ void CartChecker::check_removed_members(const KeyOperations& key) {
       const bool by_same_node = !input_.promises.strict && lag_.behind(add, remove);
       return make_witness(
           "lost removal", {&add, &remove, &read},
-          fmt::format("Let A = {}, B = {}, C = {}. Every addition of {} (A is the last) was acknowledged{} before B "
-                      "began, so B had to remove it. B happened before C ({}). Yet C still shows {}.{}",
+          fmt::format("Let A = {}, B = {}, C = {}. A was the last addition of {}. Before B began, {} had acknowledged "
+                      "A and all earlier additions, so B had to remove the element. B returned before C began. Yet C "
+                      "still shows {}.{}",
                       describe_with_end(add), describe_with_end(remove), describe_read_of(entry.first, read),
-                      entry.first, by_same_node ? " by " + remove.node() + " (which also served B)" : "",
-                      before("B", remove, "C", read), entry.first, merges_.no_cause_of_return(add, read)));
+                      entry.first, by_same_node ? fmt::format("B's node ({})", remove.node()) : "the store",
+                      entry.first, merges_.no_cause_of_return(add, read)));
     });
   }
 }

@@ -30,7 +30,7 @@ Result check_echo(const CheckerInput& input) {
   result.evidence = {{"messages sent", sent}, {"messages answered", answered}};
   result.conclude({"answers", answered});
   result.summary = answered == 0 ? "no message was answered"
-                                 : fmt::format("{} answered, {} of them with a different message",
+                                 : fmt::format("{} answered, {} of the replies differed from the request",
                                                count(answered, "message"), findings.count());
   findings.move_into(result);
   return result;

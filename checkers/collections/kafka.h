@@ -10,9 +10,8 @@ namespace checkers {
 struct CheckerInput;
 
 inline constexpr std::string_view kKafkaPromise =
-    "each message has exactly one offset, and no two messages share one; polls neither skip nor repeat offsets, except "
-    "after a "
-    "node was killed";
+    "each message has one unique offset. Successive polls neither skip nor repeat offsets, but a consumer may resume "
+    "at another offset after a node was killed";
 
 Result check_kafka(const CheckerInput& input);
 

@@ -197,7 +197,7 @@ class WholeLogJudge {
       if (std::find(nodes.begin(), nodes.end(), read->node()) == nodes.end()) nodes.push_back(read->node());
     }
     const std::string where = everywhere ? "No other final read shows it either"
-                                         : fmt::format("That record is missing only at {}", join(nodes));
+                                         : fmt::format("Only reads through {} miss that record", join(nodes));
     Witness witness = miss_witness(everywhere ? "lost record" : "stale replica", first, *first.missed_by.front(),
                                    fmt::format(". {}. {}", where, extent_of(records)));
     if (!everywhere) witness.replicas = nodes;
@@ -248,9 +248,11 @@ std::string log_summary(const LogTally& tally) {
       tally.judged > 0          ? lost_of(tally.lost, tally.judged, "record")
       : tally.acknowledged == 0 ? "no append was acknowledged"
                                 : "nothing was checked: no acknowledged record could be compared with a final read"};
-  if (tally.on_some_nodes > 0)
+  if (tally.on_some_nodes > 0) {
+    if (tally.lost == 0) parts.clear();
     parts.push_back(
         fmt::format("{} missing on some nodes but present on others", count(tally.on_some_nodes, "record")));
+  }
   for (const auto& [anomaly, times] : tally.anomalies)
     parts.push_back(fmt::format("{} ({})", meaning_of(anomaly), count(times, "time")));
   if (tally.stale_reads > 0)

@@ -285,16 +285,13 @@ void GrowingSets::report(const NotStrong& found) {
     switch (found.reason) {
       case NotStrong::Reason::kMissesKnown:
         return make_witness("stale read", {&add, &read},
-                            fmt::format("Let A = {}, B = {}. A happened before B, because {}; yet B does not show {}.",
-                                        describe_with_end(add), describe_with_end(read), before("A", add, "B", read),
-                                        named(found.element)));
+                            fmt::format("Let A = {}, B = {}. A returned before B began; yet B does not show {}.",
+                                        describe_with_end(add), describe_with_end(read), named(found.element)));
       case NotStrong::Reason::kGoesBack: {
         const Operation& shows = *reads_[found.other];
         return make_witness("stale read", {&shows, &read},
-                            fmt::format("Let A = {}, B = {}. A happened before B, because {}; A shows {}, yet B does "
-                                        "not.",
-                                        describe_with_end(shows), describe_with_end(read),
-                                        before("A", shows, "B", read), named(found.element)));
+                            fmt::format("Let A = {}, B = {}. A returned before B began; A shows {}, yet B does not.",
+                                        describe_with_end(shows), describe_with_end(read), named(found.element)));
       }
       case NotStrong::Reason::kIncomparable: {
         const Operation& other = *reads_[found.other];
@@ -309,11 +306,11 @@ void GrowingSets::report(const NotStrong& found) {
         break;
     }
     const Operation& later = *elements_[found.other_element].add;
-    return make_witness("additions out of order", {&add, &later, &read},
-                        fmt::format("Let A = {}, B = {}, C = {}. A happened before B, because {}; yet C shows B's {} "
-                                    "and not A's {}.",
-                                    describe_with_end(add), describe_with_end(later), describe_with_end(read),
-                                    before("A", add, "B", later), named(found.other_element), named(found.element)));
+    return make_witness(
+        "additions out of order", {&add, &later, &read},
+        fmt::format("Let A = {}, B = {}, C = {}. A returned before B began; yet C shows B's {} and not A's {}.",
+                    describe_with_end(add), describe_with_end(later), describe_with_end(read),
+                    named(found.other_element), named(found.element)));
   });
 }
 

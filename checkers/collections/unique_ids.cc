@@ -64,10 +64,11 @@ Result check_unique_ids(const CheckerInput& input) {
   // One id cannot be a duplicate. Imported histories keep the verdict that Jepsen gives them.
   result.conclude({"ids", acknowledged == 1 && !input.history.test.workload.empty() ? 0 : acknowledged});
   result.leave_out("ids that were generated again after nodes had lost their data", excused);
-  result.summary = acknowledged == 0           ? "no id was generated"
-                   : duplicates + excused == 0 ? fmt::format("{} generated, all different", count(acknowledged, "id"))
-                                               : fmt::format("{} generated, {} of them more than once",
-                                                             count(acknowledged, "id"), duplicates + excused);
+  result.summary = acknowledged == 0 ? "no id was generated"
+                   : duplicates + excused == 0
+                       ? fmt::format("{} generated, all different", count(acknowledged, "id"))
+                       : fmt::format("{} generated; {} occurred more than once", count(acknowledged, "id"),
+                                     count(duplicates + excused, "value"));
   if (findings.count() > duplicates) result.summary += fmt::format("; {} of them nil", findings.count() - duplicates);
   result.leave_out("uniqueness, because only one id was generated", acknowledged == 1);
   findings.move_into(result);

@@ -15,7 +15,8 @@ constexpr struct {
   std::string_view anomalies;  // separated by |
   std::string_view sentence;   // {} is the key
 } kConclusions[] = {
-    {"lost addition|lost element", "An element that was added to {} is lost."},
+    {"lost addition", "An add operation on {} was lost."},
+    {"lost element", "An element that was added to {} is lost."},
     {"lost write", "An acknowledged write to {} is lost."},
     {"lost record|lost message", "An entry of {} is lost."},
     {"lost transaction", "A committed write to {} is lost."},

@@ -70,9 +70,12 @@ static std::string argument_of(const Event& began) {
 std::string describe(const Operation& operation) {
   const Event& began = *operation.invocation;
   const bool by_owner = began.f == "acquire" || began.f == "release";
-  std::string what =
-      began.value.is_null() ? "" : fmt::format(" {} {}", by_owner ? "as owner" : "of", excerpt(argument_of(began)));
+  std::string what = began.value.is_null()
+                         ? ""
+                         : fmt::format(" {} {}", by_owner ? "with owner id" : "of", excerpt(argument_of(began)));
+  if (began.f == "read" && !began.value.is_list() && !began.value.is_map()) what.clear();  // a copy of its result
   if (began.f == "write" && began.value.is_null()) what = " of null";
+  if (began.f == "txn" && !began.value.is_null()) what = " " + excerpt(to_json(began.value));
   if (began.f == "echo" || began.f == "generate") what = " request";
   if (const List& pair = began.value.list(); began.f == "cas" && pair.size() == 2)
     what = fmt::format(" from {} to {}", excerpt(to_json(pair[0])), excerpt(to_json(pair[1])));
@@ -85,7 +88,7 @@ std::string describe(const Operation& operation) {
     if (timed) when += fmt::format(", {} to {}", seconds(began.time), seconds(operation.completion->time));
   }
   if (began.f == "assign") what += ", which fetches the committed offsets";
-  if (began.key.empty() || began.f == "echo") {
+  if (began.key.empty() || began.f == "echo" || began.f == "generate") {
     return fmt::format("process {}'s {}{}{} ({})", began.process, operation.final() ? "final " : "", began.f, what,
                        when);
   }
@@ -135,7 +138,7 @@ std::string describe_with_end(const Operation& operation) {
   if (operation.failed()) return text + ", which failed";
   if (!operation.ok()) return text + ", whose outcome is unknown";
   const std::vector<std::string> acks = operation.acks();
-  return text + (acks.empty() ? ", acknowledged" : fmt::format(", acknowledged by {}", join(acks)));
+  return text + (acks.empty() ? ", which succeeded" : fmt::format(", acknowledged by {}", join(acks)));
 }
 
 std::string before(std::string_view a, const Operation& first, std::string_view b, const Operation& second) {

@@ -27,7 +27,7 @@ constexpr struct {
      "whether final reads agree: they differed in {0}, but a write of unknown outcome may have taken effect between "
      "them"},
     {"exits and error reports caused", "node failure",
-     "whether nodes keep running on a failing or damaged disk: {0} ignored for that reason"},
+     "whether nodes keep running when their disks fail: {0} of that kind did not count as crashes"},
     {"missing elements on nodes", "enqueued element",
      "whether the store lost {0}: never dequeued, but perhaps still on a node that was not drained"},
     {"missing elements that unanswered", "enqueued element",
@@ -37,7 +37,8 @@ constexpr struct {
     {"transfers of unknown outcome", "transfer",
      "whether {0} of unknown outcome took effect, and so masked the loss of another"},
     {"nodes that answered no final read", "", "the final data of {1}"},
-    {"whether failed cas", "compare-and-set operation", "whether the store was right to reject {0}"},
+    {"whether failed cas", "compare-and-set operation",
+     "{0} that failed: the checkers assume that they had no effect, and do not verify that they had to fail"},
     {"whether restarted nodes", "", "whether nodes accept writes after their restart"},
     {"whether ", "", "{1}"},
     {"the order of ", "", "{1}"},
@@ -57,7 +58,9 @@ std::string describe_left_out(const std::string& name, int64_t number) {
 
 std::string describe_exempted(const std::string& anomaly, int64_t number) {
   if (anomaly == "returned item") return count(number, "removed item") + " came back";
-  if (anomaly == "unchecked write") return count(number, "write") + " not checked for loss";
+  if (anomaly == "unchecked write")
+    return count(number, "write") +
+           " exempt from the durability check, because more nodes lost their data than the store tolerates";
   return count(number, anomaly);
 }
 

@@ -164,7 +164,7 @@ std::string LostDisks::describe(const Operation& write) const {
     words.push_back(fmt::format("{} at {}", node, seconds(time)));
     if (excuse(write, time)) break;
   }
-  return join(words);
+  return join(words, " and ");
 }
 
 std::vector<const Operation*> LostDisks::while_kept(const KeyOperations& key) const {

@@ -109,7 +109,7 @@ std::vector<std::string> allowed(const Judgement& judgement) {
       if (std::ranges::count(kinds, witness.anomaly) > 0) continue;
       kinds.push_back(witness.anomaly);
       const std::string some = assumed > 0 && assumed < number
-                                   ? fmt::format(" (for {} of them the cause is assumed, not observed)", assumed)
+                                   ? fmt::format(" ({} of them with no visible cause, such as a fault)", assumed)
                                    : "";
       lines.push_back(fmt::format("{}{}{} {}", describe_exempted(witness.anomaly, number), some,
                                   number == 1 ? ":" : "; for example,", witness.explanation));

@@ -86,11 +86,11 @@ void CounterChecker::check_bounds(const CounterHistory& counter) {
       const int64_t bound = above ? bounds.high : bounds.low;
       CounterBlame guess = blame(counter, {.off = value - bound, .ended = read->returned, .shortage = false});
       guess.suspects.push_back(read);
-      return make_witness(guess.anomaly, guess.suspects,
-                          fmt::format("Let A = {}. Counting every {} that could have taken effect by then, and "
-                                      "ignoring all {}s, gives only {}. Yet A returned {}.{}",
-                                      describe_with_end(*read), above ? "increment" : "decrement",
-                                      above ? "decrement" : "increment", bound, value, guess.words));
+      return make_witness(
+          guess.anomaly, guess.suspects,
+          fmt::format(
+              "Let A = {}. All the {}s that could have taken effect by then add up to only {}. Yet A returned {}.{}",
+              describe_with_end(*read), above ? "increment" : "decrement", bound, value, guess.words));
     });
   }
 }
@@ -136,27 +136,25 @@ void CounterChecker::report_final(const CounterHistory& counter, const Operation
       }
     }
     if (last != nullptr) operations.push_back(last);
-    std::string text = fmt::format("Let A = the acknowledged updates of \"{}\" (count {}, sum {:+d}), B = {}. ",
-                                   read.key(), final.definite_adds, must.total(), describe_with_end(read));
-    if (last != nullptr)
-      text += fmt::format("The last update in A returned at event {}, and B began at event {}. ", last->returned,
-                          read.invoked);
+    std::string text = fmt::format("Let A = {}. Before A, the store had acknowledged {}, with a sum of {}. ",
+                                   describe_with_end(read), count(final.definite_adds, "update"), must.total());
     if (final.optional.empty()) {
-      text += fmt::format("No other update could have been applied, so B had to return {}. It returned {}",
+      text += fmt::format("No other update could have been applied, so A had to return {}. It returned {}",
                           must.total(), value);
     } else {
-      text += fmt::format(
-          "{} may or may not have been applied{}, so B had to return {} {} and {}. It returned {}",
-          count(static_cast<int64_t>(final.optional.size()), "further update"), open.empty() ? "" : ": " + open,
-          off != 0 ? "between" : "the sum of A and a subset of these, which gives only certain values between",
-          final.low(), final.high(), value);
+      text += fmt::format("{} may or may not have been applied{}, so A had to return {} {} and {}. It returned {}",
+                          count(static_cast<int64_t>(final.optional.size()), "further update"),
+                          open.empty() ? "" : ": " + open,
+                          off != 0 ? "between" : "that sum plus some of these, which gives only certain values between",
+                          final.low(), final.high(), value);
     }
     text += off == 0 ? "." : fmt::format(", which is too {} by {}.", off < 0 ? "low" : "high", std::abs(off));
-    if (in_dump)
-      text += fmt::format(
-          " One replica's totals are {0} added and {1} subtracted. Clients can have added at most "
-          "{2}, and subtracted at most {3}.",
-          in_dump->up, std::abs(in_dump->down), must.up + may.up, std::abs(must.down + may.down));
+    if (in_dump && in_dump->up > must.up + may.up)
+      text += fmt::format(" One replica's total of increments is {} more than clients can have added.",
+                          in_dump->up - must.up - may.up);
+    if (in_dump && in_dump->down < must.down + may.down)
+      text += fmt::format(" One replica's total of decrements is {} more than clients can have subtracted.",
+                          must.down + may.down - in_dump->down);
     text += guess.words;
     if (const Operation* missing = off != 0 && fault.shortage ? unheld(counter, read, off < 0) : nullptr) {
       if (missing != last) operations.push_back(missing);
@@ -397,8 +395,8 @@ void CounterChecker::summarize() {
                           ? fmt::format("{} consistent with the increments", count(judged, "read"))
                           : fmt::format("{} in {}", count(findings_.count(), "violation"), count(judged, "read"));
     if (reads_ > 0)
-      result_.summary += fmt::format("; {} not checked for staleness: only final reads must be current",
-                                     count(reads_, "earlier read"));
+      result_.summary += fmt::format("; only final reads must be current, so the {} during the workload may be stale",
+                                     count(reads_, "read"));
     if (perhaps_at_first_ != 0)
       result_.summary += fmt::format("; if the counter started at {0}, pass --initial {0}", perhaps_at_first_);
     findings_.move_into(result_);

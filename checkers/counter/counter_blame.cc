@@ -29,15 +29,11 @@ struct CounterMistake {
     suspects.push_back(&operation);
   }
 
-  // False if each suspect alone is more than the error, or all together are less.
-  bool may_add_up_to(int64_t off) const {
-    const auto size = [](int64_t delta) { return std::abs(static_cast<double>(delta)); };
-    double least = HUGE_VAL, all = 0;
-    for (const Operation* each : suspects) {
-      least = std::min(least, size(each->argument().integer()));
-      all += size(each->argument().integer());
-    }
-    return least <= size(off) && size(off) <= all;
+  // True if one suspect alone, or all of them together, match the error. Some subset of many fits nearly any error.
+  bool fits(int64_t off) const {
+    double all = 0;
+    for (const Operation* each : suspects) all += static_cast<double>(each->argument().integer());
+    return exact || all == static_cast<double>(off);
   }
 };
 
@@ -85,10 +81,9 @@ CounterBlame blame(const CounterHistory& counter, const CounterFault& fault) {
                                [&](const Operation* add) { return same_way(*add) && add->invoked < fault.ended; });
   if (blame.words.empty()) return {any ? more + " counted twice" : "value from nowhere", {}, ""};
   // A store can also repeat an operation by itself, which no client sees.
-  if (any && blame.anomaly == failed.anomaly && !failed.may_add_up_to(fault.off)) {
-    blame.anomaly = above ? "sum too high" : "sum too low";
-    blame.words += ". Another possible cause: the store applied an operation twice";
-  }
+  if (any && blame.anomaly == failed.anomaly && !failed.fits(fault.off))
+    return {above ? "sum too high" : "sum too low", blame.suspects,
+            " The store may have applied an update twice, or one that it reported as failed."};
   blame.words = blame.anomaly == lost.anomaly ? "" : blame.words + ".";
   return blame;
 }

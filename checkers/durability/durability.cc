@@ -34,14 +34,19 @@ std::string durability_summary(const DurabilityTally& tally) {
     return "nothing was checked: no write had to survive (each was unacknowledged, possibly overwritten, or on a wiped "
            "node)";
   if (bank) {
-    return fmt::format("the final balances {} {}", tally.findings.count() == 0 ? "follow from" : "contradict",
+    return fmt::format("the final balances {} {}",
+                       tally.findings.count() == 0 ? "follow from" : "do not follow from the",
                        count(tally.judged, "acknowledged transfer"));
   }
   std::string summary = lost_of(tally.lost, tally.judged, "write");
   if (!tally.losers.empty() && (*tally.losers.begin())->f() == "txn")
     summary += " (from " + count(static_cast<int64_t>(tally.losers.size()), "committed transaction") + ")";
-  if (tally.lost_in_places > 0)
-    summary += fmt::format(" (on only some of the nodes in {} of those cases)", tally.lost_in_places);
+  if (tally.lost > 0 && tally.lost_in_places == tally.lost) {
+    summary =
+        fmt::format("{} of {} missing on some nodes but present on others", tally.lost, count(tally.judged, "write"));
+  } else if (tally.lost_in_places > 0) {
+    summary += fmt::format(" ({} of them only on some nodes)", tally.lost_in_places);
+  }
   if (tally.lost_as_expected > 0) {
     summary = (tally.lost > 0 ? summary + "; another " : "") + lost_of(tally.lost_as_expected, tally.judged, "write") +
               ", which is allowed: this store does not promise that writes reach the replicas that were read";
@@ -114,7 +119,7 @@ void DurabilityTally::add_loss(const std::string& key, const Operation& write, c
     std::vector<const Operation*> cast = {&write, &read};
     std::string text = fmt::format("Let A = {}, B = {}", describe_with_end(write), describe_with_end(read));
     if (older != nullptr) text += ", C = " + describe_with_end(*older);
-    text += fmt::format(". A {}. A happened before B ({}), yet B ", what_it_did, before("A", write, "B", read));
+    text += fmt::format(". A {}. A returned before B began, yet B ", what_it_did);
     if (older != nullptr) {
       cast.push_back(older);
       const Operation* effect = lag.proof_of_effect(key, *older);

@@ -188,7 +188,8 @@ tl::expected<PackedHistory, ReadError> HistoryBuilder::finish() {
   if (backwards_ > 0) {
     times.line = first_backwards_;
     times.note = fmt::format(
-        "time runs backwards at {} line{}, first at line {}, by at most {} ns; the order of the lines is used instead",
+        "timestamps are out of order on {} line{} (first on line {}, by at most {} ns), so events are ordered by line "
+        "instead",
         backwards_, backwards_ == 1 ? "" : "s", first_backwards_, most_backwards_.count());
   }
   for (Open& open : open_) {

@@ -63,9 +63,9 @@ bool looks_like_timed_edn(std::string_view head) {
 // Tries to read the file as a Jepsen log, after format detection has failed. Detection looks only at the start of the
 // file, but a log's first operation may come after many lines of cluster setup.
 tl::expected<PackedHistory, ReadError> read_late_log(TextInput& in, const Reading& how) {
-  const ReadError none{
-      1, 1,
-      "no line of the file is an operation; expected JSON, EDN, a Jepsen log, or CSV with the columns f and start"};
+  const ReadError none{1, 1,
+                       "no line of the file is an operation; expected JSON, EDN, a Jepsen log, or CSV with a header "
+                       "that includes f (the operation) and start (its start time)"};
   if (in.head().find('\0') != std::string_view::npos) return tl::unexpected(none);
   auto log = read_log(in, how);
   if (log && log->events == 0) return tl::unexpected(none);
@@ -98,7 +98,7 @@ const Known kKnown[] = {
      nullptr,
      kGoodRow,
      add_json_rows},
-    {{"csv", "a row for each operation, with its start and end"},
+    {{"csv", "one row per operation, with its start and end"},
      looks_like_csv,
      nullptr,
      "0,put,k,a,,12,15 below the header process,f,key,input,output,start,end",

@@ -30,7 +30,7 @@ std::vector<std::pair<std::string, int64_t>> most_frequent(const RowCounts& coun
 std::string counts_in_words(const RowCounts& counts, size_t at_most) {
   std::vector<std::string> parts;
   for (const auto& [text, rows] : most_frequent(counts, at_most))
-    parts.push_back(fmt::format("{} in {}", clipped(to_json(Value(text))), rows));
+    parts.push_back(fmt::format("{} in {} row{}", clipped(to_json(Value(text))), rows, rows == 1 ? "" : "s"));
   if (counts.size() > at_most) parts.push_back(fmt::format("{} more", counts.size() - at_most));
   return fmt::format("{}", fmt::join(parts, ", "));
 }
@@ -146,10 +146,12 @@ class ProofText {
   }
 
   std::string operation(const RowPair& pair) const {
-    std::string call = place_of_row(*account_.table, pair.call) +
-                       times(pair.call, {FieldRole::kTime, FieldRole::kStart, FieldRole::kEnd, FieldRole::kDuration});
-    if (pair.answer == pair.call || pair.answer == RowPair::kNoReturn) return call;
-    return call + " to " + place_of_row(*account_.table, pair.answer) + times(pair.answer, {FieldRole::kTime});
+    if (pair.answer != pair.call && pair.answer != RowPair::kNoReturn)
+      return fmt::format("called on {}{}; returned on {}{}", place_of_row(*account_.table, pair.call),
+                         times(pair.call, {FieldRole::kTime}), place_of_row(*account_.table, pair.answer),
+                         times(pair.answer, {FieldRole::kTime}));
+    return place_of_row(*account_.table, pair.call) +
+           times(pair.call, {FieldRole::kTime, FieldRole::kStart, FieldRole::kEnd, FieldRole::kDuration});
   }
 
   std::string moment(const EventOrigin& origin) const {
@@ -160,7 +162,7 @@ class ProofText {
                                                                   : FieldRole::kStart;
     const std::string time = text_of_cell(account_.fields.value(rows_[row], role)),
                       place = place_of_row(*account_.table, row);
-    if (!time.empty()) return fmt::format("{} ({})", time, place);
+    if (!time.empty()) return fmt::format("time {} ({})", time, place);
     return role == FieldRole::kTime ? place : fmt::format("the {} of {}", name_of(role), place);
   }
 
@@ -172,8 +174,9 @@ class ProofText {
 }  // namespace
 
 std::vector<std::pair<std::string, std::string>> reading_in_words(const RowAccount& account) {
-  std::vector<std::string> how = {account.fields.has(FieldRole::kEvent) ? "a row for each call and each return"
-                                                                        : "a row for each operation"};
+  std::vector<std::string> how = {account.fields.has(FieldRole::kEvent)
+                                      ? "two rows per operation: one for its call, and one for its return"
+                                      : "one row per operation"};
   if (!account.table->rows_path.empty()) how[0] += ", in the JSON array " + to_json(Value(account.table->rows_path));
   if (account.fields.has(FieldRole::kEvent) && !account.fields.has(FieldRole::kTime))
     how.emplace_back("the rows are taken to be in chronological order");
@@ -187,16 +190,18 @@ std::vector<std::pair<std::string, std::string>> reading_in_words(const RowAccou
   for (const auto& [name, f] : account.renamed) names.push_back(name + "=" + f);
   for (const Meaning meaning : kShownMeanings) {
     const RowCounts& counts = counts_of(account, meaning);
-    if (counts.empty() && (meaning == Meaning::kRefused || meaning == Meaning::kSkipped)) continue;
+    if (counts.empty() && (meaning == Meaning::kAbsent || meaning == Meaning::kRefused || meaning == Meaning::kSkipped))
+      continue;
     const std::string said = counts_in_words(counts, 3);
     outcomes.push_back(fmt::format("{} {}{}{}", total_of(counts),
                                    meaning == Meaning::kAbsent || meaning == Meaning::kRefused ? "of them " : "",
                                    meaning == Meaning::kSkipped  ? "skipped"
                                    : meaning == Meaning::kAbsent ? "found no value"
                                                                  : name_of(meaning),
-                                   said.empty() ? "" : " (" + said + ")"));
+                                   said.empty() ? "" : " (the file says " + said + ")"));
   }
   std::vector<std::string> ignored = {counts_in_words(account.ignored, 12)};
+  if (!ignored[0].empty()) ignored[0].insert(0, account.ignored.size() == 1 ? "the field " : "the fields ");
   if (account.fields.has(FieldRole::kIgnored)) ignored.push_back("as asked: " + account.paths(FieldRole::kIgnored));
   if (!account.table->beside.empty())
     ignored.push_back(clipped(fmt::format("top-level fields: {}", fmt::join(account.table->beside, ", "))));
@@ -204,10 +209,10 @@ std::vector<std::pair<std::string, std::string>> reading_in_words(const RowAccou
   const auto joined = [](const std::vector<std::string>& parts, std::string_view between) {
     return fmt::format("{}", fmt::join(parts, between));
   };
-  return {{"read as", joined(how, "; ")},
+  return {{"layout", joined(how, "; ")},
           {"fields", clipped(joined(fields, " "))},
           {"operations", clipped(joined(names, " "))},
-          {"outcomes", joined(outcomes, ", ")},
+          {"outcomes", joined(outcomes, "; ")},
           {account.given.for_program ? "other fields" : "ignored", joined(ignored, "; ")}};
 }
 

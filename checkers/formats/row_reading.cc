@@ -20,8 +20,8 @@ constexpr ReadingFlagHelp kReadingFlags[] = {
     {"columns", "NAMES",
      "the names of the columns of a CSV file that has no header, such as process,operation,key,value,start,end"},
     {"field", "ROLE=PATH",
-     "which field of a record holds its key, start, end, output and so on, as in start=t0; use \"--field key=\" "
-     "if records have no key"},
+     "map a field of your history to a role such as start, end, key or output: start=t0 reads the start time from the "
+     "field t0"},
     {"ignore", "PATH",
      "ignore this field in every row of the history, such as meta.trace_id; or input-of-reads, if reads carry an "
      "unused value"},

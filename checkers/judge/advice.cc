@@ -21,8 +21,8 @@ std::string advice_for(const CheckerInput& input, const Result& result) {
     return "tell the harness the history's data type with --model, or choose another checker with --checker (see "
            "harness list checkers)";
   if (input.history.test.workload.empty())
-    return "if the data type was not recognised, name it with --model; otherwise record a history in which reads "
-           "follow acknowledged writes";
+    return std::string("record a history with successful writes and later reads") +
+           (input.data_type.name.empty() ? ", or name its data type with --model" : "");
   if (input.history.phase_time(kCutShort)) return "run the test again and let it finish";
   if (input.history.lateness > kStarved) return kAdviceForBusyMachine;
   if (std::ranges::none_of(all, [](const Operation& each) { return each.ok() && !each.final(); })) {

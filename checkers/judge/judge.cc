@@ -91,8 +91,8 @@ void name_lost_disks(const CheckerInput& input, Result& result) {
     return each.ok() && each.f() != "read" && input.lost_disks.excuse(each, Nanos::max());
   });
   if (write == all.end()) return;
-  const std::string why = fmt::format("after the {} at event {}, faults wiped the data of {}", write->f(),
-                                      write->invoked, input.lost_disks.describe(*write));
+  const std::string why = fmt::format("after the {} operation at event {} was stored, faults wiped the data of {}",
+                                      write->f(), write->invoked, input.lost_disks.describe(*write));
   result.exemptions.push_back({left_out->count, 0, make_witness("unchecked write", {&*write}, why)});
 }
 

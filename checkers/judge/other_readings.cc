@@ -103,7 +103,8 @@ class OtherReadings {
 std::string advice_on_reading(const RowAccount& account, const Judgement& judgement) {
   if (judgement.data_type.name.empty() && !account.suggested.empty())
     return fmt::format(
-        "specify what the operations mean, for example with {}; look up in your recorder whether each is get, put, "
+        "specify what the operations mean, for example with {}; check in the program that wrote the history whether "
+        "each is get, put, "
         "append, delete or cas (--skip NAME leaves one out)",
         as_typed(account.suggested));
   for (const auto& [path, rows] : account.ignored) {
@@ -146,7 +147,7 @@ void advise(const RowAccount& account, Judgement& judgement) {
   }
   Result& result = judgement.results.emplace_back(result_of(kReadingResult, kReadingPromise));
   result.summary =
-      "the history file has fields that the harness does not understand, and the verdict may depend on them";
+      "some fields in the history file were not recognised, and may affect the verdict; see the next step below";
   result.advice = advice;
 }
 

@@ -169,8 +169,8 @@ Promise availability_row(const TestInfo& test) {
   // which nodes should accept a write.
   if (!test.require_availability && !test.guarantees && test.has("sloppy") && test.has("dump")) {
     return {"availability", Status::kPromised,
-            "at the end of the run, every node serves reads and writes; availability before that is only reported (set "
-            "a minimum with --require-availability)"};
+            "at the end of the run, every node serves reads and writes (to require availability during faults too, use "
+            "--require-availability)"};
   }
   if (!test.require_availability) {
     return {"availability", Status::kNotJudged,
@@ -194,7 +194,7 @@ std::string limit_of_writes(const TestInfo& test, const Promises& promises) {
     return fmt::format(" (this holds while fewer than {} have {})", count(survived + 1, "node"),
                        kills ? "been killed, since nodes keep nothing on disk" : "lost their disks");
   }
-  return fmt::format("; a write is not checked if more than W-1 = {} of the nodes that acknowledged it {}", survived,
+  return fmt::format(". A write may be lost if more than W-1 = {} of the nodes that acknowledged it {}", survived,
                      kills ? "are killed afterwards (with memory storage, a killed node loses its data)"
                            : "lose their disks or are removed afterwards");
 }
@@ -323,9 +323,8 @@ Promises::Promises(const TestInfo& test)
   } else if (bag == "set" && opaque()) {
     returned_items = {
         bag, Status::kPromised,
-        fmt::format(
-            "an element must not be in the final set if {} acknowledged every addition of it and then its removal",
-            strict ? "the store" : "the same node") +
+        fmt::format("a removed element stays removed, if {} had already acknowledged all additions of that element",
+                    strict ? "the store" : "the node that handled the removal") +
             reduced};
   } else {
     returned_items = {
@@ -337,8 +336,7 @@ Promises::Promises(const TestInfo& test)
       std::string("every read shows only additions that a client attempted, each once and with the correct ") +
           (bag == "set" ? "member" : "quantity")};
 
-  const std::string once =
-      identified ? "once" : "once (only a client's retry may count again, since this store does not deduplicate)";
+  const std::string once = identified ? "once" : "once (or once per attempt, if the client retried)";
   counter_total = {"counter", Status::kPromised,
                    finals_complete ? "the final value is the sum of all acknowledged increments and any subset of the "
                                      "indeterminate ones, each counted " +
@@ -365,8 +363,8 @@ Promises::Promises(const TestInfo& test)
           ? Promise{"siblings", Status::kExpected,
                     "final reads may miss acknowledged writes and return the values that those replaced: " + behind}
       : contexts ? Promise{"siblings", Status::kPromised,
-                           "an acknowledged write is among the concurrent values (siblings) that final reads return, "
-                           "unless a later write superseded it" +
+                           "final reads return every acknowledged write, unless a later write replaced it; concurrent "
+                           "values (siblings) are all kept" +
                                reduced}
                  : Promise{"siblings", Status::kNotJudged,
                            "the store keeps one value per key, so the durability checker looks for lost writes"};

@@ -23,8 +23,7 @@ std::string Letters::of(uint32_t position) const {
 }
 
 std::string Letters::before(uint32_t first, uint32_t second) const {
-  return fmt::format("{} returned at event {}, before {} began at event {}", of(first), operations_[first].returned,
-                     of(second), operations_[second].called);
+  return fmt::format("{} returned before {} began", of(first), of(second));
 }
 
 std::string Letters::list(const std::vector<uint32_t>& positions) const {

@@ -162,11 +162,13 @@ Finding explain_search(const History& history, std::span<const uint32_t> positio
   shown.push_back(answer.stuck);
   const Letters letters(history.operations, shown);
   return {"no order", letters.cast(),
-          fmt::format(
-              "Up to event {2}, this key has {0} operations ({3} of them suffice for the proof). They are linearizable "
-              "without {1}, but in no valid order can {1} {4}{5}.",
-              excerpt.size(), letters.of(answer.stuck), stuck.returned, enough, found_by(stuck),
-              cast.empty() ? "" : fmt::format(", whether or not the concurrent {} came first", letters.list(cast)))};
+          fmt::format("This key's history is linearizable until {0} returns, but no order of the {1} operations up to "
+                      "then lets {0} "
+                      "{2}.{3}",
+                      letters.of(answer.stuck), excerpt.size(), found_by(stuck),
+                      cast.empty() ? ""
+                                   : fmt::format(" The search also tried every position of the concurrent {}.",
+                                                 letters.list(cast)))};
 }
 
 }  // namespace checkers::linear

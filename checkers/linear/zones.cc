@@ -431,11 +431,12 @@ Finding Register::contradiction(uint32_t x, uint32_t y) const {
   const bool is_x_first = at(of_x.first_over).returned <= at(of_y.first_over).returned;
   const Ends &old = is_x_first ? of_x : of_y, &fresh = is_x_first ? of_y : of_x;
   return {is_stale ? "stale read" : "new value, then old", letters.cast(),
-          fmt::format("{0}, so {1}'s value is newer than {2}'s. The new value{3} was in place before {4} ({5}). Yet "
-                      "{4} saw {2}'s old value{6}, which nobody wrote again.{7}",
-                      letters.before(old.first_over, fresh.last_called), letters.of(fresh.last_called),
-                      letters.of(old.first_over), made(fresh), letters.of(old.last_called),
-                      letters.before(fresh.first_over, old.last_called), made(old), shown(letters, to_show))};
+          fmt::format(
+              "{0}, so {1}'s value is newer than {2}'s. {5}, so {4} had to see the new value{3} or a later one. Yet "
+              "{4} saw {2}'s old value{6}, which nobody wrote again.{7}",
+              letters.before(old.first_over, fresh.last_called), letters.of(fresh.last_called),
+              letters.of(old.first_over), made(fresh), letters.of(old.last_called),
+              letters.before(fresh.first_over, old.last_called), made(old), shown(letters, to_show))};
 }
 
 }  // namespace

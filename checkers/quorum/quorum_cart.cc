@@ -158,12 +158,11 @@ void CartReads::report(const Operation& observer, const Addition& addition, cons
             : "";
     return make_witness(
         "stale read", {&add, &observer},
-        fmt::format("Let A = {}, B = {}. {}A happened before B, because {}, and no removal that could have undone A "
-                    "had begun when B returned. So B had to see A, because {}. Yet B does not show A's addition{}.{}",
+        fmt::format("Let A = {}, B = {}. {}A returned before B began, and no removal that could have undone A had "
+                    "begun when B returned. So B had to see A, because {}. Yet B does not show A's addition{}.{}",
                     describe_with_end(add), describe_with_end(observer),
                     observer.f() == "read" ? "" : "A removal first reads what is there. ",
-                    before("A", add, "B", observer), why_read_must_see(observer, add, input_), more,
-                    merges_.no_cause_of_loss(add, observer)));
+                    why_read_must_see(observer, add, input_), more, merges_.no_cause_of_loss(add, observer)));
   });
 }
 
@@ -184,13 +183,12 @@ void CartReads::judge_shown(const Operation& read, std::string_view tag, Missed&
   const bool judged = removals_promised_ && quorums_overlap(read, removal, input_.promises.replicas);
   if (!judged && exempts(read, removal, addition->operation)) return;
   tally_.findings.add([&] {
-    return make_witness(
-        "stale read", {addition->operation, &removal, &read},
-        fmt::format("Let A = {}, B = {}, C = {}. B removed A's addition (tag {}), and happened before C ({}). So C had "
-                    "to see the removal, because {}. Yet C still shows the tag {}.{}",
-                    describe_with_end(*addition->operation), describe_with_end(removal), describe_with_end(read), tag,
-                    before("B", removal, "C", read), why_read_must_see(read, removal, input_), tag,
-                    merges_.no_cause_of_return(*addition->operation, read)));
+    return make_witness("stale read", {addition->operation, &removal, &read},
+                        fmt::format("Let A = {}, B = {}, C = {}. B removed A's addition (tag {}), and returned before "
+                                    "C began. So C had to see the removal, because {}. Yet C still shows the tag {}.{}",
+                                    describe_with_end(*addition->operation), describe_with_end(removal),
+                                    describe_with_end(read), tag, why_read_must_see(read, removal, input_), tag,
+                                    merges_.no_cause_of_return(*addition->operation, read)));
   });
 }
 
@@ -216,10 +214,9 @@ void CartReads::judge_shown_item(const Operation& read, std::string_view item) {
       return make_witness(
           "stale read", {last, removal, &read},
           fmt::format(
-              "Let A = {}, B = {}, C = {}. A is the last addition of {}. It happened before B ({}), so B had to remove "
-              "it. B happened before C ({}), so C had to see the removal, because {}. Yet C still shows {}.{}",
+              "Let A = {}, B = {}, C = {}. A is the last addition of {}. It returned before B began, so B had to "
+              "remove it. B returned before C began, so C had to see the removal, because {}. Yet C still shows {}.{}",
               describe_with_end(*last), describe_with_end(*removal), describe_with_end(read), item,
-              before("A", *last, "B", *removal), before("B", *removal, "C", read),
               why_read_must_see(read, *removal, input_), item, merges_.no_cause_of_return(*last, read)));
     });
     return;

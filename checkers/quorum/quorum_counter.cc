@@ -137,16 +137,18 @@ void CounterReads::judge(const Operation& read) {
     operations.push_back(last);
     return make_witness(
         "stale read", operations,
-        fmt::format("Let A = {}, B = {}. A returned at event {}, before B began at event {}. B had to "
-                    "reflect the {} acknowledged by then (sum {:+d}, including A), because {}. {}, so B had to return "
-                    "at {} {}. Yet it returned {}.",
-                    describe_with_end(*last), describe_with_end(read), last->returned, read.invoked,
-                    count(how_many, misses_ups ? "increment" : "decrement"), must,
-                    why_read_must_see(read, *last, input_),
-                    fmt::format(fmt::runtime(other == 0 ? "No update can have {0} the counter"
-                                                        : "Other updates can have {0} the counter by at most {1}"),
-                                misses_ups ? "lowered" : "raised", std::abs(other)),
-                    misses_ups ? "least" : "most", must + other, value));
+        fmt::format(
+            "Let A = {}, B = {}. A returned before B began. B had to include {}, because {}. {}, so B had to return "
+            "at {} {}. Yet it returned {}.",
+            describe_with_end(*last), describe_with_end(read),
+            how_many == 1 ? "A"
+                          : fmt::format("all {} acknowledged by then ({:+d} in total)",
+                                        count(how_many, misses_ups ? "increment" : "decrement"), must),
+            why_read_must_see(read, *last, input_),
+            fmt::format(fmt::runtime(other == 0 ? "No update can have {0} the counter"
+                                                : "Other updates can have {0} the counter by at most {1}"),
+                        misses_ups ? "lowered" : "raised", std::abs(other)),
+            misses_ups ? "least" : "most", must + other, value));
   });
 }
 

@@ -121,7 +121,7 @@ Result check_quorum_reads(const CheckerInput& input) {
     result.summary = "no read was answered during the workload";
   }
   if (tally.stale > 0) {
-    result.summary += fmt::format("; stale reads were up to {} and {} behind",
+    result.summary += fmt::format("; reads lagged by up to {} and by up to {}",
                                   count(versions["max"].integer(), "version"), duration(Nanos(nanos["max"].integer())));
   }
   if (!quorums_known) result.summary += "; not checked, because N, R and W are unknown (pass --quorums N,R,W)";

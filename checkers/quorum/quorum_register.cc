@@ -198,39 +198,34 @@ void RegisterReads::report(const RegisterRead& read, Missed missed) {
   tally_.findings.add([&] {
     const Operation &a = missed.must_show != nullptr ? *missed.must_show : *missed.oldest, &b = *read.operation;
     std::vector<const Operation*> operations = {&a, &b};
-    std::string yet = "yet B returned no value at all";
+    std::string yet = "Yet B returned no value at all";
     if (!read.siblings.empty()) {
-      yet = "yet";
+      yet = "Yet B shows neither";
       for (const size_t sibling : read.siblings) {
         const Write& write = history_.writes()[sibling];
-        const char* comma = sibling == read.siblings.front() ? "" : ",";
         if (began_after(*write.operation, b)) {
-          yet += fmt::format("{} B's \"{}\" had not been written yet", comma, write.value);
+          yet += fmt::format(". The value \"{}\" had not been written yet", write.value);
           continue;
         }
         if (operations.size() < 6) operations.push_back(write.operation);
         std::vector<std::string> parents;
         for (const size_t parent : write.parents)
           parents.push_back(fmt::format("\"{}\"", history_.writes()[parent].value));
-        yet += fmt::format(
-            "{} B's \"{}\" (events {}{}) ", comma, write.value, write.operation->invoked,
-            write.operation->completion != nullptr ? fmt::format(" and {}", write.operation->completion->index) : "");
+        yet += fmt::format(". The value \"{}\" ", write.value);
         if (write.plain && write.operation->returned == kNever && over_at(*write.operation) < a.invoked) {
           yet += fmt::format("had been read at event {}, before A began", over_at(*write.operation));
         } else if (write.plain) {
           yet += write.operation->returned < a.invoked ? "was written before A began" : "was written without a context";
         } else {
           yet += parents.empty() ? "was written without having seen any value"
-                                 : fmt::format("was written on top of {}", excerpt(join(parents)));
+                                 : fmt::format("replaced only {}", excerpt(join(parents)));
         }
       }
-      yet += ", so B shows neither A's value nor one that superseded it";
     }
     return make_witness("stale read", operations,
-                        fmt::format("Let A = {}, B = {}. A happened before B ({}). B had to show A's "
-                                    "value or a later one that superseded it, because {}; {}.",
-                                    describe_with_end(a), describe_with_end(b), before("A", a, "B", b),
-                                    why_read_must_see(b, a, input_), yet));
+                        fmt::format("Let A = {}, B = {}. A returned before B began. B had to show A's value or a later "
+                                    "one that superseded it, because {}. {}.",
+                                    describe_with_end(a), describe_with_end(b), why_read_must_see(b, a, input_), yet));
   });
 }
 

@@ -30,9 +30,8 @@ Witness witness_of(const ReadFacts& facts) {
   if (facts.shown == nullptr) {
     return make_witness(
         "stale read", {&missed, &read},
-        fmt::format("Let A = {}, B = {}. Then A happened before B, because {}; yet B shows what was there "
-                    "before any write.",
-                    describe_with_end(missed), describe_with_end(read), before("A", missed, "B", read)));
+        fmt::format("Let A = {}, B = {}. Then A returned before B began; yet B shows what was there before any write.",
+                    describe_with_end(missed), describe_with_end(read)));
   }
   const Operation& shown = *facts.shown;
   return make_witness("stale read", {&shown, &missed, &read},

@@ -148,9 +148,10 @@ void SiblingsChecker::check_lost(const RegisterHistory& history) {
               : fmt::format("the final reads through {} did not return A's value", join(without));
       return make_witness(
           "lost write", {&operation, missed},
-          fmt::format("Let A = {}, B = {}. A happened before B ({}), and {}. Yet {}.{}", describe_with_end(operation),
-                      describe_with_end(*missed), before("A", operation, "B", *missed),
-                      write.children.empty() ? "no later writer had read A's value, so it had to survive as a sibling"
+          fmt::format("Let A = {}, B = {}. A returned before B began, and {}. Yet {}.{}", describe_with_end(operation),
+                      describe_with_end(*missed),
+                      write.children.empty() ? "no writer had read A's value before writing, so the store had to keep "
+                                               "it beside any concurrent values"
                                              : "no acknowledged write overwrote A's value (some writes of unknown "
                                                "outcome tried to, but the final reads do not show their values either)",
                       everywhere, where_held(input_.history, operation.key(), write.value)));
@@ -191,11 +192,10 @@ void SiblingsChecker::check_returned(const RegisterHistory& history) {
       findings_.add([&] {
         return make_witness("superseded value returned", {write.operation, &later, read->operation},
                             fmt::format("Let A = {}, B = {}, C = {}. B's client had seen {}, so B replaced it. B "
-                                        "happened before C ({}). Yet C returned A's value.",
+                                        "returned before C began. Yet C returned A's value.",
                                         describe_with_end(*write.operation), describe_with_end(later),
                                         describe_with_end(*read->operation),
-                                        direct ? "A's value" : "a value that was in turn built on A's",
-                                        before("B", later, "C", *read->operation)));
+                                        direct ? "A's value" : "a value that was in turn built on A's"));
       });
     }
   }
@@ -238,8 +238,7 @@ void SiblingsChecker::summarize() {
     result_.conclude({"reads of written keys", reads_of_written_},
                      !input_.promises.guarantees.linearizable() && !input_.history.test.workload.empty());
     result_.summary = findings_.count() == 0
-                          ? fmt::format("{} returned only values that clients wrote{}", count(reads_, "read"),
-                                        result_.verdict == Verdict::kReported ? " (for information)" : "")
+                          ? fmt::format("{} returned only values that clients wrote", count(reads_, "read"))
                           : fmt::format("{} checked", count(reads_, "read"));
   } else if (final_reads_ == 0) {
     result_.summary = "no final read succeeded";

@@ -13,5 +13,7 @@ Result check_routing(const CheckerInput& input);
 // `routing`.
 bool names_any_holders(const CheckerInput& input);
 bool has_routing_tables(const CheckerInput& input);
+// A sentence to append if the members ended with different routing tables; otherwise "".
+std::string differing_epochs(const CheckerInput& input);
 
 }  // namespace checkers

@@ -102,6 +102,7 @@ class Convergence {
   // Violations that waiting longer would not fix. Examples are versions that nobody wrote, and data that changed when
   // all nodes were killed and restarted.
   Findings broken_;
+  int64_t changed_by_restart_ = 0;  // the keys among broken_ that a restart changed
   int64_t compared_ = 0;
   std::set<std::string_view> unlike_reads_;
 };
@@ -205,18 +206,39 @@ std::string who_holds_what(const KeyCopies& key, const std::vector<const Dump*>&
   return join(parts, "; ");
 }
 
+// A sentence on one way in which the copies differ.
+std::string one_difference(const KeyCopies& key, int needed, const std::vector<const Dump*>& dumps) {
+  if (std::ssize(key.copies) < needed && key.hints.empty()) {
+    std::vector<std::string> nodes;
+    for (const Copy& copy : key.copies) nodes.push_back(copy.dump->node);
+    return fmt::format("Yet the key is stored {}.", nodes.empty() ? "on no node" : "only on " + join(nodes, " and "));
+  }
+  for (const Copy& copy : key.copies) {
+    const Record own = not_in_all(*copy.record, key.copies);
+    if (own.versions.empty() || std::ssize(key.copies) < needed) continue;
+    Value entry = own.versions[0];
+    for (const Copy& each : key.copies) {  // of a client's totals in a counter, the newest is the missing one
+      for (const Value& other : each.record->versions) {
+        if (other["id"] == entry["id"] && other["seq"].integer() > entry["seq"].integer()) entry = other;
+      }
+    }
+    std::vector<std::string> with, without;
+    for (const Copy& each : key.copies)
+      (std::ranges::count(each.record->versions, entry) > 0 ? with : without).push_back(each.dump->node);
+    return fmt::format("Yet this entry is stored on {}, and not on {}: {}.", join(with, " and "), join(without, " or "),
+                       entry["seq"].is_int() ? fmt::format("increment number {} of client session {}",
+                                                           entry["seq"].integer(), entry["id"].string())
+                                             : describe_version(entry));
+  }
+  return fmt::format("Instead, {}.", who_holds_what(key, dumps));
+}
+
 Witness Convergence::differing_witness(const KeyCopies& key, const KeyAgreement& found, int needed,
                                        const Stage& stage) const {
   const auto use = uses_.find(key.key);
   const Operation* write = use != uses_.end() ? use->second.acknowledged : nullptr;
-  Witness witness;
-  std::string explanation;
-  if (write != nullptr) {
-    witness = make_witness("", {write}, "");
-    explanation = fmt::format("Let A = {}. A is the last acknowledged write of this key. ", describe_with_end(*write));
-  } else {
-    explanation = fmt::format("The copies of \"{}\" still differ at the end of the run. ", key.key);
-  }
+  Witness witness = write != nullptr ? make_witness("", {write}, "") : Witness();
+  std::string explanation = fmt::format("The copies of \"{}\" still differ at the end of the run. ", key.key);
   witness.key = key.key;
   for (const Copy& copy : key.copies) {
     if (found.agreed == nullptr || !same_versions(*copy.record, *found.agreed))
@@ -229,11 +251,9 @@ Witness Convergence::differing_witness(const KeyCopies& key, const KeyAgreement&
           std::any_of(key.copies.begin(), key.copies.end(), [&](const Copy& copy) { return copy.dump == dump; });
       if (!has) witness.replicas.push_back(dump->node);
     }
-    explanation += fmt::format(
-        "The {} ended at {}, and the harness compared the replicas at {}. By then the {} replicas of \"{}\" should "
-        "have been equal. Instead, {}.",
-        what_ended(input_), seconds(healed(stage)), seconds(stage.time), needed, key.key,
-        who_holds_what(key, stage.dumps));
+    explanation +=
+        fmt::format("The {} ended at {}, so by {} its {} replicas should have been equal. {}", what_ended(input_),
+                    seconds(healed(stage)), seconds(stage.time), needed, one_difference(key, needed, stage.dumps));
   } else {
     witness.anomaly = "update held aside";
     witness.replicas = {found.aside.dump->node};
@@ -382,6 +402,7 @@ void Convergence::compare_power_cycle() {
       ++survived;
       continue;
     }
+    ++changed_by_restart_;
     broken_.add([&] {
       Witness witness;
       witness.anomaly = "changed by a power cycle";
@@ -392,11 +413,15 @@ void Convergence::compare_power_cycle() {
         if (kept == now.copies.end() || !same_versions(*kept->record, *was.agreed))
           witness.replicas.push_back(dump->node);
       }
+      const std::string change = first_change(before, now);
       witness.explanation = fmt::format(
-          "Restarting all nodes changed their data. At {}, after the final reads, the copies of \"{}\" were: {}. Then "
-          "every node was killed with SIGKILL and restarted. Nothing was written, yet at {} they were: {}.{}",
-          seconds(second.time), before.key, who_holds_what(before, second.dumps), seconds(third.time),
-          who_holds_what(now, third.dumps), first_change(before, now));
+          "Restarting all nodes changed the data of \"{}\". After the final reads, at {}, every node was killed with "
+          "SIGKILL and "
+          "restarted. No client wrote anything.{}",
+          before.key, seconds(second.time),
+          change.empty() ? fmt::format(" Before the restart: {}. After it: {}.", who_holds_what(before, second.dumps),
+                                       who_holds_what(now, third.dumps))
+                         : change);
       return witness;
     });
   }
@@ -423,8 +448,8 @@ void Convergence::describe_time(const Stage& stage) {
   if (equal_since != nullptr && differing_.count() == 0 && result_.verdict != Verdict::kUnknown) {
     const Nanos took = equal_since->time - heal;
     result_.details.set("converged_after_ns", static_cast<int64_t>(took.count()));
-    result_.summary += broken_.count() > 0 ? "; apart from that, the replicas" : ",";
-    result_.summary += fmt::format(" converged {} after the {} ended", duration(took), what_ended(input_));
+    if (broken_.count() > 0) return;  // the summary is about the violation
+    result_.summary += fmt::format(", converged {} after the {} ended", duration(took), what_ended(input_));
     if (first->differing > 0) result_.summary += fmt::format(" ({} differed at first)", count(first->differing, "key"));
   }
 }
@@ -461,7 +486,7 @@ void Convergence::judge(const Stage& stage) {
                             : "nothing was checked: lost disks could explain the loss of any key";
     if (!stage.missing.empty()) {
       result_.doubt("look at the logs in the run's nodes/ folder to see why a node could not be dumped");
-      result_.summary += "; not every node could be dumped: " + join(stage.missing, "; ");
+      result_.summary += "; the data of some nodes could not be fetched: " + join(stage.missing, "; ");
     } else if (!unlike_reads_.empty()) {
       result_.doubt("raise settle_seconds, or make the client's dump return the same data as a read");
       result_.summary += fmt::format(
@@ -492,9 +517,11 @@ void Convergence::judge(const Stage& stage) {
   }
   if (broken_.count() > 0) {
     broken_.move_into(result_);
-    result_.summary +=
-        fmt::format("; in {}, a restart changed stored data, or a node held a value that no client had written",
-                    count(broken_.count(), "case"));
+    if (changed_by_restart_ > 0)
+      result_.summary += fmt::format("; {} changed when the harness restarted all nodes after the final reads",
+                                     count(changed_by_restart_, "key"));
+    if (const int64_t phantoms = broken_.count() - changed_by_restart_; phantoms > 0)
+      result_.summary += fmt::format("; nodes stored {} that no client had written", count(phantoms, "value"));
   }
 }
 

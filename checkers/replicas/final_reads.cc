@@ -102,12 +102,12 @@ Result compare_final_reads(const CheckerInput& input) {
           ? (input.history.test.nodes.size() == 1 ? "nothing to compare: there is only one node"
                                                   : "nothing to compare: no key was read through several nodes")
       : compared == 0 ? fmt::format("only one node answered for each of {}", count(asked_of_several, "key"))
-                      : fmt::format("compared {} of final reads through different nodes; replicas were not dumped",
+                      : fmt::format("final reads through different nodes agree ({} compared); replicas were not dumped",
                                     count(compared, "pair"));
   if (written == 0 && excused > 0) result.summary = "nothing was checked: lost disks could explain the loss of any key";
   if (differing.count() == 0) return result;
-  result.summary = fmt::format("{} of final reads through different nodes differ{}", count(differing.count(), "pair"),
-                               differing.count() == 1 ? "s" : "");
+  result.summary = fmt::format("final reads of the same key through different nodes disagree in {}",
+                               count(differing.count(), "case"));
   if (reads_are_judged || !input.starved()) {
     differing.move_into(result);
   } else {

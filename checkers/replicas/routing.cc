@@ -7,6 +7,7 @@
 
 #include "checkers/common/effects.h"
 #include "checkers/common/looks.h"
+#include "checkers/common/members.h"
 #include "checkers/explain.h"
 #include "checkers/input.h"
 #include "checkers/replicas/checks.h"
@@ -61,6 +62,20 @@ std::set<std::string> without_disks(const CheckerInput& input) {
 }  // namespace
 
 bool has_routing_tables(const CheckerInput& input) { return input.operations.last_record(kTableRecord) != nullptr; }
+
+std::string differing_epochs(const CheckerInput& input) {
+  std::map<std::string, int64_t> last;
+  for (const TableReport& table : reported_tables(input)) last[table.node] = table.epoch;
+  std::map<int64_t, std::vector<std::string>> nodes;
+  for (const std::string& node : members_at_end(input.history)) {
+    if (last.contains(node)) nodes[last[node]].push_back(node);
+  }
+  if (nodes.size() < 2) return "";
+  const auto& [old, behind] = *nodes.begin();
+  const auto& [newest, ahead] = *nodes.rbegin();
+  return fmt::format(" Version {} of the routing table is on {}, but {} last reported version {}.", newest,
+                     join(ahead, " and "), join(behind, " and "), old);
+}
 
 Result check_routing(const CheckerInput& input) {
   Result result = result_of("routing",

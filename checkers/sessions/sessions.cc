@@ -86,8 +86,8 @@ Witness Sessions::witness(const SessionFlaw& flaw) const {
   switch (flaw.guarantee) {
     case Guarantee::kReadYourWrites:
       return make_witness(name, {&missed, &read},
-                          fmt::format("Let W = {}, R = {}. Process {} wrote W and then ran R; yet {}.", w, r, process,
-                                      why_older(flaw)));
+                          fmt::format("Let W = {}, R = {}. Process {} made the write W before the read R; yet {}.", w,
+                                      r, process, why_older(flaw)));
     case Guarantee::kMonotonicReads:
       return make_witness(
           name, {&missed, &known, &read},

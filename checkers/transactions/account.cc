@@ -12,11 +12,17 @@
 namespace checkers::transactions {
 namespace {
 
+// Without this, a history seems to fail a weak level and to pass a stronger one.
+std::string_view meaning_of_prefix(std::string_view name) {
+  if (name.starts_with("strong-session-")) return " (which includes each client's own order, but not real time)";
+  return name.starts_with("strong-") ? " (which includes real-time order)" : "";
+}
+
 std::string names_of(const std::vector<Model>& models) {
   std::string names;
   for (const Model& model : models) {
     if (!names.empty()) names += model == models.back() ? " and " : ", ";
-    names += name_of(model);
+    names.append(name_of(model)).append(meaning_of_prefix(name_of(model)));
   }
   return names;
 }
@@ -177,18 +183,11 @@ std::string Account::summary() const {
                        join(found), names_of(standing_.weakest_broken()));
     if (!left.empty()) text += "; the history still satisfies " + names_of(left);
   } else if (!found.empty()) {
-    text = fmt::format(": {}. That rules out {}", join(found), names_of(standing_.weakest_broken()));
+    text = fmt::format(": found {}. That rules out {}", join(found), names_of(standing_.weakest_broken()));
     if (!left.empty()) text += "; the history still satisfies " + names_of(left);
     if (left.empty() && open.empty()) text += " and all stronger levels";
   } else if (!left.empty()) {
     text = ": the history satisfies " + names_of(left);
-  }
-  // Without this, a history seems to fail a weak level and to pass a stronger one.
-  if (!found.empty() && text.find("strong-") != std::string::npos) {
-    text +=
-        text.find("strong-session-") == std::string::npos
-            ? " (\"strong\" levels also respect real-time order)"
-            : " (\"strong\" levels also respect real-time order, \"strong-session\" levels only each client's order)";
   }
   if (standing_.is_open(asked_)) {
     text += fmt::format("; whether {} holds is not known: {}", name_of(asked_),

@@ -267,7 +267,7 @@ class Reason {
       const uint32_t read = read_of(reader, earlier);
       if (read == kNone || steps_.versions[later].writer != writer) continue;
       const std::string shows = proof_.read(reader, read);
-      return fmt::format("{} misses {}, which came later", shows, proof_.write(later));
+      return fmt::format("{} misses {}, a later version", shows, proof_.write(later));
     }
     for (const Step& step : steps_.of(reader)) {
       if (step.write || step.what >= kOdd) continue;
@@ -371,7 +371,7 @@ class Argument {
       const uint32_t earlier = one.chains[side].last, later = one.chains[1 - side].first;
       const std::string first = proof_.write(earlier);
       const std::string order = fmt::format("{} precedes {}", first, proof_.write(later));
-      say((side == last ? "That cannot be, so " : "Suppose that ") + order,
+      say((side == last ? "That is a cycle, which leaves only the other case: " : "Suppose that ") + order,
           (side == last ? "that is impossible, so again " : "suppose again that ") + order);
       reason_.suppose(earlier, later);
       explain(one.if_first[side]);
@@ -487,9 +487,8 @@ Witness prove(const Steps& steps, const Anomaly& anomaly) {
                                                    : steps.words(a, anomaly.step)[2]));
       break;
     case AnomalyKind::kG1b:
-      because =
-          fmt::format("{} shows {}, which {} itself replaced later: that is an intermediate state of a transaction.",
-                      proof.read(a, anomaly.step), proof.write(anomaly.version), proof.letter(anomaly.second));
+      because = fmt::format("{} shows {}, but not the later write of {} to the same key.", proof.read(a, anomaly.step),
+                            proof.write(anomaly.version), proof.letter(anomaly.second));
       break;
     case AnomalyKind::kFutureRead:
       for (uint32_t i = 0; i <= anomaly.step; ++i) {
@@ -512,7 +511,7 @@ Witness prove(const Steps& steps, const Anomaly& anomaly) {
     }
     case AnomalyKind::kLostUpdate:
       because = fmt::format(
-          "Both read the same state of {}, and both wrote it: the later one replaced a write that it "
+          "Both read the same state of key {}, and both wrote it: the later one replaced a write that it "
           "had not seen.",
           key_of(steps, key));
       for (const uint32_t each : {a, anomaly.second}) {

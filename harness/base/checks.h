@@ -27,8 +27,7 @@ inline Checked first_error(std::initializer_list<Checked> checks) {
 
 inline Checked check_word(std::string_view what, std::string_view word, const std::vector<std::string>& words) {
   if (std::find(words.begin(), words.end(), word) != words.end()) return {};
-  return tl::unexpected(fmt::format("unknown {} \"{}\": choose from {}{}", what, word, fmt::join(words, ", "),
-                                    did_you_mean(word, words)));
+  return tl::unexpected(fmt::format("unknown {} \"{}\": {}", what, word, choices_for(word, words)));
 }
 
 // Checks that `name` is the name of one of the rows of `table`.

@@ -51,6 +51,14 @@ std::string nearest_name(std::string_view typed, const std::vector<std::string>&
   return nearest.empty() ? containing : nearest;
 }
 
+std::string choices_for(std::string_view typed, const std::vector<std::string>& names) {
+  const std::string name = nearest_name(typed, names);
+  if (!name.empty() && names.size() == 1) return "did you mean " + name + "?";
+  std::string text = name.empty() ? "choose from " : "did you mean " + name + "? Otherwise choose from ";
+  for (const std::string& each : names) text += (&each == names.data() ? "" : ", ") + each;
+  return text;
+}
+
 std::string did_you_mean(std::string_view typed, const std::vector<std::string>& names) {
   const std::string name = nearest_name(typed, names);
   return name.empty() ? "" : "; did you mean " + name + "?";

@@ -14,4 +14,7 @@ std::string nearest_name(std::string_view typed, const std::vector<std::string>&
 // "; did you mean NAME?" for the end of an error message. Empty if no name is close.
 std::string did_you_mean(std::string_view typed, const std::vector<std::string>& names);
 
+// "choose from a, b", after a suggestion if there is one: at the end of a long list it would be overlooked.
+std::string choices_for(std::string_view typed, const std::vector<std::string>& names);
+
 }  // namespace harness

@@ -156,10 +156,8 @@ void print_subject(Terminal& terminal, std::vector<Fact> facts, const checkers::
   }
   if (history.test.workload.empty()) {
     const checkers::DataType& data_type = judgement.data_type;
-    facts.push_back(
-        {"checked as", data_type.name.empty()
-                           ? fmt::format("no particular data type, because none could be inferred ({})", data_type.why)
-                           : fmt::format("{}: {}", data_type.name, data_type.why)});
+    facts.push_back({"data type", data_type.name.empty() ? fmt::format("not recognised ({})", data_type.why)
+                                                         : fmt::format("{}: {}", data_type.name, data_type.why)});
     if (flags.checkers.empty())
       facts.push_back({"checkers", fmt::format("{} ({}; select others with --checker)", fmt::join(ran, ", "),
                                                data_type.name.empty() ? "statistics only" : "chosen by data type")});

@@ -34,6 +34,14 @@ std::string progress_of_search(const CampaignState& state, const FoundClass* shr
   return line;
 }
 
+// `what` is a name from CampaignState::not_tested.
+std::string gap_in_words(const std::string& what, int64_t seeds, int64_t all) {
+  const std::string share = fmt::format("{} of {}", with_commas(seeds), seeds_in_words(all));
+  if (const size_t end = what.find(", which never had an effect"); end != std::string::npos)
+    return fmt::format("in {}, the fault {} was injected but had no effect", share, what.substr(0, end));
+  return fmt::format("in {}, this was not tested: {}", share, what);
+}
+
 void print_class(Terminal& terminal, const FoundClass& found, const CampaignState& state,
                  const std::vector<std::string>& arguments) {
   terminal.print_line("");
@@ -47,7 +55,7 @@ void print_class(Terminal& terminal, const FoundClass& found, const CampaignStat
     for (std::string line; std::getline(lines, line);) terminal.print_line("    " + wrap(defused(line), 6));
   }
   if (found.smallest) {
-    terminal.print_line(fmt::format("    schedule of {} lines shrunk to {} in {} runs, {}",
+    terminal.print_line(fmt::format("    the schedule was shrunk from {} lines to {} (it took {} runs and {})",
                                     found.smallest->lines_before, found.smallest->lines_after, found.smallest->runs,
                                     to_text(found.smallest->time)));
     if (!found.problem.empty()) terminal.print_line("    not shrunk further: " + found.problem);
@@ -121,7 +129,9 @@ void print_combinations(Terminal& terminal, std::map<std::string, int64_t> reach
     for (const std::string_view work : kCombinedWork) row += fmt::format("{:>{}}", cell_of(work), work.size() + 6);
     terminal.print_line(row);
   };
-  terminal.print_line("  Coverage: in how many seeds each event (column) occurred during each fault (row)");
+  terminal.print_line(
+      "  Coverage: in how many seeds each fault coincided with a read, a client's retry, a hinted\n  handoff, or the "
+      "writing or purging of a tombstone:");
   print_row("", [](std::string_view work) { return work; });
   for (const std::string_view fault : kCombinedFaults) {
     print_row(combination_of(" ", fault),
@@ -187,9 +197,7 @@ void print_findings(Terminal& terminal, const CampaignState& state, const std::v
   for (const auto& [what, seeds] : state.not_tested) {
     // What few seeds have left out, others have tested.
     if (state.found.empty() && seeds > (state.seeds - 1) / 4)
-      terminal.print_line(
-          "  " + wrap(fmt::format("not tested in {} of {}: {}", with_commas(seeds), seeds_in_words(state.seeds), what),
-                      4, terminal.width()));
+      terminal.print_line("  " + wrap(gap_in_words(what, seeds, state.seeds), 4, terminal.width()));
   }
   std::vector<ProtectedPath> paths;
   for (const auto& [path, seeds] : state.protected_from_removal) paths.push_back({path, true});

@@ -146,7 +146,7 @@ std::string short_help(const CLI::App& command) {
   for (std::string word; words >> word;) used.insert(command.get_option_no_throw(word));
   const auto heading_of = [&used](const CLI::Option& option) { return used.contains(&option) ? "Main options" : ""; };
   return top_of_help(command, footer) + entries_of(command, heading_of) +
-         fmt::format("\nAll options, and more: {} --help-all\n", full_name(command));
+         fmt::format("\nFor all options: {} --help-all\n", full_name(command));
 }
 
 }  // namespace harness

@@ -335,8 +335,8 @@ CarryOut add_reconcile(CLI::App& app) {
         if (words_of(command).empty()) throw CLI::ValidationError("the command is empty");
       });
   CLI::Option* local = app.add_flag("--local", f.local,
-                                    "base each update on the replica's current state, as most CRDT libraries do, "
-                                    "instead of on what the client last read");
+                                    "for CRDTs whose updates act on the replica's current state, as in most libraries. "
+                                    "By default an update carries the context of an earlier read, as in Dynamo");
   // These flags cannot be combined with --replay, because a saved history contains their settings.
   const std::vector<CLI::Option*> of_a_search = {
       local,

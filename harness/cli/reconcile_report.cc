@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <numeric>
 
 #include "checkers/verdict.h"
 #include "harness/base/duration.h"
@@ -20,7 +21,6 @@ using reconcile::Failure;
 using reconcile::Json;
 
 constexpr int kStoryIndent = 6;
-constexpr size_t kMostReplicasListed = 6;
 constexpr int64_t kManyUpdates = 200;
 
 std::string counted(int64_t count, const std::string& one, const std::string& many = "") {
@@ -42,8 +42,11 @@ void print_headline(Terminal& terminal, const KindReport& report, const std::str
   const std::string mark = code == 0   ? terminal.paint(Colour::kGreen, "✓")
                            : code == 1 ? terminal.paint(Colour::kRed, "✗")
                                        : terminal.paint(Colour::kYellow, "?");
-  terminal.print_line(
-      fmt::format("  {} {}", mark, wrap(defused(report.rules.kind + ": " + text), 4, terminal.columns() - 4)));
+  terminal.print_line(fmt::format(
+      "  {} {}", mark,
+      wrap(
+          defused(report.rules.kind + (report.rules.kind == "values" ? " (a multi-value register)" : "") + ": " + text),
+          4, terminal.columns() - 4)));
 }
 
 void print_story(Terminal& terminal, const reconcile::Outcome& outcome) {
@@ -69,14 +72,8 @@ void print_story(Terminal& terminal, const reconcile::Outcome& outcome) {
 
 // Formats the coverage statistics. Lines are wrapped only between two statistics.
 std::string coverage_text(const reconcile::Rules& rules, const Coverage& covered, int width) {
-  std::vector<std::string> updates;
-  for (const int64_t count : covered.updates)
-    updates.push_back(fmt::format("{} at r{}", with_commas(count), updates.size() + 1));
-  const auto [fewest, most] = std::minmax_element(covered.updates.begin(), covered.updates.end());
   std::vector<std::string> parts{
-      updates.size() <= kMostReplicasListed
-          ? fmt::format("covered: updates per replica ({})", fmt::join(updates, ", "))
-          : fmt::format("covered: {} to {} updates at each replica", with_commas(*fewest), with_commas(*most)),
+      "covered: " + counted(std::reduce(covered.updates.begin(), covered.updates.end()), "update"),
       counted(covered.concurrent_pairs, "pair") + " of concurrent updates"};
   if (covered.removals > 0) parts.push_back(counted(covered.removals, "removal"));
   if (covered.equal_writes > 0)
@@ -88,7 +85,7 @@ std::string coverage_text(const reconcile::Rules& rules, const Coverage& covered
   }
   parts.push_back(counted(covered.merges, "merge"));
   if (rules.deltas != reconcile::Deltas::kNone) {
-    parts.push_back(fmt::format("{} ({} out of order, {} repeated)", counted(covered.deltas, "delta"),
+    parts.push_back(fmt::format("{} delivered ({} out of order, {} repeated)", counted(covered.deltas, "delta"),
                                 with_commas(covered.deltas_out_of_order), with_commas(covered.deltas_repeated)));
   }
   parts.push_back(counted(covered.crashes, "crash", "crashes"));
@@ -99,13 +96,13 @@ std::string coverage_text(const reconcile::Rules& rules, const Coverage& covered
   if (covered.awkward_names > 0) parts.push_back(counted(covered.awkward_names, "unusual name"));
   std::vector<std::string> lines;
   for (const std::string& part : parts) {
-    if (lines.empty() || width_of(lines.back() + "; " + part) > width) {
+    if (lines.empty() || width_of(lines.back() + "; " + part + ";") > width) {
       lines.push_back(part);
     } else {
       lines.back() += "; " + part;
     }
   }
-  return fmt::format("{}", fmt::join(lines, "\n"));
+  return fmt::format("{}", fmt::join(lines, ";\n"));
 }
 
 // What a search could not have found a mistake in. Empty for a replay, which draws nothing.
@@ -173,10 +170,10 @@ void print_search(Terminal& terminal, const KindReport& report) {
                                                    : fmt::format("{}, {}", tried, result));
     print_wrapped(terminal, report.hint);
     if (found.histories == 0) return;
-    if (const auto never = never_drawn(report.rules, found.coverage); !never.empty())
-      print_wrapped(terminal, fmt::format("not covered by these histories: {}", fmt::join(never, "; ")));
     print_wrapped(terminal, coverage_text(report.rules, found.coverage, terminal.columns() - kStoryIndent),
                   Colour::kDim);
+    if (const auto never = never_drawn(report.rules, found.coverage); !never.empty())
+      print_wrapped(terminal, fmt::format("not covered by these histories: {}", fmt::join(never, "; ")));
     return;
   }
   print_headline(terminal, report, goes_wrong(report));

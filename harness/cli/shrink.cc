@@ -23,6 +23,7 @@
 #include "harness/report/story/subject.h"
 #include "harness/report/terminal.h"
 #include "harness/report/text.h"
+#include "harness/report/wording.h"
 #include "harness/search/fuzz/campaign.h"
 #include "harness/search/fuzz/finding.h"
 #include "harness/search/fuzz/repeat.h"
@@ -151,13 +152,14 @@ std::optional<int> shrink_simulated(const Task& task, Terminal& terminal) {
   mark_as_own(task.out, all_flags(task.settings));
   const Smallest& smallest = result->smallest;
   if (task.flags.json) print_results(to_value(*failure, smallest, task.out));
-  terminal.print_line(fmt::format("  {}: schedule of {} lines shrunk to {} in {} runs, {}", to_text(*failure),
-                                  smallest.lines_before, smallest.lines_after, smallest.runs, to_text(smallest.time)));
+  terminal.print_line(fmt::format(
+      "  The schedule was shrunk from {1} lines to {2} (it took {3} runs and {4}).\n  It still fails with \"{0}\".",
+      to_text(*failure), smallest.lines_before, smallest.lines_after, smallest.runs, to_text(smallest.time)));
   print_why_unfinished(terminal, smallest, command_to_shrink_further(task.out));
   print_why_long(terminal, smallest, "  ");
   print_schedule(terminal, smallest.schedule);
   terminal.print_line("");
-  if (!result->explanation.empty()) terminal.print_line("  " + wrap(result->explanation, 2) + "\n");
+  if (!result->explanation.empty()) terminal.print_line("  " + wrap(in_lines(result->explanation), 2) + "\n");
   if (!first->protected_paths.empty()) terminal.print_line("  " + wrap(protection_note(first->protected_paths), 2));
   print_files_of_finding(terminal, task.out, "  ");
   terminal.print_line("  again  " + command_to_repeat(task.out));
@@ -304,9 +306,10 @@ int shrink_real(const Task& task, Terminal& terminal) {
     }
     print_results(value);
   }
-  terminal.print_line(fmt::format("  {}: schedule of {} lines shrunk to {} after {} candidates in {} runs, {}",
-                                  to_text(*failure), small.lines_before, small.lines_after, small.runs,
-                                  repeated.plays(), to_text(small.time)));
+  terminal.print_line(fmt::format(
+      "  The schedule was shrunk from {1} lines to {2} (it took {3} candidates, {4} runs and {5}).\n  It still fails "
+      "with \"{0}\".",
+      to_text(*failure), small.lines_before, small.lines_after, small.runs, repeated.plays(), to_text(small.time)));
   print_why_unfinished(terminal, small,
                        fmt::format("{} shrink {} --real", program_name(), shell_quoted(shown(task.out))));
   terminal.print_line(
@@ -404,7 +407,7 @@ times, and counts as failing if any of those runs fails. The final schedule runs
 --repeats times, and the output shows how many of those runs failed.
 )");
   app.add_option("RUN", f.what,
-                 "a results folder of harness run or fuzz, or its schedule.txt, the list of operations and faults "
+                 "a results folder of harness run or fuzz, or the schedule.txt in it "
                  "(default: the newest in store/)")
       ->check(why_no_name)
       ->type_name("");
@@ -419,7 +422,8 @@ times, and counts as failing if any of those runs fails. The final schedule runs
   app.add_flag_callback("--real", choose(ShrinkFlags::World::kReal),
                         "shrink on real processes; by default the faster simulator is used if it shows the failure");
   app.add_flag_callback("--sim", choose(ShrinkFlags::World::kSimulated),
-                        "try shrinking in the simulator first, even if the failing run was not simulated")
+                        "try the simulator first, and use real processes only if the failure does not reproduce there. "
+                        "Needed only for a database that was tested without --sim")
       ->excludes("--real");
   app.add_option("--repeats", f.repeats, "how often to try each smaller schedule on real processes")
       ->type_name("COUNT")

@@ -30,8 +30,8 @@ constexpr const char* kStoryExamples = R"(Examples
   harness story --html story.html
       also draw the story on an HTML page
 
-For the built-in store a story shows the changes at each node, for Maelstrom
-nodes their messages, and for other histories what the clients saw.
+A story always shows what the clients saw. For the built-in store, it also shows
+what each node stored. For Maelstrom nodes, it also shows their messages.
 )";
 
 struct StoryFlags {
@@ -82,19 +82,25 @@ tl::expected<Subject, std::string> subject_of(const StoryFlags& flags, const che
   if (subjects.empty() && operations.all().empty())
     return tl::unexpected(
         std::string("this run has no operations for a story to follow: see its verdict with harness check"));
-  if (subjects.empty()) {
-    return tl::unexpected(fmt::format("{} with --key; {}",
-                                      results["verdict"].string() == "invalid"
-                                          ? "there is no story, because the violation concerns a node and not an "
-                                            "operation: see it with harness check. To follow a key instead, name one"
-                                          : "nothing went wrong with any key: name one",
-                                      some_keys(operations)));
-  }
+  if (subjects.empty())
+    return tl::unexpected("nothing went wrong with any key: name one with --key; " + some_keys(operations));
   const int64_t number = flags.witness.value_or(1);
   if (number < 1 || number > static_cast<int64_t>(subjects.size())) {
     return tl::unexpected(fmt::format("--witness {}: there are 1 to {}", number, subjects.size()));
   }
   return subjects[static_cast<size_t>(number - 1)];
+}
+
+int show_story(const Story& story, const StoryFlags& flags) {
+  const checkers::Value value = to_value(story);
+  if (flags.html) {
+    const std::string page = web::page("The story of " + story.title, "story_page", checkers::to_json(value));
+    if (auto written = write_file(*flags.html, page); !written) return complain(kBadArguments, written.error());
+  }
+  Terminal terminal(stdout);
+  if (flags.json) print_json(value);
+  if (!flags.json) print_story(terminal, story);
+  return 0;
 }
 
 int story_command(StoryFlags flags) {
@@ -108,6 +114,9 @@ int story_command(StoryFlags flags) {
   const checkers::History history = unpack(std::move(source->packed));
   checkers::Value results = recorded_results(flags.run);
   if (results.is_null()) results = checkers::to_value(checkers::judge(history));
+  const bool is_chosen = flags.operation || flags.witness || !(flags.key + flags.item + flags.checker).empty();
+  if (const auto story = story_without_operations(results); story && !is_chosen && subjects_of(results).empty())
+    return show_story(*story, flags);
   const Background background(history, flags.run, clock_zero(results));
   auto subject = subject_of(flags, results, background.operations);
   if (!subject) return complain(kBadArguments, subject.error());
@@ -115,16 +124,11 @@ int story_command(StoryFlags flags) {
   const auto lives = read_lives(flags.run, stored_keys(background, subject->key), clock_zero(results));
   if (!lives) return complain(kBadArguments, lives.error());
   const Story story = tell(background, *subject, lives->empty() ? nullptr : &*lives);
-  const checkers::Value value = to_value(story);
-  if (flags.html) {
-    const std::string page = web::page("The story of " + story.title, "story_page", checkers::to_json(value));
-    if (auto written = write_file(*flags.html, page); !written) return complain(kBadArguments, written.error());
+  if (const int code = show_story(story, flags); code != 0) return code;
+  if (lives->empty() && background.messages.empty() && background.states.empty() && !history.test.workload.empty()) {
+    Terminal(flags.json ? stderr : stdout)
+        .print_line("\n  This is what the clients saw. The harness cannot see inside this store's nodes.");
   }
-  Terminal terminal(flags.json ? stderr : stdout);
-  if (flags.json) print_json(value);
-  if (!flags.json) print_story(terminal, story);
-  if (lives->empty() && background.messages.empty() && background.states.empty() && !history.test.workload.empty())
-    terminal.print_line("\n  This is what the clients saw. The harness cannot see inside this store's nodes.");
   return 0;
 }
 

@@ -120,9 +120,7 @@ void add_test_flags(CLI::App& app, TestFlags& f) {
   add("ARGUMENTS", f.arguments, "", "arguments for the program of --bin; put them after -- if they begin with a dash")
       ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);
   add("-w,--workload", f.workload, "NAME", "the workload; see docs/maelstrom.md (default lin-kv)");
-  add("--node-count", f.node_count, "COUNT",
-      "number of nodes (default 5); they are named n0, n1, … as in Maelstrom; without this flag, n1 to n5")
-      ->check(from_one_to(kMaxNodes));
+  add("--node-count", f.node_count, "COUNT", "number of nodes (default 5)")->check(from_one_to(kMaxNodes));
   add("-n,--node,--nodes", f.nodes, "LIST", "the names of the nodes, or their number")
       ->delimiter(',')
       ->allow_extra_args(false)

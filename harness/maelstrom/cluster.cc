@@ -69,7 +69,7 @@ const char* advice_for(const std::string& line, const Value& parsed) {
   if (line.starts_with("{'")) return "JSON strings need double quotes";
   if (line.starts_with('{') && line.find("}{") != std::string::npos)
     return "a newline must follow each message, before any thread writes the next";
-  return "write log output to standard error; standard output is only for messages";
+  return "standard output is only for messages, so write logs to standard error";
 }
 
 }  // namespace

@@ -38,7 +38,7 @@ Look look_of(Verdict verdict) {
     case Verdict::kUnknown:
       return {"?", "unknown", Colour::kYellow};
     case Verdict::kReported:
-      return {"·", "measured", Colour::kDim};
+      return {"·", "info only", Colour::kDim};
   }
   return {};
 }
@@ -106,12 +106,15 @@ void print_result(Terminal& terminal, const checkers::Result& result, const std:
                                                                                kTextColumn, terminal.width())));
 }
 
+// Says where a violation is, unless its proof does.
 std::string where(const checkers::Witness& witness) {
-  std::vector<std::string> parts;
-  if (!witness.key.empty()) parts.push_back("key " + on_one_line(witness.key));
-  if (!witness.replicas.empty()) parts.push_back(fmt::format("on {}", fmt::join(witness.replicas, ", ")));
-  if (!witness.events.empty()) parts.push_back(fmt::format("events {}", fmt::join(witness.events, ", ")));
-  return fmt::format("{}", fmt::join(parts, " · "));
+  const auto is_unnamed = [&witness](const std::string& name) {
+    return witness.explanation.find(name) == std::string::npos;
+  };
+  const bool is_keyless = witness.anomaly == "duplicate id";  // its workload files all requests under one name
+  if (is_unnamed(witness.key) && !is_keyless) return " in key " + on_one_line(witness.key);
+  if (!witness.key.empty() || std::ranges::none_of(witness.replicas, is_unnamed)) return "";
+  return fmt::format(" on {}", fmt::join(witness.replicas, ", "));
 }
 
 // One line for each checker that saw the same as the leading one. Their proofs are in the report and in results.json.
@@ -134,13 +137,14 @@ void print_witnesses(Terminal& terminal, const checkers::Result& result, const s
   if (!result.promise.empty())
     terminal.print_line("  " +
                         terminal.paint(Colour::kDim, wrap("It checks this promise: " + result.promise, 2, width)));
-  constexpr int kShown = 2;  // how many example violations to print; the report and results.json have more
+  constexpr int kShown = 2;  // how many kinds of violations to print; the report and results.json have more
   int number = 0;
   for (const checkers::Witness& witness : result.witnesses) {
     if (number == kShown) break;
+    if (number > 0 && witness.anomaly == result.witnesses.front().anomaly) continue;
     const std::string anomaly =
         terminal.paint(invalid ? Colour::kRed : Colour::kYellow, shown_anomaly(witness.anomaly));
-    terminal.print_line(fmt::format("\n  {}. {}", ++number, wrap(anomaly + "  " + where(witness), 5, width)));
+    terminal.print_line(fmt::format("\n  {}. {}", ++number, wrap(anomaly + where(witness), 5, width)));
     terminal.print_line("     " + wrap(in_lines(witness.explanation), 5, width));
   }
   const int64_t more = std::max(result.violations, static_cast<int64_t>(result.witnesses.size())) - number;

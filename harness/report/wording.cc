@@ -45,6 +45,11 @@ std::string shown_anomaly(const std::string& anomaly) {
       {"too few holders", "too few acknowledgements"},
       {"failed write kept", "failed write took effect"},
       {"failed send", "failed send took effect"},
+      {"error report", "error in a node"},
+      {"phantom version", "stored value that nobody wrote"},
+      {"value from nowhere", "value that nobody wrote"},
+      {"read your writes", "read-your-writes violation"},
+      {"over budget", "livelock"},
       {"no order", "not linearizable"},
       {"changed by a power cycle", "changed by a restart"}};
   for (const auto& [name, shown] : kNames) {
@@ -54,9 +59,8 @@ std::string shown_anomaly(const std::string& anomaly) {
 }
 
 std::string in_lines(std::string proof) {
-  const size_t start = proof.find(". Let ");
   bool is_quoted = false;
-  for (size_t at = start; start != std::string::npos && at + 6 < proof.size(); ++at) {
+  for (size_t at = 1; at + 6 < proof.size(); ++at) {
     if (proof[at] == '"' && proof[at - 1] != '\\') is_quoted = !is_quoted;
     if (proof.compare(at, 3, "…") == 0) is_quoted = false;  // a truncated string has no closing quote
     const bool ends = proof[at] == '.' || (proof[at] == ',' && proof.compare(at + 3, 3, " = ") == 0);

@@ -37,7 +37,9 @@ class ServerHosts : public Hosts, public Io {
   ~ServerHosts() override;
   std::function<void(const std::string& name)> on_output = [](const std::string&) {};  // after each write to a log
 
-  std::string describe() const override { return "simulated: the real programs, on virtual time"; }
+  std::string describe() const override {
+    return "simulated: the store's own binaries run with a simulated network, disks and clock";
+  }
   const std::vector<Host>& hosts() const override { return hosts_; }
   std::string why_not(nemesis::FaultEvent::Action action) const override { return kServerHosts.why_not(action); }
   nemesis::Applied apply(const nemesis::FaultEvent& event) override;

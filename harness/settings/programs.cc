@@ -37,9 +37,8 @@ std::vector<FlagRow<ProgramSettings>> program_rows() {
                   "for the broadcast workload, which nodes are neighbours: grid, line, total, tree, tree2, tree3 or "
                   "tree4 (default total)"},
                  &ProgramSettings::topology),
-      milliseconds_of(
-          {"latency", "MILLIS", kProgramFlags, "mean delay of messages among nodes and services (default 0)"},
-          &ProgramSettings::latency),
+      milliseconds_of({"latency", "MILLIS", kProgramFlags, "mean network delay of each message (default 0)"},
+                      &ProgramSettings::latency),
       rows::text({"latency-dist", "TYPE", kProgramFlags,
                   "distribution of message delays: constant, uniform or exponential (default constant)"},
                  &ProgramSettings::latency_dist),

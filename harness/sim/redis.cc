@@ -95,9 +95,9 @@ std::optional<RedisReply> Redis::execute(node::Instant now, int64_t client, cons
 }
 
 std::string Redis::refusal_of(node::Instant now, const std::string& command) const {
-  if (now < loaded_) return "LOADING it reads its files";
+  if (now < loaded_) return "LOADING the dataset is still being loaded";
   if (takes_memory(command) && state_.room != SIZE_MAX && bytes_of(keys_) > state_.room)
-    return "OOM it is over maxmemory";
+    return "OOM used memory exceeds maxmemory";
   return changes_keys(command) || state_.refusal.starts_with("MASTERDOWN") ? state_.refusal : "";
 }
 

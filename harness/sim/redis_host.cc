@@ -1,5 +1,7 @@
 #include "harness/sim/redis_host.h"
 
+#include <fmt/format.h>
+
 #include <array>
 #include <utility>
 
@@ -13,8 +15,8 @@ namespace {
 enum RedisPurpose : uint64_t { kLoadingTime = 200, kLastCommand, kWhichRefusal };
 
 constexpr uint64_t kLongestLoadMs = 100;
-constexpr std::array kRefusals = {"MISCONF it cannot save", "READONLY it is a replica", "NOREPLICAS it has too few",
-                                  "MASTERDOWN it has lost its master"};
+constexpr std::array kRefusals = {"MISCONF unable to save to disk", "READONLY this server is a replica",
+                                  "NOREPLICAS too few replicas to write", "MASTERDOWN the link to the master is down"};
 
 std::string hash_of_table(node::Table table) { return std::string(node::kRedisHashes[static_cast<size_t>(table)]); }
 
@@ -152,7 +154,10 @@ void RedisHost::try_start() {
   count_if_failed(tried);
   if (!tried) {
     if (redis_.running() && !is_unsafe())
-      world_.broke(node_, "does not start although its Redis storage is healthy. Its error was: " + tried.error());
+      world_.broke(node_,
+                   "failed to restart although its Redis is healthy and no other node uses it. The node gave up with "
+                   "the error \"" +
+                       tried.error() + "\"");
     keeper_.reset();
     stage_ = Stage::kOpening;
     return timer_.arm(RedisKeeper::kSilence);
@@ -168,6 +173,17 @@ void RedisHost::try_start() {
   stage_ = Stage::kRunning;
   timer_.arm(RedisKeeper::kSilence);
   world_.start(node_);
+}
+
+// Names the hashes that take up memory beside the node's tables, as a sentence to append; or "".
+static std::string surplus_in_words(const Redis::Keys& held, const Redis::Keys& wanted) {
+  std::vector<std::string> names;
+  for (const auto& [name, hash] : held) {
+    if (!hash.contains("") && std::ranges::count(node::kTables, name, hash_of_table) == 0) names.push_back(name);
+  }
+  if (names.empty()) return "";
+  return fmt::format(". Redis held {} bytes for {} bytes of data, because the node was writing a second copy to {}",
+                     Redis::bytes_of(held), Redis::bytes_of(wanted), fmt::join(names, ", "));
 }
 
 void RedisHost::try_commit() {
@@ -186,7 +202,8 @@ void RedisHost::try_commit() {
   count_if_failed(tried);
   if (!tried) {
     if (undisturbed)
-      world_.broke(node_, "exited because of a Redis error that it should have survived: " + tried.error());
+      world_.broke(node_, "exited on a Redis error, although it should have kept running. The error was: " +
+                              tried.error() + surplus_in_words(redis_.on_disk(), acknowledged(batch)));
     return world_.fail_disk(node_, tried.error());
   }
   timer_.arm(tried->value_or(RedisKeeper::kSilence));
@@ -219,7 +236,7 @@ void RedisHost::check_disk(const std::vector<Persist>& batch) {
   for (const node::Table table : node::kTables) {
     const std::string hash = hash_of_table(table);
     if (wanted[hash] == held[hash]) continue;
-    world_.broke(node_, "acknowledged data that its Redis storage does not have on disk, in the hash " + hash);
+    world_.broke(node_, "acknowledged data that its Redis storage does not have on disk (Redis key " + hash + ")");
   }
 }
 

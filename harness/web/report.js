@@ -8,6 +8,7 @@ import { unpackLogs } from "logs";
 import { differingTable, dumpsTable, scrolling } from "replicas";
 import { ringPicture } from "ring";
 import { stalenessTable } from "staleness";
+import { circumstancesOf } from "story";
 import { View } from "view";
 import { contradictingOf, witnessCard } from "witness";
 
@@ -83,6 +84,7 @@ function verdictSection() {
       ...(report.store === "" ? [` ${report.title}`] : [` ${report.store}`, h("span", { class: "faint" }, ` · ${report.title}`)]),
     ),
     !lossy && h("p", { class: "headline" }, sentence ?? says),
+    ...circumstancesOf(storyOf.get(leading?.witnesses[0])),
     losses !== "" && h("p", { class: lossy ? "headline unsure" : "unsure" }, `${losses}.`),
     ...(leading ? findingParts(findings[0]) : []),
     ...labelled("Allowed", "faint", verdict === "invalid" ? [] : report.judgement.allowed),
@@ -129,7 +131,7 @@ function resultRow(result) {
   return h(
     "tr",
     {},
-    h("td", { class: `sign ${look}` }, `${sign} ${allowed ? "allowed" : result.verdict.replace("reported", "measured")}`),
+    h("td", { class: `sign ${look}` }, `${sign} ${allowed ? "allowed" : result.verdict.replace("reported", "info only")}`),
     h("th", { scope: "row" }, nameOf(result.checker)),
     h(
       "td",

@@ -12,7 +12,8 @@ import { stepper } from "stepper";
  *             write?: number, hint?: boolean }} Moment
  * @typedef {import("./bands.js").Band} Band
  * @typedef {{ title: string, nodes: string[], homes: { from: number, nodes: string[] }[], bands: Band[], moments: Moment[],
- *             cycle?: import("./cycle.js").Step[], sentence?: string, conclusions: string[], among_clients?: boolean,
+ *             cycle?: import("./cycle.js").Step[], sentence?: string, circumstances?: string[],
+ *             conclusions: string[], among_clients?: boolean,
  *             states?: { time: number, node: string, fields: Record<string, unknown> }[] }} Story
  *   As harness/report/story/output.cc writes it.
  */
@@ -260,3 +261,9 @@ function arrow(from, to, y, kind) {
   const end = to - way * 9;
   return s("path", { d: `M${from} ${y}H${end}m${-way * 5} -4l${way * 5} 4l${-way * 5} 4`, class: `arrow ${kind}` });
 }
+
+/**
+ * The paragraphs that follow a story's sentence.
+ * @param {Story | undefined} story
+ */
+export const circumstancesOf = (story) => (story?.circumstances ?? []).map((text) => h("p", { class: "circumstance" }, text));

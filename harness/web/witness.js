@@ -3,7 +3,7 @@
 import { bandText, linesOf, rowsOf } from "bands";
 import { h, s } from "dom";
 import { labelOf, shadeOf } from "sides";
-import { storyView } from "story";
+import { circumstancesOf, storyView } from "story";
 import { actionText, factsOf, operationOf, outcomes, timeText } from "history";
 
 /** @typedef {import("./history.js").History} History */
@@ -117,8 +117,8 @@ export function witnessCard(run, witness, story, { show, findKey }, leads) {
 
   const heading = h("h3", {}, witness.anomaly, ...(witness.key === "" ? [] : [" · ", h("code", {}, witness.key)]));
   const proof = h("p", {}, conclusion !== "" && h("strong", {}, `${conclusion} `), ...linked);
-  const told = story === undefined ? [] : [!leads && h("p", { class: "sentence" }, story.sentence), storyView(story), h("h4", {}, "Proof")];
-  card.append(heading, ...told.filter((part) => part !== false), proof);
+  const lead = leads ? [] : [h("p", { class: "sentence" }, story?.sentence), ...circumstancesOf(story)];
+  card.append(heading, ...(story === undefined ? [] : [...lead, storyView(story), h("h4", {}, "Proof")]), proof);
   if (marks.length > 0)
     card.append(
       h(

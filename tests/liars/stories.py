@@ -100,7 +100,7 @@ def flaws_of(story: Json, witness: Json, events: dict[int, Json], needs_a_fault:
         yield "the value of the violating read is missing"
     if needs_a_fault and not any(row["kind"] == "fault" for row in rows):
         yield "the violation needs a fault, and the story has none"
-    if needs_a_fault and "no fault had been injected" in sentence:
+    if needs_a_fault and "No fault had been injected." in story["circumstances"]:
         yield "it denies the fault"
 
 

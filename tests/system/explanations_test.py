@@ -89,7 +89,7 @@ class Short(Case):
             "@4s p0 register.write x\n@4.05s p1 register.read x\n@4.1s p2 register.write x\n@4.2s kill n1\n"
         )
         self.assertIn("stores v2.1, which correctly supersedes v0.1", story)
-        self.assertIn("restarts without v2.1 (a successor of v0.1), which it had not synced to disk", story)
+        self.assertIn("restarts without v2.1 (which had replaced v0.1), which it had not synced to disk", story)
 
     def test_a_story_tells_idle_anti_entropy_from_one_that_misses_a_key(self) -> None:
         for bug, told in ("no-anti-entropy", "repaired no record of any key"), ("skip-range", "but missed this difference"):
@@ -155,8 +155,8 @@ class Short(Case):
         self.assertEqual(said.count("Let A ="), 1, said)
         self.assertEqual(self.report()["findings"][0][:2], ["siblings", "quorum-reads"])
         sentence = json.loads(self.harness("story --json"))["sentence"]
-        self.assertRegex(sentence, "^The write of .* was acknowledged at 0.5.* returned nothing: .*fault: all nodes were killed at 0.600 s")
-        self.assertIn(sentence, said)
+        self.assertRegex(sentence, "^The write of .* was acknowledged at 0.5.* returned nothing, because no node had stored")
+        self.assertIn(sentence + " Injected fault: all nodes were killed at 0.600 s.", said)
         self.assertTrue(self.harness("story").startswith(sentence))
 
     def test_a_violation_in_a_final_read_is_not_summed_up_as_none_stale(self) -> None:
@@ -180,7 +180,7 @@ class Short(Case):
             "@0.1s partition some n1>n2 n1>n3\n@0.11s p0 counter.add c 5 via n1\n@0.12s p1 counter.add c 2 via n2\n"
             "@0.2s p2 counter.read c via n2\n"
         )
-        self.assertRegex(story, r"^The addition of \+5 to c .* returned 2 when it should have been 7: .* had not reached n[23] and n[23]")
+        self.assertRegex(story, r"^The addition of \+5 to c .* returned 2 when it should have been 7, because it read from n[23] and n[23]")
 
     def test_log_lines_have_the_virtual_time_at_which_they_were_written(self) -> None:
         (start, _), *lines = self.logs_of_talker(1)["n1"]["lines"]
@@ -252,11 +252,11 @@ class Short(Case):
     def test_the_first_sentence_names_what_a_planted_bug_did(self) -> None:
         causes = {
             "acknowledge-early": r"by only n4 \(W = 3\)",
-            "misdeliver-hints": "n3 handed a hint off to n1, which is not a replica",
+            "misdeliver-hints": "n3 handed its hint off to n1, which is not a replica",
             "reap-early": "n6 dropped the tombstone, and at .* back from n1 by hinted handoff; n1 had never stored the removal",
             "reuse-actor": '"dennis" without advancing its version vector.*the data of n2 was wiped',
-            "reuse-request-ids": r"but no node stored it.*\(injected fault: n6 was killed",
-            "skip-range": "anti-entropy did not repair that in the 30",
+            "reuse-request-ids": "without storing it.*Injected fault: n6 was killed",
+            "skip-range": "anti-entropy did not repair that during 30",
         }
         for bug, cause in causes.items():
             story = self.story((TESTS / f"schedules/planted/{bug}.txt").read_text(), f"--sim --bug {bug}")
@@ -265,13 +265,53 @@ class Short(Case):
     def test_a_reused_actor_does_no_harm_until_the_node_restarts(self) -> None:
         self.assertIn("✓ valid no violation", self.harness("run --sim --seed 1 --bug reuse-actor --workload register --time-limit 3s"))
 
+    def story_of_bug(self, bug: str, seed: int) -> str:
+        listed = subprocess.check_output([HARNESS, "list", "bugs"], text=True)
+        self.harness(re.findall(f"run --bug {bug} .*", listed)[0], "--sim", "--seed", seed)
+        return self.harness("story")
+
+    def test_a_story_has_the_evidence_that_tells_similar_bugs_apart(self) -> None:
+        evidence = {
+            "build-on-disk": "Also in this run: .* the same dot .* was handling another write of this key at the same time",
+            "count-copies": "n3 had stored the write as a replica and as a hint for n1",
+            "second-image": "the node was writing a second copy",
+            "serve-unsynced": "had survived an earlier restart but was still not synced",
+            "stale-table": r"of the routing table is on .* last reported version",
+            "skip-range": r"It repaired nothing in hash slots 1[12]\d+ to 16383",
+        }
+        for bug, pattern in evidence.items():
+            self.assertRegex(self.story_of_bug(bug, 21), pattern)
+        self.assertNotIn("repaired nothing", self.story_of_bug("digests-cancel", 21))
+
+    def test_a_fault_after_the_loss_of_the_last_copy_is_not_blamed(self) -> None:
+        lead = self.story_of_bug("repair-with-first-reply", 23).partition("The story of")[0]
+        self.assertIn("at 4.002 s n2's copy was overwritten by read repair", lead)
+        self.assertNotIn("Injected fault", lead)
+
+    def test_a_doubled_increment_is_not_blamed_on_failed_ones_that_cannot_explain_it(self) -> None:
+        self.assertIn("(increment counted twice)", self.story_of_bug("repeat-increment", 20))
+        self.assertNotIn("failed increment", self.harness("check"))
+
+    def test_a_violation_without_operations_is_explained(self) -> None:
+        self.assertRegex(self.story_of_bug("give-up-early", 23), "^An internal assertion failed: n2 exited on a Redis error")
+
+    def test_a_dead_member_is_removed_while_a_join_is_held_up(self) -> None:
+        for nodes, order in ((4, ["remove", "pass-messages"]), (3, ["pass-messages", "remove"])):  # N is 3
+            (self.folder / "given.txt").write_text(
+                f"# workload=counter nodes={nodes} strict time-limit=6s seed=1\n@0.1s p0 counter.add c 1\n@0.9s hold-messages FETCH\n"
+                f"@1s join n{nodes + 1}\n@2s kill n2\n@2.1s remove n2\n@5s pass-messages\n"
+            )
+            self.assertIn("✓ valid no violation", self.harness("run --sim --schedule given.txt"))
+            actions = re.findall('"f":"(remove|pass-messages)"', (self.folder / "store/latest/history.jsonl").read_text())
+            self.assertEqual(list(dict.fromkeys(actions)), order)
+
     def test_a_reused_dot_is_named(self) -> None:
         self.harness("run --sim --seed 6 --bug reuse-actor --workload register --storage memory --nemesis kill --kill one "
                      "--time-limit 8s --nemesis-interval 2s")
         self.assertIn("the same version id (dot)", (self.folder / "store/latest/results.json").read_text())
 
     def test_a_long_count_is_cut_down_to_the_increment_that_slipped(self) -> None:
-        for factor, words in ((0, "off by -27 at 1.070 s, as if an acknowledged +27 had not"), (2, "a +27 had counted twice")):
+        for factor, words in ((0, "too low by 27 at 1.070 s, as if an acknowledged +27 had not"), (2, "a +27 had counted twice")):
             events: list[dict[str, object]] = []
             total = 0
             for amount in range(1, 31):
@@ -318,7 +358,7 @@ class Short(Case):
         for name, seed in ("b", "1"), ("c", "2"), ("twice", "2"):
             (self.folder / name).mkdir()
             (self.folder / name / "search.json").write_text(json.dumps({**search, "first_seed": seed}))
-        self.assertRegex(self.harness("fuzz merge b c twice"), r"not tested in 2 of \d+ seeds: something")
+        self.assertRegex(self.harness("fuzz merge b c twice"), r"in 2 of \d+ seeds, this was not tested: something")
 
 
 class Long(Case):
@@ -334,7 +374,7 @@ class Long(Case):
             + "@0.8s cut-power n1 n2 n3\n"
         )
         command = re.findall(r"INVALID a promise.* (shrink store/\S+)", self.harness("run --schedule given.txt"))[0]
-        self.assertRegex(self.harness(f"{command} --time 20s"), "lines shrunk to .* reproduction rate")
+        self.assertRegex(self.harness(f"{command} --time 20s"), "was shrunk from .* reproduction rate")
 
 
 if __name__ == "__main__":

@@ -179,7 +179,7 @@ TEST_P(Maelstrom, ANodeInGoHoldsASetThatOnlyGrows) {
 TEST_P(Maelstrom, MessagesComeBackAsTheyWereSent) {
   const Ended ended = run(example("unique_ids.py"), {"--workload", "echo", "--nemesis", "partition,pause", "-v"});
   EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
-  EXPECT_NE(ended.output.find("0 of them with a different message"), std::string::npos) << ended.output;
+  EXPECT_NE(ended.output.find("0 of the replies differed from the request"), std::string::npos) << ended.output;
 }
 
 TEST_P(Maelstrom, AnotherNodeMayAnswerThanWasAsked) {
@@ -502,7 +502,7 @@ TEST(Targets, ASearchPassesANodeThatNoPartitionCanHurtAndSaysSo) {
   const Ended ended =
       Workshop().run({"fuzz", "--bin", LIN_KV, "-w", "lin-kv", "--nemesis", "partition", "--runs", "1"});
   EXPECT_EQ(ended.exit_code, 0) << ended.errors;
-  EXPECT_THAT(ended.output, HasSubstr("partition, which never had an effect"));
+  EXPECT_THAT(ended.output, HasSubstr("the fault partition was injected but had no effect"));
 }
 
 TEST(Targets, ASearchTakesAModelAndTheFlagsOfMaelstromsNodes) {

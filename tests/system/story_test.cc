@@ -66,7 +66,7 @@ TEST_F(Story, SaysWhoKeptTheLastCopyAndWhatBecameOfIt) {
   EXPECT_TRUE(has(story, "all nodes are killed"));
   EXPECT_TRUE(has(story, " had not reached n"));
   EXPECT_TRUE(has(story, "but lost track of that hint"));
-  EXPECT_TRUE(has(verdict, "had stored it as a hint for n")) << "the verdict tells the same";
+  EXPECT_TRUE(has(verdict, "its hint for n")) << "the verdict explains its first violation in the same way";
 }
 
 TEST_F(Story, SaysThatATombstoneWasForgotten) {
@@ -108,7 +108,7 @@ TEST_F(Story, SaysWhoCountedAnIncrementTwice) {
                                     "--nemesis", "pause", "--time-limit", "8s", "--nemesis-interval", "2s"},
                                    1);
     EXPECT_TRUE(has(story, "was counted twice: by n")) << seed;
-    EXPECT_TRUE(has(story, "becomes"));
+    EXPECT_TRUE(has(story, "changes its copy of the counter from"));
   }
 }
 

@@ -16,6 +16,7 @@ struct Clues {
 
   std::vector<const checkers::Operation*> operations;
   checkers::Nanos settled{0};                         // from then on, no fault changes the outcome
+  checkers::Nanos gone = checkers::Nanos::max();      // when the last copy of the write was lost, according to the logs
   std::pair<checkers::Nanos, checkers::Nanos> focus;  // the start and the end of the write in question
   bool logged = false;                                // the story shows what each node held
   bool explained = false;                             // and that shows what went wrong

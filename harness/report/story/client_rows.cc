@@ -57,10 +57,10 @@ std::string finding_of(const Draft& draft, const Operation& read) {
   const auto is_same_item = [central](const checkers::Value& each) {
     return central != nullptr && !item_of(*central).empty() && item_in(each) == item_of(*central);
   };
-  return fmt::format("{}; {} {} missing{}", found, all_of(missing), missing.size() == 1 ? "is" : "are",
-                     std::ranges::any_of(read.result().list(), is_same_item)
-                         ? " (the read shows only other additions of that item)"
-                         : "");
+  if (std::ranges::any_of(read.result().list(), is_same_item))
+    return fmt::format("{}; it has {} from other additions, but {} is missing", found, item_of(*central),
+                       whose(Trace(*central)));
+  return fmt::format("{}; {} {} missing", found, all_of(missing), missing.size() == 1 ? "is" : "are");
 }
 
 std::string outcome_of(const Draft& draft, const Operation& operation) {
@@ -69,7 +69,7 @@ std::string outcome_of(const Draft& draft, const Operation& operation) {
   if (!operation.failed())
     return is_read(operation) ? "gets no answer" : "gets no definite answer: the operation may still take effect";
   const std::string& why = operation.field("error").string();
-  return why.empty() ? "gets an error" : "gets an error: " + checkers::excerpt(why);
+  return why.empty() ? "gets an error" : fmt::format("gets the error \"{}\"", checkers::excerpt(why));
 }
 
 Moment::Kind kind_of_answer(const Draft& draft, const Operation& operation) {

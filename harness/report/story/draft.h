@@ -30,7 +30,7 @@ struct Draft {
   const Contradiction contradiction;
   Story story;
   Clues clues;
-  // Why the contradiction came about, as a clause. It is set only from what the nodes' logs or messages record.
+  // Why the contradiction came about, as a clause to follow "because". It comes only from the nodes' logs or messages.
   std::string reason;
   std::vector<const checkers::Event*> faults;  // those of the story, the most relevant first
   bool faults_came_before = false;             // no fault overlaps the story, so `faults` has the last one before it
@@ -43,7 +43,7 @@ void add_messages(Draft& draft);                                         // mess
 void add_faults(Draft& draft);                                           // fault_rows.cc
 void add_states(Draft& draft);                                           // state_rows.cc
 void add_cycle(Draft& draft);                                            // client_rows.cc
-std::string sentence_of(const Draft& draft);                             // sentence.cc
+void add_lead(Draft& draft);                                             // sentence.cc
 void fold(Draft& draft);                                                 // folding.cc
 
 }  // namespace harness

@@ -24,7 +24,7 @@ void gather_clues(Draft& draft, checkers::Nanos end) {
   clues.operations = selection.chosen;
   clues.operations.insert(clues.operations.end(), selection.rivals.begin(), selection.rivals.end());
   clues.logged = selection.life != nullptr;
-  clues.settled = end;
+  clues.settled = std::min(end, clues.gone);
   const auto first_write =
       std::ranges::find_if_not(selection.chosen, [](const Operation* each) { return is_read(*each); });
   const Operation* focus = write != nullptr                        ? write
@@ -43,8 +43,8 @@ void note_circumstances(Draft& draft) {
   if (const Operation* read = draft.contradiction.read;
       read != nullptr && is_read(*read) && read->field("ahead").boolean())
     notes.emplace_back(
-        "The read was pipelined behind a write on the same connection. Such requests must run in order, so the read "
-        "counts as beginning when that write returned.");
+        "The client pipelined the read: it sent it right after its write, on the same connection, without waiting for "
+        "the reply. The store must run such requests in order.");
   if (draft.contradiction.kind != Contradiction::Kind::kMissing) return;
   const Operation& write = *draft.contradiction.write;
   const auto power_cut = std::ranges::find_if(

@@ -55,7 +55,7 @@ std::string route_of(const Change& change) {
 namespace {
 
 std::string text_of_gain(const Trace& trace, const Change& change, bool first) {
-  const std::string it = trace.removal() ? "the " + trace.name() : trace.name();
+  const std::string it = trace.names_an_action() ? "the " + trace.name() : trace.name();
   const std::string& node = change.node;
   if (change.restart)
     return fmt::format("{} restarts with {}{}", node, it, change.home.empty() ? "" : " as a hint for " + change.home);
@@ -90,13 +90,15 @@ class Follower {
       const Change* earlier = std::exchange(before[place], &change);
       const Operation* holder = heirs_.holder_in(change);
       const bool now = holder != nullptr;
-      held_as_ = now ? holder : holders_[place];
-      if (std::exchange(holders_[place], holder) == &trail_.trace.write() && now) tell_the_heir(change);
-      if (now == (trail_.copies.contains(place) && trail_.copies[place].held)) continue;
-      trail_.copies[place].held = now;
+      if (!now && !trail_.copies.contains(place)) continue;
+      const Operation* former = std::exchange(trail_.copies[place].holder, holder);
+      held_as_ = now ? holder : former;
+      if (former == &trail_.trace.write() && now) tell_the_heir(change);
+      if (now == (former != nullptr)) continue;
       if (now) {
         gain(change);
       } else {
+        trail_.last_loss = change.time;
         lose(change, earlier);
       }
       if (read != nullptr && change.time <= read->start()) trail_.before_read[place] = trail_.copies[place];
@@ -130,8 +132,8 @@ class Follower {
            });
   }
 
-  bool was_down_between(const std::string& node, checkers::Nanos from, checkers::Nanos to) const {
-    return std::ranges::any_of(draft_.background.bands, [&](const FaultBand& band) {
+  int64_t outages_between(const std::string& node, checkers::Nanos from, checkers::Nanos to) const {
+    return std::ranges::count_if(draft_.background.bands, [&](const FaultBand& band) {
       return band.kind == "down" && band.node == node && band.from->time >= from && band.from->time <= to;
     });
   }
@@ -208,8 +210,8 @@ class Follower {
   bool is_held_by_an_heir() const { return held_as_ != &trail_.trace.write(); }
 
   std::string it() const {
-    if (is_held_by_an_heir()) return fmt::format("{} (a successor of {})", name_of(*held_as_), trail_.trace.name());
-    return trail_.trace.removal() ? "the " + trail_.trace.name() : trail_.trace.name();
+    if (is_held_by_an_heir()) return fmt::format("{} (which had replaced {})", name_of(*held_as_), trail_.trace.name());
+    return trail_.trace.names_an_action() ? "the " + trail_.trace.name() : trail_.trace.name();
   }
 
   void tell_the_heir(const Change& change) {
@@ -233,15 +235,16 @@ class Follower {
   Loss loss_of_hint(const Change& change) const {
     const std::string &node = change.node, &home = change.home;
     if (change.restart) {
-      return {fmt::format("{} restarts without its hint for {}: {}", node, home, it()),
+      return {fmt::format("{} restarts, and has lost its hint for {}, which held {}", node, home, it()),
               fmt::format("{} restarted without its hint for {}", node, home)};
     }
     const bool there = holds(trail_.copies, home);
     if (!change.record.empty()) {
-      const bool restarted = !there && was_down_between(node, gained_.at({node, home}), change.time);
-      const char* since = restarted ? ", which had crashed and restarted while it held the hint," : "";
+      const bool restarted = !there && outages_between(node, gained_.at({node, home}), change.time) > 0;
       return {fmt::format("{} stores a newer hint for {}, without {}", node, home, it()),
-              fmt::format("{}{} replaced its hint for {} with one that lacked {}", node, since, home, it()), there};
+              fmt::format("{} replaced its hint for {}{} with one that lacked {}", node, home,
+                          restarted ? ", stored before its restart," : "", it()),
+              there};
     }
     if (there) return {fmt::format("{} drops its hint for {}, which now has {}", node, home, it()), "", true};
     return {fmt::format("{} drops its hint for {}, although {} does not have {}", node, home, home, it()),
@@ -251,10 +254,13 @@ class Follower {
   Loss loss_of_copy(const Change& change, const Change* earlier) {
     const std::string& node = change.node;
     if (change.restart) {
-      const char* why = was_unsynced(change) ? ", which it had not synced to disk" : "";
-      return {
-          fmt::format("{} restarts without {}{}", node, it(), why),
-          fmt::format("{} restarted without {}{}{}", node, trail_.trace.removal() ? "" : "the write of ", it(), why)};
+      const bool had_survived = outages_between(node, gained_.at({node, ""}), change.time) > 1;
+      const char* why = !was_unsynced(change) ? ""
+                        : had_survived ? ", which had survived an earlier restart but was still not synced to disk"
+                                       : ", which it had not synced to disk";
+      return {fmt::format("{} restarts without {}{}", node, it(), why),
+              fmt::format("{} restarted without {}{}{}", node, trail_.trace.names_an_action() ? "" : "the write of ",
+                          it(), why)};
     }
     if (change.cause.kind == node::Cause::Kind::kReap)
       return {fmt::format("{} forgets {}: it drops the tombstone", node, it()), node + " dropped the tombstone", true};
@@ -280,14 +286,14 @@ class Follower {
       return {fmt::format("{} applies {}, and its copy no longer has {}", node, what, it()),
               fmt::format("{} lost it by applying {}", node, what)};
     }
-    const std::string route = comes_from_a_read(change)
-                                  ? fmt::format(" by {} during a read", change.cause.peer)
-                                  : (source_of(change).empty() ? "" : " with data") + route_of(change);
+    const std::string route =
+        comes_from_a_read(change)
+            ? fmt::format(" with data that {} sent while it coordinated a read", change.cause.peer)
+            : (source_of(change).empty() ? "" : " with data") + route_of(change);
     return {fmt::format("{}'s copy is overwritten{}, and no longer has {}{}", node, route, it(), values_left(change)),
-            fmt::format("{}'s copy was overwritten{}, which removed {}", node, route,
-                        trail_.trace.removal() ? "the removal"
-                        : is_held_by_an_heir() ? it()
-                                               : "that write"),
+            fmt::format("{}'s copy was overwritten{}, which {}", node, route,
+                        trail_.trace.removal() ? "undid the removal"
+                                               : "removed " + (is_held_by_an_heir() ? it() : "that write")),
             false, change.cause.peer};
   }
 
@@ -376,16 +382,15 @@ class Follower {
     if (loss.restart) draft_.clues.restarts.emplace_back(loss.node, loss.time);
     if (loss.restart || loss.home.empty() || draft_.history.test.merge == "last-write-wins") return;
     const checkers::Nanos since = trail_.trace.write().start();
-    if (was_down_between(loss.node, since, loss.time)) draft_.clues.unsafe.emplace_back(loss.node, since);
+    if (outages_between(loss.node, since, loss.time) > 0) draft_.clues.unsafe.emplace_back(loss.node, since);
   }
 
   Draft& draft_;
   Trail trail_;
   const int number_;
   Heirs heirs_;
-  std::map<Trail::Place, const Operation*> holders_;  // the write itself, one of its heirs, or null
-  const Operation* held_as_ = nullptr;                // the same for the change at hand; for a loss, what was lost
-  std::map<Trail::Place, checkers::Nanos> gained_;    // when each place last got the write
+  const Operation* held_as_ = nullptr;              // Copy::holder for the change at hand; for a loss, what was lost
+  std::map<Trail::Place, checkers::Nanos> gained_;  // when each place last got the write
   std::set<std::string> removed_from_;  // the replicas on which the central write replaced or removed this one
   std::optional<size_t> loss_row_;      // the row of Trail::loss
   Telling telling_ = Telling::kAny;     // of Trail::loss

@@ -35,8 +35,8 @@ std::string who_shows(const Operation& write, const std::vector<const Operation*
     return fmt::format("At the end, {} returned {}, but {} did not.", all_of(with), it, all_of(without));
   if (trace.removal()) return "";
   if (last_seen == nullptr) return fmt::format("No read through any node ever returned {}.", it);
-  return fmt::format("No node returned {} at the end. The last read that did was at {}, through {}.", it,
-                     checkers::seconds(last_seen->end()), last_seen->node());
+  return fmt::format("The last read that returned {} was at {}, through {}.", it, checkers::seconds(last_seen->end()),
+                     last_seen->node());
 }
 
 std::string fate_of_neighbours(const Operation& lost, const std::vector<const Operation*>& all) {
@@ -61,8 +61,23 @@ std::string fate_of_neighbours(const Operation& lost, const std::vector<const Op
         fmt::format("The element enqueued just {} it, {}, {}.", each == before ? "before" : "after", name_of(*each),
                     returned.contains(text_of(each->argument())) ? "was dequeued" : "was never dequeued either"));
   }
-  if (in_doubt == 0) sentences.emplace_back("No dequeue timed out, so none can have removed the element unseen.");
+  if (in_doubt == 0)
+    sentences.emplace_back("No dequeue timed out, so no client can have taken the element without knowing.");
   return checkers::join(sentences, " ");
+}
+
+std::string delivered_at_revision(const Operation& change, const std::vector<const Operation*>& all) {
+  const checkers::Value& revision = change.result()["revision"];
+  std::set<std::string> delivered;
+  for (const Operation* each : all) {
+    for (const checkers::Value& event : each->result()["events"].list()) {
+      if (const checkers::List& pair = event.list(); pair.size() == 2 && pair[0] == revision)
+        delivered.insert(pair[1].is_null() ? "a deletion" : "the write of " + text_of(pair[1]));
+    }
+  }
+  if (delivered.size() != 1) return "";
+  return fmt::format("Both changes were acknowledged, but at revision {} watches delivered only {}.", text_of(revision),
+                     *delivered.begin());
 }
 
 std::optional<Slip> slip_before(const Operation& last, const checkers::KeyOperations& all) {
@@ -89,12 +104,13 @@ std::optional<Slip> slip_before(const Operation& last, const checkers::KeyOperat
   }
   const Operation *right = end == 0 ? nullptr : reads[end - 1], *wrong = reads[end];
   const int64_t error = error_of(wrong);
-  Slip slip{{wrong}, {}, "; the value was "};
+  Slip slip{{wrong}, {}, "The value was "};
   if (right != nullptr) {
     slip.reads.push_back(right);
     slip.text += fmt::format("still correct at {}, and ", checkers::seconds(right->end()));
   }
-  slip.text += fmt::format("off by {:+} at {}", error, checkers::seconds(wrong->end()));
+  slip.text +=
+      fmt::format("too {} by {} at {}", error < 0 ? "low" : "high", std::abs(error), checkers::seconds(wrong->end()));
   std::set<std::string> fitting;
   for (const Operation* each : all.operations) {
     const bool between = (right == nullptr || each->returned > right->invoked) && each->invoked < wrong->returned;
@@ -109,6 +125,7 @@ std::optional<Slip> slip_before(const Operation& last, const checkers::KeyOperat
   }
   if (slip.increments.empty() || slip.increments.size() > kMaxIncrements) return {};
   if (!fitting.empty()) slip.text += fmt::format(", as if {}", fmt::join(fitting, ", or "));
+  slip.text += ".";
   return slip;
 }
 

@@ -35,11 +35,17 @@ Sign sign_of(Moment::Kind kind) {
 void print_story(Terminal& terminal, const Story& story) {
   constexpr int kIndent = 14;
   const std::string anomaly = story.anomaly.empty() ? "" : " (" + shown_anomaly(story.anomaly) + ")";
-  if (!story.sentence.empty()) terminal.print_line(terminal.paint(Colour::kBold, wrap(story.sentence, 0)) + "\n");
+  if (!story.sentence.empty()) {
+    terminal.print_line(terminal.paint(Colour::kBold, wrap(story.sentence, 0)));
+    for (const std::string& each : story.circumstances) terminal.print_line(wrap(each, 0));
+    if (story.moments.empty()) return;
+    terminal.print_line("");
+  }
   terminal.print_line(terminal.paint(Colour::kBold, on_one_line("The story of " + story.title + anomaly)));
   std::vector<std::string> replicas;
   for (const Homes& homes : story.homes)
     replicas.push_back(all_of(homes.nodes) + (replicas.empty() ? "" : " from " + checkers::seconds(homes.from)));
+  if (!replicas.empty() && !story.quorums.empty()) replicas.push_back(story.quorums);
   if (!replicas.empty()) terminal.print_line(wrap("Replicas: " + checkers::join(replicas, "; "), 0));
   terminal.print_line("");
   for (const Moment& moment : story.moments) {
@@ -107,6 +113,7 @@ Value to_value(const Story& story) {
   Value value;
   value.set("title", story.title);
   if (!story.sentence.empty()) value.set("sentence", story.sentence);
+  value.set("circumstances", list(story.circumstances));
   value.set("nodes", list(story.nodes));
   if (story.among_clients) value.set("among_clients", true);
   value.set("homes", std::move(homes));

@@ -181,7 +181,7 @@ std::string text_of_fault(const Event& event, size_t all) {
       {"lru-storage", "the Redis of {} is set to evict data"},
       {"lazy-storage", "the Redis of {} is set not to sync"},
       {"tight-storage", "the Redis of {} becomes short of memory"},
-      {"evict-storage", "the Redis of {} evicts a table"},
+      {"evict-storage", "the Redis that stores the data of {} evicts some of it"},
       {"pass-messages", "all messages are delivered again"},
   };
   for (const auto& [name, text] : kByName) {
@@ -237,6 +237,7 @@ std::string past_of_fault(const Event& event, size_t all) {
     return fmt::format("{} began on {}", to_json(custom), who);
   static constexpr std::pair<std::string_view, std::string_view> kByName[] = {
       {"cut-power", "{} lost power"},
+      {"unplug", "the host of {} was unplugged"},
       {"old-disk", "the data on {} was restored from an old backup"},
       {"flip-bit", "a bit was flipped in a file of {}"},
       {"truncate-file", "a file of {} was truncated"},
@@ -254,7 +255,7 @@ std::string past_of_fault(const Event& event, size_t all) {
       {"lru-storage", "the Redis of {} was set to evict data"},
       {"lazy-storage", "the Redis of {} was set not to sync"},
       {"tight-storage", "the Redis of {} became short of memory"},
-      {"evict-storage", "the Redis of {} evicted a table"},
+      {"evict-storage", "the Redis that stores the data of {} evicted some of it"},
       {"lose-messages", "the network began to lose messages"},
       {"hold-messages", "the network began to hold back messages"},
   };
@@ -292,13 +293,19 @@ std::string capital(std::string text) {
 std::string request_of(const Operation& write) {
   if (is_watch(write)) return fmt::format("watches from revision {}", write.argument()["from"].integer());
   if (write.f() == "poll" && write.argument().is_map()) return "polls these logs from these offsets: " + name_of(write);
+  const Value& argument = write.argument();
+  if (write.f() == "echo") return "requests an echo of " + checkers::excerpt(to_json(argument));
+  if (write.f() == "transfer" && argument["amount"].is_int())
+    return fmt::format("transfers {} from account {} to account {}", text_of(argument["amount"]),
+                       text_of(argument["from"]), text_of(argument["to"]));
+  if (write.f() == "add" && argument["quantity"].integer() < 0) return "requests a " + name_of(write);
   if (write.f() == "txn") return "begins " + text_of_steps(write.argument(), false);
   if (const auto value = value_written(write); value && write.f() == "cas")
     return fmt::format("replaces {} with {}", text_of(write.argument().list().front()), text_of(*value));
   static constexpr std::pair<std::string_view, std::string_view> kVerbs[] = {
       {"write", "writes"},        {"add", "adds"},
-      {"remove", "requests the"}, {"acquire", "takes the lock as"},
-      {"enqueue", "enqueues"},    {"release", "releases the lock as"},
+      {"remove", "requests the"}, {"acquire", "acquires the lock with owner id"},
+      {"enqueue", "enqueues"},    {"release", "releases the lock with owner id"},
       {"dequeue", "dequeues"},    {"generate", "requests an id"},
       {"append", "appends"},      {"send", "sends"},
       {"poll", "polls"},          {"delete", "deletes"},
@@ -354,6 +361,7 @@ std::string answer_of(const Operation& write, const std::string& key) {
     return fmt::format("gets OK, with revision {}", revision.integer());
   if (const Value& pairs = write.result()[key]; write.f() == "poll" && pairs.is_list())
     return fmt::format("gets these [offset, message] pairs of log \"{}\": {}", checkers::excerpt(key), text_of(pairs));
+  if (write.f() == "echo") return "gets " + checkers::excerpt(to_json(write.result()));
   if (returns_a_value(write)) return "gets " + text_of(write.result());
   if (const Value& offset = write.field("offset"); offset.is_int())
     return fmt::format("gets OK: {} is at offset {}", name_of(write), offset.integer());

@@ -59,7 +59,8 @@ class NodeLog {
     for (auto& [place, copy] : copies_) by_hash_[{place.first, node::hash64(place.second)}] = &copy;
   }
 
-  tl::expected<void, std::string> read(std::string_view log, RoutingTables& tables, int64_t& repairs) {
+  tl::expected<void, std::string> read(std::string_view log, RoutingTables& tables,
+                                       std::vector<unsigned>& repaired_slots) {
     while (const auto entry = ChangeLog::read(log)) {
       if (const auto* started = std::get_if<ChangeLog::Started>(&*entry)) {
         settle_start();
@@ -83,7 +84,8 @@ class NodeLog {
         if (changed->table == Table::kState) {
           tables.add(time(changed->at), changed->bytes);
         } else {
-          repairs += changed->cause == node::Cause::Kind::kSync;
+          if (changed->cause == node::Cause::Kind::kSync && changed->key.size() >= 2)
+            repaired_slots.push_back(node::slot_of_storage_key(changed->key));
           take(*changed);
         }
       }
@@ -187,7 +189,7 @@ tl::expected<Lives, std::string> read_lives(const std::filesystem::path& run, co
   std::vector<std::string> names;
   for (const auto& [node, path] : logs) names.push_back(node);
   RoutingTables tables;
-  int64_t repairs = 0;
+  std::vector<unsigned> repairs;
   for (const auto& [node, path] : logs) {
     const auto log = read_file(path);
     if (!log) return tl::unexpected(log.error());
@@ -195,11 +197,16 @@ tl::expected<Lives, std::string> read_lives(const std::filesystem::path& run, co
       return tl::unexpected(fmt::format("{}: {}", path.string(), read.error()));
     }
   }
+  std::ranges::sort(repairs);
   for (auto& [key, life] : lives) {
     std::stable_sort(life.changes.begin(), life.changes.end(),
                      [](const Change& a, const Change& b) { return a.time < b.time; });
     find_homes(tables, key, life);
-    life.repairs_of_all_keys = repairs;
+    life.repairs_of_all_keys = std::ssize(repairs);
+    const auto [first, after] = std::ranges::equal_range(repairs, unsigned{node::slot_of(key)});
+    if (first != after) continue;
+    life.unrepaired_begin = first == repairs.begin() ? 0 : first[-1] + 1;
+    life.unrepaired_end = after == repairs.end() ? node::kSlots : *after;
   }
   return lives;
 }

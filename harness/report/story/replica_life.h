@@ -34,7 +34,10 @@ struct Homes {
 struct KeyLife {
   std::vector<Change> changes;  // in order of time
   std::vector<Homes> homes;
-  int64_t repairs_of_all_keys = 0;  // how many records anti-entropy changed in the run
+  // Of the whole run: how many records anti-entropy changed, and the widest range of slots around this key's in which
+  // it changed none.
+  int64_t repairs_of_all_keys = 0;
+  unsigned unrepaired_begin = 0, unrepaired_end = 0;
 };
 
 std::vector<std::string> homes_at(const KeyLife& life, checkers::Nanos time);

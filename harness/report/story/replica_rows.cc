@@ -22,8 +22,8 @@ void add_counts(Draft& draft, const std::vector<const Operation*>& increments) {
   for (const auto& [change, amount, sum, write] : counts_of(*draft.selection.life, draft.selection.writes)) {
     if (!counted_by.contains(write)) continue;
     counted_by[write].push_back(fmt::format("{} at {}", change->node, checkers::seconds(change->time)));
-    const std::string text =
-        fmt::format("{} applies {:+}: its total of {} becomes {}", change->node, amount, sum - amount, sum);
+    const std::string text = fmt::format("{} applies {:+}, which changes its copy of the counter from {} to {}",
+                                         change->node, amount, sum - amount, sum);
     draft.add(Moment::Weight::kCause, change->time, Moment::Kind::kTaken, change->node, text).peer = change->cause.peer;
   }
   for (auto& [write, by] : counted_by) {
@@ -34,6 +34,9 @@ void add_counts(Draft& draft, const std::vector<const Operation*>& increments) {
     draft.story.conclusions.push_back(fmt::format("The nodes' logs show that {} (event {}) was counted {}: by {}.", it,
                                                   write->invoked, often, all_of(by)));
     draft.clues.explained = true;
+    // The checker could only guess.
+    if (draft.is_violation())
+      draft.story.anomaly = write->argument().integer() > 0 ? "increment counted twice" : "decrement counted twice";
     const bool retried = write->field("attempts").list().size() > 1;
     if (draft.reason.empty())
       draft.reason =
@@ -56,6 +59,20 @@ std::string why_back(const Trail& addition, const Trail& removal) {
                          : fmt::format("; {} had never stored the removal", source));
 }
 
+// Notes a node that held a write several times when the write was acknowledged without a quorum.
+void note_double_copies(Draft& draft, const Trail& trail) {
+  std::map<std::string, std::vector<std::string>> roles;
+  for (const auto& [place, copy] : trail.copies) {
+    if (copy.held())
+      roles[place.first].push_back(place.second.empty() ? "as a replica" : "as a hint for " + place.second);
+  }
+  for (const std::string& node : trail.trace.write().acks()) {
+    if (roles[node].size() < 2) continue;
+    draft.story.conclusions.push_back(fmt::format(
+        "Node {} had stored the write {}, but a node may count only once towards W.", node, all_of(roles[node])));
+  }
+}
+
 }  // namespace
 
 void add_replica_changes(Draft& draft) {
@@ -72,6 +89,8 @@ void add_replica_changes(Draft& draft) {
     const Trail& trail = trails.emplace_back(follow(draft, *write, *life, static_cast<int>(trails.size())));
     if (write == central) {
       draft.reason = tell_fate(draft, trail);
+    } else if (draft.subject.found == "too few holders") {
+      note_double_copies(draft, trail);
     } else if (trail.copies.empty() && write->argument().is_int()) {
       if (!write->failed()) uncounted.push_back(write);
     } else if (draft.contradiction.kind == Contradiction::Kind::kBack) {

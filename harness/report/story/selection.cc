@@ -144,6 +144,7 @@ void add_cited_of_other_keys(Selection& s, const Subject& subject, const checker
 }
 
 Nanos end_of_story(const Selection& s, const Subject& subject, const checkers::History& history) {
+  if (subject.found == "too few holders" && !s.cited.empty()) return s.cited.front()->end();
   // If a proof cites only writes, they contradict each other, unless one of them is missed at the end of the run.
   const bool among_writes = !subject.found.empty() && !subject.found.starts_with("lost") && !subject.of_replicas;
   Nanos end{0};

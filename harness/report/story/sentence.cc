@@ -1,7 +1,7 @@
 // The sentence with which a story begins: what was acknowledged, what was read instead, and why.
 //
-// A reason comes from the nodes' logs or messages. Faults are only named, in
-// brackets, because no record says that a fault was the cause.
+// A reason comes from the nodes' logs or messages. Faults get a sentence of their own, because no record says that a
+// fault was the cause.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -56,9 +56,7 @@ class Sentence {
       case Contradiction::Kind::kDiverged: {
         const Rival& side = draft_.selection.sides.back();
         if (draft_.selection.life == nullptr) return differing_reads(side, draft_.selection.sides.front());
-        return fmt::format(
-            "{}, but at the end of the run that {} was recorded only on {}, although all replicas should have it",
-            outcome(*write), write->f() == "remove" ? "removal" : "write", all_of(side.having));
+        return fmt::format("{}, but at the end of the run only {} had it", outcome(*write), all_of(side.having));
       }
       case Contradiction::Kind::kOther:
         break;
@@ -84,13 +82,15 @@ class Sentence {
     for (const checkers::Event* each : faults)
       clauses.push_back(past_of_fault(*each, draft_.background.nodes.size()) + at(each->time));
     if (!clauses.empty()) {
-      return fmt::format(" ({} fault{}: {})", draft_.faults_came_before ? "earlier" : "injected",
-                         clauses.size() > 1 ? "s" : "", checkers::join(clauses, ", and "));
+      const char* label = draft_.faults_came_before ? "The last fault before that, which may be unrelated"
+                          : clauses.size() > 1      ? "Injected faults"
+                                                    : "Injected fault";
+      return fmt::format("{}: {}.", label, checkers::join(clauses, ", and "));
     }
     // Only the history of a run is known to record all faults.
     const std::vector<FaultBand>& bands = draft_.background.bands;
     const bool none = bands.empty() || bands.front().from->time > draft_.last_time();
-    return none && !draft_.history.test.promises.empty() ? " (no fault had been injected)" : "";
+    return none && !draft_.history.test.promises.empty() ? "No fault had been injected." : "";
   }
 
  private:
@@ -104,8 +104,9 @@ class Sentence {
     const std::string name = f == "add" && member.is_string() ? checkers::excerpt(to_json(member))
                                                               : set_off(name_of(write), write.argument());
     const std::string noun = f == "add" ? "addition" : f == "append" || f == "enqueue" ? f : "write";
-    const std::string it = f == "remove" ? fmt::format("the {}{}", name, of_key(" from "))
-                                         : fmt::format("the {} of {}{}", noun, name, of_key(" to "));
+    const std::string it = Trace(write).names_an_action()
+                               ? fmt::format("the {}{}", name, of_key(f == "remove" ? " from " : " in "))
+                               : fmt::format("the {} of {}{}", noun, name, of_key(" to "));
     if (write.ok())
       return it + " was acknowledged" + at(write.end()) + (lacks_quorum(write) ? " by " + holders_of(write) : "");
     return write.failed() ? it + " was reported as failed" + at(write.end()) : it + " got no definite answer";
@@ -139,13 +140,14 @@ class Sentence {
   }
 
   std::string misses(const Operation& read, const Operation& write) const {
-    if (!value_written(write)) return a_read(read) + " did not return it";
+    if (!value_written(write))
+      return a_read(read) + (Trace(write).names_an_action() ? " did not reflect it" : " did not return it");
     const auto other = std::ranges::find_if(
         draft_.selection.writes, [&](const Operation* each) { return is_read(read) && Trace(*each).in(read); });
     if (other == draft_.selection.writes.end() || read.values_read().size() != 1) return observed(read);
     if (draft_.subject.found == "lost write" && draft_.history.test.has("contexts") &&
         (*other)->returned > write.invoked)
-      return observed(read) + ", whose writer had not seen it";
+      return fmt::format("{} did not return it as a sibling of {}", a_read(read), value_read(read));
     return observed(read) + ((*other)->returned < write.invoked ? ", an older value" : "");
   }
 
@@ -163,8 +165,7 @@ class Sentence {
     const auto origin = draft_.selection.wrong.find(&read);
     const std::string sum = origin == draft_.selection.wrong.end() ? "" : origin->second.sum;
     if (missed == nullptr)
-      return fmt::format("the updates{} add up to {}, but {}{}", of_key(" of "), sum, observed(read),
-                         draft_.selection.slip);
+      return fmt::format("the updates{} add up to {}, but {}", of_key(" of "), sum, observed(read));
     return fmt::format("{}, but {}{}", outcome(*missed), observed(read),
                        sum.empty() ? ", without that addition" : " when it should have been " + sum);
   }
@@ -278,6 +279,8 @@ class Sentence {
         return fmt::format("the write of {}{} replaced the value {}, but {} returned both", name_of(*others[1]),
                            of_key(" to "), name_of(*others[0]), a_read(*read));
       }
+      if (lacks_quorum(*read) && subject.found == "too few holders")
+        return fmt::format("{}, which is less than a write quorum", outcome(*read));
       if (!others.empty() && draft_.reason.empty()) evidence.push_back(did(*others.back()));
       evidence.push_back(subject.found == "lost transaction" ? "the final read does not show that write" : did(*read));
       if (subject.found == "duplicate id" && evidence.size() == 2) {
@@ -296,10 +299,12 @@ class Sentence {
 
 }  // namespace
 
-std::string sentence_of(const Draft& draft) {
+void add_lead(Draft& draft) {
   const Sentence sentence(draft);
-  return fmt::format("{}{}{}{}.", capital(sentence.what_happened()), draft.reason.empty() ? "" : ": ", draft.reason,
-                     sentence.faults());
+  Story& story = draft.story;
+  story.sentence = capital(sentence.what_happened()) + (draft.reason.empty() ? "" : ", because " + draft.reason) + ".";
+  story.circumstances = {draft.selection.slip, sentence.faults(), draft.subject.node_failure};
+  std::erase(story.circumstances, "");
 }
 
 }  // namespace harness

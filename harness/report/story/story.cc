@@ -11,6 +11,7 @@
 #include "harness/report/story/draft.h"
 #include "harness/report/story/other_reads.h"
 #include "harness/report/story/trace.h"
+#include "harness/report/wording.h"
 
 namespace harness {
 
@@ -29,6 +30,14 @@ std::string title_of(const Subject& subject, const Selection& selection) {
   return subject.item.empty() ? key : fmt::format("{} in {}", subject.item, key);
 }
 
+std::string quorums_of(const Operation& operation) {
+  const std::string& mode = operation.field("mode").string();
+  if (mode.empty()) return "";
+  if (mode == "lin") return "majority quorums";
+  return fmt::format("{} quorums, R = {}, W = {}", mode, operation.field("r").integer(),
+                     operation.field("w").integer());
+}
+
 // If the nodes left no logs, the history's order counts, because its times may be missing or run backwards.
 void sort_rows(Draft& draft) {
   const bool by_event =
@@ -42,7 +51,7 @@ void sort_rows(Draft& draft) {
 void add_finding(Draft& draft) {
   if (!draft.is_violation() || draft.contradiction.read != nullptr) return;
   draft.add(Moment::Weight::kEssential, std::max(draft.selection.end, draft.last_time()), Moment::Kind::kFound, "",
-            draft.subject.found);
+            "the checker reports: " + shown_anomaly(draft.subject.found));
 }
 
 // The rival of a missing write to a register is the write whose value was read instead.
@@ -59,15 +68,22 @@ void add_winner(Draft& draft) {
 
 void add_other_reads(Draft& draft) {
   const auto& [kind, read, write, earlier] = draft.contradiction;
-  if (draft.selection.life != nullptr || (kind != Contradiction::Kind::kMissing && kind != Contradiction::Kind::kBack))
-    return;
-  std::string text = write->f() == "enqueue" ? fate_of_neighbours(*write, draft.selection.all)
-                                             : who_shows(*write, draft.selection.reads);
+  const Selection& selection = draft.selection;
+  if (selection.life != nullptr) return;
+  std::string text;
+  if (kind == Contradiction::Kind::kMissing || kind == Contradiction::Kind::kBack) {
+    text = write->f() == "enqueue" ? fate_of_neighbours(*write, selection.all) : who_shows(*write, selection.reads);
+  } else if (draft.subject.found == "two writes at one revision" && read != nullptr &&
+             std::ranges::all_of(selection.cited,
+                                 [](const Operation* each) { return each->ok() && each->f() != "watch"; })) {
+    text = delivered_at_revision(*read, selection.all);
+  }
   if (!text.empty()) draft.story.conclusions.push_back(std::move(text));
 }
 
 void tidy(Story& story) {
   story.sentence = on_one_line(story.sentence);
+  for (std::string& each : story.circumstances) each = on_one_line(each);
   for (Moment& moment : story.moments) moment.text = on_one_line(moment.text);
   for (std::string& conclusion : story.conclusions) conclusion = on_one_line(conclusion);
   std::set<std::string> said;
@@ -96,7 +112,10 @@ Draft::Draft(const Background& its_background, const Subject& its_subject, const
   story.among_clients = background.nodes.empty() || selection.of_transactions;
   if (!story.among_clients) story.nodes = background.nodes;
   story.timed = !history.events.empty() && history.events.back().time != Nanos{0};
-  if (selection.life != nullptr) story.homes = selection.life->homes;
+  if (selection.life != nullptr) {
+    story.homes = selection.life->homes;
+    story.quorums = quorums_of(*selection.writes.front());
+  }
   story.conclusions = selection.conclusions;
 }
 
@@ -127,7 +146,7 @@ Story tell(const Background& background, const Subject& subject, const Lives* li
   sort_rows(draft);
   add_cycle(draft);
   add_finding(draft);
-  if (draft.is_violation()) draft.story.sentence = sentence_of(draft);
+  if (draft.is_violation()) add_lead(draft);
   fold(draft);
   tidy(draft.story);
   return std::move(draft.story);

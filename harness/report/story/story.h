@@ -27,8 +27,9 @@ struct Subject {
   std::string found = {};    // the anomaly that a checker found: "lost addition"
   bool of_replicas = false;  // the checker found the anomaly by comparing replicas, not in a read
   std::vector<checkers::Dependency> cycle = {};
-  std::string conclusion = {};  // the first sentence of the checker's proof
-  bool unfolded = false;        // allows kMaxUnfoldedRows for a violation too
+  std::string conclusion = {};    // the first sentence of the checker's proof
+  std::string node_failure = {};  // a sentence on the first crash or failed assertion of the run
+  bool unfolded = false;          // allows kMaxUnfoldedRows for a violation too
 };
 
 struct Moment {
@@ -82,6 +83,7 @@ struct Story {
   std::string title;     // "2 x apples in cart:2"
   std::string anomaly;   // Subject::found
   std::string sentence;  // what was acknowledged, what was read instead, and why; empty if there is no violation
+  std::vector<std::string> circumstances;  // sentences that follow it: the faults, a failed assertion
   // The columns of the picture: nodes and services. If `among_clients` is set, the columns are client processes, named
   // by their numbers.
   std::vector<std::string> nodes;
@@ -89,6 +91,7 @@ struct Story {
   bool timed = true;  // false: the history has only an order, no times
   std::vector<FaultBand> bands;
   std::vector<Homes> homes;
+  std::string quorums;          // "strict quorums, R = 2, W = 2"
   std::vector<Moment> moments;  // in order
   std::vector<CycleStep> cycle;
   std::vector<NodeState> states;         // for stepping through the story; about kMaxStates at most

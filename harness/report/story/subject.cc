@@ -7,6 +7,7 @@
 #include "checkers/formats/json.h"
 #include "harness/base/read_file.h"
 #include "harness/report/findings.h"
+#include "harness/report/terminal.h"
 
 namespace harness {
 
@@ -36,13 +37,23 @@ std::optional<std::string> particulars_of_log(const std::string& proof) {
   return text.substr(0, text.size() - 1);
 }
 
-Subject subject_of_witness(const checkers::Witness& witness) {
+// A crash or a failed assertion often names the cause of what clients saw.
+std::string node_failure_in(const checkers::Judgement& judgement) {
+  const auto crashes = std::ranges::find(judgement.results, "crashes", &checkers::Result::checker);
+  if (crashes == judgement.results.end() || crashes->witnesses.empty()) return "";
+  const std::string& text = crashes->witnesses.front().explanation;
+  constexpr int kMaxLength = 300;
+  return "Also in this run: " + clip(text.substr(0, text.find('\n')), kMaxLength);
+}
+
+Subject subject_of_witness(const checkers::Witness& witness, const checkers::Judgement& judgement) {
   return {.key = witness.key,
           .events = witness.events,
           .found = witness.anomaly,
           .of_replicas = !witness.replicas.empty(),
           .cycle = witness.cycle,
-          .conclusion = particulars_of_log(witness.explanation).value_or(conclusion_of(witness))};
+          .conclusion = particulars_of_log(witness.explanation).value_or(conclusion_of(witness)),
+          .node_failure = node_failure_in(judgement)};
 }
 
 // Reads back as much of a result in results.json as stories need.
@@ -81,11 +92,24 @@ std::vector<Subject> subjects_of(const Value& results, const std::string& checke
     finding.others.insert(finding.others.begin(), finding.lead);
     for (const checkers::Result* result : finding.others) {
       for (const checkers::Witness& witness : result->witnesses) {
-        if (!witness.events.empty()) subjects.push_back(subject_of_witness(witness));
+        if (!witness.events.empty()) subjects.push_back(subject_of_witness(witness, judgement));
       }
     }
   }
   return subjects.empty() ? allowed : subjects;
+}
+
+std::optional<Story> story_without_operations(const Value& results) {
+  for (const Value& each : results["results"].list()) {
+    const checkers::Result result = recorded_result(each);
+    if (result.verdict != checkers::Verdict::kInvalid) continue;
+    Story story;
+    story.title = "this violation";
+    story.sentence = result.witnesses.empty() ? each["summary"].string() : result.witnesses.front().explanation;
+    story.circumstances = {"This violation involves no client operation, so it has no timeline."};
+    return story;
+  }
+  return std::nullopt;
 }
 
 std::vector<WitnessStory> tell_witnesses(const checkers::History& history, const checkers::Judgement& judgement,
@@ -105,7 +129,7 @@ std::vector<WitnessStory> tell_witnesses(const checkers::History& history, const
     for (size_t i = 0; i < result.witnesses.size(); ++i) {
       const checkers::Witness& witness = result.witnesses[i];
       if (witness.events.empty()) continue;
-      const Subject subject = subject_of_witness(witness);
+      const Subject subject = subject_of_witness(witness, judgement);
       stories.push_back({result.checker, i, tell(background, subject, lives && !lives->empty() ? &*lives : nullptr)});
     }
   }
@@ -117,7 +141,10 @@ std::string leading_sentence(const checkers::Judgement& judgement, const std::ve
   const auto first = std::ranges::find_if(stories, [&](const WitnessStory& each) {
     return !findings.empty() && each.checker == findings.front().lead->checker && each.witness == 0;
   });
-  return first == stories.end() ? "" : first->story.sentence;
+  if (first == stories.end()) return "";
+  std::string lead = first->story.sentence;
+  for (const std::string& each : first->story.circumstances) lead += "\n" + each;
+  return lead;
 }
 
 void add_conclusions(checkers::Judgement& judgement, const std::vector<WitnessStory>& stories) {

@@ -17,6 +17,9 @@ namespace harness {
 // results count.
 std::vector<Subject> subjects_of(const checkers::Value& results, const std::string& checker = "");
 
+// For a run that is invalid although it has no subject, as after a crash: a story of the first violation without rows.
+std::optional<Story> story_without_operations(const checkers::Value& results);
+
 struct WitnessStory {
   std::string checker;
   size_t witness = 0;  // which of the checker's reported violations the story explains, as an index
@@ -26,7 +29,7 @@ struct WitnessStory {
 // is the run's folder. `zero` is the start of the history, on the nodes' clock.
 std::vector<WitnessStory> tell_witnesses(const checkers::History& history, const checkers::Judgement& judgement,
                                          const std::filesystem::path& run, checkers::Nanos zero);
-// The sentence of the violation that the verdict leads with, or "" if that has no story.
+// The sentence and the circumstances of the verdict's first violation, a line each; "" if that has no story.
 std::string leading_sentence(const checkers::Judgement& judgement, const std::vector<WitnessStory>& stories);
 // Appends each story's conclusions to the checker's explanation of the same violation.
 void add_conclusions(checkers::Judgement& judgement, const std::vector<WitnessStory>& stories);

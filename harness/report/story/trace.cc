@@ -53,7 +53,8 @@ std::string name_of(const Operation& write) {
   if (write.f() == "remove") return "removal of " + item;
   if (write.f() == "send" && value["key"].is_string() && !value["msg"].is_null())
     return fmt::format("message {} to log \"{}\"", text_of(value["msg"]), text_of(value["key"]));
-  if (value["quantity"].integer() < 0) return fmt::format("{} x {} (a decrease)", value["quantity"].integer(), item);
+  if (value["quantity"].integer() < 0)
+    return fmt::format("decrease of {} by {}", item, to_json(value["quantity"]).substr(1));
   if (value["quantity"].is_int()) return fmt::format("{} x {}", value["quantity"].integer(), item);
   if (!item.empty()) return item;
   if (write.f() == "add" && value.is_int()) return fmt::format("{:+}", value.integer());

@@ -34,6 +34,8 @@ class Trace {
   // False if `read` could not show the write even if it had it, as with the sum of a counter.
   bool shows_in(const checkers::Operation& read) const;
   bool removal() const { return removal_; }
+  // Whether name() is an action, such as "removal of tea", and not the data that was written.
+  bool names_an_action() const { return removal_ || write_->argument()["quantity"].integer() < 0; }
   // True for a write to a register. A later write may replace it, so a correct read need not show it.
   bool replaceable() const { return !value_.is_null(); }
 

@@ -6,6 +6,7 @@
 
 #include "checkers/explain.h"
 #include "harness/report/story/phrases.h"
+#include "node/ring/ring.h"
 
 namespace harness {
 namespace {
@@ -21,35 +22,51 @@ std::string the_write(const Trail& trail) { return trail.trace.removal() ? "the 
 
 std::string logs_show(const Trail& trail) {
   return fmt::format("the nodes' logs show that process {}'s {}{}", trail.trace.write().invocation->process,
-                     trail.trace.removal() ? "" : "write of ", trail.trace.name());
+                     trail.trace.names_an_action() ? "" : "write of ", trail.trace.name());
+}
+
+// Notes that the node that answered `operation` had only just been restarted.
+void note_fresh_node(Draft& draft, const Operation& operation) {
+  constexpr std::chrono::milliseconds kRecently{500};
+  for (auto band = draft.background.bands.rbegin(); band != draft.background.bands.rend(); ++band) {
+    if (!operation.ok() || band->kind != "down" || band->node != operation.node() || band->to == nullptr) continue;
+    const checkers::Nanos restart = band->to->time;
+    if (restart > operation.end() || restart < operation.end() - kRecently) continue;
+    draft.clues.restarts.emplace_back(band->node, restart);
+    return draft.story.conclusions.push_back(
+        fmt::format("The client got its {} from {}, only {} after that node was restarted.",
+                    is_read(operation) ? "result" : "OK", band->node, checkers::duration(operation.end() - restart)));
+  }
 }
 
 // Notes a restart that may have left the write's nodes confused. It is a fact, and not called the cause.
 void note_restarts(Draft& draft, const Trail& trail) {
   const Operation& write = trail.trace.write();
   const std::string& coordinator = write.field("coordinator").string();
-  const auto note = [&draft](const std::string& node, checkers::Nanos restart, std::string text) {
-    draft.clues.restarts.emplace_back(node, restart);
-    draft.story.conclusions.push_back(std::move(text));
-  };
   for (auto change = trail.life.changes.rbegin(); change != trail.life.changes.rend(); ++change) {
     if (change->time > write.end() || change->node != coordinator || !change->home.empty()) continue;
     if (!change->restart || !change->record.empty()) continue;
-    return note(
-        coordinator, change->time,
+    draft.clues.restarts.emplace_back(coordinator, change->time);
+    return draft.story.conclusions.push_back(
         fmt::format("The write was coordinated by {}, which had restarted at {} without its earlier versions of {}.",
                     coordinator, checkers::seconds(change->time), draft.subject.key));
   }
-  if (!write.ok()) return;
-  constexpr std::chrono::milliseconds kRecently{500};
-  for (auto band = draft.background.bands.rbegin(); band != draft.background.bands.rend(); ++band) {
-    if (band->kind != "down" || band->node != write.node() || band->to == nullptr) continue;
-    const checkers::Nanos restart = band->to->time;
-    if (restart > write.end() || restart < write.end() - kRecently) continue;
-    return note(band->node, restart,
-                fmt::format("The client got its OK from {}, only {} after that node was restarted.", band->node,
-                            checkers::duration(write.end() - restart)));
-  }
+  note_fresh_node(draft, write);
+}
+
+// Notes a write of the same key that the coordinator was still working on. It is a fact, and not called the cause.
+void note_overlap(Draft& draft, const Trail& trail) {
+  const Operation& write = trail.trace.write();
+  const std::string& coordinator = write.field("coordinator").string();
+  const auto other = std::ranges::find_if(draft.selection.writes, [&](const Operation* each) {
+    return each != &write && each->ok() && each->field("coordinator").string() == coordinator &&
+           each->invoked < write.returned && each->returned > write.invoked;
+  });
+  if (coordinator.empty() || !draft.clues.restarts.empty() || other == draft.selection.writes.end()) return;
+  draft.selection.rivals.insert(*other);
+  draft.story.conclusions.push_back(
+      fmt::format("Its coordinator, {}, was handling another write of this key at the same time: {}.", coordinator,
+                  whose(Trace(**other))));
 }
 
 // "n2 stored it under the same version id …", or "" if the first version with the write had a new id.
@@ -71,6 +88,17 @@ std::string reused_id(const Trail& trail) {
   return "";
 }
 
+// Notes a range of slots without repairs, if it is far wider than the average gap between two repairs.
+void note_blind_spot(Draft& draft, const KeyLife& life) {
+  constexpr int64_t kAverageGaps = 8;
+  const int64_t width = life.unrepaired_end - life.unrepaired_begin;
+  if (width * std::min(life.repairs_of_all_keys, std::ssize(draft.background.operations.by_key())) <
+      kAverageGaps * node::kSlots)
+    return;
+  conclude(draft, fmt::format("it repaired nothing in hash slots {} to {} ({} of the ring), where this key lies",
+                              life.unrepaired_begin, life.unrepaired_end - 1, checkers::percent(width, node::kSlots)));
+}
+
 // How long anti-entropy had to bring a write to all replicas, as a clause that begins with ", and"; or "".
 std::string left_unrepaired(Draft& draft, const Trail& trail) {
   if (draft.contradiction.kind != Contradiction::Kind::kDiverged || !draft.history.test.anti_entropy) return "";
@@ -84,9 +112,9 @@ std::string left_unrepaired(Draft& draft, const Trail& trail) {
                       ? "anti-entropy repaired no record of any key in this run"
                       : fmt::format("anti-entropy was running: it made {} in this run, but missed this difference",
                                     checkers::count(repairs, "repair")));
-  return fmt::format(", and anti-entropy did not repair that in the {} after the {}",
-                     checkers::duration(draft.selection.end - calm),
-                     calm == trail.trace.write().end() ? "write" : "last fault had ended");
+  note_blind_spot(draft, trail.life);
+  return fmt::format(", and anti-entropy did not repair that during {} without faults",
+                     checkers::duration(draft.selection.end - calm));
 }
 
 // A write that no log shows was thrown away at once, or was not yet stored when its nodes went down.
@@ -111,12 +139,13 @@ std::string never_stored(Draft& draft, const Trail& trail) {
            band.from->time < write.end() + std::chrono::seconds(1);
   });
   if (outage != draft.background.bands.end() && !restarted) {
-    return fmt::format("{} had acknowledged {}, but no node had stored it yet when {} went down {} later",
-                       all_of(write.acks()), the_write(trail), outage->node,
-                       checkers::duration(outage->from->time - write.end()));
+    return fmt::format("no node had stored {} yet when {} went down, {} after acknowledging it", the_write(trail),
+                       outage->node, checkers::duration(outage->from->time - write.end()));
   }
-  if (write.acks().empty()) return "no node had stored " + the_write(trail);
-  return fmt::format("{} acknowledged {}, but no node stored it", all_of(write.acks()), the_write(trail));
+  if (write.acks().empty())
+    return fmt::format("the store answered OK without storing {} on any replica", the_write(trail));
+  note_overlap(draft, trail);
+  return fmt::format("{} acknowledged {} without storing it", all_of(write.acks()), the_write(trail));
 }
 
 // Names last-write-wins if it took an addition away, which neither a restart nor a client can have done.
@@ -181,7 +210,7 @@ std::vector<std::string> remaining_hints(Draft& draft, const Trail& trail) {
   std::vector<std::string> hints;
   for (const auto& [place, copy] : trail.copies) {
     const auto& [node, home] = place;
-    if (!copy.held || home.empty()) continue;
+    if (!copy.held() || home.empty()) continue;
     const checkers::Dump* const dump = dump_without(draft, place);
     if (dump == nullptr) {
       hints.push_back(fmt::format("{} had not handed off its hint for {}", node, home));
@@ -189,7 +218,7 @@ std::vector<std::string> remaining_hints(Draft& draft, const Trail& trail) {
     }
     draft.clues.unsafe.emplace_back(node, trail.trace.write().start());
     draft.add(Moment::Weight::kCause, dump->time, Moment::Kind::kLost, node,
-              fmt::format("{} has forgotten its hint for {}: {}", node, home, trail.trace.name()));
+              fmt::format("{} no longer has its hint for {}, which held {}", node, home, trail.trace.name()));
     hints.push_back(fmt::format("{} had stored it as a hint for {}, but lost track of that hint", node, home));
   }
   return hints;
@@ -213,7 +242,7 @@ std::string why_absent(const Trail::Copies& copies, const std::vector<std::strin
   if (!unreached.empty()) {
     clauses.push_back(fmt::format("{} had not reached {}", it, all_of(unreached)));
     const auto lost_hint = std::ranges::find_if(copies, [&](const auto& each) {
-      return !each.second.held && !each.second.loss.empty() && std::ranges::count(unreached, each.first.second) > 0;
+      return !each.second.held() && !each.second.loss.empty() && std::ranges::count(unreached, each.first.second) > 0;
     });
     if (lost_hint != copies.end() && hints.empty()) clauses.push_back(lost_hint->second.loss);
   }
@@ -222,16 +251,20 @@ std::string why_absent(const Trail::Copies& copies, const std::vector<std::strin
 }
 
 // What the replicas that answered the wrong read held when it began.
-std::string state_behind_the_read(const Draft& draft, const Trail& trail) {
+std::string state_behind_the_read(Draft& draft, const Trail& trail) {
   const Operation* read = draft.contradiction.read;
   if (read == nullptr || !is_read(*read) || read->final() || read->acks().empty()) return "";
   std::vector<std::string> having = read->acks();
   std::erase_if(having, [&](const std::string& node) { return !holds(trail.before_read, node); });
   if (having.empty()) {
-    return fmt::format("that read got its data from {}, and {}", all_of(read->acks()),
-                       why_absent(trail.before_read, read->acks(), {}, the_write(trail)));
+    const std::string why = why_absent(trail.before_read, read->acks(), {}, the_write(trail));
+    const bool never_had_it = why == why_absent({}, read->acks(), {}, the_write(trail));
+    return fmt::format("it read from {}, {}", all_of(read->acks()),
+                       never_had_it ? "which had not received " + the_write(trail) : "and " + why);
   }
-  return fmt::format("{} had stored the write, and took part in the read", all_of(having));
+  note_fresh_node(draft, *read);
+  return fmt::format("its result did not match the replicas that it had asked: {} had already stored the write",
+                     all_of(having));
 }
 
 }  // namespace
@@ -242,35 +275,40 @@ std::string tell_fate(Draft& draft, const Trail& trail) {
   if (std::string reused = reused_id(trail); !reused.empty()) {
     conclude(draft, fmt::format("{} could not be told from an older write: {}", logs_show(trail), reused));
     note_restarts(draft, trail);
+    note_overlap(draft, trail);
     return reused;
   }
   const std::vector<std::string> hints = remaining_hints(draft, trail);
   const std::vector<std::string> homes = homes_at(trail.life, draft.selection.end);
   std::vector<std::string> holders, without;
   for (const auto& [place, copy] : trail.copies) {
-    if (copy.held && place.second.empty()) holders.push_back(place.first);
+    if (copy.held() && place.second.empty()) holders.push_back(place.first);
   }
   std::ranges::set_difference(homes, holders, std::back_inserter(without));
   const std::string it = whose(trail.trace), &key = draft.subject.key;
   std::string at_the_read = state_behind_the_read(draft, trail);
   if (holders.empty() && hints.empty() && !trail.loss.empty()) {
-    conclude(draft, fmt::format("{} is no longer stored on any node; for example, {}", logs_show(trail), trail.loss));
-    return trail.loss + (trail.copies.size() == 1 ? ", and that was the only copy" : ", and in the end no node had it");
+    conclude(draft,
+             fmt::format("{} was gone from every node by {}. {}", logs_show(trail), checkers::seconds(trail.last_loss),
+                         trail.copies.size() == 1 ? capital(trail.loss) : "For example, " + trail.loss));
+    if (&trail.trace.write() == draft.contradiction.write) draft.clues.gone = trail.last_loss;
+    return trail.loss + (trail.copies.size() == 1 ? "" : ", and no other node kept it either");
   }
   if (!without.empty()) {
     const std::string why = why_absent(trail.copies, without, hints, the_write(trail));
     const std::string where = holders.empty()
                                   ? "recorded on no replica of " + key
-                                  : fmt::format("recorded on {}, but not on {}", all_of(holders), all_of(without));
+                                  : fmt::format("recorded on {}, but not on {}{}", all_of(holders),
+                                                trail.stray != nullptr ? "the replica " : "", all_of(without));
     const bool says_no_more = why == why_absent({}, without, {}, the_write(trail));
     const bool is_cited =
         draft.selection.cited.empty() || std::ranges::count(draft.selection.cited, &trail.trace.write()) > 0;
     if (is_cited || trail.replacer == nullptr || draft.story.conclusions.empty())
-      conclude(draft, fmt::format("{} is {}{}", logs_show(trail), where, says_no_more ? "" : ": " + why));
+      conclude(draft, fmt::format("{} is {}{}", logs_show(trail), where, says_no_more ? "" : ", because " + why));
     if (!at_the_read.empty()) return at_the_read;
     if (trail.stray == nullptr) return why + left_unrepaired(draft, trail);
-    return fmt::format("{} handed a hint off to {}, which is not a replica; {}", trail.stray->cause.peer,
-                       trail.stray->node, why);
+    return fmt::format("{} handed its hint off to {}, which is not a replica", trail.stray->cause.peer,
+                       trail.stray->node);
   }
   if (const Operation* winner = trail.trace.removal() ? nullptr : hidden_by(draft, trail)) {
     draft.selection.rivals.insert(winner);

@@ -13,9 +13,10 @@ namespace harness {
 struct Trail {
   using Place = std::pair<std::string, std::string>;  // a node, and the home of its hint (empty: its own copy)
   struct Copy {
-    bool held = false;
-    std::string loss = {};  // how it last went away, as a clause: "n1 restarted without it"
-    bool reaped = false;    // it last went away with its tombstone
+    bool held() const { return holder != nullptr; }
+    const checkers::Operation* holder = nullptr;  // the write itself, one of its heirs, or null
+    std::string loss = {};                        // how it last went away, as a clause: "n1 restarted without it"
+    bool reaped = false;                          // it last went away with its tombstone
   };
   using Copies = std::map<Place, Copy>;  // each replica or hint that has ever held the write
 
@@ -26,6 +27,7 @@ struct Trail {
   // The loss that matters, as a clause with its time: a replacement by another version, unless a restart came
   // last.
   std::string loss = {};
+  checkers::Nanos last_loss{0};                   // when a copy last went away
   const checkers::Operation* replacer = nullptr;  // the first write that took its place
   const Change* winner = nullptr;                 // the change that made the cart that won by last-write-wins
   const Change* revival = nullptr;                // the first change that brought it back to a replica
@@ -33,7 +35,7 @@ struct Trail {
 };
 
 inline bool holds(const Trail::Copies& copies, const std::string& node) {
-  return copies.contains({node, ""}) && copies.at({node, ""}).held;
+  return copies.contains({node, ""}) && copies.at({node, ""}).held();
 }
 
 // These three are in follower.cc. The first adds the rows of the story's write with this number.

@@ -155,6 +155,18 @@ const Reading& States::read(const State& state) {
   return readings_.emplace(state.json, Reading{std::move(*value), std::move(answer)}).first->second;
 }
 
+// Turns "merge(merge(r1, r2), r3)" into "let m1 = merge(r1, r2)" and "then merge(m1, r3)".
+static std::string one_merge_per_line(std::string name) {
+  std::string lines;
+  for (int number = 1; name.find(')') < name.size() - 1; ++number) {
+    const size_t end = name.find(')') + 1, begin = name.rfind("merge(", end);
+    if (begin == std::string::npos) break;
+    lines += fmt::format("let m{} = {}\n", number, name.substr(begin, end - begin));
+    name.replace(begin, end - begin, fmt::format("m{}", number));
+  }
+  return lines + "then " + name;
+}
+
 void States::check_against_model(const State& state) {
   const Reading& reading = read(state);
   if ((state.known & uncertain_).any()) return;
@@ -162,8 +174,8 @@ void States::check_against_model(const State& state) {
   if (expected != reading.value) {
     const Contrast texts = contrast_of(rules_, *model_, expected, reading.value);
     throw Failure{.cause = Cause::kWrongValue,
-                  .text = fmt::format("then {} must show {}, but it shows {}{}", state.name, texts.one, texts.other,
-                                      texts.remark),
+                  .text = fmt::format("{} must show {}, but it shows {}{}", one_merge_per_line(state.name), texts.one,
+                                      texts.other, texts.remark),
                   .state = state.json,
                   .expected = expected,
                   .shown = reading.value};

@@ -46,7 +46,7 @@ std::string sentence_of(const Rules& rules, const Model& model, const Json& oper
   const std::string where = fmt::format("{}at {}", path.empty() ? "" : "under " + path + " ", actor);
   const std::string item = printed_name(operation.value("item", ""));
   const bool tagged = model.removes_by_tags();
-  if (op == "increment") return fmt::format("{} is added {}", operation["amount"].dump(), where);
+  if (op == "increment") return fmt::format("the counter is incremented by {} {}", operation["amount"].dump(), where);
   if (op == "add")
     return fmt::format("{} is added {}{}", item, where, tagged ? " with tag " + operation.value("tag", "") : "");
   if (op == "remove" && tagged) {

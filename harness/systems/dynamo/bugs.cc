@@ -95,8 +95,7 @@ const std::vector<BugInfo>& all_bugs() {
        kOnBadRedis},
       {"no-write-back", "a node does not restore the data that its Redis has lost", "crashes", kOnBadRedis},
       {"second-image",
-       "after its Redis restarts, a node writes its data there again without deleting the old copy, so stale records "
-       "can return",
+       "after its Redis restarts, a node writes its data there again beside the old copy, and so runs out of memory",
        "crashes", kOnBadRedis},
       {"give-up-early", "a node exits when its Redis temporarily rejects commands", "crashes", kOnBadRedis},
       {"wait-for-dead",

@@ -101,7 +101,7 @@ std::vector<FlagRow<ClusterSettings>> replication_flags() {
           Mode::kStrict),
       mode_flag({.name = "lin",
                  .group = kDynamoGroup,
-                 .help = "make registers linearizable by using majority quorums, regardless of R and W",
+                 .help = "run the built-in store in its linearizable mode, which uses majority quorums",
                  .excludes = {"sloppy", "strict"}},
                 Mode::kLin),
       choice({.name = "plain",

@@ -122,8 +122,8 @@ std::string Fields::error() {
   for (const auto& [key, value] : table_) {
     if (!error_.empty()) break;
     if (std::find(known_.begin(), known_.end(), key.str()) != known_.end()) continue;
-    error_ = fmt::format("line {}: unknown field {}{}: choose from {}{}", key.source().begin.line, section_, key.str(),
-                         fmt::join(known_, ", "), did_you_mean(key.str(), {known_.begin(), known_.end()}));
+    error_ = fmt::format("line {}: unknown field {}{}: {}", key.source().begin.line, section_, key.str(),
+                         choices_for(key.str(), {known_.begin(), known_.end()}));
   }
   return error_;
 }

@@ -227,7 +227,8 @@ TEST(JepsenHistory, TimesThatRunBackwardsAreTold) {
   ASSERT_TRUE(h.has_value());
   ASSERT_EQ(h->notes.size(), 1u);
   EXPECT_EQ(h->notes[0],
-            "time runs backwards at 1 line, first at line 2, by at most 10 ns; the order of the lines is used instead");
+            "timestamps are out of order on 1 line (first on line 2, by at most 10 ns), so events are ordered by line "
+            "instead");
 }
 
 TEST(JepsenHistory, TextThatIsNoUtf8IsRefused) {

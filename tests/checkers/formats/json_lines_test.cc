@@ -188,8 +188,8 @@ TEST(HistoryFile, ReadingEndsWhereTheCallerWantsIt) {
 
 TEST(HistoryFile, TheFormatIsToldByTheContentOrByTheCaller) {
   EXPECT_EQ(error_of("hello\n"),
-            "h:1:1: no line of the file is an operation; expected JSON, EDN, a Jepsen log, or CSV with the columns f "
-            "and start");
+            "h:1:1: no line of the file is an operation; expected JSON, EDN, a Jepsen log, or CSV with a header that "
+            "includes f (the operation) and start (its start time)");
   EXPECT_EQ(error_of("\x1F\x8B\b"),
             "h:1:1: this file is compressed with gzip: decompress it first, as in zcat FILE | harness check -");
   EXPECT_EQ(error_of("\x28\xB5\x2F\xFD"),
@@ -264,7 +264,8 @@ TEST(HistoryFile, TimesOfHistoriesFromElsewhereMayRunBackwards) {
   ASSERT_TRUE(h.has_value()) << to_string(h.error(), "h");
   ASSERT_EQ(h->notes.size(), 1u);
   EXPECT_EQ(h->notes[0],
-            "time runs backwards at 1 line, first at line 2, by at most 2 ns; the order of the lines is used instead");
+            "timestamps are out of order on 1 line (first on line 2, by at most 2 ns), so events are ordered by line "
+            "instead");
 }
 
 TEST(HistoryFile, ErrorsQuoteNoMoreThanCanBeRead) {

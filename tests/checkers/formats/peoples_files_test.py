@@ -81,7 +81,7 @@ class Operations(Case):
             around = events([row(2, "read", 1, 100, 140)])
             return lines([around[0], *events([row(0, "write", 1, 110, 120), row(1, "read", None, start, end)]), around[1]])
 
-        self.expect(INVALID, log(119, 130), "the order of the lines is used")
+        self.expect(INVALID, log(119, 130), "events are ordered by line")
         self.expect(REFUSED, log(10, 20), "the times contradict the order")
         self.expect(REFUSED, lines(events([row(0, "write", 1, 5, 6), row(0, "read", None, 1, 2)])), "within process 0")
         self.expect(REFUSED, lines(events([row(0, "write", 1, 5, 6), row(1, "read", None, 1, None)])), "have no time")

@@ -50,7 +50,7 @@ void agrees_with_brute_force(const Shape& shape, uint64_t first_seed) {
     for (const Violation& violation : answer.violations) {
       ASSERT_FALSE(violation.operations.empty());
       ASSERT_LE(violation.operations.size(), 6u);
-      const bool partly = violation.because.find("of them suffice") != std::string::npos;
+      const bool partly = violation.because.find("operations up to then") != std::string::npos;
       ASSERT_TRUE(partly || convicts(history, violation))
           << "seed " << seed << ": " << describe(history) << violation.because;
     }

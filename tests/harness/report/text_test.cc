@@ -51,11 +51,10 @@ TEST(AProof, HasALineForEachDefinitionAndSentenceButLeavesValuesWhole) {
 
 TEST_F(TextTest, AnInvalidVerdictIsToldWithItsEvidenceAndItsProof) {
   std::string text = printed(lost_addition());
-  for (const char* part :
-       {"✗ INVALID   cart         2 additions are lost", "acknowledged additions: 1,204",
-        "The cart checker found a violation", "promise: an acknowledged addition is in the final cart",
-        "1. lost addition  key cart:7 · events 10, 11, 99", "Let A = the addition of milk", "and 1 more",
-        "✗ INVALID  a promise was broken"}) {
+  for (const char* part : {"✗ INVALID   cart         2 additions are lost", "acknowledged additions: 1,204",
+                           "The cart checker found a violation",
+                           "promise: an acknowledged addition is in the final cart", "1. lost addition in key cart:7",
+                           "Let A = the addition of milk", "and 1 more", "✗ INVALID  a promise was broken"}) {
     EXPECT_NE(text.find(part), std::string::npos) << part << "\nis missing in\n" << text;
   }
 }

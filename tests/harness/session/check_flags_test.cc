@@ -47,7 +47,7 @@ std::string error_of(const CheckFlags& flags) {
 TEST(CheckFlags, WhatIsWrongIsNamedWithWhatThereIs) {
   CheckFlags flags;
   flags.checkers = {"stats", "carts"};
-  EXPECT_EQ(error_of(flags).substr(0, 36), "unknown checker \"carts\": choose from") << error_of(flags);
+  EXPECT_EQ(error_of(flags).substr(0, 43), "unknown checker \"carts\": did you mean cart?") << error_of(flags);
   flags.checkers = {"stats"};
   flags.model = "heap";
   EXPECT_EQ(

@@ -100,9 +100,10 @@ TEST_F(SettingsTest, UnknownNamesAreRefusedWithThoseThatThereAre) {
   settings_.workload = "cartt";
   EXPECT_EQ(
       error(),
-      "unknown workload \"cartt\": choose from cart, counter, register, set, broadcast, g-set, "
+      "unknown workload \"cartt\": did you mean cart? Otherwise choose from cart, counter, register, set, broadcast, "
+      "g-set, "
       "g-counter, pn-counter, lin-kv, retried-counter, quorum-kv, election, echo, unique-ids, lock, queue, append, "
-      "txn-register, txn-list-append, txn-rw-register, bank, kafka, log, watch, custom; did you mean cart?");
+      "txn-register, txn-list-append, txn-rw-register, bank, kafka, log, watch, custom");
 }
 
 TEST_F(SettingsTest, NemesesThatContradictOneAnotherAreRefused) {

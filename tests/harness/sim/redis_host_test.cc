@@ -61,7 +61,7 @@ TEST(RedisBeneath, GetsBackWhatItHasLost) {
 TEST(RedisBeneath, NeedsNoRoomForASecondImage) { expect_to_bite("@2.000s tight-storage n1", "second-image", "OOM"); }
 
 TEST(RedisBeneath, ThatRefusesIsWaitedForLongerThanASilentOne) {
-  expect_to_bite("@2.000s stall-storage n1", "give-up-early", "exited because of a Redis error");
+  expect_to_bite("@2.000s stall-storage n1", "give-up-early", "exited on a Redis error");
 }
 
 TEST(RedisBeneath, IsTakenOverFromAHostWithoutPower) {

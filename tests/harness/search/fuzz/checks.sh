@@ -29,7 +29,7 @@ has_progress() { grep -q '"finished": [1-9]' "$1"/fuzz/*/search.json; }
 
 # expect_shrunk OUTPUT: the output of merge must name a schedule of at most 8 lines that fails when it is run.
 expect_shrunk() {
-  [[ $1 =~ lines\ shrunk\ to\ [1-8]\ in[^✗]*--schedule\ ([^[:space:]]+) ]] ||
+  [[ $1 =~ lines\ to\ [1-8]\ .it\ took[^✗]*--schedule\ ([^[:space:]]+) ]] ||
     fail "nothing was shrunk to a few lines:" "$1"
   expect 1 INVALID harness run --sim --schedule "${BASH_REMATCH[1]}"
 }

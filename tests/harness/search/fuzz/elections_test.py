@@ -136,7 +136,7 @@ class Searches(InFolder):
         node = ("--bin", f"{NODE} txn-list-append retry-applies-twice")
         self.harness((INVALID,), "fuzz", "-w", "txn-list-append", *node, "--runs", 30, "--shrink-time", "0s", "--store", "a")
         said = self.harness((INVALID,), "fuzz", "merge", "a", *node, "--shrink-time", "300ms")
-        self.assertIn("lines shrunk to", said)
+        self.assertIn("was shrunk from", said)
         self.assertNotIn("not shrunk", said)
 
     def test_a_search_that_ends_before_its_first_seed_is_unknown(self) -> None:

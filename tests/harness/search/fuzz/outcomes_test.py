@@ -84,7 +84,7 @@ class Targets(InFolder):
     def test_faults_that_the_store_does_not_survive_are_left_out_and_named(self) -> None:
         self.write_target('workloads = ["register"]\nnodes = 1')
         said = self.search(VALID, "--runs", 6)
-        self.assertIn("not tested in 6 of 6 seeds: nemesis kill (the store does not promise to survive it)", said)
+        self.assertIn("in 6 of 6 seeds, this was not tested: nemesis kill (the store does not promise to survive it)", said)
         self.assertNotIn("ended as unknown", said)
 
     def test_the_processor_time_of_a_seed_is_split_among_its_programs(self) -> None:
@@ -134,7 +134,7 @@ class Signals(InFolder):
         shrinking = self.start(*command)
         [folder] = await_value(folder_with_progress)
         os.killpg(shrinking.pid, signal.SIGINT)
-        self.assertRegex(self.finish(shrinking, INVALID), "lines shrunk to .* interrupted; to shrink further")
+        self.assertRegex(self.finish(shrinking, INVALID), "was shrunk from .* interrupted; to shrink further")
         self.assertEqual(folder_with_progress(), [folder])
         self.harness(INVALID, "run", "--sim", "--schedule", folder)
         return folder

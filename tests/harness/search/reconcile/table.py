@@ -118,7 +118,7 @@ ROWS = {
     "Careless.CountsAsText": careless("counts-as-text", "add-wins-set,counter", 6, "milk is added"),
     "Careless.CountsAsTwoDigits": careless("counts-as-two-digits", "add-wins-set", 6),
     "Careless.OneByte": careless("one-byte", "add-wins-set", 2, "milk is added at r1, 256 times"),
-    "Careless.Saturates": careless("saturates", "counter", 1, "1 is added at r1, 128 times"),
+    "Careless.Saturates": careless("saturates", "counter", 1, "incremented by 1 at r1, 128 times"),
     "Limits.Items": Row('careless.py keeps-2 {"max_items":2}', FEW, says=["up to 2 items", "anything beyond the limits"]),
     "Limits.OneItemMore": careless('keeps-4 {"max_items":5}', "add-wins-set", 1),
     "Limits.Updates": Row('careless.py counts-as-text {"max_updates":9}', FEW, says=["up to 9 updates by one writer"]),

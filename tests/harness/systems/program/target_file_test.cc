@@ -203,8 +203,7 @@ TEST_F(TargetFileTest, ErrorsNameTheLineAndWhatWasExpected) {
             "line 1: workloads: \"tree\" is not one of counter, register, lin-kv, set, g-set, log, queue, lock, "
             "unique-ids, echo, append, "
             "txn-register, bank, custom, cart, watch");
-  EXPECT_EQ(error_of("[node]\ncomand = [\"a\"]"),
-            "line 2: unknown field node.comand: choose from command; did you mean command?");
+  EXPECT_EQ(error_of("[node]\ncomand = [\"a\"]"), "line 2: unknown field node.comand: did you mean command?");
   EXPECT_EQ(error_of("node = \"a\""), "line 1: node: expected a section [node]");
   EXPECT_EQ(error_of("name = ").substr(0, 7), "line 1:");
   EXPECT_EQ(error_of("[needs]\n\"/no/where\" = \"some-package\""),
