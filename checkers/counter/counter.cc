@@ -149,12 +149,8 @@ void CounterChecker::report_final(const CounterHistory& counter, const Operation
                           final.low(), final.high(), value);
     }
     text += off == 0 ? "." : fmt::format(", which is too {} by {}.", off < 0 ? "low" : "high", std::abs(off));
-    if (in_dump && in_dump->up > must.up + may.up)
-      text += fmt::format(" One replica's total of increments is {} more than clients can have added.",
-                          in_dump->up - must.up - may.up);
-    if (in_dump && in_dump->down < must.down + may.down)
-      text += fmt::format(" One replica's total of decrements is {} more than clients can have subtracted.",
-                          must.down + may.down - in_dump->down);
+    if (in_dump && (in_dump->up > must.up + may.up || in_dump->down < must.down + may.down))
+      text += " The replicas' stored data confirms that updates were counted too often.";
     text += guess.words;
     if (const Operation* missing = off != 0 && fault.shortage ? unheld(counter, read, off < 0) : nullptr) {
       if (missing != last) operations.push_back(missing);

@@ -166,8 +166,8 @@ std::string first_change(const KeyCopies& before, const KeyCopies& after) {
       if (was.dump->node != is.dump->node) continue;
       const Record lost = not_in_all(*was.record, {is}), gained = not_in_all(*is.record, {was});
       std::vector<std::string> changes;
-      if (!lost.versions.empty()) changes.push_back("lost " + describe_versions(lost));
-      if (!gained.versions.empty()) changes.push_back("gained " + describe_versions(gained));
+      if (!lost.versions.empty()) changes.push_back("lost the entries " + describe_versions(lost));
+      if (!gained.versions.empty()) changes.push_back("gained the entries " + describe_versions(gained));
       if (!changes.empty()) return fmt::format(" The copy on {} {}.", is.dump->node, join(changes, " and "));
     }
   }

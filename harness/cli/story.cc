@@ -114,10 +114,11 @@ int story_command(StoryFlags flags) {
   const checkers::History history = unpack(std::move(source->packed));
   checkers::Value results = recorded_results(flags.run);
   if (results.is_null()) results = checkers::to_value(checkers::judge(history));
-  const bool is_chosen = flags.operation || flags.witness || !(flags.key + flags.item + flags.checker).empty();
-  if (const auto story = story_without_operations(results); story && !is_chosen && subjects_of(results).empty())
-    return show_story(*story, flags);
   const Background background(history, flags.run, clock_zero(results));
+  const bool is_chosen = flags.operation || flags.witness || !(flags.key + flags.item + flags.checker).empty();
+  if (const auto story = story_without_operations(background, results);
+      story && !is_chosen && subjects_of(results).empty())
+    return show_story(*story, flags);
   auto subject = subject_of(flags, results, background.operations);
   if (!subject) return complain(kBadArguments, subject.error());
   subject->unfolded = flags.all;

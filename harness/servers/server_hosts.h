@@ -38,7 +38,7 @@ class ServerHosts : public Hosts, public Io {
   std::function<void(const std::string& name)> on_output = [](const std::string&) {};  // after each write to a log
 
   std::string describe() const override {
-    return "simulated: the store's own binaries run with a simulated network, disks and clock";
+    return "simulated: the store's own binaries run on virtual time, with a simulated network and disks";
   }
   const std::vector<Host>& hosts() const override { return hosts_; }
   std::string why_not(nemesis::FaultEvent::Action action) const override { return kServerHosts.why_not(action); }

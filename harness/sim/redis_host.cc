@@ -233,10 +233,14 @@ Redis::Keys RedisHost::acknowledged(const std::vector<Persist>& batch) const {
 
 void RedisHost::check_disk(const std::vector<Persist>& batch) {
   Redis::Keys wanted = acknowledged(batch), held = redis_.on_disk();
+  const char* why = redis_.state().evicts ? "Redis was configured to evict keys, and the node used it anyway"
+                    : redis_.state().lazy ? "Redis was configured not to sync, and the node used it anyway"
+                                          : "After a fault of Redis, the node went on without writing that data again";
   for (const node::Table table : node::kTables) {
     const std::string hash = hash_of_table(table);
     if (wanted[hash] == held[hash]) continue;
-    world_.broke(node_, "acknowledged data that its Redis storage does not have on disk (Redis key " + hash + ")");
+    world_.broke(node_,
+                 "acknowledged data that its Redis storage does not have on disk (Redis key " + hash + "). " + why);
   }
 }
 

@@ -93,13 +93,12 @@ Attempt check_fate(const StepContext& context, const std::string& question, cons
     const bool right = (*gone)["node"].string() == answer;
     return {right, right ? "" : fmt::format("{} was not the last node that had the item", answer), "", "", ""};
   }
-  // Checks the student's answer against the timeline's sentence about the lost item. An example: "n4 gets process 1's 1
-  // x soap, and process 0's 1 x bread is no longer there". If a removal replaced the item, the sentence has "gets
-  // another version" instead.
+  // The row reads "n4 stores process 1's 1 x soap, which overwrites process 0's 1 x bread". A removal adds no item, so
+  // it may show only as "n4's copy is overwritten, and …".
   const std::string& text = (*gone)["text"].string();
-  const std::string came = text.substr(0, text.find(", and ")) + " ";
-  const std::string sought = answer == "removal" ? " another version " : fmt::format(" x {} ", answer);
-  const bool right = came.find(sought) != std::string::npos;
+  const std::string came = text.substr(0, text.find(", ")) + " ";
+  const auto has = [&came](const std::string& words) { return came.find(words) != std::string::npos; };
+  const bool right = answer == "removal" ? has(" removal of ") || has(" is overwritten ") : has(" x " + answer + " ");
   return {right, right ? "" : fmt::format("the item was not overwritten by a write of {}", answer), "", "", ""};
 }
 

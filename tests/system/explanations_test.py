@@ -275,7 +275,7 @@ class Short(Case):
             "build-on-disk": "Also in this run: .* the same dot .* was handling another write of this key at the same time",
             "count-copies": "n3 had stored the write as a replica and as a hint for n1",
             "second-image": "the node was writing a second copy",
-            "serve-unsynced": "had survived an earlier restart but was still not synced",
+            "serve-unsynced": "Injected fault: all nodes were killed at 14.503 s.* recovers 1 x apples, which is still not synced",
             "stale-table": r"of the routing table is on .* last reported version",
             "skip-range": r"It repaired nothing in hash slots 1[12]\d+ to 16383",
         }

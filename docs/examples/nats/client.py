@@ -108,9 +108,11 @@ def serve() -> None:
 def create_stream(address: str) -> str | None:
     """Returns an error. It retries while the servers elect a leader, which costs less than being started again and again."""
     stream = {"name": STREAM, "subjects": [f"{STREAM}.>"], "num_replicas": 3, "storage": "file", "allow_direct": True}
-    connection = Connection(address)
-    for _ in range(20):
-        answer = connection.request(f"$JS.API.STREAM.CREATE.{STREAM}", json.dumps(stream))
+    for _ in range(10):
+        try:
+            answer = Connection(address).request(f"$JS.API.STREAM.CREATE.{STREAM}", json.dumps(stream))
+        except OSError as error:
+            answer = {"error": {"description": error}}
         if "error" not in answer:
             return None
         time.sleep(0.25)

@@ -42,7 +42,9 @@ class Suspects {
       const auto last = std::find_if(bands.rbegin(), bands.rend(), [&](const FaultBand& band) {
         return band.kind == "down" && band.node == at.first && band.from->time <= at.second;
       });
-      if (last != bands.rend()) outages_.insert(&*last);
+      if (last == bands.rend()) continue;
+      outages_.insert(&*last);
+      if (at.second == clues.gone) fatal_ = &*last;
     }
     for (const Clues::NodeAt& at : clues.unsafe) {
       const auto next = std::find_if(bands.begin(), bands.end(), [&](const FaultBand& band) {
@@ -80,6 +82,7 @@ class Suspects {
 
   // Lower is more relevant.
   std::tuple<int, bool, Nanos> rank_of(const FaultBand& band) const {
+    if (&band == fatal_) return {-1, false, Nanos{0}};
     const Effect effect = checkers::effect_of(*band.from);
     const bool destroys = effect == Effect::kDiskLost || effect == Effect::kStorageLost || band.from->f == "cut-power";
     const bool severs = band.kind == "down" || band.kind == "cut";
@@ -142,6 +145,7 @@ class Suspects {
   const Clues& clues_;
   std::set<std::string> nodes_;
   std::set<const FaultBand*> outages_, silences_;
+  const FaultBand* fatal_ = nullptr;  // the outage that took the last copy
   Nanos begin_ = Nanos::max();
   bool lost_messages_ = false;
 };

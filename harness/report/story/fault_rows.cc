@@ -44,7 +44,8 @@ void note_circumstances(Draft& draft) {
       read != nullptr && is_read(*read) && read->field("ahead").boolean())
     notes.emplace_back(
         "The client pipelined the read: it sent it right after its write, on the same connection, without waiting for "
-        "the reply. The store must run such requests in order.");
+        "the reply. The store must run such requests in order, so the history records the read as starting after the "
+        "write.");
   if (draft.contradiction.kind != Contradiction::Kind::kMissing) return;
   const Operation& write = *draft.contradiction.write;
   const auto power_cut = std::ranges::find_if(

@@ -132,8 +132,8 @@ class Follower {
            });
   }
 
-  int64_t outages_between(const std::string& node, checkers::Nanos from, checkers::Nanos to) const {
-    return std::ranges::count_if(draft_.background.bands, [&](const FaultBand& band) {
+  bool was_down_between(const std::string& node, checkers::Nanos from, checkers::Nanos to) const {
+    return std::ranges::any_of(draft_.background.bands, [&](const FaultBand& band) {
       return band.kind == "down" && band.node == node && band.from->time >= from && band.from->time <= to;
     });
   }
@@ -232,6 +232,20 @@ class Follower {
            std::ranges::none_of(draft_.background.bands, harms_a_disk);
   }
 
+  // A node that recovers unsynced data after a crash must sync it before it relies on it.
+  void tell_an_earlier_restart(const Change& loss) {
+    for (const FaultBand& band : draft_.background.bands) {
+      if (band.kind != "down" || band.node != loss.node || band.to == nullptr) continue;
+      if (band.from->time < gained_.at({loss.node, ""}) || !was_down_between(loss.node, band.to->time, loss.time))
+        continue;
+      draft_.add(is_central() ? Moment::Weight::kCause : Moment::Weight::kContext, band.to->time, Moment::Kind::kTaken,
+                 loss.node,
+                 fmt::format("{} restarts after a crash, and recovers {}, which is still not synced to disk", loss.node,
+                             it()));
+      return;
+    }
+  }
+
   Loss loss_of_hint(const Change& change) const {
     const std::string &node = change.node, &home = change.home;
     if (change.restart) {
@@ -240,7 +254,7 @@ class Follower {
     }
     const bool there = holds(trail_.copies, home);
     if (!change.record.empty()) {
-      const bool restarted = !there && outages_between(node, gained_.at({node, home}), change.time) > 0;
+      const bool restarted = !there && was_down_between(node, gained_.at({node, home}), change.time);
       return {fmt::format("{} stores a newer hint for {}, without {}", node, home, it()),
               fmt::format("{} replaced its hint for {}{} with one that lacked {}", node, home,
                           restarted ? ", stored before its restart," : "", it()),
@@ -254,10 +268,8 @@ class Follower {
   Loss loss_of_copy(const Change& change, const Change* earlier) {
     const std::string& node = change.node;
     if (change.restart) {
-      const bool had_survived = outages_between(node, gained_.at({node, ""}), change.time) > 1;
-      const char* why = !was_unsynced(change) ? ""
-                        : had_survived ? ", which had survived an earlier restart but was still not synced to disk"
-                                       : ", which it had not synced to disk";
+      const char* why = was_unsynced(change) ? ", which it had not synced to disk" : "";
+      if (was_unsynced(change)) tell_an_earlier_restart(change);
       return {fmt::format("{} restarts without {}{}", node, it(), why),
               fmt::format("{} restarted without {}{}{}", node, trail_.trace.names_an_action() ? "" : "the write of ",
                           it(), why)};
@@ -272,7 +284,7 @@ class Follower {
     const Operation* rival = brought_by(change, earlier);
     if (rival == nullptr) return loss_without_rival(change, earlier);
     const std::string news = whose(Trace(*rival)) + route_of(change), basis = basis_of(*rival);
-    return {fmt::format("{} gets {}, and {} is no longer there", node, news, whose(Trace(*held_as_))),
+    return {fmt::format("{} stores {}, which overwrites {}", node, news, whose(Trace(*held_as_))),
             fmt::format("{} replaced {} with {}", node, it(), basis.empty() ? news : whose(Trace(*rival)) + basis),
             false, change.cause.peer};
   }
@@ -382,7 +394,7 @@ class Follower {
     if (loss.restart) draft_.clues.restarts.emplace_back(loss.node, loss.time);
     if (loss.restart || loss.home.empty() || draft_.history.test.merge == "last-write-wins") return;
     const checkers::Nanos since = trail_.trace.write().start();
-    if (outages_between(loss.node, since, loss.time) > 0) draft_.clues.unsafe.emplace_back(loss.node, since);
+    if (was_down_between(loss.node, since, loss.time)) draft_.clues.unsafe.emplace_back(loss.node, since);
   }
 
   Draft& draft_;

@@ -15,16 +15,38 @@ namespace harness {
 
 using checkers::Operation;
 
+// A sentence to append if the node's answers stopped changing while those of other nodes went on; or "".
+static std::string standstill_of(const std::string& node, const std::vector<const Operation*>& reads) {
+  const Operation* since = nullptr;
+  int64_t changes_elsewhere = 0;
+  std::map<std::string, const Operation*> last;
+  for (const Operation* read : reads) {
+    const Operation* before = std::exchange(last[read->node()], read);
+    if (before != nullptr && before->result() == read->result()) continue;
+    if (read->node() == node) {
+      since = read;
+      changes_elsewhere = 0;
+    } else {
+      changes_elsewhere += before != nullptr;
+    }
+  }
+  if (since == nullptr || since->final() || changes_elsewhere < 2) return "";
+  return fmt::format(
+      " Every read through {} since {} returned the same result, while other nodes' results kept changing.", node,
+      checkers::seconds(since->end()));
+}
+
 std::string who_shows(const Operation& write, const std::vector<const Operation*>& reads) {
   const Trace trace(write);
   if (value_written(write)) return "";  // a later write may rightly have replaced it
   std::map<std::string, bool> finals;
-  const Operation* last_seen = nullptr;
+  const Operation *last_seen = nullptr, *first_after = nullptr;
   for (const Operation* read : reads) {
     if (!trace.shows_in(*read) || read->node().empty() || read->returned < write.invoked) continue;
     const bool shown = trace.in(*read);
     if (read->final()) finals[read->node()] |= shown;
     if (shown) last_seen = read;
+    if (first_after == nullptr && read->invoked > write.returned) first_after = read;
   }
   if (finals.empty()) return "";
   std::vector<std::string> with, without;
@@ -32,9 +54,15 @@ std::string who_shows(const Operation& write, const std::vector<const Operation*
   const std::string it = trace.removal() ? item_of(write) : trace.name();
   if (without.empty()) return fmt::format("At the end, every node that was read returned {}.", it);
   if (!with.empty())
-    return fmt::format("At the end, {} returned {}, but {} did not.", all_of(with), it, all_of(without));
+    return fmt::format("At the end, {} returned {}, but {} did not.{}", all_of(with), it, all_of(without),
+                       standstill_of(without.front(), reads));
   if (trace.removal()) return "";
-  if (last_seen == nullptr) return fmt::format("No read through any node ever returned {}.", it);
+  if (last_seen == nullptr) {
+    return fmt::format("No read through any node ever returned {}.{}", it,
+                       first_after == nullptr ? ""
+                                              : fmt::format(" The first read after the write was at {}.",
+                                                            checkers::seconds(first_after->end())));
+  }
   return fmt::format("The last read that returned {} was at {}, through {}.", it, checkers::seconds(last_seen->end()),
                      last_seen->node());
 }
@@ -76,8 +104,9 @@ std::string delivered_at_revision(const Operation& change, const std::vector<con
     }
   }
   if (delivered.size() != 1) return "";
-  return fmt::format("Both changes were acknowledged, but at revision {} watches delivered only {}.", text_of(revision),
-                     *delivered.begin());
+  return fmt::format(
+      "At revision {}, watches delivered only {}, as if the other change had been acknowledged but not applied.",
+      text_of(revision), *delivered.begin());
 }
 
 std::optional<Slip> slip_before(const Operation& last, const checkers::KeyOperations& all) {

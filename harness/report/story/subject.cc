@@ -4,9 +4,12 @@
 #include <optional>
 #include <sstream>
 
+#include "checkers/explain.h"
 #include "checkers/formats/json.h"
+#include "harness/base/printable.h"
 #include "harness/base/read_file.h"
 #include "harness/report/findings.h"
+#include "harness/report/story/phrases.h"
 #include "harness/report/terminal.h"
 
 namespace harness {
@@ -56,10 +59,23 @@ Subject subject_of_witness(const checkers::Witness& witness, const checkers::Jud
           .node_failure = node_failure_in(judgement)};
 }
 
+// The first fault of each kind, as a list.
+std::string kinds_of_faults(const Background& background) {
+  std::string text = "The first injected fault of each kind:";
+  std::set<std::string> kinds;
+  for (const FaultBand& band : background.bands) {
+    if (!kinds.insert(band.from->f).second) continue;
+    text += "\n  " + on_one_line(past_of_fault(*band.from, background.nodes.size())) + " at " +
+            checkers::seconds(band.from->time);
+  }
+  return text;
+}
+
 // Reads back as much of a result in results.json as stories need.
 checkers::Result recorded_result(const Value& value) {
   checkers::Result result;
   result.checker = value["checker"].string();
+  result.summary = value["summary"].string();
   if (value["verdict"].string() == "invalid") result.verdict = checkers::Verdict::kInvalid;
   for (const Value& each : value["witnesses"].list()) {
     checkers::Witness& witness = result.witnesses.emplace_back();
@@ -99,14 +115,19 @@ std::vector<Subject> subjects_of(const Value& results, const std::string& checke
   return subjects.empty() ? allowed : subjects;
 }
 
-std::optional<Story> story_without_operations(const Value& results) {
-  for (const Value& each : results["results"].list()) {
-    const checkers::Result result = recorded_result(each);
+std::optional<Story> story_without_operations(const Background& background, const Value& results) {
+  checkers::Judgement judgement;
+  for (const Value& each : results["results"].list()) judgement.results.push_back(recorded_result(each));
+  const std::string failure = node_failure_in(judgement);
+  for (const checkers::Result& result : judgement.results) {
     if (result.verdict != checkers::Verdict::kInvalid) continue;
     Story story;
     story.title = "this violation";
-    story.sentence = result.witnesses.empty() ? each["summary"].string() : result.witnesses.front().explanation;
+    story.sentence = result.witnesses.empty() ? result.summary : result.witnesses.front().explanation;
     story.circumstances = {"This violation involves no client operation, so it has no timeline."};
+    if (result.checker != "crashes" && !failure.empty())
+      story.circumstances.insert(story.circumstances.begin(), failure);
+    if (!background.bands.empty()) story.circumstances.push_back(kinds_of_faults(background));
     return story;
   }
   return std::nullopt;

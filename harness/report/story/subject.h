@@ -18,7 +18,7 @@ namespace harness {
 std::vector<Subject> subjects_of(const checkers::Value& results, const std::string& checker = "");
 
 // For a run that is invalid although it has no subject, as after a crash: a story of the first violation without rows.
-std::optional<Story> story_without_operations(const checkers::Value& results);
+std::optional<Story> story_without_operations(const Background& background, const checkers::Value& results);
 
 struct WitnessStory {
   std::string checker;

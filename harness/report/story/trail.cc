@@ -92,6 +92,7 @@ std::string reused_id(const Trail& trail) {
 void note_blind_spot(Draft& draft, const KeyLife& life) {
   constexpr int64_t kAverageGaps = 8;
   const int64_t width = life.unrepaired_end - life.unrepaired_begin;
+  if (width < node::kSlots / 8) return;  // keys that share slots leave narrow gaps by chance
   if (width * std::min(life.repairs_of_all_keys, std::ssize(draft.background.operations.by_key())) <
       kAverageGaps * node::kSlots)
     return;
