@@ -198,7 +198,7 @@ std::vector<std::pair<std::string, std::string>> reading_in_words(const RowAccou
                                    meaning == Meaning::kSkipped  ? "skipped"
                                    : meaning == Meaning::kAbsent ? "found no value"
                                                                  : name_of(meaning),
-                                   said.empty() ? "" : " (the file says " + said + ")"));
+                                   said.empty() ? "" : " (because of " + said + ")"));
   }
   std::vector<std::string> ignored = {counts_in_words(account.ignored, 12)};
   if (!ignored[0].empty()) ignored[0].insert(0, account.ignored.size() == 1 ? "the field " : "the fields ");

@@ -1,4 +1,4 @@
-// Histories in JSON or CSV with one row per operation, or for each call and each return
+// Histories in JSON or CSV with a row for each operation, or for each call and each return
 // (docs/reading-histories.md). The text becomes a RowTable, and a reading turns that into a history.
 #pragma once
 

@@ -104,8 +104,7 @@ std::string advice_on_reading(const RowAccount& account, const Judgement& judgem
   if (judgement.data_type.name.empty() && !account.suggested.empty())
     return fmt::format(
         "specify what the operations mean, for example with {}; check in the program that wrote the history whether "
-        "each is get, put, "
-        "append, delete or cas (--skip NAME leaves one out)",
+        "each is get, put, append, delete or cas (--skip NAME leaves one out)",
         as_typed(account.suggested));
   for (const auto& [path, rows] : account.ignored) {
     const std::string name = path.substr(path.rfind('.') + 1) + "\"";

@@ -163,8 +163,7 @@ Finding explain_search(const History& history, std::span<const uint32_t> positio
   const Letters letters(history.operations, shown);
   return {"no order", letters.cast(),
           fmt::format("This key's history is linearizable until {0} returns, but no order of the {1} operations up to "
-                      "then lets {0} "
-                      "{2}.{3}",
+                      "then lets {0} {2}.{3}",
                       letters.of(answer.stuck), excerpt.size(), found_by(stuck),
                       cast.empty() ? ""
                                    : fmt::format(" The search also tried every position of the concurrent {}.",

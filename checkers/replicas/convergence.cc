@@ -416,8 +416,7 @@ void Convergence::compare_power_cycle() {
       const std::string change = first_change(before, now);
       witness.explanation = fmt::format(
           "Restarting all nodes changed the data of \"{}\". After the final reads, at {}, every node was killed with "
-          "SIGKILL and "
-          "restarted. No client wrote anything.{}",
+          "SIGKILL and restarted. No client wrote anything.{}",
           before.key, seconds(second.time),
           change.empty() ? fmt::format(" Before the restart: {}. After it: {}.", who_holds_what(before, second.dumps),
                                        who_holds_what(now, third.dumps))

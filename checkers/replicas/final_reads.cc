@@ -102,7 +102,7 @@ Result compare_final_reads(const CheckerInput& input) {
           ? (input.history.test.nodes.size() == 1 ? "nothing to compare: there is only one node"
                                                   : "nothing to compare: no key was read through several nodes")
       : compared == 0 ? fmt::format("only one node answered for each of {}", count(asked_of_several, "key"))
-                      : fmt::format("final reads through different nodes agree ({} compared); replicas were not dumped",
+                      : fmt::format("compared {} of final reads through different nodes; replicas were not dumped",
                                     count(compared, "pair"));
   if (written == 0 && excused > 0) result.summary = "nothing was checked: lost disks could explain the loss of any key";
   if (differing.count() == 0) return result;

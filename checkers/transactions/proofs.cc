@@ -371,7 +371,7 @@ class Argument {
       const uint32_t earlier = one.chains[side].last, later = one.chains[1 - side].first;
       const std::string first = proof_.write(earlier);
       const std::string order = fmt::format("{} precedes {}", first, proof_.write(later));
-      say((side == last ? "That is a cycle, which leaves only the other case: " : "Suppose that ") + order,
+      say((side == last ? "That is impossible, which leaves only the other case: " : "Suppose that ") + order,
           (side == last ? "that is impossible, so again " : "suppose again that ") + order);
       reason_.suppose(earlier, later);
       explain(one.if_first[side]);

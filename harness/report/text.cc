@@ -112,7 +112,8 @@ std::string where(const checkers::Witness& witness) {
     return witness.explanation.find(name) == std::string::npos;
   };
   const bool is_keyless = witness.anomaly == "duplicate id";  // its workload files all requests under one name
-  if (is_unnamed(witness.key) && !is_keyless) return " in key " + on_one_line(witness.key);
+  if (!witness.key.empty() && !is_keyless && is_unnamed('"' + witness.key + '"'))
+    return " in key " + on_one_line(witness.key);
   if (!witness.key.empty() || std::ranges::none_of(witness.replicas, is_unnamed)) return "";
   return fmt::format(" on {}", fmt::join(witness.replicas, ", "));
 }

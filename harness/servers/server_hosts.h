@@ -37,6 +37,7 @@ class ServerHosts : public Hosts, public Io {
   ~ServerHosts() override;
   std::function<void(const std::string& name)> on_output = [](const std::string&) {};  // after each write to a log
 
+  // harness serve recognises a simulated run by the words "virtual time".
   std::string describe() const override {
     return "simulated: the store's own binaries run on virtual time, with a simulated network and disks";
   }

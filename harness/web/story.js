@@ -12,7 +12,7 @@ import { stepper } from "stepper";
  *             write?: number, hint?: boolean }} Moment
  * @typedef {import("./bands.js").Band} Band
  * @typedef {{ title: string, nodes: string[], homes: { from: number, nodes: string[] }[], bands: Band[], moments: Moment[],
- *             cycle?: import("./cycle.js").Step[], sentence?: string, circumstances?: string[],
+ *             cycle?: import("./cycle.js").Step[], sentence?: string, anomaly?: string, circumstances?: string[],
  *             conclusions: string[], among_clients?: boolean,
  *             states?: { time: number, node: string, fields: Record<string, unknown> }[] }} Story
  *   As harness/report/story/output.cc writes it.

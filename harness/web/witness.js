@@ -115,7 +115,7 @@ export function witnessCard(run, witness, story, { show, findKey }, leads) {
     .split(/("(?:[^"\\…]|\\[^…])*(?:"|…)|\b[A-Z]\b)/)
     .map((part) => (known.has(part) ? link(part) : part));
 
-  const heading = h("h3", {}, witness.anomaly, ...(witness.key === "" ? [] : [" · ", h("code", {}, witness.key)]));
+  const heading = h("h3", {}, story?.anomaly ?? witness.anomaly, ...(witness.key === "" ? [] : [" · ", h("code", {}, witness.key)]));
   const proof = h("p", {}, conclusion !== "" && h("strong", {}, `${conclusion} `), ...linked);
   const lead = leads ? [] : [h("p", { class: "sentence" }, story?.sentence), ...circumstancesOf(story)];
   card.append(heading, ...(story === undefined ? [] : [...lead, storyView(story), h("h4", {}, "Proof")]), proof);

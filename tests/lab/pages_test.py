@@ -46,6 +46,9 @@ class Pages(unittest.TestCase):
             )
             self.assertIn("All promises kept", self.harness(work, "lab check"))
         self.assertGreater(len(evenings), 12)
+        answers = work / "answers.toml"  # the story's row names the lost item too, which is not the answer
+        answers.write_text(answers.read_text().replace(f'replaced_by = "{after}"', 'replaced_by = "eggs"'))
+        self.assertIn("not overwritten by a write of eggs", self.harness(work, "lab check"))
 
     def test_the_check_asks_for_the_letter_until_it_is_written(self) -> None:
         work = self.start(1)
@@ -78,7 +81,7 @@ class Pages(unittest.TestCase):
                 # Only histories are shrunk here, and the check does not say whether that finished.
                 if "this history fails" in output and time.monotonic() - began >= shrink_seconds:
                     self.skipTest("the machine is so busy that shrinking may have been cut short")
-                self.assertRegex(output, f" {re.escape(' '.join(quoted))}[ ;:]")
+                self.assertRegex(output, f" {re.escape(' '.join(quoted))}[ ,.;:]")
         self.assertEqual(quoting, [3, 4, 5, 6, 7, 15, 16, 17])
 
     def test_each_page_lists_the_steps_of_its_check_with_their_points(self) -> None:

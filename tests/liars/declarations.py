@@ -41,7 +41,7 @@ DECLARATIONS: dict[str, tuple[str, list[Store]]] = {
         Store("keeps-first", "settle_seconds = 5", "--workload cart", INVALID, NO_RIVAL),
         Store("keeps-first", "settle_seconds = 5", "--workload set --nemesis partition", INVALID, NO_RIVAL),
         Store("drops-writes", FRESH, "--workload cart", INVALID, NO_RIVAL),
-        Store("drops-removals", FRESH, "--workload cart", INVALID, "returned item"),
+        Store("drops-removals", FRESH, "--workload cart", INVALID, "removed item came back"),
         Store("forgets-last", ONE, f"--workload cart {POWER}", INVALID, "does not explain this"),
         Store("forgets-all", "settle_seconds = 5", f"--workload cart {POWER} {BUSY}", INVALID, "far more often than merging"),
         Store("rewrites-old-carts", "settle_seconds = 2", f"--workload cart {POWER} {BUSY}", VALID, "allowed"),
@@ -120,7 +120,9 @@ def try_store(harness: Path, declaration: str, store: Store) -> bool:
         flags |= dict(zip(store.flags.split()[::2], store.flags.split()[1::2]))
         command = [str(harness), "run", "--target", "store.toml", *(word for flag in flags.items() for word in flag)]
         ran = subprocess.run(command + ["--sim"] * (os.uname().machine == "x86_64"), cwd=folder, capture_output=True, text=True)
-    output = ran.stdout + ran.stderr
+        output = ran.stdout + ran.stderr
+        if ran.returncode == INVALID:  # a run prints only one proof of each anomaly
+            output += subprocess.run([str(harness), "check", "--explain"], cwd=folder, capture_output=True, text=True).stdout
     right = ran.returncode == store.exit_code and re.search(store.shows, " ".join(output.split())) is not None
     print(f"{store} " + ("right" if right else f"WRONG: exit code {ran.returncode}\n{output}"), flush=True)
     return right

@@ -244,6 +244,7 @@ def test_it():
             "it_test.go": 'package it\nimport ("bytes"; "encoding/json"; "os"; "os/exec"; "sync"; "testing"; "time")\n'
             + block("test-suites.md", "go") + """func TestIt(t *testing.T) {
                 var h History; h.Record("put", "x", "a", func() (any, error) { return nil, os.ErrDeadlineExceeded })
+                h.Record("get", "x", nil, func() (any, error) { return "a", nil })
                 h.Record("get", "x", nil, func() (any, error) { return "SHOWN", nil }); h.Check(t) }""",
             "It.java": "import java.util.*; import java.util.concurrent.*; import com.google.gson.Gson;"
             + block("test-suites.md", "java") + """public class It { @org.junit.Test public void it() throws Exception {
@@ -255,7 +256,8 @@ def test_it():
             for name, source in sources.items():
                 (self.folder / name).write_text(source.replace("SHOWN", shown))
             for command in ("pytest-3", "go test it_test.go", junit):
-                self.assertEqual("INVALID" in self.expect(code, "sh", "-c", command), code == 1)
+                said = self.expect(code, "sh", "-c", command)
+                self.assertEqual("INVALID" in said, code == 1, f"{command}: {said}")
 
 
 unittest.main()

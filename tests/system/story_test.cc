@@ -115,7 +115,7 @@ TEST_F(Story, SaysWhoCountedAnIncrementTwice) {
 TEST_F(Story, SaysWhichWriteTookAnItemAwayThatLastWriteWinsLoses) {
   const std::string story = told({"--sim", "--seed", "4", "--merge", "last-write-wins", "--time-limit", "5s"}, 0);
   EXPECT_TRUE(has(story, "last-write-wins kept a version that n"));
-  EXPECT_TRUE(has(story, "gets process"));
+  EXPECT_TRUE(has(story, "stores process"));
   EXPECT_TRUE(has(story, ", which overwrites "));
 }
 

@@ -113,6 +113,7 @@ Value to_value(const Story& story) {
   Value value;
   value.set("title", story.title);
   if (!story.sentence.empty()) value.set("sentence", story.sentence);
+  if (!story.anomaly.empty()) value.set("anomaly", shown_anomaly(story.anomaly));
   value.set("circumstances", list(story.circumstances));
   value.set("nodes", list(story.nodes));
   if (story.among_clients) value.set("among_clients", true);

@@ -322,7 +322,7 @@ class Readings(Case):
             self.expect(VALID, lines(rows))
         self.expect(INVALID, lines(calls(put(1), put(2), get("1"))), "compared as text")
         self.expect(INVALID, lines(calls(put("a"), get("NotFound"))), "1 of them found no value")
-        self.expect(VALID, lines(calls(put("NotFound"), get("NotFound"))), "0 of them found no value")
+        self.expect(VALID, lines(calls(put("NotFound"), get("NotFound"))), "2 ok; 0 failed")
         self.expect(VALID, lines(calls(get(), put("a"), get("a"))), "1 of them found no value")
         for code, existed in ((VALID, False), (INVALID, True)):
             self.expect(code, lines(calls(put("a"), {"op": "delete", "found": True}, {"op": "delete", "found": existed},
@@ -353,7 +353,7 @@ class Readings(Case):
     def test_a_guess_that_changes_nothing_is_no_obstacle(self) -> None:
         self.expect(VALID, lines(calls(get(error="redis: nil"), put("a"), get("a"))))
         self.expect(VALID, lines(calls(put("a"), get("a"), get(error="oops"), put("b", error="oops"))))
-        self.expect(INVALID, lines(calls(get(-1), put(1), put(2), get(1))), "found 1 at 35 (line 4)")
+        self.expect(INVALID, lines(calls(get(-1), put(1), put(2), get(1))), "found 1 at time 35 (line 4)")
         self.expect(INVALID, lines(calls(put("a", node="n1"), get(node="n2"), get("a", node="n1"))))
         self.expect(INVALID, lines(calls(put("a"), get(error="leveldb: not found"))))
 
@@ -381,7 +381,7 @@ class Readings(Case):
     def test_the_reading_is_shown(self) -> None:
         history = lines(calls(put("a", node="n1"), put("b", error="EOF"), get("a"), get(key="y", error="key not found")))
         self.expect(VALID, history, "start=start end=end operation=op key=key value=value error=error")
-        reading = json.loads(self.expect(VALID, history, '1 unknown ("EOF" in 1) ignored "node" in 1', "--json"))["reading"]
+        reading = json.loads(self.expect(VALID, history, '1 unknown (because of "EOF" in 1 row) ignored the field "node"', "--json"))["reading"]
         self.assertEqual((reading["fields"]["operation"], reading["outcomes"]["absent"], reading["ignored"]),
                          (["op"], {"rows": 1, "by": {"key not found": 1}}, {"node": 1}))
         self.expect(VALID, lines(calls({"op": "add", "input": 1, "output": 7}, {"op": "read", "output": 1})),
@@ -413,7 +413,7 @@ class Readings(Case):
         rows = calls(put("a", key="late"), put("event 1", client="c7"), put("b"), get("event 1"), get(key="late"))
         self.expect(INVALID, "\n" + lines(rows), 'process c7\'s put of "event 1" to "x" (line 3, start 11, end 15)')
         self.expect(INVALID, lines(rows), 'line 4 {"key":"x","start":31,"end":35,"op":"get"', "--explain")
-        self.expect(INVALID, table(calls(put("a"), get())), "returned at 5 (line 2), before")
+        self.expect(INVALID, table(calls(put("a"), get())), "(line 2, start 1, end 5), which succeeded")
         first = json.loads(self.expect(INVALID, json.dumps(rows), "", "--json"))["results"][0]["witnesses"][0]
         self.assertEqual((first["key"], first["places"]), ("x", ["row 2", "row 3", "row 4"]))
 

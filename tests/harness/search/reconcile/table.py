@@ -46,7 +46,7 @@ NODE_KINDS = "grow-only-counter,grow-only-set,add-wins-set,mv-register,lww-regis
 ROWS = {
     "Node": Row("", says=["✓ values", "✓ cart", "✓ counter"]),
     "Node.Local": Row("", f"--local --histories 300 --kind values,cart,{NODE_KINDS}"),
-    "Node.ManyReplicas": Row("", "--replicas 40 --no-crashes --histories 30", says=["at each replica"]),
+    "Node.ManyReplicas": Row("", "--replicas 40 --no-crashes --histories 30", says=["30 histories of 40 replicas"]),
     "Node.SmallStates": Row("", "--state-limit 400 --histories 10"),
     "Right.Kinds": Row("right.py", "--histories 60"),
     "Right.Maps": Row("right.py", f"--histories 60 --kind {MAPS},{NESTED}"),
