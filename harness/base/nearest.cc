@@ -1,5 +1,8 @@
 #include "harness/base/nearest.h"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <cctype>
 
@@ -54,9 +57,8 @@ std::string nearest_name(std::string_view typed, const std::vector<std::string>&
 std::string choices_for(std::string_view typed, const std::vector<std::string>& names) {
   const std::string name = nearest_name(typed, names);
   if (!name.empty() && names.size() == 1) return "did you mean " + name + "?";
-  std::string text = name.empty() ? "choose from " : "did you mean " + name + "? Otherwise choose from ";
-  for (const std::string& each : names) text += (&each == names.data() ? "" : ", ") + each;
-  return text;
+  return fmt::format("{}choose from {}", name.empty() ? "" : "did you mean " + name + "? Otherwise ",
+                     fmt::join(names, ", "));
 }
 
 std::string did_you_mean(std::string_view typed, const std::vector<std::string>& names) {

@@ -116,10 +116,10 @@ int story_command(StoryFlags flags) {
   if (results.is_null()) results = checkers::to_value(checkers::judge(history));
   const Background background(history, flags.run, clock_zero(results));
   const bool is_chosen = flags.operation || flags.witness || !(flags.key + flags.item + flags.checker).empty();
-  if (const auto story = story_without_operations(background, results);
-      story && !is_chosen && subjects_of(results).empty())
-    return show_story(*story, flags);
   auto subject = subject_of(flags, results, background.operations);
+  if (!subject && !is_chosen) {
+    if (const auto story = story_without_operations(background, results)) return show_story(*story, flags);
+  }
   if (!subject) return complain(kBadArguments, subject.error());
   subject->unfolded = flags.all;
   const auto lives = read_lives(flags.run, stored_keys(background, subject->key), clock_zero(results));

@@ -67,6 +67,9 @@ TEST_F(Story, SaysWhoKeptTheLastCopyAndWhatBecameOfIt) {
   EXPECT_TRUE(has(story, " had not reached n"));
   EXPECT_TRUE(has(story, "but lost track of that hint"));
   EXPECT_TRUE(has(verdict, "its hint for n")) << "the verdict explains its first violation in the same way";
+  std::vector<std::string> as_json = kForgotten;
+  as_json.insert(as_json.begin(), {"run", "--json"});
+  EXPECT_TRUE(has(workshop.run(as_json).output, "had stored it as a hint for n")) << "the proof tells the same";
 }
 
 TEST_F(Story, SaysThatATombstoneWasForgotten) {

@@ -268,8 +268,9 @@ class Follower {
   Loss loss_of_copy(const Change& change, const Change* earlier) {
     const std::string& node = change.node;
     if (change.restart) {
-      const char* why = was_unsynced(change) ? ", which it had not synced to disk" : "";
-      if (was_unsynced(change)) tell_an_earlier_restart(change);
+      const bool unsynced = was_unsynced(change);
+      const char* why = unsynced ? ", which it had not synced to disk" : "";
+      if (unsynced) tell_an_earlier_restart(change);
       return {fmt::format("{} restarts without {}{}", node, it(), why),
               fmt::format("{} restarted without {}{}{}", node, trail_.trace.names_an_action() ? "" : "the write of ",
                           it(), why)};

@@ -58,11 +58,12 @@ void note_restarts(Draft& draft, const Trail& trail) {
 void note_overlap(Draft& draft, const Trail& trail) {
   const Operation& write = trail.trace.write();
   const std::string& coordinator = write.field("coordinator").string();
+  if (coordinator.empty() || !draft.clues.restarts.empty()) return;
   const auto other = std::ranges::find_if(draft.selection.writes, [&](const Operation* each) {
     return each != &write && each->ok() && each->field("coordinator").string() == coordinator &&
            each->invoked < write.returned && each->returned > write.invoked;
   });
-  if (coordinator.empty() || !draft.clues.restarts.empty() || other == draft.selection.writes.end()) return;
+  if (other == draft.selection.writes.end()) return;
   draft.selection.rivals.insert(*other);
   draft.story.conclusions.push_back(
       fmt::format("Its coordinator, {}, was handling another write of this key at the same time: {}.", coordinator,
