@@ -87,6 +87,8 @@ struct Thread {
   uint64_t ready_at_change = 0;
   int vain_calls = 0;        // consecutive system calls that did nothing: empty polls, yields, zero-length sleeps
   unsigned ready_calls = 0;  // how many system calls found a descriptor ready
+  Nanos spin_pause{0};       // how long it was last preempted in a spin; 0 if it has made a system call since
+  bool has_spun = false;     // when it was last probed
   bool exits = false;        // the thread has called exit(2), which ends only this thread
   bool forks = false;        // the thread is about to return from a call that made a process
   int processor = -1;        // the processor to which the thread is bound

@@ -14,7 +14,8 @@ struct SpinProbe {
 };
 
 // Interrupts a running thread, and steps through its instructions. It spins if its registers keep coming back to the
-// same values. It is then left stopped in the least of the states of that cycle.
+// same values. It is then left stopped at a fixed place in the outermost function of that cycle, where it is least
+// likely to hold a lock.
 SpinProbe probe_for_spin(Tracee& tracee, pid_t process);
 
 }  // namespace harness::vtime

@@ -50,6 +50,8 @@ constexpr std::chrono::seconds kServersTimeout{20};
 constexpr Nanos kTick = 10ms, kTickForFullPipes = 250us;
 // How often it looks whether such a thread of a server spins. A look takes up to 0.2 s if the thread computes.
 constexpr Nanos kSpinProbeInterval = 1s;
+// The pause of a thread that keeps spinning doubles up to this time, since each probe is expensive.
+constexpr Nanos kMaxSpinPause = 64ms;
 
 // Binds the calling thread to the processor that it is on, and lets `ticker` interrupt its waits. Tracer and tracee
 // take turns, which is several times faster on one processor than on two.
@@ -199,10 +201,13 @@ class PtraceSupervisor final : public Supervisor {
         Call{scheduler_, thread}.show_returned_id();
       }
       const std::optional<int> status = run_until_stop(thread);
+      const bool was_preempted = status && std::exchange(thread.spin_pause, 0s) > 0s;
       const Outcome outcome = status ? on_status(thread, *status) : Outcome::kLeft;
       if (outcome == Outcome::kUnsupported) refuse_call(thread.tracee.call());
       if (outcome == Outcome::kAnswered) ++answers;
       if (outcome == Outcome::kLeft || outcome == Outcome::kUnsupported) return;
+      // It may have released a lock for which another thread waits, and would take that again at once.
+      if (was_preempted && outcome == Outcome::kAnswered) break;
     }
     scheduler_.requeue(thread);
   }
@@ -219,7 +224,8 @@ class PtraceSupervisor final : public Supervisor {
     thread.tracee.resume(std::exchange(signal_to_deliver_, 0));
     std::optional<int> status = thread.tracee.own_status();
     bool spins = false;
-    for (Nanos waited{0}; !status && refusal_.empty() && !(status = thread.tracee.next_status(thread.process->id));) {
+    Nanos waited = thread.has_spun ? kSpinProbeInterval : 0s;
+    while (!status && refusal_.empty() && !(status = thread.tracee.next_status(thread.process->id))) {
       const bool computes = look_at(thread);
       if (!computes || extension_ == nullptr || scheduler_.threads().size() < 2 ||
           (waited += tick_) < kSpinProbeInterval)
@@ -227,7 +233,7 @@ class PtraceSupervisor final : public Supervisor {
       waited = 0s;
       const SpinProbe probe = probe_for_spin(thread.tracee, thread.process->id);
       status = probe.status;
-      spins = probe.spins;
+      spins = thread.has_spun = probe.spins;
     }
     watchdog_.note_stop();
     if (page != nullptr) {
@@ -235,7 +241,8 @@ class PtraceSupervisor final : public Supervisor {
       scheduler_.now += Nanos(ClockPage::kReadingTime * static_cast<int64_t>(readings));
     }
     if (!spins) return status;
-    scheduler_.park(thread, {.until = scheduler_.now + 1ms});
+    thread.spin_pause = std::clamp<Nanos>(2 * thread.spin_pause, 1ms, kMaxSpinPause);
+    scheduler_.park(thread, {.until = scheduler_.now + thread.spin_pause});
     return std::nullopt;
   }
 

@@ -367,6 +367,27 @@ class Runs(Simulated):
         self.store_that("pass", f"{lock}; {wait}")
         self.assertIn("two runs sent the same", self.harness(VALID, "target", "check", "--sim", "store.toml"))
 
+    def test_a_long_spin_that_counts_and_holds_a_mutex_lets_others_run(self) -> None:
+        """MongoDB 8 waits like this after each election."""
+        source = """#include <pthread.h>
+#include <stdio.h>
+#include <unistd.h>
+pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
+volatile long done, rounds;
+void* finish(void* none) { usleep(100000); pthread_mutex_lock(&mutex); done = 1; pthread_mutex_unlock(&mutex); return none; }
+int main() {
+  pthread_t other;
+  pthread_create(&other, 0, finish, 0);
+  for (pthread_mutex_lock(&mutex); !done; pthread_mutex_lock(&mutex)) {
+    asm volatile("incq %0; mov $-1, %%r15; .rept 1000; nop; .endr; xor %%r15, %%r15" : "+m"(rounds) : : "r15");
+    pthread_mutex_unlock(&mutex);
+  }
+  puts("spun");
+}"""
+        subprocess.run(["c++", "-O1", "-pthread", "-xc++", "-o", self.folder / "spin", "-"], input=source, text=True, check=True)
+        self.expect(VALID, self.store_that("pass", f"os.system('{self.folder}/spin')"))
+        self.assertIn("spun", self.log("n1"))
+
     def test_a_wrong_clock_shows(self) -> None:
         flags = self.store_that("print('hour', time.gmtime().tm_hour, flush=True)")
         self.carry_out(flags, f"@0s {WRITE}; @0.2s skew-clock -3600000 n1; @0.5s {WRITE}")
