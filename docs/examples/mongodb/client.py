@@ -42,6 +42,8 @@ def answer_to(operation: Json) -> Json:
         clients[address] = pymongo.MongoClient(address, directConnection=True, **timeouts)
     client, outcome = clients[address], "fail"
     try:
+        if operation["f"] == "is-leader":
+            return {"type": "ok", "value": client.admin.command("isMaster")["ismaster"]}
         with client.start_session() as session:
             session.start_transaction(**(CONCERNS if flags.majority else {}))
             value = transact(client.store[operation["on"]], session, operation["value"])

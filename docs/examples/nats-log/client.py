@@ -19,8 +19,6 @@ STREAM = "logs"
 parser = argparse.ArgumentParser()
 parser.add_argument("--timeout", type=float, default=2, help="seconds for an operation, with all of its requests")
 parser.add_argument("--create-stream", metavar="ADDRESS", help="creates the stream, and exits")
-parser.add_argument("--is-leader", metavar="ADDRESS", help="exits with 0 if the node --name leads the stream")
-parser.add_argument("--name")
 flags = parser.parse_args()
 deadline = time.monotonic() + flags.timeout  # for the current operation
 
@@ -124,11 +122,14 @@ def serve() -> None:
     for line in sys.stdin:
         deadline = time.monotonic() + flags.timeout
         operation = json.loads(line)
-        address, subject = operation["address"], f"{STREAM}.{operation['key']}"
+        address, subject = operation["address"], f"{STREAM}.{operation.get('key')}"
         try:
             if address not in connections:
                 connections[address] = Connection(address)
-            if operation["f"] == "read":
+            if operation["f"] == "is-leader":
+                leader = manage(connections[address], "INFO", "").get("cluster", {}).get("leader")
+                outcome = {"type": "ok", "value": leader == operation["node"]}
+            elif operation["f"] == "read":
                 outcome = read(connections[address], subject)
             elif operation["f"] == "watch":
                 outcome = watch(address, subject, operation["value"]["from"], operation["value"]["until"])
@@ -140,15 +141,13 @@ def serve() -> None:
         print(json.dumps(outcome), flush=True)
 
 
-def manage(address: str, verb: str, body: str) -> Json:
-    message = Connection(address).request(f"$JS.API.STREAM.{verb}.{STREAM}", body)
+def manage(connection: Connection, verb: str, body: str) -> Json:
+    message = connection.request(f"$JS.API.STREAM.{verb}.{STREAM}", body)
     return {"error": {"description": f"status {message.status}"}} if message.status else dict(json.loads(message.body))
 
 
 if flags.create_stream:
     stream = {"name": STREAM, "subjects": [f"{STREAM}.>"], "num_replicas": 3, "storage": "file", "allow_direct": True}
-    sys.exit(manage(flags.create_stream, "CREATE", json.dumps(stream)).get("error", {}).get("description"))
-elif flags.is_leader:
-    sys.exit(manage(flags.is_leader, "INFO", "").get("cluster", {}).get("leader") != flags.name)
+    sys.exit(manage(Connection(flags.create_stream), "CREATE", json.dumps(stream)).get("error", {}).get("description"))
 else:
     serve()

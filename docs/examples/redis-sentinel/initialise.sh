@@ -27,6 +27,7 @@ sentinel monitor main ${first%:*} ${first#*:} $(($# / 2 + 1))
 sentinel set main down-after-milliseconds 1000 failover-timeout 2000
 END
   done
+  sleep 2.25 # sentinels announce themselves every 2 s
 fi
 ready="status=ok,*,slaves=$replicas,sentinels=$#"
 expect "$state" "$ready"
