@@ -4,6 +4,9 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
+#include <bit>
+#include <bitset>
 #include <cctype>
 #include <cstdlib>
 #include <cstring>
@@ -36,22 +39,42 @@ std::string script_in(const std::string& file) {
   return text.find('\0') == std::string::npos ? text : "";
 }
 
+// Those of `words` that occur in the file, separated by spaces. It takes one pass, since a server may have 300 MB.
+std::string words_in_file(const std::vector<std::string>& words, const std::string& file) {
+  constexpr size_t kPiece = 1 << 20;
+  const auto first_two = [](const char* text) { return std::bit_cast<uint16_t>(std::array{text[0], text[1]}); };
+  std::bitset<1 << 16> begins_word;
+  size_t longest = 0;
+  for (const std::string& word : words) {
+    begins_word[first_two(word.c_str())] = true;
+    longest = std::max(longest, word.size());
+  }
+  const Fd opened = open_to_read(file.c_str());
+  std::string found, buffer(kPiece + longest, '\0');
+  ssize_t got = 0;
+  for (off_t offset = 0; (got = ::pread(opened.get(), buffer.data(), buffer.size(), offset)) > 0; offset += kPiece) {
+    for (std::string_view rest(buffer.data(), static_cast<size_t>(got)); rest.size() > 1; rest.remove_prefix(1)) {
+      if (!begins_word[first_two(rest.data())]) continue;
+      for (const std::string& word : words) {
+        if (rest.starts_with(word)) found += word + " ";
+      }
+    }
+  }
+  return found;
+}
+
 // The names of our variables that occur in a compiled node. Those of a login are left out: runtimes mention them all.
 std::string names_in_program(const std::string& file) {
   constexpr std::string_view kOfLogin = " PWD OLDPWD SHLVL SHELL TERM USER LOGNAME HOSTNAME LANGUAGE LC_ALL TMPDIR ";
   std::error_code ignored;
   if (std::filesystem::canonical(file, ignored).string().starts_with("/usr/bin/") || !script_in(file).empty())
     return "";
-  std::ostringstream stream;
-  stream << std::ifstream(file, std::ios::binary).rdbuf();
-  const std::string bytes = stream.str();
-  std::string names;
+  std::vector<std::string> names;
   for (char** each = environ; each != nullptr && *each != nullptr; ++each) {
     const std::string name(*each, std::strcspn(*each, "="));
-    if (name.size() < 3 || kOfLogin.find(" " + name + " ") != std::string_view::npos) continue;
-    if (::memmem(bytes.data(), bytes.size(), name.data(), name.size()) != nullptr) names += name + " ";
+    if (name.size() >= 3 && kOfLogin.find(" " + name + " ") == std::string_view::npos) names.push_back(name);
   }
-  return names;
+  return words_in_file(names, file);
 }
 
 // The names of the variables to inherit. One that the command or its scripts mention is meant as an input.

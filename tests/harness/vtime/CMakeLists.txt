@@ -1,6 +1,6 @@
 add_executable(vtime_test supervisor_test.cc languages_test.cc like_linux_test.cc)
 if(COMMAND add_vdso_image)
-  target_sources(vtime_test PRIVATE call_table_test.cc)
+  target_sources(vtime_test PRIVATE call_table_test.cc environment_test.cc)
 endif()
 target_link_libraries(vtime_test PRIVATE harness_vtime fmt::fmt GTest::gmock GTest::gtest_main)
 discover_tests(vtime_test TEST_FILTER "-Long*:*/Long*")
