@@ -115,7 +115,8 @@ int story_command(StoryFlags flags) {
   checkers::Value results = recorded_results(flags.run);
   if (results.is_null()) results = checkers::to_value(checkers::judge(history));
   const Background background(history, flags.run, clock_zero(results));
-  const bool is_chosen = flags.operation || flags.witness || !(flags.key + flags.item + flags.checker).empty();
+  const bool is_chosen =
+      flags.operation || flags.witness.value_or(1) != 1 || !(flags.key + flags.item + flags.checker).empty();
   auto subject = subject_of(flags, results, background.operations);
   if (!subject && !is_chosen) {
     if (const auto story = story_without_operations(background, results)) return show_story(*story, flags);
