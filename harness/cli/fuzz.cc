@@ -141,8 +141,8 @@ tl::expected<void, std::string> add_challenge(const FuzzFlags& flags, SwarmFrame
 
 // True for the flags of `harness run` that `harness fuzz` accepts too. They apply to every seed.
 bool is_for_all_seeds(const RunFlag& flag) {
-  constexpr std::string_view kOthers[] = {"model", "max-txn-length", "max-writes-per-key", "convergence-limit",
-                                          "storage"};
+  constexpr std::string_view kOthers[] = {"model",   "max-txn-length", "max-writes-per-key", "convergence-limit",
+                                          "storage", "disk-rules"};
   return (flag.group == kProgramFlags && flag.write != nullptr) ||
          std::find(std::begin(kOthers), std::end(kOthers), flag.name) != std::end(kOthers);
 }

@@ -242,6 +242,10 @@ checkers::Value to_value(const CampaignState& state, uint64_t first_seed, checke
   value.set("untested", untested_to_value(state.evidence));
   value.set("seconds", std::chrono::duration<double>(state.search_time).count());
   value.set("simulated_seconds", std::chrono::duration<double>(state.virtual_time).count());
+  checkers::Value times;
+  for (const auto& [account, time] : state.processor_times)
+    times.set(account, std::chrono::duration<double>(time.used).count());
+  if (times.is_map()) value.set("processor_seconds", std::move(times));
   checkers::List found;
   for (const FoundClass& each : state.found) found.push_back(class_to_value(each));
   value.set("found", std::move(found));

@@ -121,8 +121,10 @@ Checked check_disk_rules(const RunSettings& s, const System& system) {
   if (s.disk_rules.empty()) return {};
   const bool may_cut = s.all_nemeses || s.schedule || has_nemesis(s, "power-loss") || has_nemesis(s, "disk");
   if (!may_cut || !check_feature(Feature::kDiskRules, s, system)) {
-    return tl::unexpected(fmt::format(
-        "--disk-rules {} has no effect: it needs the nemesis power-loss or disk, on real nodes", s.disk_rules));
+    return tl::unexpected(
+        fmt::format("--disk-rules {} has no effect: it needs --nemesis power-loss or disk, and either real processes "
+                    "or a target file",
+                    s.disk_rules));
   }
   return check_word("disk rules", s.disk_rules, {"linux", "strict", "mild"});
 }

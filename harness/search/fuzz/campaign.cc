@@ -337,7 +337,6 @@ tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, c
   ShrinkOptions options = strategy.shrink_options(failing);
   options.most_time = most_time;
   options.suspect = witness.key;
-  if (options.runs_are_slow) options.proof = lines_of_events(witness.events, first->history, original);
   options.actual_faults = at_their_actual_times(original.faults, first->history);
   options.proof = lines_of_events(witness.events, first->history, original);
   RunSettings settings = failing;

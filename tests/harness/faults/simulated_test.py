@@ -388,6 +388,11 @@ int main() {
         self.expect(VALID, self.store_that("pass", f"os.system('{self.folder}/spin')"))
         self.assertIn("spun", self.log("n1"))
 
+    def test_a_mere_crash_has_a_story(self) -> None:
+        self.expect(INVALID, self.store_that("os._exit(3)") + " --store crashed")
+        for chosen in (), ("--witness", 1):
+            self.assertIn("n1 exited with code 3", self.harness(VALID, "story", "crashed/latest", *chosen))
+
     def test_a_wrong_clock_shows(self) -> None:
         flags = self.store_that("print('hour', time.gmtime().tm_hour, flush=True)")
         self.carry_out(flags, f"@0s {WRITE}; @0.2s skew-clock -3600000 n1; @0.5s {WRITE}")
@@ -417,6 +422,13 @@ int main() {
         self.carry_out(flags, "@0s pause leader; @0s begin hand-over n1; @0s resume leader; @0s kill leader")
         self.assertEqual([each["value"]["nodes"] for each in self.faults() if each["f"] in ("pause", "kill")], [["n2"], ["n3"]])
         self.assertEqual((self.folder / "year").read_text(), "2023\n")
+
+    def test_a_search_follows_the_disk_rules_and_reports_its_costs(self) -> None:
+        self.target()  # it does not sync its folder
+        search = "fuzz --target store.toml --nemesis power-loss --runs 3 --jobs 1 --first-only --shrink-time 1s --json".split()
+        self.assertGreater(json.loads(self.harness(VALID, *search))["processor_seconds"]["nodes"], 0)
+        [found] = json.loads(self.harness(INVALID, *search, "--disk-rules", "strict"))["found"]
+        self.assertIn("disk-rules=strict", found["smallest"]["schedule"])
 
     def test_searches_are_merged_and_their_finding_replays(self) -> None:
         target = ("--target", EXAMPLES / "sqlite/sqlite-off.toml")
