@@ -29,7 +29,7 @@ STORES = (
 parser = argparse.ArgumentParser(prog="bin/bench real-bugs", description=__doc__)
 parser.add_argument("--only", default="", metavar="REGEX", help="the bugs whose name matches")
 parser.add_argument("--time", type=int, default=600, metavar="SECONDS", help="of processor time for each search (600)")
-parser.add_argument("--shrink-time", default="5m", metavar="TIME")
+parser.add_argument("--shrink-time", default="3m", metavar="TIME", help="for each finding (3m, as in a search)")
 parser.add_argument("--store", default=ROOT / "store", metavar="FOLDER", help="where the shrunk findings are kept")
 parser.add_argument("--harness", default=PROGRAMS / "harness", metavar="PROGRAM", help="another version")
 flags = parser.parse_args()
