@@ -11,8 +11,8 @@ add_library(checkers STATIC
   collections/cart_history.cc
   collections/growing_set.cc
   collections/merges.cc
-  collections/observed_lag.cc
-  collections/sightings.cc
+  quiet/contents.cc
+  quiet/quiet_writes.cc
   collections/queue.cc
   collections/removed_members.cc
   collections/set_full.cc
@@ -29,7 +29,6 @@ add_library(checkers STATIC
   cluster/crashes.cc
   cluster/disk_exits.cc
   cluster/election.cc
-  collections/crash_losses.cc
   collections/echo.cc
   common/conclusions.cc
   common/earlier_names.cc
@@ -97,7 +96,7 @@ add_library(checkers STATIC
   registers/siblings.cc
   cluster/stats.cc
   common/data_type.cc
-  common/shown_values.cc
+  common/clocks.cc
   common/sweep.cc
   transactions/account.cc
   transactions/causality.cc

@@ -15,6 +15,7 @@
 #include "checkers/durability/recovery.h"
 #include "checkers/judge/checker.h"
 #include "checkers/linear/checks.h"
+#include "checkers/quiet/quiet_writes.h"
 #include "checkers/quorum/checks.h"
 #include "checkers/reads/checks.h"
 #include "checkers/registers/checks.h"
@@ -121,6 +122,10 @@ const std::vector<Checker>& table_of_checkers() {
        .workloads = {"register", "append", "txn-register", "bank"},
        .check = check_durability,
        .has_material = has_durability_to_judge},
+      {.info = {"quiet-writes", kQuietWritesPromise},
+       .workloads = {std::begin(kStored), std::end(kStored)},
+       .check = check_quiet_writes,
+       .has_material = has_quiet_writes_to_check},
       {.info = {"recovery", "after the last fault, every key can be read from at least one node"},
        .check = check_recovery,
        .has_material = has_recovery_to_judge},

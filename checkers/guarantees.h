@@ -8,6 +8,7 @@
 #pragma once
 
 #include <array>
+#include <chrono>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -38,6 +39,10 @@ struct Guarantees {
   // With `last_write_wins`: the clocks are Lamport clocks or version counters, so an earlier write may also win against
   // a later one that had not seen it.
   bool logical_clocks = false;
+  // Where timestamps choose between writes: two writes that are this close may get theirs in either order, without any
+  // fault. If a store of several nodes does not say, kNtpError applies.
+  std::optional<std::chrono::nanoseconds> clock_error = {};
+  static constexpr std::chrono::nanoseconds kNtpError = std::chrono::milliseconds(100);
 
   bool linearizable() const { return order == Order::kLinearizable; }
   // Up to how many lost disks a loss is a violation. Unless the store says more, that is a minority if its reads are

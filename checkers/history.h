@@ -57,6 +57,15 @@ struct Promise {
 // An entry in TestInfo::capabilities which says that the run has no final reads.
 inline constexpr std::string_view kNoFinalReads = "no-final-reads";
 
+// An entry in TestInfo::capabilities which says that the run ends with a quiet round (docs/checkers.md), and the name
+// of the phase in which it does.
+inline constexpr std::string_view kQuietRound = "quiet-round";
+
+// True for the invocations that a schedule lists. Final reads and the quiet round are part of every run instead.
+inline bool is_of_main_phase(const Event& invocation) {
+  return !invocation.fields["final"].boolean() && !invocation.fields["quiet"].boolean();
+}
+
 // The first record of a history: the settings under which the history was recorded.
 struct TestInfo {
   int version = 1;
@@ -99,7 +108,7 @@ struct TestInfo {
 
 struct Phase {
   Nanos time{0};
-  std::string name;  // main, heal, final-reads, power-cycle or end
+  std::string name;  // main, heal, final-reads, power-cycle, quiet-round or end
 };
 
 struct Poll {
@@ -174,6 +183,8 @@ struct NodeExit {
 
 // One of the harness's own timers fired late, because the machine was busy.
 struct Stall {
+  static constexpr Nanos kMinLateness = std::chrono::milliseconds(100);  // shorter delays are not recorded
+
   Nanos due{0};
   Nanos lateness{0};
 };

@@ -84,8 +84,11 @@ struct KeyOperations {
 
 class Operations {
  public:
+  // The quiet round changes keys after their final reads, so checkers get a run without it.
+  enum class Part : uint8_t { kUntilFinalReads, kQuiet, kAll };
+
   // If `options` asks to stop, the result holds only the operations read so far.
-  explicit Operations(const History& history, const CheckOptions& options = {});
+  explicit Operations(const History& history, const CheckOptions& options = {}, Part part = Part::kUntilFinalReads);
   Operations(const Operations&) = delete;  // a copy's by_key() would point into the original
   Operations& operator=(const Operations&) = delete;
 

@@ -14,6 +14,7 @@ add_library(workloads STATIC
   one_counter.cc
   operation_words.cc
   queue.cc
+  quiet_round.cc
   random.cc
   register.cc
   transactions.cc

@@ -70,8 +70,13 @@ class GrowingSets : public Broadcast {
 
   Operation next(int64_t process, Random& random) override {
     const KeyPool::Pick pick = pool_.pick(random);
-    const bool reads = random.chance(kShareOfReads) && !pick.cold && !pick.first;
+    const bool reads = pick.only_read || (random.chance(kShareOfReads) && !pick.cold && !pick.first);
     return bind(process, reads ? read_of(Operation::Kind::kSet, pick.key, false) : addition_of(++members_, pick.key));
+  }
+  void completed(int64_t process, const Operation& operation, checkers::EventType outcome,
+                 const checkers::Value& value) override {
+    pool_.completed(operation, outcome);
+    Broadcast::completed(process, operation, outcome, value);
   }
 
  private:

@@ -170,7 +170,8 @@ class Cart : public Workload {
   Operation draw(int64_t process, const KeyPool::Pick& pick, Random& random) {
     View& view = views_.of(process, pick.key);
     const auto dice = static_cast<int>(random.below(100));
-    if (!pick.first && dice < kReadPercent && !pick.cold) return read_of(style_.kind, pick.key, false);
+    if (pick.only_read || (!pick.first && dice < kReadPercent && !pick.cold))
+      return read_of(style_.kind, pick.key, false);
     if (!pick.first && dice >= kReadPercent && dice < kReadPercent + remove_percent_) {
       const bool observed = random.chance(kObservedPercent) || pick.cold;
       if (observed && !view.tags.empty()) return remove_observed(pick.key, view, random);

@@ -20,7 +20,7 @@ class Counter : public Workload {
 
   Operation next(int64_t process, Random& random) override {
     const KeyPool::Pick pick = pool_.pick(random);
-    const bool reads = random.chance(kCounterReadPercent) && !pick.cold && !pick.first;
+    const bool reads = pick.only_read || (random.chance(kCounterReadPercent) && !pick.cold && !pick.first);
     Operation operation =
         bind(process, reads ? read_of(Operation::Kind::kCounter, pick.key, false) : add(pick.key, random));
     if (pick.last) sessions_.forget_key(pick.key);

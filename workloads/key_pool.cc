@@ -15,6 +15,7 @@ KeyPool::Options KeyPool::shaped(Options options, const Load& load) {
   const Shape& shape = load.shape;
   options.keys_at_once = load.keys_at_once;
   options.run_length = load.run_length;
+  options.single_writes = load.single_writes;
   options.keys_a_slot = shape.keys_a_slot;
   options.keys_before = shape.keys_before;
   if (shape.key_life > 0) options.operations = options.cold_operations = {1, shape.key_life};
@@ -22,6 +23,17 @@ KeyPool::Options KeyPool::shaped(Options options, const Load& load) {
 }
 
 KeyPool::Pick KeyPool::pick(Random& random) {
+  if (!to_read_now_.empty()) {
+    Pick read{.key = std::move(to_read_now_.back()), .last = true, .only_read = true};
+    to_read_now_.pop_back();
+    return read;
+  }
+  if (options_.single_writes && !keys_.empty() && written_once_.is_next(random)) {
+    const size_t cold_before = cold_keys_;
+    Pick once = pick_once(random);
+    if (cold_keys_ == cold_before) to_read_later_.insert(once.key);
+    return once;
+  }
   Slot& slot = slots_[picker_.pick(random)];
   Pick pick;
   pick.first = slot.left == 0;
@@ -39,6 +51,8 @@ KeyPool::Pick KeyPool::pick_once(Random& random) {
 }
 
 void KeyPool::completed(const Operation& operation, checkers::EventType outcome) {
+  if (to_read_later_.erase(operation.key) > 0 && outcome == checkers::EventType::kOk)
+    to_read_now_.push_back(operation.key);
   if (outcome == checkers::EventType::kOk && operation.f != "read") recent_.acknowledged(operation.key);
 }
 

@@ -6,12 +6,14 @@
 // replicas converge by themselves. From the second key on, at least 20 % of the keys are cold.
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
 #include "workloads/key_picker.h"
 #include "workloads/recent_writes.h"
 #include "workloads/workload.h"
+#include "workloads/written_once.h"
 
 namespace workloads {
 
@@ -32,6 +34,7 @@ class KeyPool {
     int keys_before = 0;              // added to the number in each key's name
     bool from_zero = false;           // if true, the key names begin with prefix:0
     int64_t run_length = 0;           // Load::run_length
+    bool single_writes = false;       // Load::single_writes
   };
   // Returns `options` with the settings in `load` applied. Shape::key_life, if set, replaces both `operations` and
   // `cold_operations`.
@@ -39,8 +42,9 @@ class KeyPool {
   struct Pick {
     std::string key;
     bool cold = false;
-    bool first = false;  // true when a key is first picked; the operation must then be a write
-    bool last = false;   // no later pick returns this key
+    bool first = false;      // true when a key is first picked; the operation must then be a write
+    bool last = false;       // no later pick returns this key
+    bool only_read = false;  // the key has had its single write; the operation must be a read
   };
 
   explicit KeyPool(Options options);
@@ -70,6 +74,11 @@ class KeyPool {
   RecentWrites<std::string> recent_;
   std::vector<std::string> keys_;
   size_t cold_keys_ = 0;
+  WrittenOnce written_once_{6};
+  // Unless it is cold, a key with a single write is read as soon as that is acknowledged, because no rival can explain
+  // a stale read.
+  std::set<std::string> to_read_later_;
+  std::vector<std::string> to_read_now_;
 };
 
 }  // namespace workloads

@@ -74,6 +74,7 @@ struct Operation {
   bool ahead = false;              // a read that is pipelined: sent without waiting for the previous operation's reply
   bool around = false;  // such a read that is also sent twice before that operation; those replies are dropped
   bool final = false;
+  bool quiet = false;  // part of the quiet round
 };
 
 // A random number generator (splitmix64). All random choices of a run come from one seed.
@@ -186,7 +187,8 @@ struct Load {
   bool half_reads = false;  // half of the operations on a single set or counter are reads, as in Maelstrom
   // About how many operations the run will have. A short run picks its keys so that reads still meet writes. 0: plenty.
   int64_t run_length = 0;
-  Draw draw = nullptr;  // for the workload `custom`
+  Draw draw = nullptr;         // for the workload `custom`
+  bool single_writes = false;  // some carts, sets and counters are written only once (written_once.h)
 };
 
 // Describes one workload.

@@ -23,8 +23,9 @@ Result check_answers(const CheckerInput& input) {
   Findings findings;
   int64_t answers = 0, strays = 0;
   std::string first_stray;
-  ProgressMeter progress(input.options, "answers", input.operations.all().size());
-  for (const Operation& operation : input.operations.all()) {
+  const Operations operations(input.history, input.options, Operations::Part::kAll);
+  ProgressMeter progress(input.options, "answers", operations.all().size());
+  for (const Operation& operation : operations.all()) {
     if (!progress.advance()) break;
     const Value &malformed = operation.field("malformed"), &stray = operation.field("stray");
     if (!stray.is_null() && ++strays == 1) first_stray = excerpt(to_json(stray));

@@ -239,7 +239,7 @@ Result check_availability(const CheckerInput& input) {
       continue;
     }
     if (event.type == EventType::kInvoke) {
-      if (event.fields["final"].boolean()) continue;  // skip final reads, which come after the faults
+      if (!is_of_main_phase(event)) continue;
       const std::string& node = event.fields["node"].string();
       open[event.process] = {&event, node, faults.place(node), faults.paused(node)};
     } else if (const auto found = open.find(event.process); found != open.end()) {

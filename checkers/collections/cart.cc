@@ -45,8 +45,7 @@ class CartChecker {
       : input_(input),
         collection_(collection_of(input.history.test)),
         result_(result_of(std::move(name), input.promises.lost_additions.text)),
-        lag_(input),
-        merges_(input, lag_) {}
+        lag_(input) {}
 
   Result check();
 
@@ -70,13 +69,14 @@ class CartChecker {
   const Collection collection_;
   Result result_;
   const Lag lag_;
-  Merges merges_;
+  std::optional<Merges> merges_;  // of the current cart
   Findings violations_;
   Exemptions exemptions_;
   // Violations that no way of merging conflicts allows: invented or doubled items, wrong quantities.
   Findings dishonest_;
   int64_t reads_ = 0, final_reads_ = 0, acknowledged_ = 0, judged_ = 0, removals_ = 0, lost_ = 0, returned_ = 0;
   int64_t excused_ = 0, in_doubt_ = 0;
+  int64_t contested_ = 0;   // those of `judged_` whose loss the declared merge allows
   bool any_shown_ = false;  // by any read
   // The first few additions that were lost, and the first few that reappeared after their removal.
   List lost_names_, returned_names_;
@@ -213,9 +213,10 @@ void CartChecker::check_lost(const CartHistory& cart, const Addition& addition) 
     without.push_back(final.read().node());
   }
   ++(judged ? judged_ : excused_);
+  const Operation& read = (missed != nullptr ? *missed : finals_.back()).read();
+  std::optional<Cause> cause = merges_->why_lost(add, read);
+  contested_ += judged && cause;
   if (missed == nullptr) return;
-  const Operation& read = missed->read();
-  std::optional<Cause> cause = merges_.why_lost(add, *missed);
   if (!cause) cause = why_left_behind(add, read);
   // Do not report an addition that only some final reads miss if the harness was short of CPU time. The harness may
   // then have read from a node before that node had caught up.
@@ -236,11 +237,10 @@ void CartChecker::check_lost(const CartHistory& cart, const Addition& addition) 
         cart.removals_of(addition.item) == 0
             ? fmt::format("no client removed {}", addition.item)
             : fmt::format("no client that removed {} had seen A, so A must survive", addition.item);
-    return make_witness(
-        "lost addition", {&add, &read},
-        fmt::format("Let A = {}, B = {}. A returned before B began, and {}. Yet {}.{}{}", describe_with_end(add),
-                    describe_read_of(addition.item, read), hidden, everywhere, merges_.no_cause_of_loss(add, read),
-                    where_held(input_.history, add.key(), addition.tag)));
+    return make_witness("lost addition", {&add, &read},
+                        fmt::format("Let A = {}, B = {}. A returned before B began, and {}. Yet {}.{}{}",
+                                    describe_with_end(add), describe_read_of(addition.item, read), hidden, everywhere,
+                                    merges_->no_cause_of_loss(), where_held(input_.history, add.key(), addition.tag)));
   });
 }
 
@@ -254,7 +254,7 @@ void CartChecker::check_returned(const Addition& addition) {
   const Operation& read = shown->read();
   ++returned_;
   name(returned_names_, addition);
-  std::optional<Cause> cause = merges_.why_returned(add, removal, *shown);
+  std::optional<Cause> cause = merges_->why_returned(add, removal, read);
   if (!cause) cause = why_left_behind(removal, read);
   if (cause) return exemptions_.add("returned item", removal, read, *cause);
   violations_.add([&] {
@@ -263,13 +263,13 @@ void CartChecker::check_returned(const Addition& addition) {
         fmt::format("Let A = {}, B = {}, C = {}. B removed A's tag {}, and returned before C began. Yet C still shows "
                     "the tag {}.{}",
                     describe_with_end(add), describe_with_end(removal), describe_read_of(addition.item, read),
-                    addition.tag, addition.tag, merges_.no_cause_of_return(add, read)));
+                    addition.tag, addition.tag, merges_->no_cause_of_return()));
   });
 }
 
 // Checks that removed members stay removed, for a store that does not report which additions a removal deleted. It
 // takes the last removal that began after all additions of its member were acknowledged. That removal has found them,
-// unless its replica can have been behind. A settled node that holds every key is not behind what it has acknowledged.
+// unless its replica can have been behind.
 void CartChecker::check_removed_members(const KeyOperations& key) {
   struct Member {
     std::vector<const Operation*> additions;  // the additions that may have taken effect
@@ -285,10 +285,7 @@ void CartChecker::check_removed_members(const KeyOperations& key) {
     const Member& member = entry.second;
     const auto removal = std::find_if(member.removals.rbegin(), member.removals.rend(), [&](const Operation* remove) {
       return std::ranges::all_of(member.additions, [&](const Operation* add) {
-        return add->returned < remove->invoked &&
-               (input_.promises.strict ||
-                (lag_.share_a_replica(*add, *remove) && !lag_.may_be_catching_up(*add, *remove)) ||
-                !lag_.behind(*add, *remove));
+        return add->returned < remove->invoked && (input_.promises.strict || !lag_.unseen(*add, *remove));
       });
     });
     if (member.additions.empty() || removal == member.removals.rend()) continue;
@@ -300,22 +297,22 @@ void CartChecker::check_removed_members(const KeyOperations& key) {
     if (shown == finals_.end()) continue;
     ++returned_;
     const Operation &add = *member.additions.back(), &remove = **removal, &read = shown->read();
-    std::optional<Cause> cause = merges_.why_returned(add, remove, *shown);
+    std::optional<Cause> cause = merges_->why_returned(*member.additions.front(), remove, read);
     if (!cause) cause = why_left_behind(remove, read);
     if (cause) {
       exemptions_.add("returned item", remove, read, *cause);
       continue;
     }
     violations_.add([&] {
-      const bool by_same_node = !input_.promises.strict && lag_.behind(add, remove);
       return make_witness(
           "lost removal", {&add, &remove, &read},
-          fmt::format("Let A = {}, B = {}, C = {}. A was the last addition of {}. Before B began, {} had acknowledged "
-                      "A and all earlier additions, so B had to remove the element. B returned before C began. Yet C "
-                      "still shows {}.{}",
-                      describe_with_end(add), describe_with_end(remove), describe_read_of(entry.first, read),
-                      entry.first, by_same_node ? fmt::format("B's node ({})", remove.node()) : "the store",
-                      entry.first, merges_.no_cause_of_return(add, read)));
+          fmt::format(
+              "Let A = {}, B = {}, C = {}. A was the last addition of {}. Before B began, the store had acknowledged "
+              "A and all earlier additions{}, so B had to remove the element. B returned before C began. Yet C "
+              "still shows {}.{}",
+              describe_with_end(add), describe_with_end(remove), describe_read_of(entry.first, read), entry.first,
+              input_.promises.strict ? "" : ", and had had time to settle", entry.first,
+              merges_->no_cause_of_return()));
     });
   }
 }
@@ -346,7 +343,7 @@ Result CartChecker::check() {
     }
     reads_ += static_cast<int64_t>(cart.reads().size());
     removals_ += cart.acknowledged_removals();
-    merges_.turn_to(key, cart);
+    merges_.emplace(lag_, key);
     check_finals(cart);
     if (collection_ == Collection::kSet && input_.promises.opaque()) check_removed_members(key);
   }
@@ -397,7 +394,10 @@ void CartChecker::summarize() {
   const bool returned_judged = input_.promises.returned_items.status == Promise::Status::kPromised;
   dishonest_.move_into(result_);  // report invented and wrong items first, because they may cause other violations
   violations_.move_into(result_);
-  result_.conclude({"additions that had to be there at the end", judged_}, lost_judged);
+  result_.conclude({"additions that had to be there at the end", judged_ - contested_}, lost_judged);
+  // If every addition had a rival, the evidence has to come from the checker `quiet-writes`.
+  if (result_.verdict == Verdict::kUnknown && contested_ > 0) result_.verdict = Verdict::kReported;
+  result_.leave_out("additions that had a rival", contested_);
   result_.leave_out(LostDisks::kExcusedWrites, excused_);
   result_.leave_out(kBehindWhileStarved, in_doubt_);
   if (in_doubt_ > 0) result_.doubt();
@@ -408,7 +408,7 @@ void CartChecker::summarize() {
         "nothing was checked: no addition had to survive (each was unacknowledged, possibly removed, or on a wiped "
         "node)";
   } else {
-    result_.summary = lost_of(lost_, judged_, "addition");
+    result_.summary = lost_of(lost_, lost_ > 0 ? judged_ : judged_ - contested_, "addition");
     if (!lost_judged && lost_ > 0 && violations_.count() == 0) {
       result_.summary += fmt::format(" ({}, expected with {}){}", percent(lost_, judged_),
                                      expected_of("last-write-wins"), example(lost_names_));

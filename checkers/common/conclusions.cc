@@ -23,6 +23,7 @@ constexpr struct {
     {"lost transfer", "The balances are wrong, as if acknowledged transfers were lost."},
     {"failed transfer kept", "The balances are wrong, as if a failed transfer had taken effect."},
     {"returned item|lost removal", "An element that was removed from {} has come back."},
+    {"wrong effect", "A write that nothing conflicted with left {} in a wrong state."},
     {"applied twice", "An operation on {} took effect more than once."},
     {"stale read", "A client read an outdated state of {}."},
     {"stale replica", "At the end of the run, some nodes still return a wrong value for {}."},

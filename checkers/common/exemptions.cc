@@ -19,17 +19,23 @@ std::string cause_in_words(const Cause& cause, const Operation& write) {
   const std::string rival = cause.rival == nullptr ? "" : at_its_event(*cause.rival);
   if (cause.kind == Cause::kOverlap) return fmt::format("the concurrent {} may have overwritten it", rival);
   if (cause.kind == Cause::kUnanswered)
-    return fmt::format("the unanswered {} may have overwritten it by taking effect late (assumed)", rival);
+    return fmt::format("it may be concurrent with the {}, because an unanswered attempt can take effect late (assumed)",
+                       rival);
   if (cause.kind == Cause::kWriteBack)
-    return fmt::format("the concurrent {} may have written the old version back (assumed)", rival);
+    return fmt::format("the {} may have written the old version back (assumed)", rival);
   if (cause.kind == Cause::kWrongClock)
     return fmt::format("the earlier {} may have won, because of {}", rival, describe_fault(*cause.fault));
+  if (cause.kind == Cause::kClockError)
+    return fmt::format("the {} may have won, because it was earlier by less than the clocks' error (assumed)", rival);
+  if (cause.kind == Cause::kNoCopy)
+    return fmt::format("the earlier {} may have won, because the writing node need not hold the key (assumed)", rival);
   const std::string why = cause.kind == Cause::kFault         ? ", because of " + describe_fault(*cause.fault)
                           : cause.kind == Cause::kBusyMachine ? ", because the machine was busy (assumed)"
                                                               : " (assumed)";
   if (cause.rival == nullptr) return "a replica may have been behind" + why;
-  return fmt::format("each write replaces the key's whole value, and the {} {} may have been based on a stale copy{}",
-                     cause.rival->invoked < write.invoked ? "earlier" : "later", rival, why);
+  if (cause.rival->invoked < write.invoked)
+    return fmt::format("it may not have seen the earlier {}, and lost against it{}", rival, why);
+  return fmt::format("the later {} may have been based on a stale copy, and overwritten it{}", rival, why);
 }
 
 }  // namespace
@@ -53,7 +59,6 @@ void Exemptions::add(std::string_view anomaly, const Operation& write, const Ope
   ++kind->count;
   kind->assumed += cause.is_assumed();
   on_busy_machine_ = on_busy_machine_ || cause.kind == Cause::kBusyMachine;
-  by_rare_lag_ = by_rare_lag_ || cause.kind == Cause::kRareLag;
   if (!replaces_witness) return;
   std::vector<const Operation*> cast = {&write, &read};
   if (cause.rival != nullptr) cast.push_back(cause.rival);
@@ -67,12 +72,6 @@ void Exemptions::add(std::string_view anomaly, const Operation& write, const Ope
 
 void Exemptions::move_into(Result& result) {
   for (Exemption& kind : kinds_) result.exemptions.push_back(std::move(kind));
-  if (by_rare_lag_) {
-    result.summary += "; merging explains some losses only if a replica lagged for longer than any read shows";
-    result.doubt(
-        "run with a higher --rate, so that reads measure the lag better; if nodes pass writes on to other nodes, "
-        "declare `replicas` in the target file");
-  }
   if (!on_busy_machine_) return;
   result.summary += "; a replica lagged for longer than the settle time, but the machine was overloaded";
   result.doubt(kAdviceForBusyMachine);

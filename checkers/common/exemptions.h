@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,19 +18,25 @@ struct Cause {
     kOverlap,      // `rival` was concurrent with the write
     kFault,        // `fault` can have kept a replica behind
     kWrongClock,   // `fault` can have given the earlier `rival` the later timestamp
-    kUnanswered,   // an attempt of the earlier `rival` got no answer, and may have taken effect late
-    kWriteBack,    // `rival` is a concurrent read, which may have stored what it had merged
+    kWriteBack,    // `rival` is a read, which may have stored what it had merged
     kAssumedLag,   // a replica may have been behind without a fault, which cannot be seen from outside
+    kUnanswered,   // an attempt of the earlier write got no answer, and may have taken effect late
+    kClockError,   // `rival` is earlier by no more than the declared error of the clocks
+    kNoCopy,       // the node that stamped the write need not hold the key, and so need not have seen `rival`
     kBusyMachine,  // only a busy machine can have kept a replica behind for so long; the result is unknown
-    kRareLag,      // only a longer lag than the run's reads show can have let `rival` win; the result is unknown
   };
   Kind kind = kOverlap;
   const Event* fault = nullptr;
   const Operation* rival = nullptr;  // the write that can have won; null if a replica merely lacked the write
 
-  bool is_assumed() const { return kind >= kUnanswered; }
-  bool is_doubtful() const { return kind >= kBusyMachine; }
+  bool is_assumed() const { return kind >= kWriteBack; }
+  bool is_doubtful() const { return kind == kBusyMachine; }
 };
+
+// Of two possible causes, returns the one that assumes less, or else the first.
+inline std::optional<Cause> plainer(const std::optional<Cause>& a, const std::optional<Cause>& b) {
+  return !a || (b && b->kind < a->kind) ? b : a;
+}
 
 // Counts exempted anomalies by their kind, and keeps one witness of each kind: an observed one, if there is any.
 class Exemptions {
@@ -40,7 +47,7 @@ class Exemptions {
 
  private:
   std::vector<Exemption> kinds_;
-  bool on_busy_machine_ = false, by_rare_lag_ = false;
+  bool on_busy_machine_ = false;
 };
 
 // Names a record of the nemesis, as in "kill of n2 at 1.300 s (event 57)".

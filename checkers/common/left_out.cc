@@ -16,6 +16,8 @@ constexpr struct {
 } kLeftOut[] = {
     {"acknowledged writes that nodes may", "write",
      "whether {0} survived, because faults wiped more nodes than the store tolerates"},
+    {"additions that had a rival", "addition",
+     "whether {0} survived, because last-write-wins allows other writes to overwrite them"},
     {"operations after too many", "operation",
      "{0} that ran after faults had wiped more nodes than the store promises to survive"},
     {"reads after too many", "read",

@@ -113,7 +113,7 @@ void settle(Operation& operation, const Defaults& defaults) {
 }
 
 // Makes a single pass over the events, because they can take hundreds of megabytes.
-Operations::Operations(const History& history, const CheckOptions& options) {
+Operations::Operations(const History& history, const CheckOptions& options, Part part) {
   constexpr size_t kNone = static_cast<size_t>(-1);
   IntegerTable clients;
   TextTable key_numbers;
@@ -121,7 +121,8 @@ Operations::Operations(const History& history, const CheckOptions& options) {
   std::vector<size_t> open;  // per client, the position in all_ of the client's open operation
   const Defaults defaults(settings_of(history, options));
   // Reserve a little extra for operations that never completed, to avoid reallocating a huge vector.
-  all_.reserve(history.events.size() / 2 + history.events.size() / 64 + 64);
+  if (part != Part::kQuiet) all_.reserve(history.events.size() / 2 + history.events.size() / 64 + 64);
+  const Nanos quiet_from = history.phase_time(kQuietRound).value_or(Nanos::max());
   ProgressMeter progress(options, "operations", history.events.size());
   for (const Event& event : history.events) {
     if (!progress.advance()) break;
@@ -129,6 +130,8 @@ Operations::Operations(const History& history, const CheckOptions& options) {
       faults_.push_back(&event);
       continue;
     }
+    const bool is_quiet = event.time >= quiet_from && event.fields["quiet"].boolean();
+    if (part == (is_quiet ? Part::kUntilFinalReads : Part::kQuiet)) continue;
     const uint32_t client = clients.number(event.process, clients_);
     if (client == clients_) {
       ++clients_;

@@ -201,9 +201,9 @@ void CounterChecker::check_finals(const CounterHistory& counter, std::string_vie
   // increment of unknown outcome on only some of its nodes.
   if (differing == nullptr || imported_ || !input_.promises.mended) return;
   if (!counter.adds().empty() && input_.lost_disks.excuse_difference(*counter.adds().front(), differing->end())) return;
-  // A store without stale reads may apply such an increment between the two reads.
+  // An external store may apply such an increment between the two reads, or spread it by read repair.
   const auto is_open = [](const Operation* add) { return !add->ok(); };
-  if (input_.promises.foreign && input_.promises.strict &&
+  if ((input_.promises.black_box || (input_.promises.foreign && input_.promises.strict)) &&
       std::any_of(counter.adds().begin(), counter.adds().end(), is_open))
     return;
   if (input_.starved()) {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "checkers/common/clocks.h"
 #include "checkers/common/effects.h"
 #include "checkers/common/starved.h"
 #include "checkers/durability/tally.h"
@@ -49,7 +50,7 @@ std::string durability_summary(const DurabilityTally& tally) {
   }
   if (tally.lost_as_expected > 0) {
     summary = (tally.lost > 0 ? summary + "; another " : "") + lost_of(tally.lost_as_expected, tally.judged, "write") +
-              ", which is allowed: this store does not promise that writes reach the replicas that were read";
+              ", which the store's declared guarantees allow";
   }
   if (const int64_t others = tally.findings.count() - tally.lost; others > 0)
     summary += fmt::format("; final reads showed {} that should not be there", count(others, "value"));
@@ -66,7 +67,14 @@ void judge_agreement(const std::string& key, const KeyEnd& end, DurabilityTally&
   const auto shown = [](const KeyEnd::Access& read) { return read.value->is_null() ? Value(List{}) : *read.value; };
   const auto other = std::find_if(end.reads.begin(), end.reads.end(),
                                   [&](const auto& read) { return !(shown(read) == shown(first)); });
-  if (other == end.reads.end() ||
+  // A read may spread a write that only some replicas had got.
+  const auto may_come_between = [&](const KeyEnd::Access& write) {
+    const auto shows = [&](const Value& read) {
+      return read == *write.value || std::ranges::count(read.list(), *write.value) > 0;
+    };
+    return write.operation->outcome == Outcome::kInfo && shows(*first.value) != shows(*other->value);
+  };
+  if (other == end.reads.end() || std::ranges::any_of(end.writes, may_come_between) ||
       input.lost_disks.excuse_difference(*end.writes.front().operation, other->operation->end()) ||
       !tally.is_certain(1, end.reads.size()))
     return;
@@ -122,29 +130,21 @@ void DurabilityTally::add_loss(const std::string& key, const Operation& write, c
     text += fmt::format(". A {}. A returned before B began, yet B ", what_it_did);
     if (older != nullptr) {
       cast.push_back(older);
-      const Operation* effect = lag.proof_of_effect(key, *older);
-      if (effect != nullptr && effect != older) {
-        cast.push_back(effect);
-        text += fmt::format("shows the older value of C. C had taken effect before A, because D = {} showed it: {}.",
-                            describe(*effect), before("D", *effect, "A", write));
-      } else {
-        text += fmt::format("shows the older value of C: {}.", before("C", *older, "A", write));
-      }
+      text += fmt::format("shows the older value of C: {}.", before("C", *older, "A", write));
     } else {
       text += "does not show that write.";
     }
     const bool everywhere = missed.size() == reads;
     text += everywhere ? " No final read shows it." : " The final reads through other nodes are correct.";
-    const bool counts_versions = older != nullptr && input.promises.guarantees.logical_clocks;
-    if (const Operation* proof = counts_versions ? lag.proof_of_seeing(key, *older, write) : nullptr) {
-      text += fmt::format(
-          " Logical clocks do not explain this: {} had the value of C before A began, as {} shows. (If nodes pass "
-          "requests on to other nodes, declare `replicas` in the target file.)",
-          write.node(), proof == older ? "C itself" : describe(*proof));
+    if (older != nullptr && input.promises.guarantees.logical_clocks) {
+      text +=
+          " Logical clocks do not explain this: C had its time to settle before A began. (If some nodes hold no copy "
+          "of a key, declare `replicas` in the target file.)";
+    } else if (older != nullptr && input.promises.by_clock && input.promises.black_box && input.promises.declared) {
+      text +=
+          fmt::format(" A began {} after C, and without faults the clocks may be off by only {} (clock_error_seconds).",
+                      duration(write.start() - older->end()), duration(clock_error(input.history.test)));
     }
-    const bool by_clock = older != nullptr && input.promises.by_clock;
-    if (const Operation* proof = by_clock ? lag.proof_of_winning(key, write, *older) : nullptr)
-      text += fmt::format(" A had won against C: {} showed it after both had settled.", describe(*proof));
     const char* loss = write.f() == "txn" ? "lost transaction" : "lost write";
     Witness witness = make_witness(everywhere ? loss : "stale replica", cast, std::move(text));
     witness.key = key;
@@ -197,7 +197,8 @@ std::vector<Promise> durability_promises(const TestInfo& test, const Promises& p
         {"durability", kExpected,
          "some nodes may miss a write that others show: Maelstrom's transaction workloads do not require convergence"});
   }
-  if (test.workload != "append" && test.workload != "bank" && promises.by_clock && expects(test, Effect::kClockOff)) {
+  if (test.workload != "append" && test.workload != "bank" && promises.by_clock &&
+      (promises.declared || expects(test, Effect::kClockOff))) {
     rows.push_back(
         {"durability", kExpected,
          "with clock skew, an earlier write may win over a later one; such losses are counted but are not violations"});

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "checkers/common/lag.h"
+#include "checkers/common/clocks.h"
 #include "checkers/durability/tally.h"
 
 namespace checkers {
@@ -19,15 +19,12 @@ const Value* value_shown(const Access& read) {
   return shown.list().empty() ? nullptr : &shown.list().front();
 }
 
-// True if `last` must have overwritten `write`. Both are writes of `key`.
-bool must_replace(const std::string& key, const Access& last, const Access& write, const Operation& read,
-                  const DurabilityTally& tally) {
+// True if `last` must have overwritten `write`.
+bool must_replace(const Access& last, const Access& write, const Operation& read, const DurabilityTally& tally) {
   const Operation &later = *last.operation, &earlier = *write.operation;
   if (&later == &earlier) return &last != &write;  // both writes are steps of one transaction
-  // An unanswered attempt of a write that was retried can reach the store at any later time.
-  if (earlier.attempts() > 1) return false;
-  // A write that was unanswered, or that lost disks may have taken, can be on replicas that `later` did not meet.
-  if (!tally.must_last(earlier, read)) return tally.lag.was_in_place(key, earlier, later);
+  // A write that lost disks may have taken can still be on replicas that `later` did not meet.
+  if (may_land_late(earlier) || tally.lag.forgotten(earlier, read)) return false;
   const Promises& promises = tally.input.promises;
   const bool same_time =
       (promises.by_clock || (promises.foreign && !promises.strict)) && in_one_clock_tick(earlier, later);
@@ -42,28 +39,26 @@ struct Loss {
 };
 
 // Clocks excuse the loss of `last` only if they can have preferred `shown` to every write that had to replace it.
-Loss loss_in(const std::string& key, const Operation& read, const Access& last, const Access* shown, const KeyEnd& end,
+Loss loss_in(const Operation& read, const Access& last, const Access* shown, const KeyEnd& end,
              const DurabilityTally& tally) {
   if (shown == nullptr) return {&last};
   const auto why = [&](const Access& later) {
-    return tally.lag.why_clocks_may_prefer(key, *shown->operation, *later.operation);
+    return why_clocks_may_prefer(tally.lag, *shown->operation, *later.operation);
   };
   const std::optional<Cause> cause = why(last);
   if (!cause) return {&last, shown};
   const auto refutes = std::ranges::find_if(end.writes, [&](const Access& write) {
     return write.operation != shown->operation && tally.must_last(*write.operation, read) &&
-           must_replace(key, write, *shown, read, tally) && !why(write);
+           must_replace(write, *shown, read, tally) && !why(write);
   });
   return refutes == end.writes.end() ? Loss{&last, shown, cause} : Loss{&*refutes, shown};
 }
 
 // Names the declaration under which the store could have chosen `older` over `lost`, if there is one.
-std::string_view rule_that_allows(const std::string& key, const Operation& older, const Operation& lost,
-                                  const DurabilityTally& tally) {
-  if (tally.lag.proof_of_winning(key, lost, older) != nullptr) return "";
-  if (!tally.input.promises.by_clock) return tally.input.clocks_may_swap(older, lost) ? "last-write-wins" : "";
+std::string_view rule_that_allows(const Operation& older, const Operation& lost, const DurabilityTally& tally) {
+  if (!tally.input.promises.by_clock) return why_stamped_later(tally.lag, older, lost) ? "last-write-wins" : "";
   const bool could_declare_it = tally.input.promises.declared && !tally.input.promises.guarantees.logical_clocks;
-  return could_declare_it && tally.lag.unseen(key, older, lost) ? "logical-clocks" : "";
+  return could_declare_it && tally.lag.unseen(older, lost) ? "logical-clocks" : "";
 }
 
 }  // namespace
@@ -91,9 +86,9 @@ void judge_register_end(const std::string& key, const KeyEnd& end, DurabilityTal
     if (shown != nullptr && (source == nullptr || source->operation->failed())) {
       if (!phantom) tally.add_phantom(key, source != nullptr ? source->operation : nullptr, *shown, *read.operation);
       phantom = true;
-    } else if (!any_must_last || (source != nullptr && !must_replace(key, *last, *source, *read.operation, tally))) {
+    } else if (!any_must_last || (source != nullptr && !must_replace(*last, *source, *read.operation, tally))) {
       continue;
-    } else if (const Loss loss = loss_in(key, *read.operation, *last, source, end, tally); loss.cause) {
+    } else if (const Loss loss = loss_in(*read.operation, *last, source, end, tally); loss.cause) {
       by_clocks = {read.operation, *loss.cause};
     } else {
       if (missed.empty()) first = loss;
@@ -108,7 +103,7 @@ void judge_register_end(const std::string& key, const KeyEnd& end, DurabilityTal
   const Operation& lost = *first.lost->operation;
   const Operation* older = first.shown != nullptr && first.shown->operation != &lost ? first.shown->operation : nullptr;
   if (older != nullptr && missed.size() == end.reads.size() && tally.rule_to_suggest.empty())
-    tally.rule_to_suggest = rule_that_allows(key, *older, lost, tally);
+    tally.rule_to_suggest = rule_that_allows(*older, lost, tally);
   tally.add_loss(key, lost, fmt::format("wrote {}", excerpt(to_json(*first.lost->value))), missed, end.reads.size(),
                  older);
 }

@@ -125,6 +125,9 @@ Guarantees read_guarantees(Fields& test, const Value& declared) {
   fields.optional_bool("survives_power_loss", guarantees.survives_power_loss);
   fields.optional_bool("last_write_wins", guarantees.last_write_wins);
   fields.optional_bool("logical_clocks", guarantees.logical_clocks);
+  if (!declared["clock_error_ns"].is_null()) guarantees.clock_error = Nanos(fields.integer("clock_error_ns"));
+  if (guarantees.clock_error.value_or(Nanos(0)) < Nanos(0))
+    fields.fail("clock_error_ns", "the error of the clocks cannot be negative");
   fields.optional_bool("converges", guarantees.converges);
   if (fields.failed()) test.fail("guarantees", "in \"guarantees\": " + fields.reason);
   return guarantees;

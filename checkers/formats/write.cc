@@ -84,6 +84,7 @@ Value declaration_of(const Guarantees& guarantees) {
   if (!guarantees.survives_power_loss) out.set("survives_power_loss", false);
   out.set("last_write_wins", guarantees.last_write_wins);
   if (guarantees.logical_clocks) out.set("logical_clocks", true);
+  if (guarantees.clock_error) out.set("clock_error_ns", static_cast<int64_t>(guarantees.clock_error->count()));
   out.set("converges", guarantees.converges);
   if (guarantees.merge != Guarantees().merge) out.set("merge", guarantees.merge);
   if (guarantees.copies) out.set("copies", *guarantees.copies);

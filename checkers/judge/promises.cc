@@ -13,6 +13,7 @@
 #include "checkers/explain.h"
 #include "checkers/judge/checker.h"
 #include "checkers/judge/coverage.h"
+#include "checkers/quiet/quiet_writes.h"
 #include "checkers/verdict.h"
 
 namespace checkers {
@@ -119,9 +120,10 @@ Promise quorum_reads_row(const TestInfo& test, const Promises& promises, const s
             "a read reflects every write acknowledged before it began, because the store promises to be linearizable" +
                 reduced};
   if (promises.by_clock && promises.fresh_but_for_clocks()) {
-    return {"quorum-reads", Status::kPromised,
-            "a read reflects every write acknowledged before it began, unless clock skew lets an earlier write win" +
-                reduced};
+    return {
+        "quorum-reads", Status::kPromised,
+        "a read reflects every write acknowledged before it began, unless the store's clocks let an earlier write win" +
+            reduced};
   }
   // If conflicts are resolved by timestamps, stale reads are expected. Concurrent SETs leave siblings, and GET returns
   // the sibling with the latest timestamp, which need not be the latest write.
@@ -316,15 +318,12 @@ Promises::Promises(const TestInfo& test)
                           "; such cases are only counted, but coming back for any other reason is a violation"};
   } else if (!finals_complete) {
     returned_items = {bag, Status::kExpected, "final reads may show removed " + item + "s: " + behind};
-  } else if (bag == "set" && guarantees.copies && guarantees.order == Guarantees::Order::kEventual) {
-    returned_items = {
-        bag, Status::kExpected,
-        "a removed member may stay in the set if the removal reached only replicas that had missed the addition"};
   } else if (bag == "set" && opaque()) {
     returned_items = {
         bag, Status::kPromised,
-        fmt::format("a removed element stays removed, if {} had already acknowledged all additions of that element",
-                    strict ? "the store" : "the node that handled the removal") +
+        fmt::format(
+            "a removed element stays removed, if the store had already acknowledged all additions of that element{}",
+            strict ? "" : ", and had had time to settle") +
             reduced};
   } else {
     returned_items = {
@@ -413,6 +412,8 @@ std::vector<Promise> derive_promises(const TestInfo& test) {
     table.push_back(promises.one_object);
   if (stored) table.push_back(promises.quorum_reads);
   for (Promise& row : durability_promises(test, promises)) table.push_back(std::move(row));
+  if (test.has(kQuietRound) && may_undo_writes(test))
+    table.push_back({"quiet-writes", Status::kPromised, std::string(kQuietWritesPromise)});
   table.insert(table.end(), {recovery_promise(), promises.availability, promises.crashes});
   if (std::erase_if(table, [&test](const Promise& row) { return is_left_out(test, row.checker); }) > 0) {
     table.push_back({"durability", Status::kNotJudged,

@@ -27,6 +27,7 @@ void LiveJudge::add(const Event& event) {
     return;
   }
   if (event.type == EventType::kInvoke) {
+    if (event.fields["quiet"].boolean()) return;
     auto open = std::make_unique<Open>();
     open->invocation = event;
     open->operation.invocation = &open->invocation;

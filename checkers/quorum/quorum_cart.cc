@@ -49,7 +49,8 @@ class CartReads {
   void judge_shown_item(const Operation& read, std::string_view item);
   bool meets(const Operation& observer, const Operation& write) const {
     return quorums_overlap(observer, write, input_.promises.replicas) ||
-           (!observer.final() && !tally_.lag.behind(write, observer));
+           (!observer.final() &&
+            !(observer.f() == "read" ? tally_.lag.behind(write, observer) : tally_.lag.unseen(write, observer)));
   }
   bool exempts(const Operation& read, const Operation& write, const Operation* removed);
   void report(const Operation& observer, const Addition& addition, const Missed& missed);
@@ -70,8 +71,7 @@ class CartReads {
   // The additions that the current read may be required to show. Each was acknowledged before the read began, and no
   // removal could have deleted it by that time.
   std::vector<const Addition*> live_;
-  // Of the current read: what it shows, if a merge was asked about it; and the first write that it may have missed.
-  std::optional<ShownCart> shown_;
+  // The first write that the current read may have missed.
   std::optional<std::pair<const Operation*, Cause>> exempted_;
 };
 
@@ -95,7 +95,6 @@ void CartReads::judge(const Operation& observer) {
   const bool is_read = observer.f() == "read";
   std::unordered_set<std::string_view> items;
   Missed missed;
-  shown_.reset();
   exempted_.reset();
   tally_.judged += overlapping_.before(observer, input_.promises.replicas);
   if (is_read) {
@@ -140,9 +139,8 @@ bool CartReads::exempts(const Operation& read, const Operation& write, const Ope
   std::optional<Cause> cause;
   if (!quorums_overlap(read, write, input_.promises.replicas)) cause = tally_.lag.behind(write, read);
   if (!cause || cause->kind == Cause::kBusyMachine) {
-    if (!shown_) shown_.emplace(read, cart_.collection());
     const auto merged =
-        removed != nullptr ? merges_.why_returned(*removed, write, *shown_) : merges_.why_lost(write, *shown_);
+        removed != nullptr ? merges_.why_returned(*removed, write, read) : merges_.why_lost(write, read);
     if (merged) cause = merged;
   }
   if (cause && (!exempted_ || cause->is_doubtful())) exempted_.emplace(&write, *cause);
@@ -162,7 +160,7 @@ void CartReads::report(const Operation& observer, const Addition& addition, cons
                     "begun when B returned. So B had to see A, because {}. Yet B does not show A's addition{}.{}",
                     describe_with_end(add), describe_with_end(observer),
                     observer.f() == "read" ? "" : "A removal first reads what is there. ",
-                    why_read_must_see(observer, add, input_), more, merges_.no_cause_of_loss(add, observer)));
+                    why_read_must_see(observer, add, input_), more, merges_.no_cause_of_loss()));
   });
 }
 
@@ -183,12 +181,12 @@ void CartReads::judge_shown(const Operation& read, std::string_view tag, Missed&
   const bool judged = removals_promised_ && quorums_overlap(read, removal, input_.promises.replicas);
   if (!judged && exempts(read, removal, addition->operation)) return;
   tally_.findings.add([&] {
-    return make_witness("stale read", {addition->operation, &removal, &read},
-                        fmt::format("Let A = {}, B = {}, C = {}. B removed A's addition (tag {}), and returned before "
-                                    "C began. So C had to see the removal, because {}. Yet C still shows the tag {}.{}",
-                                    describe_with_end(*addition->operation), describe_with_end(removal),
-                                    describe_with_end(read), tag, why_read_must_see(read, removal, input_), tag,
-                                    merges_.no_cause_of_return(*addition->operation, read)));
+    return make_witness(
+        "stale read", {addition->operation, &removal, &read},
+        fmt::format("Let A = {}, B = {}, C = {}. B removed A's addition (tag {}), and returned before "
+                    "C began. So C had to see the removal, because {}. Yet C still shows the tag {}.{}",
+                    describe_with_end(*addition->operation), describe_with_end(removal), describe_with_end(read), tag,
+                    why_read_must_see(read, removal, input_), tag, merges_.no_cause_of_return()));
   });
 }
 
@@ -198,18 +196,19 @@ void CartReads::judge_shown_item(const Operation& read, std::string_view item) {
   for (const Operation* removal : cart_.silent_removals()) {
     if (item_of(removal->argument()).string() != item || removal->returned >= read.invoked) continue;
     if (!meets(read, *removal) || cart_.beside_another(*removal)) continue;
-    // Of the item's additions that began before the read returned, the one that returned last.
-    const Operation* last = nullptr;
+    // Of the item's additions that began before the read returned, the last to return and the first to begin.
+    const Operation *last = nullptr, *first = nullptr;
     bool all_found = true;
     for (const Addition& addition : cart_.additions()) {
       const Operation& add = *addition.operation;
       if (addition.item != item || add.failed() || add.invoked > read.returned) continue;
       all_found =
           all_found && add.returned < removal->invoked && meets(*removal, add) && !tally_.lag.forgotten(add, *removal);
+      if (first == nullptr) first = &add;
       if (last == nullptr || add.returned > last->returned) last = &add;
     }
     if (!all_found || last == nullptr || input_.lost_disks.excuse(*removal, read.end())) continue;
-    if (!removals_promised_ && exempts(read, *removal, last)) continue;
+    if (!removals_promised_ && exempts(read, *removal, first)) continue;
     tally_.findings.add([&] {
       return make_witness(
           "stale read", {last, removal, &read},
@@ -217,7 +216,7 @@ void CartReads::judge_shown_item(const Operation& read, std::string_view item) {
               "Let A = {}, B = {}, C = {}. A is the last addition of {}. It returned before B began, so B had to "
               "remove it. B returned before C began, so C had to see the removal, because {}. Yet C still shows {}.{}",
               describe_with_end(*last), describe_with_end(*removal), describe_with_end(read), item,
-              why_read_must_see(read, *removal, input_), item, merges_.no_cause_of_return(*last, read)));
+              why_read_must_see(read, *removal, input_), item, merges_.no_cause_of_return()));
     });
     return;
   }
@@ -227,11 +226,10 @@ void CartReads::judge_shown_item(const Operation& read, std::string_view item) {
 
 void judge_cart_reads(const CheckerInput& input, QuorumTally& tally) {
   ProgressMeter progress(input.options, "quorum-reads", input.operations.all().size());
-  Merges merges(input, tally.lag);
   for (const KeyOperations& key : input.operations.by_key()) {
     if (!progress.advance(key.operations.size())) break;
     const CartHistory cart(key, collection_of(input.history.test));
-    merges.turn_to(key, cart);
+    Merges merges(tally.lag, key);
     CartReads(input, cart, merges, tally).judge();
   }
 }

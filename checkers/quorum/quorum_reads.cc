@@ -60,9 +60,8 @@ bool OverlappingWrites::before(const Operation& read, int replicas) const {
 std::string why_read_must_see(const Operation& read, const Operation& write, const CheckerInput& input) {
   const Promises& promises = input.promises;
   if (!quorums_overlap(read, write, promises.replicas)) {
-    if (input.history.test.nodes.size() == 1) return "the store has only one node, so no replica can lag";
-    if (promises.guarantees.copies == 1) return "the store keeps one copy of each key, and no fault was active";
-    return fmt::format("no fault was active, and the target file allows replicas to lag by only {} (settle_seconds)",
+    if (!promises.declared) return "the store has only one node, so no replica can lag";
+    return fmt::format("no fault was active, and the target file allows reads to lag by only {} (settle_seconds)",
                        duration(input.history.test.convergence_limit));
   }
   if (promises.black_box && promises.guarantees.linearizable()) return "the store promises to be linearizable";

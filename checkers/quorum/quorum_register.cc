@@ -8,6 +8,7 @@
 #include <map>
 
 #include "checkers/common/acknowledged_writes.h"
+#include "checkers/common/clocks.h"
 #include "checkers/common/seen_too_early.h"
 #include "checkers/quorum/quorum_reads.h"
 #include "checkers/registers/register_history.h"
@@ -92,6 +93,14 @@ class RegisterReads {
     for (const Write& write : history.writes()) {
       if (write.operation->ok() && is_promised()) overlapping_.add(*write.operation);
     }
+    if (tally.lag.is_replicated()) return;
+    for (const RegisterRead& read : history.reads()) {
+      for (const size_t sibling : read.siblings) {
+        const Operation* write = history.writes()[sibling].operation;
+        if (write->returned == kNever && write->attempts() == 1 && write->invoked < read.operation->returned)
+          shown_at_.emplace(write, read.operation->returned);
+      }
+    }
   }
 
   void judge() {
@@ -112,14 +121,13 @@ class RegisterReads {
   bool begin(const RegisterRead& read);
   // The event after which `write` cannot take effect. On a single node it has done so once a read shows it.
   int64_t over_at(const Operation& write) const {
-    if (write.returned != kNever || tally_.lag.is_replicated()) return write.returned;
-    const Operation* proof = tally_.lag.proof_of_effect(write.key(), write);
-    return proof != nullptr ? proof->returned : kNever;
+    const auto shown = shown_at_.find(&write);
+    return shown != shown_at_.end() ? shown->second : write.returned;
   }
   bool is_promised() const { return !input_.promises.by_clock || input_.promises.fresh_but_for_clocks(); }
   bool meet(const RegisterRead& read, const Operation& write) const {
     const auto may_win = [&](size_t shown) {
-      return input_.clocks_may_swap(*history_.writes()[shown].operation, write);
+      return why_clocks_may_prefer(tally_.lag, *history_.writes()[shown].operation, write).has_value();
     };
     return is_promised() && quorums_overlap(*read.operation, write, input_.promises.replicas) &&
            !(input_.promises.by_clock && std::ranges::any_of(read.siblings, may_win));
@@ -129,6 +137,7 @@ class RegisterReads {
   const RegisterHistory& history_;
   QuorumTally& tally_;
   OverlappingWrites overlapping_;
+  std::map<const Operation*, int64_t> shown_at_;  // of a single node's unanswered writes: when a read showed each
 };
 
 // Counts the read. Returns false if the read shows only values that nobody wrote, because staleness is then undefined.
@@ -154,14 +163,13 @@ void RegisterReads::note(const RegisterRead& read, size_t position, Missed& miss
 std::optional<Cause> RegisterReads::why_stale(const RegisterRead& read, const Operation& write) const {
   for (const size_t sibling : read.siblings) {
     const Operation& shown = *history_.writes()[sibling].operation;
-    if (const std::optional<Cause> cause = tally_.lag.why_clocks_may_prefer(write.key(), shown, write)) return cause;
+    if (const std::optional<Cause> cause = why_clocks_may_prefer(tally_.lag, shown, write)) return cause;
   }
   if (const std::optional<Cause> cause = tally_.lag.behind(write, *read.operation)) return cause;
   for (const size_t sibling : read.siblings) {
     const Operation& shown = *history_.writes()[sibling].operation;
     const bool may_stay =
-        shown.attempts() > 1 || in_one_clock_tick(shown, write) ||
-        (input_.lost_disks.excuse(shown, read.operation->end()) && !tally_.lag.was_in_place(write.key(), shown, write));
+        shown.attempts() > 1 || in_one_clock_tick(shown, write) || tally_.lag.forgotten(shown, *read.operation);
     if (may_stay && !history_.any_context())
       return Cause{shown.attempts() > 1 ? Cause::kUnanswered : Cause::kOverlap, nullptr, &shown};
   }

@@ -13,9 +13,8 @@
 namespace checkers {
 namespace {
 
-// True if read `a` or read `b` may show a write whose outcome is unknown. A linearizable or quorum store
-// may apply that write between the two reads, so the reads may legally differ. This does not apply to an eventually
-// consistent store, which has had time to converge.
+// True if read `a` or read `b` may show a write whose outcome is unknown. A store may apply that write between the two
+// reads, or the first read may spread it by read repair, so the reads may legally differ.
 bool may_come_between(const KeyOperations& key, const Operation& a, const Operation& b) {
   return std::any_of(key.operations.begin(), key.operations.end(), [&](const Operation* write) {
     if (write->f() == "add" || write->f() == "remove") return write->outcome == Outcome::kInfo;
@@ -65,7 +64,8 @@ Result compare_final_reads(const CheckerInput& input) {
       const Value &a = first->result(), &b = read->result();
       if (a == b || (a.is_list() && b.is_list() && in_order(a.list()) == in_order(b.list()))) continue;
       if (is_excused(*read)) continue;
-      if (reads_are_judged && may_come_between(key, *first, *read)) {
+      // Maelstrom's workloads demand convergence without reads.
+      if ((reads_are_judged || input.promises.black_box) && may_come_between(key, *first, *read)) {
         ++undecided;
         continue;
       }

@@ -1,6 +1,7 @@
 #include "harness/run/clients.h"
 
 #include <algorithm>
+#include <cassert>
 #include <optional>
 #include <utility>
 
@@ -25,6 +26,7 @@ struct OpenOperation {
   List attempts;
   std::string stray;  // the first line of the client program that was no answer
   size_t node() const { return asked.back(); }
+  bool tests_one_node() const { return operation.final || operation.quiet; }
 };
 
 // Among timers that are due at the same moment, faults come first, then the clients in order.
@@ -184,6 +186,7 @@ Map Clients::operation_fields(const workloads::Operation& operation, size_t node
   fields.emplace_back("w", options_.cluster.write_quorum);
   fields.emplace_back("mode", mode_);
   if (operation.final) fields.emplace_back("final", true);
+  if (operation.quiet) fields.emplace_back("quiet", true);
   if (operation.blind) fields.emplace_back("blind", true);
   if (operation.ahead) fields.emplace_back("ahead", true);
   if (operation.ahead && operation.around) fields.emplace_back("around", true);
@@ -264,8 +267,8 @@ void Clients::answered(Worker& worker, const Connection::Outcome& outcome) {
   open.answered = outcome.answered;
   // When clients route requests themselves, a refusal is handled like an unreachable node: the client tries the next
   // node.
-  const bool refused = routes_ && !open.operation.final && outcome.answered && routing_->refused(outcome.reply);
-  if (routes_ && !open.operation.final) routes_->learn(open.operation.key, open.node(), outcome);
+  const bool refused = routes_ && !open.tests_one_node() && outcome.answered && routing_->refused(outcome.reply);
+  if (routes_ && !open.tests_one_node()) routes_->learn(open.operation.key, open.node(), outcome);
   if (outcome.answered && !refused) {
     open.sent = true;
     completion = open.script->on_reply(outcome.reply);
@@ -309,9 +312,7 @@ void Clients::follow(Worker& worker, const std::string& redirect) {
 
 void Clients::another_attempt(Worker& worker) {
   OpenOperation& open = *worker.open;
-  // Give up if every node has been asked. A final read never moves on to another node, because it tests one particular
-  // node.
-  if (open.operation.final || open.asked.size() >= taking_part()) {
+  if (open.tests_one_node() || open.asked.size() >= taking_part()) {
     return finish(worker, open.script->give_up(open.asked.size() > 1 ? "no node answered" : "the node did not answer"));
   }
   const auto choice = routes_ ? routes_->choose(open.operation.key, open.asked) : std::nullopt;
@@ -339,7 +340,7 @@ void Clients::finish(Worker& worker, const Completion& completion) {
   event.value = completion.value;
   // For a final read, record the node that was asked first, even if it redirected the read. A final read tests what the
   // clients of that node see.
-  Map fields = operation_fields(open.operation, open.operation.final ? open.asked.front() : open.node(),
+  Map fields = operation_fields(open.operation, open.tests_one_node() ? open.asked.front() : open.node(),
                                 completion.fields.map().size());
   fields.insert(fields.end(), completion.fields.map().begin(), completion.fields.map().end());
   if (!open.stray.empty()) fields.emplace_back("stray", std::move(open.stray));
@@ -365,6 +366,7 @@ void Clients::finish(Worker& worker, const Completion& completion) {
       worker.process += options_.concurrency;
   }
 
+  if (open.operation.quiet) quiet_result_ = completion;
   if (open.operation.final) {
     // Count the read as timed out if it took at least half of the request timeout. The threshold is this low because an
     // external client program gives up a little before the full timeout.
@@ -387,6 +389,15 @@ void Clients::final_reads(const std::vector<std::string>& keys, FinalReads::Obse
   }
   final_reads_.emplace(keys, final_nodes_.size());
   for (auto& worker : workers_) next_final_read(*worker);
+}
+
+void Clients::begin_quiet(workloads::Operation operation, size_t node) {
+  assert(idle() && !running_);
+  Worker& worker = *workers_.front();
+  // The round gets a new process, because the workload has forgotten which tags the others used on retired keys.
+  if (!quiet_result_) worker.process += options_.concurrency;
+  operation.quiet = true;
+  begin(worker, workload_.bind(worker.process, std::move(operation)), node);
 }
 
 std::vector<std::string> Clients::unanswered() const {

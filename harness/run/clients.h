@@ -71,6 +71,11 @@ class Clients {
   // True if some node has carried out no operation since it was killed.
   bool has_unproven_node() const;
 
+  // Begins an operation of the quiet round, which goes to this node alone. The clients must be idle. When they are idle
+  // again, quiet_result() says how it ended.
+  void begin_quiet(workloads::Operation operation, size_t node);
+  const Completion& quiet_result() const { return quiet_result_.value(); }
+
   const Counts& counts() const { return counts_; }
   // The time of the first invocation, or a zero time point if there was none.
   SteadyClock::time_point first_sent() const { return first_sent_; }
@@ -128,6 +133,7 @@ class Clients {
   FinalReads::Observer observer_;
   std::vector<SteadyClock::time_point> last_served_;  // by node: when its latest successful operation began
   std::optional<FinalReads> final_reads_;             // empty before the final reads, and when they are abandoned
+  std::optional<Completion> quiet_result_;            // empty before the quiet round
   bool running_ = false;
   int64_t open_ = 0;
   int64_t waiting_ = 0;  // workers whose timer is armed to send an operation

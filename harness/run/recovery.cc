@@ -13,6 +13,7 @@
 #include "harness/run/probe.h"
 #include "harness/run/settling.h"
 #include "harness/run/write_probe.h"
+#include "workloads/quiet_round.h"
 
 namespace harness {
 namespace {
@@ -91,6 +92,43 @@ void read_all_patiently(Aftermath& after) {
   }
 }
 
+class QuietRunClient : public workloads::QuietClient {
+ public:
+  explicit QuietRunClient(RunContext& run) : run_(run) {}
+
+  Answer carry_out(workloads::Operation operation, size_t node) override {
+    if (run_.ended()) return {};
+    run_.clients.begin_quiet(std::move(operation), node);
+    run_.await_clients();
+    return {run_.clients.quiet_result().outcome, run_.clients.quiet_result().value};
+  }
+  checkers::Nanos now() const override { return run_.recorder.now(); }
+  bool sleep(checkers::Nanos time) override {
+    if (time > checkers::Nanos(0)) run_.sleep_until(run_.loop.now() + time);
+    return !run_.ended();
+  }
+
+ private:
+  RunContext& run_;
+};
+
+void write_quietly(Aftermath& after) {
+  RunContext& run = after.run;
+  const std::vector<Host>& hosts = run.environment.hosts.hosts();
+  std::vector<size_t> nodes;
+  for (size_t i = 0; i < hosts.size(); ++i) {
+    if (run.roster.has(hosts[i].name) && std::ranges::count(run.silent, hosts[i].name) == 0) nodes.push_back(i);
+  }
+  if (!after.all_keys_read || run.stopped_early || nodes.empty() || run.clients.counts().acknowledged == 0) return;
+  run.display.show("quiet round");
+  run.recorder.phase(std::string(checkers::kQuietRound));
+  QuietRunClient client(run);
+  workloads::QuietRound round(run.recorder.settled(), client, std::move(nodes));
+  const auto began = run.loop.now();
+  if (retry_until_recovery_limit(after, "no node accepts writes", [&round] { return round.run(); }))
+    run.healed += run.loop.now() - began;  // the round does not use up the store's time to recover
+}
+
 void probe_write(Aftermath& after) {
   RunContext& run = after.run;
   if (!after.all_keys_read || !WriteProbe::is_needed(*workloads::kind_of(run.settings.workload))) return;
@@ -127,6 +165,8 @@ void take_step(RecoveryStep step, Aftermath& after) {
       return read_all(after, [&after](const KeyList& keys) { return read_once(after, keys, nullptr); });
     case RecoveryStep::kReadAllPatiently:
       return read_all_patiently(after);
+    case RecoveryStep::kQuietRound:
+      return write_quietly(after);
     case RecoveryStep::kProbeWrite:
       return probe_write(after);
     case RecoveryStep::kDumpAgain:

@@ -83,7 +83,7 @@ nemesis::Schedule executed_schedule(const RunSettings& settings, const checkers:
   const auto kind = workloads::kind_of(settings.workload);
   for (const Event& event : history.events) {
     const bool operation = event.process != checkers::kNemesisProcess && event.type == EventType::kInvoke;
-    if (!kind || !operation || event.fields["final"].boolean()) continue;
+    if (!kind || !operation || !checkers::is_of_main_phase(event)) continue;
     schedule.operations.push_back(operation_of(event, *kind, settings.concurrency));
     // An operation due at the very end of the main phase may have started slightly late. Clamp its time to the time
     // limit.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "checkers/quiet/quiet_writes.h"
 #include "harness/run/member_changes.h"
 #include "harness/run/member_commands.h"
 #include "harness/run/settling.h"
@@ -38,6 +39,13 @@ RunPlan run_plan(const RunSettings& settings, const System& system) {
   const WorldKind& world = world_of(settings, system);
   plan.time_step = world.time_step;
   plan.load.run_length = world.run_length.value_or(plan.load.run_length);
+  const checkers::TestInfo test = test_info(settings, system);
+  if (!test.has(checkers::kQuietRound)) std::erase(plan.recovery, RecoveryStep::kQuietRound);
+  // In a sum, two wrong increments can hide each other, unless dumps name them. Registers bring their own single
+  // writes.
+  const bool hides_losses = data_of(settings) == DataType::kCounter ? test.guarantees && test.has(checkers::kQuietRound)
+                                                                    : checkers::may_undo_writes(test);
+  plan.load.single_writes = hides_losses && data_of(settings) != DataType::kRegister;
   if (!has_final_reads(settings)) {
     plan.settling.clear();
     plan.recovery.clear();

@@ -1,7 +1,10 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
+
 #include "checkers/common/effects.h"
+#include "checkers/judge/checker.h"
 #include "checkers/judge/coverage.h"
 #include "checkers/promises.h"
 #include "checkers/transactions/models.h"
@@ -47,6 +50,15 @@ std::vector<std::string> effects_of(const RunSettings& s) {
   return effects;
 }
 
+// Nothing is excused in a linearizable store, and replicas that nothing repairs never settle. Maelstrom's workloads
+// keep to their own operations, except for the one that target files can declare a merge for.
+bool has_quiet_round(const checkers::TestInfo& test, const Procedure& procedure) {
+  const checkers::Promises promises(test);
+  return std::ranges::count(procedure.recovery, RecoveryStep::kQuietRound) > 0 && checkers::is_stored(test.workload) &&
+         (test.drawn_by.empty() || test.drawn_by == "g-set") && !promises.guarantees.linearizable() &&
+         promises.mended && !test.has(checkers::kNoFinalReads);
+}
+
 }  // namespace
 
 checkers::TestInfo test_info(const RunSettings& settings, const System& system) {
@@ -85,6 +97,7 @@ checkers::TestInfo test_info(const RunSettings& settings, const System& system) 
   if (workloads::find_workload(settings.workload)->retried && system.can(Capability::kRequestIds))
     test.capabilities.emplace_back(to_string(Capability::kOperationIds));
   if (!has_final_reads(settings)) test.capabilities.emplace_back(checkers::kNoFinalReads);
+  if (has_quiet_round(test, system.procedure(settings.cluster))) test.capabilities.emplace_back(checkers::kQuietRound);
   test.require_availability = settings.require_availability;
   test.convergence_limit = settings.convergence_limit;
   if (compares_replicas(settings, system)) test.convergence_limit += system.traits().repairs_within;

@@ -25,6 +25,7 @@ enum class SettlingStep {
 enum class RecoveryStep {
   kReadAll,           // the final reads: every key through every node
   kReadAllPatiently,  // like kReadAll, for a store that may limit its rate or bring keys back late
+  kQuietRound,        // writes that nothing conflicts with (workloads/quiet_round.h), unless the store is linearizable
   kProbeWrite,        // some node must accept a write of the workload
   kDumpAgain,         // dumps the replicas after the reads have repaired them
   kProbeNodes,        // every node must serve System::probe_requests
@@ -43,8 +44,8 @@ struct ProbeWrites {
 struct Procedure {
   std::vector<SettlingStep> settling = {SettlingStep::kAwaitReadyUnlessSilent, SettlingStep::kReadEarly,
                                         SettlingStep::kWaitWholeTime};
-  std::vector<RecoveryStep> recovery = {RecoveryStep::kReadAllPatiently, RecoveryStep::kProbeWrite,
-                                        RecoveryStep::kProbeNodes};
+  std::vector<RecoveryStep> recovery = {RecoveryStep::kReadAllPatiently, RecoveryStep::kQuietRound,
+                                        RecoveryStep::kProbeWrite, RecoveryStep::kProbeNodes};
   ProbeWrites probe_writes = {};
 
   workloads::Load load = {.many_sets = true};  // the store's part; the settings of the run fill in the rest

@@ -120,10 +120,8 @@ std::optional<Guarantees> StoreRules::guarantees(const Cluster& c, const RunCond
   held.survives_lost_disks = spare_disks(c, run);
   if (!held.survives_kill || (run.power_cuts && !held.survives_power_loss))
     held.survives_lost_disks = held.survives_lost_disks.value_or(0);
-  // Quorums and time stamps give read-after-write only as long as the clocks are right.
-  held.last_write_wins =
-      held.last_write_wins && (held.order == Order::kEventual || (!held.linearizable() && run.wrong_clocks));
-  held.logical_clocks = held.logical_clocks && held.last_write_wins && held.order == Order::kEventual;
+  held.last_write_wins = held.last_write_wins && !held.linearizable();
+  held.logical_clocks = held.logical_clocks && held.last_write_wins;
   if (c.declares_merge && has_items(run.data) && !held.linearizable()) held.merge = to_string(c.merge);
   return held;
 }

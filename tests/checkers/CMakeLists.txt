@@ -69,6 +69,7 @@ discover_tests(checkers_test TEST_FILTER ${soaks} PROPERTIES LABELS soak)
 add_subdirectory(end_of_run)
 add_subdirectory(linear)
 add_subdirectory(transactions)
+add_subdirectory(weak)
 
 find_package(Python3 COMPONENTS Interpreter REQUIRED)
 add_test(NAME Check.ReadsPeoplesFiles

@@ -28,36 +28,36 @@ ONE, FRESH, ALONE = "nodes = 1", 'promises = "read-after-write"', "--concurrency
 KILL, POWER = "--nemesis kill --kill all", "--nemesis power-loss"
 BUSY, LONGER = "--rate 400 --keys 9 --time-limit 3s", "--time-limit 12s"
 SPARSE = f"{LONGER} --rate 100 --keys 60 --key-life 8"  # the writes of a key are further apart than the nodes lag
-NOT_UNSEEN = "Logical clocks do not explain this"
-NO_RIVAL, NO_COPY = "lost addition.*Last-write-wins does not explain this", "Merging by union does not explain this"
+QUIET = "INVALID quiet-writes.*B was the only write between A and C"
+NO_RIVAL = "lost addition.*Last-write-wins does not explain this"
 
 DECLARATIONS: dict[str, tuple[str, list[Store]]] = {
     "last-write-wins": ('merge = "last-write-wins"', [
         Store("rewrites-carts", FRESH, "--workload cart", VALID, r"allowed \d+ lost additions.*the concurrent"),
         Store("rewrites-carts", FRESH, "--workload set", VALID, r"allowed \d+ lost additions"),
         Store("rewrites-old-carts", "settle_seconds = 2", f"--workload cart {ALONE}", VALID, r"lost additions.*\(assumed\)"),
-        Store("keeps-first", ONE, f"--workload cart {ALONE}", INVALID, NO_RIVAL),
-        Store("keeps-first", "", f"--workload cart {ALONE}", INVALID, NO_RIVAL),
-        Store("keeps-first", "settle_seconds = 5", "--workload cart", INVALID, NO_RIVAL),
-        Store("keeps-first", "settle_seconds = 5", "--workload set --nemesis partition", INVALID, NO_RIVAL),
+        Store("keeps-first", ONE, f"--workload cart {ALONE}", INVALID, QUIET),
+        Store("keeps-first", "", f"--workload cart {ALONE}", INVALID, QUIET),
+        Store("keeps-first", "settle_seconds = 5", "--workload cart", INVALID, QUIET),
+        Store("keeps-first", "settle_seconds = 5", "--workload set --nemesis partition", INVALID, QUIET),
         Store("drops-writes", FRESH, "--workload cart", INVALID, NO_RIVAL),
-        Store("drops-removals", FRESH, "--workload cart", INVALID, "removed item came back"),
+        Store("drops-removals", FRESH, "--workload cart", INVALID, QUIET),
         Store("forgets-last", ONE, f"--workload cart {POWER}", INVALID, "does not explain this"),
-        Store("forgets-all", "settle_seconds = 5", f"--workload cart {POWER} {BUSY}", INVALID, "far more often than merging"),
+        Store("forgets-all", "settle_seconds = 5", f"--workload cart {POWER} {BUSY}", INVALID, NO_RIVAL),
         Store("rewrites-old-carts", "settle_seconds = 2", f"--workload cart {POWER} {BUSY}", VALID, "allowed"),
         Store("rewrites-old-carts", f"{FRESH}; settle_seconds = 2", "--workload cart", INVALID, "stale read"),
     ]),
     "union": ('merge = "union"', [
         Store("merges-by-union", FRESH, "--workload cart", VALID, r"allowed \d+ removed items? came back.*the concurrent"),
         Store("merges-by-union", ONE, "--workload set", VALID, "valid"),
-        Store("drops-removals", ONE, f"--workload cart {ALONE}", INVALID, NO_COPY),
-        Store("drops-removals", FRESH, "--workload set", INVALID, NO_COPY),
+        Store("drops-removals", ONE, f"--workload cart {ALONE}", INVALID, QUIET),
+        Store("drops-removals", FRESH, "--workload set", INVALID, QUIET),
         Store("drops-writes", "", "--workload cart", INVALID, "lost addition"),
     ]),
     "eventual": ('promises = "eventual"', [
         Store("catches-up-slowly", "settle_seconds = 2", "--workload counter", VALID, r"allowed \d+ stale reads"),
-        Store("catches-up-slowly", f"{ONE}; settle_seconds = 2", "--workload register", INVALID, "the store has only one node"),
-        Store("catches-up-slowly", "replicas = 1; settle_seconds = 2", "--workload register", INVALID, "one copy of each key"),
+        Store("catches-up-slowly", f"{ONE}; settle_seconds = 2", "--workload register", VALID, r"allowed \d+ stale reads"),
+        Store("catches-up-slowly", "replicas = 1; settle_seconds = 2", "--workload register", VALID, "stale reads"),
         *(Store("is-stale-under-load", "", f"--workload {workload}", INVALID, "stale read")
           for workload in ("register", "counter", "set", "cart", "log")),
     ]),
@@ -68,16 +68,16 @@ DECLARATIONS: dict[str, tuple[str, list[Store]]] = {
         Store("counts-versions", "settle_seconds = 2", "--workload register", INVALID, "--conflicts logical-clocks"),
     ]),
     "logical-clocks": ('conflicts = "logical-clocks"; settle_seconds = 2', [
-        Store("counts-versions", "", "--workload register", VALID, r"allowed .*lost writes?.*the earlier write"),
+        Store("counts-versions", "", "--workload register", VALID, r"allowed .*lost writes?.*earlier"),
         Store("counts-versions", "", f"--workload register {KILL} {LONGER}", VALID, "allowed"),
         Store("counts-versions", "", f"--workload register --nemesis partition {LONGER}", VALID, "allowed"),
         Store("counts-versions", "", f"--workload register {SPARSE}", VALID, "allowed"),
         Store("counts-versions", "", "--workload register --nemesis clock", VALID, "allowed"),
-        Store("prefers-names", "", f"--workload register --nemesis clock {LONGER}", INVALID, NOT_UNSEEN),
+        Store("prefers-names", "", f"--workload register --nemesis partition {LONGER}", INVALID, QUIET),
         Store("counts-own-versions", "", f"--workload register {SPARSE}", INVALID, "lost write"),
-        Store("counts-anew", "", f"--workload register {KILL} {LONGER}", INVALID, NOT_UNSEEN),
-        Store("prefers-names", "", f"--workload register {LONGER}", INVALID, NOT_UNSEEN),
-        Store("always-loses", "", f"--workload register {SPARSE}", INVALID, NOT_UNSEEN),
+        Store("counts-anew", "", f"--workload register {KILL} {LONGER}", INVALID, QUIET),
+        Store("prefers-names", "", f"--workload register {LONGER}", INVALID, QUIET),
+        Store("always-loses", "", f"--workload register {SPARSE}", INVALID, QUIET),
         Store("keeps-first", "", "--workload register", INVALID, "lost write"),
         Store("keeps-first", "", "--workload register --nemesis partition", INVALID, "lost write"),
         Store("keeps-nothing", "", "--workload register", INVALID, "lost write"),

@@ -44,7 +44,7 @@ GROWING_SET = ANY | GARBAGE | losses("set", "^lost addition") | {
     "stale-replica": DIFFER | {"set": "^lost addition.* through n3 do not"},
 }
 SET = GROWING_SET | KEYS | READ_ONLY | {
-    "drops-removals": {"set": "^lost removal"},
+    "drops-removals": {"set|quiet-writes": "^lost removal"},
     "forgets-last": {"set": "^lost (addition|removal)"},
 }
 TXN_REGISTER = KEYS | READ_ONLY | losses("durability", "^lost transaction") | {

@@ -165,7 +165,7 @@ Axis::Axis(const checkers::History& history)
 
 std::string columns_json(const checkers::History& history, const Axis& axis, const std::set<int64_t>& events,
                          size_t most) {
-  const checkers::Operations operations(history);
+  const checkers::Operations operations(history, {}, checkers::Operations::Part::kAll);
   const size_t longest = longest_value(std::min(operations.all().size(), most));
   size_t drawn = 0, left_out = 0;
   Column start, length, lane, process, outcome, name, key, value, error, node, extra, invoked, returned;

@@ -162,6 +162,16 @@ Nanos end_of_story(const Selection& s, const Subject& subject, const checkers::H
 
 Selection select_operations(const Background& background, const Subject& subject, const Lives* lives) {
   Selection s;
+  // The story of a quiet write needs no more than the reads around it.
+  for (const checkers::KeyOperations& of_key : background.quiet_round.by_key()) {
+    if (of_key.key != subject.key || subject.events.empty() ||
+        subject.events.front() < of_key.operations.front()->invoked)
+      continue;
+    choose_cited(s, subject, of_key);
+    s.cited = s.chosen;
+    s.end = end_of_story(s, subject, background.history);
+    return s;
+  }
   for (const checkers::KeyOperations& of_key : background.operations.by_key()) {
     // Transactions are filed under the empty key, so they are looked up there even if the anomaly names a key.
     const bool transactions = of_key.key.empty() && of_key.operations.front()->f() == "txn";

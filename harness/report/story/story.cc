@@ -95,6 +95,7 @@ void tidy(Story& story) {
 Background::Background(const checkers::History& all, const std::filesystem::path& run, Nanos zero)
     : history(all),
       operations(all),
+      quiet_round(all, {}, checkers::Operations::Part::kQuiet),
       nodes(nodes_of(all)),
       bands(fault_bands(all)),
       messages(read_messages(run)),

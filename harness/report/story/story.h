@@ -108,7 +108,7 @@ struct Background {
   // the nodes' clock.
   Background(const checkers::History& history, const std::filesystem::path& run, checkers::Nanos zero);
   const checkers::History& history;
-  const checkers::Operations operations;
+  const checkers::Operations operations, quiet_round;
   const std::vector<std::string> nodes;
   const std::vector<FaultBand> bands;
   const Messages messages;

@@ -271,7 +271,7 @@ std::vector<nemesis::OperationEvent> lines_of_events(const std::vector<int64_t>&
     if (event.process == checkers::kNemesisProcess) continue;
     if (event.type == checkers::EventType::kInvoke) {
       begun.erase(event.process);
-      if (event.fields["final"].boolean()) continue;  // final reads are part of every run, and are not in the schedule
+      if (!checkers::is_of_main_phase(event)) continue;
       begun[event.process] = next++;
     }
     const auto line = begun.find(event.process);

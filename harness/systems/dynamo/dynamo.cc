@@ -130,6 +130,8 @@ class Dynamo : public System {
                         .load = {},
                         .late_restarts = 0};
     if (settings.survives_kill()) procedure.recovery.push_back(RecoveryStep::kPowerCycle);
+    // With appendfsync everysec, the power cycle may leave replicas behind.
+    if (settings.storage != Storage::kRedisEverysec) procedure.recovery.push_back(RecoveryStep::kQuietRound);
     return procedure;
   }
   // --conflicts may come from the header of another store's schedule.

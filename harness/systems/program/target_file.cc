@@ -382,6 +382,12 @@ void read_guarantees(Fields& top, TargetFile& target) {
   guarantees.logical_clocks = conflicts == "logical-clocks";
   guarantees.last_write_wins = conflicts == "last-write-wins" || guarantees.logical_clocks;
   target.siblings = conflicts == "siblings";
+  std::chrono::milliseconds clock_error{0};
+  top.seconds("clock_error_seconds", std::chrono::seconds(0), std::chrono::seconds(60), clock_error);
+  if (top.has("clock_error_seconds")) guarantees.clock_error = clock_error;
+  if (guarantees.clock_error && !guarantees.last_write_wins && !top.has("merge"))
+    top.refuse("clock_error_seconds",
+               "clocks matter only if `conflicts` or `merge` says that timestamps choose between writes");
 
   target.settings = ClusterSettings::declaring(guarantees);
   top.one_of("merge", enum_names(Merge{}), merge);

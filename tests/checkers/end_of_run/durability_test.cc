@@ -207,7 +207,7 @@ TEST(Durability, ABankNamesTheCauseThatAloneExplainsItsBalances) {
   EXPECT_EQ(finding({1, 1, 0, 1}, 1000), "valid") << "accounts that open with another sum";
 }
 
-TEST(Durability, AMemberOfASetIsGoneIfTheNodeThatAddedItRemovedIt) {
+TEST(Durability, AMemberOfASetIsGoneIfItsRemovalMustHaveFoundIt) {
   const auto finding = [](const std::string& remover, const std::string& mode) {
     Scenario s = foreign_run("set");
     s.history.test.mode = mode;
@@ -216,7 +216,7 @@ TEST(Durability, AMemberOfASetIsGoneIfTheNodeThatAddedItRemovedIt) {
     s.invoke(1, "remove", "k", Map{{"member", "a"}}, through(remover)).ok(1);
     return finding_of(s.final_read(9, "k", "n1", List{Map{{"member", "a"}}, Map{{"member", "b"}}}), "set");
   };
-  EXPECT_EQ(finding("n1", "sloppy"), "lost removal");
+  EXPECT_EQ(finding("n1", "sloppy"), "valid") << "n1 may have passed the removal on";
   EXPECT_EQ(finding("n2", "sloppy"), "valid") << "n2 may not have heard of the addition";
   EXPECT_EQ(finding("n2", "lin"), "lost removal");
 }

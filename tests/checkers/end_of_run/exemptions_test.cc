@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include <set>
+#include <sstream>
 
 #include "checkers/durability/recovery.h"
 #include "tests/checkers/end_of_run/foreign_run.h"
@@ -59,121 +60,57 @@ std::string ending_with(Scenario s, const std::set<std::string>& items) {
 #define EXPECT_WITNESS(text, part) \
   EXPECT_PRED2([](const std::string& a, const char* b) { return a.find(b) != a.npos; }, text, part)
 
-TEST(LastWriteWins, ExplainsALossOnlyByARivalThatWon) {
-  Scenario s = store_of("cart", 1, {.merge = "last-write-wins"});
-  s.invoke(1, "add", "k", addition("a", 1, "a"), through("n1"));
-  put_in(s, "b").ok(1);
-  put_in(s, "c");
-  EXPECT_WITNESS(ending_with(s, {"a", "c"}), "the concurrent addition at event 0 may have overwritten it");
-  EXPECT_EQ(ending_with(s, {"c"}), "lost addition") << "a and b cannot have replaced each other";
-  EXPECT_EQ(ending_with(s, {"a", "b"}), "lost addition");
-}
-
-TEST(LastWriteWins, AWriteThatFailedIsNoRivalButOneOfUnknownOutcomeIs) {
-  for (const bool fails : {true, false}) {
-    Scenario s = store_of("cart", 1, {.merge = "last-write-wins"});
-    put_in(s, "a").invoke(1, "remove", "k", Map{{"item", "x"}});
-    fails ? s.fail(1) : s.info(1);
-    EXPECT_WITNESS(ending_with(put_in(s, "b"), {"a"}), fails ? "lost addition" : "unanswered removal");
+// Runs these steps on a cart of three nodes, and returns the outcome if the final read shows the letters of `items`.
+//   +a -a  add and remove a     ?a !a  add a without an answer, and with a refusal     r  read
+//   .      the store settles    [ ]    a partition      ( )  n1's clock is 5 s off     x  n1 loses its disk
+std::string cart_after(const Guarantees& guarantees, const std::string& steps, const std::string& items) {
+  Scenario s = store_of("cart", 3, guarantees);
+  s.history.test.capabilities.emplace_back(kQuietRound);
+  std::istringstream words(steps);
+  for (std::string step; words >> step;) {
+    const std::string item = step.substr(1);
+    if (step[0] == '+') put_in(s, item);
+    if (step[0] == '-') take_out(s, item);
+    if (step[0] == '?') s.invoke(1, "add", "k", addition(item, 1, item), through("n1")).info(1);
+    if (step[0] == '!') s.invoke(1, "add", "k", addition(item, 1, item), through("n1")).fail(1);
+    if (step == "r") s.invoke(2, "read", "k", {}, through("n1")).ok(2, List{});
+    if (step == "[") inject(s, "start-partition", "cut");
+    if (step == "]") inject(s, "stop-partition", "whole");
+    if (step == "(") inject(s, "skew-clock", "clock-off", {"n1"});
+    if (step == ")") inject(s, "true-clock", "clock-true", {"n1"});
+    if (step == "x") inject(s, "lose-disk", "disk-lost", {"n1"}), inject(s, "restart", "up", {"n1"});
+    let_all_answer(s);
+    if (step == ".") s.wait(seconds(4));
   }
+  std::set<std::string> shown;
+  for (const char item : items) shown.emplace(1, item);
+  return ending_with(s, shown);
 }
 
-TEST(LastWriteWins, ALaterWriteIsARivalOnlyIfItsReplicaCanHaveBeenBehind) {
-  const auto outcome = [](size_t nodes, Guarantees guarantees, Nanos gap, bool partition = false) {
-    guarantees.merge = "last-write-wins";
-    Scenario s = store_of("cart", nodes, guarantees);
-    put_in(s, "a").wait(gap);
-    if (partition) inject(s, "start-partition", "cut");
-    return ending_with(put_in(s, "b"), {"b"});
-  };
-  EXPECT_WITNESS(outcome(3, {}, seconds(1)), "(assumed)");
-  EXPECT_WITNESS(outcome(3, {}, seconds(1), true), "because of a partition");
-  EXPECT_WITNESS(outcome(3, {.copies = 2}, seconds(9), true), "because of a partition");
-  EXPECT_EQ(outcome(3, {}, seconds(9), true), "lost addition") << "every node had it before the partition";
-  EXPECT_EQ(outcome(3, {}, seconds(9)), "lost addition");
-  EXPECT_EQ(outcome(1, {}, seconds(1)), "lost addition");
-  EXPECT_EQ(outcome(3, {.copies = 1}, seconds(1)), "lost addition");
-  // Reads ask a quorum, but a write may be based on the replica that the one before has not waited for.
-  EXPECT_WITNESS(outcome(3, {.order = kFresh, .copies = 3}, seconds(1), true), "because of a partition");
-  EXPECT_EQ(outcome(3, {.order = kFresh, .copies = 3}, seconds(9)), "lost addition");
-  EXPECT_EQ(outcome(3, {.order = kFresh}, seconds(1), true), "lost addition");
-}
-
-TEST(LastWriteWins, AnEarlierWriteWinsOnlyByAWrongClockOrAcrossAFault) {
-  const auto outcome = [](const std::string& fault, const std::string& effect, bool before) {
-    Scenario s = store_of("cart", 3, {.merge = "last-write-wins"});
-    for (const std::string key : {"1", "2", "3", "4", "5", "6", "7", "8"})  // these show that replicas are fast
-      s.invoke(0, "add", key, addition("x", 1, "x"), through("n1"))
-          .ok(0)
-          .invoke(1, "read", key, {}, through("n2"))
-          .ok(1, cart_of({"x"}));
-    if (before) inject(s, fault, effect, {"n1"});
-    put_in(s, "a").wait(seconds(1));
-    put_in(s, "b", "n2");
-    if (!before) inject(s, fault, effect, {"n1", "n2", "n3"});
-    const Result result = check(Scenario(s).final_read(9, "k", "n1", cart_of({"a"})).history, "cart");
-    return result.verdict == Verdict::kUnknown ? "unknown" : ending_with(s, {"a"});
-  };
-  EXPECT_WITNESS(outcome("skew-clock", "clock-off", true), "may have won, because of skew-clock of n1");
-  EXPECT_WITNESS(outcome("start-partition", "cut", true), "the earlier addition");
-  EXPECT_EQ(outcome("cut-clients", "clients-cut", true), "unknown");
-  EXPECT_EQ(outcome("skew-clock", "clock-off", false), "unknown");
-  EXPECT_EQ(outcome("cut-power", "down", false), "unknown");
-}
-
-TEST(LastWriteWins, ALagThatNoReadShowsMayBeRareButNotFrequent) {
-  const auto verdict = [](int losses) {
-    Scenario s = store_of("cart", 3, {.merge = "last-write-wins"});
-    for (int number = 0; number < 8 + losses; ++number) {
-      const std::string key = std::to_string(number);
-      s.invoke(0, "add", key, addition("a", 1, "a"), through("n1")).ok(0);
-      if (number < 8) s.invoke(1, "read", key, {}, through("n2")).ok(1, cart_of({"a"}));
-      if (number >= 8) s.wait(seconds(1)).invoke(1, "add", key, addition("b", 1, "b"), through("n2")).ok(1);
-      s.final_read(9, key, "n1", cart_of({"a"}));
+TEST(LastWriteWins, AllowsTheLossOfAnAdditionOnlyIfItHasARival) {
+  for (const auto order : {Guarantees::Order::kEventual, kFresh}) {
+    const Guarantees store{.order = order, .survives_lost_disks = 1, .merge = "last-write-wins"};
+    EXPECT_WITNESS(cart_after(store, "+a +b", "b"), "the later addition");
+    EXPECT_WITNESS(cart_after(store, "+a +b", "a"), "the earlier addition");
+    EXPECT_WITNESS(cart_after(store, "?a . +b", "a"), "unanswered");
+    EXPECT_WITNESS(cart_after(store, "+a . [ +b ]", "b"), "because of a partition");
+    EXPECT_WITNESS(cart_after(store, "[ +a ] . +b", "b"), "because of a partition") << "nothing read or repaired it";
+    EXPECT_WITNESS(cart_after(store, "+a . x . +b", "b"), "because of lose-disk");
+    EXPECT_WITNESS(cart_after(store, "( ) . +a . +b", "a"), "because of skew-clock") << "a hybrid clock is still ahead";
+    for (const char* steps : {"+a . +b", "+a . !c +b", "+a . [ ] . +b", "( ) . . +a . +b"}) {
+      EXPECT_EQ(cart_after(store, steps, "a"), "lost addition") << steps;
+      EXPECT_EQ(cart_after(store, steps, "b"), "lost addition") << steps;
     }
-    return check(s.history, "cart").verdict;
-  };
-  EXPECT_EQ(verdict(3), Verdict::kUnknown);
-  EXPECT_EQ(verdict(4), Verdict::kInvalid);
+    EXPECT_EQ(cart_after(store, "[ ( +a ) ]", ""), "lost addition") << "a single write has no rival";
+  }
 }
 
-TEST(LastWriteWins, VersionsMayBeCountedUnlessReadsShowThatReplicasAreFast) {
+TEST(LastWriteWins, CountsOnlyAdditionsWithoutARivalAsExamined) {
   Scenario s = store_of("cart", 3, {.merge = "last-write-wins"});
-  EXPECT_WITNESS(ending_with(put_in(put_in(s, "a").wait(seconds(1)), "b", "n2"), {"a"}), "(assumed)");
-}
-
-TEST(LastWriteWins, OnOneNodeAnUnansweredWriteIsOverOnceAReadShowsIt) {
-  for (const bool shown : {true, false}) {
-    Scenario s = store_of("cart", 1, {.merge = "last-write-wins"});
-    s.invoke(1, "add", "k", addition("a", 1, "a")).info(1);
-    if (shown) s.read(2, "k", cart_of({"a"}));
-    EXPECT_WITNESS(ending_with(put_in(s, "b"), {"a"}), shown ? "lost addition" : "unanswered addition");
-  }
-}
-
-TEST(LastWriteWins, ANodeWhoseReadsShowItsOwnWritesIsNotBehindThem) {
-  for (const bool fresh : {true, false}) {
-    Scenario s = store_of("cart", 3, {.merge = "last-write-wins"});
-    for (const std::string item : {"a", "b", "c", "d", "e", "f", "g", "h"})
-      put_in(s.wait(milliseconds(200)), item)
-          .invoke(0, "read", "k", {}, through("n1"))
-          .ok(0, fresh ? cart_of({item}) : cart_of({}));
-    EXPECT_WITNESS(ending_with(s, {"h"}), fresh ? "lost addition" : "(assumed)");
-    EXPECT_EQ(ending_with(s, {"a"}), "lost addition");
-  }
-}
-
-TEST(LastWriteWins, AClockThatStaysWrongOrIsLongRightAgainSwapsNoWrites) {
-  const auto outcome = [](size_t nodes, bool corrected, Nanos pause) {
-    Scenario s = store_of("cart", nodes, {.order = kFresh, .merge = "last-write-wins"});
-    inject(s, "skew-clock", "clock-off", {"n1"});  // by 5 s
-    if (corrected) inject(s, "true-clock", "clock-true", {"n1"});
-    return ending_with(put_in(put_in(s.wait(pause), "a"), "b"), {"a"});
-  };
-  EXPECT_EQ(outcome(1, false, seconds(1)), "lost addition");
-  EXPECT_EQ(outcome(3, true, seconds(9)), "lost addition");
-  EXPECT_WITNESS(outcome(3, true, seconds(1)), "skew-clock");
-  EXPECT_WITNESS(outcome(3, false, seconds(9)), "skew-clock");
+  put_in(put_in(put_in(s, "a"), "b").wait(seconds(4)), "c").final_read(9, "k", "n1", cart_of({"a", "b", "c"}));
+  const Result result = check(s.history, "cart");
+  EXPECT_EQ(result.examined.count, 1);
+  EXPECT_EQ(result.left_out.at(0).count, 2);
 }
 
 TEST(LastWriteWins, AClockThatHasDriftedMayStayWrong) {
@@ -181,106 +118,37 @@ TEST(LastWriteWins, AClockThatHasDriftedMayStayWrong) {
   s.fault("drift-clock", Map{{"nodes", texts({"n1"})}, {"millionths", 200'000}});
   s.history.events.back().fields.set("effect", "clock-off");
   inject(s.wait(seconds(5)), "true-clock", "clock-true", {"n1"});
-  EXPECT_WITNESS(ending_with(put_in(put_in(s.wait(seconds(9)), "a"), "b", "n2"), {"a"}), "drift-clock");
-}
-
-TEST(LastWriteWins, AQuietReadThatShowsAnAdditionRefutesItsRivals) {
-  const auto outcome = [](size_t nodes, Nanos rest) {
-    Scenario s = store_of("cart", nodes, {.merge = "last-write-wins"});
-    s.invoke(1, "add", "k", addition("a", 1, "a"), through("n1"));
-    put_in(s, "b").ok(1).wait(rest).read(2, "k", cart_of({"a", "b"}));
-    return ending_with(s, {"b"});
-  };
-  EXPECT_EQ(outcome(1, seconds(0)), "lost addition");
-  EXPECT_EQ(outcome(3, seconds(4)), "lost addition");
-  EXPECT_WITNESS(outcome(3, seconds(1)), "the concurrent addition at event 1 may have overwritten it");
-}
-
-TEST(LastWriteWins, DoesNotExplainThatManyCartsLoseAtACrashWhatAllNodesHadShown) {
-  const auto outcome = [](int carts, int losing, size_t readers, const std::string& effect) {
-    Scenario s = store_of("cart", 3, {.merge = "last-write-wins"});
-    for (int number = 0; number < carts; ++number) {
-      const std::string key = std::to_string(number);
-      s.invoke(0, "add", key, addition("a", 1, "a"), through("n1")).ok(0);
-      for (size_t node = 0; node < readers; ++node)
-        s.invoke(1, "read", key, {}, through(s.history.test.nodes[node])).ok(1, cart_of({"a"}));
-    }
-    inject(s, effect == "down" ? "cut-power" : "pause", effect, {"n1", "n2", "n3"});
-    for (int number = 0; number < carts; ++number) {
-      const std::string key = std::to_string(number);
-      s.invoke(0, "add", key, addition("b", 1, "b"), through("n2")).ok(0);
-      s.final_read(9, key, "n1", number < losing ? cart_of({"b"}) : cart_of({"a", "b"}));
-    }
-    return check(s.history, "cart");
-  };
-  const Result forgetful = outcome(6, 5, 3, "down");
-  ASSERT_EQ(forgetful.verdict, Verdict::kInvalid);
-  EXPECT_WITNESS(forgetful.witnesses.front().explanation, "in 5 of 6 cases");
-  EXPECT_EQ(outcome(6, 3, 3, "down").verdict, Verdict::kReported) << "a few may be chance";
-  EXPECT_EQ(outcome(25, 5, 3, "down").verdict, Verdict::kReported);
-  EXPECT_EQ(outcome(6, 5, 2, "down").verdict, Verdict::kReported) << "n3 may have held another version";
-  EXPECT_EQ(outcome(6, 5, 3, "paused").verdict, Verdict::kReported);
+  let_all_answer(s);
+  EXPECT_WITNESS(ending_with(put_in(put_in(s.wait(seconds(30)), "a").wait(seconds(4)), "b", "n2"), {"a"}),
+                 "drift-clock");
 }
 
 TEST(LastWriteWins, DoesNotExemptAStaleReadOfAStoreThatPromisesFreshOnes) {
   Scenario s = store_of("cart", 3, {.order = kFresh, .merge = "last-write-wins"});
-  put_in(s, "a").read(1, "k", cart_of({}));
+  put_in(put_in(s, "a").read(1, "k", cart_of({})), "b");
   EXPECT_EQ(outcome_of(s, "quorum-reads"), "stale read");
 }
 
-TEST(Union, BringsAnItemBackOnlyFromACopyThatTheRemovalHadNotReached) {
-  const auto outcome = [](size_t nodes, Guarantees guarantees, const std::string& beside = "") {
-    guarantees.merge = "union";
-    Scenario s = store_of("cart", nodes, guarantees);
-    put_in(s, "a");
-    if (beside == "partition") inject(s, "start-partition", "cut");
-    if (beside == "write") s.invoke(1, "add", "k", addition("b", 1, "b"));
-    if (beside == "read") s.invoke(1, "read", "k");
-    take_out(s, "a");
-    if (beside == "read") s.ok(1, cart_of({"a"}));
-    beside == "write" ? s.ok(1) : put_in(s, "b");
-    return ending_with(s, {"a", "b"});
-  };
-  EXPECT_EQ(outcome(1, {}), "returned item");
-  EXPECT_EQ(outcome(1, {}, "partition"), "returned item");
-  EXPECT_EQ(outcome(3, {.order = kFresh}), "returned item");
-  EXPECT_WITNESS(outcome(1, {}, "read"), "may have written the old version back");
-  EXPECT_WITNESS(outcome(1, {}, "write"), "concurrent addition");
-  EXPECT_WITNESS(outcome(3, {.order = kFresh}, "partition"), "because of a partition");
-  EXPECT_WITNESS(outcome(3, {.order = kFresh, .copies = 3}), "(assumed)");
-  EXPECT_WITNESS(outcome(3, {}), "(assumed)");
-}
-
-TEST(Union, BringsNothingBackThatAQuietReadLacks) {
-  const auto outcome = [](Nanos rest, bool shown_meanwhile) {
-    Scenario s = store_of("cart", 3, {.merge = "union"});
-    take_out(put_in(s, "a"), "a").wait(rest / 2);
-    if (shown_meanwhile) s.read(2, "k", cart_of({"a"}));
-    return ending_with(s.wait(rest / 2).read(2, "k", cart_of({})), {"a"});
-  };
-  EXPECT_EQ(outcome(seconds(4), false), "returned item");
-  EXPECT_WITNESS(outcome(seconds(2), false), "(assumed)");
-  EXPECT_WITNESS(outcome(seconds(4), true), "(assumed)") << "that read may have written the item back";
-}
-
-TEST(Union, HasNoOtherCopyInAFreshStoreWithOneReplica) {
-  for (const int copies : {1, 2}) {
-    Scenario s = store_of("cart", 3, {.order = kFresh, .merge = "union", .copies = copies});
-    inject(put_in(s, "a"), "start-partition", "cut");
-    EXPECT_WITNESS(ending_with(take_out(s, "a"), {"a"}), copies == 1 ? "returned item" : "because of a partition");
+TEST(Merges, BringAnItemBackOnlyIfItsRemovalWasNotQuietOrAStandInMayHaveIt) {
+  for (const std::string merge : {"union", "last-write-wins"}) {
+    const Guarantees store{.merge = merge}, with_stand_ins{.merge = merge, .copies = 2};
+    EXPECT_WITNESS(cart_after(store, "+a -a", "a"), "the earlier addition");
+    EXPECT_WITNESS(cart_after(store, "+a . -a +b", "ab"), "the later addition");
+    EXPECT_WITNESS(cart_after(store, "+a . -a r", "a"), "written the old version back");
+    EXPECT_WITNESS(cart_after(store, "+a . -a [ ]", "a"), "because of a partition");
+    EXPECT_WITNESS(cart_after(with_stand_ins, "+a . [ ] . -a", "a"), "because of a partition");
+    EXPECT_EQ(cart_after(store, "+a . [ ] . -a", "a"), "returned item");
+    EXPECT_EQ(cart_after(with_stand_ins, "[ ] . +a . -a . r +b", "ab"), "returned item");
   }
 }
 
-TEST(Union, AFaultThatIsLongOverBringsNothingBack) {
-  for (const auto& [fault, effect, end, undone] :
-       {std::tuple("start-partition", "cut", "stop-partition", "whole"),
-        std::tuple("slow-links", "slow", "fast-links", "fast"), std::tuple("begin", "", "end", ""),
-        std::tuple("skew-clock", "clock-off", "true-clock", "clock-true")}) {
-    Scenario s = store_of("cart", 3, {.order = kFresh, .merge = "union"});
-    inject(s, fault, effect, {"n2"});
-    inject(s, end, undone, {"n2"});
-    EXPECT_EQ(ending_with(take_out(put_in(s, "a").wait(seconds(9)), "a"), {"a"}), "returned item") << fault;
-  }
+TEST(Merges, AHistoryWithoutAQuietRoundStaysValidAndSaysWhatItLacks) {
+  Scenario s = store_of("cart", 3, {.merge = "union"});
+  take_out(put_in(put_in(s, "a"), "b").wait(seconds(4)), "a").wait(seconds(4));
+  for (const std::string& node : s.history.test.nodes) s.final_read(9, "k", node, cart_of({"a", "b"}));
+  const Judgement judgement = judge(s.history);
+  EXPECT_EQ(judgement.verdict, Verdict::kValid);
+  EXPECT_EQ(result_of(judgement, "quiet-writes").left_out.size(), 1);
 }
 
 struct StaleRead {
@@ -308,7 +176,8 @@ TEST(StaleReads, NeedAReplicaThatCanStillBeBehind) {
         s.wait(ago);
       };
     };
-    EXPECT_EQ(outcome(1, [](Scenario&) {}), "stale read");
+    EXPECT_WITNESS(outcome(1, [](Scenario&) {}), "(assumed)") << "a cache is a copy";
+    EXPECT_EQ(outcome(1, [](Scenario& s) { s.wait(seconds(4)); }), "stale read");
     EXPECT_WITNESS(outcome(3, [](Scenario& s) { s.wait(seconds(2)); }), "(assumed)");
     EXPECT_EQ(outcome(3, [](Scenario& s) { s.wait(seconds(4)); }), "stale read");
     EXPECT_WITNESS(outcome(3, restarted(seconds(2), true)), "because of kill of n2");
@@ -399,22 +268,14 @@ TEST(LostData, HidesAMemberFromALaterRemovalOnlyOnAnotherNode) {
   }
 }
 
-TEST(Removals, MayMissWhatTheirNodeAcknowledgedOnlyAfterAFaultOfThatNode) {
-  const auto outcome = [](const std::string& fault, const std::string& node, Nanos rest) {
+TEST(Removals, MayMissAnAdditionUntilItHasSettled) {
+  for (const seconds rest : {seconds(1), seconds(4)}) {
     Scenario s = store_of("set", 3, {});
     const Value a = Map{{"member", "a"}}, b = Map{{"member", "b"}};
     for (const std::string name : {"a", "b"})
       s.invoke(0, "add", "k", Map{{"member", name}, {"tag", name}}, through("n1")).ok(0);
-    inject(s, fault, fault == "kill" ? "down" : "", {node});
-    inject(s, fault == "kill" ? "restart" : "end", fault == "kill" ? "up" : "", {node});
-    let_all_answer(s);
-    s.wait(rest).invoke(0, "remove", "k", a, through("n1")).ok(0);
-    return finding_of(s.final_read(9, "k", "n1", List{a, b}), "set");
-  };
-  for (const std::string fault : {"kill", "begin"}) {
-    EXPECT_EQ(outcome(fault, "n1", seconds(1)), "valid") << "n1 passed the removal on, or was wiped";
-    EXPECT_EQ(outcome(fault, "n2", seconds(1)), "lost removal");
-    EXPECT_EQ(outcome(fault, "n1", seconds(9)), "lost removal");
+    s.wait(rest).invoke(0, "remove", "k", a, through("n1")).ok(0).final_read(9, "k", "n1", List{a, b});
+    EXPECT_EQ(finding_of(s, "set"), rest == seconds(1) ? "valid" : "lost removal");
   }
 }
 

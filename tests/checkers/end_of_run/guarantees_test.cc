@@ -50,7 +50,7 @@ TEST(Guarantees, WrongClocksExcuseOnlyWhereDeclaredAndOnlyByHowWrongTheyWere) {
     Scenario s = foreign_run("register");
     s.history.test.guarantees = guarantees;
     strike(s, "clock-off", {"n1"}, skew);
-    s.invoke(0, "write", "k", "a").ok(0).invoke(0, "write", "k", "b").ok(0);
+    s.invoke(0, "write", "k", "a").ok(0).wait(Guarantees::kNtpError).invoke(0, "write", "k", "b").ok(0);
     strike(s, "clock-off", {"n1"}, 1000);
     return finding_of(s.final_read(9, "k", "n1", texts({"a"})), "durability");
   };
@@ -62,55 +62,12 @@ TEST(Guarantees, WrongClocksExcuseOnlyWhereDeclaredAndOnlyByHowWrongTheyWere) {
 
 TEST(Guarantees, AWrongClockDoesNotExcuseAWriteThatWasLostBeforeIt) {
   Scenario s = declaring("register", {.last_write_wins = true});
-  s.invoke(0, "write", "k", "a").ok(0).invoke(0, "write", "k", "b").ok(0);
+  s.invoke(0, "write", "k", "a").ok(0).wait(Guarantees::kNtpError).invoke(0, "write", "k", "b").ok(0);
   strike(s, "clock-off", {"n1"}, -50);
   s.invoke(0, "write", "k", "c").ok(0);
   Scenario right = s;
   EXPECT_EQ(finding_of(right.final_read(9, "k", "n1", texts({"b"})), "durability"), "valid");
   EXPECT_EQ(finding_of(s.final_read(9, "k", "n1", texts({"a"})), "durability"), "lost write");
-}
-
-TEST(Guarantees, LogicalClocksMayPreferOnlyAWriteThatTheLaterOneHadNotSeen) {
-  using std::chrono::seconds;
-  const auto finding = [](bool logical, const char* second_node, seconds gap) {
-    Scenario s = declaring("register", {.last_write_wins = true, .logical_clocks = logical});
-    s.history.test.convergence_limit = seconds(5);
-    s.invoke(0, "write", "k", "a", through("n1")).ok(0).wait(gap);
-    s.invoke(0, "write", "k", "b", through(second_node)).ok(0);
-    return finding_of(s.final_read(9, "k", "n1", texts({"a"})), "durability");
-  };
-  EXPECT_EQ(finding(true, "n2", seconds(1)), "valid");
-  EXPECT_EQ(finding(false, "n2", seconds(1)), "lost write");
-  EXPECT_EQ(finding(true, "n1", seconds(1)), "lost write") << "a node has seen its own write";
-  EXPECT_EQ(finding(true, "n2", seconds(10)), "lost write") << "the first write had its time to settle";
-}
-
-TEST(Guarantees, AReadThroughTheWritingNodeRefutesThatItHadNotSeenTheRival) {
-  // `steps`: a digit writes a through that node, r and R read it through n2 and n3, k kills n2, and s starts it. Then
-  // b is written through n2, and loses.
-  const auto finding = [](std::string_view steps, std::optional<int> replicas = {}) {
-    Scenario s = declaring("register", {.last_write_wins = true, .logical_clocks = true});
-    s.history.test.guarantees->copies = replicas;
-    for (const char step : steps) {
-      if (step == 'k') strike(s, "down", {"n2"});
-      if (step == 's')
-        s.fault("restart", Map{{"nodes", texts({"n2"})}}, true).history.events.back().fields.set("effect", "up");
-      if (step == 'r' || step == 'R')
-        s.invoke(1, "read", "k", {}, through(step == 'r' ? "n2" : "n3")).ok(1, texts({"a"}));
-      if (step == '1' || step == '2') s.invoke(0, "write", "k", "a", through(std::string("n") + step)).ok(0);
-    }
-    s.invoke(0, "write", "k", "b", through("n2")).ok(0);
-    return finding_of(s.final_read(9, "k", "n1", texts({"a"})), "durability");
-  };
-  EXPECT_EQ(finding("1r"), "lost write");
-  EXPECT_EQ(finding("1ksr"), "lost write");
-  EXPECT_EQ(finding("1R"), "valid");
-  EXPECT_EQ(finding("1r", 3), "valid") << "another replica may have answered the read";
-  EXPECT_EQ(finding("1rks"), "valid") << "the node may have had the value only in memory";
-  EXPECT_EQ(finding("1krs"), "valid") << "the client has turned to another node";
-  EXPECT_EQ(finding("1kr"), "valid") << "the client may have turned to two other nodes";
-  EXPECT_EQ(finding("ks2"), "valid") << "the node may have passed the write on while it caught up";
-  EXPECT_EQ(finding("ks1r"), "valid") << "the node may have passed the read on while it caught up";
 }
 
 const Guarantees kLogicalClocks{.last_write_wins = true, .logical_clocks = true};
@@ -119,7 +76,7 @@ const Guarantees kLogicalClocks{.last_write_wins = true, .logical_clocks = true}
 //   a, ?  write a through n1, with and without an answer     r, b  read a and write b, through the last node
 //   x     n1 loses its disk and restarts                     c     n1's clock goes back by a minute
 //   p     a partition begins                                 .     ten seconds pass
-//   B     read b through the last node
+//   ,     a second passes
 std::string when_a_wins(std::string_view steps, size_t nodes, const Guarantees& guarantees,
                         const std::string& checker = "durability") {
   Scenario s = declaring("register", guarantees);
@@ -132,50 +89,49 @@ std::string when_a_wins(std::string_view steps, size_t nodes, const Guarantees& 
     if (step == 'r') s.invoke(1, "read", "k", {}, through(node)).ok(1, texts({"a"}));
     if (step == 'b') s.invoke(1, "write", "k", "b", through(node)).ok(1);
     if (step == 'c') strike(s, "clock-off", {"n1"}, -60'000);
-    if (step == 'B') s.invoke(1, "read", "k", {}, through(node)).ok(1, texts({"b"}));
     if (step == 'p') strike(s, "cut", {});
     if (step == 'x') {
       strike(s, "disk-lost", {"n1"});
       s.fault("restart", Map{{"nodes", texts({"n1"})}}, true).history.events.back().fields.set("effect", "up");
     }
-    s.wait(std::chrono::milliseconds(step == '.' ? 10'000 : 10));
+    s.wait(std::chrono::milliseconds(step == '.' ? 10'000 : step == ',' ? 1'000 : 10));
   }
   return finding_of(s.final_read(9, "k", node, texts({"a"})), checker);
 }
 
-TEST(Guarantees, AnUnansweredWriteThatWasReadCannotTakeEffectAgain) {
+TEST(Guarantees, AnOlderWriteMayWinWithinTheErrorOfTheClocks) {
+  const Guarantees ntp{.last_write_wins = true};
+  const Guarantees whole_seconds{.last_write_wins = true, .clock_error = std::chrono::milliseconds(1'100)};
+  EXPECT_EQ(when_a_wins("ab", 3, ntp), "valid");
+  EXPECT_EQ(when_a_wins("ab", 1, ntp), "lost write") << "one node has one clock";
+  EXPECT_EQ(when_a_wins("a,b", 3, ntp), "lost write");
+  EXPECT_EQ(when_a_wins("a,b", 1, whole_seconds), "valid");
+  EXPECT_EQ(when_a_wins("a,,b", 3, whole_seconds), "lost write");
+  EXPECT_EQ(when_a_wins("a.cb", 3, ntp), "valid");
+}
+
+TEST(Guarantees, LogicalClocksMayPreferOnlyAWriteThatTheLaterOneNeedNotHaveSeen) {
+  EXPECT_EQ(when_a_wins("a,b", 3, kLogicalClocks), "valid");
+  EXPECT_EQ(when_a_wins("a.b", 3, kLogicalClocks), "lost write");
+  EXPECT_EQ(when_a_wins("pa.b", 3, kLogicalClocks), "valid");
+  EXPECT_EQ(when_a_wins("a.b", 3, {.last_write_wins = true, .copies = 2, .logical_clocks = true}), "valid");
+  EXPECT_EQ(when_a_wins("a.b", 3, {.last_write_wins = true, .copies = 3, .logical_clocks = true}), "lost write");
+}
+
+TEST(Guarantees, AnUnansweredWriteThatASingleNodeHasShownCannotTakeEffectAgain) {
   const Guarantees fresh{.order = Guarantees::Order::kReadAfterWrite};
-  EXPECT_EQ(when_a_wins("?rb", 1, {}), "lost write");
-  EXPECT_EQ(when_a_wins("?rb", 3, kLogicalClocks), "lost write");
-  EXPECT_EQ(when_a_wins("?rb", 3, {.last_write_wins = true}), "lost write");
   EXPECT_EQ(when_a_wins("?rbr", 1, fresh, "quorum-reads"), "stale read");
   EXPECT_EQ(when_a_wins("?br", 1, fresh, "quorum-reads"), "valid") << "it took effect late";
   EXPECT_EQ(when_a_wins("?br", 1, {}), "valid") << "it took effect late";
-  EXPECT_EQ(when_a_wins("?.......rcb", 1, {.last_write_wins = true}), "valid") << "it got its timestamp late";
-  EXPECT_EQ(when_a_wins("?rb", 3, fresh), "valid") << "only the read's quorum had it";
   EXPECT_EQ(when_a_wins("?rbr", 3, fresh, "quorum-reads"), "valid") << "only the reads' quorums had it";
   EXPECT_EQ(when_a_wins("?rb", 3, {}), "valid") << "it reached another replica late";
-  EXPECT_EQ(when_a_wins("?prb", 3, kLogicalClocks), "valid")
-      << "it took effect in the fault, and the read was passed on";
 }
 
-TEST(Guarantees, AValueThatSurvivedALossOfDataCannotWinAgainstLaterWrites) {
-  const Guarantees fragile{.survives_lost_disks = 0};
-  const Guarantees counting{.survives_lost_disks = 0, .last_write_wins = true, .logical_clocks = true};
+TEST(Guarantees, AValueThatSurvivedALossOfDataCanWinOnlyFromAnotherNode) {
+  const Guarantees fragile{.order = Guarantees::Order::kReadAfterWrite, .survives_lost_disks = 0};
   EXPECT_EQ(when_a_wins("axb", 1, fragile), "lost write");
   EXPECT_EQ(when_a_wins("axbr", 1, fragile, "quorum-reads"), "stale read");
-  EXPECT_EQ(when_a_wins("axrb", 3, counting), "lost write");
-  EXPECT_EQ(when_a_wins("axb", 3, counting), "valid") << "only n2 still had it";
-  EXPECT_EQ(when_a_wins("axrb", 3, fragile), "valid") << "the read was passed on to n2";
-}
-
-TEST(Guarantees, AWrongClockDoesNotLetALogicalClockFallBehindWhatItHasSeen) {
-  EXPECT_EQ(when_a_wins("carb", 3, kLogicalClocks), "lost write");
-  EXPECT_EQ(when_a_wins("acb", 1, kLogicalClocks), "lost write");
-  EXPECT_EQ(when_a_wins("cab", 3, kLogicalClocks), "valid") << "a hybrid clock had not seen it";
-  EXPECT_EQ(when_a_wins("arcb", 3, kLogicalClocks), "valid") << "a lease ended, and the write took another way";
-  EXPECT_EQ(when_a_wins("cparb", 3, kLogicalClocks), "valid") << "the read was passed on";
-  EXPECT_EQ(when_a_wins("carb", 3, {.last_write_wins = true}), "valid");
+  EXPECT_EQ(when_a_wins("axb", 3, fragile), "valid") << "only n2 still had it";
 }
 
 TEST(Guarantees, AStaleReadNeedsACauseForEveryWriteThatItMisses) {
@@ -192,39 +148,17 @@ TEST(Guarantees, AStaleReadNeedsACauseForEveryWriteThatItMisses) {
   EXPECT_NE(finding(seconds(5), seconds(1)), "stale read") << "b has lost, and c is on its way";
 }
 
-TEST(Guarantees, TheLoserOfASettledConflictCannotComeBack) {
-  EXPECT_EQ(when_a_wins("ab.B", 3, kLogicalClocks), "lost write");
-  EXPECT_EQ(when_a_wins("ab.Br", 3, kLogicalClocks, "quorum-reads"), "stale read");
-  EXPECT_EQ(when_a_wins("acbB", 1, {.last_write_wins = true}), "lost write");
-  EXPECT_EQ(when_a_wins("abB.", 3, kLogicalClocks), "valid") << "a was on its way";
-  EXPECT_EQ(when_a_wins("pab.B", 3, kLogicalClocks), "valid") << "a was beyond the partition";
-  EXPECT_EQ(when_a_wins("?b.B", 3, kLogicalClocks), "valid") << "a took effect late";
-}
-
 TEST(Guarantees, WrongClocksExcuseOnlyTheStaleReadsThatTheyCanCause) {
   const auto finding = [](int skew, const std::vector<std::string>& shown) {
     Scenario s("register", "strict");
     s.history.test.guarantees = {.order = Guarantees::Order::kReadAfterWrite, .last_write_wins = true};
     strike(s, "clock-off", {"n1"}, skew);
-    s.invoke(0, "write", "k", "a").ok(0).wait(std::chrono::milliseconds(20)).invoke(0, "write", "k", "b").ok(0);
+    s.invoke(0, "write", "k", "a").ok(0).wait(std::chrono::milliseconds(120)).invoke(0, "write", "k", "b").ok(0);
     return finding_of(s.read(1, "k", texts(shown)), "quorum-reads");
   };
   EXPECT_EQ(finding(-50, {"a"}), "valid");
   EXPECT_EQ(finding(5, {"a"}), "stale read");
   EXPECT_EQ(finding(-50, {}), "stale read");
-}
-
-TEST(Guarantees, ARemovalNeedNotAskTheReplicaThatTookTheAddition) {
-  const auto finding = [](std::optional<int> copies, bool loses_disk = false) {
-    Scenario s = declaring("set", {.survives_lost_disks = 1, .copies = copies});
-    s.invoke(0, "add", "k", set_entry("a"), through("n1")).ok(0).invoke(0, "add", "k", set_entry("b")).ok(0);
-    if (loses_disk) strike(s, "disk-lost", {"n1"});
-    s.invoke(0, "remove", "k", Map{{"member", "a"}}, through("n1")).ok(0);
-    return finding_of(s.final_read(9, "k", "n1", set_showing({"a", "b"})), "set");
-  };
-  EXPECT_EQ(finding(2), "valid");
-  EXPECT_EQ(finding(std::nullopt, true), "valid");
-  EXPECT_EQ(finding(std::nullopt), "lost removal");
 }
 
 TEST(Guarantees, ConvergenceNeedsAKeyThatNoLostDiskExcuses) {
