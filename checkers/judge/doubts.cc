@@ -55,7 +55,7 @@ std::optional<Doubt> failures_in_fields(const CheckerInput& input) {
         if (!doubt)
           doubt = Doubt{input.history, "the field \"" + name + "\" may mean that operations failed",
                         "record operations that failed as fail or info"};
-        doubt->lenient.events[static_cast<size_t>(operation.completion - input.history.events.data())].type =
+        doubt->lenient->events[static_cast<size_t>(operation.completion - input.history.events.data())].type =
             EventType::kInfo;
       }
     }
@@ -66,6 +66,11 @@ std::optional<Doubt> failures_in_fields(const CheckerInput& input) {
 }  // namespace
 
 std::optional<Doubt> doubt_about(const CheckerInput& input) {
+  if (input.history.phase_time(kFailedMove)) {
+    return Doubt{std::nullopt, "the harness made a node's rename or link fail",
+                 "keep the files that the store renames or links inside {data}; or set may_change = [\"/\"] in the "
+                 "target file, and run without --sim and disk faults"};
+  }
   return input.history.test.workload.empty() ? failures_in_fields(input) : fault_in_force(input);
 }
 

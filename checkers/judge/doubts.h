@@ -9,8 +9,12 @@
 
 namespace checkers {
 
+// The name of the phase that marks a run in which the harness made a node's rename or link fail. That can explain any
+// violation: the node may crash, lose the write, or fall back on a copy that is neither atomic nor synced.
+inline constexpr std::string_view kFailedMove = "failed-move";
+
 struct Doubt {
-  History lenient;  // the second reading; its events keep their indices
+  std::optional<History> lenient;  // the second reading, whose events keep their indices; none: nothing is certain
   std::string why;
   std::string advice;
   std::string_view spares = {};  // a checker whose findings the cause of the doubt cannot explain

@@ -377,6 +377,7 @@ int check_target(const std::string& file, TypedFlags typed, const std::filesyste
   }
   const Scratch scratch("target");
   Session::Options options{.nodes = scratch.path()};
+  options.run_folder = [&store] { return create_other_directory(store, "target-check").value_or(""); };
   options.watcher.note = [](const std::string& text) { complain(0, text); };
   const auto session = Session::create(workloads->front(), **system, std::move(options));
   if (!session) return complain(session.error().exit_code, session.error().message);
@@ -384,16 +385,19 @@ int check_target(const std::string& file, TypedFlags typed, const std::filesyste
   const int nodes = first.nodes;
   TargetCheck check(**system, std::move(*workloads), **session);
   Tried tried = check.start();
+  const bool started = tried.has_value();
   if (tried && !Signals::interrupted()) {
     terminal.print_line(fmt::format("  {} nodes started", nodes));
     tried = check.try_workloads(terminal);
   }
   if (tried && !Signals::interrupted()) tried = check.try_leader(terminal);
   if (const auto why = (*session)->testbed().refusal(); !why.empty()) tried = trouble(kBadArguments, std::string(why));
-  if (const auto paths = (*session)->testbed().protected_paths(); !paths.empty())
-    terminal.print_line("  " + wrap(protection_note(paths), 2, terminal.width()));
-  (*session)->testbed().guard().keep_new_files();  // so that the next two runs begin with the same files
+  if (const std::string move = (*session)->failed_moves().note(); !tried && started && !move.empty())
+    tried = trouble(kBadArguments, tried.error().message + "\n" + move);
+  if (const std::string note = protection_note((*session)->testbed()); !note.empty())
+    terminal.print_line("  " + wrap(note, 2, terminal.width()));
   const bool has_trace = (*session)->testbed().trace_hash().has_value();  // which a second run must repeat
+  if (has_trace) (*session)->testbed().guard().close();  // so that the next two runs begin with the same files
   if (tried && has_trace && !Signals::interrupted()) tried = try_to_repeat(**system, first, terminal);
   if (Signals::interrupted()) return complain(kHarnessFailed, "interrupted");
   if (!(*session)->lost().empty()) tried = trouble(kHarnessFailed, (*session)->lost().front());

@@ -14,6 +14,7 @@
 #include "harness/session/plan.h"
 #include "harness/session/protection.h"
 #include "harness/session/session.h"
+#include "harness/session/store.h"
 #include "harness/settings/worlds.h"
 
 namespace harness {
@@ -41,8 +42,10 @@ Session::Status keep_up(RunSettings settings, const System& system, bool with_lo
   settings.cluster.spares = std::clamp(kMaxNodes - settings.nodes, 0, system.traits().spare_hosts);
 
   const Scratch scratch("up");
-  const auto made = Session::create(settings, system,
-                                    {.nodes = scratch.path(), .title = "A cluster to play with", .playground = true});
+  const auto run_folder = [&settings] { return create_other_directory(settings.store, "up").value_or(""); };
+  const auto made = Session::create(
+      settings, system,
+      {.nodes = scratch.path(), .title = "A cluster to play with", .playground = true, .run_folder = run_folder});
   if (!made) return tl::unexpected(made.error());
   Session& session = **made;
   if (const std::string warning = unprotected_warning(session.testbed().guard()); !warning.empty())

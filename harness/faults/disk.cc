@@ -2,12 +2,14 @@
 
 #include <fuse_lowlevel.h>
 #include <signal.h>
+#include <sys/socket.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <fstream>
 #include <utility>
 
+#include "harness/base/moves.h"
 #include "harness/faults/mount.h"
 
 namespace harness::faults {
@@ -44,7 +46,12 @@ tl::expected<void, std::string> Disk::attach(Fd device) {
   return {};
 }
 
-void Disk::attach_sync_calls(Fd listener) { listeners_.push_back(std::move(listener)); }
+void Disk::attach_sync_calls(Fd listener) {
+  auto ends = open_socket_pair(SOCK_SEQPACKET);
+  if (!ends) return;
+  watch_moves(std::move(listener), folder_, std::move(ends->theirs));
+  listeners_.push_back(std::move(ends->ours));
+}
 
 void Disk::detach(const Mount& mount) {
   held_.remove_if([&mount](const HeldSync& sync) {

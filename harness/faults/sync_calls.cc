@@ -12,7 +12,8 @@
 #include <unistd.h>
 
 #include <utility>
-#include "harness/base/call_filter.h"
+
+#include "harness/base/moves.h"
 
 namespace harness::faults {
 namespace {
@@ -32,23 +33,21 @@ pid_t start_flusher(const std::string& mounted_folder) {
 }  // namespace
 
 tl::expected<Fd, std::string> intercept_sync_calls() {
-  const auto filter = compile_filter({{SYS_sync, SCMP_ACT_NOTIFY}, {SYS_syncfs, SCMP_ACT_NOTIFY}}, SCMP_ACT_ALLOW);
+  const auto filter = compile_move_filter({{SYS_sync, SCMP_ACT_NOTIFY}, {SYS_syncfs, SCMP_ACT_NOTIFY}});
   if (!filter) return tl::unexpected(filter.error());
-  // Since Linux 5.19 a call that the server has taken can wait through signals, as a real sync does.
-  constexpr unsigned long kWaitThroughSignals = 1 << 5;
-  for (const unsigned long flag : {kWaitThroughSignals, 0UL}) {
-    if (Fd listener{install_filter(*filter, SECCOMP_FILTER_FLAG_NEW_LISTENER | flag)}) return listener;
-  }
+  if (Fd listener = install_listener(*filter)) return listener;
   return errno_error("installing a seccomp filter");
 }
 
-std::unique_ptr<SyncCall> SyncCall::receive(Fd& listener, const std::string& folder) {
-  pollfd state = {.fd = listener.get(), .events = POLLIN, .revents = 0};
-  poll(&state, 1, 0);
-  if ((state.revents & POLLHUP) != 0) listener.close();
+std::unique_ptr<SyncCall> SyncCall::receive(Fd& socket, const std::string& folder) {
+  pollfd state = {.fd = socket.get(), .events = POLLIN, .revents = 0};
+  if (poll(&state, 1, 0) <= 0) return nullptr;
   seccomp_notif call = {};
-  if (state.revents != POLLIN || ioctl(listener.get(), SECCOMP_IOCTL_NOTIF_RECV, &call) != 0) return nullptr;
-  return std::make_unique<SyncCall>(Fd(fcntl(listener.get(), F_DUPFD_CLOEXEC, 0)), call, folder);
+  Parcel parcel = receive_parcel(socket.get(), sizeof call);
+  if (parcel.text.copy(reinterpret_cast<char*>(&call), sizeof call) == sizeof call)
+    return std::make_unique<SyncCall>(std::move(parcel.descriptors[0]), call, folder);
+  socket.close();
+  return nullptr;
 }
 
 SyncCall::SyncCall(Fd listener, const seccomp_notif& call, const std::string& folder)

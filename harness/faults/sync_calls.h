@@ -15,7 +15,7 @@
 namespace harness::faults {
 
 // Installs the filter for this process and its descendants, and returns the descriptor at which their calls arrive.
-// Needs the same privilege as a mount.
+// Their moves arrive there too (harness/base/moves.h). Needs the same privilege as a mount.
 tl::expected<Fd, std::string> intercept_sync_calls();
 
 // One call, whose thread waits for reply().
@@ -24,8 +24,8 @@ tl::expected<Fd, std::string> intercept_sync_calls();
 // to the mount; the server itself cannot wait for that, because it has to serve those writes.
 class SyncCall {
  public:
-  // Takes a call from `listener`, or returns null if none waits. Closes `listener` when its processes are gone.
-  static std::unique_ptr<SyncCall> receive(Fd& listener, const std::string& folder);
+  // Takes a call that watch_moves() has sent, or returns null if none waits. Closes `socket` when no more can come.
+  static std::unique_ptr<SyncCall> receive(Fd& socket, const std::string& folder);
   SyncCall(Fd listener, const seccomp_notif& call, const std::string& folder);
   ~SyncCall();  // unless is_flushed(), the node's mount must be closed first
 

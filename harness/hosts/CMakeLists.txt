@@ -25,7 +25,8 @@ add_library(harness_hosts STATIC
   local/namespace_host.cc
   local/star.cc
   nftables.cc
-  real_hosts.cc)
+  real_hosts.cc
+  guard/mounts.cc)
 target_link_libraries(harness_hosts PUBLIC harness_base nemesis fmt::fmt Threads::Threads)
 optimise_lightly(harness_hosts)
 add_subdirectory(ssh)

@@ -197,10 +197,25 @@ Handled on_remove(Kernel& kernel, const Call& call) {
   return call.answer(-kernel.disk->unsynced().remove(entry, of_folder));
 }
 
+void announce_move(const Kernel& kernel, const Call& call) {
+  seccomp_notif move = {};
+  move.pid = static_cast<uint32_t>(call.tracee.id());
+  move.data.nr = static_cast<int>(call.tracee.call());
+  for (int i = 0; i < std::ssize(move.data.args); ++i) move.data.args[i] = call.tracee.argument(i);
+  kernel.note_move(move);
+}
+
+template <int kFolder, int kPath>
+Handled on_link(Kernel& kernel, const Call& call) {
+  announce_move(kernel, call);
+  return on_create<kFolder, kPath>(kernel, call);
+}
+
 template <int kOldFolder, int kOld, int kNewFolder, int kNew, int kFlags>
 Handled on_rename(Kernel& kernel, const Call& call) {
   const Entry from(*kernel.disk, call, kOldFolder, kOld), to(*kernel.disk, call, kNewFolder, kNew);
   const auto flags = static_cast<unsigned>(argument_or(call, kFlags, 0));
+  if (!from.folder || !to.folder) announce_move(kernel, call);
   if (!from.exists() || !to.folder || from.status.st_ino == to.status.st_ino) return {};
   if ((from.must_be_folder || to.must_be_folder) && !from.is_folder()) return {};
   for (const Entry* entry : {&from, &to}) touch(*kernel.disk, call, entry->folder->inode);
@@ -272,8 +287,8 @@ constexpr KernelHandler kFileHandlers[] = {
     {SYS_mkdirat, on_create<0, 1>},
     {SYS_mknod, on_create<kNone, 0>},
     {SYS_mknodat, on_create<0, 1>},
-    {SYS_link, on_create<kNone, 1>},
-    {SYS_linkat, on_create<2, 3>},
+    {SYS_link, on_link<kNone, 1>},
+    {SYS_linkat, on_link<2, 3>},
     {SYS_symlink, on_create<kNone, 1>},
     {SYS_symlinkat, on_create<1, 2>},
     {SYS_unlink, on_remove<kNone, 0, kNone>},

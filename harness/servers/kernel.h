@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/base/moves.h"
 #include "harness/hosts/hosts.h"
 #include "harness/servers/disk.h"
 #include "harness/servers/tcp.h"
@@ -55,6 +56,7 @@ struct Kernel : vtime::Extension {
   std::function<bool(const std::string&)> withhold = [](const std::string&) { return false; };
   // Notes that a node tried to remove the folder above its {data}, or something on another node's disk.
   std::function<void(const std::string&)> note_removal = [](const std::string&) {};
+  std::function<void(const seccomp_notif&)> note_move = [](const seccomp_notif&) {};  // before a rename or a link
   const Hosts::CallWatcher* watcher = nullptr;  // only a node has one, and it may be empty
   bool is_at_crash_point = false;
 

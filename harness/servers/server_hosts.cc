@@ -57,6 +57,9 @@ std::unique_ptr<servers::Program> ServerHosts::make_program(const std::string& n
     kernel.host = machine.ip - Network::kFirstNode;
     kernel.withhold = std::bind_front(&ServerHosts::note_withheld, this, name);
     kernel.note_removal = std::bind_front(&ServerHosts::note_removal, this);
+    kernel.note_move = [this, &host = hosts_[*kernel.host]](const seccomp_notif& call) {
+      examine_move(call, host.directory.parent_path(), setup_.logs / (host.name + kRefusedMoves));
+    };
     if (name == hosts_[*kernel.host].name) kernel.watcher = &call_watcher_;
   }
   return std::make_unique<servers::Program>(std::move(kernel), machine.clock, programs_);

@@ -5,8 +5,10 @@
 
 #include <algorithm>
 
+#include "harness/base/moves.h"
 #include "harness/base/printable.h"
 #include "harness/servers/sandbox.h"
+#include "harness/session/store.h"
 
 namespace harness {
 namespace {
@@ -22,6 +24,10 @@ std::string protected_clause(const std::vector<ProtectedPath>& paths, bool remov
   const std::string more = names.size() > kMaxShown ? fmt::format(" and {} more", names.size() - kMaxShown) : "";
   names.resize(std::min(names.size(), kMaxShown));
   return fmt::format("{} {}{}", removed ? "remove" : "change", fmt::join(names, ", "), more);
+}
+
+std::filesystem::path beside_log(const Host& host, const char* extension) {
+  return host.log.parent_path() / (host.name + extension);
 }
 
 }  // namespace
@@ -46,20 +52,75 @@ std::string unprotected_warning(const System& system) {
   return sandbox ? unprotected_warning(sandbox->guard()) : unprotected_warning(FileGuard::unavailable(sandbox.error()));
 }
 
-std::string protection_note(const std::vector<ProtectedPath>& paths) {
+std::string protection_note(const std::vector<ProtectedPath>& paths, const std::filesystem::path& saved) {
   if (paths.empty()) return "";
   const std::string removed = protected_clause(paths, true), changed = protected_clause(paths, false);
   return fmt::format(
       "The store tried to {}{}{}, outside {{data}}. The harness intercepted that, so the machine's files are "
-      "unchanged. If it is intended, list the paths under may_change in the target file.",
-      removed, removed.empty() || changed.empty() ? "" : ", and to ", changed);
+      "unchanged, and new files were not copied to it. {} If the changes are intended, list the paths under may_change "
+      "in the target file.",
+      removed, removed.empty() || changed.empty() ? "" : ", and to ", changed,
+      saved.empty() ? "A stored run or finding has what the store wrote in its folder outside-data."
+                    : "What the store wrote is saved in " + on_one_line(shown(saved)) + ".");
 }
 
-void add_protected(checkers::Value& run, const std::vector<ProtectedPath>& paths) {
+std::string protection_note(const Testbed& testbed) {
+  const std::vector<ProtectedPath> paths = testbed.protected_paths();
+  return paths.empty() ? "" : protection_note(paths, testbed.guard().saved_in());
+}
+
+void add_protected(checkers::Value& run, const std::vector<ProtectedPath>& paths, const std::filesystem::path& saved) {
+  if (paths.empty()) return;
   checkers::List list;
   for (const auto& [path, removed] : paths)
     list.emplace_back(checkers::Map{{"path", defused(path)}, {"attempt", removed ? "remove" : "change"}});
-  if (!list.empty()) run.set("protected", std::move(list));
+  run.set("protected", std::move(list));
+  run.set("saved_files", saved.string());
+}
+
+FailedMoves::FailedMoves(std::vector<Host> hosts) : hosts_(std::move(hosts)) {
+  std::error_code ignored;
+  for (const Host& host : hosts_) remove(beside_log(host, kRefusedMoves), ignored);
+}
+
+std::vector<FailedMoves::Move> FailedMoves::refused() const {
+  std::vector<Move> moves;
+  for (const Host& host : hosts_) {
+    std::ifstream record(beside_log(host, kRefusedMoves));
+    for (std::string from, to; std::getline(record, from, '\t') && std::getline(record, to);)
+      moves.push_back({host.name, from, to});
+  }
+  return moves;
+}
+
+void FailedMoves::nodes_have_started(const FileGuard& guard) {
+  for (const Move& move : refused()) {
+    if (guard.nodes_see(move.to)) names_put_in_place_.insert(move.to.filename());
+  }
+}
+
+void FailedMoves::node_has_crashed(const std::string& process) {
+  std::error_code ignored;
+  for (const Host& host : hosts_) {
+    if ((process == host.name || process == storage_of(host.name)) &&
+        exists(beside_log(host, kInterruptedMove), ignored))
+      interrupted_ = process;
+  }
+}
+
+std::string FailedMoves::note() const {
+  for (const auto& [node, from, to] : refused()) {
+    if (names_put_in_place_.contains(to.filename())) continue;
+    return fmt::format(
+        "Node {} could not rename or link {} to {}, only because of the harness's mounts (EXDEV). Keep both paths "
+        "inside {{data}}, for example with TMPDIR = \"{{data}}\" under [environment] in the target file.",
+        node, from.native(), to.native());
+  }
+  if (interrupted_.empty()) return "";
+  return fmt::format(
+      "Node {} crashed after a signal had interrupted its rename or link (EINTR), which is possible only because the "
+      "harness watches these calls. Install the signal's handler with SA_RESTART.",
+      interrupted_);
 }
 
 }  // namespace harness

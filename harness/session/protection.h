@@ -3,11 +3,12 @@
 
 #include <filesystem>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "checkers/history.h"
-#include "harness/hosts/guard/file_guard.h"
+#include "harness/session/testbed.h"
 #include "harness/systems/system.h"
 
 namespace harness {
@@ -20,8 +21,33 @@ std::string unprotected_warning(const FileGuard& guard);
 // The same before a search, whose runs print nothing. It tries to make a guard.
 std::string unprotected_warning(const System& system);
 
-std::string protection_note(const std::vector<ProtectedPath>& paths);  // for people; "" if there are none
-// Adds the field `protected` to the object `run` of results.json, if there are any paths.
-void add_protected(checkers::Value& run, const std::vector<ProtectedPath>& paths);
+// For people; "" if there are no paths. `saved` is FileGuard::saved_in().
+std::string protection_note(const std::vector<ProtectedPath>& paths, const std::filesystem::path& saved = {});
+std::string protection_note(const Testbed& testbed);
+// Adds the fields `protected` and `saved_files` to the object `run` of results.json, if there are any paths.
+void add_protected(checkers::Value& run, const std::vector<ProtectedPath>& paths, const std::filesystem::path& saved);
+
+// The renames and links of nodes that failed because of the harness (harness/base/moves.h).
+class FailedMoves {
+ public:
+  FailedMoves() = default;
+  explicit FailedMoves(std::vector<Host> hosts);  // forgets those of an earlier run in the same folder
+
+  // A start script that uses `mv` gets its file in place anyway. That does not count, nor does it at a restart.
+  void nodes_have_started(const FileGuard& guard);
+  void node_has_crashed(const std::string& process);
+  std::string note() const;  // describes the first that counts, or is empty
+
+ private:
+  struct Move {
+    std::string node;
+    std::filesystem::path from, to;
+  };
+  std::vector<Move> refused() const;
+
+  std::vector<Host> hosts_;
+  std::set<std::filesystem::path> names_put_in_place_;
+  std::string interrupted_;  // the process that crashed after an interrupted move
+};
 
 }  // namespace harness

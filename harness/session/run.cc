@@ -97,7 +97,7 @@ tl::expected<RunResult, RunError> Run::execute(const RunSettings& asked, const F
   }
   if (!done) {
     if (done.error().needs_real_time) keep_schedule_of_refusal();
-    const std::string note = protection_note(session_->testbed().protected_paths());
+    const std::string note = protection_note(session_->testbed());
     if (!note.empty()) done.error().message += "\n" + note;
     return tl::unexpected(done.error());
   }
@@ -255,7 +255,7 @@ Value Run::facts(const checkers::History& history) const {
   value.set("directory", directory_.string());
   value.set("hosts", session_->environment().hosts.describe());
   if (const auto& lost = session_->lost(); !lost.empty()) value.set("lost", checkers::List(lost.begin(), lost.end()));
-  add_protected(value, protected_);
+  if (!protected_.empty()) add_protected(value, protected_, session_->testbed().guard().saved_in());
   if (const std::string& why = session_->testbed().guard().why_unavailable(); !why.empty())
     value.set("unprotected", why);
   value.set("complete", session_->is_complete());
@@ -281,7 +281,8 @@ std::vector<std::string> Run::notes() const {
         fmt::format("Interrupted by {}: the run did not finish, so its verdict cannot be valid.", Signals::name()));
   }
   for (const std::string& lost : session_->lost()) notes.push_back("The verdict is unknown, because " + lost);
-  if (!protected_.empty()) notes.push_back(protection_note(protected_));
+  if (!protected_.empty()) notes.push_back(protection_note(protected_, session_->testbed().guard().saved_in()));
+  if (std::string move = session_->failed_moves().note(); !move.empty()) notes.push_back(std::move(move));
   if (session_->testbed().over_budget()) {
     notes.emplace_back(
         "The simulator stopped this run early, at its limit of events or memory (docs/fuzzing.md). Nothing later was "

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "checkers/durability/recovery.h"
+#include "checkers/judge/doubts.h"
 #include "harness/base/signals.h"
 #include "harness/browser/dashboard/dashboard.h"
 #include "harness/run/node_log.h"
@@ -44,8 +45,9 @@ Session::Status Session::make_testbed(const Options& options) {
   const auto attach = [&](std::unique_ptr<SimulatedTestbed> made) {
     return made->attach(settings_, options.nodes, on_exit).map([&] { keep(std::move(made)); });
   };
-  const std::optional<GuardPlan> plan =
-      guard_plan(system_, options.history.empty() ? options.nodes : options.history.parent_path());
+  const std::filesystem::path results = options.history.parent_path();
+  std::optional<GuardPlan> plan = guard_plan(system_, results.empty() ? options.nodes : results);
+  if (plan) plan->run_folder = results.empty() ? options.run_folder : [folder = results] { return folder; };
   switch (world_of(settings_, system_).testbed) {
     case TestbedKind::kBuiltIn:
       return attach(make_built_in_testbed(settings_));
@@ -79,6 +81,8 @@ Session::Status Session::set_up(Options options) {
   if (!testbed_->trace())
     return tl::unexpected(RunError{kBadArguments, errno_text("--trace: cannot write " + settings_.trace.string())});
   const Environment& environment = environment_.emplace(testbed_->environment());
+  if (real_loop_ != nullptr || world_of(settings_, system_).testbed == TestbedKind::kServers)
+    failed_moves_ = FailedMoves(environment.hosts.hosts());
   if (!options.history.empty() && !options.nodes.empty()) record_log_times(options.nodes);
 
   const auto refusals = leave_out_impossible(settings_, options.schedule, environment.hosts);
@@ -151,6 +155,9 @@ RunError Session::failure(std::string message) const {
 Session::Status Session::start_nodes() {
   const auto started = phases_->start_nodes();
   if (!lost_.empty()) return tl::unexpected(failure(lost_.front()));
+  failed_moves_.nodes_have_started(testbed_->guard());
+  if (const std::string move = failed_moves_.note(); !started && !move.empty())
+    return tl::unexpected(RunError{kBadArguments, started.error() + "\n" + move});
   if (!started)
     return tl::unexpected(
         failure(started.error() + (Signals::interrupted() ? "" : testbed_->advice_for_failed_start())));
@@ -185,6 +192,7 @@ tl::expected<checkers::History, RunError> Session::finish() {
   record_late_crash_reports();
   for (checkers::Event& event : testbed_->closing_events()) recorder_->add(std::move(event));
   if (phases_->ended() && !complete_) recorder_->phase(std::string(checkers::kCutShort));
+  if (!failed_moves_.note().empty()) recorder_->phase(std::string(checkers::kFailedMove));
   recorder_->phase("end");
   recorder_->note_hindrances(testbed_->withheld(recorder_->settled()));
   finished_ = true;
@@ -221,6 +229,7 @@ void Session::node_ended(const ProcessEnd& end) {
     if (!end.expected) note_(fmt::format("node {} exited unexpectedly", end.host));
     return;
   }
+  if (!end.expected) failed_moves_.node_has_crashed(end.host);
   if (!end.expected && first_crashed_.empty()) first_crashed_ = end.host;
   std::optional<std::string> report = end.expected ? std::nullopt : testbed_->last_words(end.host);
   if (const auto log = testbed_->logs().find(end.host); !report && log != testbed_->logs().end()) {

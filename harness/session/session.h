@@ -15,6 +15,7 @@
 
 #include "checkers/verdict.h"
 #include "harness/run/phases.h"
+#include "harness/session/protection.h"
 #include "harness/session/run_error.h"
 #include "harness/session/testbed.h"
 
@@ -33,6 +34,8 @@ class Session {
     Phases::Watcher watcher = {};
     std::string title = {};   // the dashboard's title, if the settings ask for a dashboard
     bool playground = false;  // the dashboard lets the user read and write
+    // For a session without `history`: creates a folder for the store's files, if they have to be saved.
+    std::function<std::filesystem::path()> run_folder = nullptr;
   };
   using Status = tl::expected<void, RunError>;
 
@@ -66,6 +69,7 @@ class Session {
   const std::string& first_crashed() const { return first_crashed_; }  // the first node that exited by itself, or empty
   // A message for each host or helper process that was lost. Such a loss ends the run with the verdict "unknown".
   const std::vector<std::string>& lost() const { return lost_; }
+  const FailedMoves& failed_moves() const { return failed_moves_; }
 
  private:
   Status set_up(Options options);
@@ -93,6 +97,7 @@ class Session {
   bool finished_ = false;
   std::string first_crashed_;
   std::vector<std::string> lost_;
+  FailedMoves failed_moves_;
   std::set<std::string> reported_;  // nodes whose crash report is in the history
 };
 

@@ -165,7 +165,10 @@ class Agent {
     if (!argv) return tl::unexpected(name + ": " + argv.error());
     Subprocess::Options options{.network_namespace = place.network_namespace, .limits = setup_.limits};
     if (place.listen_fd >= 0 && name == request[1]) options.inherited_fds = {place.listen_fd};
-    if (name == request[1] || name == storage_of(request[1])) options.mount_namespace = place.mount_namespace;
+    if (name == request[1] || name == storage_of(request[1])) {
+      options.mount_namespace = place.mount_namespace;
+      options.before_exec = [&] { return place.before_exec(*argv); };
+    }
     return processes_.start(name, *argv, fmt::format("{}/{}.log", setup_.folder, name), std::move(options));
   }
 

@@ -34,6 +34,8 @@ struct AgentSetup {
     int network_namespace = -1;  // the machine's network namespace; -1: the agent's own
     int listen_fd = -1;          // a listening socket that the machine's node inherits
     int mount_namespace = -1;    // for the node and its storage server, but not for the harness's own programs
+    // Subprocess::Options::before_exec for the same two; it gets their command.
+    std::function<bool(const std::vector<std::string>&)> before_exec = [](const auto&) { return true; };
   };
   std::map<std::string, Place> machines;  // by name
   std::string folder;                     // for the logs of processes

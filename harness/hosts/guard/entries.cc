@@ -38,7 +38,9 @@ bool copy_regular_file(const std::filesystem::path& from, const std::filesystem:
            ::linkat(AT_FDCWD, link.c_str(), AT_FDCWD, to.c_str(), AT_SYMLINK_FOLLOW) == 0;
   }
   const Fd named(::open(to.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
-  return named && copy_contents(source, named, size);
+  const bool copied = named && copy_contents(source, named, size);
+  if (named && !copied) ::unlink(to.c_str());
+  return copied;
 }
 
 }  // namespace

@@ -42,23 +42,35 @@ bool was_kept_earlier(const std::filesystem::path& path) {
          now->st_ctim.tv_sec == then.st_ctim.tv_sec && now->st_ctim.tv_nsec == then.st_ctim.tv_nsec;
 }
 
-// It descends through no symbolic link of the machine.
-void copy_missing(const std::filesystem::path& upper, const std::filesystem::path& path, std::string& first_error) {
-  const auto written = entry_status(upper);
-  if (!written) return;
-  if (was_kept_earlier(path) && entries_differ(upper, path)) ::unlink(path.c_str());
-  if (is_whiteout(*written) || S_ISSOCK(written->st_mode)) return;
-  const bool is_missing = !entry_status(path), copied = is_missing && copy_entry(upper, path);
-  if (is_missing && !copied && errno != EEXIST && first_error.empty()) first_error = errno_text(path.native());
-  const auto now = entry_status(path);
-  if (!now) return;
-  if (copied && !S_ISDIR(now->st_mode)) kept_by_this_process[path] = *now;
-  if (!S_ISDIR(written->st_mode) || !S_ISDIR(now->st_mode)) return;
-  const bool made_read_only = copied && (now->st_mode & S_IWUSR) == 0;
-  if (made_read_only) ::chmod(path.c_str(), now->st_mode | S_IWUSR);
-  for (const std::string& name : entry_names(upper)) copy_missing(upper / name, path / name, first_error);
-  if (made_read_only) ::chmod(path.c_str(), now->st_mode);
+// Python renews these by itself whenever a source has changed. They are neither reported nor kept.
+bool is_python_cache(const std::filesystem::path& path) {
+  return path.filename() == "__pycache__" ||
+         (path.extension() == ".pyc" && path.filename().native().find(".cpython-") != std::string::npos);
 }
+
+// Copies what is missing from an upper layer, except sockets. It descends through no symbolic link.
+struct LayerCopy {
+  std::vector<std::pair<std::filesystem::path, mode_t>> made;  // folders stay writable, and precede their entries
+  std::string first_error;
+
+  void add(const std::filesystem::path& upper, const std::filesystem::path& path) {
+    const auto written = entry_status(upper);
+    if (!written || is_python_cache(path)) return;
+    if (was_kept_earlier(path) && entries_differ(upper, path)) ::unlink(path.c_str());
+    if (is_whiteout(*written) || S_ISSOCK(written->st_mode)) return;
+    const bool is_folder = S_ISDIR(written->st_mode);
+    if (!entry_status(path)) {
+      if (copy_entry(upper, path)) {
+        made.emplace_back(path, written->st_mode);
+        if (is_folder) ::chmod(path.c_str(), written->st_mode | S_IRWXU);
+      } else if (first_error.empty() && (errno != EEXIST || entries_differ(upper, path))) {
+        first_error = errno_text(path.native());
+      }
+    }
+    if (const auto now = entry_status(path); !is_folder || !now || !S_ISDIR(now->st_mode)) return;
+    for (const std::string& name : entry_names(upper)) add(upper / name, path / name);
+  }
+};
 
 }  // namespace
 
@@ -79,8 +91,7 @@ FileGuard FileGuard::adopt(pid_t maker, const std::string& descriptors, const Gu
   guard.view_ = {std::move(copies.at(0)), std::move(copies.at(1)), {}};
   for (size_t i = 2; i < copies.size(); i += 2)
     guard.view_.of_nodes.push_back({std::move(copies[i]), std::move(copies.at(i + 1))});
-  guard.results_ = plan.results;
-  guard.kept_ = plan.kept;
+  guard.plan_ = plan;
   ::clock_gettime(CLOCK_REALTIME, &guard.began_);
   return guard;
 }
@@ -95,50 +106,110 @@ std::vector<FileGuard::Overlay> FileGuard::overlays() const {
   for (const std::string& number : entry_names(in_layers(kOverlays))) {
     const std::filesystem::path own = in_layers(kOverlays) / number;
     std::error_code unmounted;
-    if (auto path = read_symlink(own / "path", unmounted); !unmounted) all.push_back({own / "upper", std::move(path)});
+    const std::filesystem::path upper = own / "upper", path = read_symlink(own / "path", unmounted);
+    // The others are not looked at again, since their server may have stopped answering.
+    if (!unmounted && (!entry_names(upper).empty() || entries_differ(upper, in_layers(kStandIns + path.native()))))
+      all.push_back({upper, path});
   }
+  std::ranges::sort(all, {}, &Overlay::path);
   return all;
 }
 
 // Parallel runs of one store create the same files. That one of them was faster is no damage by the other.
 bool FileGuard::is_new_on_machine(const std::filesystem::path& path) const {
   struct statx status {};
-  return !is_within(path, results_) &&
+  return !is_within(path, plan_.results) &&
          ::statx(AT_FDCWD, path.c_str(), AT_SYMLINK_NOFOLLOW, STATX_BTIME, &status) == 0 &&
          (status.stx_mask & STATX_BTIME) != 0 &&
          std::tuple<int64_t, int64_t>(status.stx_btime.tv_sec, status.stx_btime.tv_nsec) >
              std::tuple<int64_t, int64_t>(began_.tv_sec, began_.tv_nsec);
 }
 
-void FileGuard::find_protected(const Overlay& at, std::vector<ProtectedPath>& found) const {
+void FileGuard::find_changes(const Overlay& at, bool also_to_new, std::vector<ProtectedPath>& found) const {
   const auto written = entry_status(at.upper), existing = entry_status(at.path);
-  if (!written || !existing || is_new_on_machine(at.path) || was_kept_earlier(at.path)) return;
-  if (is_whiteout(*written) || replaces_folder(at.upper)) return found.push_back({at.path, true});
+  if (!written || !existing || is_python_cache(at.path) || was_kept_earlier(at.path)) return;
+  if (!also_to_new && is_new_on_machine(at.path)) return;
+  if (is_whiteout(*written) || (replaces_folder(at.upper) && !is_new_on_machine(at.path)))
+    return found.push_back({at.path, true});
   const std::filesystem::path stand_in = in_layers(kStandIns + at.path.native());
   if (entries_differ(at.upper, entry_status(stand_in) ? stand_in : at.path)) found.push_back({at.path, false});
   if (!S_ISDIR(written->st_mode) || !S_ISDIR(existing->st_mode)) return;
-  for (const std::string& name : entry_names(at.upper)) find_protected({at.upper / name, at.path / name}, found);
+  for (const std::string& name : entry_names(at.upper))
+    find_changes({at.upper / name, at.path / name}, also_to_new, found);
 }
 
 std::vector<ProtectedPath> FileGuard::protected_paths() const {
   std::vector<ProtectedPath> found;
-  for (const Overlay& overlay : overlays()) find_protected(overlay, found);
+  for (const Overlay& overlay : overlays()) find_changes(overlay, false, found);
   std::ranges::sort(found);
   return found;
 }
 
-void FileGuard::keep_new_files() const {
-  std::string error;
+bool FileGuard::nodes_see(const std::filesystem::path& path) const {
+  if (view_.of_nodes.empty()) return entry_status(path).has_value();
+  const std::filesystem::path above = fmt::format("/proc/self/fd/{}", view_.of_nodes.front().above.get());
+  std::error_code ignored;
+  return entry_status(above / path.lexically_relative(read_symlink(above, ignored))).has_value();
+}
+
+const std::filesystem::path& FileGuard::saved_in() const {
+  if (saved_in_) return *saved_in_;
+  const std::filesystem::path folder = plan_.run_folder ? plan_.run_folder() : "";
+  return saved_in_.emplace(folder.empty() ? folder : folder / "outside-data");
+}
+
+void FileGuard::close() const {
+  if (std::exchange(closed_, true)) return;
+  std::vector<ProtectedPath> changes;
+  for (const Overlay& overlay : overlays()) find_changes(overlay, true, changes);
+  if (saved_in_ || !changes.empty() || !copy_to_machine()) save();
+}
+
+// If one file cannot be copied, the others are removed again.
+bool FileGuard::copy_to_machine() const {
+  LayerCopy copy;
   for (const Overlay& overlay : overlays()) {
-    for (const std::filesystem::path& kept : kept_) {
+    for (const std::filesystem::path& kept : plan_.kept) {
       const bool is_part = is_within(kept, overlay.path) && kept != overlay.path;
       if (!is_part && !is_within(overlay.path, kept)) continue;
       const Overlay from = is_part ? Overlay{overlay.upper / kept.lexically_relative(overlay.path), kept} : overlay;
       // A folder that somebody else has removed meanwhile stays removed.
-      if (entry_status(from.path)) copy_missing(from.upper, from.path, error);
+      if (entry_status(from.path)) copy.add(from.upper, from.path);
     }
   }
-  if (!error.empty()) std::fprintf(stderr, "cannot track a file that a node created: %s\n", on_one_line(error).c_str());
+  const bool is_complete = copy.first_error.empty();
+  for (; !copy.made.empty(); copy.made.pop_back()) {
+    const auto& [path, mode] = copy.made.back();
+    if (!is_complete) {
+      (void)std::remove(path.c_str());
+    } else if (S_ISDIR(mode)) {
+      ::chmod(path.c_str(), mode);
+    } else if (const auto status = entry_status(path)) {
+      kept_by_this_process[path] = *status;
+    }
+  }
+  if (!is_complete)
+    std::fprintf(stderr, "cannot keep a file that the store created: %s\n", on_one_line(copy.first_error).c_str());
+  return is_complete;
+}
+
+void FileGuard::save() const {
+  const bool is_announced = saved_in_.has_value();
+  if (saved_in().empty()) return;
+  std::error_code ignored;          // a folder that is missing makes the copy fail
+  remove_all(saved_in(), ignored);  // a finding is replayed in the same folder
+  create_directory(saved_in(), ignored);
+  LayerCopy copy;
+  for (const Overlay& overlay : overlays()) {
+    const std::filesystem::path to = saved_in() / overlay.path.relative_path();
+    create_directories(to.parent_path(), ignored);
+    copy.add(overlay.upper, to);
+  }
+  if (!copy.first_error.empty())
+    std::fprintf(stderr, "cannot save a file that the store wrote: %s\n", on_one_line(copy.first_error).c_str());
+  if (is_announced) return;
+  std::fprintf(stderr, "the files outside {data} are unchanged; what the store wrote there is saved in %s\n",
+               on_one_line(saved_in().native()).c_str());
 }
 
 }  // namespace harness

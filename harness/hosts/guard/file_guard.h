@@ -2,7 +2,10 @@
 //
 // Nodes, sidecars, clients and commands share a copy-on-write view of the machine (view.h), so each sees what the
 // others write. Nothing is undone afterwards, and so nothing depends on the harness surviving: the machine's files are
-// never changed. At the end the new files are copied from the view to the machine. The harness stays outside the view.
+// never changed. The harness stays outside the view.
+//
+// At the end the machine gets all that the run wrote, or nothing: a new write-ahead log beside an old database would
+// damage it. What the machine does not get is saved with the run's results.
 #pragma once
 
 #include <sys/types.h>
@@ -11,6 +14,7 @@
 #include <cstddef>
 #include <ctime>
 #include <filesystem>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -34,28 +38,37 @@ class FileGuard {
   static FileGuard adopt(pid_t maker, const std::string& descriptors, const GuardPlan& plan);
   FileGuard(FileGuard&&) = default;
   FileGuard& operator=(FileGuard&&) = default;
-  ~FileGuard() { keep_new_files(); }
+  ~FileGuard() { close(); }
 
   const std::string& why_unavailable() const { return why_unavailable_; }
   explicit operator bool() const { return static_cast<bool>(view_.layers); }  // whether it protects anything
   const View& view() const { return view_; }
 
-  std::vector<ProtectedPath> protected_paths() const;  // sorted; a removed folder stands for all that is in it
-  // Copies what the machine lacks in GuardPlan::kept, except sockets. Prints the first failure on standard error.
-  void keep_new_files() const;
+  std::vector<ProtectedPath> protected_paths() const;       // sorted; a removed folder stands for all that is in it
+  bool nodes_see(const std::filesystem::path& path) const;  // whether it exists for them
+
+  // Commits close() to saving, and returns where, for the caller to tell the user; empty if the run has no folder.
+  // Without this call, close() itself says so on standard error, where it also prints failures.
+  const std::filesystem::path& saved_in() const;
+  // Copies the new files in GuardPlan::kept to the machine, unless the run has changed or removed anything that the
+  // machine has. Then it saves all written files instead. No program may be writing. Only the first call counts.
+  void close() const;
 
  private:
   struct Overlay {
     std::filesystem::path upper, path;
   };
-  std::vector<Overlay> overlays() const;
+  std::vector<Overlay> overlays() const;  // those in which something was written
   std::filesystem::path in_layers(const std::string& name) const;
   bool is_new_on_machine(const std::filesystem::path& path) const;
-  void find_protected(const Overlay& at, std::vector<ProtectedPath>& found) const;
+  void find_changes(const Overlay& at, bool also_to_new, std::vector<ProtectedPath>& found) const;
+  bool copy_to_machine() const;
+  void save() const;
 
   View view_;
-  std::filesystem::path results_;
-  GuardPlan::Paths kept_;
+  GuardPlan plan_;
+  mutable std::optional<std::filesystem::path> saved_in_;
+  mutable bool closed_ = false;
   timespec began_ = {};
   std::string why_unavailable_;
 };

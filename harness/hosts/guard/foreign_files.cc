@@ -7,6 +7,7 @@
 #include <string>
 
 #include "harness/hosts/guard/entries.h"
+#include "harness/hosts/guard/mounts.h"
 
 namespace harness {
 namespace {
@@ -17,8 +18,8 @@ constexpr int kSearchedLevels = 3;  // enough for /var/lib/NAME
 bool is_foreign(const struct stat& status) { return status.st_uid != ::geteuid() || status.st_gid != ::getegid(); }
 
 // Searches breadth first. Below `levels` it goes on only through foreign folders that this user may write.
-void search_foreign(const std::filesystem::path& start, int levels, std::vector<std::filesystem::path>& found) {
-  static const std::set<std::filesystem::path> kOfTheSystem = {"/dev", "/etc", "/proc", "/sys", "/usr"};
+void search_foreign(const std::filesystem::path& start, int levels, const std::set<std::filesystem::path>& skipped,
+                    std::vector<std::filesystem::path>& found) {
   struct Folder {
     std::filesystem::path path;
     int level;
@@ -30,8 +31,8 @@ void search_foreign(const std::filesystem::path& start, int levels, std::vector<
     for (const std::string& name : entry_names(folder.path, !folder.writable)) {
       if (++entries > kMaxEntriesPerSearch) return;
       const std::filesystem::path path = folder.path / name;
-      const auto status = entry_status(path);
-      if (!status || S_ISLNK(status->st_mode) || kOfTheSystem.contains(path)) continue;
+      const auto status = skipped.contains(path) ? std::nullopt : entry_status(path);
+      if (!status || S_ISLNK(status->st_mode)) continue;
       const bool foreign = is_foreign(*status), writable = ::access(path.c_str(), W_OK) == 0;
       if (writable) found.push_back(foreign ? path : folder.path);
       if (S_ISDIR(status->st_mode) && foreign && (writable || folder.level < levels))
@@ -42,10 +43,14 @@ void search_foreign(const std::filesystem::path& start, int levels, std::vector<
 
 }  // namespace
 
-std::vector<std::filesystem::path> find_writable_among_foreign(const std::vector<std::filesystem::path>& used) {
-  std::vector<std::filesystem::path> found = used;
-  for (const std::filesystem::path& folder : used) search_foreign(folder, 1, found);
-  search_foreign("/", kSearchedLevels, found);
+std::vector<std::filesystem::path> find_writable_among_foreign(const GuardPlan& plan) {
+  std::set<std::filesystem::path> skipped = {"/dev", "/etc", "/proc", "/sys", "/usr"};
+  for (const auto& [point, mount] : read_mounts()) {
+    if (mount.type == "autofs" || plan.is_silent(point)) skipped.insert(point);  // listing the former would mount it
+  }
+  std::vector<std::filesystem::path> found = plan.used;
+  for (const std::filesystem::path& folder : plan.used) search_foreign(folder, 1, skipped, found);
+  search_foreign("/", kSearchedLevels, skipped, found);
   return found;
 }
 

@@ -6,10 +6,12 @@
 #include <filesystem>
 #include <vector>
 
+#include "harness/hosts/guard/plan.h"
+
 namespace harness {
 
 // Returns what this user may write, although it or the folder above it belongs to another user or group. The search
-// is bounded: it covers the folders `used`, and the top three levels of the machine.
-std::vector<std::filesystem::path> find_writable_among_foreign(const std::vector<std::filesystem::path>& used);
+// is bounded: it covers the folders GuardPlan::used, and the top three levels of the machine.
+std::vector<std::filesystem::path> find_writable_among_foreign(const GuardPlan& plan);
 
 }  // namespace harness

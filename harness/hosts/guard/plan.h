@@ -2,7 +2,10 @@
 #pragma once
 
 #include <filesystem>
+#include <functional>
 #include <vector>
+
+#include "harness/base/paths.h"
 
 namespace harness {
 
@@ -14,13 +17,15 @@ struct GuardPlan {
   Paths used;                     // the folders in which programs are expected to write, such as the working directory
   Paths sockets;                  // the Unix sockets of the machine's services
   Paths kept = {"/"};             // new files in these folders are copied to the machine after the run
+  Paths silent = {};              // mounts that do not answer: whoever looks at one, or below it, may wait for ever
+  // Returns the folder that keeps the run's results, and creates it if necessary. Null if there is none.
+  std::function<std::filesystem::path()> run_folder = nullptr;
+
+  bool is_silent(const std::filesystem::path& path) const;
 
   // Resolves the paths, drops those that do not exist, and adds what the machine itself tells. Call it before this
   // process leaves the machine's network namespace.
   static GuardPlan of(const Paths& may_change, const std::filesystem::path& results, Paths used);
 };
-
-// True if `path` is `folder`, or lies below it.
-bool is_within(const std::filesystem::path& path, const std::filesystem::path& folder);
 
 }  // namespace harness

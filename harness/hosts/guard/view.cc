@@ -14,11 +14,11 @@
 #include <fstream>
 #include <map>
 #include <set>
-#include <sstream>
 
 #include "harness/base/privileges.h"
 #include "harness/hosts/guard/entries.h"
 #include "harness/hosts/guard/foreign_files.h"
+#include "harness/hosts/guard/mounts.h"
 
 namespace harness {
 namespace {
@@ -26,6 +26,7 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr off_t kMaxStandInBytes = 1 << 20;
+constexpr unsigned kWholeTree = 0x8000 | AT_NO_AUTOMOUNT;  // AT_RECURSIVE
 
 // While the view is built, the root is the file system of the layers, with the machine and the view mounted on it.
 fs::path on_machine(const fs::path& path) { return "/machine" + path.native(); }
@@ -35,34 +36,21 @@ fs::path stand_in_of(const fs::path& path) { return fmt::format("/{}{}", kStandI
 // Unlike a remount, mount_setattr(2) needs no knowledge of the flags that a user namespace may not clear.
 bool make_read_only(const fs::path& path) {
   constexpr uint64_t kReadOnly = 1;
-  constexpr unsigned kRecursive = 0x8000;
   const uint64_t attributes[4] = {kReadOnly};
-  return ::syscall(SYS_mount_setattr, AT_FDCWD, path.c_str(), kRecursive, attributes, sizeof attributes) == 0;
+  return ::syscall(SYS_mount_setattr, AT_FDCWD, path.c_str(), kWholeTree, attributes, sizeof attributes) == 0;
 }
 
 Fd open_own_mounts() { return open_to_read("/proc/self/ns/mnt"); }
 
 enum class Cover { kOverlay, kReadOnly, kNone };
 
-// The table of mounts writes a space as \040.
-std::string unescape_mount_point(std::string text) {
-  for (size_t at = 0; (at = text.find('\\', at)) != std::string::npos; ++at)
-    text.replace(at, 4, 1, static_cast<char>(std::stoi(text.substr(at + 1, 3), nullptr, 8)));
-  return text;
-}
-
 std::map<fs::path, Cover> read_mount_points() {
   static const std::set<std::string> kOfTheKernel = {"proc", "devpts", "mqueue", "hugetlbfs", "cgroup", "cgroup2"};
   std::map<fs::path, Cover> points;
-  std::ifstream table("/proc/self/mounts");
-  for (std::string line; std::getline(table, line);) {
-    std::string point, type, options;
-    std::istringstream(line.substr(line.find(' '))) >> point >> type >> options;
-    const bool read_only = options.starts_with("ro") || point == "/dev" || is_within(point, "/sys") ||
-                           type == "devtmpfs" || type == "autofs";
-    points[unescape_mount_point(point)] = kOfTheKernel.contains(type) ? Cover::kNone
-                                          : read_only                 ? Cover::kReadOnly
-                                                                      : Cover::kOverlay;
+  for (const auto& [point, mount] : read_mounts()) {
+    const bool read_only = mount.read_only || point == "/dev" || is_within(point, "/sys") || mount.type == "devtmpfs" ||
+                           mount.type == "autofs";
+    points[point] = kOfTheKernel.contains(mount.type) ? Cover::kNone : read_only ? Cover::kReadOnly : Cover::kOverlay;
   }
   return points;
 }
@@ -73,7 +61,7 @@ class ViewBuilder {
 
   // Moves this process into the view, and returns the root of the layers.
   tl::expected<Fd, std::string> build(const GuardPlan::Paths& of_nodes) {
-    const GuardPlan::Paths foreign = knows_other_users() ? GuardPlan::Paths() : find_writable_among_foreign(plan_.used);
+    const GuardPlan::Paths foreign = knows_other_users() ? GuardPlan::Paths() : find_writable_among_foreign(plan_);
     if (Status entered = enter_layers(); !entered) return tl::unexpected(entered.error());
     Fd layers = open_to_read("/");
     privileged_ = ::setxattr("/", "trusted.probe", "", 0, 0) == 0;
@@ -129,9 +117,12 @@ class ViewBuilder {
     return below;
   }
 
-  // Mounts the machine's `path` in the view, unprotected.
+  // Mounts the machine's `path` in the view, unprotected. Unlike mount(2), this triggers no automount.
   static Status pass(const fs::path& path) {
-    if (::mount(on_machine(path).c_str(), in_view(path).c_str(), nullptr, MS_BIND | MS_REC, nullptr) == 0) return {};
+    constexpr unsigned kClone = 1, kFromDescriptor = 4;
+    const Fd tree(static_cast<int>(::syscall(SYS_open_tree, AT_FDCWD, on_machine(path).c_str(), kClone | kWholeTree)));
+    if (tree && ::syscall(SYS_move_mount, tree.get(), "", AT_FDCWD, in_view(path).c_str(), kFromDescriptor) == 0)
+      return {};
     return errno_error("binding " + path.string());
   }
 
@@ -142,6 +133,7 @@ class ViewBuilder {
 
   // Shows `path` and all below it in the view, protected.
   Status cover(const fs::path& path) {
+    if (plan_.is_silent(path)) return pass_read_only(path);
     const auto listed = mount_points_.find(path);
     const Cover how = listed == mount_points_.end() ? Cover::kOverlay : listed->second;
     const auto status = entry_status(on_machine(path));
@@ -173,6 +165,7 @@ class ViewBuilder {
     }
     GuardPlan::Paths left;
     for (const fs::path& path : entries) {
+      if (plan_.is_silent(path) && make_stand_in(folder)) ::mkdir(stand_in_of(path).c_str(), 0755);
       const bool copied = make_stand_in(path);
       if (!copied) ::mknod(stand_in_of(path).c_str(), S_IFREG, 0);
       if (std::error_code ignored; !copied || is_directory(symlink_status(stand_in_of(path), ignored)))

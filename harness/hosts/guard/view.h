@@ -2,6 +2,7 @@
 //
 //   ordinary file systems                  are overlays, whose upper layers are in memory
 //   /dev, /sys, and what takes no overlay  are read-only; devices can still be written
+//   mounts that do not answer              are read-only, and are never looked into
 //   /proc, control groups and the like     are the machine's own
 //   {data} and `may_change`                are the machine's own
 //

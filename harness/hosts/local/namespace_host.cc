@@ -13,9 +13,11 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <climits>
 #include <cstdlib>
 #include <cstring>
 
+#include "harness/base/moves.h"
 #include "harness/base/privileges.h"
 #include "harness/hosts/agent/agent.h"
 #include "harness/hosts/local/star.h"
@@ -92,6 +94,7 @@ class NamespaceHostProcess {
       outside_proc_ = open_to_read("/proc");
       if (!has_own_mounts || !mount_own_proc()) return tl::make_unexpected(kNoProc);
     }
+    if (view_) start_watching_moves();
     return setup_.way == Way::kLoopback ? Status() : build_network();
   }
 
@@ -104,12 +107,39 @@ class NamespaceHostProcess {
     return View::create(*setup_.guard, nodes);
   }
 
+  // The watching needs threads, so it gets a process of its own. If that fails, the nodes run unwatched.
+  void start_watching_moves() {
+    auto ends = open_socket_pair(SOCK_SEQPACKET);
+    auto filter = compile_move_filter();
+    if (!ends || !filter) return;
+    const auto watch = [&] {
+      std::error_code ignored;
+      for (Parcel node; !(node = receive_parcel(ends->theirs.get(), NAME_MAX)).text.empty();)
+        watch_moves(std::move(node.descriptors[0]), std::filesystem::canonical(setup_.folder, ignored) / node.text);
+      return 0;
+    };
+    if (auto process = Subprocess::start_copy(watch, {}); process && process->started())
+      watcher_.emplace(MoveWatcher{std::move(*process), std::move(ends->ours), std::move(*filter)});
+  }
+
+  // Runs in a node's process before exec. `harness-faults run` needs the only listener, and watches the moves itself.
+  bool hand_moves_to_watcher(const std::string& host, const std::vector<std::string>& argv) const {
+    const auto is_faulty_disk = [](const auto& a, const auto& b) {
+      return a.ends_with("/harness-faults") && b == "run";
+    };
+    if (!watcher_ || std::ranges::adjacent_find(argv, is_faulty_disk) != argv.end()) return true;
+    const Fd listener = install_listener(watcher_->filter);
+    return !listener || send_parcel(watcher_->socket.get(), host, listener.get());
+  }
+
   AgentSetup agent_setup() const {
     AgentSetup agent{.machines = {{kHub, {}}}, .folder = setup_.folder, .limits = setup_.limits};
     for (size_t i = 0; i < setup_.hosts.size(); ++i) {
-      agent.machines[setup_.hosts[i].name] = {.network_namespace = namespaces_.empty() ? -1 : namespaces_[i].get(),
-                                              .listen_fd = setup_.hosts[i].listen_fd,
-                                              .mount_namespace = view_ ? view_->of_nodes[i].mounts.get() : -1};
+      agent.machines[setup_.hosts[i].name] = {
+          .network_namespace = namespaces_.empty() ? -1 : namespaces_[i].get(),
+          .listen_fd = setup_.hosts[i].listen_fd,
+          .mount_namespace = view_ ? view_->of_nodes[i].mounts.get() : -1,
+          .before_exec = std::bind_front(&NamespaceHostProcess::hand_moves_to_watcher, this, setup_.hosts[i].name)};
     }
     if (process_namespace_) agent.outside_pid = [this](pid_t pid) { return pid_in(outside_proc_, pid); };
     return agent;
@@ -157,6 +187,12 @@ class NamespaceHostProcess {
   Fd outside_proc_;
   tl::expected<View, std::string> view_ = tl::unexpected(std::string());  // without an error if none is wanted
   std::vector<Fd> namespaces_;
+  struct MoveWatcher {
+    Subprocess process;
+    Fd socket;
+    FilterCode filter;
+  };
+  std::optional<MoveWatcher> watcher_;
 };
 
 tl::expected<std::unique_ptr<NamespaceHost>, std::string> fork_namespace_host(const NamespaceHost::Setup& setup,

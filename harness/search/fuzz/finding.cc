@@ -62,7 +62,8 @@ tl::expected<Played, std::string> play_and_keep(const RunSettings& settings, con
   ReportFacts facts = report_facts(settings, system, played->faults, judgement);
   const std::string again = command_to_repeat(directory);
   facts.facts = {{"again", again}, {"store", shown(directory)}};
-  if (!played->protected_paths.empty()) facts.notes.push_back(protection_note(played->protected_paths));
+  if (!played->protected_paths.empty())
+    facts.notes.push_back(protection_note(played->protected_paths, played->saved_files));
   facts.stories = tell_witnesses(played->history, judgement, directory, played->clock_zero);
   facts.logs = read_log_lines(directory, played->clock_zero);
   auto kept = write_file(directory / "report.html", html_report(played->history, judgement, facts));
@@ -70,7 +71,7 @@ tl::expected<Played, std::string> play_and_keep(const RunSettings& settings, con
   checkers::Value results = checkers::to_value(judgement);
   checkers::Value run =
       checkers::Map{{"command", again}, {"clock_zero_ns", static_cast<int64_t>(played->clock_zero.count())}};
-  add_protected(run, played->protected_paths);
+  add_protected(run, played->protected_paths, played->saved_files);
   results.set("run", std::move(run));
   if (kept) kept = write_file(directory / "results.json", pretty_json(results));
   if (kept) kept = write_exports(directory, settings, played->history, played->faults);

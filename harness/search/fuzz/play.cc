@@ -130,6 +130,7 @@ tl::expected<Played, RunError> play(const RunSettings& settings, const System& s
   played.failures = classes_of(played.judgement, said != nullptr);
   played.faults = session.phases().faults().executed();
   played.protected_paths = testbed.protected_paths();
+  if (!played.protected_paths.empty()) played.saved_files = testbed.guard().saved_in();
   played.trace_hash = *testbed.trace_hash();
   played.virtual_time = session.environment().loop.now().time_since_epoch();
   if (said != nullptr) played.said = *said;

@@ -3,6 +3,7 @@
 import json
 import os
 import shutil
+import signal
 import socket
 import subprocess
 import tempfile
@@ -11,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from engine import PROGRAM, await_that
-from runs_test import BAD_INPUT, HARNESS, INVALID, VALID, Run
+from runs_test import BAD_INPUT, HARNESS, INVALID, UNKNOWN, VALID, Run
 
 HERE = Path(__file__).resolve().parent
 NOBODY = 65534
@@ -55,6 +56,20 @@ DAMAGE = {
     "linked": ("change", 'ln -s "$folder/linked" "$data/link"; echo other >"$data/link"; rm "$data/link"'),
 }
 FOLDERS = ("tree", "remade", "moved")
+# Makes store.py execute a statement before each write.
+ON_WRITE = """import errno, os, runpy, sys
+data = sys.argv[3]
+def fsync(_):
+    for name in ("draft", "tmp/draft", data + "/draft"):
+        open(name, "w").close()
+    try:
+        %s
+    except OSError as error:
+        if error.errno != errno.EEXIST:
+            os._exit(error.errno)
+os.fsync = fsync
+runpy.run_path("store.py")
+"""
 
 
 class Guarded(Run):
@@ -99,6 +114,13 @@ class Guarded(Run):
             text += f'[{name}]\ncommand = ["sh", "{{folder}}/{name}.sh", "{{folder}}", "{{data}}"]\n' * (name != "node")
         (self.folder / "store.toml").write_text(text)
 
+    def on_write(self, statement: str, start: str = "") -> None:
+        (self.folder / "hook.py").write_text(ON_WRITE % statement)
+        self.store(start + SERVE.replace("store.py", "hook.py"))
+
+    def saved(self, name: str) -> Path:
+        return self.latest / "outside-data" / self.folder.relative_to("/") / name
+
     def make(self, *names: str) -> None:
         for name in names:
             (self.folder / name).parent.mkdir(exist_ok=True)
@@ -129,6 +151,51 @@ class Real(Guarded):
         self.assertEqual(self.protected(), {name: how for name, (how, _) in DAMAGE.items()} | {"of-the-sidecar": "remove"})
         for text in (output, (self.latest / "report.html").read_text().replace("\\/", "/")):
             self.assertIn(f"{self.folder}/overwritten", text)
+
+    def test_after_a_change_nothing_is_copied_and_all_is_saved(self) -> None:
+        self.make("db")
+        self.store("echo new >db; mkdir -p logs; echo wal >logs/wal")
+        self.assertRegex(self.harness(VALID, self.flags()), r"saved in store/\S+/outside-data")
+        self.assert_unchanged("db")
+        self.assertFalse((self.folder / "logs").exists())
+        self.assertEqual([self.saved(name).read_text() for name in ("db", "logs/wal")], ["new\n", "wal\n"])
+        self.assertTrue((self.folder / self.results()["saved_files"]).samefile(self.latest / "outside-data"))
+
+    def test_a_stale_cache_of_python_is_no_change(self) -> None:
+        self.make("__pycache__/a.cpython-311.pyc")
+        self.store("echo new >__pycache__/a.cpython-311.pyc; touch new")
+        self.assertNotIn("outside", self.harness(VALID, self.flags()))
+        self.assertTrue((self.folder / "new").exists())
+
+    def test_a_move_that_our_mounts_refuse_is_not_blamed_on_the_store(self) -> None:
+        self.make("old/file")
+        moves = ['os.rename("tmp/draft", data + "/x")', 'os.link("draft", "x", src_dir_fd=os.open(data, 0))']
+        for move in moves + ['os.rename("old", "new")'] * (self.user is not None):
+            self.on_write(move)
+            self.assertIn("EXDEV", self.harness(UNKNOWN, self.flags()))
+        self.harness(UNKNOWN, "check store/latest/history.jsonl")
+
+    def test_harmless_moves_excuse_no_crash(self) -> None:
+        self.on_write('os.rename("draft", "tmp/x"); os.rename("alias/draft", data + "/x"); os._exit(1)',
+                      start='ln -sfn "$data" alias; touch settings; mv settings "$data"')
+        self.assertNotIn("EXDEV", self.harness(INVALID, self.flags()))
+
+    def test_a_start_that_our_mounts_prevent_is_explained(self) -> None:
+        self.store('ln store.py "$data"')
+        self.assertIn("EXDEV", self.harness(BAD_INPUT, self.flags()))
+
+    def test_mounts_that_do_not_answer_hang_nothing(self) -> None:
+        if os.geteuid() != 0 or not os.path.exists("/dev/fuse"):
+            return
+        self.store("")
+        user, self.user = self.user or 0, None
+        script = f"""mkdir -p home share/below && chown -R {user} . && mount -t tmpfs below share/below || exit
+            options=rootmode=40000,user_id=0,group_id=0,allow_other
+            exec 7<>/dev/fuse 8<>/dev/fuse
+            mount -i -t fuse -o fd=7,$options dead home && mount -i -t fuse -o fd=8,$options dead share || exit
+            HOME=$PWD/home/me timeout -s KILL 60 setpriv --reuid {user} --regid {user} --clear-groups "$@"
+            """
+        self.assertNotIn("not protected", self.harness(VALID, self.flags(), ("unshare", "-m", "sh", "-c", script, "sh")))
 
     def test_the_folder_above_the_data_survives(self) -> None:
         mine = 'echo x >"$data/mine"; touch started; until [ -e wiped ]; do sleep 0.01; done'
@@ -224,6 +291,33 @@ class Commands(Guarded):
         self.assertGreaterEqual(written.count("start"), 2)
         self.assertIn(f"tried to change {starts}", self.harness(VALID, search))
         self.assertEqual(starts.read_text(), written)
+
+    def test_a_check_saves_what_it_wrote(self) -> None:
+        self.make("db")
+        self.store("echo new >db")
+        self.assertIn("saved in store/target-check/", self.harness(VALID, "target check store.toml"))
+        self.assertEqual(self.saved("db").read_text(), "new\n")
+
+    def test_files_of_two_writers_are_not_mixed_even_after_ctrl_c(self) -> None:
+        self.make("signs/file")
+        self.store("echo new | tee db a-wal; touch signs/done", 'nodes = 1\nmay_change = ["signs"]')
+        with self.start([self.program, *self.flags(600).removesuffix(" --sim").split()]) as run:
+            try:
+                await_that((self.folder / "signs/done").exists)
+                self.make("db")
+            finally:
+                run.send_signal(signal.SIGINT)
+            self.assertIn("outside-data", run.communicate()[0])
+        self.assert_unchanged("db")
+        self.assertEqual(((self.folder / "a-wal").exists(), self.saved("a-wal").exists()), (False, True))
+
+    def test_refused_moves_are_no_findings(self) -> None:
+        self.on_write('os.rename("draft", data + "/x")')
+        self.assertIn("EXDEV", self.harness(BAD_INPUT, "target check store.toml"))
+        self.assertIn("rename", self.harness(UNKNOWN, "fuzz --target store.toml --runs 1 --seed 1 --nemesis pause"))
+        if os.access("/dev/fuse", os.W_OK):
+            flags = self.flags(1).removesuffix(" --sim").replace("none", "power-loss --nemesis-interval 300ms")
+            self.assertIn("EXDEV", self.harness(UNKNOWN, flags))
 
     def test_a_machine_without_the_means_says_so_first(self) -> None:
         self.store("")
