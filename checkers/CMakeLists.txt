@@ -123,7 +123,7 @@ add_library(checkers STATIC
   judge/advice.cc
   judge/coverage.cc
   judge/doubts.cc
-  judge/unused_answers.cc
+  judge/shapes.cc
   durability/bank_end.cc
   durability/durability.cc
   durability/key_ends.cc
@@ -139,7 +139,8 @@ add_library(checkers STATIC
   collections/log.cc
   collections/log_offsets.cc
   cluster/messages.cc
-  judge/other_readings.cc)
+  judge/other_readings.cc
+  judge/first_values.cc)
 target_link_libraries(checkers PUBLIC history_formats)
 # all.cc holds the table of checkers. It is an object file of its own, so that a program can link a different table.
 set_source_files_properties(all.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -176,8 +176,6 @@ class Shapes {
              "writes";
     if (read == "read" ? !asked(read).is_null() : asks_for_something(asked(read)))
       return "reads have an argument; pass --per-key to treat it as a key, or --model register to ignore it";
-    if (written.is_null() && !answered(write).is_null())
-      return "the value of a write appears only in its completion, not in its invocation";
     if (!has_same_shape(written, shown)) {
       return fmt::format(
           "reads return a different type of value ({}) than writes write ({}); pass --model register to check them "
@@ -224,13 +222,7 @@ class Shapes {
   }
 
   std::string unlike_counter() const {
-    if (asks_for_something(asked("read"))) return "reads have an argument; pass --checker counter to ignore it";
-    for (const Event& event : history_.events) {
-      const bool tells = event.type == (event.f == "add" ? EventType::kInvoke : EventType::kOk);
-      if (is_client(event) && tells && !event.value.is_int() && !event.value.is_null())
-        return fmt::format("one {} has the value {}, which is not a 64-bit integer", event.f, in_words(event.value));
-    }
-    return "";
+    return asks_for_something(asked("read")) ? "reads have an argument; pass --checker counter to ignore it" : "";
   }
 
   std::string unlike_set(std::string_view add) const {
@@ -250,8 +242,6 @@ class Shapes {
 
   std::string unlike_queue() const {
     const Value &put = asked("enqueue"), &drained = answered("drain");
-    if (put.is_null() && !answered("enqueue").is_null())
-      return "the value of an enqueue appears only in its completion, not in its invocation";
     for (const Value& out : {answered("dequeue"), drained.list().empty() ? drained : drained.list().front()}) {
       if (!put.is_null() && !out.is_null() && !(out == Value(List{})) && !is_like(put, out)) {
         return fmt::format(

@@ -111,6 +111,9 @@ std::string name_in_events(const RowTable::Column& column) {
 }
 
 void account_for_leftovers(RowAccount& account, const std::vector<int64_t>& rows, std::deque<Interval>& intervals) {
+  const bool reads_are_blank = std::ranges::all_of(intervals, [](const Interval& interval) {
+    return says_nothing(interval.output) || key_value_verb(interval.invocation.f) != KeyValueVerb::kGet;
+  });
   for (size_t i = 0; i < rows.size(); ++i) {
     if (rows[i] == 0) continue;
     const RowTable::Column& column = account.table->columns()[i];
@@ -120,6 +123,12 @@ void account_for_leftovers(RowAccount& account, const std::vector<int64_t>& rows
     if (has_word_of(column.name, " key ") && repeats_the_key(column, intervals)) {
       drop(column, intervals);
       continue;
+    }
+    if (reads_are_blank && column.filled < account.pairs.size()) {
+      account.doubts.push_back({ReadingDoubt::Effect::kRescue,
+                                fmt::format("the field \"{}\" may be what reads returned", column.path),
+                                {{"ignore", column.path}},
+                                {{"field", "output=" + column.path}}});
     }
     const bool dropped = drop_if_bookkeeping(column, intervals);
     add_doubts(account, column, std::cmp_greater_equal(rows[i], account.pairs.size()), dropped);

@@ -202,8 +202,10 @@ RowOutcomes::Outcome RowOutcomes::by_status(uint32_t column, const RowTable::Row
     if ((status.is_null() && !left_out) || (use.conditions_only && !is_conditional(verb))) return {};
     if (use.writes_only && verb == KeyValueVerb::kGet) return {};
     const std::string said = about.path + "=" + text_of_cell(status);
+    const bool answered = account_.given.ignores_output_of_refusals == false &&
+                          !says_nothing(account_.fields.value(row, FieldRole::kOutput));
     if (use.conditions_only || (use.writes_only && is_conditional(verb)))
-      return {.meaning = kRefused, .said = said, .other = kUnknown};
+      return {.meaning = kRefused, .said = said, .other = answered ? std::nullopt : std::optional(kUnknown)};
     const bool has_own_flag = verb == KeyValueVerb::kGet && account_.fields.has(FieldRole::kFound);
     return {.meaning = kUnknown, .said = said, .other = has_own_flag ? std::nullopt : negative_answer(verb)};
   }

@@ -24,7 +24,7 @@ constexpr ReadingFlagHelp kReadingFlags[] = {
      "field t0"},
     {"ignore", "PATH",
      "ignore this field in every row of the history, such as meta.trace_id; or input-of-reads, if reads carry an "
-     "unused value"},
+     "unused value; or output-of-writes, to leave the answers of add, enqueue and other writes unchecked"},
     {"operation", "NAME=F", "maps an operation name in the file to a known one, such as 0=get"},
     {"absent", "TEXT",
      "how the history says that a read found no value, such as 'redis: nil' or status=404; * matches any text"},
@@ -50,6 +50,8 @@ constexpr ReadingFlagHelp kReadingFlags[] = {
      "how to compare values in the history: exact (1 and \"1\" differ) or text (1 and \"1\" are equal)"},
     {"append-output", "HOW",
      "exact if an append returns the value just before or after it, or ignored if the store reads that value later"},
+    {"cas-output", "HOW",
+     "exact if a refused cas or put-if-absent returns the value that its key held, or ignored if it does not"},
     {"times", "HOW",
      "a history with coarse timestamps is refused unless you say how to read them: exact (as written) or rounded (an "
      "operation may have ended one clock tick later)"},
@@ -119,13 +121,15 @@ std::string RowReading::set(const ReadingFlag& flag) {
     if (columns.size() < 2) why = "expected the names of all columns, separated by commas";
   } else if (name == "ignore" && flag.argument == kInputOfReads) {
     ignores_input_of_reads = true;
+  } else if (name == "ignore" && flag.argument == "output-of-writes") {
+    ignores_output_of_writes = true;
   } else if (name == "ignore") {
     for (std::string& path : paths_in(argument)) fields[FieldRole::kIgnored].push_back(std::move(path));
   } else if (name == "values") {
     values_as_text = argument == "text";
     if (argument != "text" && argument != "exact") why = "expected exact or text";
-  } else if (name == "append-output") {
-    ignores_output_of_appends = argument == "ignored";
+  } else if (name == "append-output" || name == "cas-output") {
+    (name == "cas-output" ? ignores_output_of_refusals : ignores_output_of_appends) = argument == "ignored";
     if (argument != "ignored" && argument != "exact") why = "expected exact or ignored";
   } else if (name == "times") {
     times = argument == "rounded" ? Times::kRounded : Times::kExact;

@@ -71,7 +71,8 @@ struct RowReading {
   std::optional<Times> times;
   std::optional<bool> values_as_text;
   std::optional<bool> ignores_output_of_appends;
-  bool ignores_input_of_reads = false;
+  std::optional<bool> ignores_output_of_refusals;
+  bool ignores_input_of_reads = false, ignores_output_of_writes = false;
   bool has_flags = false;
   bool for_program = false;  // the user's own model interprets names and values, so they stay as they are
 

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "checkers/formats/characters.h"
+#include "checkers/formats/jepsen_operation.h"
 #include "checkers/formats/row_outcomes.h"
 #include "checkers/formats/rows.h"
 #include "checkers/formats/value_ids.h"
@@ -25,7 +26,7 @@ class RowValues {
  public:
   RowValues(RowAccount& account, std::deque<Interval>& intervals) : account_(account), intervals_(intervals) {}
 
-  void read() {
+  void read(std::map<size_t, Value> refusals) {
     for (const auto& [pattern, meaning] : account_.given.rules) {
       if (meaning != Meaning::kOk && meaning != Meaning::kCall && meaning != Meaning::kSkipped)
         give_meaning(pattern, meaning);
@@ -33,6 +34,7 @@ class RowValues {
     const bool of_store = find_verbs();
     if (account_.given.ignores_input_of_reads) drop_input_of_reads();
     if (account_.given.ignores_output_of_appends == true) drop_output_of_appends();
+    if (account_.given.ignores_output_of_writes) drop_output_of_writes();
     if (of_store && has_zeros_) drop_zero_values();
     if (account_.given.values_as_text == true) make_text();
     if (!of_store) return;
@@ -55,6 +57,10 @@ class RowValues {
                                  {{"append-output", "ignored"}}});
     }
     explain_unwritten();
+    read_refusals(std::move(refusals));
+    for (const auto& [text, meaning] : account_.given.rules) {
+      if (meaning == Meaning::kAbsent) make_inputs_absent(text);
+    }
     count_null_reads();
   }
 
@@ -111,6 +117,88 @@ class RowValues {
     account_.conventions.emplace_back("the output of appends is ignored");
   }
 
+  // The answers of conditional writes say whether they took effect, and the steps of a transaction hold its reads.
+  void drop_output_of_writes() {
+    for (size_t i = 0; i < intervals_.size(); ++i) {
+      const Value& input = intervals_[i].invocation.value;
+      const bool writes = verbs_[i] ? verbs_[i] == kPut || verbs_[i] == kAppend || verbs_[i] == kDelete
+                                    : is_word_of(intervals_[i].invocation.f, " add broadcast enqueue push transfer ");
+      if (writes && !is_list_of_steps(input)) intervals_[i].output = input;  // which only acknowledges it
+    }
+    account_.conventions.emplace_back("the output of writes is ignored");
+  }
+
+  bool has_meaning(const Value& output, Meaning meaning) const {
+    return std::ranges::any_of(account_.given.rules, [&](const RowReading::Rule& rule) {
+      const std::string text = text_of_cell(output);
+      return rule.meaning == meaning &&
+             (matches(rule.text, text) || matches(rule.text, account_.paths(FieldRole::kOutput) + "=" + text));
+    });
+  }
+
+  // A refusal may come with the value that the key held. It may also repeat the request, or have a struct's 0. A
+  // failure may come with an error, so only a number or a value that somebody wrote counts there.
+  void read_refusals(std::map<size_t, Value> outputs) {
+    const std::optional<bool> ignored = account_.given.ignores_output_of_refusals;
+    if (ignored == true) account_.conventions.emplace_back("the output of refusals is ignored");
+    if (ignored == true || std::ranges::all_of(outputs, [](const auto& one) { return says_nothing(one.second); }))
+      return;
+    each_written([this](const Value& value) { texts_.insert(bare_text(value)); });
+    std::erase_if(outputs, [this](const auto& one) {
+      const auto& [place, output] = one;
+      if (output.is_bool() || has_meaning(output, Meaning::kRefused)) return true;
+      const bool is_value = output.is_int() || (!says_nothing(output) && texts_.contains(bare_text(output)));
+      return intervals_[place].outcome != EventType::kOk && (!is_value || has_meaning(output, Meaning::kFailed));
+    });
+    const auto is_news = [this](const auto& one) {
+      return !says_nothing(one.second) && (one.second != Value(0) || texts_.contains("0"));
+    };
+    if (!ignored && std::ranges::any_of(outputs, is_news)) {
+      account_.doubts.push_back({ReadingDoubt::Effect::kStricter,
+                                 "a refused write may return the value that its key held",
+                                 {{"cas-output", "ignored"}},
+                                 {{"cas-output", "exact"}}});
+    }
+    if (!ignored) return;
+    for (const auto& [place, output] : outputs) {
+      if (intervals_[place].outcome == EventType::kInfo) continue;
+      intervals_[place].outcome = EventType::kOk;
+      intervals_[place].fields = Value();  // its error
+      intervals_[place].output = Map{{"held", has_meaning(output, Meaning::kAbsent) ? Value()
+                                              : as_text_                            ? as_text(output)
+                                                                                    : output}};
+    }
+  }
+
+  // A store that shows an absent key as 0 may also take 0 for it. Then a cas from 0 succeeds on such a key, and a write
+  // of 0 cannot be told from a deletion.
+  void make_inputs_absent(const std::string& mark) {
+    const auto is_mark = [&mark](const Value& value) { return !value.is_null() && text_of_cell(value) == mark; };
+    const auto cleared = [&](const Value& value) { return is_mark(value) ? Value() : value; };
+    std::vector<std::pair<size_t, Value>> inputs;
+    bool taken = false;
+    for (size_t i = 0; i < intervals_.size(); ++i) {
+      const Interval& interval = intervals_[i];
+      const Value& input = interval.invocation.value;
+      Value changed = verbs_[i] == kPut ? cleared(input) : input;
+      if (verbs_[i] == kCas && input.list().size() == 2)
+        changed = List{cleared(input.list()[0]), cleared(input.list()[1])};
+      for (const auto& [name, part] : input.map()) {
+        if (verbs_[i] == kCas) changed.set(name, cleared(part));
+      }
+      if (changed == input) continue;
+      taken |= interval.outcome != EventType::kFail && interval.output != Value(false) &&
+               (!interval.output.is_map() || interval.output == input);
+      inputs.emplace_back(i, std::move(changed));
+    }
+    if (!taken) return;
+    for (const auto& [place, input] : inputs) {
+      Interval& interval = intervals_[place];
+      if (interval.output == interval.invocation.value) interval.output = input;
+      interval.invocation.value = input;
+    }
+  }
+
   // Some servers look up their reply after the append, when other writes may have followed it. Then most replies
   // contain what was appended, but not all end with it.
   bool appends_may_return_later_values() const {
@@ -160,6 +248,7 @@ class RowValues {
       if (answers_value) interval.output = as_text(interval.output);
       interval.invocation.value = as_text(interval.invocation.value);
     }
+    as_text_ = true;
     account_.conventions.emplace_back("values are compared as text");
   }
 
@@ -257,7 +346,7 @@ class RowValues {
   RowAccount& account_;
   std::deque<Interval>& intervals_;
   std::vector<std::optional<KeyValueVerb>> verbs_;
-  bool of_store_ = true, appends_ = false, has_zeros_ = false;
+  bool of_store_ = true, appends_ = false, has_zeros_ = false, as_text_ = false;
   bool matched_ = false;                      // some read returned what was written
   std::map<std::string, int64_t> unwritten_;  // with the number of reads
   std::set<std::string> texts_;               // of all written values, if there are unwritten ones
@@ -265,6 +354,8 @@ class RowValues {
 
 }  // namespace
 
-void read_values(RowAccount& account, std::deque<Interval>& intervals) { RowValues(account, intervals).read(); }
+void read_values(RowAccount& account, std::deque<Interval>& intervals, std::map<size_t, Value> refusals) {
+  RowValues(account, intervals).read(std::move(refusals));
+}
 
 }  // namespace checkers

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <set>
 #include <unordered_map>
+#include <utility>
 
 #include "checkers/formats/jepsen_operation.h"
 #include "checkers/formats/row_outcomes.h"
@@ -175,7 +176,7 @@ class RowInterpreter {
     if (!named_.empty()) number_names();
     long double unit = 1;
     if (auto error = read_times(account_, intervals_, unit)) return tl::unexpected(std::move(*error));
-    read_values(account_, intervals_);
+    read_values(account_, intervals_, std::move(refusals_));
     account_for_leftovers(account_, left_, intervals_);
     account_.meanings[Meaning::kOk][""] = std::ranges::count(intervals_, EventType::kOk, &Interval::outcome);
     return history_of(std::move(intervals_), unit, builder_, how_, &account_.origins)
@@ -250,7 +251,12 @@ class RowInterpreter {
       if (pair.answer == RowPair::kNoReturn) {
         ++account_.meanings[Meaning::kUnknown]["no return"];
       } else {
-        apply(outcomes.of(table_.rows()[pair.answer], name.verb, interval.invocation.key), interval);
+        RowOutcomes::Outcome outcome = outcomes.of(table_.rows()[pair.answer], name.verb, interval.invocation.key);
+        const bool conditional = name.verb == KeyValueVerb::kCas || name.verb == KeyValueVerb::kPutIfAbsent;
+        const bool repeats = name.verb == KeyValueVerb::kCas && interval.output == interval.invocation.value;
+        if (conditional && outcome.meaning != Meaning::kOk && !repeats)
+          refusals_[intervals_.size() - 1] = std::exchange(interval.output, Value());
+        apply(std::move(outcome), interval);
       }
     }
     outcomes.add_doubts();
@@ -351,7 +357,11 @@ class RowInterpreter {
       cells.begin(answer);
       interval.output = cells.take(fields_.cell(answer, kOutput) != nullptr ? kOutput : kValue);
       if (name.value_is_output && call.value == interval.output && !is_list_of_steps(call.value)) call.value = Value();
-      for (const FieldRole repeated : {kInput, kValue, kExpected, kNew}) cells.take(repeated);
+      for (const FieldRole repeated : {kInput, kExpected, kNew}) cells.take(repeated);
+      const Value& beside = fields_.value(answer, kValue);
+      if (says_nothing(beside) || beside == Value(0) || beside == interval.output || beside == call.value ||
+          beside == fields_.value(row, kValue))
+        cells.take(kValue);
       cells.keep_rest(interval.fields, interval.fields);
     } else if (!has_output && interval.output.is_null() && is_list_of_steps(call.value)) {
       interval.output = call.value;
@@ -397,6 +407,7 @@ class RowInterpreter {
   const Reading& how_;
   HistoryBuilder builder_;
   std::deque<Interval> intervals_;
+  std::map<size_t, Value> refusals_;
   bool delete_refused_ = false;
   std::vector<int64_t> left_;                         // as RowCells::left()
   std::map<std::string, Name> names_;                 // by the name in the file

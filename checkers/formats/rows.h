@@ -60,8 +60,9 @@ std::optional<ReadError> add_csv_rows(RowTable& table, std::string_view text, co
 // The steps of read_rows(), in its order. intervals[i] belongs to account.pairs[i].
 void name_operations(RowAccount& account);  // row_names.cc
 std::optional<RowError> read_times(RowAccount& account, std::deque<Interval>& intervals,
-                                   long double& unit);                   // row_times.cc
-void read_values(RowAccount& account, std::deque<Interval>& intervals);  // row_values.cc
+                                   long double& unit);  // row_times.cc
+// In row_values.cc. `refusals` has the output of each conditional write that did not succeed, by its interval.
+void read_values(RowAccount& account, std::deque<Interval>& intervals, std::map<size_t, Value> refusals);
 // In row_leftovers.cc. A field without a role must not take a name that an event has for itself.
 std::string name_in_events(const RowTable::Column& column);
 // `rows` counts, for each column, the rows in which it had no role.

@@ -10,7 +10,7 @@
 #include "checkers/judge/coverage.h"
 #include "checkers/judge/doubts.h"
 #include "checkers/judge/overall.h"
-#include "checkers/judge/unused_answers.h"
+#include "checkers/judge/shapes.h"
 
 namespace checkers {
 namespace {
@@ -31,10 +31,22 @@ bool wanted(const Checker& checker, const CheckerInput& input) {
   return checker.workloads.empty() || contains(checker.workloads, workload);
 }
 
-Result interrupted(const Checker& checker) {
+Result not_checked(const Checker& checker, const Misfit& misfit) {
   Result result = result_of(std::string(checker.info.name), std::string(checker.info.promise));
-  result.summary = "not checked: the harness was interrupted before this checker started";
+  result.summary = "not checked: " + misfit.why;
+  result.advice = misfit.advice;
   return result;
+}
+
+void note_unread(const Misfit& misfit, Result& result) {
+  if (result.verdict != Verdict::kValid) return;
+  result.doubt(misfit.advice);
+  result.summary += "; but " + misfit.why;
+}
+
+// Such a run ended with an error and no verdict. Its nodes may have exited for a full disk or a port that was in use.
+bool never_started(const CheckerInput& input) {
+  return !input.history.test.promises.empty() && input.history.events.empty() && !input.history.phase_time("end");
 }
 
 // Marks the result of a checker that was interrupted. The violations found so far still count, but the result cannot be
@@ -124,13 +136,22 @@ Judgement run_checkers(const CheckerInput& input) {
   for (const Checker& checker : table_of_checkers()) {
     if (!wanted(checker, input)) continue;
     if (input.options.stopped()) {
-      judgement.results.push_back(interrupted(checker));
+      judgement.results.push_back(
+          not_checked(checker, {"the harness was interrupted before this checker started", ""}));
+      continue;
+    }
+    const std::optional<Misfit> misfit =
+        never_started(input)
+            ? Misfit{"the run never started its workload", "fix the error that the run printed, and run the test again"}
+            : find_misfit(checker.info.name, input);
+    if (misfit && !misfit->only_unread) {
+      judgement.results.push_back(not_checked(checker, *misfit));
       continue;
     }
     judgement.results.push_back(unexcused ? check_without_excuse(checker, input, *unexcused) : checker.check(input));
     confirm(checker, input, judgement.results.back());
     name_lost_disks(input, judgement.results.back());
-    note_unused_answers(input, judgement.results.back());
+    if (misfit) note_unread(*misfit, judgement.results.back());
     if (input.options.stopped()) cut_short(judgement.results.back());
   }
   const TestInfo& test = input.history.test;
@@ -150,7 +171,7 @@ Judgement run_checkers(const CheckerInput& input) {
 // Picks sample events and returns their indices. For each kind of operation, it picks the first invocation and the
 // first ok completion whose value is not null.
 std::vector<int64_t> specimens_of(const PackedOperations& operations) {
-  std::vector<int64_t> indices, answered(operations.names(), kNever);
+  std::vector<int64_t> indices = samples_for_shapes(operations), answered(operations.names(), kNever);
   std::vector<bool> invoked(operations.names());
   size_t unanswered = operations.names();
   // The highest index among the sampled completions. Once every kind of operation has a sample, the scan stops at the

@@ -133,6 +133,7 @@ class Translator {
   bool set_initial() {
     const std::optional<checkers::Value>& asked = input_.options.initial;
     if (model_ == "kv") {
+      if (asked && !asked->is_null() && !asked->is_string()) return false;  // the whole model takes any value
       out_.history.initial = text(asked ? std::string_view(asked->string()) : std::string_view());
     } else if (is_lock() || model_ == "list-append") {
       out_.history.initial = 0;

@@ -77,6 +77,7 @@ class KeyValueModel : public StepModel {
   }
 
   bool allows(const KeyValueCall& call, const Value& held, int64_t version) const {
+    if (call.held && !shows(held, *call.held)) return false;
     const bool right_version = call.version.value_or(version) == version;
     switch (call.verb) {
       case kGet:
@@ -200,7 +201,7 @@ int64_t all_answering(const KeyValueCalls& calls, KeyValueVerb verb, int64_t num
 
 // Redis refuses with nil in place of OK or true. Java's put-if-absent refuses with the value in place of null.
 void find_refusals(KeyValueCalls& calls, KeyValueVerb verb) {
-  const auto counts = [verb](const KeyValueCall& call) { return call.verb == verb && !call.unknown; };
+  const auto counts = [verb](const KeyValueCall& call) { return call.verb == verb && !call.unknown && !call.held; };
   bool redis = false, java = false;
   for (const KeyValueCall& call : calls) {
     redis |= counts(call) && (call.answer.boolean() || folded(call.answer.string()) == "ok");

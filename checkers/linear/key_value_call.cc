@@ -15,16 +15,6 @@ const Value* part_named(const Value& map, std::string_view names) {
   return nullptr;
 }
 
-bool read_cas(const Value& input, KeyValueCall& call) {
-  const bool pair = input.list().size() == 2;
-  const Value* from = pair ? &input.list().front() : part_named(input, " from old expected expect ");
-  const Value* to = pair ? &input.list().back() : part_named(input, " to new value ");
-  if (from == nullptr || to == nullptr || input.map().size() > 2) return false;
-  call.expected = *from;
-  call.value = *to;
-  return true;
-}
-
 // Returns false if the answer to a write says something that is not understood.
 bool read_answer(const Value& input, const Value& output, KeyValueCall& call) {
   using enum KeyValueVerb;
@@ -46,6 +36,11 @@ bool read_answer(const Value& input, const Value& output, KeyValueCall& call) {
     if (version != nullptr && version->is_int()) call.answer = *version;
     return call.unknown || call.maybe || call.refused || call.answer.is_int();
   }
+  if (call.verb != kDelete && output.map().size() == 1 && output.map()[0].first == "held" && output != input) {
+    call.refused = true;
+    call.held = output["held"];
+    return true;
+  }
   // Where values are numbers, 0 and 1 might be the value that was found.
   const bool says_whether = output.is_bool() || (!call.value.is_int() && (output == Value(0) || output == Value(1)));
   if (says_whether) {
@@ -56,6 +51,16 @@ bool read_answer(const Value& input, const Value& output, KeyValueCall& call) {
 }
 
 }  // namespace
+
+bool read_cas(const Value& input, KeyValueCall& call) {
+  const bool pair = input.list().size() == 2;
+  const Value* from = pair ? &input.list().front() : part_named(input, " from old expected expect ");
+  const Value* to = pair ? &input.list().back() : part_named(input, " to new value ");
+  if (from == nullptr || to == nullptr || input.map().size() > 2) return false;
+  call.expected = *from;
+  call.value = *to;
+  return true;
+}
 
 bool has_version(const Value& value) {
   const Value* version = value.map().size() == 2 ? part_named(value, " version ") : nullptr;

@@ -21,7 +21,11 @@ struct KeyValueCall {
   bool no_key = false;                  // it was refused because the key is absent
   bool maybe = false;                   // it has returned, but does not say whether it was refused
   Value answer = {};                    // what it returned beyond that
+  std::optional<Value> held = {};       // what the key held, if a refusal says so
 };
+
+// Sets `expected` and `value` from the input of a cas. Returns false if it has another form.
+bool read_cas(const Value& input, KeyValueCall& call);
 
 // True for {"value": …, "version": 3}.
 bool has_version(const Value& value);

@@ -6,9 +6,11 @@
 #include <filesystem>
 #include <fstream>
 #include <string_view>
+#include <utility>
 
 #include "checkers/formats/jepsen_operation.h"
 #include "checkers/formats/row_places.h"
+#include "checkers/judge/first_values.h"
 #include "checkers/judge/other_readings.h"
 #include "checkers/step_model.h"
 #include "checkers/verdict.h"
@@ -79,12 +81,13 @@ std::string extent_of(const Source& source) {
                      has_keys ? fmt::format(", {} key{}", with_commas(keys), keys == 1 ? "" : "s") : "");
 }
 
+// Leaves `source.packed` empty if the history had to be unpacked.
 JudgedHistory judge_for(const CheckFlags& flags, Source& source, const checkers::CheckOptions& how) {
-  checkers::PackedHistory packed = std::move(source.packed);
+  checkers::PackedHistory& packed = source.packed;
   const bool whole = flags.report || source.lacks != checkers::Lacks::kNothing;
   auto judgement = whole ? std::nullopt : checkers::judge_packed(packed, how);
   if (!judgement) {
-    checkers::History history = unpack(std::move(packed));
+    checkers::History history = unpack(std::exchange(packed, {}));
     JudgedHistory judged{checkers::judge(history, how), std::move(history)};
     allow_for_export(source.lacks, how, judged);
     return judged;
@@ -225,6 +228,11 @@ int check_command(CheckFlags flags, const std::string& junit) {
   auto [judgement, history] = judge_for(flags, *source, *how);
   const checkers::RowAccount& rows = source->rows;
   if (rows.table) relate_to_file(*source, *how, judgement);
+  if (source->packed.events > 0) {
+    checkers::confirm_first_values(std::move(source->packed), rows, *how, judgement);
+  } else {
+    checkers::confirm_first_values(history, rows, *how, judgement);
+  }
   const auto judged = SteadyClock::now();
   progress.clear();
 

@@ -273,7 +273,7 @@ std::vector<Brought> other_shapes() {
       {"HolderThatCrashed", "valid", "mutex", done(0, "acquire", "\"a\"") + crashed + done(5, "acquire", "\"a\"")},
       {"RowsWithVersions", "unknown", "a different type of value",
        done(0, "write", "3") + done(1, "read", "nil", "{:value 3, :version 1}")},
-      {"WritesThatChooseTheirValue", "unknown", "only in its completion",
+      {"WritesThatChooseTheirValue", "unknown", "no write has a value",
        done(0, "write", "nil", "3") + done(1, "read", "nil", "3")},
       {"CasThatAnswersFalse", "valid", "cas-register", done(0, "write", "1") + done(0, "cas", "[2 3]", "false")},
       {"KeysInPutAndGet", "unknown", "have an argument", done(0, "put", "[\"k\" 1]") + done(1, "get", "\"k\"", "1")},

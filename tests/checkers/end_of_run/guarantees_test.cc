@@ -303,6 +303,7 @@ TEST(Guarantees, AreKeptInTheHistory) {
 TEST(Guarantees, DynamosExitCodeForAFailedDiskIsACrashOfAnotherStore) {
   Scenario s = declaring("register", {});
   s.history.exits.push_back({Nanos(1), "n1", 75, 0, false, ""});
+  s.history.phases.push_back({Nanos(9), "end"});
   EXPECT_EQ(finding_of(s, "crashes"), "crash");
 }
 

@@ -151,7 +151,8 @@ class Operations(Case):
                  "Return": at + 1} for f, asked, got, at in (("put", "2", "", 1), ("get", "", str(seen), 3))))
             self.expect(code, lines([row(0, "write", 2, 1, 2), row(0, "read", float(seen), 3, 4)]))
             header = ",Client ID,Op,Value,Start (ms),End (ms)\n"
-            self.expect(code, f'Run 7\n\n{header}0,0,cas,"(None, 2)",1,NaN\n,,,,,\n{header}0,1,read,{seen}.0,3,4.0\n')
+            self.expect(code, f'Run 7\n\n{header}0,0,cas,"(None, 2)",1,NaN\n,,,,,\n{header}0,1,read,{seen}.0,3,4.0\n',
+                        "", "--initial=null")
             self.expect(code, f"op,key,value,call,return\nput,k,1,1,2\nappend,k,2,3,4\nget,k,1{seen},5,6")
 
     def test_a_refusal_shows_a_good_line(self) -> None:
@@ -384,8 +385,6 @@ class Readings(Case):
         reading = json.loads(self.expect(VALID, history, '1 unknown (because of "EOF" in 1 row) ignored the field "node"', "--json"))["reading"]
         self.assertEqual((reading["fields"]["operation"], reading["outcomes"]["absent"], reading["ignored"]),
                          (["op"], {"rows": 1, "by": {"key not found": 1}}, {"node": 1}))
-        self.expect(VALID, lines(calls({"op": "add", "input": 1, "output": 7}, {"op": "read", "output": 1})),
-                    "what add returned")
 
     def test_dates_and_durations_of_spreadsheets_and_data_frames(self) -> None:
         forms = [("12/31/2026 11:59:5{} PM", "1/1/2027 12:00:0{} AM"), ("12/1/2026 23:59:5{}", "13/1/2026 0:00:0{}"),
@@ -664,6 +663,104 @@ class Etcd(Case):
             self.expect(code, {"client-1/operations.json": operations.encode(), "client-2/watch.json": twice.encode()}, says)
         self.expect(INVALID, {"client-1/operations.json": operations.encode("utf-16"), "client-2/watch.json": twice.encode("utf-8-sig")})
         self.expect(254, {"client-1/operations.json": operations.encode(), "client-2/watch.json": b"{}"}, "expected a watch")
+
+
+Step = tuple[Any, ...]  # f, input, output; then the outcome and the key, unless they are "ok" and "k"
+
+
+def in_every_format(*steps: Step) -> list[str]:
+    """Returns sequential operations as events in JSON and EDN, and as rows in JSON and CSV."""
+    def edn(value: Any) -> str:
+        if isinstance(value, dict):
+            return "{" + " ".join(f":{k} " + (f":{v}" if k in ("type", "f") else edn(v)) for k, v in value.items()) + "}"
+        return "[" + " ".join(map(edn, value)) + "]" if isinstance(value, list) else "nil" if value is None else json.dumps(value)
+
+    rows: list[Row] = [{"process": 0, "outcome": "ok", "key": "k", "start": 10 * at + 1, "end": 10 * at + 5}
+                       | dict(zip(("f", "input", "output", "outcome", "key"), step)) for at, step in enumerate(steps)]
+    apart = [{"type": kind, "process": 0, "f": one["f"], "key": one["key"], "value": one[part]}
+             for one in rows for kind, part in (("invoke", "input"), (one["outcome"], "output"))]
+    return [lines(apart), "".join(edn(one) + "\n" for one in apart), lines(rows), table(rows)]
+
+
+class WhatWasNotRead(Case):
+    def everywhere(self, code: int, steps: list[Step], says: str = "", *flags: str) -> None:
+        for form in in_every_format(*steps):
+            with self.subTest(flags=flags):
+                self.expect(code, form, says, *flags)
+
+    def test_writes_need_values(self) -> None:
+        history = "op,seq,start,end\nwrite,1,1,2\nwrite,2,3,4\nread,1,5,6\n"
+        self.expect(UNKNOWN, history, "--field value=NAME")
+        self.expect(INVALID, history, "", "--field", "value=seq")
+        self.expect(UNKNOWN, "op,value,seq,start,end\nwrite,1,,1,2\nread,,1,5,6\n", "valid with --field output=seq")
+        for flag in ("--model=register", "--model=kv", "--checker=regular", "--checker=causal", "--checker=sessions"):
+            self.everywhere(UNKNOWN, [("write", None, None), ("read", None, None)], "no write has a value", flag)
+        self.everywhere(UNKNOWN, [("put", "", ""), ("get", None, "")], "no put has a value")
+        self.everywhere(UNKNOWN, [("cas", [None, None], True), ("read", None, None)], "no cas has a value")
+        self.everywhere(UNKNOWN, [("txn", [[f, "x", None]], [[f, "x", None]]) for f in "wr"], "writes a value")
+        self.everywhere(UNKNOWN, [("add", 1, None), ("add", None, None), ("read", None, 1)], "has the input null")
+        self.everywhere(UNKNOWN, [("echo", None, None)], "has the input null")
+        self.everywhere(VALID, [("write", None, None), ("write", 1, None), ("read", None, 1)])
+
+    def test_answers_need_the_form_that_the_checker_reads(self) -> None:
+        watched: list[Step] = [("write", "a", {"revision": 2}), ("watch", {"from": 1}, {"events": [[2, "a"]]})]
+        self.everywhere(VALID, watched, "", "--checker=watch")
+        odd: list[Step] = [("write", "b", 3), ("write", "b", {"revision": "r3"}), ("delete", None, {"rev": 3}),
+                           ("put", "b", {"revision": 3}), ("watch", 1, {"events": []}), ("watch", {"from": 1}, [[2, "z"]]),
+                           ("watch", {"from": 1}, {"events": [{"revision": 2}]})]
+        for step in odd:
+            self.everywhere(UNKNOWN, [*watched, step], "not checked", "--checker=watch")
+        self.everywhere(UNKNOWN, [("append", "a", None), ("read", None, ["a"])], "[offset, record]", "--checker=log")
+        self.everywhere(UNKNOWN, [("read", None, {"term": 1, "leader": 2})], "the checker needs", "--checker=election")
+        self.everywhere(UNKNOWN, [("add", 1, None), ("sub", 1, None), ("read", None, 1)], '"sub"', "--checker=counter")
+
+    def test_the_answer_of_an_addition_is_not_dropped(self) -> None:
+        cases: list[list[Step]] = [[("add", 1, 7), ("read", None, 1)], [("add", 1, False), ("read", None, [1])],
+                                   [("enqueue", 1, 7), ("dequeue", None, 1)]]
+        for steps in cases:
+            self.everywhere(UNKNOWN, steps, "--ignore output-of-writes")
+            self.everywhere(VALID, steps, "the output of writes is ignored", "--ignore=output-of-writes")
+        self.everywhere(INVALID, [("add", 1, 1), ("add", 1, 2), ("read", None, 1)])
+        full: list[Step] = [("add", 1, True), ("add", 2, False), ("read", None, [1])]
+        self.everywhere(UNKNOWN, full, "--failed TEXT")
+        self.everywhere(VALID, full, "", "--failed=false")
+        self.expect(UNKNOWN, lines(calls({"op": "add", "value": 1, "total": 7}, {"op": "read", "value": 1})), "--ignore total")
+
+    def test_the_answer_of_a_refusal_is_not_dropped(self) -> None:
+        refusals: list[Row] = [{"op": "cas", "old": "z", "new": "c", "swapped": False}, {"op": "setnx", "value": "c", "applied": False},
+                               {"op": "cas", "old": "z", "new": "c", "outcome": "fail", "error": "mismatch"}]
+        for refusal in refusals:
+            fresh, stale = (lines(calls(put("a"), put("b"), get("b"), refusal | {"output": held})) for held in "ba")
+            self.expect(VALID, fresh)
+            self.expect(UNKNOWN, stale, "invalid with --cas-output exact")
+            self.expect(INVALID, stale, "", "--cas-output=exact")
+            self.expect(VALID, stale, "", "--cas-output=ignored")
+            self.expect(UNKNOWN, stale.replace("output", "actual"), "--ignore actual")
+        written: list[Step] = [("write", 2, 2), ("cas", [2, 3], [2, 3]), ("read", None, 3)]
+        self.everywhere(UNKNOWN, [*written, ("cas", [8, 9], 2, "fail")], "--cas-output exact")
+        for code, found in ((VALID, 3), (INVALID, 2)):
+            self.everywhere(code, [*written, ("cas", [8, 9], found, "fail")], "", "--cas-output=exact")
+            self.everywhere(code, [*written, ("cas", [8, 9], {"held": found})])
+
+    def test_a_first_value_that_nobody_wrote_needs_a_flag(self) -> None:
+        cases: list[tuple[str, list[Step]]] = [
+            ("0", [("read", None, 0), ("cas", [0, 5], True), ("read", None, 5)]),
+            ("7", [("cas", [1, 2], False), ("cas", [7, 5], True), ("read", None, 5)]),
+            ('"v0"', [("get", None, "v0"), ("put", "v1", None), ("get", None, "v1")]),
+            ("100", [("read", None, 100), ("add", 1, None), ("read", None, 101)]),
+            ("[7]", [("read", None, [7]), ("add", 1, None), ("read", None, [1, 7])]),
+            ("0", [("txn", [["r", "x", None], ["w", "x", 1]], [["r", "x", 0], ["w", "x", 1]])])]
+        for first, steps in cases:
+            self.everywhere(UNKNOWN, steps, "--initial")
+            self.everywhere(VALID, steps, "", "--initial", first)
+            self.everywhere(INVALID, steps, "", "--initial", "null")
+        self.everywhere(VALID, [*cases[0][1], ("write", 0, 0), ("read", None, 0)], "", "--absent=0")
+        loaded: list[Step] = [("read", None, 7), ("read", None, 8, "ok", "j"), ("write", 1, 1)]
+        self.everywhere(UNKNOWN, loaded, "a write of what each key held")
+        self.everywhere(INVALID, [*loaded, ("read", None, 7)])
+        self.everywhere(INVALID, [*loaded, ("read", None, 9, "ok", "j")])
+        self.everywhere(INVALID, [("read", None, None), *loaded])
+        self.everywhere(INVALID, [("read", None, 1), ("write", 1, 1)])
 
 
 unittest.main()

@@ -161,6 +161,16 @@ TEST(Judge, WhatNobodyWroteMayHaveBeenThereAtFirst) {
   EXPECT_EQ(told({}).summary.find("--initial"), std::string::npos);
 }
 
+TEST(Judge, ARunThatNeverStartedIsUnknown) {
+  History history = Scenario("register").history;
+  history.test.promises = derive_promises(history.test);
+  history.exits.push_back({Nanos(5), "n2", 1, 0, false, ""});
+  history.phases.clear();
+  EXPECT_EQ(judge(history).verdict, Verdict::kUnknown);
+  history.phases = {{Nanos(0), "main"}, {Nanos(9), "end"}};
+  EXPECT_EQ(judge(history).verdict, Verdict::kInvalid);
+}
+
 TEST(Judge, ExitCodesAreThoseOfJepsen) {
   EXPECT_EQ(exit_code(Verdict::kValid), 0);
   EXPECT_EQ(exit_code(Verdict::kInvalid), 1);

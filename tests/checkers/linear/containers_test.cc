@@ -189,8 +189,6 @@ TEST(UnusedAnswers, StandBesideTheVerdict) {
     return join(not_tested(judgement));
   };
   EXPECT_TRUE(left_out({{"enqueue", 1}, {"dequeue", {}, 1}}).starts_with("the order of elements in the queue"));
-  EXPECT_TRUE(left_out({{"add", 1, 5}, {"read", {}, 1}}).starts_with("what add returned"));
-  EXPECT_TRUE(left_out({{"add", 1, false}, {"read", {}, List(1, 1)}}).starts_with("what add returned"));
   EXPECT_EQ(left_out({{"add", 1, 1}, {"read", {}, 1}}), "");
 }
 

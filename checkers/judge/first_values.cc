@@ -1,0 +1,184 @@
+#include "checkers/judge/first_values.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "checkers/base/spelling.h"
+#include "checkers/explain.h"
+#include "checkers/formats/edn.h"
+#include "checkers/formats/value_ids.h"
+#include "checkers/input.h"
+#include "checkers/linear/fields.h"
+#include "checkers/linear/key_value_call.h"
+
+namespace checkers {
+namespace {
+
+class FirstValues {
+ public:
+  FirstValues(const OperationSweep& sweep, std::string_view data_type, const RowAccount& rows) : data_type_(data_type) {
+    find_early(sweep);
+    if (std::ranges::all_of(early_, [](const auto& key) { return key.second.seen.empty(); })) return;
+    each_access(sweep, [this](const Operation&, const std::string&, const Value& value, bool writes) {
+      if (const uint32_t id = writes ? seen_.find(value) : kNoNumber; id != kNoNumber) written_.insert(id);
+    });
+    for (const auto& [key, early] : early_) {
+      if (!settle(key, early, rows)) {
+        example_ = Value();
+        return;
+      }
+    }
+  }
+
+  bool any() const { return !example_.is_null(); }
+
+  void confirm(const History& history, CheckOptions how, Judgement& judgement) const {
+    const bool alike = std::ranges::all_of(by_key_, [this](const auto& key) { return key.second == example_; });
+    const bool has_flag = alike || data_type_ == "multi-register";
+    how.initial = alike || !has_flag ? example_ : Value(Map(by_key_.begin(), by_key_.end()));
+    if (has_flag ? judge(history, how).verdict == Verdict::kInvalid : is_invalid_in_parts(history, how)) return;
+    std::string first;
+    append_edn(first, *how.initial);
+    judgement.verdict = Verdict::kUnknown;
+    for (Result& result : judgement.results) {
+      if (result.verdict != Verdict::kInvalid) continue;
+      result.verdict = Verdict::kUnknown;
+      result.violations = 0;
+      result.summary = fmt::format("a key held {} before its first write; if keys started empty, {}",
+                                   excerpt(to_json(example_)), result.summary);
+      result.advice = "pass --initial null if the store was empty when the history began; otherwise " +
+                      (has_flag ? "pass " + excerpt(as_typed({{"initial", first}}))
+                                : "begin the history with a write of what each key held");
+    }
+  }
+
+ private:
+  // What operations saw that began before any write of their key had succeeded.
+  struct Early {
+    int64_t until = kNever;
+    bool empty = false;
+    std::map<uint32_t, Value> seen;
+  };
+
+  static bool took_effect(const Operation& write) {
+    const Value& output = write.result();
+    return write.ok() && output != Value(false) && output["held"].is_null() &&
+           (output != Value(0) || output == write.argument());
+  }
+
+  // Calls visit(operation, key, value, writes) for each value that was written, and each that an answer shows.
+  template <typename Visit>
+  void each_access(const OperationSweep& sweep, Visit visit) const {
+    std::vector<std::optional<KeyValueVerb>> verbs;  // by the number of the name
+    sweep.each("looking for initial values", [&](uint32_t, const Operation& each) {
+      if (each.name_number == verbs.size()) verbs.push_back(key_value_verb(each.f()));
+      const Value &input = each.argument(), &output = each.result();
+      if (data_type_ == "multi-register") {
+        for (const Value& step : (each.ok() ? output : input).list()) {
+          const List& parts = step.list();
+          if (parts.size() != 3) continue;
+          const bool writes = parts[0].string().starts_with('w');
+          if (writes || each.ok()) visit(each, text_of_cell(parts[1]), parts[2], writes);
+        }
+      } else if (verbs[each.name_number] == KeyValueVerb::kGet) {
+        if (each.ok()) visit(each, each.key(), output, false);
+      } else if (KeyValueCall cas; verbs[each.name_number] == KeyValueVerb::kCas && read_cas(input, cas)) {
+        if (took_effect(each)) visit(each, each.key(), cas.expected, false);
+        if (!output["held"].is_null()) visit(each, each.key(), output["held"], false);
+        visit(each, each.key(), cas.value, true);
+      } else {
+        visit(each, each.key(), input, true);
+      }
+      return true;
+    });
+  }
+
+  void find_early(const OperationSweep& sweep) {
+    each_access(sweep, [this](const Operation& each, const std::string& key, const Value& value, bool writes) {
+      Early& early = early_[key];
+      if (writes && took_effect(each)) early.until = std::min(early.until, each.returned);
+      // A sum that is read after any increment has ended may be a wrong count of that increment.
+      if (writes && data_type_ == "counter" && each.completion != nullptr)
+        early.until = std::min(early.until, each.completion->index);
+      if (writes || each.invoked > early.until) return;
+      if (data_type_ == "set") {
+        early.empty |= value.list().empty();
+        for (const Value& element : value.list()) early.seen.emplace(seen_.id(element), element);
+      } else if (linear::is_blank(value) || (data_type_ == "counter" && value == Value(0))) {
+        early.empty = true;
+      } else if (early.seen.empty() || (data_type_ != "counter" && data_type_ != "kv")) {  // their writes build on it
+        early.seen.emplace(seen_.id(value), value);
+      }
+    });
+  }
+
+  // Returns false if no first value explains what was seen of the key.
+  bool settle(const std::string& key, const Early& early, const RowAccount& rows) {
+    List unwritten;
+    for (const auto& [id, value] : early.seen) {
+      const auto calls_it_wrong = [text = text_of_cell(value)](const RowReading::Rule& rule) {
+        return rule.meaning == Meaning::kOk && rule.text == text;
+      };
+      // Recorders of rows have no common word for "absent", and their numbers start at 0 even if 0 is written too.
+      const bool is_default = rows.table && value == Value(0) && data_type_ != "set" && !early.empty;
+      if ((!written_.contains(id) || is_default) && std::ranges::none_of(rows.given.rules, calls_it_wrong))
+        unwritten.push_back(value);
+    }
+    if (early.empty) by_key_[key] = Value();
+    if (unwritten.empty()) return true;
+    example_ = by_key_[key] = data_type_ == "set" ? Value(unwritten) : unwritten.front();
+    return !early.empty;
+  }
+
+  // Checkers take one initial value, so the keys that share one are checked together.
+  bool is_invalid_in_parts(const History& history, CheckOptions how) const {
+    std::map<std::string, std::pair<Value, History>> parts;
+    for (const Event& event : history.events) {
+      const auto own = by_key_.find(event.key);
+      const Value first = own != by_key_.end() ? own->second : Value();
+      auto& [initial, part] = parts[to_json(first)];
+      initial = first;
+      part.events.push_back(event);
+    }
+    if (how.only.empty() && data_type_ != "counter" && data_type_ != "set")
+      how.model = "kv";  // a part may have only reads
+    const Nanos deadline = how.now() + how.time_budget;
+    return std::ranges::any_of(parts, [&](const auto& part) {
+      how.initial = part.second.first;
+      how.time_budget = std::max(deadline - how.now(), Nanos(1));
+      return judge(part.second.second, how).verdict == Verdict::kInvalid;
+    });
+  }
+
+  const std::string_view data_type_;
+  std::map<std::string, Early> early_;
+  ValueIds seen_;
+  std::set<uint32_t> written_;           // those of `seen_` that somebody tried to write, to any key
+  std::map<std::string, Value> by_key_;  // null for a key that was seen to start empty
+  Value example_;
+};
+
+bool may_rest_on_empty_start(const History& history, const CheckOptions& how, const Judgement& judgement) {
+  return judgement.verdict == Verdict::kInvalid && history.test.workload.empty() && !how.initial &&
+         is_word_of(judgement.data_type.name, " register cas-register multi-register kv counter set ");
+}
+
+}  // namespace
+
+void confirm_first_values(const History& history, const RowAccount& rows, const CheckOptions& how,
+                          Judgement& judgement) {
+  if (!may_rest_on_empty_start(history, how, judgement)) return;
+  const FirstValues values(CheckerInput(history, how).sweep, judgement.data_type.name, rows);
+  if (values.any()) values.confirm(history, how, judgement);
+}
+
+void confirm_first_values(PackedHistory packed, const RowAccount& rows, const CheckOptions& how, Judgement& judgement) {
+  if (!may_rest_on_empty_start(packed.rest, how, judgement)) return;
+  const FirstValues values(CheckerInput(packed.rest, how, &packed.operations).sweep, judgement.data_type.name, rows);
+  if (values.any()) values.confirm(unpack(std::move(packed)), how, judgement);
+}
+
+}  // namespace checkers

@@ -1,0 +1,301 @@
+#include "checkers/judge/shapes.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "checkers/base/spelling.h"
+#include "checkers/common/entries.h"
+#include "checkers/explain.h"
+#include "checkers/linear/fields.h"
+
+namespace checkers {
+namespace {
+namespace shapes {
+
+using linear::is_blank;
+
+struct Form {
+  std::string_view words = {};
+  bool (*fits)(const Value&) = [](const Value&) { return true; };
+};
+
+bool is_int_or_null(const Value& value) { return value.is_int() || value.is_null(); }
+bool is_numbered_list(const Value& value) {
+  const auto is_entry = [](const Value& pair) { return pair.list().size() == 2 && pair.list()[0].is_int(); };
+  return (value.is_list() || value.is_null()) && std::ranges::all_of(value.list(), is_entry);
+}
+bool is_answer_of_watch(const Value& value) {
+  return std::ranges::count(value.map(), "events", [](const auto& field) { return field.first; }) > 0 &&
+         is_numbered_list(value["events"]) && is_int_or_null(value["compacted"]);
+}
+bool is_answer_of_election(const Value& value) {
+  return value["term"].is_int() &&
+         (value["leader"].is_string() ||
+          (value["leader"].is_null() && std::ranges::all_of(value.map(), [](const auto& field) {
+             return is_word_of(field.first, " term leader ");
+           })));
+}
+// Jepsen's steps are lists, which the checker reads strictly.
+bool is_answer_of_poll(const Value& value) {
+  return (value.is_list() || value.is_map() || value.is_null()) &&
+         std::ranges::all_of(value.map(), [](const auto& log) { return is_numbered_list(log.second); });
+}
+bool names_item(const Value& entry) { return item_of(entry).is_string(); }
+
+constexpr Form kAnything = {};
+constexpr Form kSomething = {"a value", [](const Value& v) { return !v.is_null(); }};
+constexpr Form kAmount = {"a 64-bit integer", [](const Value& v) { return v.is_int(); }};
+constexpr Form kSum = {kAmount.words, is_int_or_null};
+constexpr Form kOldAndNew = {"[old, new]", [](const Value& v) { return v.list().size() == 2; }};
+constexpr Form kRevision = {R"({"revision": 7})", [](const Value& v) { return v["revision"].is_int(); }};
+constexpr Form kDeletion = {kRevision.words, [](const Value& v) {
+                              return kRevision.fits(v) || is_blank(v) || v == Value(Map{{"revision", Value()}});
+                            }};
+constexpr Form kRange = {R"({"from": 5, "until": 9})",
+                         [](const Value& v) { return v["from"].is_int() && is_int_or_null(v["until"]); }};
+constexpr Form kEvents = {R"({"events": [[7, "a"], [9, null]]})", is_answer_of_watch};
+constexpr Form kRecords = {"a list of [offset, record]", is_numbered_list};
+constexpr Form kLeader = {R"({"term": 3, "leader": "n1"})", is_answer_of_election};
+constexpr Form kMessage = {R"({"key": "k", "msg": 5})",
+                           [](const Value& v) { return v.is_list() || (v["key"].is_string() && !v["msg"].is_null()); }};
+constexpr Form kOffset = {R"({"offset": 7})", [](const Value& v) { return v.is_list() || v["offset"].is_int(); }};
+constexpr Form kPolled = {R"({"k": [[offset, message]]})", is_answer_of_poll};
+constexpr Form kItem = {R"({"item": "a"})", names_item};
+constexpr Form kItems = {R"([{"item": "a"}])", [](const Value& v) {
+                           return (v.is_list() || v.is_null()) && std::ranges::all_of(v.list(), names_item);
+                         }};
+constexpr std::optional<Form> kUnread = std::nullopt;  // the answer may only acknowledge the operation
+
+struct Shape {
+  std::string_view checkers, operations;  // lists for is_word_of(); no operations stand for all others
+  Form input = kAnything;
+  std::optional<Form> output = kAnything;
+};
+
+// A checker that has rows here knows no other operations. The models of `linearizable`, the transactions and `etcd`
+// have none: they translate every operation, and refuse what they cannot translate.
+constexpr std::string_view kOfRegisters =
+    " regular safe staleness sessions causal causal-convergent siblings register ";
+constexpr std::string_view kOfSets = " set set-full strong-set ", kOfQueues = " queue total-queue ";
+constexpr Shape kShapes[] = {
+    {kOfRegisters, " write put delete ", kAnything, kUnread},
+    {kOfRegisters, " cas ", kOldAndNew, kUnread},
+    {kOfRegisters, " read get "},
+    {" counter ", " add ", kAmount, kUnread},
+    {" counter ", " read ", kAnything, kSum},
+    {kOfSets, " add broadcast write ", kSomething, kUnread},
+    {kOfSets, " read remove "},
+    {" cart ", " add remove ", kItem},
+    {" cart ", " read ", kAnything, kItems},
+    {kOfQueues, " enqueue ", kSomething, kUnread},
+    {kOfQueues, " dequeue drain "},
+    {" bank ", " transfer ", kAnything, kUnread},
+    {" bank ", " read "},
+    {" echo ", " echo ", kSomething},
+    {" unique-ids ", " generate "},
+    {" log ", " append ", kSomething, kUnread},
+    {" log ", " read ", kAnything, kRecords},
+    {" watch ", " write ", kSomething, kRevision},
+    {" watch ", " delete ", kAnything, kDeletion},
+    {" watch ", " watch ", kRange, kEvents},
+    {" election ", " read ", kAnything, kLeader},
+    {" kafka ", " send ", kMessage, kOffset},
+    {" kafka ", " poll ", kAnything, kPolled},
+    {" kafka ", ""},
+};
+
+std::string named(const Operation& operation) {
+  return fmt::format("the {} at event {}", operation.f(), operation.invoked);
+}
+
+Misfit wrong_form(const Operation& operation, std::string_view part, const Value& value, const Form& form) {
+  return {fmt::format("{} has the {} {}, but the checker needs {}", named(operation), part, excerpt(to_json(value)),
+                      form.words),
+          fmt::format("record it in that form, or name the field that has it with --field {}=NAME", part)};
+}
+
+Misfit unread_field(const Operation& operation, const std::string& name) {
+  return {
+      fmt::format("{} has the field \"{}\", which the checker does not read", named(operation), name),
+      fmt::format("pass --ignore {0} if that field does not matter, or give it a role, as in --field output={0}", name),
+      true};
+}
+
+// False, or a text, may say that the write had no effect.
+Misfit unread_answer(const Operation& write) {
+  const Value& answer = write.result();
+  return {fmt::format("{} returned {}, which the checker does not read", named(write), excerpt(to_json(answer))),
+          "pass --ignore output-of-writes to leave such answers unchecked, --failed TEXT if one means that the "
+          "operation had no effect, or --model ./PROGRAM to check them with your own model",
+          !answer.is_bool() && !answer.is_string()};
+}
+
+// A field that only writes have may be their answer.
+std::optional<Misfit> field_of_writes(const Operations& operations, const std::vector<const Shape*>& shapes) {
+  linear::FieldNames names;
+  std::map<std::string, const Operation*> of_writes;
+  std::set<std::string> of_others;
+  for (const Operation& each : operations.all()) {
+    const Shape& shape = *shapes[each.name_number];
+    for (const auto& [name, value] : names.telling_fields(each)) {
+      if (shape.output) of_others.insert(name);
+      const bool is_read = shape.checkers == " log " && name == "offset" && value.is_int();
+      if (!shape.output && each.ok() && !is_read) of_writes.try_emplace(name, &each);
+    }
+  }
+  for (const auto& [name, write] : of_writes) {
+    if (!of_others.contains(name)) return unread_field(*write, name);
+  }
+  return std::nullopt;
+}
+
+std::optional<Misfit> by_table(const std::string& checker, const Operations& operations) {
+  const auto is_own = [&checker](const Shape& shape) { return is_word_of(checker, shape.checkers); };
+  if (std::ranges::none_of(kShapes, is_own)) return std::nullopt;
+  std::vector<const Shape*> shapes;  // by the number of the name
+  for (const std::string_view f : operations.names()) {
+    shapes.push_back(std::ranges::find_if(kShapes, [&](const Shape& shape) {
+      return is_own(shape) && (shape.operations.empty() || is_word_of(std::string(f), shape.operations));
+    }));
+    if (shapes.back() == std::end(kShapes))
+      return Misfit{fmt::format("this checker does not apply to operations named \"{}\"", f),
+                    "choose another checker with --checker, rename them with --operation NAME=F, or leave them out "
+                    "with --skip NAME"};
+  }
+  std::optional<Misfit> unread;
+  for (const Operation& each : operations.all()) {
+    const Shape& shape = *shapes[each.name_number];
+    const Value &input = each.argument(), &output = each.result();
+    if (!each.failed() && !shape.input.fits(input)) return wrong_form(each, "input", input, shape.input);
+    if (!each.ok()) continue;
+    if (shape.output && !shape.output->fits(output)) return wrong_form(each, "output", output, *shape.output);
+    if (shape.output || linear::only_acknowledges(input, output) || (checker == "set" && names_item(input))) continue;
+    if (!unread || !output.is_int()) unread = unread_answer(each);
+    if (!unread->only_unread) break;
+  }
+  return unread ? unread : field_of_writes(operations, shapes);
+}
+
+bool takes_value(std::optional<KeyValueVerb> verb) {
+  return verb && verb != KeyValueVerb::kGet && verb != KeyValueVerb::kDelete;
+}
+bool has_value(const Value& input, bool is_cas) {
+  return is_cas && input.is_list() ? !std::ranges::all_of(input.list(), is_blank) : !is_blank(input);
+}
+
+// One write of null deletes its key. If all are like that, their values stand somewhere else, unless they only reset
+// keys whose values come from a cas.
+std::optional<Misfit> writes_without_values(const Operations& operations) {
+  struct Kind {
+    std::string_view name;
+    bool has_value = false;
+  } writes, swaps, others;
+  std::vector<Kind*> kinds;  // by the number of the name
+  for (const std::string_view f : operations.names()) {
+    const auto verb = key_value_verb(f);
+    kinds.emplace_back(verb == KeyValueVerb::kCas ? &swaps : takes_value(verb) ? &writes : &others)->name = f;
+  }
+  for (const Operation& each : operations.all()) {
+    Kind* kind = kinds[each.name_number];
+    if (!kind->has_value)
+      kind->has_value = kind == &others ? !each.result().is_null() : has_value(each.argument(), kind == &swaps);
+  }
+  writes.has_value |= swaps.has_value && others.has_value;
+  for (const Kind* kind : {&writes, &swaps}) {
+    if (!kind->name.empty() && !kind->has_value)
+      return Misfit{fmt::format("no {} has a value in its invocation", kind->name),
+                    kind == &swaps ? "name its fields with --field expected=NAME and --field new=NAME"
+                                   : "name the field that holds the values with --field value=NAME"};
+  }
+  return std::nullopt;
+}
+
+std::optional<Misfit> steps_without_values(const Operations& operations) {
+  bool writes = false;
+  for (const Operation& each : operations.all()) {
+    for (const Value& step : (each.ok() ? each.result() : each.argument()).list()) {
+      if (step.list().size() != 3 || is_word_of(step.list()[0].string(), " r read ")) continue;
+      if (!is_blank(step.list()[2])) return std::nullopt;
+      writes = true;
+    }
+  }
+  if (!writes) return std::nullopt;
+  return Misfit{"no step of a transaction writes a value", "record each step as [f, key, value]"};
+}
+
+// No model looks at an operation that failed, but a compare-and-set may then report what its key held. Returns the
+// field that has such a value, or "" if it is the completion's own value.
+std::optional<std::string> answer_of_failed_cas(const Event& call, const Event& end, linear::FieldNames& names) {
+  if (end.type != EventType::kFail || call.value.list().size() != 2) return std::nullopt;
+  const auto is_value = [&written = call.value.list()[1]](const Value& value) {
+    return value.is_int() ? written.is_int()
+                          : written.is_string() && !value.string().empty() && value.notation() == nullptr;
+  };
+  if (is_value(end.value)) return "";
+  for (const Event* event : {&call, &end}) {
+    for (const auto& [name, value] : event->fields.map()) {
+      if (is_value(value) && names.kind_of(name) != linear::FieldNames::Kind::kBookkeeping) return name;
+    }
+  }
+  return std::nullopt;
+}
+
+std::optional<Misfit> failures_with_answers(const Operations& operations) {
+  linear::FieldNames names;
+  for (const Operation& each : operations.all()) {
+    if (!each.failed() || each.completion == nullptr) continue;
+    const auto field = answer_of_failed_cas(*each.invocation, *each.completion, names);
+    if (!field || key_value_verb(each.f()) != KeyValueVerb::kCas) continue;
+    if (!field->empty()) return unread_field(each, *field);
+    return Misfit{fmt::format("{} failed and returned {}", named(each), excerpt(to_json(each.completion->value))),
+                  "pass --cas-output exact if that is the value that the key held, or else --cas-output ignored", true};
+  }
+  return std::nullopt;
+}
+
+}  // namespace shapes
+}  // namespace
+
+std::optional<Misfit> find_misfit(std::string_view checker, const CheckerInput& input) {
+  if (!input.history.test.workload.empty() || input.options.step_model) return std::nullopt;
+  const std::string& data = input.data_type.name;
+  const std::string name(checker == "quorum-reads" ? data : checker);
+  const bool has_model = is_word_of(name, " linearizable rw-register list-append ");
+  if (has_model && is_word_of(data, " multi-register list-append "))
+    return shapes::steps_without_values(input.operations);
+  if (has_model || is_word_of(name, shapes::kOfRegisters)) {
+    if (auto misfit = shapes::writes_without_values(input.operations)) return misfit;
+  }
+  return has_model ? shapes::failures_with_answers(input.operations) : shapes::by_table(name, input.operations);
+}
+
+std::vector<int64_t> samples_for_shapes(const PackedOperations& operations) {
+  struct Sought {
+    bool seen = false, is_cas = false, value = true, answer = true;
+  };
+  std::vector<Sought> by_name(operations.names());
+  std::vector<int64_t> indices;
+  linear::FieldNames names;
+  EventPair pair;
+  for (size_t position = 0, open = by_name.size(); position < operations.size() && open > 0; ++position) {
+    Sought& sought = by_name[operations.get(position, pair).name];
+    if (!sought.value && !sought.answer) continue;
+    if (!sought.seen) {
+      const auto verb = key_value_verb(pair.invocation.f);
+      sought = {true, verb == KeyValueVerb::kCas, shapes::takes_value(verb), verb == KeyValueVerb::kCas};
+    }
+    const bool value = sought.value && shapes::has_value(pair.invocation.value, sought.is_cas);
+    const bool answer =
+        sought.answer && pair.completed() && shapes::answer_of_failed_cas(pair.invocation, pair.completion, names);
+    if (value || answer) indices.push_back(pair.invocation.index);
+    sought.value &= !value;
+    sought.answer &= !answer;
+    open -= !sought.value && !sought.answer;
+  }
+  return indices;
+}
+
+}  // namespace checkers
