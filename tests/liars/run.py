@@ -54,7 +54,8 @@ def faults_of(case: Case, ran: Run) -> list[str]:
     row = ROWS[case.row]
     if case.habit in row and (case.wipes_memory() or case.nemesis == "lose-many-disks"):
         accepted = [INVALID, UNKNOWN]  # the fault may explain what the liar did
-        if case.wipes_memory() and re.search("not tested +acknowledged writes", ran.output):
+        exempted = {each["witness"]["anomaly"] for result in ran.results.values() for each in result["exemptions"]}
+        if case.wipes_memory() and "unchecked write" in exempted:
             accepted.append(VALID)  # such nodes promise to survive nothing, and the excuse stands beside the verdict
     elif case.habit == "never-recovers" and case.row.endswith("members") and case.nemesis in ("membership", "all"):
         accepted = [INVALID, UNKNOWN]  # nodes that have joined were never killed, and answer for every key

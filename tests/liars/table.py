@@ -86,7 +86,7 @@ KAFKA = KEYS | losses("kafka", "^(lost message|two messages at one offset)") | {
 LOG = KEYS | READ_ONLY | losses("log", "^lost record") | {
     "applies-refused": {"log": "^failed append"},
     "applies-twice": {"log": "^duplicate record"},
-    "stale-replica": {"log": "^stale replica.* only at n3"},
+    "stale-replica": {"log": "^stale replica.* Only reads through n3"},
     "reorders": {"log": "^reordered read"},
     "diverges": {"log": "^diverging records"},
     "skips": {"log": "^read skips a record"},
