@@ -192,6 +192,8 @@ Result QuietWrites::check() {
     result.summary =
         is_planned ? "no write was made and read back after the final reads" : "this run has no quiet round";
     result.leave_out("whether a write that nothing conflicts with takes effect, and changes nothing else", 1);
+    if (!round_.all().empty())
+      result.advice = "look in the report at the errors of the operations after the final reads";
     if (!is_planned || !may_undo_) result.verdict = Verdict::kReported;
   }
   return result;
