@@ -18,6 +18,26 @@ using Beliefs = std::vector<const Operation*>;  // reads that were answered, in 
 int64_t term_in(const Operation& read) { return read.result()["term"].integer(); }
 const std::string& leader_in(const Operation& read) { return read.result()["leader"].string(); }
 
+// For any moment, the read with the lowest term among those that began later.
+class LowestTerms {
+ public:
+  explicit LowestTerms(const Beliefs& reads) {
+    for (const Operation* read : reads) {
+      while (!lowest_.empty() && term_in(*lowest_.back()) > term_in(*read)) lowest_.pop_back();
+      lowest_.push_back(read);
+    }
+  }
+
+  // A read that began after `earlier` had returned, and has a lower term; or null.
+  const Operation* behind(const Operation& earlier) const {
+    const auto next = std::ranges::upper_bound(lowest_, earlier.returned, {}, &Operation::invoked);
+    return next != lowest_.end() && term_in(**next) < term_in(earlier) ? *next : nullptr;
+  }
+
+ private:
+  Beliefs lowest_;  // the reads that no read with a lower term follows
+};
+
 // The periods in which no fault began or ended.
 class QuietPeriods {
  public:
@@ -96,22 +116,26 @@ class ElectionRules {
   // A node need not store a term before it acts in it, so a restart may set it back.
   void check_terms_grow() {
     for (const auto& [node, reads] : by_node_) {
-      const auto earlier = std::ranges::adjacent_find(reads, [this](const Operation* a, const Operation* b) {
-        return a->returned < b->invoked && term_in(*b) < term_in(*a) && !restarts_between(*a, *b);
-      });
-      if (earlier != reads.end())
-        add("term went back", fmt::format("The term of {} has decreased", node), {earlier[0], earlier[1]});
+      for (const auto& [restarts, life] : between_restarts(node, reads)) {
+        const LowestTerms lowest(life);
+        const auto earlier =
+            std::ranges::find_if(life, [&](const Operation* each) { return lowest.behind(*each) != nullptr; });
+        if (earlier == life.end()) continue;
+        add("term went back", fmt::format("The term of {} has decreased", node), {*earlier, lowest.behind(**earlier)});
+        break;
+      }
     }
   }
 
   // Whoever has voted in a term stays in that term or a later one, also after a restart.
   void check_leaders_have_majorities() {
     const size_t nodes = input_.history.test.nodes.size();
+    std::vector<LowestTerms> of_nodes;
+    for (const auto& [node, reads] : by_node_) of_nodes.emplace_back(reads);
     for (const auto& [term, reads] : by_term_) {
       Beliefs proof = {*std::ranges::min_element(reads, {}, &Operation::returned)};
-      for (const auto& [node, own] : by_node_) {
-        const auto next = std::ranges::upper_bound(own, proof.front()->returned, {}, &Operation::invoked);
-        if (next != own.end() && term_in(**next) < term) proof.push_back(*next);
+      for (const LowestTerms& node : of_nodes) {
+        if (const Operation* read = node.behind(*proof.front())) proof.push_back(read);
       }
       const size_t behind = proof.size() - 1;
       if (2 * behind < nodes) continue;
@@ -178,11 +202,19 @@ class ElectionRules {
     }
   }
 
-  bool restarts_between(const Operation& earlier, const Operation& later) const {
-    return std::ranges::any_of(input_.operations.faults(), [&](const Event* each) {
-      return effect_of(*each) == Effect::kUp && each->index > earlier.invoked && each->index < later.returned &&
-             std::ranges::count(each->value["nodes"].list(), Value(later.node())) > 0;
-    });
+  // Groups a node's reads by the number of its restarts before them. Reads that overlap a restart are left out.
+  std::map<ptrdiff_t, Beliefs> between_restarts(const std::string& node, const Beliefs& reads) const {
+    std::vector<int64_t> restarts;
+    for (const Event* each : input_.operations.faults()) {
+      if (effect_of(*each) == Effect::kUp && std::ranges::count(each->value["nodes"].list(), Value(node)) > 0)
+        restarts.push_back(each->index);
+    }
+    std::map<ptrdiff_t, Beliefs> lives;
+    for (const Operation* read : reads) {
+      const auto next = std::ranges::upper_bound(restarts, read->invoked);
+      if (next == restarts.end() || *next > read->returned) lives[next - restarts.begin()].push_back(read);
+    }
+    return lives;
   }
 
   void add(const char* anomaly, const std::string& conclusion, Beliefs proof) {
