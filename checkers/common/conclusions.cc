@@ -94,6 +94,7 @@ constexpr struct {
     {"CyclicCF", "Reads disagree about the order of some writes."},
     {"WriteCOInitRead|WriteCORead", "A read misses a write that causally precedes it."},
     {"G0", "The writes of some transactions cannot be put into one order."},
+    {"skipped-append", "A read of {} shows the appends of one transaction with a gap, or in the wrong order."},
     {"G1a", "A transaction read what a failed transaction wrote."},
     {"G1b", "A transaction read an intermediate state of another."},
     {"G1c", "Some transactions depend on each other in a cycle."},

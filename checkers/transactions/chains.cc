@@ -10,7 +10,7 @@ std::vector<bool> link_registers(const Steps& steps, Chains& chains) {
   struct Use {
     uint32_t transaction = kNone;
     // The version of the key that this transaction read most recently, counting only versions that other transactions
-    // wrote.
+    // wrote. A read of the initial state resets it.
     uint32_t read = kNone;
     uint32_t written = kNone;  // the version of the key that this transaction wrote most recently
   };
@@ -24,18 +24,20 @@ std::vector<bool> link_registers(const Steps& steps, Chains& chains) {
       Use& use = uses[step.key];
       if (use.transaction != transaction) use = {transaction};
       if (step.write) use.written = step.what;
+      if (use.written == kNone && step.what == kInitial) use.read = kNone;
       if (use.written == kNone && step.what != use.read && shows_other(steps, transaction, step))
         read.push_back(use.read = step.what);
     }
     for (const uint32_t version : read) {
       const Use& use = uses[steps.versions[version].key];
-      if (use.written == kNone) {
+      if (use.written == kNone || use.read == kNone) {
         chains.reads.push_back({transaction, version});
       } else if (version != use.read) {
         // The transaction read `version`, then read a second version of the key, and then wrote the key. So its write
         // replaced the second version, and `version` was only read. Record that read. Skip it if another transaction
         // also replaced the second version, because that lost update is reported separately.
-        if (chains.next[use.read] == kNone) chains.reads.push_back({transaction, version});
+        const uint32_t next = chains.next[use.read];
+        if (next == kNone || next == use.written) chains.reads.push_back({transaction, version});
       } else if (chains.next[version] == kNone) {
         chains.next[version] = use.written;
         continues[use.written] = true;

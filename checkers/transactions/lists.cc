@@ -36,6 +36,10 @@ class ListLook {
   void look() {
     next_.assign(steps_.shown.size(), kNone);
     for (uint32_t key = 0; key < steps_.longest.size(); ++key) follow(key);
+    for (const auto& [reader, step, version, repeated] : steps_.misplaced) {
+      found_.push_back({repeated ? AnomalyKind::kDuplicateElements : AnomalyKind::kSkippedAppend, step, reader,
+                        repeated ? kNone : writer(version), kNone, version});
+    }
     updaters_.assign(steps_.shown.size(), kNone);
     seen_.resize(steps_.keys.size());
     for (uint32_t transaction = 0; transaction < steps_.all.size(); ++transaction) {
@@ -59,6 +63,11 @@ class ListLook {
   bool is_committed(uint32_t version, size_t place) const {
     return version != kNone && steps_.versions[version].place == place &&
            !steps_.all[steps_.versions[version].writer].failed();
+  }
+  bool skips_an_append(const Version& version) const {
+    if (version.previous == kNone) return false;
+    const uint32_t place = steps_.versions[version.previous].place;
+    return place == 0 || place > version.place;
   }
   uint32_t writer(uint32_t version) const { return steps_.versions[version].writer; }
 
@@ -85,6 +94,7 @@ class ListLook {
         found_.push_back(forbidden_read(steps_, AnomalyKind::kG1a, step, longest.reader, version));
         if (found_.back().kind == AnomalyKind::kG1a) failed = version;
       } else {
+        if (skips_an_append(steps_.versions[version])) odd(AnomalyKind::kSkippedAppend, writer(version));
         if (failed != kNone) odd(AnomalyKind::kDirtyUpdate, writer(std::exchange(failed, kNone)), writer(version));
         if (installed != kNone && writer(installed) != writer(version))
           graph_.add(writer(installed), writer(version), Edge::kWw);
@@ -149,13 +159,14 @@ class ListLook {
     const bool expected = (seen.length == kUntold || seen.length == length) &&
                           (seen.own == 0 || (seen.in_row && seen.last_place == length && length > 0));
     if (!expected) found_.push_back({AnomalyKind::kInternal, step, transaction, kNone, kNone, kNone});
-    if (seen.own == 0 && seen.length != length) look_at_state(transaction, step, key, length, seen);
+    if (seen.own > 0 ? !expected : seen.length != length) look_at_state(transaction, step, key, length, seen);
     seen.length = length;
     seen.read = std::max(seen.read, length);
   }
 
   // Adds the edges for a read that saw the first `length` elements of a list: a wr edge from the writer of the last
-  // committed element, and an rw edge to the writer of the next element.
+  // committed element, and an rw edge to the writer of the next element. After the transaction's own append, there is
+  // no rw edge: what the read misses is `internal`.
   void look_at_state(uint32_t transaction, uint32_t step, uint32_t key, uint32_t length, Seen& seen) {
     const uint32_t first = steps_.longest[key].first_state;
     seen.state = first + length;
@@ -169,6 +180,7 @@ class ListLook {
           found_.push_back(forbidden_read(steps_, AnomalyKind::kG1b, step, transaction, version));
       }
     }
+    if (seen.own > 0) return;
     const uint32_t next = next_[first + length];
     if (next == kNone) {
       tail_readers_.add(key, transaction);

@@ -137,6 +137,7 @@ std::vector<Level> forbidding(AnomalyKind anomaly) {
   switch (anomaly) {
     case AnomalyKind::kG0:
     case AnomalyKind::kDuplicateElements:
+    case AnomalyKind::kSkippedAppend:
       return {L::kReadUncommitted};
     case AnomalyKind::kGarbageRead:
       return {L::kReadCommitted, L::kReadYourWrites, L::kMonotonicReads, L::kMonotonicWrites, L::kWritesFollowReads};
@@ -178,6 +179,8 @@ std::string_view plain_name(AnomalyKind anomaly) {
       return "G0";
     case AnomalyKind::kDuplicateElements:
       return "duplicate-elements";
+    case AnomalyKind::kSkippedAppend:
+      return "skipped-append";
     case AnomalyKind::kG1a:
       return "G1a";
     case AnomalyKind::kDirtyUpdate:

@@ -13,6 +13,7 @@ namespace checkers::transactions {
 enum class AnomalyKind : uint8_t {
   kG0,
   kDuplicateElements,
+  kSkippedAppend,
   kG1a,
   kDirtyUpdate,
   kGarbageRead,

@@ -473,6 +473,11 @@ Witness prove(const Steps& steps, const Anomaly& anomaly) {
     case AnomalyKind::kDuplicateElements:
       because = fmt::format("{} shows {} more than once.", proof.read(a, anomaly.step), proof.write(anomaly.version));
       break;
+    case AnomalyKind::kSkippedAppend:
+      because = proof.read(a, anomaly.step);
+      because += fmt::format(" shows {}. {} came first, yet the list does not show it before that element.",
+                             proof.write(anomaly.version), proof.write(steps.versions[anomaly.version].previous));
+      break;
     case AnomalyKind::kG1a:
       because = fmt::format("{} shows {}, which failed and so never happened.", proof.read(a, anomaly.step),
                             proof.write(anomaly.version));

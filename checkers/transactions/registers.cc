@@ -90,7 +90,7 @@ class RegisterLook {
       } else {
         if (!steps_.versions[version].last)
           found_.push_back(forbidden_read(steps_, AnomalyKind::kG1b, step, transaction, version));
-        if (!wrote) graph_.add(writer, transaction, Edge::kWr);
+        graph_.add(writer, transaction, Edge::kWr);
       }
     }
   }

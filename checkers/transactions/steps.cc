@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <unordered_map>
+#include <unordered_set>
 #include <utility>
 
 #include "checkers/explain.h"
@@ -90,7 +91,7 @@ class StepReader {
       out_.few_values = !out_.on_lists && repeated_ >= kOnPurpose && 4 * repeated_ >= out_.versions.size();
       return std::move(out_);
     }
-    find_last_versions();
+    link_own_versions();
     out_.on_lists ? arrange_lists() : find_what_registers_showed();
     find_what_happened();
     return std::move(out_);
@@ -270,14 +271,31 @@ class StepReader {
   // keys whose reads contradict each other.
   void hold_against_longest() {
     disputed_.resize(out_.keys.size());
+    std::vector<bool> has_misplaced(out_.keys.size());
     for (uint32_t transaction = 0; transaction < out_.all.size(); ++transaction) {
       const size_t first = out_.all[transaction].first_step;
-      for (size_t i = 0; i < out_.of(transaction).size(); ++i) {
+      for (uint32_t i = 0; i < out_.of(transaction).size(); ++i) {
         Step& step = out_.steps[first + i];
         if (step.write || !disputed_[step.key] || step.what == kUntold) continue;
-        if (!begins(*out_.longest[step.key].list, out_.words(transaction, i)[2].list())) step.what = kOdd;
+        if (begins(*out_.longest[step.key].list, out_.words(transaction, i)[2].list())) continue;
+        step.what = kOdd;
+        if (!has_misplaced[step.key]) has_misplaced[step.key] = find_misplaced(transaction, i, step.key);
       }
     }
+  }
+
+  bool find_misplaced(uint32_t reader, uint32_t step, uint32_t key) {
+    std::unordered_set<uint32_t> shown = {kNone};
+    for (const Value& element : out_.words(reader, step)[2].list()) {
+      const uint32_t version = version_seen(reader, key, values_.find(element));
+      if (version == kNone) continue;
+      const Version& append = out_.versions[version];
+      const bool repeated = !shown.insert(version).second;
+      if (!repeated && (shown.contains(append.previous) || out_.all[append.writer].failed())) continue;
+      out_.misplaced.push_back({reader, step, version, repeated});
+      return true;
+    }
+    return false;
   }
 
   void find_what_happened() {
@@ -293,10 +311,16 @@ class StepReader {
     }
   }
 
-  void find_last_versions() {
-    std::vector<uint32_t> later_writer(out_.keys.size(), kNone);  // indexed by key
-    for (auto version = out_.versions.rbegin(); version != out_.versions.rend(); ++version)
-      version->last = std::exchange(later_writer[version->key], version->writer) != version->writer;
+  void link_own_versions() {
+    std::vector<uint32_t> latest(out_.keys.size(), kNone);  // indexed by key
+    for (uint32_t i = 0; i < out_.versions.size(); ++i) {
+      Version& version = out_.versions[i];
+      version.last = true;
+      const uint32_t before = std::exchange(latest[version.key], i);
+      if (before == kNone || out_.versions[before].writer != version.writer) continue;
+      version.previous = before;
+      out_.versions[before].last = false;
+    }
   }
 
   const CheckerInput& input_;

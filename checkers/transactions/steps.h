@@ -35,6 +35,7 @@ struct Version {
   uint32_t writer = 0;  // the index of the transaction that made the write
   uint32_t place = 0;   // for lists: the element's position in the longest list read, from 1; 0 if no read shows it
   bool last = false;  // true if this is the writer's last write to the key; only such a write may be visible to others
+  uint32_t previous = kNone;  // the writer's previous write to the key, if any
 };
 
 struct Transaction {
@@ -64,6 +65,15 @@ struct Ambiguous {
   uint32_t version = 0;
 };
 
+// An element of a list that no order of appends can put there: the list has shown it already, or has not yet shown the
+// previous append of its transaction.
+struct Misplaced {
+  uint32_t reader = 0;
+  uint32_t step = 0;  // the position of the read in its transaction
+  uint32_t version = 0;
+  bool repeated = false;
+};
+
 struct Steps {
   std::string refused;      // why the history cannot be judged, or empty
   bool few_values = false;  // true if the history is refused because it reuses a few values many times
@@ -75,6 +85,8 @@ struct Steps {
   int64_t reads = 0;               // the number of answered reads
   int64_t incomplete = 0;          // committed transactions whose answers lack steps
   std::vector<Ambiguous> ambiguous;
+  // The first such element of each key in the lists that are kOdd. Those of the longest lists follow from `shown`.
+  std::vector<Misplaced> misplaced;
 
   // These two fields are used only for lists.
   // - `longest` holds the longest list that was read from each key.

@@ -55,10 +55,11 @@ class FracturedReads {
     std::map<uint32_t, uint32_t> first_reads;  // writing transaction → the first step that reads one of its writes
     for (uint32_t i = 0; i < steps.size(); ++i) {
       if (steps[i].write) written.insert(steps[i].key);
-      if (written.count(steps[i].key) > 0 || steps[i].what == kUntold || steps[i].what == kOdd) continue;
-      reads.emplace(steps[i].key, i);
+      if (steps[i].write || steps[i].what == kUntold || steps[i].what == kOdd) continue;
+      if (!written.contains(steps[i].key)) reads.emplace(steps[i].key, i);
       const uint32_t version = version_shown(steps_, steps[i]);
-      if (version != kNone) first_reads.emplace(steps_.versions[version].writer, i);
+      if (version != kNone && steps_.versions[version].writer != reader)
+        first_reads.emplace(steps_.versions[version].writer, i);
     }
     for (const auto& [writer, first] : first_reads) {
       for (const Step& write : steps_.of(writer)) {
@@ -112,14 +113,15 @@ std::vector<Refutation> fractured_reads(const Steps& steps, const Graph& certain
 std::vector<Refutation> overtaken_updates(const Steps& steps, const Model& model) {
   std::vector<Refutation> found;
   for (uint32_t transaction = 0; steps.on_lists && transaction < steps.all.size(); ++transaction) {
-    // Per key, the length of the list that this transaction last read. The transaction's next append to the key removes
-    // the entry.
+    // Per key, the length of the list that this transaction last read. The transaction's first append to the key
+    // removes the entry.
     std::map<uint32_t, uint32_t> lengths;
     for (const Step& step : steps.of(transaction)) {
       if (!step.write) {
         if (step.what < kOdd) lengths[step.key] = step.what;
         continue;
       }
+      if (steps.versions[step.what].previous != kNone) continue;
       const auto read = lengths.extract(step.key);
       const Longest& longest = steps.longest[step.key];
       if (read.empty() || read.mapped() == longest.list->size()) continue;
