@@ -275,7 +275,9 @@ class EtcdJudge {
       const Value &step = call.steps()[i], &result = call.results()[i];
       if (is_range(step)) judge_range(call, step["Range"], result, written);
       if (is_range(step) || !written.insert(key_written(step)).second || put_in(step) != nullptr) continue;
-      if (result["Deleted"].integer() > 0) {
+      if (result["Deleted"].integer() > 1) {
+        report("malformed answer", call, nullptr, "It names one key to delete, yet says that it has deleted several");
+      } else if (result["Deleted"].integer() > 0) {
         found_other(call, key_written(step), 0);
       } else {
         found(call, key_written(step), call.reads_at(), 0);
@@ -304,7 +306,8 @@ class EtcdJudge {
                    const std::set<std::string>& written) {
     const List& shown = answer["KVs"].list();
     const std::string &from = asked["Start"].string(), &to = asked["End"].string();
-    const bool full = !shown.empty() && std::ssize(shown) == asked["Limit"].integer();
+    const int64_t limit = asked["Limit"].integer();
+    const bool full = !shown.empty() && std::ssize(shown) == limit;
     const auto in_range = [&](const std::string& key) { return to.empty() ? key == from : key < to || to[0] == '\0'; };
     const Value* next = shown.begin();
     for (auto key = keys_.lower_bound(from);
@@ -325,6 +328,9 @@ class EtcdJudge {
       report("malformed range", call, nullptr,
              "The keys that it returned are unsorted or outside the requested range, or their number differs from the "
              "count in the response");
+    if (limit > 0 && std::ssize(shown) > limit)
+      report("malformed range", call, nullptr,
+             fmt::format("It returned {} keys, although its limit was {}", shown.size(), limit));
   }
 
   // A revocation of the key's lease that may have happened by revision `at`: an answered one if there is any.

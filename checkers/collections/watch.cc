@@ -180,6 +180,12 @@ class WatchedKey {
                                                         : *writes_.at(to_json(change.value)).operation;
       made_by_[change.revision] = &write;
       const Known known = newest_before(write.invoked);
+      if (is_guess && known.by != nullptr && change.revision == known.revision)
+        feed_.report("event from nowhere",
+                     fmt::format("A watch of {} delivered {}, although no client had made such a change", name_,
+                                 in_words(change)),
+                     *known.by, nullptr,
+                     "The deletions that began before A returned are all needed to explain other revisions");
       if (known.by == nullptr || change.revision >= known.revision) continue;
       feed_.report("revision goes back",
                    fmt::format("The revision of {} went back from {} to {}", name_, known.revision, change.revision),
