@@ -70,6 +70,7 @@ add_subdirectory(end_of_run)
 add_subdirectory(linear)
 add_subdirectory(transactions)
 add_subdirectory(weak)
+add_subdirectory(damaged)
 
 find_package(Python3 COMPONENTS Interpreter REQUIRED)
 add_test(NAME Check.ReadsPeoplesFiles

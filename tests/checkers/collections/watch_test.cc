@@ -1,12 +1,12 @@
 // Compares the checker `watch` with brute force, and tests its rules for the end of a run.
 #include "checkers/operations.h"
 #include "tests/checkers/cases.h"
+#include "tests/checkers/collections/feeds.h"
 
 namespace checkers {
 namespace {
 
 constexpr int64_t kMaxRevision = 5;
-using WritesByRevision = std::map<int64_t, const Operation*>;
 
 Value watch_request(int64_t from, int64_t until = 0) { return Map{{"from", from}, {"until", until}}; }
 
@@ -39,32 +39,6 @@ History random_watches(Choices& choices) {
   return s.history;
 }
 
-// Each watch delivers the first changes from its start on, and no answer shows a revision before its write began, or
-// before the write of a lower one began.
-bool feed_explains(const WritesByRevision& feed, const Operation& answered) {
-  int64_t shown = answered.result()["revision"].integer();
-  auto next = feed.lower_bound(answered.argument()["from"].integer());
-  for (const Value& event : answered.result()["events"].list()) {
-    if (next == feed.end() || !(event == Value(List{next->first, next->second->argument()}))) return false;
-    shown = next++->first;
-  }
-  return std::all_of(feed.begin(), feed.upper_bound(shown),
-                     [&](const auto& write) { return write.second->invoked < answered.returned; });
-}
-
-bool some_feed_explains(const std::vector<Operation>& all, size_t next = 0, WritesByRevision feed = {}) {
-  if (next == all.size()) return std::ranges::all_of(all, [&](const auto& each) { return feed_explains(feed, each); });
-  const Operation& each = all[next];
-  if (each.f() == "watch" || each.failed()) return some_feed_explains(all, next + 1, feed);
-  for (int64_t revision = 1; revision <= kMaxRevision; ++revision) {
-    if ((each.ok() && each.result()["revision"].integer() != revision) || !feed.emplace(revision, &each).second)
-      continue;
-    if (some_feed_explains(all, next + 1, feed)) return true;
-    feed.erase(revision);
-  }
-  return !each.ok() && some_feed_explains(all, next + 1, feed);
-}
-
 TEST(Watches, AreInvalidExactlyIfNoSequenceOfChangesExplainsThem) {
   std::map<Verdict, int> verdicts;
   for_each_case(5'000, 70, [&](Choices& choices) {
@@ -75,6 +49,17 @@ TEST(Watches, AreInvalidExactlyIfNoSequenceOfChangesExplainsThem) {
   });
   EXPECT_GT(verdicts[Verdict::kValid], 0);
   EXPECT_GT(verdicts[Verdict::kInvalid], 0);
+}
+
+TEST(Watches, CannotDeliverTheSecondDeletionWhenOnlyOneHasBegun) {
+  Scenario s("watch");
+  s.invoke(0, "delete", "k")
+      .invoke(1, "watch", "k", watch_request(2))
+      .ok(1, Map{{"events", List(1, List{2, Value()})}});
+  s.invoke(2, "delete", "k")
+      .invoke(1, "watch", "k", watch_request(1))
+      .ok(1, Map{{"events", List(1, List{1, Value()})}});
+  EXPECT_EQ(check(s.history, "watch").verdict, Verdict::kInvalid);
 }
 
 // The key is written at revision 2, which a watch delivers, and deleted at revision 3.

@@ -15,8 +15,7 @@ namespace checkers::transactions {
 History sloppy_history(Random& random, bool on_lists, uint32_t transactions);
 
 // Returns a nearly serial history: some versions of a key are swapped, and some reads show the previous or next
-// version. The history meets the requirements of version_orders.h: no transaction reads a key twice, writes it twice,
-// or reads it after writing it.
+// version. No transaction reads a key twice, writes it twice, or reads it after writing it.
 History shuffled_history(Random& random, bool on_lists, uint32_t transactions);
 
 // Returns a history that forces the checker to search for the order of the writes. Each register gets two blind writes,

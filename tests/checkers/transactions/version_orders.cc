@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <set>
 
 namespace checkers::transactions {
 namespace {
@@ -44,8 +45,9 @@ struct Relation {
 struct Written {
   int value;
   size_t writer;
-  auto operator<=>(const Written&) const = default;
+  const TriedStep* step;
 };
+using WriterOrder = std::map<int, std::vector<size_t>>;    // by key
 using VersionOrder = std::map<int, std::vector<Written>>;  // by key
 
 struct Dependencies {
@@ -55,35 +57,59 @@ struct Dependencies {
   bool overtaken = false;  // some transaction T read a key and then wrote it, but another write came in between
   // True if a transaction saw one write of a transaction T, and in a later read missed a write of T.
   bool misses_later = false;
+  bool dirty = false;     // a read shows neither the last write of another transaction, nor an earlier one of its own
+  bool internal = false;  // a read differs from what its transaction last read or wrote
 };
 
 void add_reads(const Tried& transaction, size_t reader, bool on_lists, VersionOrder& order, Dependencies& out) {
+  std::map<int, size_t> known;  // by key, the number of versions up to the one that was last read or written
+  std::set<int> written;
+  std::set<size_t> sources;
   for (const TriedStep& step : transaction.steps) {
-    if (step.write || !transaction.answered) continue;
+    if (!transaction.answered) return;
     const std::vector<Written>& versions = order[step.key];
     size_t seen = 0;
     for (size_t i = 0; i < versions.size(); ++i) {
       if (!step.value.empty() && versions[i].value == step.value.back()) seen = i + 1;
-      if (on_lists && i < step.value.size() && versions[i].value != step.value[i]) out.possible = false;
+      if (on_lists && !step.write && i < step.value.size() && versions[i].value != step.value[i]) out.possible = false;
     }
-    for (size_t i = seen; i < versions.size(); ++i) {
-      if (versions[i].writer == reader) {
-        out.overtaken = out.overtaken || i > seen;
-        continue;
-      }
-      out.rw.add(reader, versions[i].writer);
-      out.misses_later = out.misses_later || out.wr.has(versions[i].writer, reader);
+    const bool jumps = known.contains(step.key) && known[step.key] + step.write != seen;
+    if (step.write) {
+      out.overtaken |= written.insert(step.key).second && jumps;
+      known[step.key] = on_lists && jumps ? versions.size() + 1 : seen;  // no read can show such a list
+      continue;
+    }
+    known[step.key] = seen;
+    out.internal |= jumps;
+    out.dirty |= on_lists ? seen != step.value.size() : seen == 0 && !step.value.empty();
+    for (size_t i = seen; i < versions.size() && !written.contains(step.key); ++i) {
+      if (versions[i].writer != reader) out.rw.add(reader, versions[i].writer);
+      out.misses_later |= sources.contains(versions[i].writer);
     }
     if (seen == 0) continue;
-    out.wr.add(versions[seen - 1].writer, reader);
-    for (size_t i = on_lists ? 0 : seen - 1; i < seen; ++i) out.shows.add(versions[i].writer, reader);
+    if (const Written& last = versions[seen - 1]; last.writer == reader) {
+      out.dirty |= last.step > &step;
+    } else {
+      out.dirty |= seen < versions.size() && versions[seen].writer == last.writer;
+      out.wr.add(last.writer, reader);
+      sources.insert(last.writer);
+    }
+    for (size_t i = on_lists ? 0 : seen - 1; i < seen; ++i) {
+      if (versions[i].writer != reader) out.shows.add(versions[i].writer, reader);
+    }
   }
 }
 
-Dependencies dependencies(const std::vector<Tried>& all, bool on_lists, VersionOrder& order) {
+Dependencies dependencies(const std::vector<Tried>& all, bool on_lists, const WriterOrder& writer_order) {
   Dependencies out{{all.size()}, {all.size()}, {all.size()}, {all.size()}};
-  for (const auto& [key, versions] : order) {
-    for (size_t i = 1; i < versions.size(); ++i) out.ww.add(versions[i - 1].writer, versions[i].writer);
+  VersionOrder order;
+  for (const auto& [key, writers] : writer_order) {
+    for (size_t i = 0; i < writers.size(); ++i) {
+      if (i > 0) out.ww.add(writers[i - 1], writers[i]);
+      for (const TriedStep& step : all[writers[i]].steps) {
+        if (step.write && step.key == key) order[key].push_back({step.value[0], writers[i], &step});
+      }
+    }
   }
   for (size_t i = 0; i < all.size(); ++i) add_reads(all[i], i, on_lists, order, out);
   return out;
@@ -103,7 +129,7 @@ Relation order_of(const std::vector<Tried>& all, Order order) {
 bool fits(const Dependencies& d, const Relation& before, Level level) {
   if (level == Level::kReadUncommitted) return !(d.ww | before).has_cycle();
   const Relation depends = d.ww | d.wr | before;
-  if (depends.has_cycle()) return false;
+  if (d.dirty || depends.has_cycle() || (d.internal && implies({level}, {Level::kReadAtomic}))) return false;
   switch (level) {
     case Level::kReadCommitted:
       return true;
@@ -141,7 +167,7 @@ bool happened(const Tried& one, const std::vector<Tried>& all) {
   return one.answered;
 }
 
-bool advance(VersionOrder& order) {
+bool advance(WriterOrder& order) {
   return std::any_of(order.begin(), order.end(),
                      [](auto& key) { return std::next_permutation(key.second.begin(), key.second.end()); });
 }
@@ -150,13 +176,13 @@ bool advance(VersionOrder& order) {
 
 std::vector<Model> fit_some_version_order(const std::vector<Tried>& all, bool on_lists,
                                           const std::vector<Model>& models) {
-  VersionOrder order;
+  WriterOrder order;
   for (size_t i = 0; i < all.size(); ++i) {
     for (const TriedStep& step : all[i].steps) {
-      if (step.write && happened(all[i], all)) order[step.key].push_back({step.value[0], i});
+      if (step.write && happened(all[i], all) && std::ranges::count(order[step.key], i) == 0)
+        order[step.key].push_back(i);
     }
   }
-  for (auto& [key, versions] : order) std::sort(versions.begin(), versions.end());
   const Relation before[] = {order_of(all, Order::kFree), order_of(all, Order::kProcess), order_of(all, Order::kTime)};
   std::vector<Model> fitting, left = models;
   do {

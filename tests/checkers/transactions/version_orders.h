@@ -1,6 +1,5 @@
 // Judges isolation models by their definitions in terms of dependency cycles (Adya 1999; Cerone et al. 2015), trying
-// every order of each key's versions. At most 32 transactions are supported. Each transaction may read and write a key
-// at most once, and must not read a key after writing it.
+// every order of each key's versions. At most 32 transactions are supported.
 #pragma once
 
 #include <vector>
