@@ -52,13 +52,14 @@ void CartHistory::note_addition(const Operation& operation) {
   additions_.push_back({&operation, tag.string(), item, quantity});
 }
 
-// Notes that a removal which began at `from` may have deleted the addition. Returns the addition, or null if no
-// addition has this tag.
-Addition* CartHistory::hide(std::string_view tag, int64_t from) {
+// Notes that `removal` may have deleted the addition with this tag, and returns that addition, or null. Naming a tag of
+// another item, or one that did not exist yet, excuses no loss.
+Addition* CartHistory::hide(std::string_view tag, const Operation& removal) {
   const uint32_t number = tags_.find(tag);
   if (number == kNoNumber) return nullptr;
   Addition& addition = additions_[by_tag_[number]];
-  addition.hidden_from = std::min(addition.hidden_from, from);
+  if (addition.item == item_of(removal.argument()).string() && addition.operation->invoked < removal.returned)
+    addition.hidden_from = std::min(addition.hidden_from, removal.invoked);
   return &addition;
 }
 
@@ -67,14 +68,14 @@ void CartHistory::note_removal(const Operation& operation) {
   removals_[item].push_back(&operation);
   acknowledged_removals_ += operation.ok();
   for (const Value& tag : operation.result()["removed"].list()) {
-    Addition* addition = hide(tag.string(), operation.invoked);
+    Addition* addition = hide(tag.string(), operation);
     if (addition == nullptr) continue;
     const Operation*& by = addition->removed_by;
     if (by == nullptr || operation.returned < by->returned) by = &operation;
   }
   const Value& observed = operation.field("observed");
   if (observed.is_list()) {  // a removal can delete only the tags that its causal context lists
-    for (const Value& tag : observed.list()) hide(tag.string(), operation.invoked);
+    for (const Value& tag : observed.list()) hide(tag.string(), operation);
     return;
   }
   // The removal had no causal context, so the node read the cart and removed the additions that it found. The history

@@ -72,7 +72,7 @@ class CartHistory {
  private:
   void note_addition(const Operation& operation);
   void note_removal(const Operation& operation);
-  Addition* hide(std::string_view tag, int64_t from);
+  Addition* hide(std::string_view tag, const Operation& removal);
   void hide_by_blind_removals();
   void hide_with_those_that_superseded();
 

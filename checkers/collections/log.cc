@@ -160,13 +160,15 @@ class WholeLogJudge {
     if (known_.empty() || known_.front().by->returned > reader.invoked) return;
     ++tally_.reads;
     const auto shown = records_of(read);
+    bool is_stale = false;
     for (const Known& known : known_) {
       if (known.by->returned > reader.invoked) return;
       if (shown.contains(known.append->record) || gone_.contains(known.append->record)) continue;
-      ++tally_.stale_reads;
+      tally_.stale_reads += !is_stale;
+      is_stale = true;
       // Only a linearizable store promises to show again what it has not acknowledged.
       const Operation& append = *known.append->operation;
-      if (!linearizable_ && append.returned > reader.invoked) return;
+      if (!linearizable_ && append.returned > reader.invoked) continue;
       if (const std::optional<Cause> cause = linearizable_ ? std::nullopt : lag_.behind(append, reader))
         return tally_.exemptions.add("stale read", append, reader, *cause);
       const char* more = linearizable_ ? "" : ". Replication lag cannot explain a delay that long";

@@ -37,7 +37,7 @@ TEST(Damaged, Carts) {
                        {"read", "read/*", "read/*/item", "read/*/quantity", "read/*/tags/*", "remove/removed/*"},
                        {call("read")},
                        in_any_order};
-  // The checkers believe a removal that names more tags than it can have found.
+  // A removal may name more tags than it has found, as long as it removes no others.
   Store trusting = store;
   trusting.also_fits = [](const Value& answer, const Value& recorded) {
     const auto is_named = [&](const Value& tag) { return holds(recorded["removed"], tag); };
@@ -49,6 +49,13 @@ TEST(Damaged, Carts) {
   };
   for (const TestInfo& test : {Scenario("cart", "strict").history.test, run_of("cart")})
     compare(store, test, {.only = {"cart", "quorum-reads"}}, oracle);
+}
+
+TEST(Damaged, ARemovalThatNamesAnotherItemsTagExcusesNoLoss) {
+  Scenario s("cart");
+  s.add(0, "k", "milk", 1, "s:1").invoke(0, "remove", "k", Map{{"item", "bread"}});
+  s.ok(0, Map{{"item", "bread"}, {"removed", texts({"s:1"})}}).final_read(0, "k", "n1", List{});
+  EXPECT_EQ(check(s.history, "cart").verdict, Verdict::kInvalid);
 }
 
 TEST(Damaged, Sets) {

@@ -101,6 +101,14 @@ TEST(Damaged, Logs) {
   }
 }
 
+TEST(Damaged, AnUnansweredRecordDoesNotHideThatAReadMissesAnAcknowledgedOne) {
+  Scenario s("log");
+  s.history.test = run_of("log", Guarantees::Order::kReadAfterWrite);
+  s.invoke(0, "append", "k", "a").info(0).read(1, "k", List(1, List{0, "a"}));
+  s.invoke(1, "append", "k", "b").ok(1).read(1, "k", List{});
+  EXPECT_EQ(check(s.history, "log").verdict, Verdict::kInvalid);
+}
+
 // A poll from offset 0 may begin anywhere.
 WholeLog::Read poll_of(const Operation& poll, int64_t from, const Value& entries) {
   return {poll, from > 0 || entries.list().empty() ? from : offset_in(entries.list()[0]), entries};
