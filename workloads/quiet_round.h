@@ -28,7 +28,7 @@ class QuietClient {
   // Binds the operation, sends it to this node, records it, and waits for its end.
   virtual Answer carry_out(Operation operation, size_t node) = 0;
   virtual checkers::Nanos now() const = 0;
-  virtual bool sleep(checkers::Nanos time) = 0;  // false if the run has ended
+  virtual bool sleep(checkers::Nanos time) = 0;  // false if the round is to end
 };
 
 class QuietRound {

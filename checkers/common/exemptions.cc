@@ -62,10 +62,9 @@ void Exemptions::add(std::string_view anomaly, const Operation& write, const Ope
   if (!replaces_witness) return;
   std::vector<const Operation*> cast = {&write, &read};
   if (cause.rival != nullptr) cast.push_back(cause.rival);
-  kind->witness = make_witness(
-      std::string(anomaly), cast,
-      fmt::format("on key \"{}\", the {} does not reflect the {}. The promised consistency allows that: {}",
-                  excerpt(read.key()), at_its_event(read), at_its_event(write), cause_in_words(cause, write)));
+  kind->witness = make_witness(std::string(anomaly), cast,
+                               fmt::format("on key \"{}\", the {} misses the {}: {}", excerpt(read.key()),
+                                           at_its_event(read), at_its_event(write), cause_in_words(cause, write)));
   std::vector<int64_t>& events = kind->witness.events;
   if (cause.fault != nullptr) events.insert(std::ranges::lower_bound(events, cause.fault->index), cause.fault->index);
 }

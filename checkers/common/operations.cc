@@ -122,7 +122,9 @@ Operations::Operations(const History& history, const CheckOptions& options, Part
   const Defaults defaults(settings_of(history, options));
   // Reserve a little extra for operations that never completed, to avoid reallocating a huge vector.
   if (part != Part::kQuiet) all_.reserve(history.events.size() / 2 + history.events.size() / 64 + 64);
-  const Nanos quiet_from = history.phase_time(kQuietRound).value_or(Nanos::max());
+  // An export may have lost the phases.
+  const Nanos quiet_from =
+      history.test.has(kQuietRound) ? history.phase_time(kQuietRound).value_or(Nanos(0)) : Nanos::max();
   ProgressMeter progress(options, "operations", history.events.size());
   for (const Event& event : history.events) {
     if (!progress.advance()) break;

@@ -183,7 +183,7 @@ Result QuietWrites::check() {
                        : writes + " took effect";
   result.leave_out("quiet writes that the store's clocks may have ordered before an earlier write", by_clocks_);
   if (findings_.count() == 0)
-    result.leave_out("quiet writes that went wrong only while the store had less than its settle time", hurried_);
+    result.leave_out("quiet writes that went wrong, but had not been given the whole settle time", hurried_);
   if (in_doubt_ > 0) {
     result.summary += "; others went wrong, but " + starvation_of(input_.history);
     result.doubt(kAdviceForBusyMachine);
@@ -231,7 +231,10 @@ std::vector<std::string> settled_keys(const CheckerInput& input, size_t max_keys
 }
 
 bool has_quiet_writes_to_check(const CheckerInput& input) {
-  return input.history.phase_time(kQuietRound) || may_undo_writes(input.history.test);
+  const History& history = input.history;
+  const auto is_quiet = [](const Event& event) { return event.fields["quiet"].boolean(); };
+  return may_undo_writes(history.test) ||
+         (history.test.has(kQuietRound) && std::any_of(history.events.rbegin(), history.events.rend(), is_quiet));
 }
 
 Result check_quiet_writes(const CheckerInput& input) { return QuietWrites(input).check(); }

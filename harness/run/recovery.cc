@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "checkers/durability/recovery.h"
+#include "checkers/verdict.h"
 #include "harness/base/duration.h"
 #include "harness/run/probe.h"
 #include "harness/run/settling.h"
@@ -104,12 +105,25 @@ class QuietRunClient : public workloads::QuietClient {
   }
   checkers::Nanos now() const override { return run_.recorder.now(); }
   bool sleep(checkers::Nanos time) override {
-    if (time > checkers::Nanos(0)) run_.sleep_until(run_.loop.now() + time);
-    return !run_.ended();
+    constexpr std::chrono::seconds kLongWait{5};  // not worth it if the verdict is certain already
+    is_needless_ = is_needless_ || (time >= kLongWait && has_violation());
+    if (!is_needless_ && time > checkers::Nanos(0)) run_.sleep_until(run_.loop.now() + time);
+    return !is_needless_ && !run_.ended();
   }
+  bool is_needless() const { return is_needless_; }
 
  private:
+  // Asks only checkers that need nothing from the rest of the run.
+  bool has_violation() {
+    const checkers::History& history = run_.recorder.settled();
+    const std::string& data = history.test.workload;
+    const checkers::CheckOptions how{
+        .only = {"convergence", "quorum-reads", "durability", "quiet-writes", data == "register" ? "siblings" : data}};
+    return judge(history, how).verdict == checkers::Verdict::kInvalid;
+  }
+
   RunContext& run_;
+  bool is_needless_ = false;
 };
 
 void write_quietly(Aftermath& after) {
@@ -125,7 +139,7 @@ void write_quietly(Aftermath& after) {
   QuietRunClient client(run);
   workloads::QuietRound round(run.recorder.settled(), client, std::move(nodes));
   const auto began = run.loop.now();
-  if (retry_until_recovery_limit(after, "no node accepts writes", [&round] { return round.run(); }))
+  if (retry_until_recovery_limit(after, "no node accepts writes", [&] { return round.run() || client.is_needless(); }))
     run.healed += run.loop.now() - began;  // the round does not use up the store's time to recover
 }
 

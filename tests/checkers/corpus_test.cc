@@ -159,7 +159,7 @@ TEST_P(GoodHistory, InterruptedYieldsWhatWasKnownByThen) { interrupt_everywhere(
 template <typename Predicate>
 History without(const History& whole, Predicate goes) {
   std::set<int64_t> gone;
-  const Operations operations(whole);
+  const Operations operations(whole, {}, Operations::Part::kAll);
   for (const Operation& each : operations.all()) {
     if (!goes(each)) continue;
     gone.insert(each.invoked);

@@ -36,6 +36,8 @@ DECLARATIONS: dict[str, tuple[str, list[Store]]] = {
         Store("rewrites-carts", FRESH, "--workload cart", VALID, r"allowed \d+ lost additions.*the concurrent"),
         Store("rewrites-carts", FRESH, "--workload set", VALID, r"allowed \d+ lost additions"),
         Store("rewrites-old-carts", "settle_seconds = 2", f"--workload cart {ALONE}", VALID, r"lost additions.*\(assumed\)"),
+        *(Store("replaces-carts", f"{FRESH}; replicas = 3", f"--workload {workload}", INVALID, "wrong effect")
+          for workload in ("cart", "g-set")),
         Store("keeps-first", ONE, f"--workload cart {ALONE}", INVALID, QUIET),
         Store("keeps-first", "", f"--workload cart {ALONE}", INVALID, QUIET),
         Store("keeps-first", "settle_seconds = 5", "--workload cart", INVALID, QUIET),
@@ -63,6 +65,9 @@ DECLARATIONS: dict[str, tuple[str, list[Store]]] = {
     ]),
     "conflicts": ('conflicts = "last-write-wins"', [
         Store("keeps-first", "", "--workload register", INVALID, "lost write"),
+        Store("has-a-fast-clock", FRESH, "--workload register --keys 1", VALID, "less than the clocks' error"),
+        Store("stamps-in-seconds", "clock_error_seconds = 1.1", "--workload register", VALID, "less than the clocks' error"),
+        Store("stamps-in-seconds", "", "--workload register", INVALID, "clock_error_seconds"),
         Store("forgets-three", "", f"--workload register {KILL}", INVALID, "lost write"),
         Store("keeps-nothing", "", "--workload register --nemesis clock", INVALID, "lost write"),
         Store("counts-versions", "settle_seconds = 2", "--workload register", INVALID, "--conflicts logical-clocks"),

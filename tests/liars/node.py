@@ -95,8 +95,11 @@ def answer(operation: Json) -> Json:
         return refusal("out of order")
     if lie == "is-stale-under-load" and not writes(operation) and time.time() < last_write + 0.9:
         return Data([]).apply(operation)
-    if lie in ("rewrites-carts", "rewrites-old-carts", "merges-by-union") and writes(operation):
+    if lie in ("rewrites-carts", "rewrites-old-carts", "merges-by-union", "replaces-carts") and writes(operation):
         return rewrite(operation)
+    if lie in ("stamps-in-seconds", "has-a-fast-clock") and writes(operation):
+        stamp = int(time.time()) if lie == "stamps-in-seconds" else time.time() + 0.05 * (name == "n1")
+        return in_turn(operation | {"version": [stamp, name]})
     if lie in COUNTING and writes(operation) and old_copy:
         return in_turn(operation | {"version": next_version(operation["key"], old_copy)})
     if restarts == 0 and lie == "forgets-all" and operation["f"] == "release":
@@ -127,7 +130,7 @@ def rewrite(operation: Json) -> Json:
     """Reads a whole cart or set, and writes it back a little later, so that concurrent changes really conflict."""
     key = operation["key"]
     in_turn({"f": "echo"})
-    before = dict((old_copy or store.data).values.get(key, {}))
+    before = {} if lie == "replaces-carts" else dict((old_copy or store.data).values.get(key, {}))
     changed = Data([{"f": "rewrite", "key": key, "value": before}, operation]).values[key]
     time.sleep(0.05)
     whole = {"f": "rewrite", "key": key, "value": {name: each for name, each in changed.items() if each}}

@@ -116,7 +116,7 @@ TEST_F(Story, SaysWhoCountedAnIncrementTwice) {
 }
 
 TEST_F(Story, SaysWhichWriteTookAnItemAwayThatLastWriteWinsLoses) {
-  const std::string story = told({"--sim", "--seed", "4", "--merge", "last-write-wins", "--time-limit", "5s"}, 0);
+  const std::string story = told({"--sim", "--seed", "1", "--merge", "last-write-wins", "--time-limit", "5s"}, 0);
   EXPECT_TRUE(has(story, "last-write-wins kept a version that n"));
   EXPECT_TRUE(has(story, "stores process"));
   EXPECT_TRUE(has(story, ", which overwrites "));

@@ -421,7 +421,8 @@ int main() {
         self.change("echo n3", "date +%Y > {folder}/year; echo n3")
         self.carry_out(flags, "@0s pause leader; @0s begin hand-over n1; @0s resume leader; @0s kill leader")
         self.assertEqual([each["value"]["nodes"] for each in self.faults() if each["f"] in ("pause", "kill")], [["n2"], ["n3"]])
-        self.assertEqual((self.folder / "year").read_text(), "2023\n")
+        saved = self.folder / "store/latest/outside-data" / self.folder.relative_to("/")  # the fault has changed `leader`
+        self.assertEqual((saved / "year").read_text(), "2023\n")
 
     def test_a_search_follows_the_disk_rules_and_reports_its_costs(self) -> None:
         self.target()  # it does not sync its folder

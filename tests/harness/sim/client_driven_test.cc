@@ -41,7 +41,7 @@ std::vector<std::pair<Event, Event>> answered(const Played& run) {
   std::map<int64_t, Event> open;
   std::vector<std::pair<Event, Event>> operations;
   for (const Event& event : run.history.events) {
-    if (event.process == checkers::kNemesisProcess || event.fields["final"].boolean()) continue;
+    if (event.process == checkers::kNemesisProcess || !checkers::is_of_main_phase(event)) continue;
     if (event.type == EventType::kInvoke) open[event.process] = event;
     if (event.type == EventType::kOk) operations.emplace_back(open[event.process], event);
   }
