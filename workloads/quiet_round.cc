@@ -22,6 +22,8 @@ constexpr size_t kQuietSteps = 4, kRemovalStep = 2;
 // How many busy keys are used if the store may undo writes. In other stores those keys are evidence already.
 constexpr size_t kEssentialKeys = 7;
 constexpr Nanos kFirstPoll = std::chrono::milliseconds(20);
+// Where the round only repeats what the rest of the run has tested, it begins no step after this time.
+constexpr Nanos kSpareTime = std::chrono::seconds(2);
 
 int64_t first_unused_number(const checkers::History& history) {
   int32_t highest = 0;
@@ -67,7 +69,10 @@ bool QuietRound::run() {
 // Returns the keys on which a write went wrong. The keys take each step together, so that they share the waits.
 QuietRound::Keys QuietRound::write_all(Keys keys, bool with_full_waits) {
   Keys wrong;
-  for (size_t step = 0; step < kQuietSteps && !keys.empty(); ++step) {
+  const bool tests_removals = kind_ == Operation::Kind::kSet && !only_grows_;
+  const Nanos last_step =
+      is_essential_ || tests_removals || with_full_waits ? Nanos::max() : client_.now() + kSpareTime;
+  for (size_t step = 0; step < kQuietSteps && !keys.empty() && client_.now() < last_step; ++step) {
     if (!client_.sleep(clock_error_ + std::chrono::milliseconds(2))) return {};
     std::erase_if(keys, [&](Key& key) { return !write(key, step); });
     std::ranges::move(await(keys, with_full_waits), std::back_inserter(wrong));
@@ -81,7 +86,8 @@ QuietRound::Keys QuietRound::await(Keys& keys, bool with_full_waits) {
   const Nanos deadline = client_.now() + settle_time_;
   Keys waiting = std::exchange(keys, {});
   Nanos pause = with_full_waits ? settle_time_ : Nanos(0);
-  for (bool is_last = false; !is_last && !waiting.empty(); pause = std::max(kFirstPoll, 2 * pause)) {
+  for (bool is_last = false; !is_last && !waiting.empty();
+       pause = std::clamp(2 * pause, kFirstPoll, settle_time_ / 5)) {
     if (!client_.sleep(std::min(pause, deadline - client_.now()))) break;
     is_last = client_.now() >= deadline;
     for (Key& key : std::exchange(waiting, {})) (shows_expected(key, is_last) ? keys : waiting).push_back(key);

@@ -42,7 +42,7 @@ std::optional<Cause> Merges::rival_of(const Operation& write, const Operation& r
   const auto [known, is_new] = rivals_.try_emplace(&write);
   Rivals& rivals = known->second;
   if (is_new) {
-    const auto nearest = [&](auto other, auto end) {
+    const auto nearest = [&](auto other, const auto& end) {
       std::optional<Cause> cause;
       for (; other != end && (!cause || cause->is_doubtful()); ++other)
         cause = plainer(cause, as_rival(**other, write));

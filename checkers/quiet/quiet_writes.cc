@@ -33,12 +33,16 @@ struct QuietStep {
   }
 };
 
+// A sloppy quorum may take a slow replica for dead, and use a stand-in that knows nothing of the key.
+bool used_a_stand_in(const Operation& operation) { return operation.field("hints").integer() > 0; }
+
 std::vector<QuietStep> quiet_steps(const KeyOperations& key) {
   std::vector<QuietStep> steps;
   ReadsByNode reads;
   for (const Operation* operation : key.operations) {
     if (operation->failed()) continue;
     if (operation->f() == "read") {
+      if (used_a_stand_in(*operation)) continue;
       reads[operation->node()] = operation;
       if (!steps.empty()) steps.back().after.push_back(operation);
       continue;
@@ -109,7 +113,7 @@ class QuietWrites {
   const bool may_undo_ = may_undo_writes(input_.history.test);
   std::vector<const Operation*> earlier_;  // the writes to the current key before the current step
   Findings findings_;
-  int64_t checked_ = 0, by_clocks_ = 0, hurried_ = 0, in_doubt_ = 0;
+  int64_t checked_ = 0, by_clocks_ = 0, by_stand_ins_ = 0, hurried_ = 0, in_doubt_ = 0;
 };
 
 // Although every node shows the previous write, the copy on which the next one is based may still lack it.
@@ -166,7 +170,11 @@ void QuietWrites::check_key(const KeyOperations& key) {
       return exit.time > key.operations.front()->start() && exit.time < step.after.back()->end();
     };
     if (step.after.empty() || std::ranges::any_of(input_.history.exits, interrupts)) return;
-    check_step(step);
+    if (used_a_stand_in(*step.write) && needs_full_waits(*step.write)) {
+      ++by_stand_ins_;
+    } else {
+      check_step(step);
+    }
     earlier_.push_back(step.write);
   }
 }
@@ -182,6 +190,7 @@ Result QuietWrites::check() {
                        ? fmt::format("{} of {} had a wrong effect, or none", findings_.count(), writes)
                        : writes + " took effect";
   result.leave_out("quiet writes that the store's clocks may have ordered before an earlier write", by_clocks_);
+  result.leave_out("quiet writes that a stand-in accepted in place of a replica", by_stand_ins_);
   if (findings_.count() == 0)
     result.leave_out("quiet writes that went wrong, but had not been given the whole settle time", hurried_);
   if (in_doubt_ > 0) {

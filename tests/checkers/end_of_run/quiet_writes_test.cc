@@ -70,6 +70,14 @@ TEST(QuietWrites, AreNeededOnlyIfTheStoreMayUndoWrites) {
   EXPECT_EQ(check(round_of({}, "=a ?b").history, "quiet-writes").verdict, Verdict::kReported);
 }
 
+TEST(QuietWrites, DoNotCountIfAStandInTookPart) {
+  for (const size_t from_the_end : {1, 3}) {  // the completions of the last read, and of the write
+    Scenario s = round_of(kWholeSets, "=a +b . =b");
+    s.history.events[s.history.events.size() - from_the_end].fields.set("hints", 1);
+    EXPECT_EQ(finding_of(s, "quiet-writes"), "unknown");
+  }
+}
+
 TEST(QuietWrites, AreUnknownOnAnOverloadedMachine) {
   Scenario s = round_of(kWholeSets, "=a +b . =a");
   s.history.lateness = std::chrono::seconds(2);
