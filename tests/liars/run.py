@@ -35,7 +35,7 @@ ROWS: dict[str, Row] = TARGET_FILES | {f"maelstrom,{workload}": row for workload
 
 def faults_of_honest(ran: Run, row: Row) -> list[str]:
     faults = [] if ran.exit_code == VALID else [f"exit code {ran.exit_code}, not valid"]
-    caught = {checker for proofs in row.values() for checker in proofs}
+    caught = {checker for proofs in row.values() for either in proofs for checker in either.split("|")}
     faults += [f"the promise of {checker} has no liar in the table" for checker in ran.promised - caught]
     unproven = [checker for checker in ran.promised if ran.results[checker]["verdict"] != "valid"]
     return faults + [f"{checker} is promised, but not valid" for checker in unproven]
