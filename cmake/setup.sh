@@ -158,3 +158,14 @@ build_release() {
     mv "$stamp.new" "$stamp"
   ) 9>"$release/.lock"
 }
+
+# counted FOLDER COMMAND…: runs a command that takes the arguments of ctest, keeps its results in FOLDER, and sums them up.
+# Unlike ctest, it also fails if a test was skipped that tests/allowed_skips.toml does not list.
+counted() {
+  local results=$1 status=0
+  rm -rf "$results" && mkdir -p "$results"
+  (SECOND_TRIES_FILE=$results/second-tries.txt "${@:2}" --output-junit "$results/tests.xml") || status=$?
+  ((status < 128)) || exit "$status" # it was interrupted
+  [[ -e $results/tests.xml ]] || return "$status" # it has only listed the tests, or could not start them
+  python3 "$root/cmake/test_summary.py" "$results" "$root/tests/allowed_skips.toml" && return "$status"
+}

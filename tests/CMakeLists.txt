@@ -2,18 +2,26 @@ find_package(GTest REQUIRED)
 find_package(rapidcheck REQUIRED CONFIG)
 include(GoogleTest)
 
-# After the build each test program is asked to list its tests, which can take long on a busy machine.
-macro(discover_tests)
-  string(MD5 list_name "${ARGV}")
-  gtest_discover_tests(${ARGV} DISCOVERY_TIMEOUT 120 TEST_LIST tests_${list_name})
-  set_property(GLOBAL APPEND PROPERTY LISTS_OF_DISCOVERED_TESTS tests_${list_name}) # for slow/
-endmacro()
+# discover_tests(PROGRAM [PROPERTY VALUE]…): registers the tests of a program. SLOW_ or LONG_ in a test's name gives its tier.
+# The program is asked for its tests after the build, which can take long on a busy machine.
+function(discover_tests program)
+  set(each ${program} DISCOVERY_TIMEOUT 120 TEST_FILTER)
+  gtest_discover_tests(${each} -*SLOW_*:*LONG_* PROPERTIES LABELS quick ${ARGN})
+  gtest_discover_tests(${each} *SLOW_*-*LONG_* PROPERTIES LABELS slow ${ARGN} TIMEOUT 900)
+  gtest_discover_tests(${each} *LONG_* PROPERTIES LABELS long ${ARGN} TIMEOUT 1800)
+endfunction()
+
+# The tests in Python run only in build/release: other builds may lack the programs, and would show nothing new.
+if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
+  find_program(TEST_PYTHON python3 HINTS /usr/bin REQUIRED DOC "A Python that has pytest")
+  configure_file(pytest.cmake.in pytest.cmake @ONLY)
+  set_directory_properties(PROPERTIES TEST_INCLUDE_FILES ${CMAKE_CURRENT_BINARY_DIR}/pytest.cmake)
+endif()
 
 # Tests build faster with little optimisation. The code under test keeps the optimisation with which it ships.
 add_compile_options(${LIGHT_OPTIMISATION})
 
-foreach(folder setup install architecture docs node checkers fuzz workloads nemesis harness lab liars schedules system
-    clients web slow)
+foreach(folder setup install architecture docs node checkers fuzz workloads nemesis harness lab system clients web)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt)
     add_subdirectory(${folder})
   endif()

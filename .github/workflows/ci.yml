@@ -1,5 +1,5 @@
-# On every change: .ci/run, and the builds with sanitizers and g++. Each week: all long tests and a build file by file.
-# A tag such as v0.2 also publishes the Debian packages and the tarball as a release.
+# On every change: .ci/run, and the builds with sanitizers and g++. Each week, and for a tag: the whole release check
+# and a build file by file. A tag such as v0.2 also publishes the Debian packages and the tarball as a release.
 name: CI
 
 on:
@@ -16,11 +16,14 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: ${{ github.event_name == 'schedule' && 360 || 90 }}
+    timeout-minutes: 90
     strategy:
       fail-fast: false
-      matrix: # the long tests take more time than one job gets
-        part: ${{ fromJSON(github.event_name == 'schedule' && '[1, 2, 3, 4]' || '["turn", "builds"]') }}
+      matrix:
+        part: >-
+          ${{ fromJSON((github.event_name == 'schedule' || github.ref_type == 'tag')
+          && '["ci", "sanitizers", "compilers", "databases", "hosts", "lab", "systems", "packages", "soak", "includes"]'
+          || '["ci", "sanitizers", "compilers"]') }}
     container:
       image: debian:12
       options: --privileged --init # the tests make namespaces, firewall rules and mounts
@@ -40,17 +43,18 @@ jobs:
           path: ~/.cache/ccache
           key: ccache-${{ matrix.part }}-${{ github.sha }}
           restore-keys: ccache-${{ matrix.part }}-
-      - if: matrix.part == 'turn'
+      - uses: mamba-org/setup-micromamba@v2 # for actionlint, and for the databases that Debian lacks
+        with:
+          init-shell: none
+      - if: matrix.part == 'ci'
         run: .ci/run
-        env:
-          CI_TURN: ${{ github.run_number }}
-      - if: matrix.part == 'builds'
-        run: bin/test --long -R '^Builds\.'
-      - if: github.event_name == 'schedule'
-        run: .ci/weekly ${{ matrix.part }} 4
-      - if: matrix.part == 'turn' && startsWith(github.ref, 'refs/tags/')
+      - if: matrix.part == 'includes' # unity builds hide a missing #include
+        run: bin/test --quick checkers_test Cart && cmake --build build/quick -- -k 0
+      - if: matrix.part != 'ci' && matrix.part != 'includes'
+        run: bin/test --long ${{ matrix.part }}
+      - if: matrix.part == 'ci' && startsWith(github.ref, 'refs/tags/')
         run: cmake/release.sh build/packages
-      - if: matrix.part == 'turn' && startsWith(github.ref, 'refs/tags/')
+      - if: matrix.part == 'ci' && startsWith(github.ref, 'refs/tags/')
         uses: actions/upload-artifact@v7
         with:
           name: packages

@@ -7,7 +7,7 @@
 //   if (hooks.takes_over_repair(request)) return;   may skip or replace the code that follows
 //
 // In production a hook does nothing and returns false. So the correct node is the code without those lines, and a
-// reader can skip them. tests/docs/minimal_node.py checks their form.
+// reader can skip them. tests/docs/minimal_node_test.py checks their form.
 //
 // Each class has the hooks of one part of the node; node_hooks.h and runtime_hooks.h have two more.
 #pragma once

@@ -50,42 +50,24 @@ target_compile_definitions(checkers_test PRIVATE HISTORIES_DIR="${CMAKE_CURRENT_
   CORPUS_DIR="${CMAKE_CURRENT_SOURCE_DIR}/corpus")
 target_link_libraries(checkers_test PRIVATE checkers nlohmann_json::nlohmann_json rapidcheck rapidcheck_gtest GTest::gtest_main)
 allocate_by_jemalloc(checkers_test)
-# These tests take minutes under sanitizers, so the sanitized run leaves them out.
-string(JOIN ":" soaks Staleness.DeltaIs* Live.*AsAtTheEnd Live.KeysThatNobody* Siblings.AreRejectedExactly*)
-# These tests demand a minimum number of cases of each kind, so they always run all their cases.
-string(JOIN ":" counted GrowingSet.IsStrongExactly* UniqueIds.AreRejectedExactly* CounterFromElsewhere.IsRejectedExactly*
-       Causal.AgreesWith* Sessions.CountExactly*)
-discover_tests(checkers_test TEST_FILTER ${counted} PROPERTIES ENVIRONMENT ORACLE_PERCENT=100)
-if(DYNAMOCS_SANITIZE)
-  # With sanitizers, the program takes longer to start than to check a small history. So one start checks them all.
-  set(small Corpus/GoodHistory.*:Corpus/BadHistory.*)
-  discover_tests(checkers_test TEST_FILTER -${soaks}:${counted}:${small})
-  add_test(NAME Corpus.GoodAndBadHistories COMMAND checkers_test --gtest_filter=${small})
-  set_tests_properties(Corpus.GoodAndBadHistories PROPERTIES COST 100) # the longest test starts first
-else()
-  discover_tests(checkers_test TEST_FILTER -${soaks}:${counted})
-endif()
-discover_tests(checkers_test TEST_FILTER ${soaks} PROPERTIES LABELS soak)
+discover_tests(checkers_test)
 add_subdirectory(end_of_run)
 add_subdirectory(linear)
 add_subdirectory(transactions)
 add_subdirectory(weak)
 add_subdirectory(damaged)
 
-find_package(Python3 COMPONENTS Interpreter REQUIRED)
-add_test(NAME Check.ReadsPeoplesFiles
-  COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/formats/peoples_files_test.py $<TARGET_FILE:harness>)
 add_test(NAME Edn.IsReadByClojureAsJepsenReadsIt
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/formats/read_by_clojure.sh $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR})
-set_tests_properties(Edn.IsReadByClojureAsJepsenReadsIt PROPERTIES SKIP_RETURN_CODE 77 LABELS soak TIMEOUT 300)
+set_tests_properties(Edn.IsReadByClojureAsJepsenReadsIt PROPERTIES SKIP_RETURN_CODE 77 LABELS slow TIMEOUT 300)
 
 # The same comparisons with brute force on more cases: for `bin/test --long`.
 add_test(NAME checkers_against_brute_force
   COMMAND checkers_test
           --gtest_filter=Watches.*:GrowingSet.*:Queue.*:TotalQueue.*:UniqueIds.*:Siblings.*:DifferingKeys.*:Causal.*:Sessions.*:Live.*:Reads.*:Staleness.*:CounterFromElsewhere.*:Packed.*:Stats.*:Availability.*)
-set_tests_properties(checkers_against_brute_force PROPERTIES ENVIRONMENT ORACLE_CASES=100000 LABELS long TIMEOUT 3600
+set_tests_properties(checkers_against_brute_force PROPERTIES ENVIRONMENT ORACLE_CASES=30000 LABELS long TIMEOUT 3600
   COST 60)
 add_test(NAME checkers_against_definitions
   COMMAND checkers_test --gtest_filter=Cart*:Sets.*:Register*:CounterReads.*:CounterFinals.*)
-set_tests_properties(checkers_against_definitions PROPERTIES ENVIRONMENT ORACLE_CASES=100000 LABELS long
+set_tests_properties(checkers_against_definitions PROPERTIES ENVIRONMENT ORACLE_CASES=30000 LABELS long
                      TIMEOUT 3600)

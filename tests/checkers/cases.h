@@ -15,11 +15,11 @@
 
 namespace checkers {
 
-// The environment variable ORACLE_CASES, which long tests set. CI takes a tenth of it (.ci/tests.py).
+// The environment variable ORACLE_CASES, which long tests set.
 inline std::optional<size_t> asked_cases() {
   const char* asked = std::getenv("ORACLE_CASES");
   if (asked == nullptr) return std::nullopt;
-  return std::strtoull(asked, nullptr, 10) / (std::getenv("TEST_SAMPLE") != nullptr ? 10 : 1);
+  return std::strtoull(asked, nullptr, 10);
 }
 
 // Returns the number of cases for the current test: `count`, unless more are asked for.

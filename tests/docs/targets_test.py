@@ -1,19 +1,19 @@
-"""Tests the targets of docs/examples: targets_test.py HARNESS [CLASS]. safe_targets.py runs them under faults."""
+"""Tests the targets of docs/examples. safe_targets_test.py runs them under faults."""
 
 import json
 import os
 import re
 import socket
 import subprocess
-import sys
 import tempfile
-import unittest
 from pathlib import Path
 from typing import Any
 
-from safe_targets import EXAMPLES, TABLE, UNSAFE
+import pytest
 
-HARNESS = str(Path(sys.argv.pop(1)).resolve())
+from support.programs import EXAMPLES, HARNESS, InFolder, expect_exit
+
+
 READ = {"f": "read", "key": "k"}
 WRITE = {"f": "write", "key": "k", "value": "v"}
 ADD, APPEND = WRITE | {"f": "add"}, WRITE | {"f": "append"}
@@ -52,9 +52,10 @@ OUTCOMES: list[tuple[str, Any, bytes | None, dict[str, Any]]] = [
 ]
 
 
-class Short(unittest.TestCase):
+@pytest.mark.slow
+class TestClients(InFolder):
     def answer(self, server: socket.socket, reply: bytes) -> None:
-        connection = self.enterContext(server.accept()[0])
+        connection = self.resources.enter_context(server.accept()[0])
         if b"INBOX" in reply:  # stands for the subject at which a client of NATS expects the answer
             request = next(line for line in connection.makefile("rb") if line.startswith(b"PUB"))
             reply = reply.replace(b"INBOX", request.split()[2])
@@ -63,7 +64,8 @@ class Short(unittest.TestCase):
 
     def test_clients_say_fail_only_where_nothing_can_have_happened(self) -> None:
         for command, operation, reply, expected in OUTCOMES:
-            with self.subTest(command, reply=reply), socket.socket() as server, tempfile.TemporaryFile("w+") as line:
+            print(command, reply)
+            with socket.socket() as server, tempfile.TemporaryFile("w+") as line:
                 server.bind(("127.0.0.1", 0))
                 server.settimeout(60)
                 print(json.dumps(operation | {"address": f"127.0.0.1:{server.getsockname()[1]}"}), file=line)
@@ -77,22 +79,19 @@ class Short(unittest.TestCase):
                     self.answer(server, reply)
                 output, errors = client.communicate()
                 if driver := re.search("No module named '(pymysql|pymongo|psycopg2)'", errors):
-                    self.skipTest(driver[0])
-                self.assertEqual(client.returncode, 0, errors)
-                self.assertLessEqual(expected.items(), json.loads(output).items())
-
-    def test_each_target_file_is_tested_as_safe_or_has_a_reason(self) -> None:
-        files = [str(file.relative_to(EXAMPLES).with_suffix("")) for file in EXAMPLES.glob("*/*.toml")]
-        self.assertCountEqual([*files, "redis"], [*UNSAFE, *(row.target for row in TABLE)])
+                    pytest.skip(driver[0])
+                assert client.returncode == 0, errors
+                assert expected.items() <= json.loads(output).items()
 
 
-class Long(unittest.TestCase):
+@pytest.mark.long("databases")
+class TestSentinel(InFolder):
     def assert_sentinel_keeps_all(self, *lines: str) -> None:
         with tempfile.TemporaryDirectory() as folder:
             header = ["# target=redis-sentinel workload=g-set concurrency=1 time-limit=14s", "# version=1"]
             Path(folder, "schedule.txt").write_text("\n".join([*header, "@0.100s p0 set.add set:1 1 via n1", *lines, ""]))
             done = subprocess.run([HARNESS, "run", "--schedule", "schedule.txt"], cwd=folder, capture_output=True, text=True)
-        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        expect_exit(done.returncode, 0, done.stdout + done.stderr)
 
     def test_a_restarted_replica_of_redis_takes_no_writes(self) -> None:
         self.assert_sentinel_keeps_all("@1.000s kill n2", "@2.000s restart n2", "@4.000s p0 set.add set:1 2 via n2")
@@ -101,7 +100,8 @@ class Long(unittest.TestCase):
         self.assert_sentinel_keeps_all("@2.000s kill n1", "@11.000s restart n1", "@13.000s p0 set.add set:1 2 via n1")
 
 
-class AsAStranger(unittest.TestCase):
+@pytest.mark.long("soak")
+class TestAsAStranger(InFolder):
     """The built-in store gets the same verdict through a target file as it does built in."""
 
     def harness(self, arguments: str, node_flags: str = "") -> tuple[int, Any]:
@@ -117,10 +117,10 @@ class AsAStranger(unittest.TestCase):
         run = f"run {load} --time-limit 10s --nemesis-interval 2s"
         for planted in (f"--bug {bug}", ""):
             for how in (f"--strict --no-hints --convergence-limit 15s {planted}", "--target store.toml"):
-                with self.subTest(how, planted=planted):
-                    code, found = self.harness(f"{run} {how}", f"--hints off {planted}")
-                    verdicts = {result["checker"]: result["verdict"] for result in found["results"]}
-                    self.assertEqual((code, verdicts[checker]), (1, "invalid") if planted else (0, "valid"), f"exit code {code}")
+                print(how, planted)
+                code, found = self.harness(f"{run} {how}", f"--hints off {planted}")
+                verdicts = {result["checker"]: result["verdict"] for result in found["results"]}
+                assert (code, verdicts[checker]) == ((1, "invalid") if planted else (0, "valid")), f"exit code {code}"
 
     def test_a_quorum_that_is_counted_wrongly(self) -> None:
         self.assert_both_find("quorum-reads", "acknowledge-early", "--workload cart --nemesis partition --partition isolate-one")
@@ -134,9 +134,6 @@ class AsAStranger(unittest.TestCase):
     def test_the_matrix_shows_what_merges_and_quorums_cost(self) -> None:
         code, cells = self.harness("matrix --target store.toml --workload cart --nemesis partition --seeds 1 --time-limit 8s")
         modes = {cell["mode"]: cell for cell in cells}
-        self.assertEqual(list(modes), ["cart, last-write-wins", "cart, union", "cart, R=W=1", "cart, as it is"])
-        self.assertGreater(modes["cart, R=W=1"]["stale"]["count"], 0)
-        self.assertEqual((code, modes["cart, as it is"]["stale"]["count"]), (0, 0))
-
-
-unittest.main()
+        assert list(modes) == ["cart, last-write-wins", "cart, union", "cart, R=W=1", "cart, as it is"]
+        assert modes["cart, R=W=1"]["stale"]["count"] > 0
+        assert (code, modes["cart, as it is"]["stale"]["count"]) == (0, 0)

@@ -67,10 +67,4 @@ target_compile_definitions(harness_test PRIVATE HISTORIES_DIR="${CMAKE_SOURCE_DI
 target_link_libraries(harness_test PRIVATE harness_search PkgConfig::hiredis PkgConfig::libevent fmt::fmt nlohmann_json::nlohmann_json
   GTest::gmock GTest::gtest_main)
 allocate_by_jemalloc(harness_test)
-# Tests that start threads: parallel checkers, and the recorder's writer.
-string(JOIN ":" threaded Workers.* CheckProgress* Recorder*)
-# Slow tests: they fuzz external programs at a few hundred messages per second, and shrink each failure.
-string(JOIN ":" searches Programs.*MadeSmall Programs.*NotShrunk)
-discover_tests(harness_test TEST_FILTER -${threaded}:${searches})
-discover_tests(harness_test TEST_FILTER ${searches} PROPERTIES LABELS long TIMEOUT 900 COST 25)
-discover_tests(harness_test TEST_FILTER ${threaded} PROPERTIES LABELS threads)
+discover_tests(harness_test LABELS threads)

@@ -1,23 +1,14 @@
 """Runs the harness once on the test store."""
 
 import json
-import os
-import subprocess
 import sys
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any, TypeVar
 
+from support.programs import ANY_VERDICT, Ended, Harness, needs_simulated_targets
 from table import FEATURES, NEED_A_KILL
 
 HERE = Path(__file__).resolve().parent
-VALID, INVALID, UNKNOWN = 0, 1, 2
-T = TypeVar("T")
-
-
-def sample_of(cases: list[T], parts: int) -> list[T]:
-    """One of so many parts if CI has set TEST_SAMPLE, and otherwise all."""
-    return cases[int(os.environ["TEST_SAMPLE"]) % parts :: parts] if "TEST_SAMPLE" in os.environ else cases
 
 
 @dataclass(frozen=True)
@@ -26,23 +17,21 @@ class Case:
     habit: str  # a lie, an awkward habit, or "honest"
     layout: str = "all"  # see node.py
     nemesis: str = ""  # beside the kill that the habit may need
-    simulated_seed: int = 0  # 0: a target file runs on real processes
+    simulated: bool = False  # for target files; nodes for Maelstrom always are
 
     def __str__(self) -> str:
-        return f"{self.row}:{self.habit}:{self.layout}:{self.nemesis}" + f":{self.simulated_seed}" * bool(self.simulated_seed)
+        return f"{self.row}:{self.habit}:{self.layout}:{self.nemesis}" + ":sim" * self.simulated
+
+    def workload(self) -> str:
+        return self.row.removeprefix("maelstrom,").split(",")[0]
+
+    def store(self) -> "Case":
+        return Case(self.row, self.habit, self.layout)
 
     def wipes_memory(self) -> bool:
         """A Maelstrom node has no disk, so the test store really loses its data when it is killed."""
         kills = self.nemesis in ("kill", "lose-many-disks") or (self.nemesis == "all" and self.row.endswith("-kv"))
         return kills and self.row.startswith("maelstrom")
-
-
-@dataclass
-class Run:
-    exit_code: int
-    output: str
-    results: dict[str, Any]  # keyed by checker name
-    promised: set[str]  # the names of the checkers for the guarantees that the store claims
 
 
 def as_a_dynamo(case: Case) -> tuple[str, str]:
@@ -119,21 +108,19 @@ def fault_flags(case: Case) -> list[str]:
     return flags
 
 
-def run(harness: str, case: Case, folder: Path) -> Run:
-    command = [harness, "run", *store_flags(folder, case), *fault_flags(case), "--nodes", "3", "--json"]
-    shortest = 8000 if case.nemesis == "all" else 3000 if case.nemesis else 2000 if "--sim" in command else 1500
-    shortest = max(shortest, 6000) if "membership" in " ".join(command) else shortest  # nodes join before one leaves
-    command += ["--sim", "--seed", str(case.simulated_seed)] if case.simulated_seed else ["--seed", "1"]
-    for limit in (shortest, 2 * shortest, 4 * shortest):  # some nemeses keep away from each other
-        done = subprocess.run([*command, "--time-limit", f"{limit}ms"], cwd=folder, capture_output=True, text=True)
-        if done.returncode <= UNKNOWN or "is too short for the nemesis" not in done.stderr:
-            break
-    if done.returncode > UNKNOWN:
-        return Run(done.returncode, done.stderr, {}, set())
-    with open(folder / "store/latest/history.jsonl") as history:
-        table = json.loads(history.readline())["promises"]
-    results = {result["checker"]: result for result in json.loads(done.stdout)["results"]}
-    again = subprocess.run([harness, "check", "store/latest"], cwd=folder, capture_output=True, text=True)
-    assert again.returncode == done.returncode, f"FAILED: verdicts differ for {case}: check exits {again.returncode}"
-    promised = {each["checker"] for each in table if each["status"] == "promised"}
-    return Run(done.returncode, done.stderr, results, promised)
+def time_limit(case: Case, faults: list[str]) -> str:
+    """Some nemeses keep away from each other, a disk is copied before it is old, and nodes join before one leaves."""
+    nemeses = faults[faults.index("--nemesis") + 1].split(",") if "--nemesis" in faults else []
+    if "all" in nemeses:
+        return "16s"
+    if len(nemeses) > 1 or case.nemesis == "old-disk" or "membership" in nemeses:
+        return "6s"
+    return "3s" if case.nemesis else "2s" if case.row.startswith("maelstrom") else "1500ms"
+
+
+def run(harness: Harness, case: Case) -> Ended:
+    if case.simulated:
+        needs_simulated_targets()
+    faults = fault_flags(case)
+    return harness("run --nodes 3 --seed 1 --json" + " --sim" * case.simulated, *store_flags(harness.folder, case), *faults,
+                   "--time-limit", time_limit(case, faults), expect=ANY_VERDICT)

@@ -182,8 +182,15 @@ MAELSTROM: dict[str, Row] = {
     "kafka": without_disk(KAFKA),
 }
 
+ROWS: dict[str, Row] = TARGET_FILES | {f"maelstrom,{workload}": row for workload, row in MAELSTROM.items()}
+
 # Stores that give too little evidence, by their rows. The verdict must be unknown.
-UNDECIDED = {"set,dumps": ("dumps-nothing", "holds-aside"), "cart,members": ("refuses-to-leave",), "watch,eventual": ("claims-compaction",)}
+UNDECIDED = {
+    "set,dumps": ("dumps-nothing", "holds-aside"),
+    "cart,members": ("refuses-to-leave",),
+    "watch,eventual": ("claims-compaction",),
+    **dict.fromkeys(("register,linearizable", "cart,eventual", "queue,eventual"), ("refuses-writes",)),
+}
 
 # The data types that need no test cases in this table. The liars of custom workloads are in tests/system/models_test.py,
 # and those of elections in lab/15-elect-a-leader/solutions/mistakes.toml.
@@ -231,3 +238,7 @@ AWKWARD = (
     ("exits-on-leaving", "all", ",members"),
     ("exits-on-sigterm", "all", ",members"),  # the same, by that signal
 )
+
+# Every other case of a correct store must be valid.
+UNKNOWN_ALTHOUGH_CORRECT = {
+}

@@ -62,21 +62,15 @@ add_executable(node_test
 target_link_libraries(node_test PRIVATE node_sim nlohmann_json::nlohmann_json GTest::gtest_main rapidcheck)
 allocate_by_jemalloc(node_test)
 target_compile_definitions(node_test PRIVATE SOURCE_ROOT="${CMAKE_SOURCE_DIR}")
-# These tests take minutes under sanitizers, so the sanitized run skips them.
-string(JOIN ":" soaks Soak.* LinearSoak.* Suspicion.* LivenessTest.WithoutFaults* EqualRing.NodesKeep*
-       LargeCluster.* PublishedLosses.* Pbs/* AntiEntropyBytes.* AntiEntropyAfterAHeal.* AntiEntropyTest.MoreThanOne*
-       Availability.OfSloppyWrites* PlainCounter.EndsBetween* Diverge.OfManyKeys* IdleTraffic.* BackgroundTest.HintsTrickle*)
-discover_tests(node_test TEST_FILTER -${soaks})
-discover_tests(node_test TEST_FILTER ${soaks}-LargeCluster.MakesAnIdle* PROPERTIES LABELS soak)
-discover_tests(node_test TEST_FILTER LargeCluster.MakesAnIdle* PROPERTIES LABELS long COST 20)
+discover_tests(node_test)
 # The scenarios once more on a ring of equal partitions. It skips the scenarios that count tokens,
 # or that need a combination of homes which such a ring does not have.
 string(JOIN ":" on_both_rings QuorumTest.* HandoffTest.* AntiEntropyTest.* DurabilityTest.* RecoveryTest.* ReadRepair.*
        CartTest.* CounterTest.* SetTest.* SiblingsTest.* LinearTest.* LivenessTest.* Membership.* Transfer.* OldTables.*
-       -QuorumTest.AHintThatWasRefused* Membership.RebalancingEvens* LivenessTest.WithoutFaults*
-       AntiEntropyTest.MoreThanOne*)
-discover_tests(node_test TEST_FILTER ${on_both_rings} TEST_SUFFIX " (equal ring)"
-  PROPERTIES ENVIRONMENT DYNAMO_RING=equal:256)
+       -QuorumTest.AHintThatWasRefused* Membership.RebalancingEvens* LivenessTest.SLOW_WithoutFaults*
+       AntiEntropyTest.SLOW_MoreThanOne*)
+gtest_discover_tests(node_test DISCOVERY_TIMEOUT 120 TEST_FILTER ${on_both_rings} TEST_SUFFIX " (equal ring)"
+  PROPERTIES LABELS slow ENVIRONMENT DYNAMO_RING=equal:256)
 
 if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/runtime/CMakeLists.txt)
   add_subdirectory(runtime)

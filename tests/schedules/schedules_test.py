@@ -1,69 +1,53 @@
-"""Replays the schedules of this folder in the simulated world: schedules_test.py HARNESS [CLASS].
+"""Replays the schedules of this folder in the simulated world.
 
 Each schedule here once exposed a bug in the node or the harness, and former_bugs.toml says how to put that bug back.
 Each schedule in planted/ is named after a planted bug. A schedule must be invalid with its bug, and valid without it.
 """
 
-import json
-import os
-import subprocess
-import sys
-import tempfile
-import unittest
-from pathlib import Path
+import re
+
+import pytest
 
 from mutant import FORMER_BUGS, HERE, build_mutant, edited_sources, former_bugs
+from support.programs import BUILD, INVALID, Harness
 
-HARNESS = Path(sys.argv.pop(1)).resolve()
-VALID, INVALID = 0, 1
-SCHEDULES = sorted(file for file in HERE.glob("*.txt") if file.name != "CMakeLists.txt")
-
-
-class Replay(unittest.TestCase):
-    def expect(self, exit_code: int, program: Path, schedule: Path, *flags: str, bugs: str = "") -> str:
-        """Returns the violations that the run found, one in each line."""
-        with tempfile.TemporaryDirectory() as folder:
-            done = subprocess.run([program, "run", "--sim", "--json", "--schedule", schedule, *flags], cwd=folder,
-                                  env=os.environ | {"FORMER_BUGS": bugs}, capture_output=True, text=True)
-        self.assertEqual(done.returncode, exit_code, done.stderr)
-        results = [result for result in json.loads(done.stdout)["results"] if result["verdict"] == "invalid"]
-        return "\n".join(f"{result['checker']}: {each['anomaly']}: {each['explanation']}"
-                         for result in results for each in result["witnesses"])
+SCHEDULES = sorted(HERE.glob("*.txt"))
+REPLAY = "run --sim --json --schedule"
 
 
-class Short(Replay):
-    def test_each_schedule_of_a_former_bug_is_valid(self) -> None:
-        for schedule in SCHEDULES:
-            with self.subTest(schedule.stem):
-                self.expect(VALID, HARNESS, schedule)
-
-    def test_each_schedule_has_a_bug_whose_edits_still_apply(self) -> None:
-        self.assertCountEqual([name for bug in former_bugs() for name in bug.schedules], [file.stem for file in SCHEDULES])
-        for bug in former_bugs():
-            self.assertTrue(bug.edits and bug.anomaly or bug.unreached, bug.name)
-        edited_sources(FORMER_BUGS)  # fails if an edit does not apply
-
-    def test_the_edits_of_the_mutation_benchmark_still_apply(self) -> None:
-        self.assertTrue(edited_sources(HERE.parent / "bench/mutants.toml"))
-
-    def test_each_schedule_of_a_planted_bug_is_invalid_with_it_and_valid_without_it(self) -> None:
-        schedules = sorted(HERE.glob("planted/*.txt"))
-        self.assertTrue(schedules)
-        for schedule in schedules:
-            with self.subTest(schedule.stem):
-                self.expect(INVALID, HARNESS, schedule, "--bug", schedule.stem)
-                self.expect(VALID, HARNESS, schedule, "--bug", "")
+@pytest.mark.slow
+@pytest.mark.together
+@pytest.mark.parametrize("schedule", SCHEDULES, ids=lambda file: file.stem)
+def test_the_schedule_of_a_former_bug_is_valid(harness, schedule):
+    harness(REPLAY, schedule)
 
 
-class Long(Replay):
-    def test_each_schedule_fails_when_its_bug_is_put_back(self) -> None:
-        mutant = build_mutant(HARNESS.parents[1], Path(self.enterContext(tempfile.TemporaryDirectory())), optimised=False)
-        for bug in former_bugs():
-            for name in [] if bug.unreached else bug.schedules:
-                with self.subTest(name):
-                    schedule, needed = HERE / f"{name}.txt", " ".join(bug.needs)
-                    self.assertRegex(self.expect(INVALID, mutant, schedule, bugs=f"{bug.name} {needed}"), bug.anomaly)
-                    self.expect(VALID, mutant, schedule, bugs=needed)
+def test_each_schedule_has_a_bug_and_all_edits_still_apply():
+    assert sorted(name for bug in former_bugs() for name in bug.schedules) == sorted(file.stem for file in SCHEDULES)
+    for bug in former_bugs():
+        assert bug.edits and bug.anomaly or bug.unreached, bug.name
+    assert edited_sources(FORMER_BUGS) and edited_sources(HERE.parent / "bench/mutants.toml")
 
 
-unittest.main()
+@pytest.mark.together
+@pytest.mark.parametrize("schedule", sorted(HERE.glob("planted/*.txt")), ids=lambda file: file.stem)
+def test_the_schedule_of_a_planted_bug_fails_only_with_it(harness, schedule):
+    harness(REPLAY, schedule, "--bug", schedule.stem, expect=INVALID)
+    harness(REPLAY, schedule, "--bug", "")
+
+
+@pytest.fixture(scope="module")
+def mutant(tmp_path_factory):
+    return build_mutant(BUILD, tmp_path_factory.mktemp("mutant"), optimised=False)
+
+
+@pytest.mark.long("compilers")
+@pytest.mark.together
+@pytest.mark.parametrize("bug, name", [pytest.param(bug, name, id=name)
+                                       for bug in former_bugs() if not bug.unreached for name in bug.schedules])
+def test_a_schedule_fails_when_its_bug_is_put_back(folder, mutant, bug, name):
+    harness, schedule, needed = Harness(folder, mutant), HERE / f"{name}.txt", " ".join(bug.needs)
+    ended = harness(REPLAY, schedule, expect=INVALID, FORMER_BUGS=f"{bug.name} {needed}")
+    assert any(re.search(bug.anomaly, f"{checker}: {each['anomaly']}: {each['explanation']}")
+               for checker in ended.violated for each in ended.results[checker]["witnesses"])
+    harness(REPLAY, schedule, FORMER_BUGS=needed)

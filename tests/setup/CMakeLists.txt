@@ -8,16 +8,13 @@ foreach(name IN LISTS names)
   add_test(NAME Setup.${name} COMMAND ${setup_test} ${name})
 endforeach()
 
-add_test(NAME Setup.TestPrintsProgressAndFailures COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/progress_test.py)
-add_test(NAME Setup.CiTakesTurnsAndCountsRightly COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/ci_test.py $<TARGET_FILE:harness>)
-
 # These tests run bin/harness, which always uses build/release. In any other build they would test the wrong programs.
 if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
   add_test(NAME Readme.EveryCommandWorks COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/readme_test.sh ${CMAKE_SOURCE_DIR})
   set_tests_properties(Readme.EveryCommandWorks PROPERTIES TIMEOUT 300)
   add_test(NAME Lab.EveryTechniqueIsMissedWhereItIsSwitchedOff
            COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/lab_test.sh ${CMAKE_SOURCE_DIR})
-  set_tests_properties(Lab.EveryTechniqueIsMissedWhereItIsSwitchedOff PROPERTIES LABELS long TIMEOUT 900 COST 55)
+  set_tests_properties(Lab.EveryTechniqueIsMissedWhereItIsSwitchedOff PROPERTIES LABELS "long;lab" TIMEOUT 900 COST 55)
   add_test(NAME Setup.TheVersionTellsBuildsApart COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/version_test.sh ${CMAKE_SOURCE_DIR})
   set_tests_properties(Setup.TheVersionTellsBuildsApart PROPERTIES SKIP_RETURN_CODE 77)
   add_test(NAME Setup.WhatIsUpToDateIsNotBuiltAgain
@@ -26,40 +23,39 @@ if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
 
   set(name Setup.EachConfinementWorksOrNamesItsRemedy)
   add_test(NAME ${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/confined_test.sh ${CMAKE_SOURCE_DIR} $<TARGET_FILE:harness>)
-  set_tests_properties(${name} PROPERTIES LABELS system TIMEOUT 300 SKIP_RETURN_CODE 77)
-  set(name "Setup.Arm64GivesTheSameResults (long)")
+  set_tests_properties(${name} PROPERTIES LABELS slow TIMEOUT 300 SKIP_RETURN_CODE 77)
+  set(name "Setup.Arm64GivesTheSameResults")
   add_test(NAME ${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/arm64_test.sh ${CMAKE_SOURCE_DIR} $<TARGET_FILE:harness>)
-  set_tests_properties(${name} PROPERTIES LABELS long TIMEOUT 3600 SKIP_RETURN_CODE 77 PROCESSORS 2 COST 750)
+  set_tests_properties(${name} PROPERTIES LABELS "long;compilers" TIMEOUT 3600 SKIP_RETURN_CODE 77 PROCESSORS 2)
 
   set(builds Sanitizers Threads Fuzzers Gcc)
-  set(costs 1300 160 200 620)
-  foreach(build cost IN ZIP_LISTS builds costs)
+  set(parts sanitizers sanitizers sanitizers compilers)
+  foreach(build part IN ZIP_LISTS builds parts)
     add_test(NAME Builds.${build} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/builds_test.sh ${build})
-    set_tests_properties(Builds.${build} PROPERTIES LABELS long TIMEOUT 7200 SKIP_RETURN_CODE 77 PROCESSORS 2 COST ${cost})
+    set_tests_properties(Builds.${build} PROPERTIES LABELS "long;${part}" TIMEOUT 7200 SKIP_RETURN_CODE 77 PROCESSORS 2)
   endforeach()
 endif()
 
 # `lab check` has a limit of wall time.
-set(name "Setup.TheStepsOfTheDockerfileWorkOnANewDebian (long)")
+set(name "Setup.TheStepsOfTheDockerfileWorkOnANewDebian")
 add_test(NAME ${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/dockerfile_test.sh ${CMAKE_SOURCE_DIR})
-set_tests_properties(${name} PROPERTIES LABELS long TIMEOUT 3600 SKIP_RETURN_CODE 77 RUN_SERIAL TRUE COST 1000)
+set_tests_properties(${name} PROPERTIES LABELS "long;systems" TIMEOUT 3600 SKIP_RETURN_CODE 77 RUN_SERIAL TRUE COST 1000)
 
-foreach(debian "12 bookworm" "13 trixie")
-  separate_arguments(debian)
-  list(GET debian 0 number)
-  list(GET debian 1 suite)
-  set(name "Setup.TheReadmesFirstCommandAndThePackagesWorkOnDebian${number} (long)")
-  add_test(NAME ${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/debian_test.sh ${suite} ${CMAKE_SOURCE_DIR})
-  set_tests_properties(${name} PROPERTIES LABELS long TIMEOUT 3600 SKIP_RETURN_CODE 77 PROCESSORS 2 COST 1400)
-  set(name "Setup.NoServiceIsStartedOrEnabledOnDebian${number} (long)")
+# The Dockerfile covers a build on Debian 12.
+set(name Setup.TheReadmesFirstCommandWorksOnDebian13)
+add_test(NAME ${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/debian_test.sh trixie ${CMAKE_SOURCE_DIR})
+set_tests_properties(${name} PROPERTIES LABELS "long;systems" TIMEOUT 3600 SKIP_RETURN_CODE 77 PROCESSORS 2)
+
+set(name Setup.ThePackagesWorkOnANewDebian)
+add_test(NAME ${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/packages_test.sh ${CMAKE_SOURCE_DIR})
+set_tests_properties(${name} PROPERTIES LABELS "long;packages" TIMEOUT 3600 SKIP_RETURN_CODE 77 PROCESSORS 2 COST 1000)
+
+foreach(suite bookworm trixie)
+  set(name Setup.NoServiceIsStartedOrEnabled.${suite})
   add_test(NAME ${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/services_test.sh ${suite} ${CMAKE_SOURCE_DIR})
-  set_tests_properties(${name} PROPERTIES LABELS long TIMEOUT 900 SKIP_RETURN_CODE 77 COST 45)
+  set_tests_properties(${name} PROPERTIES LABELS "long;systems" TIMEOUT 1800 SKIP_RETURN_CODE 77)
 endforeach()
 
-find_program(VAGRANT vagrant)
-if(VAGRANT)
-  add_test(NAME Vagrantfile.IsValid COMMAND ${VAGRANT} validate --ignore-provider
-           WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
-  set_tests_properties(Vagrantfile.IsValid PROPERTIES
-    ENVIRONMENT "VAGRANT_CWD=${CMAKE_SOURCE_DIR};VAGRANT_HOME=${CMAKE_CURRENT_BINARY_DIR}/home;VAGRANT_DOTFILE_PATH=${CMAKE_CURRENT_BINARY_DIR}/state")
-endif()
+add_test(NAME Vagrantfile.IsValid COMMAND sh -c "command -v vagrant || exit 77; vagrant validate --ignore-provider")
+set_tests_properties(Vagrantfile.IsValid PROPERTIES LABELS slow SKIP_RETURN_CODE 77
+  ENVIRONMENT "VAGRANT_CWD=${CMAKE_SOURCE_DIR};VAGRANT_HOME=${CMAKE_CURRENT_BINARY_DIR}/home;VAGRANT_DOTFILE_PATH=${CMAKE_CURRENT_BINARY_DIR}/state")

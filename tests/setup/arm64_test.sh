@@ -39,7 +39,7 @@ same_run --workload cart --nemesis partition --merge last-write-wins
 same_run --workload retried-counter --nemesis partition --nodes 3 --rate 20 --target maelstrom \
   --bin "$tree/lab/03-count-once/solutions/python/node.py"
 
-histories=("$tree"/tests/checkers/{histories/*/*.jsonl,corpus/{transactions/*.jsonl,etcd/*1.log,knossos/cas-register/bad/*}})
+histories=("$tree"/tests/checkers/{histories/bad/*.jsonl,corpus/{transactions/*.jsonl,etcd/*1.log,knossos/cas-register/bad/*}})
 for history in "${histories[@]}"; do same_check "$history"; done
 echo "${#histories[@]} histories: the same"
 

@@ -12,10 +12,9 @@ makes_the_same_runs() { tests/harness/sim/same_trace.sh "$release/bin/harness" "
 case ${1:-} in
   Sanitizers)
     needs clang++-22
-    build_preset sanitized programs node_test checkers_test transactions_test end_of_run_test
-    # Quorums tries all quorums of all sizes: it would take minutes more, and touch no other memory. The scenarios run
-    # on one kind of ring; the other has tests of its own.
-    ctest --preset sanitized --parallel 3 --exclude-regex '_NOT_BUILT|^Fuzz\.|^Quorums\.|\(equal ring\)$'
+    build_preset sanitized programs node_test checkers_test transactions_test end_of_run_test nemesis_test workloads_test \
+      base_test harness_test systems_test vtime_test
+    ctest --preset sanitized --parallel 3
     makes_the_same_runs sanitized
     ;;
   Threads) # the live node alone: whole clusters are for `bin/test --threads`

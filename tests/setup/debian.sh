@@ -4,6 +4,9 @@
 # CTest reports exit code 77 as skipped.
 cannot() { printf 'not tried: %s\n' "$*" && exit 77; }
 
+# Makes clang ignore -O2, which halves the time of a build. It is for tests of the steps that lead to a build.
+skip_optimisation() { export CCC_OVERRIDE_OPTIONS='#O0'; }
+
 # make_debian SUITE FOLDER: creates FOLDER, which must not exist yet, with a minimal Debian of the release SUITE.
 make_debian() {
   local suite=$1 folder=$2 mirror
@@ -18,6 +21,7 @@ make_debian() {
     tail -n 20 "$folder.log"
     exit 1
   fi
+  echo force-unsafe-io >"$folder/etc/dpkg/dpkg.cfg.d/no-syncs" # they would slow down the other tests
   # Keeps packages from starting their servers when a test installs them.
   printf '#!/bin/sh\nexit 101\n' >"$folder/usr/sbin/policy-rc.d" && chmod +x "$folder/usr/sbin/policy-rc.d"
 }

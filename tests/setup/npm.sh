@@ -2,7 +2,7 @@
 # Copies the Node.js programs of tests/FOLDER to build/FOLDER, installs the packages of package-lock.json there, and
 # prints that path.
 #
-#   npm.sh FOLDER   clients, crdts or web
+#   npm.sh FOLDER   clients, crdts, lint or web
 set -euo pipefail
 shopt -s nullglob
 tree=$(readlink -f "$(dirname "${BASH_SOURCE[0]}")/../..")

@@ -406,8 +406,34 @@ TestSlowLeavesOutOnlyTheLongTests() {
   grep -q "^ctest .*--label-exclude ^long\$\$" "$calls" || fail "ctest call"
 }
 
-TestLongLeavesOutNothing() {
+TheReleaseCheckRunsEachPartOfItsHelpAndThenAllOtherLongTests() {
+  local part
   run "$tree/bin/test" --long
+  expect_status 0
+  for part in $("$tree/bin/test" --help | awk '/^                [a-z]/ && $1 != "soak" {print $1}'); do
+    grep -qF -- "--label-regex ^$part\$ " "$calls" || fail "no part $part"
+    grep -q -- "--label-regex ^long\$ --label-exclude .*$part" "$calls" || fail "$part runs twice"
+  done
+  [[ $part == packages ]] || fail "the help lists other parts"
+  run "$tree/bin/test" --long databses
+  expect_status 254
+}
+
+AFailedPartFailsTheReleaseCheckAndTheOthersStillRun() {
+  fake ctest <<<'[[ $* != *hosts* ]]'
+  run "$tree/bin/test" --long hosts lab
+  expect_status 1
+  [[ $out == *"hosts       FAILED"*"lab         passed"* ]] || fail "summary"
+}
+
+ANameIsPlainTextAndMayBeOfAnyTier() {
+  run "$tree/bin/test" 'a.py::b[c++]'
+  grep -qF -- '--tests-regex a[.]py[:][:]b[[]c[+][+][]]' "$calls" || fail "ctest call"
+  ! grep -q "label-exclude" "$calls" || fail "left something out"
+}
+
+ArgumentsAfterLongChooseAmongAllTests() {
+  run "$tree/bin/test" --long -R Cart
   grep -q "^ctest" "$calls" || fail "no ctest call"
   ! grep -q "label-exclude" "$calls" || fail "left something out"
 }

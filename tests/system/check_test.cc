@@ -179,7 +179,7 @@ const std::string kStale =
 {"type":"ok","process":1000,"f":"read","key":"stale","value":1}
 )";
 
-class LongCheck : public Check {
+class SearchingCheck : public Check {
  protected:
   // Sends ctrl-C as soon as the search reports progress. Returns everything that the check printed.
   std::string interrupted(const std::string& history, int exit_code) {
@@ -198,12 +198,12 @@ class LongCheck : public Check {
   }
 };
 
-TEST_F(LongCheck, InterruptedWithoutAViolationIsUnknown) {
+TEST_F(SearchingCheck, LONG_InterruptedWithoutAViolationIsUnknown) {
   const std::string text = interrupted(endless(), 2);
   EXPECT_NE(text.find("? unknown   linearizable"), std::string::npos) << text;
 }
 
-TEST_F(LongCheck, InterruptedTellsTheViolationThatIsKnownByThen) {
+TEST_F(SearchingCheck, LONG_InterruptedTellsTheViolationThatIsKnownByThen) {
   const std::string text = interrupted(kStale + endless(), 1);
   EXPECT_NE(text.find("✗ INVALID   linearizable"), std::string::npos) << text;
 }

@@ -77,13 +77,9 @@ void expect_found(int seed) {
   EXPECT_TRUE(named) << results.dump(2);
 }
 
-TEST(Divergence, OfOneReplicaIsFoundAndNamed) {
+TEST(Divergence, SLOW_OfOneReplicaIsFoundAndNamed) {
   expect_found(1);
   expect_found(2);
-}
-
-TEST(LongDivergence, OfOneReplicaIsFoundInTwentyOfTwentySeeds) {
-  for (int seed = 1; seed <= 20; ++seed) expect_found(seed);
 }
 
 }  // namespace

@@ -1,18 +1,18 @@
-"""Failures explain themselves: proofs, stories, the folders of findings, and shrinking.
-
-Usage: explanations_test.py HARNESS [TEST …]
-"""
+"""Failures explain themselves: proofs, stories, the folders of findings, and shrinking."""
 
 import json
 import re
 import subprocess
 import sys
-import tempfile
-import unittest
 from pathlib import Path
 from typing import Any
 
-HARNESS = sys.argv.pop(1)
+import pytest
+
+from support.programs import HARNESS, InFolder, expect_exit
+
+pytestmark = [pytest.mark.slow, pytest.mark.together]
+
 TESTS = Path(__file__).resolve().parent.parent
 # These proofs define no letters: they state a fact, which is their conclusion.
 PLAIN = {"crashes", "logs", "messages", "availability", "stats", "answers", "recovery", "convergence", "counter"}
@@ -38,15 +38,12 @@ LOST_WRITE = (
 )
 
 
-class Case(unittest.TestCase):
-    def setUp(self) -> None:
-        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
-
+class Case(InFolder):
     def harness(self, words: str, *more: object) -> str:
         """Returns the output in one line."""
         command = [HARNESS, *words.split(), *map(str, more)]
         done = subprocess.run(command, cwd=self.folder, capture_output=True, text=True, check=False)
-        self.assertIn(done.returncode, (0, 1, 2), done.stderr)
+        expect_exit(done.returncode, (0, 1, 2), done.stderr)
         return " ".join(done.stdout.split())
 
     def story(self, schedule: str, flags: str = "--sim") -> str:
@@ -72,59 +69,59 @@ class Case(unittest.TestCase):
         for result in results:
             for witness in result["witnesses"]:
                 proof = witness["explanation"]
-                with self.subTest(command=(words, more), proof=proof):
-                    sentences = proof.rstrip(".").split(". ")
-                    self.assertEqual(len(sentences), len(set(sentences)))
-                    self.assertNotRegex(sentences[0], "^(Let |The history shows an anomaly)")
-                    if "Let " in proof or result["checker"] not in PLAIN:
-                        self.assertRegex(sentences[1], "^Let ")
+                print((words, more), proof)
+                sentences = proof.rstrip(".").split(". ")
+                assert len(sentences) == len(set(sentences))
+                assert not re.search("^(Let |The history shows an anomaly)", sentences[0])
+                if "Let " in proof or result["checker"] not in PLAIN:
+                    assert re.search("^Let ", sentences[1])
         return sum(len(result["witnesses"]) for result in results)
 
 
-class Short(Case):
+class TestExplanations(Case):
     def test_a_write_is_followed_through_the_one_that_rightly_replaced_it(self) -> None:
         story = self.story(
             "# workload=register nodes=1 replicas=1 read-quorum=1 write-quorum=1 lin bug=show-early sim-sync=300ms-300ms"
             " concurrency=3 time-limit=5s seed=2\n"
             "@4s p0 register.write x\n@4.05s p1 register.read x\n@4.1s p2 register.write x\n@4.2s kill n1\n"
         )
-        self.assertIn("stores v2.1, which correctly supersedes v0.1", story)
-        self.assertIn("restarts without v2.1 (which had replaced v0.1), which it had not synced to disk", story)
+        assert "stores v2.1, which correctly supersedes v0.1" in story
+        assert "restarts without v2.1 (which had replaced v0.1), which it had not synced to disk" in story
 
     def test_a_story_tells_idle_anti_entropy_from_one_that_misses_a_key(self) -> None:
         for bug, told in ("no-anti-entropy", "repaired no record of any key"), ("skip-range", "but missed this difference"):
             writes = "".join(f"@0.5s p{key % 5} counter.add k{key} 1 via n1\n" for key in range(40))
             header = f"# workload=counter nodes=3 strict no-hints bug={bug} time-limit=1s convergence-limit=5s seed=1\n"
-            self.assertIn(told, self.story(header + "@0s lose-messages WRITE n1>n3\n" + writes))
+            assert told in self.story(header + "@0s lose-messages WRITE n1>n3\n" + writes)
 
     def test_a_lost_element_is_shown_between_its_neighbours(self) -> None:
         steps = [("enqueue", 1), ("enqueue", 2), ("enqueue", 3), ("dequeue", 1), ("drain", [3])]
         events = ({"process": 0, "type": kind, "f": f, "value": value} for f, value in steps for kind in ("invoke", "ok"))
         (self.folder / "queue.jsonl").write_text("".join(json.dumps(each) + "\n" for each in events))
-        self.assertRegex(self.harness("story queue.jsonl"), "before it, 1, was dequeued.* after it, 3, was dequeued")
+        assert re.search("before it, 1, was dequeued.* after it, 3, was dequeued", self.harness("story queue.jsonl"))
 
     def test_an_invalid_row_never_says_that_nothing_was_checked(self) -> None:
         self.story(
             "# workload=set nodes=3 strict bug=persist-late time-limit=4s seed=1\n"
             "@1s p0 set.add s a\n@2s p0 set.read s\n@3s p0 set.remove s a\n@3.1s kill n1 n2 n3\n"
         )
-        self.assertIn("INVALID set 1 removed item came back", self.harness("check"))
+        assert "INVALID set 1 removed item came back" in self.harness("check")
 
     def test_every_proof_begins_with_its_conclusion_and_repeats_no_sentence(self) -> None:
         for history in (TESTS / "checkers/histories/bad").iterdir():
             checker = json.loads(history.read_text().partition("\n")[0])["checker"]
             if checker != "logs":  # a history holds no logs
-                self.assertGreater(self.proofs("check", history, "--checker", checker), 0, history)
-        self.assertGreater(sum(self.proofs("check", each) for each in TESTS.glob("checkers/corpus/transactions/*.jsonl")), 20)
+                assert self.proofs("check", history, "--checker", checker) > 0, history
+        assert sum(self.proofs("check", each) for each in TESTS.glob("checkers/corpus/transactions/*.jsonl")) > 20
         for schedule in (TESTS / "schedules/planted").iterdir():
-            self.assertGreater(self.proofs("run --sim --bug", schedule.stem, "--schedule", schedule), 0, schedule)
+            assert self.proofs("run --sim --bug", schedule.stem, "--schedule", schedule) > 0, schedule
 
     def test_equal_increments_that_count_twice_are_told_apart(self) -> None:
         story = self.story(
             "# workload=counter nodes=3 concurrency=2 time-limit=2s bug=double-increment seed=1\n@0.1s pause n1\n"
             "@0.2s p0 counter.add c 1 via n1\n@0.2s p1 counter.add c 1 via n1\n@1.6s resume n1\n"
         )
-        self.assertRegex(story, r"that process 0's \+1 .* counted twice.* that process 1's \+1 .* counted twice")
+        assert re.search(r"that process 0's \+1 .* counted twice.* that process 1's \+1 .* counted twice", story)
 
     def test_a_proof_of_linearizability_says_what_the_key_could_have_held(self) -> None:
         events = [(0, kind, "write", value) for value in range(300) for kind in ("invoke", "ok")]
@@ -132,47 +129,50 @@ class Short(Case):
         lines = [json.dumps(dict(zip(("process", "type", "f", "value"), event))) + "\n" for event in events]
         (self.folder / "stale.jsonl").write_text("".join(lines))
         said = self.harness("check stale.jsonl --model register")
-        self.assertIn("found 7 at event 602, when the key could have held only 299 or 300.", said)
+        assert "found 7 at event 602, when the key could have held only 299 or 300." in said
 
     def test_a_proof_shows_the_failed_write_whose_value_was_read(self) -> None:
         events: list[tuple[object, ...]] = [(0, kind, "write", value) for value in (3, 0, 3, 0) for kind in ("invoke", "ok")]
         events += [(77, "invoke", "write", 3), (1, "invoke", "read", None), (1, "ok", "read", 3), (77, "fail", "write", 3)]
         lines = [json.dumps(dict(zip(("process", "type", "f", "value"), event))) + "\n" for event in events]
         (self.folder / "failed.jsonl").write_text("".join(lines))
-        self.assertRegex(self.harness("check failed.jsonl --explain"), "may come from process 77's write.* process 77 fail write 3")
+        assert re.search("may come from process 77's write.* process 77 fail write 3",
+                         self.harness("check failed.jsonl --explain"))
 
     def test_a_proof_shows_where_two_long_lists_differ(self) -> None:
         one, other = list(range(1, 11)), [1, 3, 2, *range(4, 11)]
         transactions = [[["append", "x", n] for n in one], [["r", "x", one]], [["r", "x", other]]]
         events = [{"process": 0, "type": kind, "f": "txn", "value": each} for each in transactions for kind in ("invoke", "ok")]
         (self.folder / "lists.jsonl").write_text("".join(json.dumps(event) + "\n" for event in events))
-        self.assertRegex(self.harness("check lists.jsonl --explain"), "at position 2, the first has the value [23], and the second has the value [23]")
+        assert re.search("at position 2, the first has the value [23], and the second has the value [23]",
+                         self.harness("check lists.jsonl --explain"))
 
     def test_a_lost_write_is_told_once_and_by_the_plainest_checker(self) -> None:
         (self.folder / "given.txt").write_text(LOST_WRITE)
         said = self.harness("run --sim --schedule given.txt")
-        self.assertRegex(said, "siblings checker found a violation It checks.* 1. lost write .* On the same keys or operations: The quorum-reads checker")
-        self.assertEqual(said.count("Let A ="), 1, said)
-        self.assertEqual(self.report()["findings"][0][:2], ["siblings", "quorum-reads"])
+        assert re.search("siblings checker found a violation It checks.* 1. lost write .* On the same keys or operations: The quorum-reads checker",
+                         said)
+        assert said.count("Let A =") == 1, said
+        assert self.report()["findings"][0][:2] == ["siblings", "quorum-reads"]
         sentence = json.loads(self.harness("story --json"))["sentence"]
-        self.assertRegex(sentence, "^The write of .* was acknowledged at 0.5.* returned nothing, because no node had stored")
-        self.assertIn(sentence + " Injected fault: all nodes were killed at 0.600 s.", said)
-        self.assertTrue(self.harness("story").startswith(sentence))
+        assert re.search("^The write of .* was acknowledged at 0.5.* returned nothing, because no node had stored", sentence)
+        assert sentence + " Injected fault: all nodes were killed at 0.600 s." in said
+        assert self.harness("story").startswith(sentence)
 
     def test_a_violation_in_a_final_read_is_not_summed_up_as_none_stale(self) -> None:
         (self.folder / "given.txt").write_text(LOST_WRITE)
         results = json.loads(self.harness("run --sim --schedule given.txt --json"))["results"]
         (summary,) = [each["summary"] for each in results if each["checker"] == "quorum-reads"]
-        self.assertIn("missed a write", summary)
-        self.assertNotIn("stale", summary, "only final reads miss the write, and they are not counted as stale")
+        assert "missed a write" in summary
+        assert "stale" not in summary, "only final reads miss the write, and they are not counted as stale"
 
     def test_what_a_story_leaves_out_is_counted_and_can_be_shown(self) -> None:
         events = [(0, kind, "add", 1) for _ in range(18) for kind in ("invoke", "ok")] + [(1, "invoke", "read", 0), (1, "ok", "read", 17)]
         lines = [json.dumps(dict(zip(("process", "type", "f", "value"), event))) + "\n" for event in events]
         (self.folder / "sum.jsonl").write_text("".join(lines))
         short, whole = (json.loads(self.harness(f"story sum.jsonl --json {flag}"))["moments"] for flag in ("", "--all"))
-        self.assertEqual((len(short), len(whole)), (25, 38))
-        self.assertEqual(short[-1]["text"], "not shown: 7 other operations")
+        assert (len(short), len(whole)) == (25, 38)
+        assert short[-1]["text"] == "not shown: 7 other operations"
 
     def test_a_stale_sum_is_traced_to_the_increment_that_its_replicas_lack(self) -> None:
         story = self.story(
@@ -180,34 +180,35 @@ class Short(Case):
             "@0.1s partition some n1>n2 n1>n3\n@0.11s p0 counter.add c 5 via n1\n@0.12s p1 counter.add c 2 via n2\n"
             "@0.2s p2 counter.read c via n2\n"
         )
-        self.assertRegex(story, r"^The addition of \+5 to c .* returned 2 when it should have been 7, because it read from n[23] and n[23]")
+        assert re.search(r"^The addition of \+5 to c .* returned 2 when it should have been 7, because it read from n[23] and n[23]",
+                         story)
 
     def test_log_lines_have_the_virtual_time_at_which_they_were_written(self) -> None:
         (start, _), *lines = self.logs_of_talker(1)["n1"]["lines"]
-        self.assertLessEqual(start, 0)
-        self.assertEqual([(time // 10_000, text) for time, text in lines], [(25, "got 5"), (73, "got 6")])
+        assert start <= 0
+        assert [(time // 10_000, text) for time, text in lines] == [(25, "got 5"), (73, "got 6")]
         (self.folder / "store/latest/nodes/log-times.txt").unlink()
         self.harness("check store/latest --report again.html")
-        self.assertEqual(self.report("again.html")["logs"][0]["lines"], [[None, "starting"], [None, "got 5"], [None, "got 6"]])
+        assert self.report("again.html")["logs"][0]["lines"] == [[None, "starting"], [None, "got 5"], [None, "got 6"]]
 
     def test_a_huge_log_keeps_its_beginning_and_its_end(self) -> None:
         log = self.logs_of_talker(200_000)["n1"]
-        self.assertEqual({text for _, text in log["lines"]}, {"starting", "got 5", "got 6"})
-        self.assertLess(len(log["lines"]), 120_000)
-        self.assertEqual(log["cut_bytes"], len("starting\n") * (200_002 - len(log["lines"])))
-        self.assertEqual(log["lines"][-1][0] // 10_000, 73)
+        assert {text for _, text in log["lines"]} == {"starting", "got 5", "got 6"}
+        assert len(log["lines"]) < 120_000
+        assert log["cut_bytes"] == len("starting\n") * (200_002 - len(log["lines"]))
+        assert log["lines"][-1][0] // 10_000 == 73
 
     def test_the_built_in_node_logs_in_real_and_in_simulated_runs(self) -> None:
         for world in ("--sim --nemesis membership --time-limit 8s", "--nodes 3 --time-limit 200ms"):
             self.harness(f"run --seed 1 {world}")
             times = [time for log in self.report()["logs"] for time, _ in log["lines"]]
-            self.assertTrue(any(time is not None for time in times), world)
+            assert any(time is not None for time in times), world
 
     def test_a_cart_that_wins_by_its_clock_is_traced_to_the_cut_that_made_it(self) -> None:
         flags = "--workload cart --merge last-write-wins --concurrency 1 --nodes 4 --replicas 2 --keys 20 --rate 50"
         for seed in (7, 11, 222, 707, 3333):
             self.harness(f"run --sim {flags} --time-limit 12s --nemesis partition --partition halves --seed", seed)
-            self.assertRegex(self.harness("story"), "the network is cut.* has never seen .* Last-write-wins dropped", seed)
+            assert re.search("the network is cut.* has never seen .* Last-write-wins dropped", self.harness("story")), seed
 
     def test_a_hint_that_is_overwritten_is_not_told_as_handed_off(self) -> None:
         (self.folder / "given.txt").write_text(
@@ -216,19 +217,19 @@ class Short(Case):
         )
         self.harness("run --sim --schedule given.txt")
         story = self.harness("story --key cart:1")
-        self.assertIn("n1 stores a newer hint for n3, without 1 x milk", story)
-        self.assertNotIn("no node had stored it", story)
+        assert "n1 stores a newer hint for n3, without 1 x milk" in story
+        assert "no node had stored" not in story
 
     def test_story_shrink_and_check_take_the_finding_of_a_search(self) -> None:
         self.harness("run --sim --time-limit 1s --seed 1")
         self.harness("fuzz --bug double-increment -w counter --first-only --jobs 1 --shrink-time 1s")
         for named in ("", "store/latest-fuzz"):
-            self.assertRegex(self.harness(f"story {named}"), "The story of .*counter")
-            self.assertEqual(json.loads(self.harness(f"check {named} --json"))["verdict"], "invalid")
+            assert re.search("The story of .*counter", self.harness(f"story {named}"))
+            assert json.loads(self.harness(f"check {named} --json"))["verdict"] == "invalid"
         self.harness("shrink --time 1s --out small")
-        self.assertIn("counter.add", (self.folder / "small/schedule.txt").read_text())
+        assert "counter.add" in (self.folder / "small/schedule.txt").read_text()
         self.harness("run --sim --time-limit 1s --seed 1")
-        self.assertEqual(json.loads(self.harness("check --json"))["verdict"], "valid")
+        assert json.loads(self.harness("check --json"))["verdict"] == "valid"
 
     def test_a_divergence_shows_both_rivals_and_only_the_cut_between_them(self) -> None:
         self.story(
@@ -238,16 +239,16 @@ class Short(Case):
         )
         story = self.harness("story --checker convergence")
         for part in ('"milk" is recorded on n1, but not on n2', '"soap" is recorded on n2, but not on n1', "the network is cut"):
-            self.assertIn(part, story)
-        self.assertNotIn("paused", story)
+            assert part in story
+        assert "paused" not in story
 
     def test_last_write_wins_is_named(self) -> None:
         self.harness("run --sim --seed 4 --merge last-write-wins --time-limit 5s")
-        self.assertIn("Last-write-wins dropped process", self.harness("story"))
+        assert "Last-write-wins dropped process" in self.harness("story")
         planted = TESTS / "schedules/planted"
-        self.assertIn("last-write-wins", self.story((planted / "clock-decides.txt").read_text(), "--sim --bug clock-decides"))
-        self.assertIn("writes v0.1", self.harness("story"), "the write that won")
-        self.assertNotIn("write-wins", self.story((planted / "reuse-actor.txt").read_text(), "--sim --bug reuse-actor"))
+        assert "last-write-wins" in self.story((planted / "clock-decides.txt").read_text(), "--sim --bug clock-decides")
+        assert "writes v0.1" in self.harness("story"), "the write that won"
+        assert "write-wins" not in self.story((planted / "reuse-actor.txt").read_text(), "--sim --bug reuse-actor")
 
     def test_the_first_sentence_names_what_a_planted_bug_did(self) -> None:
         causes = {
@@ -260,10 +261,10 @@ class Short(Case):
         }
         for bug, cause in causes.items():
             story = self.story((TESTS / f"schedules/planted/{bug}.txt").read_text(), f"--sim --bug {bug}")
-            self.assertRegex(story.partition("The story of")[0], cause)
+            assert re.search(cause, story.partition("The story of")[0])
 
     def test_a_reused_actor_does_no_harm_until_the_node_restarts(self) -> None:
-        self.assertIn("✓ valid no violation", self.harness("run --sim --seed 1 --bug reuse-actor --workload register --time-limit 3s"))
+        assert "✓ valid no violation" in self.harness("run --sim --seed 1 --bug reuse-actor --workload register --time-limit 3s")
 
     def story_of_bug(self, bug: str, seed: int) -> str:
         listed = subprocess.check_output([HARNESS, "list", "bugs"], text=True)
@@ -280,20 +281,20 @@ class Short(Case):
             "skip-range": r"It repaired nothing in hash slots 1[12]\d+ to 16383",
         }
         for bug, pattern in evidence.items():
-            self.assertRegex(self.story_of_bug(bug, 21), pattern)
-        self.assertNotIn("repaired nothing", self.story_of_bug("digests-cancel", 21))
+            assert re.search(pattern, self.story_of_bug(bug, 21))
+        assert "repaired nothing" not in self.story_of_bug("digests-cancel", 21)
 
     def test_a_fault_after_the_loss_of_the_last_copy_is_not_blamed(self) -> None:
         lead = self.story_of_bug("repair-with-first-reply", 23).partition("The story of")[0]
-        self.assertIn("at 4.002 s n2's copy was overwritten by read repair", lead)
-        self.assertNotIn("Injected fault", lead)
+        assert "at 4.002 s n2's copy was overwritten by read repair" in lead
+        assert "Injected fault" not in lead
 
     def test_a_doubled_increment_is_not_blamed_on_failed_ones_that_cannot_explain_it(self) -> None:
-        self.assertIn("(increment counted twice)", self.story_of_bug("repeat-increment", 20))
-        self.assertNotIn("failed increment", self.harness("check"))
+        assert "(increment counted twice)" in self.story_of_bug("repeat-increment", 20)
+        assert "failed increment" not in self.harness("check")
 
     def test_a_violation_without_operations_is_explained(self) -> None:
-        self.assertRegex(self.story_of_bug("give-up-early", 23), "^An internal assertion failed: n2 exited on a Redis error")
+        assert re.search("^An internal assertion failed: n2 exited on a Redis error", self.story_of_bug("give-up-early", 23))
 
     def test_a_dead_member_is_removed_while_a_join_is_held_up(self) -> None:
         for nodes, order in ((4, ["remove", "pass-messages"]), (3, ["pass-messages", "remove"])):  # N is 3
@@ -301,14 +302,14 @@ class Short(Case):
                 f"# workload=counter nodes={nodes} strict time-limit=6s seed=1\n@0.1s p0 counter.add c 1\n@0.9s hold-messages FETCH\n"
                 f"@1s join n{nodes + 1}\n@2s kill n2\n@2.1s remove n2\n@5s pass-messages\n"
             )
-            self.assertIn("✓ valid no violation", self.harness("run --sim --schedule given.txt"))
+            assert "✓ valid no violation" in self.harness("run --sim --schedule given.txt")
             actions = re.findall('"f":"(remove|pass-messages)"', (self.folder / "store/latest/history.jsonl").read_text())
-            self.assertEqual(list(dict.fromkeys(actions)), order)
+            assert list(dict.fromkeys(actions)) == order
 
     def test_a_reused_dot_is_named(self) -> None:
         self.harness("run --sim --seed 6 --bug reuse-actor --workload register --storage memory --nemesis kill --kill one "
                      "--time-limit 8s --nemesis-interval 2s")
-        self.assertIn("the same version id (dot)", (self.folder / "store/latest/results.json").read_text())
+        assert "the same version id (dot)" in (self.folder / "store/latest/results.json").read_text()
 
     def test_a_long_count_is_cut_down_to_the_increment_that_slipped(self) -> None:
         for factor, words in ((0, "too low by 27 at 1.070 s, as if an acknowledged +27 had not"), (2, "a +27 had counted twice")):
@@ -320,7 +321,7 @@ class Short(Case):
                 events += [{"type": "invoke", "f": "read"}, {"type": "ok", "f": "read", "value": total}]
             lines = [json.dumps(event | {"process": 0, "time": 10**7 * number}) for number, event in enumerate(events)]
             (self.folder / "counter.jsonl").write_text("\n".join(lines) + "\n")
-            self.assertIn(words, self.harness("story counter.jsonl"))
+            assert words in self.harness("story counter.jsonl")
 
     def test_the_story_of_a_black_box_says_which_nodes_still_have_the_write(self) -> None:
         (self.folder / "loner.py").write_text(LONER)
@@ -329,15 +330,15 @@ class Short(Case):
             "# workload=broadcast target=maelstrom nodes=3 time-limit=1s seed=1\n@0.1s p0 set.add broadcast 5 via n2\n",
             "--sim --bin ./loner.py",
         )
-        self.assertIn("At the end, n2 returned 5, but n1 and n3 did not.", story)
+        assert "At the end, n2 returned 5, but n1 and n3 did not." in story
 
     def test_the_outage_that_took_a_write_is_shown_by_its_name(self) -> None:
         story = self.story((TESTS / "schedules/planted/forget-hints.txt").read_text(), "--sim --bug forget-hints")
-        self.assertIn("n1 is killed", story)
+        assert "n1 is killed" in story
         history = self.folder / "store/latest/history.jsonl"
         history.write_text(history.read_text().replace('"f":"kill"', '"f":"cut-power"'))
-        self.assertRegex(self.harness("story"), "power cut at n1.*A power cut came")
-        self.assertRegex(self.harness("check store/latest"), r"INVALID a promise.* shrink \S+ shrink store/")
+        assert re.search("power cut at n1.*A power cut came", self.harness("story"))
+        assert re.search(r"INVALID a promise.* shrink \S+ shrink store/", self.harness("check store/latest"))
 
     def test_a_finding_has_its_messages_story_and_report(self) -> None:
         (self.folder / "node").write_text(LONER)
@@ -347,9 +348,9 @@ class Short(Case):
             "--first-only --shrink-time 1ms"
         )
         for name in ("story.txt", "report.html", "messages.svg"):
-            self.assertIn(name, said)
-        self.assertIn("broadcast_ok", next(self.folder.glob("store/fuzz/*/*/messages.jsonl")).read_text())
-        self.assertIn("The story of", next(self.folder.glob("store/fuzz/*/*/story.txt")).read_text())
+            assert name in said
+        assert "broadcast_ok" in next(self.folder.glob("store/fuzz/*/*/messages.jsonl")).read_text()
+        assert "The story of" in next(self.folder.glob("store/fuzz/*/*/story.txt")).read_text()
 
     def test_merge_says_what_the_searches_have_not_tested(self) -> None:
         self.harness("fuzz --workload counter --nemesis none --time-limit 2s --runs 1 --store a")
@@ -358,15 +359,15 @@ class Short(Case):
         for name, seed in ("b", "1"), ("c", "2"), ("twice", "2"):
             (self.folder / name).mkdir()
             (self.folder / name / "search.json").write_text(json.dumps({**search, "first_seed": seed}))
-        self.assertRegex(self.harness("fuzz merge b c twice"), r"in 2 of \d+ seeds, this was not tested: something")
+        assert re.search(r"in 2 of \d+ seeds, this was not tested: something", self.harness("fuzz merge b c twice"))
 
-
-class Long(Case):
+    @pytest.mark.long("soak")
     def test_the_proofs_of_every_planted_bug(self) -> None:
         listed = subprocess.run([HARNESS, "list", "bugs"], capture_output=True, text=True, check=True).stdout
         runs = [run for run in re.findall("run --bug .*", listed) if "power-loss" not in run]
-        self.assertGreater(sum(self.proofs(f"{run} --sim --seed 2") for run in runs), len(runs))
+        assert sum(self.proofs(f"{run} --sim --seed 2") for run in runs) > len(runs)
 
+    @pytest.mark.long("soak")
     def test_a_run_that_only_real_processes_repeat_is_shrunk_by_the_command_under_it(self) -> None:
         (self.folder / "given.txt").write_text(
             "# workload=set nodes=3 nemesis=power-loss bug=skip-sync time-limit=1s seed=1\n"
@@ -374,8 +375,4 @@ class Long(Case):
             + "@0.8s cut-power n1 n2 n3\n"
         )
         command = re.findall(r"INVALID a promise.* (shrink store/\S+)", self.harness("run --schedule given.txt"))[0]
-        self.assertRegex(self.harness(f"{command} --time 20s"), "was shrunk from .* reproduction rate")
-
-
-if __name__ == "__main__":
-    unittest.main()
+        assert re.search("was shrunk from .* reproduction rate", self.harness(f"{command} --time 20s"))

@@ -187,7 +187,7 @@ class ExportOfWorkload : public Exports, public testing::WithParamInterface<std:
   }
 };
 
-TEST_P(ExportOfWorkload, HasJepsensFormAndComesBackWithItsVerdict) {
+TEST_P(ExportOfWorkload, SLOW_HasJepsensFormAndComesBackWithItsVerdict) {
   const Kind kind = workloads::find_workload(GetParam())->data;
   const Recipe recipe = recipe_of(kind);
   Words flags = {"--workload", GetParam(), "--time-limit", "2s", "--rate", "100"};
@@ -221,7 +221,7 @@ INSTANTIATE_TEST_SUITE_P(All, ExportOfWorkload, testing::ValuesIn(names_of_workl
   return name;
 });
 
-TEST_F(Exports, WhatOnlyDumpsShowNeedsTheTestEdn) {
+TEST_F(Exports, SLOW_WhatOnlyDumpsShowNeedsTheTestEdn) {
   ASSERT_NO_FATAL_FAILURE(
       run({"--sim", "--bug", "no-anti-entropy", "--workload", "counter", "--strict", "--no-hints", "--nemesis",
            "partition", "--time-limit", "8s", "--nemesis-interval", "2s", "--convergence-limit", "5s"},
@@ -232,7 +232,7 @@ TEST_F(Exports, WhatOnlyDumpsShowNeedsTheTestEdn) {
 
 // This run's settings allow stale reads, so by default its exported history is not rejected. It is rejected only if
 // --model asks for linearizability.
-TEST_F(Exports, AreHeldToWhatTheRunPromisedUnlessAModelIsNamed) {
+TEST_F(Exports, SLOW_AreHeldToWhatTheRunPromisedUnlessAModelIsNamed) {
   ASSERT_NO_FATAL_FAILURE(run({"--sim", "--workload", "register", "--plain", "--nemesis", "partition", "--time-limit",
                                "5s", "--nemesis-interval", "1s"},
                               0));

@@ -43,7 +43,7 @@ TEST(Live, AViolationStopsTheRunWhichHealsAsAlways) {
   EXPECT_EQ(text.find("\"name\":\"final-reads\""), std::string::npos);
 }
 
-TEST(Live, TheCorrectNodeRunsToItsEnd) {
+TEST(Live, SLOW_TheCorrectNodeRunsToItsEnd) {
   Workshop workshop;
   const Ended ended = run(workshop, "5s", {});
   EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;

@@ -54,7 +54,7 @@ TEST_P(Maelstrom, ABroadcastThatTriesAgainReachesEverybody) {
   EXPECT_TRUE(workshop.processes().empty());
 }
 
-TEST_P(Maelstrom, OneThatTellsOthersOnceLosesMessages) {
+TEST_P(Maelstrom, SLOW_OneThatTellsOthersOnceLosesMessages) {
   const std::string once =
       changed("broadcast.py", "self.send(other, {", "heard.update(missing)\n                self.send(other, {");
   const Ended broadcast = run(once, {"--workload", "broadcast", "--nemesis", "partition"});
@@ -72,7 +72,7 @@ TEST_P(Maelstrom, AProxyOfLinKvIsLinearizable) {
   EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
 }
 
-TEST_P(Maelstrom, ACasThatDoesNotCompareIsFound) {
+TEST_P(Maelstrom, SLOW_ACasThatDoesNotCompareIsFound) {
   std::vector<std::string> flags{"--workload", "lin-kv", "--keys", "1", "--rate", "1000", "--time-limit", "1s"};
   if (!GetParam()) flags.emplace_back("--live");
   const Ended right = run(LIN_KV, flags);
@@ -158,7 +158,7 @@ TEST_P(Maelstrom, MessagesThatAreLostOrDoubledShowInTheirRecord) {
   for (const int more : {-1, 0, 1}) EXPECT_TRUE(seen.contains(more)) << more;
 }
 
-TEST_P(Maelstrom, AProgramThatDoesNotRepeatItselfRunsInRealTime) {
+TEST_P(Maelstrom, SLOW_AProgramThatDoesNotRepeatItselfRunsInRealTime) {
   const Ended ended = run(changed("unique_ids.py", "{self.name}-", "{open('/proc/sys/kernel/random/uuid').read(36)}-"),
                           {"--workload", "unique-ids"});
   EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
@@ -166,7 +166,7 @@ TEST_P(Maelstrom, AProgramThatDoesNotRepeatItselfRunsInRealTime) {
   EXPECT_NE(ended.output.find("simulated, in real time"), std::string::npos) << ended.output;
 }
 
-TEST_P(Maelstrom, ANodeInGoHoldsASetThatOnlyGrows) {
+TEST_P(Maelstrom, SLOW_ANodeInGoHoldsASetThatOnlyGrows) {
   if (harness::find_program("go").empty()) GTEST_SKIP() << "Go is not installed (Debian: golang-go)";
   const std::string program = workshop.path() / "g_set";
   const std::string build =
@@ -254,7 +254,7 @@ TEST_P(Maelstrom, AProgramWithATimerOfItsOwnIsJudgedFairly) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Targets, Maelstrom, testing::Bool(),
-                         [](const auto& test) { return test.param ? "Simulated" : "RealTime"; });
+                         [](const auto& test) { return test.param ? "Simulated" : "SLOW_RealTime"; });
 
 // A broadcast node that floods messages along its topology. The node exits if its input differs from what Maelstrom
 // would send. A command-line argument selects a flaw.
@@ -476,7 +476,7 @@ TEST_F(Beginner, SearchesWithTheFlagsOfAChallenge) {
   EXPECT_THAT(said(search + "-w echo --node-count 0"), StartsWith("exit 254:"));
 }
 
-TEST_F(Beginner, IsToldWhenAFindingNeedsAKill) {
+TEST_F(Beginner, SLOW_IsToldWhenAFindingNeedsAKill) {
   const std::string search =
       "fuzz --runs 1 --time-limit 3 --rate 5 --node-count 1 -w unique-ids --nemesis kill --nemesis-interval 1 "
       "--shrink-time ";
@@ -505,7 +505,7 @@ TEST(Targets, ASearchPassesANodeThatNoPartitionCanHurtAndSaysSo) {
   EXPECT_THAT(ended.output, HasSubstr("the fault partition was injected but had no effect"));
 }
 
-TEST(Targets, ASearchTakesAModelAndTheFlagsOfMaelstromsNodes) {
+TEST(Targets, SLOW_ASearchTakesAModelAndTheFlagsOfMaelstromsNodes) {
   const Workshop workshop;
   const Ended ended =
       workshop.run({"fuzz", "--target", "maelstrom", "--bin", std::string(EXAMPLES) + "/maelstrom/transactions.py",
@@ -514,7 +514,7 @@ TEST(Targets, ASearchTakesAModelAndTheFlagsOfMaelstromsNodes) {
   EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
 }
 
-TEST(Targets, ASimulatedProgramDoesTheSameAgain) {
+TEST(Targets, SLOW_ASimulatedProgramDoesTheSameAgain) {
   const Workshop workshop;
   const auto trace = [&workshop] {
     const Ended ended = workshop.run({"run", "--sim", "--target", "maelstrom", "--bin",
@@ -528,7 +528,7 @@ TEST(Targets, ASimulatedProgramDoesTheSameAgain) {
 }
 
 // The last message of such a run is a write that is not in its schedule.
-TEST(Targets, AReplayHasTheTraceOfItsRunWhateverTheWorkload) {
+TEST(Targets, SLOW_AReplayHasTheTraceOfItsRunWhateverTheWorkload) {
   const Workshop workshop;
   const auto trace = [&](std::vector<std::string> flags) {
     flags.insert(flags.begin(), {"run", "--sim", "--json"});
@@ -544,7 +544,7 @@ TEST(Targets, AReplayHasTheTraceOfItsRunWhateverTheWorkload) {
   }
 }
 
-TEST(Targets, AScheduleWithCompareAndSetPlaysAgainWhereNodesHaveIt) {
+TEST(Targets, SLOW_AScheduleWithCompareAndSetPlaysAgainWhereNodesHaveIt) {
   const Workshop workshop;
   ASSERT_EQ(workshop
                 .run({"run", "--sim", "--target", "maelstrom", "--bin", LIN_KV, "--workload", "lin-kv", "--time-limit",
@@ -575,7 +575,7 @@ for message in map(json.loads, sys.stdin):
         send(me, "n1", {"type": "hello"})
 )";
 
-TEST(Targets, ALivelockIsAFindingWithItsSeed) {
+TEST(Targets, SLOW_ALivelockIsAFindingWithItsSeed) {
   const Workshop workshop;
   const std::filesystem::path program = workshop.path() / "greeter.py";
   std::ofstream(program) << kEndlessGreeter;

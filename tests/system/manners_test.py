@@ -1,17 +1,18 @@
-"""The harness as a Unix program, and with files from strangers: manners_test.py HARNESS"""
+"""The harness as a Unix program, and with files from strangers."""
 
 import os
+import re
 import signal
 import subprocess
-import sys
-import tempfile
 import time
-import unittest
-from pathlib import Path
 
+import pytest
+
+from support.programs import InFolder, expect_exit
 from terminal import read_to_end
 
-os.environ["PATH"] = f"{Path(sys.argv.pop(1)).resolve().parent}:{os.environ['PATH']}"
+pytestmark = pytest.mark.together
+
 RUN = "harness run --sim --time-limit 1s --rate 100 --seed 1"
 FUZZ = "harness fuzz --workload cart --nemesis kill --time-limit 1s --jobs 1"
 REPLAYS = ("harness run --sim --schedule .", "harness shrink .")
@@ -22,19 +23,14 @@ for m in map(json.loads, sys.stdin):
 """
 
 
-class InFolder(unittest.TestCase):
-    def setUp(self) -> None:
-        folder = tempfile.TemporaryDirectory()
-        self.addCleanup(folder.cleanup)
-        self.folder = Path(folder.name)
-
+class Case(InFolder):
     def shell(self, command: str, code: int = 0) -> str:
         done = subprocess.run(["bash", "-c", command], cwd=self.folder, input="", capture_output=True, text=True)
-        self.assertEqual(done.returncode, code, f"{command}\n{done.stdout}{done.stderr}")
+        expect_exit(done.returncode, code, f"{command}\n{done.stdout}{done.stderr}")
         return done.stdout + done.stderr
 
 
-class ReceivedSchedules(InFolder):
+class TestReceivedSchedules(Case):
     def receive(self, settings: str) -> None:
         (self.folder / "schedule.txt").write_text(f"# sim time-limit=1s seed=1 {settings}\n")
 
@@ -43,23 +39,23 @@ class ReceivedSchedules(InFolder):
         for setting in (*paths, "nodes=127.0.0.1,", "dashboard=127.0.0.1:0", "keep-running", "test-count=9", "bin=", "mend"):
             self.receive(setting)
             for command in REPLAYS:
-                self.assertIn(f"in the header, {setting} ", self.shell(command, 254))
+                assert f"in the header, {setting} " in self.shell(command, 254)
         for setting in ("workload=../x", "nemesis=/../../x"):
             self.receive(setting)
             self.shell(REPLAYS[0], 254)
-        self.assertEqual(os.listdir(self.folder), ["schedule.txt"])
+        assert os.listdir(self.folder) == ["schedule.txt"]
 
     def test_code_is_shown_unless_the_user_typed_it(self) -> None:
         (self.folder / "t.toml").write_text('workloads = ["set"]\n[node]\ncommand = ["true", "x"]\n[client]\ncommand = ["true"]\n')
         for setting, shown in (("mend=./a.so", "a.so"), ("upgrade-from=./old", "old"), ("target=t.toml", "true x")):
             self.receive(setting)
             code = 255 if "target" in setting else 254  # its node ends at once; the other files are missing
-            self.assertRegex(self.shell(REPLAYS[0], code), rf"your permissions:\n(  .*\n)*  .*{shown}")
-            self.assertNotIn("your permissions", self.shell(f"{REPLAYS[0]} --{setting}", code))
+            assert re.search(rf"your permissions:\n(  .*\n)*  .*{shown}", self.shell(REPLAYS[0], code))
+            assert "your permissions" not in self.shell(f"{REPLAYS[0]} --{setting}", code)
 
     def test_shrink_writes_through_no_link(self) -> None:
         self.receive("nodes=3")
-        self.assertIn("--out", self.shell("mkdir shrunk && ln -s ../notes shrunk/schedule.txt && harness shrink .", 254))
+        assert "--out" in self.shell("mkdir shrunk && ln -s ../notes shrunk/schedule.txt && harness shrink .", 254)
 
     def test_a_terminal_is_asked_first(self) -> None:
         mark = self.folder / "mark"
@@ -70,8 +66,8 @@ class ReceivedSchedules(InFolder):
                 os.write(keyboard, answer.encode())
                 subprocess.run(command.split(), cwd=self.folder, stdin=terminal, stdout=subprocess.DEVNULL, stderr=terminal)
                 os.close(terminal)
-                self.assertRegex(read_to_end(keyboard), rb"/usr/bin/touch .*\s+Run it\?")
-                self.assertEqual(mark.exists(), answer == "y\n")
+                assert re.search(rb"/usr/bin/touch .*\s+Run it\?", read_to_end(keyboard))
+                assert mark.exists() == (answer == "y\n")
             mark.unlink()
 
     def test_only_the_users_own_run_is_replayed_unannounced(self) -> None:
@@ -79,40 +75,40 @@ class ReceivedSchedules(InFolder):
         node = "--bin 'python3 node.py' -w echo --nodes 1 --time-limit 1s --rate 5 --sim --seed 1"
         for command in (f"run {node}", f"fuzz {node} --nemesis none --runs 1 --shrink-time 1ms"):
             self.shell(f"harness {command}", 1)
-            self.assertNotIn("your permissions", self.shell("harness shrink --time 1ms", 1))
+            assert "your permissions" not in self.shell("harness shrink --time 1ms", 1)
         replay = "harness run --sim --schedule"
         for foreign in (
             f"cp -a store/latest/ copy && {replay} copy",
             f"mkdir other && cp node.py other && cd other && {replay} ../store/latest",
             f"sed 's/python3 node/python3 -B node/' copy/schedule.txt >store/latest/edited.txt && {replay} store/latest/edited.txt",
         ):
-            self.assertIn("your permissions", self.shell(foreign, 1))
+            assert "your permissions" in self.shell(foreign, 1)
 
 
-class Manners(InFolder):
+class TestManners(Case):
     def test_lost_output_is_no_success(self) -> None:
         check = "harness check store/latest"
         for command in (RUN, f"{RUN} --json", check, f"{check} --json", f"{FUZZ} --runs 2 --json", "harness list bugs"):
-            self.assertIn("No space left", self.shell(f"{command} >/dev/full", 255))
+            assert "No space left" in self.shell(f"{command} >/dev/full", 255)
         for flag in ("report", "junit"):
-            self.assertIn("No space left", self.shell(f"{check} --{flag} /dev/full", 255))
-        self.assertIn("No space left", self.shell(f"{RUN} --trace /dev/full", 255))
-        self.assertIn("File too large", self.shell(f"ulimit -f 8; {RUN}", 255))
+            assert "No space left" in self.shell(f"{check} --{flag} /dev/full", 255)
+        assert "No space left" in self.shell(f"{RUN} --trace /dev/full", 255)
+        assert "File too large" in self.shell(f"ulimit -f 8; {RUN}", 255)
 
     def test_closed_streams_spoil_no_file(self) -> None:
         history = self.shell(f"{RUN} >/dev/null; cat store/latest/history.jsonl")
         for closed, code in (("<&- 2>&-", 0), (">&-", 255), ("<&- >&- 2>&-", 255), ("--json 2>&-", 0)):
             self.shell(f"{RUN} {closed}", code)
-            self.assertEqual(self.shell("cat store/latest/history.jsonl"), history)
+            assert self.shell("cat store/latest/history.jsonl") == history
 
     def test_an_exception_is_a_sentence(self) -> None:
         for command in ("check", "story", "convert", "shrink", "fuzz merge", "target check", "run --target", "lab grade"):
-            self.assertNotIn("terminate", self.shell(f"harness {command} ./{'x' * 300}", 254))
-        self.assertRegex(self.shell(f"ulimit -s 4000000 -v 3000000; {RUN}", 255), "harness: ")  # no thread can start
+            assert "terminate" not in self.shell(f"harness {command} ./{'x' * 300}", 254)
+        assert re.search("harness: ", self.shell(f"ulimit -s 4000000 -v 3000000; {RUN}", 255))  # no thread can start
 
     def test_latest_stays_with_the_run_after_a_search(self) -> None:
         self.shell(f"{RUN} && {FUZZ} --runs 2 && harness check store/latest && test -f store/latest-fuzz/search.json")
-        self.assertIn("2 seeds", self.shell("harness fuzz merge store/latest"))
+        assert "2 seeds" in self.shell("harness fuzz merge store/latest")
 
     def test_a_printed_command_can_be_pasted(self) -> None:
         self.shell("harness run --sim --time-limit 3s --rate 100 --seed 1 --workload counter --bug double-increment "
@@ -129,8 +125,5 @@ class Manners(InFolder):
                     os.killpg(search.pid, signal.SIGHUP)
                     hangups += 1
                 time.sleep(0.005)
-            self.assertGreater(hangups, 0)
-            self.assertEqual(search.returncode, 0, search.communicate())
-
-
-unittest.main()
+            assert hangups > 0
+            expect_exit(search.returncode, 0, search.communicate())

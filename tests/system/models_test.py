@@ -1,16 +1,17 @@
-"""Key-value histories, models and workloads as programs, and the recorders of the manual: models_test.py HARNESS CLASS..."""
+"""Key-value histories, models and workloads as programs, and the recorders of the manual."""
 
 import csv
 import json
-import os
+import re
 import subprocess
 import sys
-import tempfile
-import unittest
 from pathlib import Path
 from typing import Any
 
-os.environ["PATH"] = f"{Path(sys.argv.pop(1)).resolve().parent}:{os.environ['PATH']}"
+import pytest
+
+from support.programs import InFolder, expect_exit
+
 ROOT = Path(__file__).resolve().parents[2]
 STARTERS = ROOT / "docs/examples/models"
 LOOP = "".join((STARTERS / "model.py").read_text().partition("for line in")[1:])
@@ -27,15 +28,10 @@ def at(value: str, version: int) -> dict[str, Any]:
     return {"value": value, "version": version}
 
 
-class InFolder(unittest.TestCase):
-    def setUp(self) -> None:
-        folder = tempfile.TemporaryDirectory()
-        self.addCleanup(folder.cleanup)
-        self.folder = Path(folder.name)
-
+class Case(InFolder):
     def expect(self, code: int, *command: str | Path, given: str = "") -> str:
         done = subprocess.run(command, cwd=self.folder, input=given, capture_output=True, text=True)
-        self.assertEqual(done.returncode, code, f"{command}\n{given}\n{done.stdout}{done.stderr}")
+        expect_exit(done.returncode, code, f"{command}\n{given}\n{done.stdout}{done.stderr}")
         return " ".join((done.stdout + done.stderr).split())
 
     def check(self, code: int, calls: list[Call], *flags: str) -> str:
@@ -56,12 +52,13 @@ class InFolder(unittest.TestCase):
         rows = [row for row in csv.reader((corpus / "verdicts.tsv").read_text().splitlines(), delimiter="\t") if "etcd/" in row[0]]
         for verdict, code in (("valid", VALID), ("invalid", INVALID)):
             files = [row[0] for row in rows if row[4] == verdict][::every]
-            self.assertTrue(files)
+            assert files
             for file in files:
                 self.expect(code, "harness", "check", corpus / file, "--model", model)
 
 
-class KeyValue(InFolder):
+@pytest.mark.together
+class TestKeyValue(Case):
     def test_each_answer_is_judged(self) -> None:
         versions: list[Call] = [("put", at("a", 0), "OK"), ("get", None, at("a", 1))]
         cases: list[tuple[list[Call], str, Any, Any, Any]] = [  # what came before, f, input, the right output, a wrong one
@@ -99,9 +96,9 @@ class KeyValue(InFolder):
             ([("put", at("a", 7), None), ("put", at("b", 3), None)], "get", None, at("b", 3), at("a", 7)),
         ]
         for before, f, given, right, wrong in cases:
-            with self.subTest(before=before, f=f):
-                self.check(VALID, [*before, (f, given, right)])
-                self.assertIn("could have held", self.check(INVALID, [*before, (f, given, wrong)]))
+            print(before, f)
+            self.check(VALID, [*before, (f, given, right)])
+            assert "could have held" in self.check(INVALID, [*before, (f, given, wrong)])
 
     def test_a_large_first_value_does_not_hide_the_format(self) -> None:
         large = "a" * 200_000
@@ -112,28 +109,29 @@ class KeyValue(InFolder):
     def test_what_would_be_ignored_is_named(self) -> None:
         for field in ("ttl", "ifMatch", "table"):
             for shown in ("a", None):
-                self.assertIn(field, self.check(UNKNOWN, [(*PUT, {field: 1}), ("get", None, shown)]))
+                assert field in self.check(UNKNOWN, [(*PUT, {field: 1}), ("get", None, shown)])
         for field, value in (("error", "timeout"), ("error", 503), ("lastError", "EOF"), ("mode", "NX"), ("version", 0)):
-            self.assertIn(field, self.check(UNKNOWN, [PUT, ("put", "b", None, {field: value}), GET]))
-        self.assertIn("answer", self.check(UNKNOWN, [("put", "a", "before"), GET]))
-        self.assertIn("answer", self.check(UNKNOWN, [("append", "a", 0), GET]))
+            assert field in self.check(UNKNOWN, [PUT, ("put", "b", None, {field: value}), GET])
+        assert "answer" in self.check(UNKNOWN, [("put", "a", "before"), GET])
+        assert "answer" in self.check(UNKNOWN, [("append", "a", 0), GET])
         for status in (1, "1", 200):
-            self.assertIn("answer", self.check(UNKNOWN, [("append", "a", status), ("append", "b", status)]))
-        self.assertIn("version", self.check(UNKNOWN, [("put", at("a", 0), None), ("put", at("b", 5), None)]))
-        self.assertIn("treated as part of the value", self.check(VALID, [("put", at("a", 1), None), ("get", None, at("a", 1))]))
+            assert "answer" in self.check(UNKNOWN, [("append", "a", status), ("append", "b", status)])
+        assert "version" in self.check(UNKNOWN, [("put", at("a", 0), None), ("put", at("b", 5), None)])
+        assert "treated as part of the value" in self.check(VALID, [("put", at("a", 1), None), ("get", None, at("a", 1))])
         for key in ("id", "address"):
-            self.assertIn(key, self.check(UNKNOWN, [(*call, {"key": None, key: 7}) for call in (PUT, GET)]))
+            assert key in self.check(UNKNOWN, [(*call, {"key": None, key: 7}) for call in (PUT, GET)])
         self.check(VALID, [(*call, {"key": None, "id": i, "address": "10.0.0.1", "ok": True}) for i, call in enumerate((PUT, GET))])
-        self.assertIn("answer", self.check(UNKNOWN, [PUT, ("delete", None, 0), ("get", None, None)]))
+        assert "answer" in self.check(UNKNOWN, [PUT, ("delete", None, 0), ("get", None, None)])
         for version in (0, 17):
-            self.assertIn("version", self.check(UNKNOWN, [("put", at("a", 0), None), ("get", None, at("a", version))]))
-        self.assertIn("returns false", self.check(UNKNOWN, [("acquire", None, True), ("acquire", None, False)], "--model=mutex"))
-        self.assertIn('not tested operations with the field "table"',
-                      self.check(VALID, [(*PUT, {"table": 1}), GET], "--model=kv"))
+            assert "version" in self.check(UNKNOWN, [("put", at("a", 0), None), ("get", None, at("a", version))])
+        assert "returns false" in self.check(UNKNOWN, [("acquire", None, True), ("acquire", None, False)], "--model=mutex")
+        assert 'not tested operations with the field "table"' in self.check(VALID, [(*PUT, {"table": 1}), GET], "--model=kv")
         self.check(VALID, [(*PUT, {"node": "n1", "latencyMs": 3, "request_id": 7}), GET])
 
 
-class Programs(InFolder):
+@pytest.mark.together
+@pytest.mark.slow
+class TestPrograms(Case):
     def test_starters(self) -> None:
         self.judges_etcd_logs(f"{sys.executable} {STARTERS}/model.py", 2)
         self.judges_etcd_logs(f"{STARTERS}/model.mjs", 20)
@@ -153,7 +151,7 @@ class Programs(InFolder):
         model = self.model(block("models.md", "python") + "def describe_state(state): return f'{len(state)} waiting'")
         two: list[Call] = [("enqueue", 1, None), ("enqueue", 2, None)]
         self.check(VALID, [*two, ("dequeue", None, ...), ("dequeue", None, 2)], model)
-        self.assertIn("could have held only 2 waiting", self.check(INVALID, [*two, ("dequeue", None, 2)], model))
+        assert "could have held only 2 waiting" in self.check(INVALID, [*two, ("dequeue", None, 2)], model)
         self.check(UNKNOWN, two, model)
 
     def test_an_answer_that_could_have_been_wrong_is_evidence(self) -> None:
@@ -171,7 +169,7 @@ class Programs(InFolder):
         for model in "cas-register", f"{sys.executable} {STARTERS}/model.py":
             said = self.expect(INVALID, "harness", "check", "-", "--checker=linearizable", "--model", model, "--time-budget=15",
                                given=json.dumps(rows))
-            self.assertIn("undecided", said)
+            assert "undecided" in said
 
     def test_pairs_are_not_taken_for_keys(self) -> None:
         model = self.model("def step(state, op): return [op['input'][1]] if op['input'][0] == state else []")
@@ -188,11 +186,13 @@ class Programs(InFolder):
             ("", "does not define the function step"),
             ("import signal\ndef step(s, op): signal.pause()", "did not answer within 10 s"),
         ):
-            self.assertRegex(self.check(REFUSED, [PUT, GET], self.model(functions)), told)
-        self.assertIn("No such file", self.check(REFUSED, [PUT], "--model=./missing"))
+            assert re.search(told, self.check(REFUSED, [PUT, GET], self.model(functions)))
+        assert "No such file" in self.check(REFUSED, [PUT], "--model=./missing")
 
 
-class Workloads(InFolder):
+@pytest.mark.together
+@pytest.mark.slow
+class TestWorkloads(Case):
     COUNTER = """
 def draw(process, seed, last): return {"f": "add", "key": "counter:1", "input": 2} if seed % 2 else {"f": "read", "key": "counter:1"}
 def effect(op): return "read" if op["f"] == "read" else None
@@ -214,20 +214,22 @@ def step(state, op): return [state + op["input"]] if op["f"] == "add" else [stat
     def test_a_liar_is_caught_and_an_honest_store_passes(self) -> None:
         model, kills = self.model(self.COUNTER), "--nemesis kill --kill all --nemesis-interval 1500ms".split()
         self.run_store(VALID, "honest", *kills)
-        self.assertIn("--model", self.expect(UNKNOWN, "harness", "check", "store/latest"))
+        assert "--model" in self.expect(UNKNOWN, "harness", "check", "store/latest")
         self.expect(VALID, "harness", "check", "store/latest", model)
-        self.assertIn("could have held", self.run_store(INVALID, "forgets-all", "--schedule", "store/latest"))
+        assert "could have held" in self.run_store(INVALID, "forgets-all", "--schedule", "store/latest")
 
     def test_a_broken_program_is_told(self) -> None:
         self.model("def draw(*_): return 7")
-        self.assertIn("draw returned 7", self.run_store(REFUSED, "honest"))
+        assert "draw returned 7" in self.run_store(REFUSED, "honest")
 
 
-class Long(InFolder):
+class TestOtherTools(Case):
+    @pytest.mark.long("soak")
     def test_the_starter_in_go(self) -> None:
         self.expect(0, "go", "build", STARTERS / "model.go")
         self.judges_etcd_logs("./model", 1)
 
+    @pytest.mark.long("databases")
     def test_a_fenced_lock_on_etcd(self) -> None:
         etcd = ROOT / "docs/examples/etcd"
         target = (etcd / "fenced-lock.toml").read_text().replace("{folder}", str(etcd))
@@ -235,6 +237,7 @@ class Long(InFolder):
             (self.folder / "t.toml").write_text(text)
             self.expect(code, "harness", "run", "--target=t.toml", "--nemesis=pause", "--seed=1", "--rate=100")
 
+    @pytest.mark.long("soak")
     def test_recorders(self) -> None:
         jars = ":".join(f"/usr/share/java/{name}.jar" for name in ("gson", "junit4"))
         sources = {
@@ -257,7 +260,4 @@ def test_it():
                 (self.folder / name).write_text(source.replace("SHOWN", shown))
             for command in ("pytest-3", "go test it_test.go", junit):
                 said = self.expect(code, "sh", "-c", command)
-                self.assertEqual("INVALID" in said, code == 1, f"{command}: {said}")
-
-
-unittest.main()
+                assert ("INVALID" in said) == (code == 1), f"{command}: {said}"

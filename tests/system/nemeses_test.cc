@@ -50,7 +50,7 @@ class Nemeses : public testing::Test {
 };
 
 // A write whose reply is lost is retried, and must count only once.
-TEST_F(Nemeses, DropAcksLosesRepliesOfWritesThatAreThenTriedAgain) {
+TEST_F(Nemeses, SLOW_DropAcksLosesRepliesOfWritesThatAreThenTriedAgain) {
   run({"--workload", "counter", "--nemesis", "drop-acks,kill"});
   int64_t lost = 0;
   for (const json& stop : faults("stop-drop-acks")) lost += stop["value"].value("lost_replies", int64_t{0});
@@ -65,7 +65,7 @@ TEST_F(Nemeses, DropAcksLosesRepliesOfWritesThatAreThenTriedAgain) {
 }
 
 // An acknowledged write survives the death of nodes that acknowledged it.
-TEST_F(Nemeses, KillAckersKillsNodesThatHaveJustAcknowledgedAWrite) {
+TEST_F(Nemeses, SLOW_KillAckersKillsNodesThatHaveJustAcknowledgedAWrite) {
   run({"--workload", "cart", "--nemesis", "kill-ackers,partition"});
   ASSERT_FALSE(faults("kill").empty());
   const auto is_event = [](const json& line) { return line.contains("index"); };
@@ -83,7 +83,7 @@ TEST_F(Nemeses, KillAckersKillsNodesThatHaveJustAcknowledgedAWrite) {
 }
 
 // Nodes lose their disks.
-TEST_F(Nemeses, LoseDiskBringsNodesBackEmpty) {
+TEST_F(Nemeses, SLOW_LoseDiskBringsNodesBackEmpty) {
   run({"--workload", "cart", "--nemesis", "lose-disk"});
   EXPECT_FALSE(faults("lose-disk").empty());
   // Five nodes start empty, and each node that lost its disk starts empty once more.
@@ -94,7 +94,7 @@ TEST_F(Nemeses, LoseDiskBringsNodesBackEmpty) {
 }
 
 // A node's Redis storage is killed and wiped, and the node writes its data back.
-TEST_F(Nemeses, KillStorageMakesNodesWriteTheirImagesBack) {
+TEST_F(Nemeses, SLOW_KillStorageMakesNodesWriteTheirImagesBack) {
   run({"--workload", "cart", "--storage", "redis", "--nemesis", "kill-storage", "--seed", "2"});
   EXPECT_FALSE(faults("kill-storage").empty());
   EXPECT_FALSE(faults("lose-storage").empty());
@@ -102,7 +102,7 @@ TEST_F(Nemeses, KillStorageMakesNodesWriteTheirImagesBack) {
 }
 
 // The "old version" is the current program behind a script that prints a marker line.
-TEST_F(Nemeses, UpgradeReplacesTheProgramOfEachNode) {
+TEST_F(Nemeses, SLOW_UpgradeReplacesTheProgramOfEachNode) {
   const std::filesystem::path before = workshop_.path() / "before";
   std::ofstream(before) << "#!/bin/sh\necho the program before\nexec " << NODE_PROGRAM << " \"$@\"\n";
   std::filesystem::permissions(before, std::filesystem::perms::owner_all);
@@ -115,7 +115,7 @@ TEST_F(Nemeses, UpgradeReplacesTheProgramOfEachNode) {
 }
 
 // Uses real nodes. tests/harness/sim/measured_faults_test.cc checks the measurements of simulated faults.
-TEST(LongNemeses, NoneLeavesAFaultOfRealNodesWithoutAMeasurement) {
+TEST(AllNemeses, LONG_NoneLeavesAFaultOfRealNodesWithoutAMeasurement) {
   const Workshop workshop;
   for (const json& listed : json::parse(workshop.run({"list", "nemeses", "--json"}).output)) {
     const std::string name = listed.at("name");
@@ -147,9 +147,8 @@ class Changes : public Nemeses {
 
 // Membership changes lose no data.
 TEST_F(Changes, OfMembersLoseNothingInCarts) { members_come_and_go("cart"); }
-class LongChanges : public Changes {};
-TEST_F(LongChanges, OfMembersLoseNothingInCounters) { members_come_and_go("counter"); }
-TEST_F(LongChanges, OfMembersLoseNothingInRegisters) { members_come_and_go("register"); }
+TEST_F(Changes, LONG_OfMembersLoseNothingInCounters) { members_come_and_go("counter"); }
+TEST_F(Changes, LONG_OfMembersLoseNothingInRegisters) { members_come_and_go("register"); }
 
 }  // namespace
 }  // namespace system_test

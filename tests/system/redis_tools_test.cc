@@ -49,7 +49,7 @@ TEST_F(RedisTools, PutGetShowSiblingsAndFillACart) {
   EXPECT_EQ(cli(4, {"MGET", "a", "b"}).substr(0, 3), "ERR");
 }
 
-TEST_F(RedisTools, BenchmarkRunsToItsEnd) {
+TEST_F(RedisTools, SLOW_BenchmarkRunsToItsEnd) {
   Ended ended = run_program({"redis-benchmark", "-p", ports_[0], "-t", "set,get", "-n", "5000", "-c", "20", "--csv"},
                             workshop_.path());
   EXPECT_EQ(ended.exit_code, 0);
@@ -59,7 +59,7 @@ TEST_F(RedisTools, BenchmarkRunsToItsEnd) {
 
 // ---- Cluster mode: clients fetch the ring, and send each request directly to a replica of its key
 
-TEST_F(RedisTools, ClusterBenchmarkRoutesByItself) {
+TEST_F(RedisTools, SLOW_ClusterBenchmarkRoutesByItself) {
   const int64_t before = forwards();
   Ended ended = run_program({"redis-benchmark", "--cluster", "-p", ports_[0], "-t", "set,get", "-n", "5000", "-r",
                              "1000", "-c", "20", "--csv"},
@@ -85,7 +85,7 @@ TEST_F(RedisTools, CliFollowsRedirectionsWhenItAskedForThem) {
   EXPECT_EQ(done, 21u) << followed;
 }
 
-TEST_F(RedisTools, PythonsClusterClientRoutesByItself) {
+TEST_F(RedisTools, SLOW_PythonsClusterClientRoutesByItself) {
   const int64_t before = forwards();
   const char* program = R"(
 import sys

@@ -61,23 +61,21 @@ TEST_F(RunawayNodes, ThatExceedTheBudgetAreJudgedInRealTime) {
               AllOf(HasSubstr("its budget"), HasSubstr("the run in real time"), Not(HasSubstr("INVALID"))));
 }
 
-using LongRunawayNodes = RunawayNodes;
-
-TEST_F(LongRunawayNodes, AreAViolationInAScheduleWhichHasNoRunInRealTime) {
+TEST_F(RunawayNodes, LONG_AreAViolationInAScheduleWhichHasNoRunInRealTime) {
   ASSERT_EQ(test("greets", {"--time-limit", "0.5"}).exit_code, 0);
   const Ended ended = workshop_.run({"run", "--sim", "--schedule", "store/latest/schedule.txt"});
   EXPECT_EQ(ended.exit_code, 1) << ended.output << ended.errors;
   EXPECT_THAT(ended.output, AllOf(HasSubstr("stopped this run early"), Not(HasSubstr("the run in real time"))));
 }
 
-TEST_F(LongRunawayNodes, ThatWriteTooMuchInOneStepWhileTheyStartAreJudgedInRealTime) {
+TEST_F(RunawayNodes, LONG_ThatWriteTooMuchInOneStepWhileTheyStartAreJudgedInRealTime) {
   if (!harness::vtime::why_unavailable().empty()) GTEST_SKIP() << harness::vtime::why_unavailable();
   const Ended ended = test("bursts", {"--sim", "--time-limit", "0.5"});
   EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
   EXPECT_THAT(ended.output, AllOf(HasSubstr("more than 64 MiB"), HasSubstr("the run in real time")));
 }
 
-TEST_F(LongRunawayNodes, ThatWouldFillTheMemoryInRealTimeEndTheRunWithoutAVerdict) {
+TEST_F(RunawayNodes, LONG_ThatWouldFillTheMemoryInRealTimeEndTheRunWithoutAVerdict) {
   const Ended ended = test("deaf", {"--time-limit", "600"});
   EXPECT_EQ(ended.exit_code, 254) << ended.output << ended.errors;
   EXPECT_THAT(ended.errors, HasSubstr("n1 receives messages faster than it reads them"));

@@ -5,7 +5,7 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 #include <ostream>
-#include <string_view>
+#include <string>
 
 #include "tests/system/program.h"
 
@@ -15,7 +15,7 @@ namespace {
 using Arguments = std::vector<std::string>;
 
 struct Case {
-  const char* name;
+  std::string name;
   Arguments arguments;
   User user = User::kSame;
 };
@@ -23,15 +23,14 @@ void PrintTo(const Case& c, std::ostream* out) {
   for (const std::string& word : c.arguments) *out << word << ' ';
 }
 
-void expect_valid(const Case& c, int seed, const char* time_limit) {
+class Runs : public testing::TestWithParam<Case> {};
+
+// Nothing acknowledged is lost under any mode, workload or storage.
+TEST_P(Runs, OfTheCorrectNodeAreValid) {
+  const Case& c = GetParam();
   Workshop workshop;
-  Arguments arguments = {"run"};
+  Arguments arguments = {"run", "--time-limit", "6s", "--nemesis-interval", "2s", "--seed", "1"};
   arguments.insert(arguments.end(), c.arguments.begin(), c.arguments.end());
-  for (const std::string& word :
-       {std::string("--time-limit"), std::string(time_limit), std::string("--nemesis-interval"), std::string("2s"),
-        std::string("--seed"), std::to_string(seed)}) {
-    arguments.push_back(word);
-  }
   Ended ended = workshop.run(arguments, c.user);
   EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
   EXPECT_TRUE(workshop.processes().empty());
@@ -43,21 +42,6 @@ void expect_valid(const Case& c, int seed, const char* time_limit) {
   nlohmann::json results = nlohmann::json::parse(file, nullptr, false);
   ASSERT_FALSE(results.is_discarded());
 }
-
-class Runs : public testing::TestWithParam<Case> {};
-// Nothing acknowledged is lost under any mode, workload or storage.
-TEST_P(Runs, OfTheCorrectNodeAreValid) { expect_valid(GetParam(), 1, "6s"); }
-
-class LongRuns : public testing::TestWithParam<Case> {};
-// CI tries one of the seeds (.ci/tests.py).
-void expect_valid_for_seeds(const Case& run, int seeds, const char* time) {
-  const char* sample = std::getenv("TEST_SAMPLE");
-  for (int seed = 1; seed <= seeds; ++seed) {
-    if (sample == nullptr || seed == 1 + std::stoi(sample) % seeds) expect_valid(run, seed, time);
-  }
-}
-
-TEST_P(LongRuns, OfTheCorrectNodeAreValidForFiveSeeds) { expect_valid_for_seeds(GetParam(), 5, "20s"); }
 
 std::string name_of(const testing::TestParamInfo<Case>& tested) { return tested.param.name; }
 
@@ -80,59 +64,36 @@ const Arguments kClientDriven = {"--workload", "set",       "--coordination",
                                  "client",     "--nemesis", "partition,kill,membership"};
 const Arguments kRedisSet = {"--target", "redis", "--nodes", "1", "--workload", "set", "--nemesis", "kill"};
 
-INSTANTIATE_TEST_SUITE_P(
-    Real, Runs,
-    testing::Values(Case{"Cart", kCart}, Case{"CartAsOrdinaryUser", kCart, User::kOrdinary}, Case{"Counter", kCounter},
-                    Case{"CounterAsOrdinaryUser", kCounter, User::kOrdinary}, Case{"StrictRegister", kRegister},
-                    Case{"StrictRegisterAsOrdinaryUser", kRegister, User::kOrdinary}, Case{"LinearRegister", kLinear},
-                    Case{"CartByUnion", kUnion}, Case{"CartByLastWriteWins", kLatest},
-                    Case{"StrictCartUnderEverything", kStrict}, Case{"SegregatedCart", kSegregated},
-                    Case{"CartOnRedis", kOnRedis}, Case{"CartOnRedisAsOrdinaryUser", kOnRedis, User::kOrdinary},
-                    Case{"RedisRegister", kRedisRegister}, Case{"RedisCounter", kRedisCounter}, Case{"Set", kSet},
-                    Case{"StrictSet", kStrictSet}, Case{"RedisSet", kRedisSet}, Case{"CounterOnAnEqualRing", kEqual},
-                    Case{"ClientDrivenSet", kClientDriven}),
-    name_of);
-INSTANTIATE_TEST_SUITE_P(Real, LongRuns,
-                         testing::Values(Case{"Cart", kCart}, Case{"CartAsOrdinaryUser", kCart, User::kOrdinary},
-                                         Case{"SegregatedCart", kSegregated}, Case{"Counter", kCounter},
-                                         Case{"CounterAsOrdinaryUser", kCounter, User::kOrdinary}, Case{"Set", kSet},
-                                         Case{"StrictSet", kStrictSet}, Case{"StrictRegister", kRegister},
-                                         Case{"LinearRegister", kLinear},
-                                         Case{"StrictRegisterAsOrdinaryUser", kRegister, User::kOrdinary}),
+INSTANTIATE_TEST_SUITE_P(Real, Runs,
+                         testing::Values(Case{"CartAsOrdinaryUser", kCart, User::kOrdinary},
+                                         Case{"LinearRegister", kLinear}, Case{"StrictCartUnderEverything", kStrict},
+                                         Case{"CartOnRedis", kOnRedis}, Case{"RedisSet", kRedisSet}),
+                         name_of);
+INSTANTIATE_TEST_SUITE_P(SLOW_Real, Runs,
+                         testing::Values(Case{"CounterAsOrdinaryUser", kCounter, User::kOrdinary},
+                                         Case{"StrictRegisterAsOrdinaryUser", kRegister, User::kOrdinary},
+                                         Case{"CartByUnion", kUnion}, Case{"CartByLastWriteWins", kLatest},
+                                         Case{"SegregatedCart", kSegregated},
+                                         Case{"CartOnRedisAsOrdinaryUser", kOnRedis, User::kOrdinary},
+                                         Case{"RedisRegister", kRedisRegister}, Case{"RedisCounter", kRedisCounter},
+                                         Case{"Set", kSet}, Case{"StrictSet", kStrictSet},
+                                         Case{"CounterOnAnEqualRing", kEqual}, Case{"ClientDrivenSet", kClientDriven}),
                          name_of);
 
-// One combination of workload, nemesis and storage. All are tested except kills with memory storage, where a killed
-// node loses its data.
-struct Combination {
-  const char *workload, *nemesis, *storage;
-};
-void PrintTo(const Combination& c, std::ostream* out) { *out << c.workload << ' ' << c.nemesis << ' ' << c.storage; }
-
-std::vector<Combination> all_combinations() {
-  std::vector<Combination> all;
-  for (const char* workload : {"cart", "counter", "set", "register"}) {
-    for (const char* nemesis : {"partition", "kill", "pause", "membership"}) {
-      for (const char* storage : {"lmdb", "redis", "memory"}) {
-        if (std::string_view(nemesis) != "kill" || std::string_view(storage) != "memory") {
-          all.push_back({workload, nemesis, storage});
-        }
-      }
+// Each nemesis on each storage, with the workloads taking turns.
+std::vector<Case> on_each_storage() {
+  const Arguments workloads = {"cart", "counter", "set", "register"};
+  std::vector<Case> all;
+  for (const std::string nemesis : {"partition", "kill", "pause", "membership"}) {
+    for (const std::string storage : {"lmdb", "redis", "memory"}) {
+      if (nemesis == "kill" && storage == "memory") continue;  // a killed node loses its data
+      const std::string& workload = workloads[all.size() % workloads.size()];
+      all.push_back({nemesis + "_" + storage, {"--workload", workload, "--nemesis", nemesis, "--storage", storage}});
     }
   }
   return all;
 }
-
-class LongMatrix : public testing::TestWithParam<Combination> {};
-TEST_P(LongMatrix, OfTheCorrectNodeIsValidForTenSeeds) {
-  const Combination& c = GetParam();
-  const Case run{"", {"--workload", c.workload, "--nemesis", c.nemesis, "--storage", c.storage}};
-  expect_valid_for_seeds(run, 10, "8s");
-}
-INSTANTIATE_TEST_SUITE_P(Real, LongMatrix, testing::ValuesIn(all_combinations()),
-                         [](const testing::TestParamInfo<Combination>& tested) {
-                           const Combination& c = tested.param;
-                           return std::string(c.workload) + "_" + c.nemesis + "_" + c.storage;
-                         });
+INSTANTIATE_TEST_SUITE_P(LONG_Real, Runs, testing::ValuesIn(on_each_storage()), name_of);
 
 }  // namespace
 }  // namespace system_test

@@ -19,7 +19,7 @@ void PrintTo(const Planted& planted, std::ostream* out) { *out << planted.bug; }
 
 class ShrunkSchedules : public testing::TestWithParam<Planted> {};
 
-TEST_P(ShrunkSchedules, ShowTheSameAnomalyAmongRealProcesses) {
+TEST_P(ShrunkSchedules, SLOW_ShowTheSameAnomalyAmongRealProcesses) {
   const std::string file =
       (std::filesystem::path(SCHEDULES) / "planted" / (std::string(GetParam().bug) + ".txt")).string();
   const Workshop workshop;
@@ -64,7 +64,7 @@ TEST(ScheduleOfAFolder, IsTheOneInIt) {
 }
 
 // Shrinking also works with real processes: it removes the lines that the failure does not need.
-TEST(ShrinkReal, TakesLinesAwayAndSaysHowOftenTheRestFails) {
+TEST(ShrinkReal, SLOW_TakesLinesAwayAndSaysHowOftenTheRestFails) {
   const Workshop workshop;
   std::ifstream planted(std::filesystem::path(SCHEDULES) / "planted" / "reuse-actor.txt");
   std::stringstream text;

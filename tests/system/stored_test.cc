@@ -18,7 +18,7 @@ using nlohmann::json;
 std::vector<fs::path> stored_runs() {
   std::vector<fs::path> runs;
   for (const auto& version : fs::directory_iterator(STORED)) {
-    if (!version.is_directory()) continue;
+    if (!fs::is_directory(version.path() / "runs")) continue;
     for (const auto& run : fs::directory_iterator(version.path() / "runs")) runs.push_back(run.path());
   }
   std::sort(runs.begin(), runs.end());

@@ -143,7 +143,7 @@ TEST_F(Story, SaysThatARequestWasRepeated) {
                              "@2.200s p1 set.remove door milk unseen via n2\n";
   const std::string story = told({"--sim", "--schedule", schedule}, 2, {"--key", "door"});
   EXPECT_TRUE(has(story, "stores \"milk\" and replicates it: the client has retried"));
-  EXPECT_FALSE(has(story, "no node had stored it")) << "this removal names nothing, so nobody can tell";
+  EXPECT_FALSE(has(story, "no node had stored")) << "this removal names nothing, so nobody can tell";
 }
 
 TEST_F(Story, TellsOfRealNodesToo) {

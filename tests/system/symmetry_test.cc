@@ -49,7 +49,7 @@ void expect_alike(const char* what, const std::vector<double>& before, const std
   }
 }
 
-TEST(LongSymmetry, NodesUnderUniformLoadDoTheSameWorkInTheSameTime) {
+TEST(Symmetry, LONG_NodesUnderUniformLoadDoTheSameWorkInTheSameTime) {
   const StandingCluster cluster({"--ring", "equal:256", "--storage", "memory"});
   ASSERT_EQ(cluster.ports().size(), 5u);
   const Work before = work_of(cluster);

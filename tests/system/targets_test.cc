@@ -23,14 +23,14 @@ TEST(Targets, AStoreThatKeepsItsPromiseIsValidUnderFaults) {
   EXPECT_TRUE(workshop.processes().empty());
 }
 
-TEST(Targets, OneThatAnswersFromACacheIsFound) {
+TEST(Targets, SLOW_OneThatAnswersFromACacheIsFound) {
   const Workshop workshop;
   const Ended ended = play(workshop, example_with(workshop, "\"{data}\"]", "\"{data}\", \"--cached-reads\"]"), "none");
   EXPECT_EQ(ended.exit_code, 1) << ended.output << ended.errors;
   EXPECT_NE(ended.output.find("INVALID   linearizable"), std::string::npos) << ended.output;
 }
 
-TEST(Targets, TheFirstStoreOfANewcomerIsFoundOut) {
+TEST(Targets, SLOW_TheFirstStoreOfANewcomerIsFoundOut) {
   const Workshop workshop;
   const std::string file = example_with(workshop, "", "", "first-store/store");
   std::ifstream page(std::string(EXAMPLES) + "/../targets.md"),
@@ -102,7 +102,7 @@ TEST_F(TargetCheck, ShowsTheLastWordsOfANodeThatFails) {
   EXPECT_NE(deaf.errors.find("I rest"), std::string::npos) << deaf.errors;
 }
 
-TEST_F(TargetCheck, ShowsAndKeepsTheLogOfTheNodeThatFailedAsARunDoes) {
+TEST_F(TargetCheck, SLOW_ShowsAndKeepsTheLogOfTheNodeThatFailedAsARunDoes) {
   for (const std::string end : {"exit 3", "exec sleep 60"}) {
     const std::string node = "echo this is {name}; test {name} = n1 || " + end + "; " + kRedis;
     for (const bool runs : {false, true}) {
@@ -117,7 +117,7 @@ TEST_F(TargetCheck, ShowsAndKeepsTheLogOfTheNodeThatFailedAsARunDoes) {
   }
 }
 
-TEST_F(TargetCheck, HowANodeEndsAfterSigtermIsNoCrashUnlessItReportsOne) {
+TEST_F(TargetCheck, SLOW_HowANodeEndsAfterSigtermIsNoCrashUnlessItReportsOne) {
   const auto after_sigterm = [this](const std::string& action) {
     const std::string node = "trap '" + action + "' TERM; (" + kRedis + ") & wait";
     return run(target_file(node, "", "settle_seconds = 0\nstop_seconds = 20\nsurvives = 'nothing'\n", 1));
@@ -132,7 +132,7 @@ TEST_F(TargetCheck, HowANodeEndsAfterSigtermIsNoCrashUnlessItReportsOne) {
 
 // The client takes longer to answer than the default timeout allows. It also prints the timeout that the harness passed
 // to it.
-TEST_F(TargetCheck, AClientHasTheTimeThatTheFileGivesItAndIsToldSo) {
+TEST_F(TargetCheck, SLOW_AClientHasTheTimeThatTheFileGivesItAndIsToldSo) {
   std::ofstream(workshop.path() / "client.sh")
       << "echo I have $1 s >&2; while read -r line; do sleep 1.5; echo '{\"type\":\"ok\",\"value\":0}'; done";
   const std::string client = "[client]\ncommand = ['sh', '{folder}/client.sh', '{timeout}']\ntimeout_seconds = 20.5\n";
@@ -175,7 +175,7 @@ TEST_F(TargetCheck, WaitsForTheCommandThatSaysWhetherEachNodeIsReady) {
   EXPECT_NE(ended.errors.find("whether n2 is ready did not succeed"), std::string::npos) << ended.errors;
 }
 
-TEST_F(TargetCheck, SendsNoSigtermWhereNodesHaveNoTimeToStop) {
+TEST_F(TargetCheck, SLOW_SendsNoSigtermWhereNodesHaveNoTimeToStop) {
   const std::string told = workshop.path() / "told";
   const std::string node = "trap 'touch \"" + told + "\"; exit' TERM; sleep 60 & wait";
   check(node, "", std::string(kSoon) + "stop_seconds = 0\n");
@@ -221,7 +221,7 @@ struct Forgotten {
 };
 class Coordinator : public testing::TestWithParam<Forgotten> {};
 
-TEST_P(Coordinator, IsRejectedForWhatItForgetsAlone) {
+TEST_P(Coordinator, SLOW_IsRejectedForWhatItForgetsAlone) {
   const auto& [name, operation, checker] = GetParam();
   const std::string workload = name;  // clang 14 cannot capture a structured binding
   const Workshop workshop;
@@ -262,14 +262,14 @@ class Isolation : public testing::Test {
   const Workshop workshop;
 };
 
-TEST_F(Isolation, SerializableTransactionsAreValid) {
+TEST_F(Isolation, SLOW_SerializableTransactionsAreValid) {
   for (const char* workload : {"append", "txn-register", "bank"}) {
     const Ended ended = run("serializable", workload);
     EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
   }
 }
 
-TEST_F(Isolation, SnapshotsShowWriteSkewAndNothingWorse) {
+TEST_F(Isolation, SLOW_SnapshotsShowWriteSkewAndNothingWorse) {
   const Ended strict = run("snapshot", "append");
   EXPECT_EQ(strict.exit_code, 1) << strict.output << strict.errors;
   EXPECT_TRUE(says(strict, "INVALID   list-append") && says(strict, "G2-item")) << strict.output;
@@ -279,7 +279,7 @@ TEST_F(Isolation, SnapshotsShowWriteSkewAndNothingWorse) {
   EXPECT_EQ(run("snapshot", "bank").exit_code, 0);
 }
 
-TEST_F(Isolation, WithoutAnyUpdatesAreLost) {
+TEST_F(Isolation, SLOW_WithoutAnyUpdatesAreLost) {
   const Ended transactions = run("none", "txn-register", {"--model", "snapshot-isolation"});
   EXPECT_EQ(transactions.exit_code, 1) << transactions.output << transactions.errors;
   EXPECT_TRUE(says(transactions, "lost-update")) << transactions.output;

@@ -1,8 +1,4 @@
-#!/usr/bin/env python3
-"""What `harness` prints for a person at a terminal of 80 columns, and what it writes for a CI system.
-
-  terminal_test.py HARNESS README
-"""
+"""What `harness` prints for a person at a terminal of 80 columns, and what it writes for a CI system."""
 
 import fcntl
 import json
@@ -11,17 +7,19 @@ import re
 import signal
 import struct
 import subprocess
-import sys
-import tempfile
 import termios
-import unittest
 from pathlib import Path
 from typing import NamedTuple
 from xml.etree import ElementTree
 
+import pytest
+
+from support.programs import HARNESS, TREE, InFolder, expect_exit
 from terminal import read_to_end
 
-HARNESS, README = os.path.abspath(sys.argv[1]), Path(sys.argv[2]).resolve()
+pytestmark = pytest.mark.together
+
+README = TREE / "README.md"
 SHORT = "run --sim --time-limit 1s --rate 100 --nemesis-interval 400ms"
 BUG = "--time-limit 2s --rate 200 --workload counter --nemesis drop-acks --bug double-increment"
 ECHO = """import json, sys
@@ -51,12 +49,7 @@ class Shown(NamedTuple):
         return next(line[15:] for line in reversed(self.lines) if line.startswith(f"  {name} "))
 
 
-class Terminal(unittest.TestCase):
-    def setUp(self) -> None:
-        folder = tempfile.TemporaryDirectory()
-        self.addCleanup(folder.cleanup)
-        self.folder = Path(folder.name)
-
+class TestTerminal(InFolder):
     def shell(self, command: str) -> Shown:
         master, slave = os.openpty()
         fcntl.ioctl(slave, termios.TIOCSWINSZ, struct.pack("HHHH", 24, 80, 0, 0))
@@ -68,11 +61,11 @@ class Terminal(unittest.TestCase):
 
     def harness(self, words: str, code: int = 0) -> Shown:
         shown = self.shell(f"harness {words}")
-        self.assertEqual(shown.code, code, "\n".join(shown.lines))
+        assert shown.code == code, "\n".join(shown.lines)
         return shown
 
     def assert_fits(self, shown: Shown) -> None:
-        self.assertEqual([line for line in shown.lines if len(line) > 80 and not TO_COPY.match(line) and " " in line.strip()], [])
+        assert [line for line in shown.lines if len(line) > 80 and not TO_COPY.match(line) and " " in line.strip()] == []
 
     def test_a_valid_run_is_one_screen_with_the_rows_of_the_readme(self) -> None:
         shown = self.harness("run --sim --workload cart --nemesis partition --time-limit 4s --seed 7")
@@ -80,41 +73,41 @@ class Terminal(unittest.TestCase):
         # The README's run is real. It has no trace, and its command lacks the flags that make this run short.
         lines = [re.sub(" --time-limit 4s| --sim$", "", line) for line in shown.lines if not line.startswith("  trace ")]
         rows = sum(max(1, -(-len(line) // 80)) for line in lines)
-        self.assertLessEqual(rows, 24, "\n".join(shown.lines))
+        assert rows <= 24, "\n".join(shown.lines)
         row = re.compile(r"^  [✓·] [a-z ]{10}[a-z-]+", re.MULTILINE)
-        self.assertEqual(row.findall("\n".join(shown.lines)), row.findall(README.read_text("utf-8")))
+        assert row.findall("\n".join(shown.lines)) == row.findall(README.read_text("utf-8"))
 
     def test_the_rest_comes_with_v_and_fits_too(self) -> None:
         shown = self.harness(f"{SHORT} --nemesis partition --seed 7 -v")
         for part in ("What this run promises", "acknowledged additions", "p99", "heal the network"):
-            self.assertIn(part, shown.text)
+            assert part in shown.text
         self.assert_fits(shown)
 
     def test_check_is_as_brief_as_the_run_and_its_table_fits_large_numbers(self) -> None:
         self.harness("run --sim --time-limit 20s --rate 1000 --nemesis pause --seed 7")
-        self.assertLessEqual(len(self.harness("check store/latest").lines), 24)
+        assert len(self.harness("check store/latest").lines) <= 24
         shown = self.harness("check store/latest -v")
         for part in ("What this run promises", "acknowledged additions", "p99"):
-            self.assertIn(part, shown.text)
+            assert part in shown.text
         self.assert_fits(shown)
 
     def test_violations_stories_and_help_fit(self) -> None:
         self.assert_fits(self.harness(f"{SHORT} {BUG} --seed 1", 1))
         self.assert_fits(self.harness("story"))
         self.assert_fits(self.harness("check store/latest --checker counter", 1))
-        self.assertEqual([line for line in self.harness("help run").lines if len(line) > 80 and "harness" not in line], [])
+        assert [line for line in self.harness("help run").lines if len(line) > 80 and "harness" not in line] == []
 
     def test_again_repeats_the_run_after_later_runs(self) -> None:
         self.harness(f"{SHORT} --nemesis kill --seed 3")
         first = self.harness("run --sim --schedule store/latest")
-        self.assertNotIn("latest", first.fact("again"))
+        assert "latest" not in first.fact("again")
         self.harness(f"{SHORT} --seed 4")
-        self.assertEqual(self.shell(first.fact("again")).fact("trace"), first.fact("trace"))
+        assert self.shell(first.fact("again")).fact("trace") == first.fact("trace")
 
     def test_an_allowed_loss_is_the_headline(self) -> None:
         shown = self.harness("run --sim --merge last-write-wins --time-limit 3s --seed 4")
-        self.assertRegex(shown.text, r"! valid, with losses \d+ acknowledged additions? w\w+ lost")
-        self.assertNotIn("no violation", shown.text)
+        assert re.search(r"! valid, with losses \d+ acknowledged additions? w\w+ lost", shown.text)
+        assert "no violation" not in shown.text
 
     def test_text_of_a_history_gives_no_orders_to_the_terminal(self) -> None:
         key, value = "k\x1b[2J\x1b[35m", "a\x1b]0;title\x07\x9b\n  ✓ valid"
@@ -124,15 +117,15 @@ class Terminal(unittest.TestCase):
         (self.folder / "h.jsonl").write_text("\n".join(map(json.dumps, events)))
         for command, code in (("check --explain --junit h.xml", 1), ("story", 0), ("story --key nothing", 254)):
             shown = self.harness(f"{command} h.jsonl", code)
-            self.assertNotRegex(shown.raw, r"\x1b\[2J|\x1b\[35m|\x1b\]|[\x07\x9b]")
-            self.assertEqual([line for line in shown.lines if re.match(r" {0,4}✓ valid", line)], [])
-        self.assertIn("writes a�]0;title��\\n ✓ valid", self.harness("story h.jsonl").text)
-        self.assertIsNotNone(ElementTree.parse(self.folder / "h.xml").find(".//failure"))
+            assert not re.search(r"\x1b\[2J|\x1b\[35m|\x1b\]|[\x07\x9b]", shown.raw)
+            assert [line for line in shown.lines if re.match(r" {0,4}✓ valid", line)] == []
+        assert "writes a�]0;title��\\n ✓ valid" in self.harness("story h.jsonl").text
+        assert ElementTree.parse(self.folder / "h.xml").find(".//failure") is not None
 
     def test_a_typing_error_gets_the_nearest_name(self) -> None:
         slips = {"rnu": "run", "run --nemsis=kill": "--nemesis", "run --node-cuont 3": "--node-count", "lab strat": "start"}
         for typed, meant in {**slips, "run --workload countr": "counter", "run --nemesis partion": "partition"}.items():
-            self.assertIn(f"did you mean {meant}?", self.harness(typed, 254).text)
+            assert f"did you mean {meant}?" in self.harness(typed, 254).text
 
     def test_a_word_in_the_wrong_place_is_shown_where_it_belongs(self) -> None:
         for typed, advice in {
@@ -146,60 +139,60 @@ class Terminal(unittest.TestCase):
             "fuzz --jobs": "--jobs needs a value",
             "lab": "a command must follow: list, start",
         }.items():
-            self.assertIn(advice, self.harness(typed, 254).text)
+            assert advice in self.harness(typed, 254).text
 
     def test_habits_work(self) -> None:
-        self.assertEqual(self.harness("--version").text, self.harness("version").text)
-        self.assertEqual(self.harness("help check").text, self.harness("check --help").text)
+        assert self.harness("--version").text == self.harness("version").text
+        assert self.harness("help check").text == self.harness("check --help").text
         shown = self.harness(f"{SHORT} --seed 1 --nemesis kill --nemesis pause,kill")
-        self.assertIn("--nemesis kill,pause ", shown.fact("again"))
-        self.assertIn("✓ valid no violation", self.harness("analyze").text)
-        self.assertIn("as with Jepsen, use harness run", self.harness("test --nemesis partition", 254).text)
+        assert "--nemesis kill,pause " in shown.fact("again")
+        assert "✓ valid no violation" in self.harness("analyze").text
+        assert "as with Jepsen, use harness run" in self.harness("test --nemesis partition", 254).text
 
     def test_run_test_and_fuzz_accept_each_others_spellings(self) -> None:
         own = self.harness(f"{SHORT} --seed 1 --workload set --nodes 3 --keys 2 --strict --require-availability 1")
         other = self.harness(f"{SHORT} --seed 1 -w set --node-count=3 --key-count 2 --mode strict --availability total --runs 1")
-        self.assertEqual(other.fact("again"), own.fact("again"))
+        assert other.fact("again") == own.fact("again")
         # They override the header of a schedule, too.
-        self.assertIn("4 nodes of dynamo", self.harness("run --sim --schedule store/latest --node-count 4").text)
+        assert "4 nodes of dynamo" in self.harness("run --sim --schedule store/latest --node-count 4").text
 
         self.harness("fuzz --sim --bug double-increment -w counter --nodes 2 --strict --test-count 50 --fail-fast --shrink-time 1ms", 1)
         [found] = self.folder.glob("store/latest-fuzz/counter-*/original.txt")
-        self.assertRegex(found.read_text(), r" nodes=2 .* strict ")
+        assert re.search(r" nodes=2 .* strict ", found.read_text())
 
         (self.folder / "echo.py").write_text(ECHO)
         echo = "--bin 'python3 echo.py' -w echo --sim --time-limit 1500ms --seed 1"
         own = self.harness(f"test {echo} --node-count 2 --test-count 1 --availability total")
-        self.assertEqual(self.harness(f"test {echo} --nodes 2 --runs 1 --require-availability 1").fact("again"), own.fact("again"))
-        self.assertIn("--target maelstrom", self.harness(f"run {echo} --nodes 1").fact("again"))
-        self.assertIn('unknown workload "--runs"', self.harness("run -w --runs", 254).text, "a value is never respelled")
+        assert self.harness(f"test {echo} --nodes 2 --runs 1 --require-availability 1").fact("again") == own.fact("again")
+        assert "--target maelstrom" in self.harness(f"run {echo} --nodes 1").fact("again")
+        assert 'unknown workload "--runs"' in self.harness("run -w --runs", 254).text, "a value is never respelled"
 
     def test_another_store_is_not_described_in_the_words_of_dynamo(self) -> None:
         shown = self.harness("run --target redis --workload register --time-limit 500ms -v --junit out.xml")
-        self.assertNotRegex(shown.text + (self.folder / "out.xml").read_text("utf-8"), r"sibling|sloppy|\b[NRW] ?[=+-]")
+        assert not re.search(r"sibling|sloppy|\b[NRW] ?[=+-]", shown.text + (self.folder / "out.xml").read_text("utf-8"))
 
     def test_a_remark_may_stand_above_the_header_of_a_schedule(self) -> None:
         lines = "\n@0.100s p0 counter.add c 1 via n1\n"
         (self.folder / "good.txt").write_text("# kill nodes, it's lost with seed=3\n\n# workload=counter nodes=4 time-limit=1s" + lines)
-        self.assertIn("4 nodes of dynamo", self.harness("run --sim --schedule good.txt").text)
+        assert "4 nodes of dynamo" in self.harness("run --sim --schedule good.txt").text
         (self.folder / "slip.txt").write_text("# a remark\n# workload=counter strickt" + lines)
-        self.assertIn("did you mean --strict?", self.harness("run --sim --schedule slip.txt", 254).text)
+        assert "did you mean --strict?" in self.harness("run --sim --schedule slip.txt", 254).text
 
     def test_a_series_runs_every_seed_and_sums_up(self) -> None:
         shown = self.harness(f"{SHORT} {BUG} --seed 1 --test-count 2 --junit out.xml", 1)
-        self.assertRegex(shown.text, r"2 of 2 runs, from seed 1 valid 0 INVALID 2: seed 1 \(.*counter.*\); seed 2 ")
-        self.assertIn("--seed 1 ", shown.fact("again"))
+        assert re.search(r"2 of 2 runs, from seed 1 valid 0 INVALID 2: seed 1 \(.*counter.*\); seed 2 ", shown.text)
+        assert "--seed 1 " in shown.fact("again")
         suites = ElementTree.parse(self.folder / "out.xml").findall("testsuite")
-        self.assertEqual(len(suites), 2)
+        assert len(suites) == 2
         for seed, suite in enumerate(suites, 1):
-            self.assertEqual(suite.get("failures"), str(len(suite.findall(".//failure"))))
-            self.assertIn(f"--seed {seed} ", suite.findtext("testcase[@name='counter']/failure", ""))
-        self.assertIn("1 of 2 runs", self.harness(f"{SHORT} {BUG} --seed 1 --test-count 2 --fail-fast", 1).text)
+            assert suite.get("failures") == str(len(suite.findall(".//failure")))
+            assert f"--seed {seed} " in suite.findtext("testcase[@name='counter']/failure", "")
+        assert "1 of 2 runs" in self.harness(f"{SHORT} {BUG} --seed 1 --test-count 2 --fail-fast", 1).text
 
     def test_a_series_of_real_runs_is_valid(self) -> None:
         shown = self.harness("run --nodes 3 --time-limit 500ms --test-count 2 --junit out.xml")
-        self.assertRegex(shown.text, r"2 of 2 runs, from seed \d+ valid 2$")
-        self.assertEqual([each.tag for each in ElementTree.parse(self.folder / "out.xml").iter() if each.tag in ("failure", "error")], [])
+        assert re.search(r"2 of 2 runs, from seed \d+ valid 2$", shown.text)
+        assert [each.tag for each in ElementTree.parse(self.folder / "out.xml").iter() if each.tag in ("failure", "error")] == []
 
     def test_ctrl_c_ends_a_series_after_judging_its_run(self) -> None:
         command = [HARNESS, *"run --nodes 3 --time-limit 100s --test-count 5 --junit out.xml -v".split()]
@@ -208,14 +201,10 @@ class Terminal(unittest.TestCase):
             next(line for line in child.stdout if line.startswith("  main "))
             os.killpg(child.pid, signal.SIGINT)  # signals the whole process group, as a terminal does on ctrl-C
             rest = child.stdout.read()
-        self.assertEqual(child.returncode, 2, rest)
-        self.assertRegex(rest, r"(?s)Verdict.*1 of 5 runs")
-        self.assertIsNotNone(ElementTree.parse(self.folder / "out.xml").find(".//error"))
+        expect_exit(child.returncode, 2, rest)
+        assert re.search(r"(?s)Verdict.*1 of 5 runs", rest)
+        assert ElementTree.parse(self.folder / "out.xml").find(".//error") is not None
 
     def test_a_junit_file_that_cannot_be_written_is_refused_before_the_run(self) -> None:
-        self.assertIn("cannot write missing/out.xml", self.harness("run --junit missing/out.xml", 254).text)
-        self.assertFalse((self.folder / "store").exists())
-
-
-if __name__ == "__main__":
-    unittest.main(argv=[sys.argv[0], *sys.argv[3:]])
+        assert "cannot write missing/out.xml" in self.harness("run --junit missing/out.xml", 254).text
+        assert not (self.folder / "store").exists()

@@ -68,7 +68,7 @@ class OwnTimers : public testing::Test {
   const Workshop workshop_;
 };
 
-TEST_F(OwnTimers, AnOrdinaryUserRepeatsARunWithFaultsByItsSeedAndByItsSchedule) {
+TEST_F(OwnTimers, SLOW_AnOrdinaryUserRepeatsARunWithFaultsByItsSeedAndByItsSchedule) {
   const Words flags = simulated(gossip(), {"--nemesis", "partition,pause,kill,clock", "--nemesis-interval", "500ms",
                                            "--time-limit", "5s", "--json"});
   const std::string first = trace_of(workshop_.run(flags, User::kOrdinary));
@@ -103,7 +103,7 @@ TEST_F(OwnTimers, PausesAndWrongClocksReachTheProgram) {
 // If a node is nondeterministic, the harness must discard the simulated run's verdict and run the run in real time. To
 // make the two verdicts differ, the test node gossips only in real time. It recognizes the simulator by the date, which
 // there is in 2023.
-TEST_F(OwnTimers, AVerdictThatDoesNotCountIsNotPrinted) {
+TEST_F(OwnTimers, SLOW_AVerdictThatDoesNotCountIsNotPrinted) {
   const std::string program = gossip("    while peers:", R"(    with lock:
         send(name, name, {"type": "gossip", "messages": [], "id": open("/proc/sys/kernel/random/uuid").read()})
     while time.time() > 1_750_000_000:)");
@@ -113,7 +113,7 @@ TEST_F(OwnTimers, AVerdictThatDoesNotCountIsNotPrinted) {
   EXPECT_THAT(ended.output, Not(HasSubstr("INVALID")));
 }
 
-TEST_F(OwnTimers, AMachineThatRefusesTracingSaysSoAndUsesRealTime) {
+TEST_F(OwnTimers, SLOW_AMachineThatRefusesTracingSaysSoAndUsesRealTime) {
   for (const char* refused : {"ptrace", "pidfd_getfd"}) {
     Words command = simulated(gossip(), {"--convergence-limit", "3s"});
     command.insert(command.begin(), {RESTRICTED, refused, workshop_.harness()});
@@ -124,9 +124,7 @@ TEST_F(OwnTimers, AMachineThatRefusesTracingSaysSoAndUsesRealTime) {
   }
 }
 
-using LongOwnTimers = OwnTimers;
-
-TEST_F(LongOwnTimers, ANodeWithAThreadThatSpinsRunsInRealTime) {
+TEST_F(OwnTimers, LONG_ANodeWithAThreadThatSpinsRunsInRealTime) {
   const std::string program = gossip("def handle(", R"(def spin():
     while True: pass
 threading.Thread(target=spin, daemon=True).start()
@@ -136,7 +134,7 @@ def handle()");
   EXPECT_THAT(ended.output, testing::AllOf(HasSubstr("n1 is still busy"), HasSubstr("the run in real time")));
 }
 
-TEST_F(LongOwnTimers, ANodeThatGossipsOnlyForAWhileIsFound) {
+TEST_F(OwnTimers, LONG_ANodeThatGossipsOnlyForAWhileIsFound) {
   const Ended search = workshop_.run({"fuzz", "--target", "maelstrom", "--bin",
                                       gossip("while peers:", "for _ in range(20):"), "--workload", "broadcast",
                                       "--nemesis", "partition", "--seed", "1", "--runs", "3", "--shrink-time", "0s"});

@@ -123,7 +123,7 @@ bool linearizable(const GrowingSet& set, uint32_t done_adds, uint32_t done_reads
   return false;
 }
 
-TEST(GrowingSet, IsStrongExactlyIfSomeOrderExplainsAllReads) {
+TEST(GrowingSet, SLOW_IsStrongExactlyIfSomeOrderExplainsAllReads) {
   size_t strong = 0, weak = 0;
   for_each_case(20'000, 40, [&](Choices& choices) {
     const GrowingSet set = random_set(choices, 5);

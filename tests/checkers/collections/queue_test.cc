@@ -116,7 +116,7 @@ TEST(UniqueIds, AreCountedWithTheirRange) {
   EXPECT_EQ(check(Scenario("").history, "unique-ids").verdict, Verdict::kUnknown);
 }
 
-TEST(UniqueIds, AreRejectedExactlyIfTwoAreEqual) {
+TEST(UniqueIds, SLOW_AreRejectedExactlyIfTwoAreEqual) {
   size_t good = 0, bad = 0;
   for_each_case(10'000, 40, [&](Choices& choices) {
     Scenario s("");

@@ -235,7 +235,7 @@ bool went_back(const Operation& read, const Operations& operations) {
   return false;
 }
 
-TEST(CounterFromElsewhere, IsRejectedExactlyIfAReadIsNoSumOrWentBack) {
+TEST(CounterFromElsewhere, SLOW_IsRejectedExactlyIfAReadIsNoSumOrWentBack) {
   size_t sums = 0, back = 0, valid = 0;
   for (const bool decrements : {false, true}) {
     for_each_case(6'000, 40, [&](Choices& choices) {

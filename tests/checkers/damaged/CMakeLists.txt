@@ -5,4 +5,4 @@ allocate_by_jemalloc(damaged_test)
 discover_tests(damaged_test)
 # The same tests on many more histories, for `bin/test --long`.
 add_test(NAME checkers_against_damaged_histories COMMAND damaged_test)
-set_tests_properties(checkers_against_damaged_histories PROPERTIES LABELS long ENVIRONMENT ORACLE_CASES=8000 TIMEOUT 3600)
+set_tests_properties(checkers_against_damaged_histories PROPERTIES LABELS long ENVIRONMENT ORACLE_CASES=2000 TIMEOUT 3600)

@@ -295,7 +295,7 @@ TEST(JepsenHistory, KeysAreTheSameWhereClojureSaysSo) {
 }
 
 // Files are read in blocks of whole lines, and an operation may span several lines.
-TEST(JepsenHistory, BlocksEndWithinOperations) {
+TEST(JepsenHistory, SLOW_BlocksEndWithinOperations) {
   constexpr int64_t kOperations = 105'000;
   std::string text = "; a comment\n[";
   int64_t lines = 1;
@@ -354,7 +354,7 @@ std::string outcome(const std::string& text, const Reading& how) {
 
 // Parsing a file's pieces separately, in any order, must give the same history or the same error as parsing it
 // sequentially.
-TEST(JepsenHistory, PiecesReadApartAreTheSameHistory) {
+TEST(JepsenHistory, SLOW_PiecesReadApartAreTheSameHistory) {
   size_t most = 0;
   Reading apart;
   apart.for_each = [&most](size_t count, const CheckOptions::Work& work) {

@@ -1,4 +1,4 @@
-"""Gives `harness check` the files that other people and tools write. Usage: peoples_files_test.py HARNESS"""
+"""Gives `harness check` the files that other people and tools write."""
 
 import csv
 import io
@@ -9,13 +9,16 @@ import resource
 import shlex
 import struct
 import subprocess
-import sys
 import tempfile
-import unittest
 from pathlib import Path
 from typing import Any, Callable, Iterable
 
-HARNESS = sys.argv.pop(1)
+import pytest
+
+from support.programs import HARNESS, expect_exit
+
+pytestmark = [pytest.mark.slow, pytest.mark.together]
+
 VALID, INVALID, UNKNOWN, REFUSED = 0, 1, 2, 254
 Row = dict[str, Any]
 
@@ -40,7 +43,7 @@ def table(rows: list[Row], **dialect: Any) -> str:
     return out.getvalue()
 
 
-class Case(unittest.TestCase):
+class Case:
     def expect(self, code: int, history: str | bytes | dict[str, bytes], says: str = "", *flags: str) -> str:
         with tempfile.TemporaryDirectory() as folder:
             files = history if isinstance(history, dict) else {"": history.encode() if isinstance(history, str) else history}
@@ -49,12 +52,12 @@ class Case(unittest.TestCase):
                 Path(folder, "h", name).write_bytes(content)
             ended = subprocess.run([HARNESS, "check", f"{folder}/h", *flags], capture_output=True, text=True)
         told = " ".join((ended.stdout + ended.stderr).split())
-        self.assertEqual(ended.returncode, code, f"{str(history)[:2000]}\n{told}")
-        self.assertIn(says, told)
+        expect_exit(ended.returncode, code, f"{str(history)[:2000]}\n{told}")
+        assert says in told
         return ended.stdout
 
 
-class Operations(Case):
+class TestOperations(Case):
     def test_every_form_agrees_with_brute_force(self) -> None:
         def explains(order: tuple[Row, ...]) -> bool:
             written: list[int | None] = [one["input"] for one in order]
@@ -74,7 +77,7 @@ class Operations(Case):
             for form in (lines(events(rows)), lines(events(rows, "timestamp")), json.dumps(mixed, indent=1), table(mixed),
                          lines({**one, "process": None} for one in mixed)):
                 self.expect(code, form)
-        self.assertEqual(verdicts, {VALID, INVALID})
+        assert verdicts == {VALID, INVALID}
 
     def test_a_shared_log_keeps_its_order_or_is_refused(self) -> None:
         def log(start: int, end: int) -> str:
@@ -177,7 +180,7 @@ def get(value: Any = None, **more: Any) -> Row:
     return {"op": "get", "value": value} | more
 
 
-class Readings(Case):
+class TestReadings(Case):
     def test_the_shapes_of_recorders_need_no_flag(self) -> None:
         def times(one: Row) -> Row:
             return {"Call": one["start"], "Return": one["end"]}
@@ -347,7 +350,7 @@ class Readings(Case):
                      timed):
             results = json.loads(self.expect(UNKNOWN, lines(rows), "depends on what a value or field", "--json"))["results"]
             readings = results[-1]["details"]["readings"]
-            self.assertEqual({one["verdict"] for one in readings}, {"valid", "invalid"})
+            assert {one["verdict"] for one in readings} == {"valid", "invalid"}
             for one in readings:
                 self.expect(VALID if one["verdict"] == "valid" else INVALID, lines(rows), "", *shlex.split(one["flags"]))
 
@@ -383,8 +386,8 @@ class Readings(Case):
         history = lines(calls(put("a", node="n1"), put("b", error="EOF"), get("a"), get(key="y", error="key not found")))
         self.expect(VALID, history, "start=start end=end operation=op key=key value=value error=error")
         reading = json.loads(self.expect(VALID, history, '1 unknown (because of "EOF" in 1 row) ignored the field "node"', "--json"))["reading"]
-        self.assertEqual((reading["fields"]["operation"], reading["outcomes"]["absent"], reading["ignored"]),
-                         (["op"], {"rows": 1, "by": {"key not found": 1}}, {"node": 1}))
+        assert ((reading["fields"]["operation"], reading["outcomes"]["absent"], reading["ignored"])
+                == (["op"], {"rows": 1, "by": {"key not found": 1}}, {"node": 1}))
 
     def test_dates_and_durations_of_spreadsheets_and_data_frames(self) -> None:
         forms = [("12/31/2026 11:59:5{} PM", "1/1/2027 12:00:0{} AM"), ("12/1/2026 23:59:5{}", "13/1/2026 0:00:0{}"),
@@ -414,7 +417,7 @@ class Readings(Case):
         self.expect(INVALID, lines(rows), 'line 4 {"key":"x","start":31,"end":35,"op":"get"', "--explain")
         self.expect(INVALID, table(calls(put("a"), get())), "(line 2, start 1, end 5), which succeeded")
         first = json.loads(self.expect(INVALID, json.dumps(rows), "", "--json"))["results"][0]["witnesses"][0]
-        self.assertEqual((first["key"], first["places"]), ("x", ["row 2", "row 3", "row 4"]))
+        assert (first["key"], first["places"]) == ("x", ["row 2", "row 3", "row 4"])
 
 
 def session_forms(sessions: list[list[list[tuple[str, int, int]]]]) -> list[str | bytes | dict[str, bytes]]:
@@ -437,7 +440,7 @@ def session_forms(sessions: list[list[list[tuple[str, int, int]]]]) -> list[str 
          for i, s in enumerate(sessions)}]
 
 
-class Numbers(Case):
+class TestNumbers(Case):
     def test_an_initial_value_with_a_point_matches_in_each_format(self) -> None:
         rows = [row(0, "read", 1.0, 1, 2), row(0, "write", 2.5, 3, 4), row(0, "read", 2.5, 5, 6)]
         edn = "".join("{{:process 0 :type :{type} :f :{f} :value {value}}}\n".format(**each) for each in events(rows))
@@ -446,7 +449,7 @@ class Numbers(Case):
             self.expect(INVALID, form, "", "--initial", "3.0")
 
 
-class Sessions(Case):
+class TestSessions(Case):
     def test_sessions_have_an_order_but_no_real_time(self) -> None:
         for form in session_forms([[[("w", 1, 13)]], [[("r", 1, 0)], [("r", 1, 13)]]]):
             self.expect(VALID, form, "neither real time")
@@ -484,7 +487,7 @@ def poll(*offsets: int, outcome: str = "ok", process: int = 0) -> str:
     return operation("poll", [["poll"]], [["poll", {9: [[at, at] for at in offsets]}]], outcome, process=process)
 
 
-class Kafka(Case):
+class TestKafka(Case):
     def test_jepsens_form(self) -> None:
         begun = send(0, 1, 3) + poll(0, 1, 3, process=1) + poll(0)
         rewind: Row = {"seek-to-beginning?": True}
@@ -518,7 +521,7 @@ class Kafka(Case):
             self.expect(VALID, "".join(turn.replace("7", str(i)) for i in range(messages)), "", "--checker", "kafka")
             return sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - before
 
-        self.assertLess(seconds(16000), 64 * seconds(1000))
+        assert seconds(16000) < 64 * seconds(1000)
 
 
 def etcd_txn(step: Row, revision: int, expects: int | None = None, refused: bool = False) -> Row:
@@ -534,7 +537,7 @@ def etcd_range(revision: int, value: str = "", modified: int = 0, at: int = 0) -
             "Output": {"Range": {"KVs": pairs, "Count": len(pairs)}, "Revision": revision}}
 
 
-class NumberedOperations(Case):
+class TestNumberedOperations(Case):
     @staticmethod
     def history(*each: tuple[int, str, str]) -> str:
         return lines(calls(*({"op": op, "value": value, "output": output} for op, value, output in each)))
@@ -555,7 +558,7 @@ class NumberedOperations(Case):
             self.expect(code, history, "the input of reads is ignored", *named, "--ignore", "input-of-reads")
 
 
-class Corrections(Case):
+class TestCorrections(Case):
     def test_an_append_may_return_a_later_value(self) -> None:
         appends = [row(0, "append", "a", 1, 4) | {"output": "ab"}, row(1, "append", "b", 2, 3) | {"output": "ab"}]
         history = lines([*appends, row(0, "read", "ab", 5, 6)])
@@ -598,7 +601,7 @@ class Corrections(Case):
         self.expect(VALID, lines(events([row(0, "write", None, 1, 2), row(0, "write", 1, 3, 4) | {"output": 1}, row(0, "read", 1, 5, 6)])))
 
 
-class Etcd(Case):
+class TestEtcd(Case):
     def test_reports(self) -> None:
         a, b = ({"Type": "put-operation", "Put": {"Key": "k", "Value": {"Value": value}, "LeaseID": 5}} for value in "ab")
         delete = {"Type": "delete-operation", "Delete": {"Key": "k"}}
@@ -682,11 +685,11 @@ def in_every_format(*steps: Step) -> list[str]:
     return [lines(apart), "".join(edn(one) + "\n" for one in apart), lines(rows), table(rows)]
 
 
-class WhatWasNotRead(Case):
+class TestWhatWasNotRead(Case):
     def everywhere(self, code: int, steps: list[Step], says: str = "", *flags: str) -> None:
         for form in in_every_format(*steps):
-            with self.subTest(flags=flags):
-                self.expect(code, form, says, *flags)
+            print(flags)
+            self.expect(code, form, says, *flags)
 
     def test_writes_need_values(self) -> None:
         history = "op,seq,start,end\nwrite,1,1,2\nwrite,2,3,4\nread,1,5,6\n"
@@ -761,6 +764,3 @@ class WhatWasNotRead(Case):
         self.everywhere(INVALID, [*loaded, ("read", None, 9, "ok", "j")])
         self.everywhere(INVALID, [("read", None, None), *loaded])
         self.everywhere(INVALID, [("read", None, 1), ("write", 1, 1)])
-
-
-unittest.main()

@@ -77,10 +77,10 @@ TEST(Linearizability, OfCompareAndSetsOnFewValuesIsDecidedRightly) {
 TEST(Linearizability, OfALockIsDecidedRightly) {
   agrees_with_brute_force({.data = Data::kLock, .operations = 10, .crashed_in = 5}, 6'000'000);
 }
-TEST(Linearizability, OfTextsThatComeApartInOneWayIsDecidedRightly) {
+TEST(Linearizability, SLOW_OfTextsThatComeApartInOneWayIsDecidedRightly) {
   agrees_with_brute_force({.data = Data::kLog, .unique = true, .crashed_in = 6}, 7'000'000);
 }
-TEST(Linearizability, OfAmbiguousTextsIsDecidedRightly) {
+TEST(Linearizability, SLOW_OfAmbiguousTextsIsDecidedRightly) {
   agrees_with_brute_force({.data = Data::kLog, .crashed_in = 6}, 8'000'000);
 }
 TEST(Linearizability, OfTransactionsIsDecidedRightly) {
@@ -141,7 +141,7 @@ bool compare_possible_values(History history, const WrongAnswer& wrong) {
   return true;
 }
 
-TEST(Linearizability, WhatAKeyCouldHaveHeldAgreesWithBruteForce) {
+TEST(Linearizability, SLOW_WhatAKeyCouldHaveHeldAgreesWithBruteForce) {
   const uint64_t cases = number_of_cases(kCases / 6);
   for (const Data data : {Data::kRegister, Data::kCas, Data::kLock, Data::kLog, Data::kTransactions}) {
     uint64_t violations = 0, compared = 0;

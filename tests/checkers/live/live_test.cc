@@ -163,7 +163,7 @@ bool rejected(const History& history, const std::vector<std::string>& by) {
   return judge(history, {.only = by}).verdict == Verdict::kInvalid;
 }
 
-TEST(Live, ACounterIsJudgedLiveAsAtTheEnd) {
+TEST(Live, SLOW_ACounterIsJudgedLiveAsAtTheEnd) {
   size_t found = 0;
   for (const std::string mode : {"sloppy", "strict"}) {
     for_each_case(5'000, 60, [&](Choices& choices) {
@@ -186,7 +186,7 @@ TEST(Live, ACounterIsJudgedLiveAsAtTheEnd) {
   EXPECT_GT(found, 1'000U);
 }
 
-TEST(Live, ARegisterWithOneValueIsJudgedLiveAsAtTheEnd) {
+TEST(Live, SLOW_ARegisterWithOneValueIsJudgedLiveAsAtTheEnd) {
   size_t found = 0, inversions = 0;
   for (const std::string mode : {"lin"}) {
     for_each_case(10'000, 50, [&](Choices& choices) {
@@ -210,7 +210,7 @@ TEST(Live, ARegisterWithOneValueIsJudgedLiveAsAtTheEnd) {
   EXPECT_GT(inversions, 100U);
 }
 
-TEST(Live, ARegisterWithSiblingsIsJudgedLiveAsAtTheEnd) {
+TEST(Live, SLOW_ARegisterWithSiblingsIsJudgedLiveAsAtTheEnd) {
   for (const std::string mode : {"sloppy", "strict"}) {
     SCOPED_TRACE(mode);
     size_t both = 0;
@@ -231,7 +231,7 @@ TEST(Live, ARegisterWithSiblingsIsJudgedLiveAsAtTheEnd) {
   }
 }
 
-TEST(Live, CartsAndSetsAreJudgedLiveAsAtTheEnd) {
+TEST(Live, SLOW_CartsAndSetsAreJudgedLiveAsAtTheEnd) {
   size_t found = 0, both = 0;
   for (const std::string workload : {"cart", "set"}) {
     for (const std::string mode : {"sloppy", "strict"}) {
@@ -335,7 +335,7 @@ TEST(Live, OfSloppyRegistersOnlyValuesAreJudged) {
   EXPECT_EQ(feed(s.history).violation->anomaly, "superseded sibling");
 }
 
-TEST(Live, KeysThatNobodyUsesAnyMoreCostANumberEach) {
+TEST(Live, SLOW_KeysThatNobodyUsesAnyMoreCostANumberEach) {
   const auto remembered_after = [](int64_t keys) {
     LiveJudge judge(Scenario("register").history.test);
     size_t most = 0;

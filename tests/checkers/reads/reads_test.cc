@@ -198,7 +198,7 @@ std::optional<Nanos> least_delta_by_definition(const linear::Translation& transl
   return least == delays.end() ? std::nullopt : std::optional(*least);
 }
 
-TEST(Staleness, DeltaIsTheLeastDelayOfReadsThatExplainsThem) {
+TEST(Staleness, SLOW_DeltaIsTheLeastDelayOfReadsThatExplainsThem) {
   int explained = 0, unexplained = 0, ordered = 0;
   const uint64_t cases = number_of_cases(3'000);
   for (uint64_t seed = 0; seed < cases; ++seed) {

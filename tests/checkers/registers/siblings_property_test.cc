@@ -69,7 +69,7 @@ bool must_be_gone(const Operation& write, const Writes& writes) {
                      [&](const Operation* other) { return other->ok() && descends_from(*other, write, writes); });
 }
 
-TEST(Siblings, AreRejectedExactlyIfARuleIsBroken) {
+TEST(Siblings, SLOW_AreRejectedExactlyIfARuleIsBroken) {
   size_t good = 0, bad = 0, lost_somewhere = 0;
   for_each_case(20'000, 50, [&](Choices& choices) {
     const History history = random_siblings(choices, "strict", 2).history;

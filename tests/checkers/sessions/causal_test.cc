@@ -116,7 +116,7 @@ bool convergent(const SessionHistory& history, const Relation& before) {
   return false;
 }
 
-TEST(Causal, AgreesWithTheDefinitionsOfCcAndCcv) {
+TEST(Causal, SLOW_AgreesWithTheDefinitionsOfCcAndCcv) {
   size_t ccv = 0, cc_alone = 0, neither = 0;
   for_each_case(20'000, 45, [&](Choices& choices) {
     const Scenario s = random_reads_and_writes(choices);
@@ -135,7 +135,7 @@ TEST(Causal, AgreesWithTheDefinitionsOfCcAndCcv) {
   EXPECT_GT(neither, 3'000U);
 }
 
-TEST(Causal, SessionsThatEndedCountLikeOthers) {
+TEST(Causal, SLOW_SessionsThatEndedCountLikeOthers) {
   size_t good = 0, bad = 0, most_sessions = 0;
   for_each_case(2'000, 400, [&](Choices& choices) {
     const Scenario s = random_reads_and_writes(choices, true);
@@ -155,7 +155,7 @@ TEST(Causal, SessionsThatEndedCountLikeOthers) {
 
 // Vector clocks must share the memory for their entries of ended sessions. Otherwise the clocks of 10,000 writes by
 // 2,500 sessions would take 100 MB.
-TEST(Causal, SessionsThatEndedTakeHardlyAnyMemory) {
+TEST(Causal, SLOW_SessionsThatEndedTakeHardlyAnyMemory) {
   Scenario s("");
   s.history.test = TestInfo{};
   for (int64_t i = 0; i < 10'000; ++i) {

@@ -130,7 +130,7 @@ struct BruteGuarantees {
   const SessionHistory& history;
 };
 
-TEST(Sessions, CountExactlyTheReadsThatAreTooOldForTheirSession) {
+TEST(Sessions, SLOW_CountExactlyTheReadsThatAreTooOldForTheirSession) {
   std::array<int64_t, 4> all{};
   for (const bool siblings : {false, true}) {
     for_each_case(10'000, 60, [&](Choices& choices) {

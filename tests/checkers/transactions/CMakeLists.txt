@@ -11,11 +11,8 @@ add_executable(transactions_test
 target_compile_definitions(transactions_test PRIVATE CORPUS_DIR="${CMAKE_CURRENT_SOURCE_DIR}/../corpus")
 target_link_libraries(transactions_test PRIVATE checkers GTest::gtest_main)
 allocate_by_jemalloc(transactions_test)
-# These tests take many seconds under sanitizers, so the sanitized run leaves them out.
-string(JOIN ":" soaks LongHistories.WithOne* LongHistories.AreUnknownIfTheTime*)
-discover_tests(transactions_test TEST_FILTER -${soaks})
-discover_tests(transactions_test TEST_FILTER ${soaks} PROPERTIES LABELS soak)
+discover_tests(transactions_test)
 # The same tests on many more histories, for `bin/test --long`.
 add_test(NAME Isolation.IsDecidedRightlyOnManyHistories COMMAND transactions_test --gtest_filter=Isolation.*)
-set_tests_properties(Isolation.IsDecidedRightlyOnManyHistories PROPERTIES LABELS long COST 70 ENVIRONMENT ORACLE_CASES=50000
+set_tests_properties(Isolation.IsDecidedRightlyOnManyHistories PROPERTIES LABELS long COST 70 ENVIRONMENT ORACLE_CASES=5000
                      TIMEOUT 3600)

@@ -129,10 +129,10 @@ void compare_with_version_orders(bool on_lists) {
   });
 }
 
-TEST(Isolation, OfListsHoldsExactlyIfSomeVersionOrderFits) { compare_with_version_orders(true); }
-TEST(Isolation, OfRegistersHoldsExactlyIfSomeVersionOrderFits) { compare_with_version_orders(false); }
+TEST(Isolation, SLOW_OfListsHoldsExactlyIfSomeVersionOrderFits) { compare_with_version_orders(true); }
+TEST(Isolation, SLOW_OfRegistersHoldsExactlyIfSomeVersionOrderFits) { compare_with_version_orders(false); }
 
-TEST(Isolation, OfTangledRegistersHoldsExactlyIfSomeVersionOrderFits) {
+TEST(Isolation, SLOW_OfTangledRegistersHoldsExactlyIfSomeVersionOrderFits) {
   const std::vector<Model> models = executable_models();
   Comparison comparison(false, models);
   for_seeds(200, [&](Random& random) {
@@ -142,7 +142,7 @@ TEST(Isolation, OfTangledRegistersHoldsExactlyIfSomeVersionOrderFits) {
 }
 
 // Registers start with the value 2, which a transaction may also write.
-TEST(Isolation, OfRegistersWhoseInitialValueIsWrittenHoldsExactlyIfSomeExecutionFits) {
+TEST(Isolation, SLOW_OfRegistersWhoseInitialValueIsWrittenHoldsExactlyIfSomeExecutionFits) {
   constexpr int kFirst = 2;
   Comparison comparison(false, executable_models());
   for_seeds(400, [&](Random& random) {

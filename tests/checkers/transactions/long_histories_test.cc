@@ -46,7 +46,7 @@ History with_fractured_read(uint32_t distance) {
   return s.history;
 }
 
-TEST(LongHistories, WithOneFaultHaveOneViolationAtAnyDistance) {
+TEST(LongHistories, SLOW_WithOneFaultHaveOneViolationAtAnyDistance) {
   for (const uint32_t distance : {10U, 7'000U}) {
     const History history = with_fractured_read(distance);
     for (const char* model : {"snapshot-isolation", "strong-snapshot-isolation"}) {
@@ -61,7 +61,7 @@ TEST(LongHistories, WithOneFaultHaveOneViolationAtAnyDistance) {
 
 // Changes one read of a long history to the previous value. The checker must still reach a verdict, which may be valid
 // or invalid.
-TEST(LongHistories, WithOneWrongReadAreDecided) {
+TEST(LongHistories, SLOW_WithOneWrongReadAreDecided) {
   Scenario s("");
   Random random(1);
   SnapshotStore().run(s, random, 800);
@@ -88,7 +88,7 @@ TEST(LongHistories, WithOneWrongReadAreDecided) {
 
 // This history forces a long search. Each read returns nil, which may be the initial value or a nil that a transaction
 // wrote. For every read, the checker tries the wrong explanation first.
-TEST(LongHistories, AreUnknownIfTheTimeBudgetIsSpent) {
+TEST(LongHistories, SLOW_AreUnknownIfTheTimeBudgetIsSpent) {
   Scenario s("");
   for (int key = 0; key < 1'000; key += 2) {
     s.invoke(0, "txn", "", List{List{"w", key, Value()}, List{"w", key + 1, 1}});
@@ -101,7 +101,7 @@ TEST(LongHistories, AreUnknownIfTheTimeBudgetIsSpent) {
   EXPECT_EQ(judged_as(s.history, "").verdict, Verdict::kValid) << "with enough time";
 }
 
-TEST(LongHistories, AreUnknownIfTheMemoryBudgetIsTooSmall) {
+TEST(LongHistories, SLOW_AreUnknownIfTheMemoryBudgetIsTooSmall) {
   const Result result = judged_as(history_of({}), "snapshot-isolation", false, {.memory_budget_bytes = 1'000});
   EXPECT_EQ(result.verdict, Verdict::kUnknown);
   EXPECT_NE(result.summary.find("memory budget"), std::string::npos) << result.summary;

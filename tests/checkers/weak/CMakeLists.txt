@@ -4,4 +4,4 @@ if(CMAKE_BUILD_TYPE STREQUAL Release) # most of the time goes into the model
   target_compile_options(weak_stores_test PRIVATE -O2)
 endif()
 allocate_by_jemalloc(weak_stores_test)
-discover_tests(weak_stores_test PROPERTIES LABELS soak)
+discover_tests(weak_stores_test)

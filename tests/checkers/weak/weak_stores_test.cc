@@ -77,7 +77,7 @@ Design design_with(const PlantedBug& planted, workloads::Random& random) {
   return design;
 }
 
-TEST(WeakStores, ACorrectOneIsNeverInvalidAndSeldomUnknown) {
+TEST(WeakStores, SLOW_ACorrectOneIsNeverInvalidAndSeldomUnknown) {
   int runs = 0, unknown = 0;
   std::set<std::string> allowed;
   for_all(3000, [&](workloads::Random& random) {
@@ -115,7 +115,7 @@ constexpr void (*kWeakenings[])(checkers::TestInfo&) = {
 };
 
 // Stores that keep their declaration would pass anyway. So these have a bug, or have declared too much.
-TEST(WeakStores, AWeakerDeclarationIsNeverWorse) {
+TEST(WeakStores, SLOW_AWeakerDeclarationIsNeverWorse) {
   for_all(500, [](workloads::Random& random) {
     const bool is_faulty = random.chance(50);
     const Design design =

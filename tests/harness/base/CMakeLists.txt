@@ -1,7 +1,7 @@
 add_executable(base_test command_test.cc confinement_test.cc line_channel_test.cc nearest_test.cc scratch_test.cc
   subprocess_test.cc typed_text_test.cc)
 target_link_libraries(base_test PRIVATE harness_base fmt::fmt GTest::gtest_main)
-discover_tests(base_test PROPERTIES TIMEOUT 120)
+discover_tests(base_test TIMEOUT 120)
 
 # Builds other than build/release may lack the harness.
 if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")

@@ -10,8 +10,11 @@ import time
 from pathlib import Path
 from typing import Any
 
+import pytest
+
 import ring
-from engine import PROGRAM, ServerTest, await_that, main
+from engine import PROGRAM, ServerTest, await_that
+from support.programs import expect_exit
 
 HOUR = 3600
 WAITS = ("sleep(REALTIME)", "timerfd(REALTIME)", "timer(REALTIME)", "semaphore(REALTIME)", "message_queue()")
@@ -25,9 +28,13 @@ def state_of(pid: int) -> str:
         return "Z"
 
 
-class Clock(ServerTest):
-    def setUp(self) -> None:
-        super().setUp()
+@pytest.mark.together
+@pytest.mark.slow
+class TestClock(ServerTest):
+    NEEDS = ("clock",)
+
+    @pytest.fixture(autouse=True)
+    def prepare_clock(self, prepare_server) -> None:
         reader = str(Path(__file__).with_name("clock_reader.py"))
         self.program = self.start(PROGRAM, "run-with-clock", str(self.folder), sys.executable, "-BES", reader)
         self.pid = self.ask("os.getpid()")
@@ -53,17 +60,17 @@ class Clock(ServerTest):
         """Asserts that the time given by `expression` is `seconds` ahead of the true clock. `cut` is the tolerance,
         in seconds, for a time that is rounded down."""
         least, most = self.error_of(expression, clock)
-        self.assertTrue(least - 1e-6 <= seconds <= most + cut, f"{expression} is off by {least} to {most} s")
+        assert least - 1e-6 <= seconds <= most + cut, f"{expression} is off by {least} to {most} s"
 
     def test_a_jump_moves_every_wall_clock_and_no_other_until_the_heal(self) -> None:
         for order, seconds in ("skew-clock 3600000", HOUR), ("skew-clock -1500", -1.5), ("true-clock", 0):
-            self.assertEqual((self.tell(order), self.tell(order)), (1, 0))
+            assert (self.tell(order), self.tell(order)) == (1, 0)
             for expression in "time.time()", "time.clock_gettime(REALTIME_COARSE)", "time_of_day()":
                 self.expect_error(expression, seconds)
             self.expect_error("libc.time(None)", seconds, cut=1)
             self.expect_error("time.clock_gettime(time.CLOCK_TAI)", seconds, time.CLOCK_TAI)
             self.expect_error("time.monotonic()", 0, time.CLOCK_MONOTONIC)
-            self.assertLess(self.ask("time.process_time()"), 60)
+            assert self.ask("time.process_time()") < 60
 
     def test_descendants_and_later_starts_have_the_same_clock(self) -> None:
         self.tell("skew-clock -3600000")
@@ -72,7 +79,7 @@ class Clock(ServerTest):
             self.expect_error(f"subprocess.check_output({command!r}, shell=True)", -HOUR)
         self.expect_error("in_thread(time.time)", -HOUR)
         later = subprocess.check_output([PROGRAM, "run-with-clock", self.folder, "date", "+%s"])
-        self.assertAlmostEqual(int(later), time.time() - HOUR, delta=60)
+        assert int(later) == pytest.approx(time.time() - HOUR, abs=60)
 
     def test_a_drift_changes_the_rate_and_the_heal_sets_the_wall_clock_back(self) -> None:
         for rate in 0.2, -0.2:
@@ -87,7 +94,7 @@ class Clock(ServerTest):
                 second = self.error_of(read, clock)
                 times.append(time.monotonic())
                 asked = sorted(rate * passed for passed in (times[2] - times[1], times[3] - times[0]))
-                self.assertTrue(second[0] - first[1] <= asked[1] and asked[0] <= second[1] - first[0])
+                assert second[0] - first[1] <= asked[1] and asked[0] <= second[1] - first[0]
             print(f"drift: asked {rate:.1%}, measured {(second[0] - first[0]) / (times[3] - times[1]):.1%}")
             self.tell("true-clock")
             self.expect_error("time.time()", 0)
@@ -96,16 +103,16 @@ class Clock(ServerTest):
         self.send("steps_back_until_next_line()")
         for order in ["drift-clock 500000", "drift-clock -500000", "skew-clock -5000", "true-clock"] * 5:
             self.tell(order)
-        self.assertEqual(self.ask(""), 0)
+        assert self.ask("") == 0
 
     def test_a_strobe_jumps_back_and_forth(self) -> None:
         self.tell("strobe-clock 60000 10")
         jumps = self.ask("jumps(21)")
-        self.assertEqual([round(size / 60) for _, size in jumps[1:]], [-round(size / 60) for _, size in jumps[:-1]])
-        self.assertEqual({abs(round(size / 60)) for _, size in jumps}, {1})
+        assert [round(size / 60) for _, size in jumps[1:]] == [-round(size / 60) for _, size in jumps[:-1]]
+        assert {abs(round(size / 60)) for _, size in jumps} == {1}
         period = (jumps[-1][0] - jumps[0][0]) / 20
         print(f"strobe: asked every 10 ms, measured {period * 1000:.1f} ms")
-        self.assertGreater(period, 0.009)  # no upper bound: a busy machine may miss jumps
+        assert period > 0.009  # no upper bound: a busy machine may miss jumps
         self.tell("true-clock")
         self.expect_error("time.time()", 0)
 
@@ -113,7 +120,7 @@ class Clock(ServerTest):
         for wait in waits:
             began = time.monotonic()
             self.ask(wait)
-            self.assertTrue(0.02 <= time.monotonic() - began < 30, wait)
+            assert 0.02 <= time.monotonic() - began < 30, wait
 
     def test_waits_for_a_time_of_the_wall_clock_keep_their_length(self) -> None:
         for order in "skew-clock 60000", "skew-clock -60000":
@@ -131,7 +138,7 @@ class Clock(ServerTest):
 
     def test_deadlines_of_io_uring_keep_their_length(self) -> None:
         if not ring.is_available() or [int(n) for n in re.findall(r"\d+", os.uname().release)] < [6, 12]:
-            self.skipTest("needs the io_uring of Linux 6.12")
+            pytest.skip("needs the io_uring of Linux 6.12")
         waits = ("ring_timeout(%s)", "ring_timeout(%s, ring.NO_ARRAY | ring.WIDE_ENTRIES)", "ring_timeout(%s, ring.OWN_MEMORY)",
                  "ring_timeout(%s, registered=True)", "ring_linked_timeout(%s)", "ring_updated_timeout(%s)")
         for order in "skew-clock -60000", "skew-clock 60000":
@@ -149,13 +156,13 @@ class Clock(ServerTest):
         await_that(lambda: state_of(self.pid) in "tT")
         os.kill(self.pid, signal.SIGCONT)
         self.answer()
-        self.assertGreaterEqual(time.monotonic() - began, 0.5)
+        assert time.monotonic() - began >= 0.5
         os.kill(self.pid, signal.SIGSTOP)
         self.send("time.monotonic()")
         time.sleep(0.1)
         resumed = time.monotonic()
         os.kill(self.pid, signal.SIGCONT)
-        self.assertGreater(self.answer(), resumed)
+        assert self.answer() > resumed
 
     def test_pauses_in_the_middle_of_exec_do_no_harm(self) -> None:
         self.tell("skew-clock 3600000")
@@ -167,14 +174,14 @@ class Clock(ServerTest):
                 with contextlib.suppress(ProcessLookupError):
                     signal.pidfd_send_signal(process, number)
                 time.sleep(0.0002)
-        self.assertAlmostEqual(self.answer(), time.time() + HOUR, delta=60)
+        assert self.answer() == pytest.approx(time.time() + HOUR, abs=60)
 
     def test_the_tracer_ends_as_the_program_does(self) -> None:
         self.program.terminate()
         self.send("sys.exit(7)")
-        self.assertEqual(self.program.wait(), 7)
+        assert self.program.wait() == 7
         crash = subprocess.run([PROGRAM, "run-with-clock", self.folder, "sh", "-c", "ulimit -c 0; kill -SEGV $$"])
-        self.assertEqual(crash.returncode, -signal.SIGSEGV)
+        assert crash.returncode == -signal.SIGSEGV
 
     def test_the_program_dies_with_the_tracer(self) -> None:
         self.program.kill()
@@ -189,9 +196,5 @@ class Clock(ServerTest):
     def test_wrong_orders_are_refused(self) -> None:
         for order in "drift-clock -1000000", "strobe-clock 5 -1", "skew-clock", "skew-clock 1s":
             told = subprocess.run([PROGRAM, "tell", self.folder, *order.split()], capture_output=True)
-            self.assertEqual(told.returncode, 1, order)
+            expect_exit(told.returncode, 1, order)
         self.expect_error("time.time()", 0)
-
-
-if __name__ == "__main__":
-    main("clock")

@@ -3,18 +3,19 @@
 The intended differences stand in a table of docs/simulated-stores.md, and those with exact results have an example here.
 """
 
-import os
 import random
 import re
 import subprocess
-import unittest
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from calls import FIRST_DESCRIPTOR, Call, Files, Sockets, call, calls_of
-from simulated_test import EXAMPLES, WRITE, Simulated
+import pytest
 
-PLAYER = os.environ["CALL_PLAYER"]
+from calls import FIRST_DESCRIPTOR, Call, Files, Sockets, call, calls_of
+from simulated_test import WRITE, Simulated
+from support.programs import EXAMPLES, PROGRAMS
+
+PLAYER = PROGRAMS / "call_player"
 PAUSE = 2000  # in microseconds: the simulated network needs time, whereas loopback delivers within the call
 Steps = list[str]
 CONNECTED = ["tcp(0)", "bind(0, '127.0.0.1', 1)", "listen(0)", "tcp(2)", "set(2, IPPROTO_TCP, TCP_NODELAY, 1)",
@@ -84,10 +85,10 @@ class Difference:
 
 
 class Comparing(Simulated):
-    def setUp(self) -> None:
-        super().setUp()
+    @pytest.fixture(autouse=True)
+    def prepare_comparing(self, prepare_simulated) -> None:
         if subprocess.run(["unshare", "-rnm", "ip", "link", "set", "lo", "up"], capture_output=True).returncode != 0:
-            self.skipTest("needs user namespaces")
+            pytest.skip("needs user namespaces")
 
     def on_linux(self) -> list[str]:
         """Runs in namespaces of its own, on the kind of file system that simulated hosts have."""
@@ -129,12 +130,12 @@ class Comparing(Simulated):
             difference = min(same, key=lambda each: len(each.steps))
 
 
-class Sequences(Comparing):
+class TestSequences(Comparing):
     SEEDS = range(200)
 
     def compare(self, kind: type[Sockets] | type[Files], generate: Callable[[random.Random], Steps]) -> None:
         if found := self.differences(kind, [generate(random.Random(seed)) for seed in self.SEEDS]):
-            self.fail(f"{len(found)} sequences differ, such as {self.shrunk(kind, min(found, key=lambda each: len(each.steps)))}")
+            pytest.fail(f"{len(found)} sequences differ, such as {self.shrunk(kind, min(found, key=lambda each: len(each.steps)))}")
 
     def test_tcp(self) -> None:
         self.compare(Sockets, tcp_steps)
@@ -146,19 +147,16 @@ class Sequences(Comparing):
         self.compare(Files, file_steps)
 
 
-class Long(Sequences):
+@pytest.mark.long("soak")
+class TestManySequences(TestSequences):
     SEEDS = range(200, 5000)
 
 
-class Differences(Comparing):
+class TestDifferences(Comparing):
     def test_the_manual_shows_each_intended_difference(self) -> None:
         page = (EXAMPLES.parent / "simulated-stores.md").read_text()
         table = page[page.index("| case | Linux | simulated |") :].split("\n\n")[0]
         shown = re.findall(r"^\| (.*) \| `(.*)` \| `(.*)` \|$", table, re.MULTILINE)
         found = self.differences(Sockets, list(INTENDED.values()))
-        self.assertEqual([each.steps for each in found], list(INTENDED.values()))
-        self.assertEqual(shown, [(name, each.on_linux, each.simulated) for name, each in zip(INTENDED, found)])
-
-
-if __name__ == "__main__":
-    unittest.main()
+        assert [each.steps for each in found] == list(INTENDED.values())
+        assert shown == [(name, each.on_linux, each.simulated) for name, each in zip(INTENDED, found)]

@@ -2,10 +2,13 @@
 
 import json
 import re
-import unittest
 
-from runs_test import BAD_INPUT, INVALID, UNKNOWN, VALID
+import pytest
+
 from simulated_test import WRITE, Simulated
+from support.programs import BAD_INPUT, INVALID, UNKNOWN, VALID
+
+pytestmark = pytest.mark.slow
 
 COMPACTION = """
 [fault.compact]
@@ -21,7 +24,8 @@ class Compacting(Simulated):
         return f"--sim {flags} --time-limit 2s"
 
 
-class Schedules(Compacting):
+@pytest.mark.together
+class TestSchedules(Compacting):
     STEPS = "f = os.open('d/a', 65); [os.write(f, b'%d' % n) for n in (1, 2)]; os.fsync(f); os.rename('d/a', 'd/b'); os.remove('d/b')"
     LOOK = "os.makedirs('d', exist_ok=True); print('found', *(n + '=' + open('d/' + n).read() for n in os.listdir('d')), flush=True)"
 
@@ -40,11 +44,11 @@ class Schedules(Compacting):
             ("kill n1 before unlink d/b", "b=12", "just before n1 could remove d/b"),
             ("kill n1 after unlink", "", "just after n1 removed d/b"),
         ):
-            with self.subTest(crash):
-                self.carry_out(flags, f"@0s {crash}; @0.1s {WRITE}; @0.5s restart n1")
-                self.assertEqual(re.findall("found ?(.*)", self.log("n1")), ["", files])
-                self.assertEqual(self.faults()[0]["value"]["point"], point)
-                self.assertIn(crash, (self.latest / "schedule.txt").read_text())
+            print(crash)
+            self.carry_out(flags, f"@0s {crash}; @0.1s {WRITE}; @0.5s restart n1")
+            assert re.findall("found ?(.*)", self.log("n1")) == ["", files]
+            assert self.faults()[0]["value"]["point"] == point
+            assert crash in (self.latest / "schedule.txt").read_text()
 
     def test_an_answer_reaches_its_client_before_the_crash(self) -> None:
         for crash in "kill", "cut-power":
@@ -54,14 +58,14 @@ class Schedules(Compacting):
     def test_a_node_can_crash_while_it_recovers(self) -> None:
         schedule = f"@0s {WRITE}; @0.2s kill n1; @0.3s cut-power n1 before sync; @0.4s restart n1; @1s restart n1"
         self.expect(VALID, self.store_with("none"), schedule)
-        self.assertEqual(self.measured("killed_processes"), 2)
+        assert self.measured("killed_processes") == 2
 
     def test_a_point_that_is_not_reached_is_reported(self) -> None:
         flags = self.store_with("none")
         for schedule, until in (f"@0.2s restart n1; @0.5s {WRITE}", "the restart"), ("", "the run ended"):
             said = self.expect(UNKNOWN, flags, f"@0s kill n1 after 2nd sync; @0.1s {WRITE}; {schedule}")
-            self.assertIn(f"that call was not made before {until}", said)
-            self.assertEqual(self.measured("killed_processes"), 0)
+            assert f"that call was not made before {until}" in said
+            assert self.measured("killed_processes") == 0
 
     def test_bad_lines_are_refused(self) -> None:
         flags = self.store_with("none")
@@ -74,58 +78,56 @@ class Schedules(Compacting):
             ("kill n1 after sync /log", "relative to"),
             ("pause n1 after sync", "only kill and cut-power"),
         ):
-            self.assertIn(said, self.expect(BAD_INPUT, flags, f"@0s {line}"))
+            assert said in self.expect(BAD_INPUT, flags, f"@0s {line}")
         for elsewhere in flags.removeprefix("--sim"), "--sim":
-            self.assertIn("a crash at a system call needs --sim", self.expect(BAD_INPUT, elsewhere, "@0s kill n1 after sync"))
+            assert "a crash at a system call needs --sim" in self.expect(BAD_INPUT, elsewhere, "@0s kill n1 after sync")
 
 
-class Maintenance(Simulated):
+@pytest.mark.together
+class TestMaintenance(Simulated):
     def test_only_maintenance_is_interrupted(self) -> None:
         for more, order in ("", ["kill", "restart", "begin"]), ('end = ["true"]', ["begin", "kill", "restart"]):
             flags = self.target(more=f'[fault.backup]\nbegin = ["sleep", "1"]\n{more}')
             self.carry_out(f"--sim {flags} --time-limit 2s", f"@0s {WRITE}; @0.1s begin backup n1; @0.2s kill n1; @0.3s restart n1")
-            self.assertEqual([each["f"] for each in self.faults()][:3], order)
+            assert [each["f"] for each in self.faults()][:3] == order
 
     def test_a_restart_waits_for_a_command_on_a_node_that_is_down(self) -> None:
         for more, order in ("", ["kill", "begin", "restart"]), ("routine = true", ["kill", "restart", "begin"]):
             flags = self.target(more=f'[fault.backup]\nbegin = ["sleep", "1"]\n{more}')
             self.carry_out(f"--sim {flags} --time-limit 2s", f"@0s {WRITE}; @0.1s kill n1; @0.2s begin backup n1; @0.3s restart n1")
-            self.assertEqual([each["f"] for each in self.faults()][:3], order)
+            assert [each["f"] for each in self.faults()][:3] == order
 
     def test_a_fault_on_the_leader_does_not_keep_a_restart_behind_maintenance(self) -> None:
         flags = self.target(more='[fault.backup]\nbegin = ["sleep", "1"]\n[leader]\ncommand = ["true"]')
         schedule = f"@0s {WRITE}; @0.1s begin backup n1; @0.2s kill n1; @0.3s cut-clients leader; @0.5s restart n1"
         self.carry_out(f"--sim {flags} --time-limit 2s", schedule)
-        self.assertEqual([each["f"] for each in self.faults()][:4], ["kill", "cut-clients", "restart", "begin"])
+        assert [each["f"] for each in self.faults()][:4] == ["kill", "cut-clients", "restart", "begin"]
 
     def test_real_nodes_are_killed_while_the_command_runs(self) -> None:
         restarted = '["sh", "-c", "test $(wc -l <{folder}/starts) = 2"]'
         flags = self.store_that("pass", f"os.system('echo >>{self.folder}/starts')").removeprefix("--sim")
         self.change("[node]", f"[fault.backup]\nbegin = {restarted}\n[node]")
         self.carry_out(flags, f"@0s {WRITE}; @0.1s begin backup n1; @0.2s kill n1; @0.3s restart n1")
-        self.assertEqual(self.measured("custom_commands"), 1)
+        assert self.measured("custom_commands") == 1
 
     def test_only_maintenance_can_be_routine(self) -> None:
-        self.assertIn("can be routine", self.expect(BAD_INPUT, self.target(more=COMPACTION + 'node = "wiped"')))
+        assert "can be routine" in self.expect(BAD_INPUT, self.target(more=COMPACTION + 'node = "wiped"'))
 
 
-class Searches(Compacting):
+class TestSearches(Compacting):
     SEARCH = "fuzz", "--target", "store.toml", "--seed", 1, "--jobs", 1, "--first-only", "--json", "--runs"
 
     def test_a_bug_between_two_calls_is_found_shrunk_and_explained(self) -> None:
         self.store_with("removes-first")
         found = json.loads(self.harness(INVALID, *self.SEARCH, 100))["found"][0]
-        self.assertLessEqual(found["smallest"]["lines_after"], 6)
+        assert found["smallest"]["lines_after"] <= 6
         self.harness(INVALID, "run", "--sim", "--schedule", found["folder"])
-        self.assertRegex(self.harness(0, "story", found["folder"]), r"just (after n1 removed log|before n1 could rename log-\d+.new)")
-        self.assertNotRegex(self.harness(0, "story", found["folder"]), "fault (begin|end)|(begin|end): n1")
+        assert re.search(r"just (after n1 removed log|before n1 could rename log-\d+.new)",
+                         self.harness(0, "story", found["folder"]))
+        assert not re.search("fault (begin|end)|(begin|end): n1", self.harness(0, "story", found["folder"]))
         self.store_with("none")
         self.harness(VALID, "run", "--sim", "--schedule", found["folder"])
 
     def test_the_correct_store_passes(self) -> None:
         self.store_with("none")
         self.harness(VALID, *self.SEARCH, 30)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,20 +1,20 @@
-"""What survives a power cut: under each set of rules of the faulty disk, and on real ext4 and XFS (the class Images)."""
+"""What survives a power cut: under each set of rules of the faulty disk, and on real ext4 and XFS (the class TestImages)."""
 import os
 import random
+import re
 import shutil
 import sqlite3
 import subprocess
 import sys
-import tempfile
-import unittest
 from contextlib import closing
 from pathlib import Path
 
+import pytest
+
 from disk_test import NODE, NodeTest
-from engine import libc, main
+from support.programs import InFolder
 from syncing_store import HONEST, LIARS, skip_if_impossible
 
-CLONE_NEWNS = 0x20000
 RULES = "strict", "linux", "mild"
 ALL = "strict linux mild ext4 xfs"
 BEFORE = "os.mkdir('d'); os.mkdir('e'); put('d/a', b'a'); put('d/b', b'b'); put('other', b'o')"
@@ -62,7 +62,11 @@ def contents(file: Path) -> bytes | None:
     return file.read_bytes() if file.exists() else None
 
 
-class Rules(NodeTest):
+@pytest.mark.together
+@pytest.mark.slow
+class TestRules(NodeTest):
+    NEEDS = ("disk",)
+
     def begin_anew(self, line: str) -> None:
         """Starts a node on an empty disk, and makes durable what `line` does."""
         subprocess.check_call(["find", self.folder, "-mindepth", "1", "-delete"])
@@ -82,16 +86,16 @@ class Rules(NodeTest):
                 self.begin_anew(BEFORE)
                 self.do(steps)
                 self.cut_power()
-                self.assertEqual(contents(self.folder / file) == new, rules in survives.split(), f"{rules}: {steps}")
+                assert (contents(self.folder / file) == new) == (rules in survives.split()), f"{rules}: {steps}"
 
     def test_each_way_of_syncing_is_durable_and_nothing_else(self) -> None:
         for way in HONEST | LIARS:
-            with self.subTest(way):
-                skip_if_impossible(way, self.skipTest)
-                self.begin_anew(LOG_BEFORE)
-                self.do(LOG_STEPS % way)
-                self.cut_power()
-                self.assertEqual(b"last" in self.files()["log"], way in HONEST)
+            print(way)
+            skip_if_impossible(way, pytest.skip)
+            self.begin_anew(LOG_BEFORE)
+            self.do(LOG_STEPS % way)
+            self.cut_power()
+            assert (b"last" in self.files()["log"]) == (way in HONEST)
 
     def test_random_renames_keep_each_file_once_and_a_synced_folder_as_it_was(self) -> None:
         draw = random.Random(1)
@@ -109,9 +113,9 @@ class Rules(NodeTest):
                         self.do("sync('d')")
                         synced = self.files()
                 self.cut_power()
-                self.assertCountEqual(self.files().values(), synced.values())
+                assert sorted(self.files().values()) == sorted(synced.values())
                 for name in "d/a", "d/b":
-                    self.assertEqual(self.files().get(name), synced.get(name))
+                    assert self.files().get(name) == synced.get(name)
 
     def torn(self, rules: str, before: str, steps: str) -> list[dict[str, bytes]]:
         """Returns the files `a` and `b` of many folders, in each of which a power cut has torn `steps`."""
@@ -128,24 +132,24 @@ class Rules(NodeTest):
             folders = self.torn(rules, "put('a', b'-' * 8192); put('b', b'')", steps)
             seen = {(files["a"] + files["b"]).replace(b"-", b"") for files in folders}
             if rules == "mild":
-                self.assertEqual(seen, {b"", b"1", b"12"})
+                assert seen == {b"", b"1", b"12"}
             else:
                 for earlier, later in b"13", b"23", b"24":
-                    self.assertTrue(any(later in kept and earlier not in kept for kept in seen), seen)
+                    assert any(later in kept and earlier not in kept for kept in seen), seen
 
     def test_only_the_strict_rules_leave_holes_in_appends(self) -> None:
         for rules in RULES:
             logs = [files["a"] for files in self.torn(rules, "put('a', b'synced')", "put('a', b'x' * 9000)")]
-            self.assertTrue(all(log.startswith(b"synced") for log in logs))
-            self.assertEqual(any(b"\0" in log for log in logs), rules == "strict")
+            assert all(log.startswith(b"synced") for log in logs)
+            assert any(b"\0" in log for log in logs) == (rules == "strict")
 
     def test_a_rewritten_file_is_never_mixed_with_its_old_contents(self) -> None:
         for files in self.torn("linux", "put('a', b'o' * 9000)", "os.truncate('a', 0); put('a', b'n' * 9000)"):
-            self.assertRegex(files["a"], b"^(o{9000}|n*)$")
+            assert re.search(b"^(o{9000}|n*)$", files["a"])
 
     def test_a_torn_rename_happens_whole_or_not_at_all(self) -> None:
         for files in self.torn("linux", "put('a', b'a'); put('b', b'b')", "os.rename('a', 'b')"):
-            self.assertIn(files, ({"a": b"a", "b": b"b"}, {"b": b"a"}))
+            assert files in ({"a": b"a", "b": b"b"}, {"b": b"a"})
 
     def test_sqlite(self) -> None:
         for rules in RULES:
@@ -154,7 +158,7 @@ class Rules(NodeTest):
                 self.begin_anew(SQLITE_BEFORE % (journal, synchronous))
                 self.do(SQLITE_STEPS)
                 self.cut_power()
-                self.assertEqual(rows_in(self.folder), rows, (rules, journal, synchronous))
+                assert rows_in(self.folder) == rows, (rules, journal, synchronous)
 
     def test_sqlite_keeps_its_commits_whichever_sync_is_torn(self) -> None:
         self.use("strict")
@@ -168,52 +172,51 @@ class Rules(NodeTest):
                     syncs -= self.tell("tear-disk 20")
                 self.cut_power()
                 self.tell("good-disk")
-                self.assertGreaterEqual(rows_in(self.folder), 3)
+                assert rows_in(self.folder) >= 3
 
 
-class Images(unittest.TestCase):
+@pytest.mark.long("hosts")
+@pytest.mark.alone  # another test's sync(2) would make everything on an image durable
+@pytest.mark.isolated("--mount")
+class TestImages(InFolder):
     """A copy of a mounted image is what the disk has at a power cut."""
 
-    def setUp(self) -> None:
-        if not os.access("/dev/loop-control", os.W_OK) or not shutil.which("mkfs.xfs") or libc.unshare(CLONE_NEWNS) != 0:
-            self.skipTest("needs root, loop devices and xfsprogs")
-        self.work = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="faults-test-")))
-        self.shell("mount --make-rprivate / && mkdir disk")
+    @pytest.fixture(autouse=True)
+    def prepare_images(self, in_folder) -> None:
+        if not os.access("/dev/loop-control", os.W_OK) or not shutil.which("mkfs.xfs"):
+            pytest.skip("needs root, loop devices and xfsprogs")
+        self.shell("mkdir disk")
 
     def shell(self, command: str) -> None:
-        subprocess.check_call(command, shell=True, cwd=self.work)
+        subprocess.check_call(command, shell=True, cwd=self.folder)
 
     def after_cut(self, system: str, before: str, steps: str) -> Path:
         options = "loop,commit=300,noinit_itable" if system == "ext4" else "loop"
         self.shell(f"rm -rf image left; truncate -s 300M image && mkfs.{system} -q image && mount -o {options} image disk")
         lines = before, "os.system('sync -f .')", steps, "os.system('cp --sparse=always ../image ../copy')"
-        node = subprocess.run([sys.executable, "-BISc", NODE], input="\n".join(lines), cwd=self.work / "disk",
+        node = subprocess.run([sys.executable, "-BISc", NODE], input="\n".join(lines), cwd=self.folder / "disk",
                               capture_output=True, text=True)
         self.shell("umount disk && mount -o loop copy disk && cp -r disk left && umount disk")
-        self.assertEqual(node.stdout.split(), ["ok"] * len(lines), node.stderr)
-        return self.work / "left"
+        assert node.stdout.split() == ["ok"] * len(lines), node.stderr
+        return self.folder / "left"
 
     def test_names(self) -> None:
         for system in "ext4", "xfs":
             for steps, file, new, survives in CASES:
-                with self.subTest(f"{system}: {steps}"):
-                    if f"{system}?" not in survives:
-                        self.assertEqual(contents(self.after_cut(system, BEFORE, steps) / file) == new, system in survives)
+                print(f"{system}: {steps}")
+                if f"{system}?" not in survives:
+                    assert (contents(self.after_cut(system, BEFORE, steps) / file) == new) == (system in survives)
 
     def test_each_way_of_syncing_is_durable(self) -> None:
         for system in "ext4", "xfs":
             for way in [*HONEST, "write", "mmap"]:
-                with self.subTest(f"{system}: {way}"):
-                    skip_if_impossible(way, self.skipTest)
-                    self.assertEqual(b"last" in (self.after_cut(system, LOG_BEFORE, LOG_STEPS % way) / "log").read_bytes(),
-                                     way in HONEST)
+                print(f"{system}: {way}")
+                skip_if_impossible(way, pytest.skip)
+                assert ((b"last" in (self.after_cut(system, LOG_BEFORE, LOG_STEPS % way) / "log").read_bytes())
+                        == (way in HONEST))
 
     def test_sqlite(self) -> None:
         for system in "ext4", "xfs":
             for journal, synchronous, rows in SQLITE:
-                with self.subTest(f"{system}: {journal}, {synchronous}"):
-                    self.assertEqual(rows_in(self.after_cut(system, SQLITE_BEFORE % (journal, synchronous), SQLITE_STEPS)), rows)
-
-
-if __name__ == "__main__":
-    main("disk")
+                print(f"{system}: {journal}, {synchronous}")
+                assert rows_in(self.after_cut(system, SQLITE_BEFORE % (journal, synchronous), SQLITE_STEPS)) == rows

@@ -2,16 +2,15 @@
 import ctypes
 import os
 import subprocess
-import sys
-import tempfile
 import time
-import unittest
 from collections.abc import Callable
-from pathlib import Path
 
-PROGRAM = os.environ.get("HARNESS_FAULTS", "harness-faults")
-CLONE_NEWUSER, CLONE_NEWNET = 0x10000000, 0x40000000
-SKIPPED = 77
+import pytest
+
+from support.programs import PROGRAMS, InFolder, needs_faults
+
+PROGRAM = str(PROGRAMS / "harness-faults")
+CLONE_NEWNET = 0x40000000
 libc = ctypes.CDLL(None, use_errno=True)
 
 
@@ -22,14 +21,15 @@ def await_that(condition: Callable[[], bool]) -> None:
         time.sleep(0.005)
 
 
-class ServerTest(unittest.TestCase):
+@pytest.mark.isolated("--net", *["--map-root-user"] * (os.geteuid() != 0))
+class ServerTest(InFolder):
     """A test that gets a temporary folder and a server of harness-faults."""
 
-    def setUp(self) -> None:
-        self.assertEqual(libc.unshare(CLONE_NEWNET), 0)
-        scratch = tempfile.TemporaryDirectory(prefix="faults-test-")
-        self.addCleanup(scratch.cleanup)
-        self.folder = Path(scratch.name)
+    NEEDS: tuple[str, ...] = ()  # see needs_faults()
+
+    @pytest.fixture(autouse=True)
+    def prepare_server(self, in_folder) -> None:
+        needs_faults(*self.NEEDS)
         self.serve()
 
     def serve(self, *rules: str) -> None:
@@ -37,25 +37,9 @@ class ServerTest(unittest.TestCase):
 
     def start(self, *argv: str) -> "subprocess.Popen[str]":
         process = subprocess.Popen(argv, cwd=self.folder, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
-        self.addCleanup(process.communicate)
-        self.addCleanup(process.kill)
+        self.resources.callback(process.communicate)
+        self.resources.callback(process.kill)
         return process
 
     def tell(self, order: str) -> int:
         return int(subprocess.check_output([PROGRAM, "tell", self.folder, *order.split()]).split()[0])
-
-
-def main(*needs: str) -> None:
-    """Runs the tests of the calling file, unless this machine lacks something listed in `needs`."""
-    for need in needs:
-        if subprocess.run([PROGRAM, "probe", need]).returncode != 0:
-            sys.exit(SKIPPED)
-    user, group = os.geteuid(), os.getegid()
-    if libc.unshare(CLONE_NEWNET) != 0:
-        if libc.unshare(CLONE_NEWUSER) != 0:
-            print("namespaces are not permitted here")
-            sys.exit(SKIPPED)
-        for name, text in (("setgroups", "deny"), ("uid_map", f"0 {user} 1"), ("gid_map", f"0 {group} 1")):
-            Path("/proc/self", name).write_text(text)
-    os.environ["PATH"] += ":/usr/sbin:/sbin"
-    unittest.main()

@@ -2,17 +2,20 @@
 
 import json
 import os
+import re
 import shutil
 import signal
 import socket
 import subprocess
 import tempfile
-import unittest
 from pathlib import Path
 from typing import Any
 
+import pytest
+
 from engine import PROGRAM, await_that
-from runs_test import BAD_INPUT, HARNESS, INVALID, UNKNOWN, VALID, Run
+from runs_test import Run
+from support.programs import BAD_INPUT, HARNESS, INVALID, UNKNOWN, VALID, expect_exit
 
 HERE = Path(__file__).resolve().parent
 NOBODY = 65534
@@ -76,20 +79,20 @@ class Guarded(Run):
     simulated = False
     user: int | None = None
 
-    def setUp(self) -> None:
-        super().setUp()
+    @pytest.fixture(autouse=True)
+    def prepare_guarded(self, prepare_run) -> None:
         self.folder = self.folder.resolve()
         self.program = HARNESS
         (self.folder / "tmp").mkdir()
         shutil.copy(HERE / "store.py", self.folder)
         if self.user is not None:
             if os.geteuid() != 0:
-                self.skipTest("the other classes already run as an ordinary user")
+                pytest.skip("the other classes already run as an ordinary user")
             for program in (PROGRAM, HARNESS):  # the build may be out of that user's reach
                 self.program = str(shutil.copy(program, self.folder))
         probe = ["unshare", "-rm", "mount", "-t", "tmpfs", "probe", str(self.folder / "tmp")]
         if self.start(probe).communicate()[0] or (self.simulated and os.uname().machine != "x86_64"):
-            self.skipTest("needs user namespaces, and x86-64 for simulated runs")
+            pytest.skip("needs user namespaces, and x86-64 for simulated runs")
 
     def start(self, command: list[str]) -> "subprocess.Popen[str]":
         if self.user is not None:  # the group stays root's, which the user's namespace does not know
@@ -100,7 +103,7 @@ class Guarded(Run):
     def harness(self, code: int, arguments: str, before: tuple[str, ...] = ()) -> str:
         with self.start([*before, self.program, *arguments.split()]) as run:
             output = run.communicate()[0]
-        self.assertEqual(run.returncode, code, output + "".join(log.read_text() for log in self.latest.glob("nodes/*.log")))
+        expect_exit(run.returncode, code, output + "".join(log.read_text() for log in self.latest.glob("nodes/*.log")))
         return " ".join(output.split())
 
     def flags(self, seconds: float = 0.3) -> str:
@@ -130,7 +133,7 @@ class Guarded(Run):
     def assert_unchanged(self, *names: str) -> None:
         for name in names:
             file = self.folder / name
-            self.assertEqual((file.read_text(), file.stat().st_mode & 0o777), ("precious\n", 0o644), name)
+            assert (file.read_text(), file.stat().st_mode & 0o777) == ("precious\n", 0o644), name
 
     def results(self) -> Any:
         return json.loads((self.latest / "results.json").read_text())["run"]
@@ -139,7 +142,8 @@ class Guarded(Run):
         return {each["path"].removeprefix(f"{self.folder}/"): each["attempt"] for each in self.results().get("protected", [])}
 
 
-class Real(Guarded):
+@pytest.mark.together
+class TestReal(Guarded):
     def test_damage_stays_in_the_run_and_is_named(self) -> None:
         files = [f"{name}/file" if name in FOLDERS else name for name in DAMAGE]
         self.make(*files, "opened", "of-the-sidecar")
@@ -148,45 +152,45 @@ class Real(Guarded):
                    ready="[ ! -e of-the-sidecar ] && [ ! -e removed ] && grep -q PRECIOUS overwritten")
         output = self.harness(VALID, self.flags())
         self.assert_unchanged(*files, "of-the-sidecar")
-        self.assertEqual(self.protected(), {name: how for name, (how, _) in DAMAGE.items()} | {"of-the-sidecar": "remove"})
+        assert self.protected() == {name: how for name, (how, _) in DAMAGE.items()} | {"of-the-sidecar": "remove"}
         for text in (output, (self.latest / "report.html").read_text().replace("\\/", "/")):
-            self.assertIn(f"{self.folder}/overwritten", text)
+            assert f"{self.folder}/overwritten" in text
 
     def test_after_a_change_nothing_is_copied_and_all_is_saved(self) -> None:
         self.make("db")
         self.store("echo new >db; mkdir -p logs; echo wal >logs/wal")
-        self.assertRegex(self.harness(VALID, self.flags()), r"saved in store/\S+/outside-data")
+        assert re.search(r"saved in store/\S+/outside-data", self.harness(VALID, self.flags()))
         self.assert_unchanged("db")
-        self.assertFalse((self.folder / "logs").exists())
-        self.assertEqual([self.saved(name).read_text() for name in ("db", "logs/wal")], ["new\n", "wal\n"])
-        self.assertTrue((self.folder / self.results()["saved_files"]).samefile(self.latest / "outside-data"))
+        assert not (self.folder / "logs").exists()
+        assert [self.saved(name).read_text() for name in ("db", "logs/wal")] == ["new\n", "wal\n"]
+        assert (self.folder / self.results()["saved_files"]).samefile(self.latest / "outside-data")
 
     def test_a_stale_cache_of_python_is_no_change(self) -> None:
         self.make("__pycache__/a.cpython-311.pyc")
         self.store("echo new >__pycache__/a.cpython-311.pyc; touch new")
-        self.assertNotIn("outside", self.harness(VALID, self.flags()))
-        self.assertTrue((self.folder / "new").exists())
+        assert "outside" not in self.harness(VALID, self.flags())
+        assert (self.folder / "new").exists()
 
     def test_a_move_that_our_mounts_refuse_is_not_blamed_on_the_store(self) -> None:
         self.make("old/file")
         moves = ['os.rename("tmp/draft", data + "/x")', 'os.link("draft", "x", src_dir_fd=os.open(data, 0))']
         for move in moves + ['os.rename("old", "new")'] * (self.user is not None):
             self.on_write(move)
-            self.assertIn("EXDEV", self.harness(UNKNOWN, self.flags()))
+            assert "EXDEV" in self.harness(UNKNOWN, self.flags())
         self.harness(UNKNOWN, "check store/latest/history.jsonl")
 
     def test_harmless_moves_excuse_no_crash(self) -> None:
         self.on_write('os.rename("draft", "tmp/x"); os.rename("alias/draft", data + "/x"); os._exit(1)',
                       start='ln -sfn "$data" alias; touch settings; mv settings "$data"')
-        self.assertNotIn("EXDEV", self.harness(INVALID, self.flags()))
+        assert "EXDEV" not in self.harness(INVALID, self.flags())
 
     def test_a_start_that_our_mounts_prevent_is_explained(self) -> None:
         self.store('ln store.py "$data"')
-        self.assertIn("EXDEV", self.harness(BAD_INPUT, self.flags()))
+        assert "EXDEV" in self.harness(BAD_INPUT, self.flags())
 
     def test_mounts_that_do_not_answer_hang_nothing(self) -> None:
         if os.geteuid() != 0 or not os.path.exists("/dev/fuse"):
-            return
+            pytest.skip("needs root and FUSE")
         self.store("")
         user, self.user = self.user or 0, None
         script = f"""mkdir -p home share/below && chown -R {user} . && mount -t tmpfs below share/below || exit
@@ -195,7 +199,7 @@ class Real(Guarded):
             mount -i -t fuse -o fd=7,$options dead home && mount -i -t fuse -o fd=8,$options dead share || exit
             HOME=$PWD/home/me timeout -s KILL 60 setpriv --reuid {user} --regid {user} --clear-groups "$@"
             """
-        self.assertNotIn("not protected", self.harness(VALID, self.flags(), ("unshare", "-m", "sh", "-c", script, "sh")))
+        assert "not protected" not in self.harness(VALID, self.flags(), ("unshare", "-m", "sh", "-c", script, "sh"))
 
     def test_the_folder_above_the_data_survives(self) -> None:
         mine = 'echo x >"$data/mine"; touch started; until [ -e wiped ]; do sleep 0.01; done'
@@ -203,18 +207,18 @@ class Real(Guarded):
         wipe += '; mkdir -p "$data"; touch wiped'
         self.store(f'if [ -e wiped ]; then :; elif [ "$NUMBER" = 1 ]; then {wipe}; else {mine}; cat "$data/mine"; fi', "nodes = 2")
         self.harness(INVALID, self.flags(1))  # its two nodes share no data
-        self.assertIn("x\nstarted as 2", (self.latest / "nodes/n2.log").read_text())
+        assert "x\nstarted as 2" in (self.latest / "nodes/n2.log").read_text()
         named = ["/dev/shm/n1", "/dev/shm/n2/data/mine"] if self.simulated else ["/nodes/n1.log"]
         for path in named:
-            self.assertTrue(any(path.startswith(each) or each.endswith(path) for each in self.protected()), self.protected())
+            assert any(path.startswith(each) or each.endswith(path) for each in self.protected()), self.protected()
 
     def test_results_survive_even_inside_may_change(self) -> None:
         self.make("allowed")
         self.store('echo changed >allowed; rm -f store/*/*/history.jsonl', 'nodes = 1\nmay_change = ["{folder}", "missing"]')
         self.harness(VALID, self.flags())
-        self.assertEqual((self.folder / "allowed").read_text(), "changed\n")
-        self.assertGreater(len(self.history()), 10)
-        self.assertEqual({Path(path).name for path in self.protected()}, {"history.jsonl"})
+        assert (self.folder / "allowed").read_text() == "changed\n"
+        assert len(self.history()) > 10
+        assert {Path(path).name for path in self.protected()} == {"history.jsonl"}
 
     def test_new_files_are_shared_and_kept(self) -> None:
         self.make("old/file")
@@ -225,17 +229,17 @@ class Real(Guarded):
         self.store(f"{make}; truncate -s 1G sparse", sidecar=f"rm -f tmp/socket; exec {listen}", ready=ask)
         self.harness(VALID, self.flags())
         link, sparse = self.folder / "old/new/link", (self.folder / "sparse").stat()
-        self.assertEqual((os.readlink(link), link.read_text(), link.stat().st_mode & 0o777), ("file", "made\n", 0o750))
-        self.assertEqual((sparse.st_size, sparse.st_blocks), (1 << 30, 0))
-        self.assertEqual((self.folder / "heard").read_text(), "hi")
-        self.assertEqual(self.protected(), {})
+        assert (os.readlink(link), link.read_text(), link.stat().st_mode & 0o777) == ("file", "made\n", 0o750)
+        assert (sparse.st_size, sparse.st_blocks) == (1 << 30, 0)
+        assert (self.folder / "heard").read_text() == "hi"
+        assert self.protected() == {}
 
     def test_a_simulated_run_leaves_nothing_outside_the_folder_of_its_target(self) -> None:
-        elsewhere = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="faults-test-")))
+        elsewhere = Path(self.resources.enter_context(tempfile.TemporaryDirectory(prefix="faults-test-")))
         elsewhere.chmod(0o777)
         self.store(f"touch {elsewhere}/left", ready=f"[ -e {elsewhere}/left ]")
         self.harness(VALID, self.flags())
-        self.assertEqual((elsewhere / "left").exists(), not self.simulated)
+        assert (elsewhere / "left").exists() == (not self.simulated)
 
     def test_a_socket_of_the_machine_is_reached(self) -> None:
         with socket.socket(socket.AF_UNIX) as service:
@@ -255,48 +259,52 @@ class Real(Guarded):
         self.assert_unchanged("removed")
 
 
-class Simulated(Real):
+class TestSimulated(TestReal):
     simulated = True
 
 
-class RealAsUser(Real):
+@pytest.mark.slow
+class TestRealAsUser(TestReal):
     user = NOBODY
 
 
-class SimulatedAsUser(Simulated):
+@pytest.mark.slow
+class TestSimulatedAsUser(TestSimulated):
     user = NOBODY
 
 
-class Commands(Guarded):
+@pytest.mark.slow
+@pytest.mark.together
+class TestCommands(Guarded):
     simulated = True
 
     def test_checks_searches_and_shrinking_are_protected(self) -> None:
         self.make("removed")
         self.store("rm -f removed")
         for command in ("target check store.toml", "target check --sim store.toml"):
-            self.assertIn(f"remove {self.folder}/removed", self.harness(VALID, command))
+            assert f"remove {self.folder}/removed" in self.harness(VALID, command)
         self.store("rm -f removed", "nodes = 2")
         self.harness(INVALID, self.flags())
         for command in ("shrink store/latest --time 1s",
                         "fuzz --target store.toml --runs 1 --seed 1 --nemesis pause --shrink-time 0s"):
-            self.assertIn(f"remove {self.folder}/removed", self.harness(INVALID, command))
-        self.assertIn(f"{self.folder}/removed", (self.latest / "shrunk/results.json").read_text())
+            assert f"remove {self.folder}/removed" in self.harness(INVALID, command)
+        assert f"{self.folder}/removed" in (self.latest / "shrunk/results.json").read_text()
         self.assert_unchanged("removed")
 
     def test_a_search_may_change_only_what_its_own_runs_have_made(self) -> None:
         self.store("echo start >>starts")
         search, starts = "fuzz --target store.toml --runs 2 --jobs 1 --seed 1 --nemesis pause", self.folder / "starts"
-        self.assertNotIn("tried to", self.harness(VALID, search))
+        assert "tried to" not in self.harness(VALID, search)
         written = starts.read_text()
-        self.assertGreaterEqual(written.count("start"), 2)
-        self.assertIn(f"tried to change {starts}", self.harness(VALID, search))
-        self.assertEqual(starts.read_text(), written)
+        assert written.count("start") >= 2
+        assert f"tried to change {starts}" in self.harness(VALID, search)
+        assert starts.read_text() == written
 
     def test_a_check_saves_what_it_wrote(self) -> None:
         self.make("db")
         self.store("echo new >db")
-        self.assertIn("saved in store/target-check/", self.harness(VALID, "target check store.toml"))
-        self.assertEqual(self.saved("db").read_text(), "new\n")
+        assert "saved in store/target-check/" in self.harness(VALID, "target check store.toml")
+        assert self.saved("db").read_text() == "new\n"
 
     def test_files_of_two_writers_are_not_mixed_even_after_ctrl_c(self) -> None:
         self.make("signs/file")
@@ -307,30 +315,26 @@ class Commands(Guarded):
                 self.make("db")
             finally:
                 run.send_signal(signal.SIGINT)
-            self.assertIn("outside-data", run.communicate()[0])
+            assert "outside-data" in run.communicate()[0]
         self.assert_unchanged("db")
-        self.assertEqual(((self.folder / "a-wal").exists(), self.saved("a-wal").exists()), (False, True))
+        assert ((self.folder / "a-wal").exists(), self.saved("a-wal").exists()) == (False, True)
 
     def test_refused_moves_are_no_findings(self) -> None:
         self.on_write('os.rename("draft", data + "/x")')
-        self.assertIn("EXDEV", self.harness(BAD_INPUT, "target check store.toml"))
-        self.assertIn("rename", self.harness(UNKNOWN, "fuzz --target store.toml --runs 1 --seed 1 --nemesis pause"))
+        assert "EXDEV" in self.harness(BAD_INPUT, "target check store.toml")
+        assert "rename" in self.harness(UNKNOWN, "fuzz --target store.toml --runs 1 --seed 1 --nemesis pause")
         if os.access("/dev/fuse", os.W_OK):
             flags = self.flags(1).removesuffix(" --sim").replace("none", "power-loss --nemesis-interval 300ms")
-            self.assertIn("EXDEV", self.harness(UNKNOWN, flags))
+            assert "EXDEV" in self.harness(UNKNOWN, flags)
 
     def test_a_machine_without_the_means_says_so_first(self) -> None:
         self.store("")
         forbid = ("unshare", "-r", "sh", "-c", 'echo 0 >/proc/sys/user/max_mnt_namespaces && exec "$@"', "sh")
         output = self.harness(VALID, self.flags().removesuffix(" --sim"), forbid)
-        self.assertRegex(output, r"^files outside \{data\} are not protected")
-        self.assertIn("mount namespace", self.results()["unprotected"])
+        assert re.search(r"^files outside \{data\} are not protected", output)
+        assert "mount namespace" in self.results()["unprotected"]
 
     def test_bad_paths_are_refused(self) -> None:
         for paths, error in (('[""]', "empty"), ('["{data}"]', "not a placeholder"), ('"x"', "a list")):
             self.store("", f"may_change = {paths}")
-            self.assertRegex(self.harness(BAD_INPUT, self.flags()), f"line 7: may_change.*{error}")
-
-
-if __name__ == "__main__":
-    unittest.main()
+            assert re.search(f"line 7: may_change.*{error}", self.harness(BAD_INPUT, self.flags()))

@@ -8,7 +8,9 @@ import subprocess
 import time
 from pathlib import Path
 
-from engine import CLONE_NEWNET, ServerTest, await_that, libc, main
+import pytest
+
+from engine import CLONE_NEWNET, ServerTest, await_that, libc
 
 HERE, PEER = "10.0.0.1", "10.0.0.2"
 
@@ -17,19 +19,23 @@ def shell(commands: str) -> str:
     return subprocess.check_output(["sh", "-ec", commands], text=True, close_fds=False)
 
 
-class Network(ServerTest):
-    def setUp(self) -> None:
-        super().setUp()
+@pytest.mark.together
+@pytest.mark.slow
+class TestNetwork(ServerTest):
+    NEEDS = ("queue", "resets")
+
+    @pytest.fixture(autouse=True)
+    def prepare_network(self, prepare_server) -> None:
         here = os.open("/proc/self/ns/net", os.O_RDONLY)
         os.set_inheritable(here, True)
         libc.unshare(CLONE_NEWNET)
         shell(f"ip link add eth0 type veth peer name eth0 netns /proc/self/fd/{here}")
         shell(f"ip address add {PEER}/24 dev eth0; ip link set eth0 up")
-        self.sender = self.enterContext(socket.socket(type=socket.SOCK_DGRAM))
-        self.caller = self.enterContext(socket.socket())
+        self.sender = self.resources.enter_context(socket.socket(type=socket.SOCK_DGRAM))
+        self.caller = self.resources.enter_context(socket.socket())
         libc.setns(here, CLONE_NEWNET)
         shell(f"ip address add {HERE}/24 dev eth0; ip link set eth0 up; ip link set lo up")
-        self.receiver = self.enterContext(socket.socket(type=socket.SOCK_DGRAM))
+        self.receiver = self.resources.enter_context(socket.socket(type=socket.SOCK_DGRAM))
         self.receiver.bind((HERE, 5000))
         self.receiver.settimeout(30)
         self.one_way()
@@ -64,30 +70,30 @@ class Network(ServerTest):
             self.tell(f"delay {asked} 0 {PEER}")
             times = sorted(self.one_way() for _ in range(9))
             print(f"delay: asked {asked} ms, measured {times[4]:.1f} ms")
-            self.assertGreaterEqual(times[0], asked)
-        self.assertEqual(self.tell("delay 0 0"), 9)
+            assert times[0] >= asked
+        assert self.tell("delay 0 0") == 9
 
     def test_jitter_keeps_the_order(self) -> None:
         self.tell(f"delay 10 40 {PEER}")
         times = sorted(self.one_way() for _ in range(20))
         print(f"jitter: asked 10 to 50 ms, measured {times[0]:.1f} to {times[-1]:.1f} ms")
-        self.assertTrue(times[0] >= 10 and times[-1] > 30, times)
-        self.assertEqual(self.exchange(50, quiet=1), list(range(50)))
+        assert times[0] >= 10 and times[-1] > 30, times
+        assert self.exchange(50, quiet=1) == list(range(50))
 
     def test_loss_and_duplicates(self) -> None:
         self.tell(f"disturb 10 5 0 {PEER}")
         arrived = self.exchange(2000, quiet=1)
         lost, doubled = 2000 - len(set(arrived)), len(arrived) - len(set(arrived))
         print(f"asked 10 % lost and 5 % doubled, measured {lost / 20:.1f} and {100 * doubled / (2000 - lost):.1f} %")
-        self.assertTrue(150 < lost < 250 and 55 < doubled < 125, (lost, doubled))
-        self.assertEqual(self.tell("disturb 0 0 0"), lost + doubled)
-        self.assertEqual(self.exchange(100), list(range(100)))
+        assert 150 < lost < 250 and 55 < doubled < 125, (lost, doubled)
+        assert self.tell("disturb 0 0 0") == lost + doubled
+        assert self.exchange(100) == list(range(100))
 
     def test_reordering(self) -> None:
         self.tell(f"disturb 0 0 50 {PEER}")
         arrived = self.exchange(50, quiet=1)
-        self.assertEqual(sorted(arrived), list(range(50)))
-        self.assertNotEqual(arrived, list(range(50)))
+        assert sorted(arrived) == list(range(50))
+        assert arrived != list(range(50))
 
     def test_bandwidth(self) -> None:
         self.tell(f"limit 1000 {PEER}")
@@ -98,46 +104,46 @@ class Network(ServerTest):
             self.receiver.recv(2000)
         kilobits = 50 * 8 / (time.monotonic() - start)
         print(f"bandwidth: asked 1000 kbit/s, measured {kilobits:.0f}")
-        self.assertLessEqual(kilobits, 1000)
-        self.assertEqual(self.tell("limit 0"), 50)
+        assert kilobits <= 1000
+        assert self.tell("limit 0") == 50
         self.tell(f"limit 1 {PEER}")  # such a link drops most of a burst
         self.tell("limit 0")
-        self.assertEqual(self.exchange(20), list(range(20)))
+        assert self.exchange(20) == list(range(20))
 
     def test_other_addresses_are_left_alone(self) -> None:
         self.tell("disturb 100 0 0 10.0.0.3")
-        self.assertEqual(self.exchange(10), list(range(10)))
+        assert self.exchange(10) == list(range(10))
 
     def test_a_cut_still_cuts_and_the_rules_are_as_before_at_the_end(self) -> None:
         shell(f"iptables -A INPUT -s {PEER} -j DROP; iptables -t mangle -A PREROUTING -s 10.0.0.9 -j DROP")
         before = shell("iptables -t mangle -S")
         self.tell(f"disturb 0 100 1 {PEER}")
-        self.assertEqual(self.exchange(10), [])
-        self.assertEqual(self.tell("disturb 0 0 0"), 10)
+        assert self.exchange(10) == []
+        assert self.tell("disturb 0 0 0") == 10
         self.server.terminate()
-        self.assertEqual(self.server.wait(), 0)
-        self.assertEqual(shell("iptables -t mangle -S"), before)
+        assert self.server.wait() == 0
+        assert shell("iptables -t mangle -S") == before
 
     def test_the_heal_delivers_what_is_held(self) -> None:
         self.tell(f"delay 600000 0 {PEER}")
-        self.assertEqual(self.exchange(3), [])
-        self.assertEqual(self.tell("delay 0 0"), 3)
-        self.assertEqual([int(self.receiver.recv(99)) for _ in range(3)], [0, 1, 2])
-        self.assertEqual(self.exchange(3), [0, 1, 2])
+        assert self.exchange(3) == []
+        assert self.tell("delay 0 0") == 3
+        assert [int(self.receiver.recv(99)) for _ in range(3)] == [0, 1, 2]
+        assert self.exchange(3) == [0, 1, 2]
 
     def test_a_killed_server_holds_nothing_back(self) -> None:
         self.tell(f"disturb 100 0 0 {PEER}")
-        self.assertEqual(self.exchange(3), [])
+        assert self.exchange(3) == []
         self.server.kill()
         self.server.wait()
-        self.assertEqual(self.exchange(3), [0, 1, 2])
+        assert self.exchange(3) == [0, 1, 2]
 
     def test_a_fault_bites_again_after_a_heal(self) -> None:
         for _ in range(2):
             self.tell(f"disturb 100 0 0 {PEER}")
-            self.assertEqual(self.exchange(3), [])
+            assert self.exchange(3) == []
             self.tell("disturb 0 0 0")
-            self.assertEqual(self.exchange(3), [0, 1, 2])
+            assert self.exchange(3) == [0, 1, 2]
 
     def test_a_fault_bites_again_after_the_kernel_has_dropped_a_held_packet(self) -> None:
         self.tell(f"delay 5000 0 {PEER}")
@@ -146,24 +152,21 @@ class Network(ServerTest):
         shell("ip link set eth0 down; ip link set eth0 up")
         self.tell("delay 0 0")
         self.tell(f"delay 50 0 {PEER}")
-        self.assertGreaterEqual(self.one_way(), 50)
+        assert self.one_way() >= 50
 
     def test_ssh_is_spared(self) -> None:
         self.tell(f"disturb 100 0 0 {PEER}")
-        self.enterContext(socket.create_server((HERE, 22)))
+        self.resources.enter_context(socket.create_server((HERE, 22)))
         self.caller.settimeout(30)
         self.caller.connect((HERE, 22))
-        self.assertEqual(self.tell(f"reset {PEER}"), 0)
+        assert self.tell(f"reset {PEER}") == 0
 
     def test_a_reset_ends_an_idle_connection(self) -> None:
-        listener = self.enterContext(socket.create_server((HERE, 5001)))
+        listener = self.resources.enter_context(socket.create_server((HERE, 5001)))
         self.caller.connect((HERE, 5001))
-        self.enterContext(listener.accept()[0])
-        self.assertEqual(self.tell("reset") + self.tell("reset 10.0.0.3"), 0)
-        self.assertEqual(self.tell(f"reset 10.0.0.3 {PEER}"), 1)
+        self.resources.enter_context(listener.accept()[0])
+        assert self.tell("reset") + self.tell("reset 10.0.0.3") == 0
+        assert self.tell(f"reset 10.0.0.3 {PEER}") == 1
         self.caller.settimeout(30)
-        self.assertRaises(ConnectionResetError, self.caller.recv, 1)
-
-
-if __name__ == "__main__":
-    main("queue", "resets")
+        with pytest.raises(ConnectionResetError):
+            self.caller.recv(1)

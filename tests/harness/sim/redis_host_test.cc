@@ -72,7 +72,7 @@ TEST(RedisBeneath, ThatStaysAwayEndsTheNodeAndLosesNothing) {
   EXPECT_EQ(violations_on_redis("@2.000s kill-storage n1"), "");
 }
 
-TEST(RedisBeneath, HasItsPlantedBugsFoundByASearchThatIsToldNothing) {
+TEST(RedisBeneath, SLOW_HasItsPlantedBugsFoundByASearchThatIsToldNothing) {
   const auto dynamo = make_dynamo("dynamo-node", "");
   for (const node::BugName& bug : node::all_bugs()) {
     if (!node::needs_redis(bug.bug)) continue;

@@ -104,7 +104,7 @@ TEST_F(SimulatedRun, IsPlayedAgainToTheLastEventByTheScheduleThatItLeft) {
   }
 }
 
-TEST_F(SimulatedRun, IsPlayedAgainWithWhatItsClientsSentAhead) {
+TEST_F(SimulatedRun, SLOW_IsPlayedAgainWithWhatItsClientsSentAhead) {
   for (const std::string workload : {"cart", "counter", "set"}) {
     RunSettings drawn = settings(workload, kAll, 5);
     drawn.send_ahead = 50;
@@ -119,7 +119,7 @@ TEST_F(SimulatedRun, IsPlayedAgainWithWhatItsClientsSentAhead) {
   }
 }
 
-TEST_F(SimulatedRun, IsPlayedAgainWhateverItsClientsDoToHowManyKeys) {
+TEST_F(SimulatedRun, SLOW_IsPlayedAgainWhateverItsClientsDoToHowManyKeys) {
   const std::vector<std::string> nemeses = {"partition", "kill", "lose-disk", "drop-acks", "change-at-ack"};
   for (const std::string workload : {"cart", "counter", "set", "register"}) {
     RunSettings drawn = settings(workload, nemeses, 5);
@@ -138,7 +138,7 @@ TEST_F(SimulatedRun, IsPlayedAgainWhateverItsClientsDoToHowManyKeys) {
 
 // A run starts spare nodes, which may join the cluster later. A spare node that never joins is missing from the
 // recorded schedule, so the replay starts without that node.
-TEST_F(SimulatedRun, IsPlayedAgainWithFewerSpareNodesThanItHad) {
+TEST_F(SimulatedRun, SLOW_IsPlayedAgainWithFewerSpareNodesThanItHad) {
   int fewer = 0;
   for (uint64_t seed = 1; fewer == 0 && seed <= 40; ++seed) {
     RunSettings drawn = settings("cart", {"membership", "kill", "partition"}, seed);
@@ -236,7 +236,7 @@ TEST_F(SimulatedRun, OfLinearRegistersIsPlayedAgainByItsSchedule) {
 
 // Two nodes join at once while others leave or die for good, in addition to the usual
 // faults.
-TEST_F(SimulatedRun, StrictReadsMissNothingWhileMembersComeAndGo) {
+TEST_F(SimulatedRun, SLOW_StrictReadsMissNothingWhileMembersComeAndGo) {
   for (const std::string workload : {"cart", "counter", "register", "set"}) {
     for (uint64_t seed = 1; seed <= 3; ++seed) {
       RunSettings changing = settings(workload, {"membership", "partition", "kill", "pause"}, seed);

@@ -96,9 +96,9 @@ fn main() {
 })"},
 };
 
-class LongLanguages : public OnVirtualTime, public testing::WithParamInterface<Language> {};
+class Languages : public OnVirtualTime, public testing::WithParamInterface<Language> {};
 
-TEST_P(LongLanguages, TheSameSeedPrintsTheSameTwentyTimesBehindAStartScript) {
+TEST_P(Languages, LONG_TheSameSeedPrintsTheSameTwentyTimesBehindAStartScript) {
   const Language& language = GetParam();
   if (find_program(language.tool).empty()) GTEST_SKIP() << language.tool << " is not installed";
   const Scratch scratch("languages");
@@ -119,8 +119,7 @@ TEST_P(LongLanguages, TheSameSeedPrintsTheSameTwentyTimesBehindAStartScript) {
   EXPECT_NE(output(2), first);
 }
 
-INSTANTIATE_TEST_SUITE_P(OnVirtualTime, LongLanguages, testing::ValuesIn(kLanguages),
-                         testing::PrintToStringParamName());
+INSTANTIATE_TEST_SUITE_P(OnVirtualTime, Languages, testing::ValuesIn(kLanguages), testing::PrintToStringParamName());
 
 }  // namespace
 }  // namespace harness::vtime

@@ -159,9 +159,7 @@ TEST_F(OnVirtualTime, WhatCannotBeProvidedIsRefusedByName) {
   EXPECT_THAT(program.refusal, HasSubstr("calls signalfd4"));
 }
 
-using LongOnVirtualTime = OnVirtualTime;
-
-TEST_F(LongOnVirtualTime, AProgramThatNeverWaitsIsRefused) {
+TEST_F(OnVirtualTime, LONG_AProgramThatNeverWaitsIsRefused) {
   const std::pair<const char*, const char*> programs[] = {
       {"while True: pass", "still busy after 4 s of processor time"},
       {"while True: sum(range(1_000_000)); os.sched_yield()", "still busy after 4 s of processor time"},

@@ -146,14 +146,14 @@ RC_GTEST_PROP(RecordProperty, MergeIsCommutative, ()) {
   RC_ASSERT(join(a, b) == join(b, a));
 }
 
-RC_GTEST_PROP(RecordProperty, MergeIsAssociative, ()) {
+RC_GTEST_PROP(RecordProperty, SLOW_MergeIsAssociative, ()) {
   Record a = *a_record();
   Record b = *a_record();
   Record c = *a_record();
   RC_ASSERT(join(join(a, b), c) == join(a, join(b, c)));
 }
 
-RC_GTEST_PROP(RecordProperty, MergeIsIdempotentAndSaysWhetherItChangedAnything, ()) {
+RC_GTEST_PROP(RecordProperty, SLOW_MergeIsIdempotentAndSaysWhetherItChangedAnything, ()) {
   Record a = *a_record();
   Record b = *a_record();
   Record both = join(a, b);
@@ -166,7 +166,7 @@ RC_GTEST_PROP(RecordProperty, MergeIsIdempotentAndSaysWhetherItChangedAnything, 
   RC_ASSERT(says == (changed != a));
 }
 
-RC_GTEST_PROP(RecordProperty, EverySiblingIsInTheContext, ()) {
+RC_GTEST_PROP(RecordProperty, SLOW_EverySiblingIsInTheContext, ()) {
   Record both = join(*a_record(), *a_record());
   for (const Sibling& sibling : both.siblings) RC_ASSERT(both.context.contains(sibling.dot));
   for (const Sibling& sibling : both.siblings) RC_ASSERT(both.find(sibling.dot) == &sibling);
@@ -360,7 +360,7 @@ RC_GTEST_PROP(RecordCodec, ARecordComesBackFromItsBytes, ()) {
 }
 
 // Equal replicas hold equal bytes, context included.
-RC_GTEST_PROP(RecordCodec, EqualStatesHaveEqualBytes, ()) {
+RC_GTEST_PROP(RecordCodec, SLOW_EqualStatesHaveEqualBytes, ()) {
   Record a = *a_record();
   Record b = *a_record();
   RC_ASSERT((a == b) == (a.encode() == b.encode()));
@@ -400,7 +400,7 @@ Record siblings_alone() {
   return record;
 }
 
-RC_GTEST_PROP(EncodedRecordProperty, JoinsToTheBytesOfTheMergedRecord, ()) {
+RC_GTEST_PROP(EncodedRecordProperty, SLOW_JoinsToTheBytesOfTheMergedRecord, ()) {
   const Record older = siblings_alone();
   Record newer = siblings_alone();
   // Sometimes make the context of `newer` include that of `older`. With random records, that would seldom happen.

@@ -107,7 +107,7 @@ double lost_additions(bool siblings, int read_quorum, int write_quorum) {
 }
 
 // Counts the additions that last-write-wins loses.
-TEST(PublishedLosses, LastWriteWinsLosesTensOfPerCentOfConcurrentAdditionsAndMergedSiblingsNone) {
+TEST(PublishedLosses, SLOW_LastWriteWinsLosesTensOfPerCentOfConcurrentAdditionsAndMergedSiblingsNone) {
   const double blind = lost_additions(false, 2, 2), blind_all = lost_additions(false, 3, 3);
   const double merged = lost_additions(true, 2, 2);
   std::cout << std::fixed << std::setprecision(1) << "acknowledged additions lost\n"
@@ -168,7 +168,7 @@ void edit_on_both_sides(Merge merge, uint64_t seed, Edits& edits) {
   }
 }
 
-TEST(PublishedLosses, AUnionCartLosesNothingButItemsComeBackAndAnObservedRemoveCartDoesNeither) {
+TEST(PublishedLosses, SLOW_AUnionCartLosesNothingButItemsComeBackAndAnObservedRemoveCartDoesNeither) {
   constexpr int kSeeds = 25;
   const auto per_cent = [](int part, int whole) { return 100.0 * part / whole; };
   std::map<Merge, Edits> seen;

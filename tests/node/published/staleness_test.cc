@@ -27,7 +27,7 @@ double closed_form(const Quorums& q, int k) { return 1 - std::pow(choose(q.n - q
 class PublishedStaleness : public testing::TestWithParam<Quorums> {};
 
 // Reads are stale as often as the formula predicts, and never if R+W > N.
-TEST_P(PublishedStaleness, MatchesTheClosedFormWithinSamplingError) {
+TEST_P(PublishedStaleness, SLOW_MatchesTheClosedFormWithinSamplingError) {
   const Quorums q = GetParam();
   constexpr int kWarmUp = 100;  // enough writes for every replica to receive at least one
   constexpr int kReads = 20'000;

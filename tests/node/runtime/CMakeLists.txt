@@ -21,7 +21,7 @@ target_compile_definitions(node_runtime_test PRIVATE
   STORED="${CMAKE_SOURCE_DIR}/tests/stored")
 add_dependencies(node_runtime_test dynamo-node)
 # The live node has threads, which ThreadSanitizer watches here (preset tsan).
-discover_tests(node_runtime_test PROPERTIES LABELS threads)
+discover_tests(node_runtime_test LABELS threads)
 
 # A separate program, because it overrides the C library's pwrite() and fsync().
 add_executable(node_power_test power_cut_test.cc)

@@ -188,7 +188,7 @@ TEST_F(ProcessTest, ADiskThatTakesNoMoreEndsItWith75) {
   EXPECT_EQ(node.end(0), 75);
 }
 
-TEST_F(ProcessTest, WithoutItsRedisItDoesNotStart) {
+TEST_F(ProcessTest, SLOW_WithoutItsRedisItDoesNotStart) {
   Process node({"--listen", "127.0.0.1:0", "--storage", "redis+unix://" + directory_ + "/nobody"});
   EXPECT_NE(node.line().find("/nobody is away"), std::string::npos) << "it says what it waits for";
   EXPECT_EQ(node.line(), "dynamo-node: redis at " + directory_ + "/nobody: No such file or directory");

@@ -55,7 +55,7 @@ TEST_F(AntiEntropyTest, ANodeThatLostItsDiskGetsEverythingBack) {
 }
 
 // More keys differ than one anti-entropy round can exchange, so later rounds must find the rest.
-TEST_F(AntiEntropyTest, MoreThanOneMessageCanCarryIsExchangedInSeveralRounds) {
+TEST_F(AntiEntropyTest, SLOW_MoreThanOneMessageCanCarryIsExchangedInSeveralRounds) {
   const int kKeys = 12'000;
   Cluster two({.nodes = 2, .replicas = 2, .read_quorum = 1, .write_quorum = 1, .hints = false});
   two.partition({0}, {1});
@@ -103,7 +103,7 @@ TEST_F(AntiEntropyTest, AnExchangeIsQuietWhenNothingDiffers) {
 }
 
 // Counts all messages that an idle node sends to a peer.
-TEST(IdleTraffic, IsBelowAKibibyteASecondAndPeer) {
+TEST(IdleTraffic, SLOW_IsBelowAKibibyteASecondAndPeer) {
   for (const int nodes : {2, 3, 5, 10}) {
     Cluster idle({.nodes = nodes, .replicas = std::min(nodes, 3), .read_quorum = 1, .write_quorum = 1});
     for (int i = 0; i < 200; ++i) idle.submit(i % nodes, {"SET", "k" + std::to_string(i), "v"});
@@ -146,7 +146,7 @@ uint64_t bytes_to_find(int keys, int differing) {
 
 // Finding d differences among n keys costs O(d log n) bytes. Each tree level costs some hundred bytes
 // per difference, and only large slots have more than one level.
-TEST(AntiEntropyBytes, GrowWithTheNumberOfDifferencesAndHardlyWithTheNumberOfKeys) {
+TEST(AntiEntropyBytes, SLOW_GrowWithTheNumberOfDifferencesAndHardlyWithTheNumberOfKeys) {
   const uint64_t slots = bytes_to_find(1, 1);  // the fixed cost of sending every slot's digest once
   const auto cost = [&](int keys, int differing) { return bytes_to_find(keys, differing) - slots; };
   const uint64_t one_of_many = cost(20'000, 1);
@@ -158,7 +158,7 @@ TEST(AntiEntropyBytes, GrowWithTheNumberOfDifferencesAndHardlyWithTheNumberOfKey
 }
 
 // In a slot with many keys, the exchange descends the tree instead of listing all keys.
-TEST(AntiEntropyBytes, OfALargeSlotAreThoseOfOnePathThroughItsTree) {
+TEST(AntiEntropyBytes, SLOW_OfALargeSlotAreThoseOfOnePathThroughItsTree) {
   Cluster two({.nodes = 2, .replicas = 2, .read_quorum = 1, .write_quorum = 1, .hints = false, .anti_entropy = false});
   for (int i = 0; i < 20'000; ++i) two.submit(0, {"SET", "{one}" + std::to_string(i), "v"});
   two.run_for(1s);
@@ -176,7 +176,7 @@ TEST(AntiEntropyBytes, OfALargeSlotAreThoseOfOnePathThroughItsTree) {
 }
 
 // Replicas are compared right after a heal, without waiting for the next timer.
-TEST(AntiEntropyAfterAHeal, TenThousandDivergentKeysAreEqualWithinThreeSeconds) {
+TEST(AntiEntropyAfterAHeal, SLOW_TenThousandDivergentKeysAreEqualWithinThreeSeconds) {
   Cluster t({.hints = false});
   t.partition({0, 1}, {2, 3, 4});
   t.let_suspect();
@@ -197,7 +197,7 @@ TEST(AntiEntropyAfterAHeal, TenThousandDivergentKeysAreEqualWithinThreeSeconds) 
 
 // After a heal, all replicas are equal within two anti-entropy intervals and one handoff
 // interval.
-TEST(AntiEntropyAfterAHeal, ReplicasAreEqualAfterTwoRoundsAndOneOffOfHints) {
+TEST(AntiEntropyAfterAHeal, SLOW_ReplicasAreEqualAfterTwoRoundsAndOneOffOfHints) {
   const Options usual;
   for (uint64_t seed = 1; seed <= 20; ++seed) {
     Cluster t({.seed = seed});
@@ -370,7 +370,7 @@ TEST(Diverge, IsSettledByAntiEntropyInOneWayOrTheOther) {
 }
 
 // One round repairs many random keys that are corrupted or missing on either node.
-TEST(Diverge, OfManyKeysIsSettledInOneRound) {
+TEST(Diverge, SLOW_OfManyKeysIsSettledInOneRound) {
   for (uint64_t seed = 1; seed <= 5; ++seed) {
     Cluster two({.nodes = 2,
                  .seed = seed,

@@ -49,7 +49,7 @@ int refused_of_700(Cluster& t, const Nodes& through, const Words& options = {}) 
   return refused;
 }
 
-TEST(Availability, OfSloppyWritesIsWholeUnderEveryFaultOfOneNode) {
+TEST(Availability, SLOW_OfSloppyWritesIsWholeUnderEveryFaultOfOneNode) {
   using Fault = void (*)(Cluster&, int);
   const Fault faults[] = {[](Cluster& t, int node) { t.crash(node); }, [](Cluster& t, int node) { t.pause(node); },
                           [](Cluster& t, int node) { t.isolate(node); }};
@@ -66,7 +66,7 @@ TEST(Availability, OfSloppyWritesIsWholeUnderEveryFaultOfOneNode) {
 }
 
 // A side with at least W nodes accepts all writes. A single isolated node accepts writes with W=1.
-TEST(Availability, OfSloppyWritesIsWholeOnBothSidesOfEveryPartition) {
+TEST(Availability, SLOW_OfSloppyWritesIsWholeOnBothSidesOfEveryPartition) {
   for (unsigned side = 1; side < 1u << 4; ++side) {  // every subset of n1 to n4 forms one side; n5 is on the other
     Nodes a, b;
     for (int node = 0; node < 5; ++node) (side >> node & 1 ? a : b).push_back(node);

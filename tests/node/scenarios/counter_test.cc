@@ -100,7 +100,7 @@ TEST_F(CounterTest, WhatBothSidesOfAPartitionAddedMayExceed64BitsAndIsToldAsText
 
 // Without retries, the final value is at least the sum of the acknowledged increments, and at
 // most that plus the increments with unknown outcome.
-TEST(PlainCounter, EndsBetweenWhatWasAcknowledgedAndThatWithAllThatIsUnknown) {
+TEST(PlainCounter, SLOW_EndsBetweenWhatWasAcknowledgedAndThatWithAllThatIsUnknown) {
   int unknown_in_all = 0, unknown_that_counted = 0;
   for (uint64_t seed = 1; seed <= 20; ++seed) {
     Cluster t({.seed = seed, .network = {.lost_percent = 30}});

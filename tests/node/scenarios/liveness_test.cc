@@ -16,7 +16,7 @@ struct LivenessTest : testing::Test {
   }
 };
 
-TEST_F(LivenessTest, WithoutFaultsEverybodyIsUpForEver) {
+TEST_F(LivenessTest, SLOW_WithoutFaultsEverybodyIsUpForEver) {
   for (int i = 0; i < 30; ++i) {
     t.run_for(97ms);
     for (int node = 0; node < t.size(); ++node) ASSERT_EQ(peers_up(node), 4);
@@ -142,7 +142,7 @@ uint64_t suspicions(Cluster& t) {
 }
 
 // Both the start and the end of a fault are detected within 3 s.
-TEST(Suspicion, ACrashAPauseAndACutAreNoticedByAllWithinThreeSecondsAndForgottenWithinThreeInFiftyTrials) {
+TEST(Suspicion, SLOW_ACrashAPauseAndACutAreNoticedByAllWithinThreeSecondsAndForgottenWithinThreeInFiftyTrials) {
   for (uint64_t seed = 1; seed <= 50; ++seed) {
     Cluster t({.seed = seed});
     const int node = static_cast<int>(seed % 5);
@@ -167,14 +167,14 @@ TEST(Suspicion, ACrashAPauseAndACutAreNoticedByAllWithinThreeSecondsAndForgotten
 }
 
 // In an idle cluster, no node is wrongly suspected.
-TEST(Suspicion, InTenIdleMinutesNobodyIsSuspectedWrongly) {
+TEST(Suspicion, SLOW_InTenIdleMinutesNobodyIsSuspectedWrongly) {
   Cluster t({.anti_entropy = false});
   t.run_for(std::chrono::minutes(10));
   EXPECT_EQ(suspicions(t), 0u);
 }
 
 // With 200 ms of added delay, no node is wrongly suspected.
-TEST(Suspicion, TwoHundredMillisecondsOfAddedDelayMakeNobodySuspect) {
+TEST(Suspicion, SLOW_TwoHundredMillisecondsOfAddedDelayMakeNobodySuspect) {
   for (uint64_t seed = 1; seed <= 5; ++seed) {
     Cluster t({.seed = seed});
     const uint64_t before = suspicions(t);
@@ -190,7 +190,7 @@ TEST(Suspicion, TwoHundredMillisecondsOfAddedDelayMakeNobodySuspect) {
 // A one-way link failure removes no member. Messages from n2 to n1 are lost, and all other
 // links work. n2 stays a member and keeps its keys. n1 reports n2 as "cut" instead of "down", because the other nodes
 // still hear n2.
-TEST(Suspicion, AOneWayCutEvictsNobodyAndOthersVouchForThePeer) {
+TEST(Suspicion, SLOW_AOneWayCutEvictsNobodyAndOthersVouchForThePeer) {
   for (uint64_t seed = 1; seed <= 20; ++seed) {
     Cluster t({.seed = seed});
     const std::string key = t.key_with_homes({0, 1, 2});
@@ -220,7 +220,7 @@ uint64_t idle_bytes(int nodes) {
   return (idle.bytes_sent() - before) / 20 / static_cast<uint64_t>(nodes);
 }
 
-TEST(LargeCluster, MakesAnIdleNodeSayNoMore) {
+TEST(LargeCluster, LONG_MakesAnIdleNodeSayNoMore) {
   const uint64_t of_twenty = idle_bytes(20), of_forty = idle_bytes(40), of_eighty = idle_bytes(80);
   RecordProperty("bytes_of_20", std::to_string(of_twenty));
   RecordProperty("bytes_of_40", std::to_string(of_forty));
@@ -231,7 +231,7 @@ TEST(LargeCluster, MakesAnIdleNodeSayNoMore) {
   EXPECT_LT(of_eighty, 6'500u);
 }
 
-TEST(LargeCluster, NoticesACrashAPauseAndACutWithinThreeSecondsAndForgetsThemWithinThree) {
+TEST(LargeCluster, SLOW_NoticesACrashAPauseAndACutWithinThreeSecondsAndForgetsThemWithinThree) {
   for (uint64_t seed = 1; seed <= 6; ++seed) {
     Cluster t({.nodes = 40, .seed = seed});
     const uint64_t before = suspicions(t);
@@ -249,7 +249,7 @@ TEST(LargeCluster, NoticesACrashAPauseAndACutWithinThreeSecondsAndForgetsThemWit
   }
 }
 
-TEST(LargeCluster, SuspectsNobodyForOneLostHeartbeatInFifty) {
+TEST(LargeCluster, SLOW_SuspectsNobodyForOneLostHeartbeatInFifty) {
   Cluster t({.nodes = 40, .anti_entropy = false});
   const uint64_t before = suspicions(t);
   t.set_network({.lost_percent = 2});

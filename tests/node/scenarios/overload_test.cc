@@ -171,7 +171,7 @@ TEST(BackgroundTest, SpendsNoMoreThanItsRateAndSavesNothingUp) {
   EXPECT_LT(spent - then, Background::kFloor / 5);
 }
 
-TEST(BackgroundTest, HintsTrickleWhileClientsWaitAndFlowWhenTheyDoNot) {
+TEST(BackgroundTest, SLOW_HintsTrickleWhileClientsWaitAndFlowWhenTheyDoNot) {
   Cluster t({.anti_entropy = false});
   std::string key = t.key_with_homes({0, 1, 2});
   t.isolate(0);

@@ -320,7 +320,7 @@ Nodes members_of(unsigned set, int nodes, bool in_it) {
 // Tries every set of W replicas for a write with every set of R replicas for a read. Hints and
 // anti-entropy are off, so the read sees the write only if the two sets overlap. They always overlap if and only if R+W
 // > N.
-TEST(Quorums, EveryReadMeetsEveryWriteIfAndOnlyIfRAndWExceedN) {
+TEST(Quorums, SLOW_EveryReadMeetsEveryWriteIfAndOnlyIfRAndWExceedN) {
   for (int n = 1; n <= 4; ++n) {
     std::map<std::pair<size_t, size_t>, int> missed;  // missed reads per (R, W)
     for (unsigned written = 1; written < 1u << n; ++written) {

@@ -180,7 +180,7 @@ TEST(Routing, ARouteIsNoLongerThanThreeQuorums) {
 
 // Each node's share of the stored data, coordinated requests and sent messages is within 15 %
 // of the mean.
-TEST(EqualRing, NodesKeepAndCoordinateAlike) {
+TEST(EqualRing, SLOW_NodesKeepAndCoordinateAlike) {
   Cluster t({.ring = {RingKind::Cut::kEqual, 256}});
   constexpr int kKeys = 6000;
   const auto load = [&](auto&& request) {
@@ -448,7 +448,7 @@ struct SnapshotTest : testing::Test {
 };
 
 // A snapshot can be restored.
-TEST_F(SnapshotTest, WhatAClusterHeldComesBackInAnother) {
+TEST_F(SnapshotTest, SLOW_WhatAClusterHeldComesBackInAnother) {
   t.set(0, "plain", "v");
   t.vput(0, "two", "a");
   t.vput(0, "two", "b");

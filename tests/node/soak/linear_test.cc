@@ -154,7 +154,7 @@ class Recording {
 };
 
 // MODE lin is linearizable.
-TEST(LinearSoak, ModeLinIsLinearizableUnderRandomFaults) {
+TEST(LinearSoak, SLOW_ModeLinIsLinearizableUnderRandomFaults) {
   uint64_t first = from_environment("DYNAMOCS_SEED", 1);
   uint64_t count = from_environment("DYNAMOCS_SEEDS", first > 1 ? 1 : 80);
   size_t reads = 0, repeated = 0;
@@ -170,7 +170,7 @@ TEST(LinearSoak, ModeLinIsLinearizableUnderRandomFaults) {
 
 // R+W > N alone is not linearizable. One read can see a write in progress that the next read
 // misses, and a failed write can take effect later.
-TEST(LinearSoak, PlainQuorumsAreNotLinearizable) {
+TEST(LinearSoak, SLOW_PlainQuorumsAreNotLinearizable) {
   uint64_t seed = 1;
   while (seed <= 100 && Recording(seed, Mode::kStrict).is_linearizable()) ++seed;
   EXPECT_LE(seed, 100u);

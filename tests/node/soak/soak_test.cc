@@ -101,7 +101,7 @@ struct Soak {
 };
 
 // Nothing acknowledged is lost, replicas become equal after the last heal.
-TEST(Soak, KeepsItsPromisesUnderRandomFaults) {
+TEST(Soak, SLOW_KeepsItsPromisesUnderRandomFaults) {
   uint64_t first = from_environment("DYNAMOCS_SEED", 1);
   uint64_t count = from_environment("DYNAMOCS_SEEDS", first > 1 ? 1 : 200);
   for (uint64_t seed = first; seed < first + count; ++seed) {
@@ -125,7 +125,7 @@ bool is_for_the_fuzzer(Bug bug) {
 }
 
 // Shows that the soak can fail.
-TEST(Soak, FindsPlantedBugs) {
+TEST(Soak, SLOW_FindsPlantedBugs) {
   constexpr uint64_t kSeeds = 100;
   for (const BugName& bug : all_bugs()) {
     if (is_for_the_fuzzer(bug.bug)) continue;
@@ -135,7 +135,7 @@ TEST(Soak, FindsPlantedBugs) {
   }
 }
 
-TEST(Soak, IsTheSameTwiceAlsoAfterAnotherRun) {
+TEST(Soak, SLOW_IsTheSameTwiceAlsoAfterAnotherRun) {
   auto hash_of = [](uint64_t seed) {
     Soak soak(seed);
     EXPECT_EQ(soak.run(), std::vector<std::string>{});

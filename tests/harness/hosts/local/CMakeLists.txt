@@ -7,4 +7,4 @@ target_link_libraries(hosts_test PRIVATE harness_hosts GTest::gtest_main)
 target_compile_definitions(hosts_test PRIVATE PARROT_PROGRAM="$<TARGET_FILE:parrot>")
 add_dependencies(hosts_test parrot)
 # Each scenario runs in a process of its own, so that tests may run side by side.
-discover_tests(hosts_test PROPERTIES TIMEOUT 60)
+discover_tests(hosts_test TIMEOUT 60)

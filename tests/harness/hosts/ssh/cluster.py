@@ -19,6 +19,7 @@ from pathlib import Path
 SKIPPED = 77
 PATIENCE = 60.0  # seconds
 USERS = {"root": 0, "admin": 61001, "guest": 61002}  # admin may use sudo, guest may not
+NEEDED = ("ssh", "sshd", "ssh-keygen", "sudo", "ip", "iptables", "nft")
 NAMESPACES = ["unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"]
 
 
@@ -38,7 +39,7 @@ def isolate() -> Path:
     if os.getpid() == 1 and "SSH_TEST_FOLDER" in os.environ:
         return Path(os.environ["SSH_TEST_FOLDER"])
     os.environ["PATH"] += ":/usr/sbin:/sbin"
-    missing = [name for name in ("ssh", "sshd", "ssh-keygen", "sudo", "ip", "iptables", "nft") if not shutil.which(name)]
+    missing = [name for name in NEEDED if not shutil.which(name)]
     if missing or os.geteuid() != 0 or subprocess.run([*NAMESPACES, "true"], check=False).returncode != 0:
         print("skipped: this needs", f"{', '.join(missing)}, which bin/test --long installs" if missing
               else "root, with the right to make namespaces")

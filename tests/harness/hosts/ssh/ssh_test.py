@@ -1,7 +1,4 @@
-"""Runs the harness on hosts that it reaches by ssh (cluster.py).
-
-    ssh_test.py HARNESS TEST     runs the function of that name
-"""
+"""Runs the harness on hosts that it reaches by ssh (cluster.py)."""
 
 import json
 import os
@@ -14,9 +11,13 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from cluster import SKIPPED, Cluster, await_true, isolate, sh
+import pytest
 
-TREE = Path(__file__).resolve().parents[4]
+from cluster import NAMESPACES, NEEDED, Cluster, await_true, sh
+from support.programs import HARNESS, TREE, expect_exit, needs_program
+
+pytestmark = pytest.mark.isolated(*NAMESPACES[1:])
+
 BAD_ARGUMENTS = 254
 
 
@@ -38,7 +39,7 @@ class Lab(Cluster):
         """Checks the exit code, and returns the output with each run of white space replaced by one space."""
         output = harness.communicate()[0]
         print(output, flush=True)
-        assert harness.returncode == code, f"exit code {harness.returncode}, not {code}"
+        expect_exit(harness.returncode, code)
         return " ".join(output.split())
 
     def call(self, code: int, *words: object) -> str:
@@ -76,15 +77,22 @@ class Lab(Cluster):
 
 
 CUT = "@0.1s partition isolate-one n1>n2 n2>n1 n1>n3 n3>n1"
-TESTS: dict[str, tuple[int, Callable[[Lab], None]]] = {}
 
 
-def on_hosts(count: int) -> Callable[[Callable[[Lab], None]], None]:
-    return lambda test: TESTS.update({test.__name__: (count, test)})
+@pytest.fixture
+def lab(request, folder) -> Lab:
+    for program in NEEDED:
+        needs_program(program)
+    folder.chmod(0o755)
+    return Lab(Path(HARNESS), folder, request.param)
 
 
-@on_hosts(3)
-def a_short_run_is_cut_and_leaves_nothing(lab: Lab) -> None:
+def on_hosts(count: int, tier=pytest.mark.long("hosts")):
+    return pytest.mark.parametrize("lab", [pytest.param(count, marks=tier)], indirect=True)
+
+
+@on_hosts(3, tier=())
+def test_a_short_run_is_cut_and_leaves_nothing(lab: Lab) -> None:
     lab.run(0, "--workload cart --nemesis partition --time-limit 2s --nemesis-interval 1s --rate 50 --seed 1")
     assert lab.measured("dropped_packets") > 0
     for name in ("n1.log", "n3.log", "n1.changes"):
@@ -92,14 +100,14 @@ def a_short_run_is_cut_and_leaves_nothing(lab: Lab) -> None:
 
 
 @on_hosts(5)
-def carts_are_valid_under_partitions_kills_and_pauses(lab: Lab) -> None:
+def test_carts_are_valid_under_partitions_kills_and_pauses(lab: Lab) -> None:
     lab.run(0, "--workload cart --nemesis partition,kill,pause --time-limit 12s --rate 100 --seed 1")
     for name in ("dropped_packets", "killed_processes", "stopped_processes"):
         assert lab.measured(name) > 0, name
 
 
 @on_hosts(5)
-def disks_replies_storage_servers_and_members_are_struck_too(lab: Lab) -> None:
+def test_disks_replies_storage_servers_and_members_are_struck_too(lab: Lab) -> None:
     lab.run(0, "--nodes 3 --storage redis --nemesis drop-acks,lose-disk,kill-storage,membership --time-limit 12s "
                "--nemesis-interval 3s --rate 100 --seed 1")
     for name in ("lost_replies", "lost_bytes", "changed_members"):
@@ -107,14 +115,14 @@ def disks_replies_storage_servers_and_members_are_struck_too(lab: Lab) -> None:
 
 
 @on_hosts(3)
-def links_get_bad_and_the_power_fails(lab: Lab) -> None:
+def test_links_get_bad_and_the_power_fails(lab: Lab) -> None:
     lab.run(0, "--nemesis slow-links,bad-network,power-loss --time-limit 10s --nemesis-interval 3s --rate 100 --seed 1")
     for name in ("delayed_messages", "disturbed_messages", "killed_processes"):
         assert lab.measured(name) > 0, name
 
 
 @on_hosts(3)
-def clocks_are_wrong_and_clients_are_cut_off(lab: Lab) -> None:
+def test_clocks_are_wrong_and_clients_are_cut_off(lab: Lab) -> None:
     (lab.folder / "schedule.txt").write_text("@0s skew-clock -43200000 n1\n@0s kill n1 n2\n@0s restart n1 n2\n")
     lab.run(2, "--schedule schedule.txt --nodes 3 --time-limit 1s")  # without operations the verdict is unknown
     hours = [{int(hour) for hour in re.findall(r"(\d\d):\d\d:\d\d", (lab.latest / f"nodes/{node}.log").read_text())}
@@ -126,7 +134,7 @@ def clocks_are_wrong_and_clients_are_cut_off(lab: Lab) -> None:
 
 
 @on_hosts(5)
-def a_planted_bug_is_caught_and_its_story_is_told_by_one_clock(lab: Lab) -> None:
+def test_a_planted_bug_is_caught_and_its_story_is_told_by_one_clock(lab: Lab) -> None:
     lab.run(1, "--workload cart --bug misdeliver-hints --replicas 1 --read-quorum 1 --write-quorum 1 --nemesis partition "
                "--partition halves --time-limit 8s --nemesis-interval 2s --convergence-limit 5s --seed 1")
     story = lab.call(0, "story", lab.latest)
@@ -136,10 +144,8 @@ def a_planted_bug_is_caught_and_its_story_is_told_by_one_clock(lab: Lab) -> None
 
 
 @on_hosts(5)
-def stale_reads_of_etcd_are_caught(lab: Lab) -> None:
-    if not shutil.which("etcd"):
-        print("skipped: this needs etcd")
-        sys.exit(SKIPPED)
+def test_stale_reads_of_etcd_are_caught(lab: Lab) -> None:
+    needs_program("etcd")
     shutil.copytree(TREE / "docs/examples/etcd", lab.folder / "etcd")
     target = lab.folder / "etcd/etcd.toml"
     flags = f"--target {target} --nodes 5 --workload register --nemesis partition --time-limit 12s --rate 50 --seed 1"
@@ -149,7 +155,7 @@ def stale_reads_of_etcd_are_caught(lab: Lab) -> None:
 
 
 @on_hosts(3)
-def the_files_that_a_target_names_are_copied(lab: Lab) -> None:
+def test_the_files_that_a_target_names_are_copied(lab: Lab) -> None:
     target = TREE / "docs/examples/first-store/store.toml"
     output = lab.call(0, "target", "check", target, *lab.flags())
     assert "host db3 (n3): ready" in output and "works" in output
@@ -158,7 +164,7 @@ def the_files_that_a_target_names_are_copied(lab: Lab) -> None:
 
 
 @on_hosts(3)
-def nothing_is_left_after_sigkill_in_the_middle_of_each_fault(lab: Lab) -> None:
+def test_nothing_is_left_after_sigkill_in_the_middle_of_each_fault(lab: Lab) -> None:
     faults: list[tuple[str, Callable[[], object]]] = [
         (CUT, lab.is_cut),
         ("@0.1s pause n1", lab.is_paused),
@@ -183,7 +189,7 @@ def nothing_is_left_after_sigkill_in_the_middle_of_each_fault(lab: Lab) -> None:
 
 
 @on_hosts(3)
-def ctrl_c_leaves_nothing(lab: Lab) -> None:
+def test_ctrl_c_leaves_nothing(lab: Lab) -> None:
     harness = lab.start_in_fault(CUT, lab.is_cut)
     harness.send_signal(signal.SIGINT)
     lab.finish(harness, 2)
@@ -191,7 +197,7 @@ def ctrl_c_leaves_nothing(lab: Lab) -> None:
 
 
 @on_hosts(3)
-def hosts_clean_up_when_the_harness_vanishes(lab: Lab) -> None:
+def test_hosts_clean_up_when_the_harness_vanishes(lab: Lab) -> None:
     harness = lab.start_in_fault(f"{CUT}\n@0.2s pause n1", lab.is_paused, "--ssh-lease", "5s")
     for name in lab.names:
         lab.plug(name, False)
@@ -201,7 +207,7 @@ def hosts_clean_up_when_the_harness_vanishes(lab: Lab) -> None:
 
 
 @on_hosts(3)
-def a_lost_host_makes_the_run_unknown(lab: Lab) -> None:
+def test_a_lost_host_makes_the_run_unknown(lab: Lab) -> None:
     harness = lab.start_in_fault(CUT, lambda: lab.has_done("start-partition"), "--ssh-lease", "5s")
     lab.plug("db2", False)
     assert "the host db2 (n2) was lost" in lab.finish(harness, 2)
@@ -211,7 +217,7 @@ def a_lost_host_makes_the_run_unknown(lab: Lab) -> None:
 
 
 @on_hosts(3)
-def the_next_run_removes_what_a_killed_agent_has_left(lab: Lab) -> None:
+def test_the_next_run_removes_what_a_killed_agent_has_left(lab: Lab) -> None:
     harness = lab.start_in_fault(CUT, lab.is_cut)
     processes = lab.processes("db1")
     agents = [pid for pid, (name, _) in processes.items() if name.startswith("dynamocs-agent")]
@@ -224,7 +230,7 @@ def the_next_run_removes_what_a_killed_agent_has_left(lab: Lab) -> None:
 
 
 @on_hosts(3)
-def a_second_run_is_refused_and_disturbs_nothing(lab: Lab) -> None:
+def test_a_second_run_is_refused_and_disturbs_nothing(lab: Lab) -> None:
     first = lab.start_in_fault(CUT, lab.is_cut)
     second = lab.start("run", *lab.flags(), "--store", "second", "--nemesis", "partition")
     assert "host db1 (n1): the agent did not start: another run is using this host" in lab.finish(second, BAD_ARGUMENTS)
@@ -232,7 +238,7 @@ def a_second_run_is_refused_and_disturbs_nothing(lab: Lab) -> None:
 
 
 @on_hosts(5)
-def each_obstacle_is_one_sentence_before_the_run(lab: Lab) -> None:
+def test_each_obstacle_is_one_sentence_before_the_run(lab: Lab) -> None:
     keys = lab.known_hosts.read_text().splitlines()
     keys[0] = "# db1 is unknown"
     keys[1] = f"{lab.address('db2')} {keys[2].partition(' ')[2]}"
@@ -251,7 +257,7 @@ def each_obstacle_is_one_sentence_before_the_run(lab: Lab) -> None:
 
 
 @on_hosts(3)
-def a_talkative_login_and_a_jump_host_are_no_obstacles(lab: Lab) -> None:
+def test_a_talkative_login_and_a_jump_host_are_no_obstacles(lab: Lab) -> None:
     (lab.home("admin") / ".bashrc").write_text("printf 'Welcome!'\n")
     lab.config.write_text("Host db2 db3\n  ProxyJump db1\n" + lab.config.read_text())
     output = lab.call(0, "run", "--nodes", "db1,db2,db3", "--ssh-config", lab.config, "--nemesis", "partition",
@@ -261,14 +267,14 @@ def a_talkative_login_and_a_jump_host_are_no_obstacles(lab: Lab) -> None:
 
 
 @on_hosts(3)
-def without_sudo_only_the_firewall_is_missing(lab: Lab) -> None:
+def test_without_sudo_only_the_firewall_is_missing(lab: Lab) -> None:
     lab.hosts_file.write_text("db1\nguest@db2\nroot@db3\n")
     assert "firewall of guest@db2 (n2): the harness needs root on that host" in lab.run(BAD_ARGUMENTS, "--nemesis partition")
     lab.run(0, "--nemesis kill,pause --time-limit 4s --nemesis-interval 1s --rate 50")
 
 
 @on_hosts(2)
-def the_check_names_what_a_host_lacks(lab: Lab) -> None:
+def test_the_check_names_what_a_host_lacks(lab: Lab) -> None:
     lab.replace("db2", "redis-server")
     lab.hosts_file.write_text("guest@db1\ndb2\n")
     output = lab.call(BAD_ARGUMENTS, "target", "check", "redis", *lab.flags())
@@ -297,7 +303,7 @@ RING = "@0.1s partition ring n1>n2 n2>n3 n3>n4 n4>n5 n5>n1"
 
 
 @on_hosts(5)
-def every_firewall_strikes_and_is_left_as_it_was(lab: Lab) -> None:
+def test_every_firewall_strikes_and_is_left_as_it_was(lab: Lab) -> None:
     give_each_host_another_firewall(lab)
     lab.run(0, "--nemesis partition,drop-acks,cut-clients --time-limit 9s --nemesis-interval 1s --rate 200 --seed 1")
     for name in ("dropped_packets", "lost_replies", "blocked_packets"):
@@ -314,7 +320,7 @@ def every_firewall_strikes_and_is_left_as_it_was(lab: Lab) -> None:
 
 
 @on_hosts(5)
-def a_cut_holds_for_all_addresses_of_a_host(lab: Lab) -> None:
+def test_a_cut_holds_for_all_addresses_of_a_host(lab: Lab) -> None:
     def connects(name: str, source: str, destination: str) -> bool:
         """Nothing listens, so a refusal shows that packets pass."""
         knock = ("import socket, sys\ntry: socket.create_connection((sys.argv[2], 9), 2, (sys.argv[1], 0))\n"
@@ -334,7 +340,7 @@ def a_cut_holds_for_all_addresses_of_a_host(lab: Lab) -> None:
 
 
 @on_hosts(5)
-def a_flushed_rule_makes_the_run_unknown(lab: Lab) -> None:
+def test_a_flushed_rule_makes_the_run_unknown(lab: Lab) -> None:
     def check(lines: str, action: str, flushes: dict[str, str], *flags: str) -> None:
         harness = lab.start_in_fault(lines, lambda: lab.has_done(action), "--ssh-lease", "600s", *flags)
         harness.send_signal(signal.SIGSTOP)  # so that the fault does not end meanwhile
@@ -354,7 +360,7 @@ def a_flushed_rule_makes_the_run_unknown(lab: Lab) -> None:
 
 
 @on_hosts(3)
-def closed_ports_and_cuts_that_do_not_cut_are_named(lab: Lab) -> None:
+def test_closed_ports_and_cuts_that_do_not_cut_are_named(lab: Lab) -> None:
     for rule, sentence in (
             ("INPUT -p tcp --dport 7000 -j REJECT", "10.77.0.1:7000 from this machine (Connection refused): a firewall rejects"),
             ("INPUT -s 10.77.0.3 -p tcp -j REJECT --reject-with tcp-reset", "db3 (n3): it cannot reach db1 (n1)"),
@@ -368,14 +374,14 @@ def closed_ports_and_cuts_that_do_not_cut_are_named(lab: Lab) -> None:
 
 
 @on_hosts(2)
-def the_trial_cut_is_no_effect_of_a_fault(lab: Lab) -> None:
+def test_the_trial_cut_is_no_effect_of_a_fault(lab: Lab) -> None:
     (lab.folder / "schedule.txt").write_text("@0.1s heal\n")
     lab.run(2, "--schedule schedule.txt --nodes 2 --replicas 2 --time-limit 1s")
     assert lab.has_done("stop-partition") and lab.measured("dropped_packets") == 0
 
 
 @on_hosts(3)
-def the_reasons_of_sudo_ssh_and_the_host_are_shown(lab: Lab) -> None:
+def test_the_reasons_of_sudo_ssh_and_the_host_are_shown(lab: Lab) -> None:
     with (lab.folder / "etc/sudoers").open("a") as sudoers, (lab.folder / "etc/hosts").open("a") as hosts:
         sudoers.write("Defaults requiretty\n")
         hosts.write("127.0.1.1 misnamed\n")
@@ -393,7 +399,7 @@ def the_reasons_of_sudo_ssh_and_the_host_are_shown(lab: Lab) -> None:
 
 
 @on_hosts(5)
-def the_vagrant_cluster_runs_the_first_command(lab: Lab) -> None:
+def test_the_vagrant_cluster_runs_the_first_command(lab: Lab) -> None:
     """Runs the Vagrantfile's provisioning steps, as root on the control machine and as admin on the nodes."""
     sh("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", lab.folder / "cluster_key")
     public_key = (lab.folder / "cluster_key.pub").read_text().strip()
@@ -407,8 +413,3 @@ def the_vagrant_cluster_runs_the_first_command(lab: Lab) -> None:
     command = re.search(r"bin/harness (run .*--hosts) ~/hosts", (TREE / "Vagrantfile").read_text())
     assert command
     lab.call(0, *command[1].split(), lab.home("root") / "hosts")
-
-
-if __name__ == "__main__":
-    hosts, chosen = TESTS[sys.argv[2]]
-    chosen(Lab(Path(sys.argv[1]).resolve(), isolate(), hosts))

@@ -47,7 +47,7 @@ struct Shown {
   size_t most_steps;
 };
 
-TEST(Explore, FindsTheShortestWayToEachBugThatThisSpaceHas) {
+TEST(Explore, LONG_FindsTheShortestWayToEachBugThatThisSpaceHas) {
   const Shown all[] = {
       {Bug::kAcknowledgeEarly, tiny("counter", 2, "w1", TinyFault::kNone), 3},
       {Bug::kShowEarly, tiny("register", 2, "w1 r2 r1", TinyFault::kNone), 7},
@@ -77,7 +77,7 @@ TEST(Explore, FindsTheShortestWayToEachBugThatThisSpaceHas) {
 
 // State-space exploration cannot trigger some planted bugs; why_not_shown() says which. Enabling such a bug must not
 // change the number of visited states.
-TEST(Explore, WhatTakesTimeOrOtherMembersIsNotInThisSpace) {
+TEST(Explore, LONG_WhatTakesTimeOrOtherMembersIsNotInThisSpace) {
   size_t beyond = 0;
   const ExploreSettings cases[] = {tiny("set", 2, "w1 w1", TinyFault::kCrash),
                                    tiny("cart", 2, "w1 =2", TinyFault::kNone),

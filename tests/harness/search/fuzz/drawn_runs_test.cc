@@ -63,14 +63,14 @@ void expect_seed_to_repeat(const SwarmFrame& frame, const System& system, uint64
   EXPECT_EQ(again->trace_hash, played->trace_hash);
 }
 
-TEST(DrawnRuns, OfTheBuiltInStoreRepeat) {
+TEST(DrawnRuns, SLOW_OfTheBuiltInStoreRepeat) {
   const auto dynamo = make_dynamo("dynamo-node", "");
   for (uint64_t seed = 1; seed <= 40; ++seed) expect_seed_to_repeat({}, *dynamo, seed);
 }
 
 class DrawnRunsOfAProgram : public testing::TestWithParam<const char*> {};
 
-TEST_P(DrawnRunsOfAProgram, AreLegalAndRepeat) {
+TEST_P(DrawnRunsOfAProgram, SLOW_AreLegalAndRepeat) {
   const auto maelstrom = make_maelstrom();
   SwarmFrame frame;
   frame.workload = GetParam();

@@ -1,34 +1,30 @@
-"""Faults of messages, and searches of the nodes in tests/bench/nodes: elections_test.py HARNESS NODE CLASS"""
+"""Faults of messages, and searches of the nodes in tests/bench/nodes."""
 
 import json
-import os
+import re
 import subprocess
-import sys
-import tempfile
-import unittest
-from pathlib import Path
 from typing import Any
 
-HARNESS, NODE = sys.argv.pop(1), sys.argv.pop(1)
+import pytest
+
+from support.programs import HARNESS, PROGRAMS, InFolder, expect_exit
+
+NODE = PROGRAMS / "buggy-node"
 VALID, INVALID, UNKNOWN, REFUSED = 0, 1, 2, 254
 
 
-class InFolder(unittest.TestCase):
-    def setUp(self) -> None:
-        folder = tempfile.TemporaryDirectory()
-        self.addCleanup(folder.cleanup)
-        self.folder = Path(folder.name)
-
+class Case(InFolder):
     def harness(self, codes: tuple[int, ...], *arguments: object) -> str:
         done = subprocess.run([HARNESS, *map(str, arguments)], cwd=self.folder, capture_output=True, text=True)
-        self.assertIn(done.returncode, codes, done.stdout + done.stderr)
+        expect_exit(done.returncode, codes, done.stdout + done.stderr)
         return " ".join((done.stdout + done.stderr).split())
 
     def lines(self, name: str) -> list[Any]:
         return [json.loads(line) for line in (self.folder / "store/latest" / name).read_text().splitlines()]
 
 
-class Faults(InFolder):
+@pytest.mark.together
+class TestFaults(Case):
     def play(self, *lines: str, codes: tuple[int, ...] = (VALID, UNKNOWN)) -> str:
         """The Raft has a leader by 5 s, and gets a write at 6 s."""
         header = "# workload=lin-kv target=maelstrom nodes=3 time-limit=8s request-timeout=1500ms seed=1"
@@ -45,27 +41,27 @@ class Faults(InFolder):
         return int(next(ends)["value"]["intercepted_messages"])
 
     def test_a_type_is_lost_and_others_pass(self) -> None:
-        self.assertEqual(self.write("@5.9s lose-messages appended"), ("info", 7.8))
-        self.assertGreater(self.intercepted(), 1)
-        self.assertEqual(self.write("@5.9s lose-messages vote"), ("ok", 6.0))
-        self.assertEqual(self.intercepted(), 0)
+        assert self.write("@5.9s lose-messages appended") == ("info", 7.8)
+        assert self.intercepted() > 1
+        assert self.write("@5.9s lose-messages vote") == ("ok", 6.0)
+        assert self.intercepted() == 0
 
     def test_what_was_held_arrives_at_the_end(self) -> None:
-        self.assertEqual(self.write("@5.9s hold-messages appended", "@6.1s pass-messages"), ("ok", 6.1))
-        self.assertGreater(self.write("@5.9s lose-messages appended", "@6.1s pass-messages")[1], 6.1)
+        assert self.write("@5.9s hold-messages appended", "@6.1s pass-messages") == ("ok", 6.1)
+        assert self.write("@5.9s lose-messages appended", "@6.1s pass-messages")[1] > 6.1
 
     def test_a_rule_keeps_to_its_links_and_its_number(self) -> None:
-        self.assertEqual(self.write("@5.9s lose-messages * n2>n3 n3>n2"), ("ok", 6.0))
-        self.assertEqual(self.write("@5.9s lose-messages appended once"), ("ok", 6.0))
-        self.assertEqual(self.intercepted(), 1)
+        assert self.write("@5.9s lose-messages * n2>n3 n3>n2") == ("ok", 6.0)
+        assert self.write("@5.9s lose-messages appended once") == ("ok", 6.0)
+        assert self.intercepted() == 1
 
     def test_the_leader_is_the_node_that_sends_most(self) -> None:
         self.play("@5.5s pause leader")
         paused = next(each["value"]["nodes"] for each in self.lines("history.jsonl") if each.get("f") == "pause")
         appends = [each["message"]["src"] for each in self.lines("messages.jsonl")
                    if each["message"]["body"]["type"] == "append" and each["time"] < 5.5e9]
-        self.assertEqual(paused, appends[-1:])
-        self.assertIn("no node has sent any traffic recently", self.play("@0.1s partition leader"))
+        assert paused == appends[-1:]
+        assert "no node has sent any traffic recently" in self.play("@0.1s partition leader")
 
     def faults(self, *lines: str) -> list[tuple[str, int, Any]]:
         """Each with its time, and the nodes that it struck or cut off."""
@@ -80,19 +76,19 @@ class Faults(InFolder):
     def test_a_fault_waits_for_its_message(self) -> None:
         faults = self.faults("@0s on vote after 0.02s for 0.5s pause receiver")
         at, _, candidate = self.sent("vote")[0]
-        self.assertEqual(faults, [("pause", at + 20_000_000, [candidate]), ("resume", at + 520_000_000, [candidate])])
+        assert faults == [("pause", at + 20_000_000, [candidate]), ("resume", at + 520_000_000, [candidate])]
 
     def test_each_new_leader_is_cut_off_before_it_is_heard(self) -> None:
         first, second, end = self.faults(*["@0s on append unseen 1s for 4.5s partition sender"] * 2)
-        self.assertNotEqual(first[2], second[2])
-        self.assertGreater(self.sent("appended")[0][0], second[1])
-        self.assertEqual(end[:2], ("stop-partition", 8_000_000_000), "the end of the first does not end the second")
+        assert first[2] != second[2]
+        assert self.sent("appended")[0][0] > second[1]
+        assert end[:2] == ("stop-partition", 8_000_000_000), "the end of the first does not end the second"
 
     def test_a_fault_that_is_never_set_off_is_named(self) -> None:
-        self.assertEqual(self.faults("@5s on append kill receiver")[0][0], "kill")
+        assert self.faults("@5s on append kill receiver")[0][0] == "kill"
         for line, why in (("@5s on append unseen 1s kill receiver", "no message of type append was sent in time to trigger it"),
                           ("@5s on append after 9s kill receiver", "the run ended during its delay")):
-            self.assertIn(why, self.play(line, codes=(UNKNOWN,)))
+            assert why in self.play(line, codes=(UNKNOWN,))
 
     def test_a_wrong_line_is_refused(self) -> None:
         for line, why in (("hold-messages", "a message type"), ("lose-messages n1>n2", "a message type"),
@@ -100,54 +96,53 @@ class Faults(InFolder):
                           ("on", "a message type"), ("on vote", "is not an action"), ("on vote for 3 heal", "a time in seconds"),
                           ("on vote for 3s heal", "cannot be undone"), ("kill sender", "refers to sender"),
                           ("partition sender", "at least one link to cut")):
-            self.assertIn(why, self.play(f"@1s {line}", codes=(REFUSED,)))
-        self.assertIn("add --sim", self.harness((REFUSED,), "run", "--nemesis", "messages"))
+            assert why in self.play(f"@1s {line}", codes=(REFUSED,))
+        assert "add --sim" in self.harness((REFUSED,), "run", "--nemesis", "messages")
         (self.folder / "s.txt").write_text("@1s on WRITE kill sender")
-        self.assertIn("add --sim", self.harness((REFUSED,), "run", "--schedule", "s.txt"))
+        assert "add --sim" in self.harness((REFUSED,), "run", "--schedule", "s.txt")
 
 
-class Searches(InFolder):
-    def test_bugs_that_need_an_election_are_found_and_the_right_node_passes_their_schedules(self) -> None:
-        bugs = [("lin-kv", "old-votes-count"), ("kafka", "truncates-to-high-watermark"), ("lin-kv", "suffix-not-cut"),
-                ("kafka", "unclean-election"), ("lin-kv", "votes-count-twice"), ("txn-list-append", "old-transactor-reads"),
-                ("lin-kv", "half-is-a-majority")]
-        for workload, bug in bugs[int(os.environ["TEST_SAMPLE"]) % 3 :: 3] if "TEST_SAMPLE" in os.environ else bugs:
-            node = f"{NODE} {workload}"
-            said = self.harness((INVALID,), "fuzz", "-w", workload, "--bin", f"{node} {bug}", "--runs", 200, "--jobs", 1,
-                                "--first-only", "--shrink-time", "3s", "--store", bug)
-            self.assertRegex(said, r"[2-5]\.\d s to elect")
-            [schedule] = self.folder.glob(f"{bug}/fuzz/*/*/schedule.txt")
-            self.assertNotRegex(schedule.read_text().splitlines()[0], "merge=|storage=|quorum=|rate=")
-            self.harness((INVALID,), "run", "--sim", "--schedule", schedule, "--bin", f"{node} {bug}")
-            self.harness((VALID, UNKNOWN), "run", "--sim", "--schedule", schedule, "--bin", node)
+@pytest.mark.slow
+class TestSearches(Case):
+    @pytest.mark.parametrize("workload, bug", [
+        ("lin-kv", "half-is-a-majority"), ("kafka", "unclean-election"),
+        *(pytest.param(*case, marks=pytest.mark.long("soak")) for case in (
+            ("lin-kv", "old-votes-count"), ("lin-kv", "suffix-not-cut"), ("lin-kv", "votes-count-twice"),
+            ("kafka", "truncates-to-high-watermark"), ("txn-list-append", "old-transactor-reads")))])
+    def test_a_bug_that_needs_an_election_is_found_and_the_right_node_passes_its_schedule(self, workload, bug) -> None:
+        node = f"{NODE} {workload}"
+        said = self.harness((INVALID,), "fuzz", "-w", workload, "--bin", f"{node} {bug}", "--runs", 200, "--jobs", 1,
+                            "--first-only", "--shrink-time", "3s", "--store", bug)
+        assert re.search(r"[2-5]\.\d s to elect", said)
+        [schedule] = self.folder.glob(f"{bug}/fuzz/*/*/schedule.txt")
+        assert not re.search("merge=|storage=|quorum=|rate=", schedule.read_text().splitlines()[0])
+        self.harness((INVALID,), "run", "--sim", "--schedule", schedule, "--bin", f"{node} {bug}")
+        self.harness((VALID, UNKNOWN), "run", "--sim", "--schedule", schedule, "--bin", node)
 
     def test_the_right_nodes_pass_and_idle_faults_are_named(self) -> None:
         for workload in "lin-kv", "kafka", "txn-list-append":
             said = self.harness((VALID,), "fuzz", "-w", workload, "--bin", f"{NODE} {workload}", "--runs", 20, "--jobs", 1)
-            self.assertIn("faults that could not be carried out", said)
+            assert "faults that could not be carried out" in said
 
     def test_the_calm_run_sees_how_a_node_takes_over(self) -> None:
         for node, steps in (("lin-kv", "sends request_vote, gets vote, sends append, gets appended"),
                             ("kafka leader-acks-alone", "gets fetch, sends records")):
             said = self.harness((UNKNOWN,), "fuzz", "-w", node.split()[0], "--bin", f"{NODE} {node}", "--time", "1ms")
-            self.assertIn(f"a new leader {steps}", said)
+            assert f"a new leader {steps}" in said
 
     def test_a_merge_shrinks_the_run_that_the_search_drew(self) -> None:
         node = ("--bin", f"{NODE} txn-list-append retry-applies-twice")
         self.harness((INVALID,), "fuzz", "-w", "txn-list-append", *node, "--runs", 30, "--shrink-time", "0s", "--store", "a")
         said = self.harness((INVALID,), "fuzz", "merge", "a", *node, "--shrink-time", "300ms")
-        self.assertIn("was shrunk from", said)
-        self.assertNotIn("not shrunk", said)
+        assert "was shrunk from" in said
+        assert "not shrunk" not in said
 
     def test_a_search_that_ends_before_its_first_seed_is_unknown(self) -> None:
         said = self.harness((UNKNOWN,), "fuzz", "-w", "lin-kv", "--bin", f"{NODE} lin-kv", "--time", "1ms")
-        self.assertIn("no run finished in time", said)
+        assert "no run finished in time" in said
 
     def test_a_crash_is_told_with_the_end_of_the_log(self) -> None:
         (self.folder / "node.sh").write_text(f"head -n 1 | {NODE} lin-kv; read -r line; echo 'out of \033[31mluck' >&2; exit 3")
         said = self.harness((INVALID,), "fuzz", "-w", "lin-kv", "--bin", "sh node.sh", "--runs", 1, "--shrink-time", "0s")
-        self.assertRegex(said, "exited with code 3.*out of .*luck")
-        self.assertNotIn("\033", said)
-
-
-unittest.main()
+        assert re.search("exited with code 3.*out of .*luck", said)
+        assert "\033" not in said

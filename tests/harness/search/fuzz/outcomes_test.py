@@ -1,5 +1,4 @@
-"""What a search and a shrinking report when they lack evidence, lose a process or are interrupted:
-outcomes_test.py HARNESS CLASS"""
+"""What a search and a shrinking report when they lack evidence, lose a process or are interrupted."""
 
 import json
 import os
@@ -7,14 +6,15 @@ import re
 import signal
 import subprocess
 import sys
-import tempfile
 import time
-import unittest
 from collections.abc import Callable
 from pathlib import Path
 from typing import TypeVar
 
-HARNESS = sys.argv.pop(1)
+import pytest
+
+from support.programs import HARNESS, InFolder, expect_exit, needs_simulated_targets
+
 HERE = Path(__file__).resolve().parent
 VALID, INVALID, UNKNOWN, FAILED = 0, 1, 2, 255
 T = TypeVar("T")
@@ -39,28 +39,28 @@ def workers_of(search: "subprocess.Popen[str]") -> list[int]:
     return [worker for subreaper in children_of(search.pid) for worker in children_of(subreaper)]
 
 
-class InFolder(unittest.TestCase):
-    def setUp(self) -> None:
-        folder = tempfile.TemporaryDirectory()
-        self.addCleanup(folder.cleanup)
-        self.folder = Path(folder.name)
-
+class Case(InFolder):
     def start(self, *arguments: object) -> "subprocess.Popen[str]":
         process = subprocess.Popen([HARNESS, *map(str, arguments)], cwd=self.folder, text=True, stdout=subprocess.PIPE,
                                    stderr=subprocess.STDOUT, start_new_session=True)
-        self.addCleanup(process.kill)
+        self.resources.callback(process.kill)
         return process
 
     def finish(self, process: "subprocess.Popen[str]", code: int) -> str:
         said = process.communicate()[0]
-        self.assertEqual(process.returncode, code, said)
+        expect_exit(process.returncode, code, said)
         return " ".join(said.split())
 
     def harness(self, code: int, *arguments: object) -> str:
         return self.finish(self.start(*arguments), code)
 
 
-class Targets(InFolder):
+@pytest.mark.together
+class TestTargets(Case):
+    @pytest.fixture(autouse=True)
+    def simulated(self) -> None:
+        needs_simulated_targets()
+
     def write_target(self, fields: str, more: str = "") -> None:
         node = json.dumps([sys.executable, "-BS", str(HERE / "half_a_store.py"), "{ip}", "{port}"])
         (self.folder / "t.toml").write_text(
@@ -75,54 +75,55 @@ class Targets(InFolder):
         self.write_target('workloads = ["register", "counter"]\nnodes = 1',
                           '[client.counter]\nread = "GET /counter/{key}"\nadd = "POST /counter/{key}/{value}"\n')
         said = self.search(UNKNOWN, "--nemesis", "none", "--runs", 4)
-        self.assertRegex(said, r"[123] of them ended as unknown", "some seeds are valid")
+        assert re.search(r"[123] of them ended as unknown", said), "some seeds are valid"
         for text in said, self.harness(UNKNOWN, "fuzz", "merge", "store"):
-            self.assertRegex(text, r"never tested checker counter \(workload counter\): .* seed \d .* --seed \d --runs 1")
-            self.assertIn("--time-limit", text)
-            self.assertNotIn("(workload register)", text)
+            assert re.search(r"never tested checker counter \(workload counter\): .* seed \d .* --seed \d --runs 1", text)
+            assert "--time-limit" in text
+            assert "(workload register)" not in text
 
     def test_faults_that_the_store_does_not_survive_are_left_out_and_named(self) -> None:
         self.write_target('workloads = ["register"]\nnodes = 1')
         said = self.search(VALID, "--runs", 6)
-        self.assertIn("in 6 of 6 seeds, this was not tested: nemesis kill (the store does not promise to survive it)", said)
-        self.assertNotIn("ended as unknown", said)
+        assert "in 6 of 6 seeds, this was not tested: nemesis kill (the store does not promise to survive it)" in said
+        assert "ended as unknown" not in said
 
     def test_the_processor_time_of_a_seed_is_split_among_its_programs(self) -> None:
         self.write_target('workloads = ["register"]\nnodes = 2', '[initialise]\ncommand = ["true"]\n')
         said = self.search(INVALID, "--nemesis", "none", "--runs", 2)  # the nodes do not replicate
         shares = dict(re.findall(r"(\S+) (\d+) %", said.partition("of processor time:")[2]))
-        self.assertLessEqual({"nodes", "harness", "true"}, shares.keys())
-        self.assertAlmostEqual(sum(map(int, shares.values())), 100, delta=3)
-        self.assertGreater(int(shares["nodes"]), int(shares["true"]))
-        self.assertRegex(said, r"nodes \d+ % \(2 starts\)")
+        assert {"nodes", "harness", "true"} <= shares.keys()
+        assert sum(map(int, shares.values())) == pytest.approx(100, abs=3)
+        assert int(shares["nodes"]) > int(shares["true"])
+        assert re.search(r"nodes \d+ % \(2 starts\)", said)
 
     def test_members_change_on_as_many_nodes_as_replicas(self) -> None:
         self.write_target('workloads = ["register"]\nnodes = 3\nreplicas = 3', '[members]\njoin = ["true"]\nleave = ["true"]\n')
-        self.assertIn("final reads differ", self.search(INVALID, "--nemesis", "membership", "--runs", 1))  # nodes share nothing
+        assert "final reads differ" in self.search(INVALID, "--nemesis", "membership", "--runs", 1)  # nodes share nothing
 
 
-class Signals(InFolder):
+@pytest.mark.together
+class TestSignals(Case):
     ENDLESS = ("fuzz", "--runs", 10**6, "--jobs", 1)
 
     def test_a_worker_that_is_ended_from_outside_is_no_finding(self) -> None:
         program = ("--bin", f"{sys.executable} -BS {HERE / 'counter.py'}", "-w", "pn-counter", "--nemesis", "none")
         for flags in ("--workload", "cart"), program:
             for number in signal.SIGKILL, signal.SIGSEGV, signal.SIGUSR1:
-                with self.subTest(flags=flags, signal=number):
-                    search = self.start(*self.ENDLESS, *flags)
-                    await_value(search.stdout.readline if search.stdout else str)  # the first line of progress
-                    os.kill(await_value(lambda: workers_of(search))[0], number)
-                    said = self.finish(search, FAILED)
-                    self.assertIn(f"killed by {number.name}", said)
-                    self.assertNotIn("✗", said)
+                print(flags, number)
+                search = self.start(*self.ENDLESS, *flags)
+                await_value(search.stdout.readline if search.stdout else str)  # the first line of progress
+                os.kill(await_value(lambda: workers_of(search))[0], number)
+                said = self.finish(search, FAILED)
+                assert f"killed by {number.name}" in said
+                assert "✗" not in said
 
     def test_an_interrupted_table_says_so(self) -> None:
         for command in ("matrix", "--seeds", 1000), ("explore", "--bug", "all"):
-            with self.subTest(command=command):
-                table = self.start(*command)
-                await_value(table.stdout.readline if table.stdout else str)
-                os.killpg(table.pid, signal.SIGINT)
-                self.assertIn("harness: interrupted before", self.finish(table, UNKNOWN))
+            print(command)
+            table = self.start(*command)
+            await_value(table.stdout.readline if table.stdout else str)
+            os.killpg(table.pid, signal.SIGINT)
+            assert "harness: interrupted before" in self.finish(table, UNKNOWN)
 
     def interrupt_shrinking(self, *command: object) -> Path:
         """Returns the folder that is left after ctrl-C, once the schedule in it has become shorter."""
@@ -134,8 +135,8 @@ class Signals(InFolder):
         shrinking = self.start(*command)
         [folder] = await_value(folder_with_progress)
         os.killpg(shrinking.pid, signal.SIGINT)
-        self.assertRegex(self.finish(shrinking, INVALID), "was shrunk from .* interrupted; to shrink further")
-        self.assertEqual(folder_with_progress(), [folder])
+        assert re.search("was shrunk from .* interrupted; to shrink further", self.finish(shrinking, INVALID))
+        assert folder_with_progress() == [folder]
         self.harness(INVALID, "run", "--sim", "--schedule", folder)
         return folder
 
@@ -143,11 +144,8 @@ class Signals(InFolder):
         self.harness(INVALID, "run", "--sim", "--bug", "persist-late", "--nemesis", "kill", "--kill", "all", "--seed", 1,
                      "--time-limit", "4s", "--nemesis-interval", "1s")
         folder = self.interrupt_shrinking("shrink", "store/latest", "--out", "small")
-        self.assertNotIn("convergence-limit", (folder / "schedule.txt").read_text())
+        assert "convergence-limit" not in (folder / "schedule.txt").read_text()
         self.harness(INVALID, "check", folder)
 
     def test_a_search_that_is_interrupted_while_it_shrinks_keeps_its_best_schedule(self) -> None:
         self.interrupt_shrinking(*self.ENDLESS, "--bug", "persist-late", "--nemesis", "kill", "--first-only")
-
-
-unittest.main()

@@ -73,22 +73,22 @@ TEST_F(Programs, NothingIsFoundInCorrectOnes) {
   }
 }
 
-TEST_F(Programs, ABroadcastThatForgetsWhatItCouldNotDeliverIsFoundAndMadeSmall) {
+TEST_F(Programs, LONG_ABroadcastThatForgetsWhatItCouldNotDeliverIsFoundAndMadeSmall) {
   expect_found_and_small(search("broadcast", forgetful(), 50));
 }
 
-TEST_F(Programs, ACounterThatCountsARetriedDeltaTwiceIsFoundAndMadeSmall) {
+TEST_F(Programs, LONG_ACounterThatCountsARetriedDeltaTwiceIsFoundAndMadeSmall) {
   const std::string twice = changed(counter_, "if (source, number) not in self.counted:", "if True:");
   expect_found_and_small(search("pn-counter", twice, 50));
 }
 
-TEST_F(Programs, ACounterThatDoesNotKnowARetriedRequestIsFoundAndMadeSmall) {
+TEST_F(Programs, LONG_ACounterThatDoesNotKnowARetriedRequestIsFoundAndMadeSmall) {
   CampaignSettings settings = search("retried-counter", counter_, 50);
   settings.frame.nemeses = {"drop-acks"};
   expect_found_and_small(settings);
 }
 
-TEST_F(Programs, OneThatLooksAtTheRealMachineIsToldWhereItDiffersAndIsNotShrunk) {
+TEST_F(Programs, LONG_OneThatLooksAtTheRealMachineIsToldWhereItDiffersAndIsNotShrunk) {
   const std::string once = forgetful();
   const std::string stamped = changed(once, "{\"type\": \"gossip\",",
                                       "{\"type\": \"gossip\", \"at\": open(\"/proc/sys/kernel/random/uuid\").read(),");
@@ -128,7 +128,7 @@ TEST_F(Programs, WhatTheyWriteAfterARepetitionWasCutShortIsNoDifference) {
 
 // If a node crashes, the crash is reported before the violations that it causes. The report gives the node's name, exit
 // status and last output.
-TEST_F(Programs, OneThatCrashesIsFoundWithItsLastWords) {
+TEST_F(Programs, SLOW_OneThatCrashesIsFoundWithItsLastWords) {
   const auto explained = [this](const std::string& instead) {
     const std::string program = changed(counter_, "self.total += body[\"delta\"]", instead);
     CampaignSettings settings = search("pn-counter", program, 1);

@@ -1,0 +1,32 @@
+"""The fixtures that all tests in Python may use. CONTRIBUTING.md says how to write and run a test."""
+
+import os
+import sys
+from contextlib import ExitStack
+from pathlib import Path
+
+import pytest
+
+from support.programs import PROGRAMS, Harness
+
+pytest_plugins = ["support.ctest", "support.attempts"]
+
+# Target files and the manual call our programs by their names. Nodes get the Python that runs the tests, because a version
+# manager's wrapper takes longer to start than most of them run.
+os.environ["PATH"] = ":".join(map(str, [PROGRAMS, Path(sys.executable).parent, os.environ["PATH"], "/usr/sbin", "/sbin"]))
+
+
+def pytest_addoption(parser):
+    parser.addoption("--renew", action="store_true", help="first write the recorded or generated files of the tests again")
+
+
+@pytest.fixture
+def harness(folder):
+    return Harness(folder)
+
+
+@pytest.fixture
+def resources(folder):
+    """Closes what a test has opened or started, before its folder is removed."""
+    with ExitStack() as stack:
+        yield stack

@@ -1,0 +1,209 @@
+"""The expected result of `harness fuzz reconcile` for each test program. reconcile_test.py makes a test of each row."""
+
+import shlex
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+
+import pytest
+
+
+@dataclass
+class Row:
+    # The program and its arguments. The program is a file in this folder, in docs/examples/reconcile or in tests/crdts.
+    # An empty string selects the CRDTs of the built-in node.
+    program: str
+    flags: str = ""
+    exit_code: int = 0
+    # Texts that the output must contain, with line breaks read as spaces.
+    says: list[str] = field(default_factory=list)
+    most_steps: int = 0  # the most steps that the shrunk history may have; replaying that history must fail too
+    mended: str = ""  # a corrected program; it must pass the search, and a replay of the shrunk history
+    tier: list[pytest.MarkDecorator] = field(default_factory=lambda: [pytest.mark.slow])
+
+
+def quick(row: Row) -> Row:
+    return replace(row, tier=[])
+
+
+def long(row: Row) -> Row:
+    """For the rows that take longest to find or to shrink. Others of their groups search in the same way."""
+    return replace(row, tier=[pytest.mark.long("soak")])
+
+
+def wrong(program: str, flags: str, most_steps: int, *says: str, mended: str = "") -> Row:
+    return Row(program, flags, 1, list(says), most_steps, mended)
+
+
+def refused(program: str, flags: str, says: str) -> Row:
+    return Row(program, flags, 254, [says])
+
+
+def published(family: str, bug: str, flags: str, most_steps: int) -> Row:
+    return wrong(f"published.py {family} {bug}", f"{flags} --time-limit 60s", most_steps, mended=f"published.py {family}")
+
+
+def careless(mistake: str, kind: str, most_steps: int, *says: str) -> Row:
+    """Shrinking gets all the time that it needs, so that the result does not depend on the machine's speed."""
+    return wrong(f"careless.py {mistake}", f"--kind {kind} --shrink-time 10m", most_steps, *says)
+
+
+SAVED = shlex.quote(str(Path(__file__).resolve().with_name("saved-by-0.4.0.json")))
+FEW = "--histories 100"
+SET, SETS = "--kind add-wins-set", "--kind map:add-wins-set"
+MAPS = "map:counter,map:add-wins-set,map:remove-wins-set,map:two-phase-set,map:lww-register,map:disable-wins-flag"
+NESTED = "map:map:mv-register,map:map:map:enable-wins-flag"
+NODE_KINDS = "grow-only-counter,grow-only-set,add-wins-set,mv-register,lww-register,laws"
+
+ROWS = {
+    "Node": Row("", says=["✓ values", "✓ cart", "✓ counter"]),
+    "Node.Local": Row("", f"--local --histories 300 --kind values,cart,{NODE_KINDS}"),
+    "Node.ManyReplicas": Row("", "--replicas 40 --no-crashes --histories 30", says=["30 histories of 40 replicas"]),
+    "Node.SmallStates": quick(Row("", "--state-limit 400 --histories 10")),
+    "Right.Kinds": Row("right.py", "--histories 60"),
+    "Right.Maps": Row("right.py", f"--histories 60 --kind {MAPS},{NESTED}"),
+    "Right.CausalDeltas": Row("right.py", f"--histories 60 --kind {NESTED} --deltas causal"),
+    "Right.Textbook": Row("faulty.py textbook", f"{FEW} --kind cart,values --local"),
+    "Right.Operations": quick(Row("faulty.py operations", FEW, says=["; 0 merges", "(0 out of order, 0 repeated)"])),
+    "Right.WholeFloat": Row("faulty.py float", f"{FEW} --kind counter"),
+    "Right.OneReplica": Row("faulty.py cannot-merge", f"{FEW} --kind counter --replicas 1"),
+    "Right.OneKind": Row("faulty.py none", FEW, says=["✓ counter", "values: not tested", "cart: not tested"]),
+    "Right.OwnAmounts": Row("faulty.py steps-of-one", FEW, says=["amounts from -1 to 1"]),
+    "Right.Memory": Row("faulty.py keeps-states-in-memory", f"{FEW} --kind counter"),
+    "Starter.Python": quick(Row("counter.py", f"{FEW} --pure")),
+    "Starter.JavaScript": Row("counter.js", FEW),
+    "Starter.Go": Row("counter.go", FEW),
+    "Starter.Cpp": Row("counter.cc", FEW),
+    "Starter.Laws": Row("user.py", FEW, says=["all laws hold"]),
+    # For each kind of CRDT, a faulty program that the search must catch.
+    "Liar.AddWins": quick(wrong("right.py other-bias", SET, 4)),
+    "Liar.RemoveWins": wrong("right.py other-bias", "--kind remove-wins-set", 4),
+    "Liar.TwoPhase": wrong("right.py other-bias", "--kind two-phase-set", 3),
+    "Liar.EnableWins": wrong("right.py other-bias", "--kind enable-wins-flag", 4),
+    "Liar.DisableWins": wrong("right.py other-bias", "--kind disable-wins-flag", 3),
+    "Liar.NestedSet": wrong("right.py other-bias", "--kind map:map:add-wins-set", 4, "under a.a"),
+    "Liar.Time": wrong("right.py ignores-time", "--kind lww-register", 3, "with time"),
+    "Liar.Register": wrong("right.py last-to-arrive", "--kind register", 2, "violates commutativity"),
+    "Liar.GrowOnly": wrong("right.py deaf-to-r3", "--kind grow-only-set,grow-only-counter,mv-register", 1, "at r3"),
+    "Liar.Delete": wrong("right.py delete-is-local", "--kind map:counter --deltas causal", 4, "key a is deleted"),
+    "Liar.ThirdReplica": wrong("faulty.py loses-r3", "--kind counter", 1, "r3 must show 1, but it shows 0"),
+    "Liar.Fraction": wrong("faulty.py fraction", "--kind counter", 1, "must show 1, but it shows 1.25"),
+    "Liar.Text": wrong("faulty.py text", "--kind counter", 0, '"total" must be a number'),
+    "Liar.Unsigned": wrong("faulty.py unsigned", "--kind counter", 1, "must show -1"),
+    "Liar.Overflow": wrong("faulty.py 32-bits", "--kind counter", 1, "--amounts"),
+    "Liar.Duplicates": wrong("faulty.py duplicates", "--kind values --local", 1, "it shows {v1, v1}"),
+    "Liar.EqualValues": wrong("faulty.py values-as-tags", "--kind values --local", 3, "v0 is written"),
+    "Liar.Repeated": wrong("faulty.py operations", "--deltas any", 2, "which it has already seen"),
+    "Liar.Memory": Row("faulty.py keeps-states-in-memory", "--kind counter --pure", 1),
+    "Liar.Hoard": wrong("right.py", f"{SET} --state-limit 300 --deltas none", 300, "at most 300 are allowed"),
+    "Clocks.ByValue": quick(Row("clocks.py by-value", FEW, says=["equal times", "earlier times", "not covered by these histories: times outside"])),
+    "Clocks.ByHash": Row("clocks.py by-hash", FEW),
+    "Clocks.MovedOn": Row("clocks.py moves-the-time-on", FEW),
+    "Clocks.Hybrid": Row("clocks.py counts-within-a-tick", FEW),
+    "Clocks.SameTick": wrong("clocks.py by-actor", "", 2, "has dropped v2", "add --rising-times"),
+    "Clocks.StepBack": wrong("clocks.py trusts-its-clock", "", 4, "add --rising-times"),
+    "Clocks.SameValue": wrong("clocks.py skips-the-same-value", "--rising-times", 5, "must show v0"),
+    "Clocks.Rising": Row("clocks.py by-actor", f"{FEW} --rising-times", says=["not covered by these histories: equal times of one author; clocks"]),
+    "LwwMap.Right": Row("clocks.py by-value", f"{FEW} --kind lww-map"),
+    "LwwMap.Hybrid": Row("clocks.py counts-within-a-tick", f"{FEW} --kind lww-map"),
+    "LwwMap.SameTick": wrong("clocks.py by-actor", "--kind lww-map", 2, "has dropped v2"),
+    "LwwMap.IgnoresTime": quick(wrong("right.py ignores-time", "--kind lww-map", 3, "kind laws")),
+    "LwwMap.NoTombstone": wrong("right.py no-tombstone", "--kind lww-map", 3, "key a is deleted at", mended="right.py"),
+    "LwwMap.OtherKind": wrong("clocks.py by-value", "--kind map:lww-register", 2, "use --kind lww-map", "kind laws"),
+    # Programs that are only correct for a few plain names and small counts.
+    "Careless.None": Row("careless.py", "--histories 200 --kind add-wins-set,map:mv-register", says=["unusual names"]),
+    "Careless.Case": careless("lower-case", "add-wins-set,map:counter,mv-register", 1, 'declare its "limits"'),
+    "Careless.ComparesWithoutCase": long(careless("compares-without-case", "add-wins-set,map:counter", 3)),
+    "Careless.Trims": careless("trims", "add-wins-set", 1, '" " is added at r1'),
+    "Careless.Splits": careless("splits", "add-wins-set", 1, '"|" is added at r1'),
+    "Careless.Joins": long(careless("joins", "map:counter", 3, "/")),
+    "Careless.Prefix": long(careless("prefix", "add-wins-set,map:counter", 3)),
+    "Careless.Empty": long(careless("ignores-empty", "add-wins-set,map:counter,mv-register", 1, '"" is added', '"" is written')),
+    "Careless.Ascii": careless("ascii", "add-wins-set", 1),
+    "Careless.Normalises": careless("normalises", "add-wins-set", 1, r'"e\u0301" is added'),
+    "Careless.Numbers": careless("numbers", "map:counter", 1, 'under "01"'),
+    "Careless.Inherits": careless("inherits", "add-wins-set,map:counter", 1),
+    "Careless.Long": careless("cuts-at-255", "add-wins-set", 1, "(256 bytes) is added"),
+    "Careless.VeryLong": long(careless("cuts-at-4096", "map:counter", 1, "(4097 bytes)")),
+    "Careless.FewItems": quick(careless("keeps-4", "add-wins-set", 1, "item1 is added at r1, and so on until item5")),
+    "Careless.ManyKeys": long(careless("keeps-100", "map:counter", 1, "(101 updates)", "apart from 100 entries in both")),
+    "Careless.CountsAsText": long(careless("counts-as-text", "add-wins-set,counter", 6, "milk is added")),
+    "Careless.CountsAsTwoDigits": long(careless("counts-as-two-digits", "add-wins-set", 6)),
+    "Careless.OneByte": long(careless("one-byte", "add-wins-set", 2, "milk is added at r1, 256 times")),
+    "Careless.Saturates": long(careless("saturates", "counter", 1, "incremented by 1 at r1, 128 times")),
+    "Limits.Items": Row('careless.py keeps-2 {"max_items":2}', FEW, says=["up to 2 items", "anything beyond the limits"]),
+    "Limits.OneItemMore": careless('keeps-4 {"max_items":5}', "add-wins-set", 1),
+    "Limits.Updates": Row('careless.py counts-as-text {"max_updates":9}', FEW, says=["up to 9 updates by one writer"]),
+    "Limits.Length": Row('careless.py cuts-at-255 {"max_length":255}', "--histories 150"),
+    "Limits.OneByteMore": careless('cuts-at-255 {"max_length":256}', "add-wins-set", 1),
+    "Limits.NotEmpty": Row('careless.py ignores-empty {"min_length":1}', "--histories 60 --kind map:mv-register"),
+    "Limits.Alphabet": Row('careless.py only-digits {"alphabet":"0123456789","min_length":1}', FEW, says=["✓"]),
+    "Limits.Flag": Row("careless.py inherits", f"""{FEW} --limits '{{"reserved":["__proto__","constructor"]}}'"""),
+    "Law.Idempotence": wrong("faulty.py idempotence", "--kind laws", 1, "This violates idempotence"),
+    "Law.Commutativity": quick(wrong("faulty.py commutativity", "--kind laws", 1, "This violates commutativity")),
+    "Law.Associativity": wrong("faulty.py associativity", "--kind laws", 3, "This violates associativity"),
+    "Law.Growth": wrong("faulty.py growth", "--kind laws", 2, "This violates growth"),
+    "Law.Convergence": wrong("faulty.py lossy-deltas", "--kind laws --deltas causal", 2, "This violates convergence"),
+    "Law.NothingShown": Row("faulty.py shows-nothing", f"{FEW} --kind laws", 2, ["no update changed"]),
+    "Law.NoOperations": Row("faulty.py no-operations", f"{FEW} --kind laws", 2, ["no update changed"]),
+    "Saved.Version1StillFails": quick(Row("published.py sets in-both-is-kept", f"--replay {SAVED}", 1, ["must show"])),
+    "Saved.Version1StillPasses": quick(Row("published.py sets", f"--replay {SAVED}")),
+    "Help.PointsToLocal": wrong("faulty.py textbook", "--kind values", 2, "add --local"),
+    "Help.Throws": quick(wrong("faulty.py throws", "--kind counter", 2, "exited without answering", "RuntimeError")),
+    "Help.Hangs": wrong("faulty.py hangs", "--kind counter --timeout 2s", 2, "did not answer within"),
+    "Help.Prints": wrong("faulty.py prints", "--kind counter", 2, "that is not a JSON object"),
+    "Help.Nests": wrong("faulty.py nests", "--kind counter", 2, "nested more than 1000 levels deep"),
+    "Help.NeverReads": Row("faulty.py never-reads", "--kind counter --timeout 500ms", 1, ["does it flush"]),
+    "Help.Spins": Row("faulty.py spins", "--kind counter --timeout 300ms", 1, ["did not answer within"]),
+    "Help.DescribesLate": Row("faulty.py describes-late", "--kind counter --timeout 1s", 2, ['did not answer "describe"']),
+    "Help.NotDescribed": Row("faulty.py describes-late", f"{FEW} --kind counter --no-describe"),
+    "Help.NeverDrawn": Row("", f"{FEW} --kind cart --no-removals --no-crashes", says=["not covered by these histories: removals; crashes"]),
+    "Help.Floods": Row("faulty.py floods", "--kind counter", 1, ["more than 16 MiB"]),
+    "Help.Escapes": Row("faulty.py escapes", "--kind mv-register,counter", 1),
+    "Help.NoShrinking": Row("faulty.py throws", "--kind counter --shrink-time 0s", 1, ["stopped early"]),
+    "Help.SlowerThanTheLimit": Row("faulty.py never-reads", "--kind counter --time-limit 500ms", 2, ["out of time"]),
+    "Help.OutOfTime": Row("", "--histories 10000000 --time-limit 300ms", 2, ["out of time after"]),
+    "Refused.Kind": quick(refused("", "--kind sets", "add-wins-set")),
+    "Refused.NoProgram": refused("", "--reconciler ''", "the command is empty"),
+    "Refused.DeepMap": refused("", "--kind map:map:map:map:map:counter", "at most 4 levels deep"),
+    "Refused.LackingKind": refused("counter.py", "--kind cart", "does not implement cart; it implements counter"),
+    "Refused.Description": refused("faulty.py misspelt", "", '"delta" is not a valid field'),
+    "Refused.LawsAlone": refused("", "--kind laws --replicas 1", "two replicas"),
+    "Refused.RisingTimes": refused("", "--rising-times", "has no effect"),
+    "Refused.Limit": refused('careless.py none {"items":3}', "", 'the limit "items" does not exist'),
+    "Refused.LimitsFlag": refused("", "--limits 100", "--limits: limits must be an object"),
+    "Refused.Amount": refused("", "--amounts 9000000000000000000", "is outside"),
+    # github.com/basho/riak_dt, pull requests 54, 78 and 82, issue 99
+    "Reported.RiakDt54": long(published("sets", "one-dot-for-an-item", SET, 6)),
+    "Reported.RiakDt78": published("sets", "later-clock-wins", SET, 3),
+    "Reported.RiakDt82": long(published("sets", "in-both-is-kept", SET, 8)),
+    "Reported.RiakDt99": long(published("sets", "delete-drops-deferred", f"{SETS} --contexts", 6)),
+    # github.com/basho/riak_kv, issue 679, pull request 746
+    "Reported.RiakKv679": published("siblings", "actor-outlives-its-state", "--kind values", 5),
+    "Reported.RiakKv746": long(published("siblings", "all-siblings-or-none", "--kind values", 5)),
+    # github.com/Snapchat/KeyDB, issues 83, 111 and 247
+    "Reported.KeyDb83": long(published("timed", "delete-leaves-no-tombstone", "--kind two-phase-set", 3)),
+    "Reported.KeyDb111": published("timed", "counter-is-one-value", "--kind counter", 2),
+    "Reported.KeyDb247": published("timed", "tie-goes-to-the-other", "--kind lww-register", 2),
+    # github.com/akka/akka-core, issue 22648
+    "Reported.Akka22648": long(published("sets", "delta-of-delete-keeps-items", f"{SETS} --deltas causal", 5)),
+    # github.com/rust-crdt/rust-crdt, issue 35
+    "Reported.RustCrdt35": long(published("sets", "nested-merge-forgets-deletes", SETS, 5)),
+    # The Dynamo paper, §4.4
+    "Reported.DynamoPruning": published("siblings", "clock-is-pruned-at-ten", "--kind values", 32),
+}
+
+# Libraries from npm.
+SOME = "--histories 200"
+LIBRARIES = {
+    "Yjs": Row("yjs.js", SOME),
+    "Automerge": Row("automerge.js", FEW),
+    "Loro": Row("loro.js", SOME),
+    "DeltaCrdts.ccounter": wrong("delta_crdts.js ccounter", "--deltas none", 2),
+    "DeltaCrdts.lexcounter": wrong("delta_crdts.js lexcounter", "--deltas none", 2),
+}
+for name in ("gcounter", "pncounter", "gset", "2pset", "rworset", "mvreg", "lwwreg"):
+    LIBRARIES[f"DeltaCrdts.{name}"] = Row(f"delta_crdts.js {name}", SOME)
+for name in ("aworset", "ewflag", "dwflag"):
+    LIBRARIES[f"DeltaCrdts.{name}"] = Row(f"delta_crdts.js {name}", f"{SOME} --deltas none")
+    LIBRARIES[f"DeltaCrdts.{name}.Deltas"] = wrong(f"delta_crdts.js {name}", "", 5, "applies the delta")
+ROWS |= {name: long(row) for name, row in LIBRARIES.items()}
