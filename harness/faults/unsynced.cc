@@ -104,7 +104,12 @@ int Unsynced::rename(const Name& from, const Name& to, bool may_replace) {
   if (!replaced) return move(from, to);
   if (!may_replace) return EEXIST;
   if (const int error = remove(to, S_ISDIR(replaced->st_mode))) return error;
-  if (const int error = move(from, to)) return error;
+  if (const int error = move(from, to)) {  // a rename that fails must leave `to` in place
+    undo(std::exchange(names_.back().moves, {}).front());
+    in_trash_.extract(replaced->st_ino);
+    drop_durable_names();
+    return error;
+  }
   names_[names_.size() - 2].moves.push_back(names_.back().moves.front());
   names_.pop_back();
   if (rules_ == DiskRules::kMild) write_back_file(moved->st_ino);

@@ -222,7 +222,9 @@ Handled on_rename(Kernel& kernel, const Call& call) {
   if (!kernel.disk->logs()) return {};
   if (flags > RENAME_NOREPLACE) return kernel.refuse("exchanges the names of two files");
   if (to.exists() && to.is_folder() != from.is_folder()) return {};
-  return call.answer(-kernel.disk->unsynced().rename(from, to, flags == 0));
+  const int error = kernel.disk->unsynced().rename(from, to, flags == 0);
+  if (error == ENOTEMPTY) return {};  // the kernel may have an earlier reason
+  return call.answer(-error);
 }
 
 // ---- Times, links and free space

@@ -153,6 +153,10 @@ class TestManySequences(TestSequences):
 
 
 class TestDifferences(Comparing):
+    def test_a_folder_that_is_renamed_into_itself_replaces_nothing(self) -> None:
+        make, rename = ["mkdir('d')", "mkdir('d/b')"], ["rename('d', 'd/b')", "lstat('d/b')", "rmdir('d/b')"]
+        assert self.differences(Files, [make + rename, [*make, "mkdir('d/b/c')", *rename]]) == []
+
     def test_the_manual_shows_each_intended_difference(self) -> None:
         page = (EXAMPLES.parent / "simulated-stores.md").read_text()
         table = page[page.index("| case | Linux | simulated |") :].split("\n\n")[0]
