@@ -23,7 +23,7 @@ def main(results: Path, allowed_skips: Path) -> bool:
     reasons = tomllib.loads(allowed_skips.read_text())
     counts: Counter[str] = Counter()
     for case in (case for file in sorted(results.glob("*.xml")) for case in ElementTree.parse(file).iter("testcase")):
-        name, outcome = case.get("name", ""), outcome_of(case)
+        name, outcome = case.get("name", "").partition("  # ")[0], outcome_of(case)  # GoogleTest appends its parameter
         if outcome == "skipped" and name in reasons:
             print(f"tests: skipped: {name} ({reasons[name]})")
         elif outcome != "passed":

@@ -27,7 +27,8 @@ if(DYNAMOCS_FUZZ)
     node/causality/dot.cc node/causality/encoded_record.cc node/causality/linear.cc node/causality/record.cc
     node/ring/assignment.cc node/ring/balance.cc node/ring/ring.cc node/ring/routing_table.cc node/ring/spread.cc
     node/causality/record_codec.cc node/wire/message.cc node/wire/resp.cc)
-  add_fuzzed_library(schedule_parser nemesis/action.cc nemesis/partitions.cc nemesis/schedule.cc workloads/operation_words.cc)
+  add_fuzzed_library(schedule_parser nemesis/action.cc nemesis/crash_point.cc nemesis/partitions.cc nemesis/schedule.cc
+    workloads/operation_words.cc)
   target_link_libraries(schedule_parser PUBLIC history_formats)
 else()
   add_library(node_parsers ALIAS node_core)

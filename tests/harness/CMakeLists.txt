@@ -67,4 +67,8 @@ target_compile_definitions(harness_test PRIVATE HISTORIES_DIR="${CMAKE_SOURCE_DI
 target_link_libraries(harness_test PRIVATE harness_search PkgConfig::hiredis PkgConfig::libevent fmt::fmt nlohmann_json::nlohmann_json
   GTest::gmock GTest::gtest_main)
 allocate_by_jemalloc(harness_test)
-discover_tests(harness_test LABELS threads)
+if(DYNAMOCS_SANITIZE_THREADS) # only these start threads: parallel checkers, and the recorder's writer
+  gtest_discover_tests(harness_test DISCOVERY_TIMEOUT 120 TEST_FILTER Workers.*:CheckProgress*:Recorder* PROPERTIES LABELS threads)
+else()
+  discover_tests(harness_test)
+endif()

@@ -27,8 +27,9 @@ endforeach()
 set_tests_properties(Lab.ACheckEndsInTime PROPERTIES LABELS "long;lab" COST 40)
 
 # bullseye's Go is older than the 1.18 of Gradescope, which the skeletons need.
-set(on_bullseye 8/c++)
-set(on_bookworm 4/go 4/javascript)
+# Exercise 4 comes first, because its autograder installs the Python that restricted.py needs.
+set(on_bullseye 4/javascript 8/c++)
+set(on_bookworm 4/go)
 foreach(suite bullseye bookworm)
   set(name "Lab.AutogradersWorkOnANewDebian.${suite}")
   add_test(NAME ${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/gradescope_test.sh ${suite} $<TARGET_FILE:harness>

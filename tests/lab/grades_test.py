@@ -38,7 +38,8 @@ def submit(exercise, name, folder):
 
 @pytest.mark.parametrize("exercise, name", each(solutions_of))
 def test_a_solution_gets_its_points(harness, folder, exercise, name):
-    assert grade(harness, with_few_runs(exercise, folder), submit(exercise, name, folder))["score"] == expected(exercise)[name]
+    graded = exercise if name == "nearly" else with_few_runs(exercise, folder)  # its mistake may take many runs to show
+    assert grade(harness, graded, submit(exercise, name, folder))["score"] == expected(exercise)[name]
 
 
 @LONG

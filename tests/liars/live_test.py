@@ -4,10 +4,10 @@
 import pytest
 
 from case import Case, run
-from cases import LIVE, RECORDED
+from cases import LIVE
 from stories import expect_good_stories
 from support.programs import INVALID, listed
-from table import ELSEWHERE, MAELSTROM, NEED_A_KILL, NEMESES, NO_ROW, TARGET_FILES, UNKNOWN_ALTHOUGH_CORRECT
+from table import ELSEWHERE, MAELSTROM, NEED_A_KILL, NEMESES, NO_ROW, TARGET_FILES
 from verdicts import expect_verdict
 
 QUICK = (Case("cart,eventual", "honest"), Case("lin-kv,linearizable", "compares-nothing"), Case("maelstrom,broadcast", "honest"))
@@ -26,4 +26,3 @@ def test_every_workload_and_nemesis_has_a_case():
     assert not listed("workloads").keys() - {*(row.split(",")[0] for row in TARGET_FILES), *MAELSTROM, *ELSEWHERE}
     only_for_our_node = {nemesis for nemesis, rows in NEMESES.items() if rows == NO_ROW}
     assert not listed("nemeses").keys() - {case.nemesis for case in LIVE} - only_for_our_node
-    assert not UNKNOWN_ALTHOUGH_CORRECT.keys() - set(map(str, LIVE + RECORDED)), "these cases no longer exist"

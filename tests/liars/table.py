@@ -238,7 +238,3 @@ AWKWARD = (
     ("exits-on-leaving", "all", ",members"),
     ("exits-on-sigterm", "all", ",members"),  # the same, by that signal
 )
-
-# Every other case of a correct store must be valid.
-UNKNOWN_ALTHOUGH_CORRECT = {
-}

@@ -3,7 +3,7 @@
 import re
 
 from support.programs import INVALID, UNKNOWN, VALID, expect_exit
-from table import ROWS, UNDECIDED, UNKNOWN_ALTHOUGH_CORRECT
+from table import ROWS, UNDECIDED
 
 
 def expect_proofs(ended, proofs):
@@ -30,7 +30,7 @@ def expect_verdict(case, ended, header):
         expect_proofs(ended, {"|".join(row[case.habit]): "."} if case.nemesis else row[case.habit])
     elif case.habit == "breaks-protocol":
         expect_proofs(ended, row["answers-garbage"])
-    elif case.habit in UNDECIDED.get(case.row, ()) or str(case) in UNKNOWN_ALTHOUGH_CORRECT:
+    elif case.habit in UNDECIDED.get(case.row, ()):
         expect_exit(ended.code, UNKNOWN)
     elif case.nemesis:
         expect_exit(ended.code, VALID)

@@ -63,10 +63,11 @@ def test_no_tests_and_a_missing_program_are_failures(folder, tests):
 def test_an_isolated_test_has_its_namespace_and_keeps_its_outcome(folder):
     register(folder, f"""pytestmark = pytest.mark.isolated("--net", "--map-root-user")
 def test_inside(): assert os.readlink("/proc/self/ns/net") != "{os.readlink("/proc/self/ns/net")}"
+def test_undecided_at_first(): expect_exit(0 if os.path.exists("second-tries.txt") else 2, 0)
 def test_bad(): assert False
 def test_absent(): pytest.skip()""")
     said = summary(folder, '"a_test.py::test_absent" = "why"').stdout
-    assert "failed: a_test.py::test_bad" in said and said.endswith("1 passed, 1 failed, 1 skipped\n")
+    assert "failed: a_test.py::test_bad" in said and said.endswith("2 passed, 1 failed, 1 skipped\n")
 
 
 def test_a_marker_beside_a_test_is_its_label(folder):

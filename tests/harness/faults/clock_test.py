@@ -14,7 +14,6 @@ import pytest
 
 import ring
 from engine import PROGRAM, ServerTest, await_that
-from support.programs import expect_exit
 
 HOUR = 3600
 WAITS = ("sleep(REALTIME)", "timerfd(REALTIME)", "timer(REALTIME)", "semaphore(REALTIME)", "message_queue()")
@@ -136,6 +135,7 @@ class TestClock(ServerTest):
         self.let_the_monotonic_clock_fall_behind()
         self.expect_waits(MONOTONIC_WAITS)
 
+    @pytest.mark.together  # under its own name, which tests/allowed_skips.toml lists
     def test_deadlines_of_io_uring_keep_their_length(self) -> None:
         if not ring.is_available() or [int(n) for n in re.findall(r"\d+", os.uname().release)] < [6, 12]:
             pytest.skip("needs the io_uring of Linux 6.12")
@@ -196,5 +196,5 @@ class TestClock(ServerTest):
     def test_wrong_orders_are_refused(self) -> None:
         for order in "drift-clock -1000000", "strobe-clock 5 -1", "skew-clock", "skew-clock 1s":
             told = subprocess.run([PROGRAM, "tell", self.folder, *order.split()], capture_output=True)
-            expect_exit(told.returncode, 1, order)
+            assert told.returncode == 1, order
         self.expect_error("time.time()", 0)

@@ -10,7 +10,6 @@ from pathlib import Path
 import pytest
 
 from engine import PROGRAM, ServerTest, await_that
-from support.programs import expect_exit
 
 # A program that executes each input line as Python, and prints the variable `result` or the name of the error.
 NODE = """
@@ -230,5 +229,5 @@ class TestDisk(NodeTest):
     def test_wrong_orders_are_refused(self) -> None:
         for order in "melt", "slow-disk", "slow-disk -1", "slow-disk 1 2", "delay 1 1 n1", "attach":
             told = subprocess.run([PROGRAM, "tell", self.folder, *order.split()], capture_output=True)
-            expect_exit(told.returncode, 1, order)
+            assert told.returncode == 1, order
         self.do("put('log', b'x', sync=True)")
