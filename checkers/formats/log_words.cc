@@ -36,8 +36,8 @@ std::optional<std::string> take_log_word(std::string_view& line) {
 
 }  // namespace
 
-tl::expected<LogWords, std::string> split_log_words(std::string_view line, size_t columns) {
-  LogWords words;
+tl::expected<LineWords, std::string> split_log_words(std::string_view line, size_t columns) {
+  LineWords words;
   if (line.starts_with("# ")) return words;
   line = line.substr(0, line.find_last_not_of(" \r") + 1);
   while (!line.empty()) {

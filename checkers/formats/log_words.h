@@ -9,12 +9,12 @@
 
 namespace checkers {
 
-struct LogWords {
+struct LineWords {
   std::vector<std::string> plain;                          // in the order of the columns
   std::vector<std::pair<std::string, std::string>> named;  // the NAME=VALUE pairs after them
 };
 
 // Refuses a line with more than `columns` plain words. A comment has no words.
-tl::expected<LogWords, std::string> split_log_words(std::string_view line, size_t columns);
+tl::expected<LineWords, std::string> split_log_words(std::string_view line, size_t columns);
 
 }  // namespace checkers
