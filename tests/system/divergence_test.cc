@@ -70,7 +70,8 @@ void expect_found(int seed) {
       const auto& replicas = witness["replicas"];
       bool ours = held.count(witness["key"].get<std::string>()) > 0;
       // On a busy machine n1 may still be sending a write, and so spread the corruption. Then it is in the majority.
-      const bool spread = witness["explanation"].get<std::string>().find("n1 replaced ") != std::string::npos;
+      const bool spread =
+          witness["explanation"].get<std::string>().find("n1's copy was overwritten") != std::string::npos;
       named = named || (ours && (spread || std::find(replicas.begin(), replicas.end(), "n1") != replicas.end()));
     }
   }
