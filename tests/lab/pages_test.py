@@ -4,7 +4,6 @@ import os
 import re
 import subprocess
 import tempfile
-import time
 from pathlib import Path
 
 import pytest
@@ -67,7 +66,6 @@ class TestPages(InFolder):
         assert re.search("process 1 reads door through n1.* ○ n3 .* by read repair", self.harness(self.start(8), "lab check"))
 
     def test_the_first_check_prints_the_output_that_the_page_quotes(self) -> None:
-        shrink_seconds = 10  # the default of `fuzz reconcile --shrink-time`
         quoting = []
         for number in (3, 4, 5, 6, 7, 9, 10, 11, 12, 13, 14, 15, 16, 17):
             page = next(Path(LAB).glob(f"{number:02}-*/README.md")).read_text()
@@ -76,11 +74,7 @@ class TestPages(InFolder):
                 continue
             quoting.append(number)
             print(number)
-            work, began = self.start(number), time.monotonic()
-            output = self.harness(work, "lab check")
-            # Only histories are shrunk here, and the check does not say whether that finished.
-            if "this history fails" in output and time.monotonic() - began >= shrink_seconds:
-                pytest.skip("the machine is so busy that shrinking may have been cut short")
+            output = self.harness(self.start(number), "lab check")
             assert re.search(f" {re.escape(' '.join(quoted))}[ ,.;:]", output)
         assert quoting == [3, 4, 5, 6, 7, 15, 16, 17]
 
