@@ -6,7 +6,7 @@ import pytest
 from case import Case, run
 from cases import LIVE
 from stories import expect_good_stories
-from support.programs import INVALID, listed
+from support.programs import ANY_VERDICT, INVALID, listed
 from table import ELSEWHERE, MAELSTROM, NEED_A_KILL, NEMESES, NO_ROW, TARGET_FILES
 from verdicts import expect_verdict
 
@@ -17,7 +17,8 @@ QUICK = (Case("cart,eventual", "honest"), Case("lin-kv,linearizable", "compares-
 def test_a_store(harness, case):
     ended = run(harness, case)
     expect_verdict(case, ended, harness.history()[0])
-    assert harness("check --json store/latest", expect=ended.code).violated == ended.violated
+    again = harness("check --json store/latest", expect=ANY_VERDICT)  # a different verdict must not get a second try
+    assert (again.code, again.violated) == (ended.code, ended.violated)
     if ended.code == INVALID:
         expect_good_stories(harness, ended.violated if case.habit in NEED_A_KILL and case.row in TARGET_FILES else ())
 

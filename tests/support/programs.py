@@ -43,7 +43,7 @@ class Ended:
         """All that it printed, on one line."""
         return " ".join((self.stdout + self.stderr).split())
 
-    @property
+    @functools.cached_property
     def json(self):
         return json.loads(self.stdout)
 
