@@ -30,14 +30,13 @@ add_library(checkers STATIC
   cluster/disk_exits.cc
   cluster/election.cc
   collections/echo.cc
-  common/conclusions.cc
   common/earlier_names.cc
   common/disturbances.cc
   common/effects.cc
   common/exemptions.cc
-  common/left_out.cc
   common/explain.cc
   common/lag.cc
+  datatypes/types.cc
   judge/judge.cc
   linear/budget.cc
   linear/container_check.cc
@@ -117,7 +116,6 @@ add_library(checkers STATIC
   transactions/registers.cc
   transactions/steps.cc
   transactions/weak_levels.cc
-  common/verdict.cc
   replicas/holders.cc
   replicas/routing.cc
   judge/advice.cc
@@ -141,6 +139,8 @@ add_library(checkers STATIC
   cluster/messages.cc
   judge/other_readings.cc
   judge/first_values.cc)
+cold_sources(checkers findings/anomaly.cc findings/proof.cc findings/results.cc findings/stored.cc findings/text.cc
+  findings/verdict.cc datatypes/semantics.cc)
 target_link_libraries(checkers PUBLIC history_formats)
 # all.cc holds the table of checkers. It is an object file of its own, so that a program can link a different table.
 set_source_files_properties(all.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

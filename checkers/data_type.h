@@ -18,6 +18,7 @@ struct DataType {
   // The reason for `name`, such as "its operations are cas, read, write". If `name` is empty, the text also names
   // options that may help.
   std::string why;
+  bool reads_have_argument = false;  // which the data type of these operations does not expect
 };
 
 // Returns the data type of the history. A non-empty `model` is returned as given. Otherwise the type is the row of this

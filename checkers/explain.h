@@ -15,6 +15,8 @@ std::string percent(int64_t part, int64_t whole);
 std::string count(int64_t n, std::string_view noun);  // returns, for example, "1 read" or "2 reads"
 // Returns a sentence such as "2 of 340 additions were lost".
 std::string lost_of(int64_t lost, int64_t all, std::string_view noun);
+// Adds a clause to a summary. Bad news goes `first` if the summary has none so far.
+void add_clause(std::string& summary, const std::string& clause, bool first);
 std::string join(const std::vector<std::string>& words, std::string_view separator = ", ");
 // The maximum length of a list in a result's details.
 inline constexpr size_t kListed = 100;
@@ -30,6 +32,31 @@ std::string describe_with_end(const Operation& operation);
 // Says why one operation happened before another, for example `A returned at event 15 and B began at event 20`.
 std::string before(std::string_view a, const Operation& first, std::string_view b, const Operation& second);
 
+// The same three, with references in place of numbers.
+Text mention(const Operation& operation);
+Text with_outcome(const Operation& operation);
+Text precedes(const Text& a, const Operation& first, const Text& b, const Operation& second);
+Text owner_of(const Operation& operation);        // "process 3's"
+std::string through(const Operation& operation);  // " through n1", or "" if it names no node
+
+// What a proof calls by a letter. Unless a text is given, an operation is described by with_outcome().
+struct Cited {
+  Cited(const Operation* cited, Text description = {}) : operation(cited), text(std::move(description)) {}
+  const Operation* operation;  // if it is null and there is no text, the entry gets no letter
+  Text text;
+};
+struct Particulars {
+  Text conclusion = {};                     // replaces the sentence in anomalies.def
+  Text gist = {};                           // see Proof
+  std::optional<std::string> key = {};      // replaces the key of the last operation
+  std::vector<const Operation*> also = {};  // operations that have no letter; null is skipped
+  std::vector<int64_t> events = {};         // other records of the history
+  std::vector<std::string> replicas = {};
+  std::string_view suffix = {};  // of the anomaly's name
+};
+// `steps` calls the operations of `cited` {A}, {B}, {C} …. If there are none, its first step is the conclusion.
+Witness prove(Anomaly anomaly, const std::vector<Cited>& cited, const Text& steps, const Particulars& particulars = {});
+// For a checker outside this library, which has no row in the table of anomalies.
 Witness make_witness(std::string anomaly, const std::vector<const Operation*>& operations, std::string explanation);
 
 // Collects violations. All violations are counted, but the evidence is kept only for the first few.

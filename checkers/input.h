@@ -56,7 +56,7 @@ class LostDisks {
   // True if the nodes of a target file may differ on what was written since `first`: it promises no repair of a loss.
   bool excuse_difference(const Operation& first, Nanos until) const { return of_target_file_ && excuse(first, until); }
 
-  // Words for Result::leave_out().
+  // Earlier names of three gaps (gaps.def), for Result::leave_out().
   static constexpr const char* kExcusedWrites = "acknowledged writes that nodes may have lost with their data";
   static constexpr const char* kExcusedKeys = "keys on which nodes may differ since they lost their data";
   static constexpr const char* kLateOperations = "operations after too many nodes had lost their data";
@@ -112,6 +112,13 @@ inline Result result_of(std::string checker, std::string promise) {
   result.checker = std::move(checker);
   result.promise = std::move(promise);
   return result;
+}
+
+// Makes `result` a refusal, and returns true, if the history is known to have another data type than `data`.
+inline bool refuse_other_than(std::string_view data, const CheckerInput& input, Result& result) {
+  const std::string why = other_than(data, input.history, input.data_type);
+  if (!why.empty()) result.refuse({Unknown::kOtherData}).summary = why;
+  return result.refused;
 }
 
 }  // namespace checkers

@@ -4,6 +4,7 @@
 // began. Times in nanoseconds are only used in reports.
 #pragma once
 
+#include <concepts>
 #include <limits>
 #include <span>
 #include <string>
@@ -20,6 +21,15 @@ inline constexpr int64_t kNever = std::numeric_limits<int64_t>::max();
 
 enum class Outcome : uint8_t { kOk, kFail, kInfo };
 
+// The name of an operation (Event::f), decoded. What it does depends on the data type (datatypes/semantics.h).
+// clang-format off
+enum class Op : uint8_t {
+  kRead, kWrite, kCas, kAdd, kRemove, kAppend, kTxn, kGet, kPut, kDelete, kEnqueue, kDequeue, kDrain, kAcquire,
+  kRelease, kLock, kUnlock, kGenerate, kEcho, kTransfer, kBroadcast, kWatch, kSend, kPoll, kAssign, kCommit, kOther
+};
+// clang-format on
+Op op_named(std::string_view f);
+
 // One client operation. Points into the History, which must outlive it.
 struct Operation {
   const Event* invocation = nullptr;
@@ -35,6 +45,9 @@ struct Operation {
   bool strict = false;
   Outcome outcome = Outcome::kInfo;
   bool may_be_final = true;  // false spares final() its search of the fields
+  Op op = Op::kOther;
+
+  bool is(std::same_as<Op> auto... any) const { return ((op == any) || ...); }
 
   bool ok() const { return outcome == Outcome::kOk; }
   bool failed() const { return outcome == Outcome::kFail; }  // true if the operation surely had no effect
@@ -72,7 +85,7 @@ struct Defaults {
   bool fixed = false;  // operations cannot specify their own
 };
 
-// Fills in `returned`, `outcome`, the quorums and the mode of `operation` from its invocation and, if any, its
+// Fills in `op`, `returned`, `outcome`, the quorums and the mode of `operation` from its invocation and, if any, its
 // completion.
 void settle(Operation& operation, const Defaults& defaults);
 

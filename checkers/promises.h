@@ -7,6 +7,7 @@
 
 #include "checkers/earlier_names.h"
 #include "checkers/history.h"
+#include "checkers/store_model.h"
 
 namespace checkers {
 
@@ -15,17 +16,11 @@ struct Promises {
 
   // As the store declares them, or derived from Dynamo's settings. No checker reads those settings for another store.
   Guarantees guarantees;
-  bool declared = false;
-  int replicas = 0;     // N, or the number of nodes if there are fewer; 1 for a store that declares its guarantees
-  std::string merge;    // of carts and sets; "observed-remove" excuses nothing
-  bool strict = false;  // operations use strict quorums unless they say otherwise
-  bool dumps = false;   // whether the store can dump the contents of each replica
-  // True if the harness does not know how the store replicates. The store is then checked only against the guarantees
-  // declared in its target file (the file that describes the store to the harness).
-  bool black_box = false;
-  // True for any store other than the built-in Dynamo, including Maelstrom programs. Reports about such a store do not
-  // mention N, R, W, siblings or sloppy quorums. Its sets show no tags.
-  bool foreign = false;
+  StoreModel store;
+  int replicas = 0;       // N, or the number of nodes if there are fewer; 1 for a store that declares its guarantees
+  std::string merge;      // the name of store.merge
+  bool strict = false;    // operations use strict quorums unless they say otherwise
+  bool dumps = false;     // whether the store can dump the contents of each replica
   bool contexts = false;  // whether writes name the versions they supersede; if not, they supersede all versions
   // Whether conflicts are resolved by timestamps, so that a later write may lose to an earlier one.
   bool by_clock = false;
@@ -43,10 +38,10 @@ struct Promises {
   // How many nodes may lose their disks before linearizability and isolation are no longer promised.
   int spare_disks = 0;
 
-  // True unless this is the built-in store with dumps: the checkers see no tags of sets, and no ids of increments.
-  bool opaque() const { return foreign || !dumps; }
   // True if `by_clock` excuses only what wrong clocks can explain.
-  bool fresh_but_for_clocks() const { return declared && guarantees.order == Guarantees::Order::kReadAfterWrite; }
+  bool fresh_but_for_clocks() const {
+    return store.states_guarantees && guarantees.order == Guarantees::Order::kReadAfterWrite;
+  }
 
   Promise convergence;
   Promise power_cycle;  // what is on disk survives kill -9 of all nodes at the end
@@ -66,6 +61,10 @@ struct Promises {
   Promise one_object;      // sets and counters: the same
   Promise isolation;       // transactions (append, txn-register): the isolation level holds
   Promise sessions;        // registers: the session guarantees hold
+
+  // Earlier names for parts of `store`.
+  bool declared = store.states_guarantees, black_box = store.has_target_file(), foreign = store.is_external();
+  bool opaque() const { return !store.shows_ids; }
 };
 
 }  // namespace checkers

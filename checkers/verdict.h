@@ -7,9 +7,11 @@
 #include <string_view>
 #include <vector>
 
+#include "checkers/anomaly.h"
 #include "checkers/check_options.h"
 #include "checkers/data_type.h"
 #include "checkers/history.h"
+#include "checkers/text.h"
 
 namespace checkers {
 
@@ -40,14 +42,35 @@ struct Dependency {
   std::string edge;   // the kind of dependency: ww, wr, rw, process or realtime
 };
 
+struct Proof {
+  struct Definition {
+    int64_t event = -1;  // the invocation of an operation, or another record
+    Text text;
+  };
+  Text conclusion;                      // one sentence that needs no definitions
+  Text gist;                            // such a sentence that has the evidence in it, or empty
+  std::vector<Definition> definitions;  // of A, B, C …
+  std::vector<Text> steps;
+
+  std::string str(std::string_view between_steps = " ") const;
+};
+
 // One example of a violation, small enough to verify by hand.
 struct Witness {
-  std::string anomaly;  // the kind of violation, such as "lost addition" or "stale read"
+  std::string anomaly;  // the name of the kind of violation, such as "lost addition" (anomaly.h)
   std::string key;
   std::vector<int64_t> events;         // indices of the few events that contradict each other
   std::vector<std::string> replicas;   // nodes concerned, if any
-  std::string explanation;             // "Let A = …, B = …. Then A happened before B, because …, yet …"
+  std::string explanation;             // the proof as one paragraph
   std::vector<Dependency> cycle = {};  // empty unless the anomaly is a dependency cycle
+  Proof proof = {};                    // if a checker supplies only `explanation`, judge() derives it from that
+
+  Anomaly kind() const { return anomaly_named(anomaly); }
+  Family family() const { return family_of(kind()); }
+  std::string title() const { return title_of_anomaly(anomaly); }
+  // These change both `proof` and `explanation`.
+  void add_steps(const Text& steps);
+  void edit_texts(const std::function<void(Text&)>& edit);
 };
 
 // Anomalies of one kind that the store's declaration allows, because the history has a cause for each of them.
@@ -55,6 +78,48 @@ struct Exemption {
   int64_t count = 0;
   int64_t assumed = 0;  // those whose cause is possible, but cannot be seen from outside
   Witness witness;      // one of them, with its cause
+};
+
+// Why a checker reached no verdict.
+enum class Unknown : uint8_t {
+  kTooLittleEvidence,
+  kOtherData,       // the checker does not understand these operations
+  kUnreadField,     // it would ignore a field that may matter
+  kUnreadAnswer,    // it would ignore the answer to a write
+  kRepeatedValue,   // it needs each value to be written once
+  kUnclearMeaning,  // the verdict depends on how the history is read
+  kBudget,          // a limit of time or memory was reached
+  kInterrupted,
+  kBusyMachine,
+  kLostDisks,
+  kNotSimulated,
+  kUnsettled,  // the store had too little time to settle
+  kSetUp,      // a command of the test failed, or the test hindered the store
+};
+struct Obstacle {
+  Unknown kind = Unknown::kTooLittleEvidence;
+  Text why = {};           // the passage of Result::summary that explains it, or empty
+  std::string field = {};  // for kUnreadField
+};
+
+// What a checker did not test.
+enum class Gap : uint8_t {
+#define GAP(id, ...) id,
+#include "checkers/gaps.def"
+#undef GAP
+  kOther,  // any that a user's checker or a history names by a string
+};
+struct Untested {
+  Gap gap = Gap::kOther;
+  std::string detail;  // the fault, the field or the nodes concerned
+  int64_t count = 0;
+  std::string group() const;  // its name without what varies from run to run
+  std::string text() const;
+};
+
+struct Frequency {
+  int64_t count = 0, of = 0;  // `of` is 0 if nothing was checked
+  friend bool operator==(const Frequency&, const Frequency&) = default;
 };
 
 struct Result {
@@ -69,12 +134,22 @@ struct Result {
   Evidence examined = {};               // what could have been a violation
   std::vector<Evidence> left_out = {};  // what was excused or not tested; it is shown beside the verdict
   std::vector<Exemption> exemptions = {};
-  std::string advice = {};  // if the verdict is unknown: what the user can change to get one
+  std::string advice = {};                       // if the verdict is unknown: what the user can change to get one
+  Obstacle obstacle = {};                        // if the verdict is unknown
+  bool refused = false;                          // the checker did not examine the history at all
+  std::vector<Untested> gaps = {};               // `left_out` has their names
+  std::map<Family, Frequency> frequencies = {};  // of anomalies, including those that are allowed
 
   // Sets the verdict by verdict_of(). What the store has not `promised` is reported instead of valid.
   void conclude(Evidence what_was_examined, bool promised = true);
-  void doubt(std::string what_to_change = "");      // makes the verdict unknown, unless there is a violation
-  void leave_out(std::string what, int64_t count);  // adds to `left_out`, unless `count` is 0
+  // These make the verdict unknown, unless there is a violation. The first reason counts.
+  void doubt(Unknown why, std::string what_to_change = "");
+  void doubt(std::string what_to_change = "") { doubt(Unknown::kTooLittleEvidence, std::move(what_to_change)); }
+  void withdraw(Unknown why, std::string what_to_change);  // the violations are not certain after all
+  Result& refuse(Obstacle why);
+  // These do nothing if `count` is 0.
+  void leave_out(Gap gap, int64_t count, std::string detail = "");
+  void leave_out(std::string what, int64_t count) { leave_out(Gap::kOther, count, std::move(what)); }
 };
 
 struct Judgement {

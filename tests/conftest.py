@@ -9,7 +9,7 @@ import pytest
 
 from support.programs import PROGRAMS, Harness
 
-pytest_plugins = ["support.ctest", "support.attempts"]
+pytest_plugins = ["support.ctest", "support.attempts", "support.transcript"]
 
 # Target files and the manual call our programs by their names. Nodes get the Python that runs the tests, because a version
 # manager's wrapper takes longer to start than most of them run.
@@ -18,6 +18,7 @@ os.environ["PATH"] = ":".join(map(str, [PROGRAMS, Path(sys.executable).parent, o
 
 def pytest_addoption(parser):
     parser.addoption("--renew", action="store_true", help="first write the recorded or generated files of the tests again")
+    parser.addoption("--bless", action="store_true", help="accept what the harness prints as the new snapshots")
 
 
 @pytest.fixture

@@ -3,7 +3,7 @@
 #include <charconv>
 #include <optional>
 
-#include "checkers/formats/json.h"
+#include "checkers/formats/syntax/json.h"
 #include "workloads/common.h"
 
 namespace workloads {

@@ -7,6 +7,7 @@
 #include "checkers/packed_history.h"
 
 #include <algorithm>
+#include <cassert>
 #include <utility>
 
 namespace checkers {

@@ -1,6 +1,7 @@
 #include "checkers/value.h"
 
 #include <algorithm>
+#include <cassert>
 #include <charconv>
 #include <cmath>
 #include <memory>

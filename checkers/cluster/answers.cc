@@ -10,7 +10,7 @@
 namespace checkers {
 
 bool has_odd_answers(const CheckerInput& input) {
-  if (!input.promises.foreign) return false;
+  if (!input.promises.store.is_external()) return false;
   return std::any_of(input.history.events.begin(), input.history.events.end(), [](const Event& event) {
     return !event.fields["malformed"].is_null() || !event.fields["stray"].is_null() ||
            !event.fields["unjudged"].is_null() || !event.fields["doubt"].is_null();
@@ -32,21 +32,18 @@ Result check_answers(const CheckerInput& input) {
     answers += operation.ok() || !malformed.is_null();
     if (malformed.is_null()) continue;
     findings.add([&] {
-      return make_witness("malformed answer", {&operation},
-                          fmt::format("Let A = {}. Its response could not be interpreted ({}).", describe(operation),
-                                      excerpt(operation.field("error").string())));
+      return prove(Anomaly::kMalformedAnswer, {{&operation, mention(operation)}},
+                   Text("Its response could not be interpreted ({}).", excerpt(operation.field("error").string())));
     });
   }
   for (const Event* probe : input.operations.faults()) {
     if (probe->fields["malformed"].is_null()) continue;
     ++answers;
     findings.add([&] {
-      return Witness{"malformed answer",
-                     "",
-                     {probe->index},
-                     {},
-                     fmt::format("The response to the write after the final reads is malformed: {}.",
-                                 excerpt(probe->fields["error"].string()))};
+      return prove(Anomaly::kMalformedAnswer, {},
+                   Text("The response to the write after the final reads is malformed: {}.",
+                        excerpt(probe->fields["error"].string())),
+                   {.events = {probe->index}});
     });
   }
   result.evidence = {{"answers", answers}};
@@ -54,14 +51,13 @@ Result check_answers(const CheckerInput& input) {
   findings.move_into(result);
   // Answers of the right kind may still be wrong, so they make no run valid.
   result.conclude({"answers", answers}, false);
-  result.leave_out(
-      fmt::format("output lines of a client program or node that match no pending request, such as {}", first_stray),
-      strays);
+  result.leave_out(Gap::kStrayLines, strays, first_stray);
   for (const Event* record : input.operations.faults()) {
     for (const auto& [what, times] : record->fields["unjudged"].map()) result.leave_out(what, times.integer());
     if (!record->fields["doubt"].is_string()) continue;
     result.summary += "; " + record->fields["doubt"].string();
-    result.doubt("make the node answer each request with the type and the fields that its workload defines");
+    result.doubt(Unknown::kOtherData,
+                 "make the node answer each request with the type and the fields that its workload defines");
   }
   return result;
 }

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cassert>
 #include <map>
 #include <set>
 #include <utility>
@@ -178,38 +179,37 @@ int64_t judge_probes(const CheckerInput& input, Findings& findings) {
     const Value& probe = event->value;
     if (probe["answered"] == probe["asked"]) continue;
     findings.add([&] {
-      Witness witness;
-      witness.anomaly = "node refuses service";
-      witness.events = {event->index};
-      witness.replicas = {probe["node"].string()};
-      witness.explanation = fmt::format(
-          "Node {0} does not serve requests at the end of the run, after all faults have ended. It answered {2} of {1} "
-          "reads and writes. The first error was \"{3}\".",
-          probe["node"].string(), probe["asked"].integer(), probe["answered"].integer(), probe["error"].string());
-      return witness;
+      return prove(
+          Anomaly::kNodeRefusesService, {},
+          Text("Node {0} does not serve requests at the end of the run, after all faults have ended.\nIt answered {2} "
+               "of {1} reads and writes.\nThe first error was \"{3}\".",
+               probe["node"].string(), probe["asked"].integer(), probe["answered"].integer(), probe["error"].string()),
+          {.events = {event->index}, .replicas = {probe["node"].string()}});
     });
   }
   return probed;
 }
 
-}  // namespace
+constexpr size_t kUnansweredShown = 6;
 
-Result check_availability(const CheckerInput& input) {
+struct AnsweredShares {
+  explicit AnsweredShares(const CheckerInput& input);
+  Share all, to_paused;
+  std::map<NetworkPlace, Share> by_place;
+  Seconds by_second;
+  std::vector<int64_t> refused;  // the event indices of the first few operations that were not answered
+  bool all_seen = true;
+};
+
+AnsweredShares::AnsweredShares(const CheckerInput& input) {
   const History& history = input.history;
-  Result result = result_of("availability", input.promises.availability.text);
-
   struct Open {
     const Event* invocation = nullptr;
     std::string node;
     NetworkPlace place;
     bool paused;  // the node was paused at some moment during the operation
   };
-  constexpr size_t kUnansweredShown = 6;
-  std::vector<int64_t> refused;  // the event indices of the first few operations that were not answered
-  std::map<NetworkPlace, Share> by_place;
-  Seconds by_second;
   std::map<int64_t, Open> open;
-  Share all, to_paused;
   Faults faults(history);
   const AnswerRule rule(history);
   const auto settle = [&](const Open& operation, const Event* completion) {
@@ -230,7 +230,6 @@ Result check_availability(const CheckerInput& input) {
     }
   };
   ProgressMeter progress(input.options, "availability", history.events.size());
-  bool all_seen = true;
   for (const Event& event : history.events) {
     if (all_seen = progress.advance(); !all_seen) break;
     if (event.process == kNemesisProcess) {
@@ -251,6 +250,16 @@ Result check_availability(const CheckerInput& input) {
     for (const auto& [process, operation] : open) settle(operation, nullptr);
   }
 
+  assert(all.answered <= all.all);
+}
+
+}  // namespace
+
+Result check_availability(const CheckerInput& input) {
+  const History& history = input.history;
+  Result result = result_of("availability", input.promises.availability.text);
+
+  auto [all, to_paused, by_place, by_second, refused, all_seen] = AnsweredShares(input);
   std::vector<std::string> shares;
   Value places;
   for (const auto& [place, share] : by_place) {
@@ -281,16 +290,14 @@ Result check_availability(const CheckerInput& input) {
     result.violations = share < *history.test.require_availability ? 1 : 0;
     result.conclude({"operations", all.all});
     if (result.violations > 0) {
-      Witness witness;
-      witness.anomaly = "unavailable";
-      witness.events = std::move(refused);
-      witness.explanation = fmt::format(
-          "{} of {} operations were answered ({}), but {:.4g} % were required. In detail, {}. This report lists {}.",
-          all.answered, all.all, percent(all.answered, all.all), *history.test.require_availability * 100,
-          join(shares, "; "),
-          all.all - all.answered > static_cast<int64_t>(kUnansweredShown) ? "some of the unanswered operations"
-                                                                          : "the unanswered operations");
-      result.witnesses.push_back(std::move(witness));
+      result.witnesses.push_back(prove(
+          Anomaly::kUnavailable, {},
+          Text("{} of {} operations were answered ({}), but {} % were required.\nIn detail, {}.\nThis report lists {}.",
+               all.answered, all.all, percent(all.answered, all.all),
+               fmt::format("{:.4g}", *history.test.require_availability * 100), join(shares, "; "),
+               all.all - all.answered > static_cast<int64_t>(kUnansweredShown) ? "some of the unanswered operations"
+                                                                               : "the unanswered operations"),
+          {.events = std::move(refused)}));
     }
   }
   if (probed > 0 && silent.count() == 0 && result.verdict == Verdict::kReported)
@@ -301,9 +308,7 @@ Result check_availability(const CheckerInput& input) {
   }
   if (result.verdict == Verdict::kInvalid && !history.withheld.empty()) {
     result.summary += "; but " + history.withheld + kNotSimulated;
-    result.verdict = Verdict::kUnknown;
-    result.advice = kAdviceForNotSimulated;
-    result.violations = 0;
+    result.withdraw(Unknown::kNotSimulated, kAdviceForNotSimulated);
     result.witnesses.clear();
   }
   return result;

@@ -6,8 +6,8 @@
 #include "checkers/cluster/checks.h"
 #include "checkers/cluster/disk_exits.h"
 #include "checkers/common/members.h"
-#include "checkers/common/over_budget.h"
 #include "checkers/explain.h"
+#include "checkers/findings/stored.h"
 #include "checkers/input.h"
 #include "checkers/replicas/checks.h"
 
@@ -18,32 +18,28 @@ namespace {
 // as a kill, not as a crash.
 constexpr int kDiskFailed = 75;
 
-bool breaks_rule(const NodeExit& exit) { return exit.report.rfind(NodeExit::kBrokenRule, 0) == 0; }
-
-bool passed_budget(const NodeExit& exit) {
-  return exit.report.starts_with(std::string(NodeExit::kBrokenRule).append(kOverBudget));
+bool passed_budget(const NodeExit& exit) { return cause_of_exit(exit).kind == ExitCause::kRunBudget; }
+bool breaks_rule(const NodeExit& exit) {
+  return passed_budget(exit) || cause_of_exit(exit).kind == ExitCause::kBrokenRule;
 }
 
-std::string anomaly_of(const NodeExit& exit) {
-  if (passed_budget(exit)) return "over budget";
-  return exit.report.empty() ? "crash" : "error report";
+Anomaly anomaly_of(const NodeExit& exit) {
+  if (passed_budget(exit)) return Anomaly::kOverBudget;
+  return exit.report.empty() ? Anomaly::kCrash : Anomaly::kErrorReport;
 }
 
-std::string explained(const NodeExit& exit) {
-  if (breaks_rule(exit)) {
-    const std::string what = exit.report.substr(std::string_view(NodeExit::kBrokenRule).size());
-    if (passed_budget(exit))
-      return fmt::format("The simulation was stopped for exceeding its budget of {}.", what.substr(kOverBudget.size()));
-    return fmt::format("An internal assertion failed: {}.", what);
-  }
-  const std::string how = exit.signal != 0 ? fmt::format("was killed by signal {}", exit.signal)
-                                           : fmt::format("exited with code {}", exit.code);
+Text explained(const NodeExit& exit) {
+  const std::string what = cause_of_exit(exit).detail;
+  if (passed_budget(exit)) return Text("The simulation was stopped for exceeding its budget of {}.", what);
+  if (breaks_rule(exit)) return Text("An internal assertion failed: {}.", what);
+  const Text how =
+      exit.signal != 0 ? Text("was killed by signal {}", exit.signal) : Text("exited with code {}", exit.code);
   if (exit.expected && !exit.report.empty())
-    return fmt::format("Node {} did not crash (the harness stopped it at {}), but its log says: \"{}\"", exit.node,
-                       seconds(exit.time), exit.report);
-  return fmt::format("Node {} {} at {}, {}.{}", exit.node, how, seconds(exit.time),
-                     exit.expected ? "when the harness stopped it" : "although the harness had not killed it",
-                     exit.report.empty() ? "" : " Its log says: " + exit.report);
+    return Text("Node {} did not crash (the harness stopped it at {}), but its log says: \"{}\"", exit.node,
+                seconds(exit.time), exit.report);
+  return Text("Node {} {} at {}, {}.{}", exit.node, how, seconds(exit.time),
+              exit.expected ? "when the harness stopped it" : "although the harness had not killed it",
+              exit.report.empty() ? "" : Text("\nIts log says: {}", what));
 }
 
 }  // namespace
@@ -55,7 +51,7 @@ Result check_crashes(const CheckerInput& input) {
   int64_t killed = 0, failed_disks = 0;
   const NodeExit* over_limit = nullptr;  // the first node that the harness ended for exceeding a limit
   for (const NodeExit& exit : history.exits) {
-    if (exit.report.starts_with(kPassedLimit)) {
+    if (cause_of_exit(exit).kind == ExitCause::kNodeLimit) {
       if (over_limit == nullptr) over_limit = &exit;
       continue;
     }
@@ -66,18 +62,15 @@ Result check_crashes(const CheckerInput& input) {
     const bool crashed = !exit.expected && !disk;
     if (excused || (!crashed && exit.report.empty())) continue;
     findings.add([&] {
-      Witness witness;
-      witness.anomaly = anomaly_of(exit);
-      witness.replicas = {exit.node};
-      witness.explanation = explained(exit) + (breaks_rule(exit) ? differing_epochs(input) : "");
-      return witness;
+      return prove(anomaly_of(exit), {}, explained(exit) + (breaks_rule(exit) ? differing_epochs(input) : ""),
+                   {.replicas = {exit.node}});
     });
   }
   const auto nodes = static_cast<int64_t>(members_ever(history).size());
   result.evidence = {{"nodes watched", nodes}, {"kills by the harness", killed}};
   if (failed_disks > 0) result.evidence.push_back({"exits for a failing disk", failed_disks});
   result.conclude({"nodes", nodes});
-  result.leave_out("exits and error reports caused by a failing or damaged disk", failed_disks);
+  result.leave_out(Gap::kDiskExits, failed_disks);
   findings.move_into(result);
   result.summary = findings.count() > 0 ? fmt::format("a node exited unexpectedly or reported an error ({})",
                                                       count(findings.count(), "time"))
@@ -90,9 +83,10 @@ Result check_crashes(const CheckerInput& input) {
   // The harness killed a node for exceeding a resource limit. The limit may be too low even for a correct store, so the
   // verdict is unknown, not invalid.
   if (over_limit != nullptr) {
-    result.doubt("raise the limit that the node exceeded, such as --memory-mb or memory_mb in the target file");
+    result.doubt(Unknown::kBudget,
+                 "raise the limit that the node exceeded, such as --memory-mb or memory_mb in the target file");
     result.summary += fmt::format("; the harness killed {} at {}: {}", over_limit->node, seconds(over_limit->time),
-                                  over_limit->report.substr(kPassedLimit.size()));
+                                  cause_of_exit(*over_limit).detail);
   }
   if (std::any_of(history.exits.begin(), history.exits.end(), passed_budget)) {
     result.summary = "livelock: the nodes stayed busy until the simulator's limit of events or memory stopped the run";

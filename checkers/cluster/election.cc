@@ -108,7 +108,7 @@ class ElectionRules {
       const auto other =
           std::ranges::find_if(reads, [&](const Operation* each) { return leader_in(*each) != leader_in(first); });
       if (other == reads.end()) continue;
-      add("two leaders", fmt::format("Term {} has two leaders, which violates Election Safety", term),
+      add(Anomaly::kTwoLeaders, fmt::format("Term {} has two leaders, which violates Election Safety", term),
           {&first, *other});
     }
   }
@@ -121,7 +121,8 @@ class ElectionRules {
         const auto earlier =
             std::ranges::find_if(life, [&](const Operation* each) { return lowest.behind(*each) != nullptr; });
         if (earlier == life.end()) continue;
-        add("term went back", fmt::format("The term of {} has decreased", node), {*earlier, lowest.behind(**earlier)});
+        add(Anomaly::kTermWentBack, fmt::format("The term of {} has decreased", node),
+            {*earlier, lowest.behind(**earlier)});
         break;
       }
     }
@@ -139,7 +140,7 @@ class ElectionRules {
       }
       const size_t behind = proof.size() - 1;
       if (2 * behind < nodes) continue;
-      add("leader without a majority",
+      add(Anomaly::kLeaderWithoutMajority,
           fmt::format("No majority can have elected the leader of term {}, because {} of {} nodes had not reached "
                       "that term afterwards",
                       term, behind, nodes),
@@ -197,8 +198,9 @@ class ElectionRules {
           fmt::format("although {} had been up and connected for {}", join(std::vector(side.begin(), side.end())),
                       duration(read->start() - since));
       if (!side.contains(leader_in(*read)))
-        return add("no leader", "A majority has no leader of its own, " + peace, {read});
-      return add("unstable leader", "The nodes have not settled on one leader and term, " + peace, {&first, read});
+        return add(Anomaly::kNoLeader, "A majority has no leader of its own, " + peace, {read});
+      return add(Anomaly::kUnstableLeader, "The nodes have not settled on one leader and term, " + peace,
+                 {&first, read});
     }
   }
 
@@ -217,15 +219,11 @@ class ElectionRules {
     return lives;
   }
 
-  void add(const char* anomaly, const std::string& conclusion, Beliefs proof) {
+  void add(Anomaly anomaly, const std::string& conclusion, Beliefs proof) {
     proof.resize(std::min<size_t>(proof.size(), 'Z' - 'A'));
     findings.add([&] {
-      std::vector<std::string> reads;
-      for (const Operation* read : proof)
-        reads.push_back(fmt::format("{} = {}", static_cast<char>('A' + reads.size()), describe_with_end(*read)));
-      Witness witness = make_witness(anomaly, proof, fmt::format("{}. Let {}.", conclusion, join(reads)));
-      witness.key = proof.front()->key();
-      return witness;
+      return prove(anomaly, std::vector<Cited>(proof.begin(), proof.end()), "",
+                   {.conclusion = conclusion + ".", .key = proof.front()->key()});
     });
   }
 
@@ -247,14 +245,13 @@ Result check_election(const CheckerInput& input) {
   const int64_t periods = rules.check_majorities_elect();
   result.evidence = {{"answers", rules.answers()}, {"terms with a leader", rules.terms()}, {"quiet periods", periods}};
   result.conclude({"terms with a leader", rules.terms()});
-  result.leave_out("whether terms had one leader, for answers after a node had lost its data",
-                   rules.answers_after_a_loss());
+  result.leave_out(Gap::kTermsAfterWipe, rules.answers_after_a_loss());
   result.summary = fmt::format("checked {} about who leads, covering {}", count(rules.answers(), "answer"),
                                count(rules.terms(), "election term"));
   if (rules.terms() == 0) result.doubt("let the run last until a leader is elected, before any node loses its data");
   rules.findings.move_into(result);
   if (!result.witnesses.empty())
-    result.summary = fmt::format("violation found ({}); {}", result.witnesses[0].anomaly, result.summary);
+    result.summary = fmt::format("violation found ({}); {}", result.witnesses[0].title(), result.summary);
   return result;
 }
 

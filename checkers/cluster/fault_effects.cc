@@ -187,15 +187,15 @@ Result check_fault_effects(const CheckerInput& input) {
   result.conclude({"faults that had an effect", effects.effective()}, false);
   if (!input.history.test.needs_faults) result.verdict = Verdict::kReported;
   for (const auto& [name, times] : effects.in_vain) {
-    if (!effects.struck.contains(name)) result.leave_out(name + ", which never had an effect; attempts", times);
+    if (!effects.struck.contains(name)) result.leave_out(Gap::kFaultWithoutEffect, times, name);
   }
-  result.leave_out("faults that could not be carried out", std::ssize(effects.not_begun));
+  result.leave_out(Gap::kFailedFaults, std::ssize(effects.not_begun));
   result.summary = summary_of_effects(effects);
   for (const Event* record : input.operations.faults()) {
     if (!is_failed_change(input.history.test, *record)) continue;
     result.summary +=
         fmt::format("; a {} failed, so the membership changes that were waiting for it were cancelled", record->f);
-    result.doubt(kAdviceForFailedChange);
+    result.doubt(Unknown::kSetUp, kAdviceForFailedChange);
   }
   if (result.verdict == Verdict::kUnknown)
     result.doubt("choose a --nemesis that can affect this store, or raise --time-limit or --rate");
@@ -213,11 +213,9 @@ Result check_fault_effects(const CheckerInput& input) {
   for (const auto& [measure, total] : effects.totals) {
     result.evidence.push_back({std::string(measure->words), total});
     result.details.set(std::string(measure->field), total);
-    if (measure->field == kMappedFiles)
-      result.leave_out("files over 64 MB written through mmap, whose writes a simulated power cut cannot undo", total);
-    if (input.promises.black_box && measure->field == kUnsyncedChanges && total == 0 && !disks_were_used)
-      result.leave_out("power cuts on nodes that had no unsynced data in {data}; they may keep their files elsewhere",
-                       std::ssize(input.history.test.nodes));
+    if (measure->field == kMappedFiles) result.leave_out(Gap::kMappedFiles, total);
+    if (input.promises.store.has_target_file() && measure->field == kUnsyncedChanges && total == 0 && !disks_were_used)
+      result.leave_out(Gap::kIdlePowerCuts, std::ssize(input.history.test.nodes));
   }
   return result;
 }

@@ -73,12 +73,10 @@ Result check_logs(const CheckerInput& input) {
         if (findings.count() < static_cast<int64_t>(kListed))
           listed.push_back(Map{{"node", log.node}, {"line", number}, {"text", excerpt(line)}});
         findings.add([&] {
-          Witness witness;
-          witness.anomaly = "unwanted line";
-          witness.replicas = {log.node};
-          witness.explanation =
-              fmt::format("Line {} of the log of {} matches \"{}\": {}", number, log.node, patterns[p], excerpt(line));
-          return witness;
+          return prove(
+              Anomaly::kUnwantedLine, {},
+              Text("Line {} of the log of {} matches \"{}\": {}", number, log.node, patterns[p], excerpt(line)),
+              {.replicas = {log.node}});
         });
         break;
       }

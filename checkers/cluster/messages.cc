@@ -28,7 +28,7 @@ Result check_messages(const CheckerInput& input) {
   const std::vector<Operation>& all = input.operations.all();
   // Do not count Kafka-style offset commits as operations. Maelstrom treats a commit as part of the poll before it.
   const int64_t operations =
-      std::count_if(all.begin(), all.end(), [](const Operation& each) { return each.f() != "commit"; });
+      std::count_if(all.begin(), all.end(), [](const Operation& each) { return !each.is(Op::kCommit); });
   if (record == nullptr || operations == 0) {
     result.summary =
         record == nullptr ? "the history does not record how many messages were sent" : "no operation was sent";
@@ -43,7 +43,7 @@ Result check_messages(const CheckerInput& input) {
   result.details.set("all_msgs_per_op", static_cast<double>(servers + clients) / static_cast<double>(operations));
   result.summary = fmt::format("the servers sent each other {:.2f} messages per client operation", per_operation);
   const bool sampled = std::any_of(
-      all.begin(), all.end(), [](const Operation& each) { return each.f() == "read" && each.ok() && !each.final(); });
+      all.begin(), all.end(), [](const Operation& each) { return each.is(Op::kRead) && each.ok() && !each.final(); });
   const Value stable =
       input.history.test.workload == "set" && sampled ? check_set_full(input).details["stable_after_ns"] : Value();
   if (!stable.is_null()) {
@@ -58,12 +58,13 @@ Result check_messages(const CheckerInput& input) {
   const struct {
     std::string_view field;
     Value figure;  // the measured figure, or null if it could not be measured
-    const char *anomaly, *words, *unit;
+    Anomaly anomaly;
+    const char *words, *unit;
   } limits[] = {
-      {kMostMessagesPerOperation, per_operation, "too many messages",
+      {kMostMessagesPerOperation, per_operation, Anomaly::kTooManyMessages,
        "number of messages between servers per operation", ""},
-      {kMostMedianLatency, in_ms("p50"), "too slow", "median stable latency", " ms"},
-      {kMostLatency, in_ms("max"), "too slow", "largest stable latency", " ms"},
+      {kMostMedianLatency, in_ms("p50"), Anomaly::kTooSlow, "median stable latency", " ms"},
+      {kMostLatency, in_ms("max"), Anomaly::kTooSlow, "largest stable latency", " ms"},
   };
   result.verdict = Verdict::kReported;
   Findings findings;
@@ -72,19 +73,17 @@ Result check_messages(const CheckerInput& input) {
     if (most.is_null()) continue;
     const bool exceeded = !limit.figure.is_null() && limit.figure.number() > most.number();
     if (limit.figure.is_null() || (exceeded && input.history.lateness > kTooLateToMeasure)) {
-      result.doubt(exceeded ? kAdviceForBusyMachine : "");
+      exceeded ? result.doubt(Unknown::kBusyMachine, kAdviceForBusyMachine) : result.doubt();
       result.summary += fmt::format("; the {} could not be measured", limit.words);
       if (exceeded)
         result.summary += " on a machine so busy that messages were " + duration(input.history.lateness) + " late";
     } else if (exceeded) {
       result.summary += fmt::format("; the {} is above the limit of {:g}{}", limit.words, most.number(), limit.unit);
       findings.add([&] {
-        Witness witness;
-        witness.anomaly = limit.anomaly;
-        witness.events = {record->index};
-        witness.explanation = fmt::format("The {0} is {1:.2f}{3}, but the limit is {2:g}{3}.", limit.words,
-                                          limit.figure.number(), most.number(), limit.unit);
-        return witness;
+        return prove(limit.anomaly, {},
+                     fmt::format("The {0} is {1:.2f}{3}, but the limit is {2:g}{3}.", limit.words,
+                                 limit.figure.number(), most.number(), limit.unit),
+                     {.events = {record->index}});
       });
     } else if (result.verdict == Verdict::kReported) {
       result.conclude({"operations", operations});

@@ -57,6 +57,7 @@ Result check_stats(const CheckerInput& input) {
   const auto all = static_cast<int64_t>(input.sweep.size());
   result.verdict = ok > 0 ? Verdict::kReported : Verdict::kUnknown;
   result.evidence = {{"operations", all}, {"ok", ok}};
+  result.frequencies[Family::kAvailability] = {all - ok, all};
   result.summary =
       ok > 0 ? fmt::format("{}, {} ok", count(all, "operation"), percent(ok, all)) : "no operation succeeded";
   const auto& named = input.options.only;
@@ -70,9 +71,10 @@ Result check_stats(const CheckerInput& input) {
       if (asked && ok > 0 && all_seen)
         findings.add([&input, &name = f, &seen = counts] {
           const Operation& first = input.sweep.at(seen.first);
-          return make_witness("never succeeded", {&first},
-                              fmt::format("None of {} succeeded. The first of them: {}.",
-                                          count(seen.all(), name + " operation"), describe_with_end(first)));
+          return prove(Anomaly::kNeverSucceeded, {},
+                       Text("None of {} succeeded.\nThe first of them: {}.", count(seen.all(), name + " operation"),
+                            with_outcome(first)),
+                       {.also = {&first}});
         });
     }
     const Value& latency = result.details.set(f, to_value(counts))["latency_ns"];
@@ -81,10 +83,9 @@ Result check_stats(const CheckerInput& input) {
                                     duration(Nanos(latency["p99"].integer())));
     }
   }
-  if (input.promises.foreign && by_f.contains("cas"))
-    result.leave_out("whether failed cas operations should have succeeded", by_f["cas"].fail);
+  if (input.promises.store.is_external() && by_f.contains("cas")) result.leave_out(Gap::kFailedCas, by_f["cas"].fail);
   if (input.history.test.has(kNoFinalReads) && by_f.contains("txn"))
-    result.leave_out("the durability of commits, because there are no final reads", by_f["txn"].ok);
+    result.leave_out(Gap::kDurabilityOfCommits, by_f["txn"].ok);
   if (ok > 0) result.summary.insert(0, never);
   if (!never.empty() && !input.history.test.workload.empty())
     result.doubt(

@@ -51,7 +51,7 @@ std::set<std::string> known_accounts(const KeyOperations& key) {
   std::set<std::string> accounts;
   bool read = false;
   for (const Operation* operation : key.operations) {
-    if (operation->f() == "transfer") {
+    if (operation->is(Op::kTransfer)) {
       for (const Value* account : {&operation->argument()["from"], &operation->argument()["to"]}) {
         if (account->is_null()) return {};
         accounts.insert(account->is_string() ? account->string() : to_json(*account));
@@ -116,11 +116,11 @@ bool Banks::judge(const KeyOperations& key) {
   bool moved = false;  // whether any transfer so far may have taken effect
   for (const Operation* operation : key.operations) {
     if (!unfit_.empty()) return false;
-    if (operation->f() == "transfer") {
+    if (operation->is(Op::kTransfer)) {
       moved = moved || !operation->failed();
       transfers_ += operation->ok();
       open_ += operation->outcome == Outcome::kInfo;
-    } else if (operation->f() != "read") {
+    } else if (!operation->is(Op::kRead)) {
       unfit_ = fmt::format("this checker handles only read and transfer operations, not \"{}\"", operation->f());
     } else if (operation->result().is_null()) {
       empty_reads_ += operation->ok();
@@ -137,14 +137,12 @@ bool Banks::judge(const KeyOperations& key) {
 }
 
 void Banks::judge_read(const Operation& read, const Accounts& accounts) {
-  const auto found = [&](std::string anomaly, const std::string& why) {
-    findings_.add([&] {
-      return make_witness(std::move(anomaly), {&read}, fmt::format("Let A = {}. {}", describe_with_end(read), why));
-    });
+  const auto found = [&](Anomaly anomaly, const Text& why, const Text& gist = {}) {
+    findings_.add([&] { return prove(anomaly, {&read}, why, {.gist = gist}); });
   };
-  if (!unfit_.empty()) return found("impossible balance", "In it, " + std::exchange(unfit_, {}) + ".");
+  if (!unfit_.empty()) return found(Anomaly::kImpossibleBalance, "In it, " + std::exchange(unfit_, {}) + ".");
   if (!accounts.empty().empty())
-    return found("account without balance", fmt::format("Account {} has no balance.", accounts.empty()));
+    return found(Anomaly::kAccountWithoutBalance, fmt::format("Account {} has no balance.", accounts.empty()));
   // The accounts may lie on different nodes.
   if (input_.history.test.nodes.size() > 1 &&
       input_.lost_disks.excuse_difference(input_.operations.all().front(), read.end())) {
@@ -153,34 +151,37 @@ void Banks::judge_read(const Operation& read, const Accounts& accounts) {
     total_ = accounts.total();
     first_ = &read;
   } else if (accounts.total() != *total_ && first_ == nullptr) {
-    found("wrong total",
-          fmt::format(
-              "The total of all accounts was {} at first, and transfers do not change it, yet A shows a total of {}.",
-              *total_, accounts.total()));
+    found(
+        Anomaly::kWrongTotal,
+        Text("The total of all accounts was {} at first, and transfers do not change it, yet {A} shows a total of {}.",
+             *total_, accounts.total()),
+        Text("{} read{} returned balances that add up to {}, but the bank holds {}.", owner_of(read), through(read),
+             accounts.total(), *total_));
   } else if (accounts.total() != *total_) {
     findings_.add([&] {
-      return make_witness(
-          "wrong total", {first_, &read},
-          fmt::format("Let A = {}, B = {}. Transfers do not change the total, yet it is {} in A and {} in B.",
-                      describe_with_end(*first_), describe_with_end(read), *total_, accounts.total()));
+      return prove(
+          Anomaly::kWrongTotal, {first_, &read},
+          Text("Transfers do not change the total, yet it is {} in {A} and {} in {B}.", *total_, accounts.total()),
+          {.gist = Text("The balances add up to {} in {} read, but to {} in {}.", *total_, owner_of(*first_),
+                        accounts.total(), owner_of(read))});
     });
   } else if (const Map& shown = read.result().map(); !accounts_.empty() && !shown.empty()) {
     if (std::none_of(shown.begin(), shown.end(), [this](const auto& each) { return accounts_.contains(each.first); }))
-      found("unexpected account", "It shows none of the accounts that occur in the first read or in any transfer.");
+      found(Anomaly::kUnexpectedAccount,
+            "It shows none of the accounts that occur in the first read or in any transfer.");
   }
   if (accounts.negative().empty() || input_.options.negative_balances) return;
   ++overdrawn_;
-  found("negative balance", fmt::format("Account {} has a negative balance.", accounts.negative()));
+  found(Anomaly::kNegativeBalance, fmt::format("Account {} has a negative balance.", accounts.negative()));
 }
 
 void Banks::summarize() {
   result_.evidence = {{"transfers acknowledged", transfers_}, {"reads", reads_}, {"reads compared", compared_}};
   result_.conclude({"reads after a transfer", std::max<int64_t>(0, compared_ - late_reads_)});
-  result_.leave_out("reads after too many nodes had lost their data", late_reads_);
-  result_.leave_out("reads that returned no accounts", empty_reads_);
-  if (input_.promises.foreign)
-    result_.leave_out("transfers of unknown outcome, which could hide lost transfers", open_);
-  if (input_.promises.guarantees.linearizable()) result_.leave_out("whether reads of the bank are up to date", reads_);
+  result_.leave_out(Gap::kReadsAfterWipe, late_reads_);
+  result_.leave_out(Gap::kReadsWithoutAccounts, empty_reads_);
+  if (input_.promises.store.is_external()) result_.leave_out(Gap::kOpenTransfers, open_);
+  if (input_.promises.guarantees.linearizable()) result_.leave_out(Gap::kFreshnessOfBank, reads_);
   result_.summary = compared_ == 0 ? "the history has no two reads with a transfer between them"
                     : findings_.count() == 0
                         ? fmt::format("{} showed the same total", count(reads_, "read"))

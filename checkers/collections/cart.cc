@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cassert>
 #include <map>
 #include <unordered_map>
 #include <unordered_set>
@@ -31,12 +32,11 @@ bool has_item(const Operation& read, std::string_view item) {
 }
 
 // Like describe_with_end(), but gives only what `read` returned about `item`.
-std::string describe_read_of(std::string_view item, const Operation& read) {
+Text describe_read_of(std::string_view item, const Operation& read) {
   const List& entries = read.result().list();
-  if (entries.empty()) return describe_with_end(read);
-  return fmt::format("{}{}, which returned {}, {} \"{}\"", describe(read),
-                     read.node().empty() ? "" : " through " + read.node(), count(std::ssize(entries), "item"),
-                     has_item(read, item) ? "including" : "but not", item);
+  if (entries.empty()) return with_outcome(read);
+  return Text("{}{}, which returned {}, {} \"{}\"", mention(read), through(read), count(std::ssize(entries), "item"),
+              has_item(read, item) ? "including" : "but not", item);
 }
 
 class CartChecker {
@@ -57,7 +57,7 @@ class CartChecker {
   void check_returned(const Addition& addition);
   void check_removed_members(const KeyOperations& key);
   std::optional<Cause> why_left_behind(const Operation& write, const Operation& read) const;
-  std::string expected_of(std::string_view merge) const;
+  std::string expected_of(Family family) const;
   void name(List& list, const Addition& addition) const;
   void summarize();
   // Formats an item: "2 x milk" for a cart, the member alone for a set.
@@ -128,18 +128,10 @@ bool CartChecker::is_in_order(const CartHistory& cart, const Operation& read) {
 // Any read may show only additions that were attempted, each once, with the right item and quantity.
 void CartChecker::check_contents(const CartHistory& cart, const Operation& read) {
   if (is_in_order(cart, read)) return;
-  const auto violation = [&](std::string anomaly, const Addition* addition, const std::string& why) {
+  const auto violation = [&](Anomaly anomaly, const Addition* addition, const Text& why) {
     dishonest_.add([&] {
-      std::vector<const Operation*> operations = {&read};
-      std::string text;
-      if (addition != nullptr) {
-        operations.push_back(addition->operation);
-        text = fmt::format("Let A = {}, B = {}. {}", describe_with_end(*addition->operation),
-                           describe_read_of(addition->item, read), why);
-      } else {
-        text = fmt::format("Let A = {}. {}", describe_with_end(read), why);
-      }
-      return make_witness(std::move(anomaly), operations, std::move(text));
+      if (addition == nullptr) return prove(anomaly, {&read}, why);
+      return prove(anomaly, {addition->operation, {&read, describe_read_of(addition->item, read)}}, why);
     });
   };
   const auto report_unexpected = [&](const std::string& item) {
@@ -147,15 +139,15 @@ void CartChecker::check_contents(const CartHistory& cart, const Operation& read)
       return addition.item == item && addition.operation->invoked < read.returned;
     });
     if (failed == cart.additions().end())
-      return violation("item from nowhere", nullptr,
-                       fmt::format("A shows {}, but no client had started to add it when A returned.", item));
-    violation("failed addition", &*failed,
-              fmt::format("A failed, and so did every other addition of {} until then, yet B shows it.", item));
+      return violation(Anomaly::kItemFromNowhere, nullptr,
+                       Text("{A} shows {}, but no client had started to add it when {A} returned.", item));
+    violation(Anomaly::kFailedAddition, &*failed,
+              Text("{A} failed, and so did every other addition of {} until then, yet {B} shows it.", item));
   };
   std::unordered_set<std::string_view> items, tags;
   for (const Value& entry : read.result().list()) {
     const std::string& item = item_of(entry).string();
-    if (!items.insert(item).second) violation("doubled item", nullptr, fmt::format("A lists {} twice.", item));
+    if (!items.insert(item).second) violation(Anomaly::kDoubledItem, nullptr, Text("{A} lists {} twice.", item));
     if (entry["tags"].is_null()) {  // the store does not report tags (the ids of additions)
       if (cart.first_attempt(item) > read.returned) report_unexpected(item);
       continue;
@@ -164,32 +156,31 @@ void CartChecker::check_contents(const CartHistory& cart, const Operation& read)
     for_each_tag(entry, [&](std::string_view tag, int64_t quantity) {
       sum += quantity;
       if (!tags.insert(tag).second)
-        violation("doubled addition", nullptr, fmt::format("A shows the addition {} twice.", tag));
+        violation(Anomaly::kDoubledAddition, nullptr, Text("{A} shows the addition {} twice.", tag));
       const Addition* addition = cart.find(tag);
       const bool later = addition != nullptr && began_after(*addition->operation, read);
       if (addition == nullptr || (later && addition->operation->failed())) {
         if (addition == nullptr && cart.has_untagged(item, quantity)) return;
-        violation(
-            "item from nowhere", nullptr,
-            fmt::format("A shows {} with tag {}, yet no client ever added that tag.", goods(item, quantity), tag));
+        violation(Anomaly::kItemFromNowhere, nullptr,
+                  Text("{A} shows {} with tag {}, yet no client ever added that tag.", goods(item, quantity), tag));
       } else if (addition->operation->failed()) {
-        violation("failed addition", addition,
-                  fmt::format("A failed and must have no effect, yet B shows its tag {}.", tag));
+        violation(Anomaly::kFailedAddition, addition,
+                  Text("{A} failed and must have no effect, yet {B} shows its tag {}.", tag));
       } else if (later) {
         dishonest_.add([&] {
-          return seen_too_early("item from the future", read, fmt::format("the tag {}", tag), *addition->operation);
+          return seen_too_early(Anomaly::kItemFromFuture, read, Text("the tag {}", tag), *addition->operation);
         });
       } else if (addition->item != item || addition->quantity != quantity) {
-        violation(addition->item != item ? "wrong item" : "wrong quantity", addition,
-                  fmt::format("A added {} under tag {}, yet B shows that tag with {}.",
-                              goods(addition->item, addition->quantity), tag, goods(item, quantity)));
+        violation(addition->item != item ? Anomaly::kWrongItem : Anomaly::kWrongQuantity, addition,
+                  Text("{A} added {} under tag {}, yet {B} shows that tag with {}.",
+                       goods(addition->item, addition->quantity), tag, goods(item, quantity)));
       }
     });
     const int64_t shown = entry["quantity"].integer();
     if (collection_ == Collection::kCart && shown != std::max<int64_t>(0, sum)) {
       violation(
-          "wrong quantity", nullptr,
-          fmt::format("The additions of {} that A lists add up to {}, yet A shows the quantity {}.", item, sum, shown));
+          Anomaly::kWrongQuantity, nullptr,
+          Text("The additions of {} that {A} lists add up to {}, yet {A} shows the quantity {}.", item, sum, shown));
     }
   }
 }
@@ -226,27 +217,26 @@ void CartChecker::check_lost(const CartHistory& cart, const Addition& addition) 
   }
   ++lost_;
   name(lost_names_, addition);
-  if (cause) return exemptions_.add("lost addition", add, read, *cause);
+  if (cause) return exemptions_.add(Anomaly::kLostAddition, add, read, *cause);
   violations_.add([&] {
-    std::string everywhere = without.size() == finals_.size()
-                                 ? "neither B nor any other final read shows A's addition"
-                                 : fmt::format("the final reads through {} do not show A's addition", join(without));
+    Text everywhere = without.size() == finals_.size()
+                          ? "neither {B} nor any other final read shows {A}'s addition"
+                          : Text("the final reads through {} do not show {A}'s addition", join(without));
     if (has_item(read, addition.item))
-      everywhere += fmt::format(": the {} in B has only the tags of other additions", addition.item);
-    const std::string hidden =
-        cart.removals_of(addition.item) == 0
-            ? fmt::format("no client removed {}", addition.item)
-            : fmt::format("no client that removed {} had seen A, so A must survive", addition.item);
-    return make_witness("lost addition", {&add, &read},
-                        fmt::format("Let A = {}, B = {}. A returned before B began, and {}. Yet {}.{}{}",
-                                    describe_with_end(add), describe_read_of(addition.item, read), hidden, everywhere,
-                                    merges_->no_cause_of_loss(), where_held(input_.history, add.key(), addition.tag)));
+      everywhere += Text(": the {} in {B} has only the tags of other additions", addition.item);
+    const Text hidden = cart.removals_of(addition.item) == 0
+                            ? Text("no client removed {}", addition.item)
+                            : Text("no client that removed {} had seen {A}, so {A} must survive", addition.item);
+    return prove(Anomaly::kLostAddition, {&add, {&read, describe_read_of(addition.item, read)}},
+                 Text("{A} returned before {B} began, and {}.\nYet {}.{}{}", hidden, everywhere,
+                      merges_->no_cause_of_loss(), where_held(input_.history, add.key(), addition.tag)));
   });
 }
 
 void CartChecker::check_returned(const Addition& addition) {
   if (addition.removed_by == nullptr) return;
   const Operation &add = *addition.operation, &removal = *addition.removed_by;
+  assert(removal.ok() && removal.key_number == add.key_number);
   const auto shown = std::ranges::find_if(finals_, [&](const ShownCart& final) {
     return final.has_tag(addition.tag) && !input_.lost_disks.excuse(removal, final.read().end());
   });
@@ -256,14 +246,11 @@ void CartChecker::check_returned(const Addition& addition) {
   name(returned_names_, addition);
   std::optional<Cause> cause = merges_->why_returned(add, removal, read);
   if (!cause) cause = why_left_behind(removal, read);
-  if (cause) return exemptions_.add("returned item", removal, read, *cause);
+  if (cause) return exemptions_.add(Anomaly::kReturnedItem, removal, read, *cause);
   violations_.add([&] {
-    return make_witness(
-        "returned item", {&add, &removal, &read},
-        fmt::format("Let A = {}, B = {}, C = {}. B removed A's tag {}, and returned before C began. Yet C still shows "
-                    "the tag {}.{}",
-                    describe_with_end(add), describe_with_end(removal), describe_read_of(addition.item, read),
-                    addition.tag, addition.tag, merges_->no_cause_of_return()));
+    return prove(Anomaly::kReturnedItem, {&add, &removal, {&read, describe_read_of(addition.item, read)}},
+                 Text("{B} removed {A}'s tag {}, and returned before {C} began.\nYet {C} still shows the tag {}.{}",
+                      addition.tag, addition.tag, merges_->no_cause_of_return()));
   });
 }
 
@@ -278,8 +265,8 @@ void CartChecker::check_removed_members(const KeyOperations& key) {
   std::map<std::string_view, Member> members;
   for (const Operation* operation : key.operations) {
     const std::string& member = item_of(operation->argument()).string();
-    if (operation->f() == "add" && !operation->failed()) members[member].additions.push_back(operation);
-    if (operation->f() == "remove" && operation->ok()) members[member].removals.push_back(operation);
+    if (operation->is(Op::kAdd) && !operation->failed()) members[member].additions.push_back(operation);
+    if (operation->is(Op::kRemove) && operation->ok()) members[member].removals.push_back(operation);
   }
   for (const auto& entry : members) {
     const Member& member = entry.second;
@@ -300,19 +287,16 @@ void CartChecker::check_removed_members(const KeyOperations& key) {
     std::optional<Cause> cause = merges_->why_returned(*member.additions.front(), remove, read);
     if (!cause) cause = why_left_behind(remove, read);
     if (cause) {
-      exemptions_.add("returned item", remove, read, *cause);
+      exemptions_.add(Anomaly::kReturnedItem, remove, read, *cause);
       continue;
     }
     violations_.add([&] {
-      return make_witness(
-          "lost removal", {&add, &remove, &read},
-          fmt::format(
-              "Let A = {}, B = {}, C = {}. A was the last addition of {}. Before B began, the store had acknowledged "
-              "A and all earlier additions{}, so B had to remove the element. B returned before C began. Yet C "
-              "still shows {}.{}",
-              describe_with_end(add), describe_with_end(remove), describe_read_of(entry.first, read), entry.first,
-              input_.promises.strict ? "" : ", and had had time to settle", entry.first,
-              merges_->no_cause_of_return()));
+      return prove(Anomaly::kLostRemoval, {&add, &remove, {&read, describe_read_of(entry.first, read)}},
+                   Text("{A} was the last addition of {}.\nBefore {B} began, the store had acknowledged {A} and all "
+                        "earlier additions{}, so {B} had to remove the element.\n{B} returned before {C} began.\nYet "
+                        "{C} still shows {}.{}",
+                        entry.first, input_.promises.strict ? "" : ", and had had time to settle", entry.first,
+                        merges_->no_cause_of_return()));
     });
   }
 }
@@ -345,7 +329,7 @@ Result CartChecker::check() {
     removals_ += cart.acknowledged_removals();
     merges_.emplace(lag_, key);
     check_finals(cart);
-    if (collection_ == Collection::kSet && input_.promises.opaque()) check_removed_members(key);
+    if (collection_ == Collection::kSet && !input_.promises.store.shows_ids) check_removed_members(key);
   }
   summarize();
   return std::move(result_);
@@ -353,9 +337,11 @@ Result CartChecker::check() {
 
 // Names the reason why an anomaly is expected in this run: either the way the store merges conflicting versions, or
 // replicas that are never repaired.
-std::string CartChecker::expected_of(std::string_view merge) const {
-  const std::string& used = input_.promises.merge;
-  return used == merge || used == "last-write-wins" ? used : "replicas that stay behind";
+std::string CartChecker::expected_of(Family family) const {
+  const StoreModel& store = input_.promises.store;
+  return store.merges_by_time() || (store.merges_by_union() && family == Family::kRevival)
+             ? input_.promises.merge
+             : "replicas that stay behind";
 }
 
 void CartChecker::name(List& list, const Addition& addition) const {
@@ -381,6 +367,7 @@ std::string example(const List& named) {
 }
 
 void CartChecker::summarize() {
+  assert(lost_ <= judged_ && contested_ <= judged_);
   result_.evidence = {{"acknowledged additions", acknowledged_},
                       {"additions that must be there at the end", judged_},
                       {"acknowledged removals", removals_},
@@ -390,6 +377,7 @@ void CartChecker::summarize() {
   result_.details.set("returned items", returned_);
   result_.details.set("lost", lost_names_);
   result_.details.set("returned", returned_names_);
+  result_.frequencies = {{Family::kLoss, {lost_, judged_}}, {Family::kRevival, {returned_, removals_}}};
   const bool lost_judged = input_.promises.lost_additions.status == Promise::Status::kPromised;
   const bool returned_judged = input_.promises.returned_items.status == Promise::Status::kPromised;
   dishonest_.move_into(result_);  // report invented and wrong items first, because they may cause other violations
@@ -397,21 +385,21 @@ void CartChecker::summarize() {
   result_.conclude({"additions that had to be there at the end", judged_ - contested_}, lost_judged);
   // If every addition had a rival, the evidence has to come from the checker `quiet-writes`.
   if (result_.verdict == Verdict::kUnknown && contested_ > 0) result_.verdict = Verdict::kReported;
-  result_.leave_out("additions that had a rival", contested_);
-  result_.leave_out(LostDisks::kExcusedWrites, excused_);
-  result_.leave_out(kBehindWhileStarved, in_doubt_);
+  result_.leave_out(Gap::kContestedAdditions, contested_);
+  result_.leave_out(Gap::kWipedWrites, excused_);
+  result_.leave_out(Gap::kBehindWhileStarved, in_doubt_);
   if (in_doubt_ > 0) result_.doubt();
   if (final_reads_ == 0) {
     result_.summary = "no final read succeeded";
-  } else if (judged_ == 0) {
+  } else if (judged_ + result_.violations == 0) {
     result_.summary =
         "nothing was checked: no addition had to survive (each was unacknowledged, possibly removed, or on a wiped "
         "node)";
   } else {
     result_.summary = lost_of(lost_, lost_ > 0 ? judged_ : judged_ - contested_, "addition");
     if (!lost_judged && lost_ > 0 && violations_.count() == 0) {
-      result_.summary += fmt::format(" ({}, expected with {}){}", percent(lost_, judged_),
-                                     expected_of("last-write-wins"), example(lost_names_));
+      result_.summary += fmt::format(" ({}, expected with {}){}", percent(lost_, judged_), expected_of(Family::kLoss),
+                                     example(lost_names_));
     }
   }
   if (result_.verdict == Verdict::kReported && lost_ > 0 && !any_shown_) {
@@ -419,20 +407,24 @@ void CartChecker::summarize() {
     result_.summary += "; every read was empty, so the store may not be storing anything";
   }
   if (returned_ > 0 || (!returned_judged && violations_.count() == 0)) {
-    result_.summary +=
-        fmt::format("; {} came back{}", count(returned_, "removed item"),
-                    returned_judged || violations_.count() > 0
-                        ? ""
-                        : fmt::format(" (expected with {}){}", expected_of("union"), example(returned_names_)));
+    add_clause(result_.summary,
+               fmt::format(
+                   "{} came back{}", count(returned_, "removed item"),
+                   returned_judged || violations_.count() > 0
+                       ? ""
+                       : fmt::format(" (expected with {}){}", expected_of(Family::kRevival), example(returned_names_))),
+               lost_ == 0 && violations_.count() > 0);
   }
   if (!returned_judged && violations_.count() > 0)
-    result_.summary += fmt::format("; {0} of these cannot be explained by the merge rule ({1})", violations_.count(),
-                                   expected_of("union"));
+    result_.summary += fmt::format("; the merge rule ({1}) cannot explain {0} of these anomalies", violations_.count(),
+                                   expected_of(Family::kRevival));
   if (lost_ == 0 && returned_ > 0 && violations_.count() > 0) result_.promise = input_.promises.returned_items.text;
   exemptions_.move_into(result_);
   if (dishonest_.count() > 0)
-    result_.summary += fmt::format("; reads showed {} wrong {} (never added, duplicated, or with a wrong quantity)",
-                                   dishonest_.count(), dishonest_.count() == 1 ? "entry" : "entries");
+    add_clause(result_.summary,
+               fmt::format("reads showed {} wrong {} (never added, duplicated, or with a wrong quantity)",
+                           dishonest_.count(), dishonest_.count() == 1 ? "entry" : "entries"),
+               lost_ == 0);
 }
 
 }  // namespace

@@ -19,10 +19,9 @@ CartHistory::CartHistory(const KeyOperations& key, Collection collection) : coll
   for (size_t i = 0; i < key.operations.size(); ++i) {
     prefetch_ahead(key, i);
     const Operation* operation = key.operations[i];
-    const std::string_view f = operation->f();
-    if (f == "add") note_addition(*operation);
-    if (f == "read" && operation->ok()) reads_.push_back(operation);
-    if (f == "remove" && !operation->failed()) removals.push_back(operation);
+    if (operation->is(Op::kAdd)) note_addition(*operation);
+    if (operation->is(Op::kRead) && operation->ok()) reads_.push_back(operation);
+    if (operation->is(Op::kRemove) && !operation->failed()) removals.push_back(operation);
   }
   for (const Operation* removal : removals) note_removal(*removal);
   hide_by_blind_removals();

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "checkers/common/entries.h"
+#include "checkers/datatypes/entries.h"
 #include "checkers/numbering.h"
 #include "checkers/operations.h"
 

@@ -14,7 +14,7 @@ Result check_echo(const CheckerInput& input) {
   ProgressMeter progress(input.options, "echo", input.operations.all().size());
   for (const Operation& operation : input.operations.all()) {
     if (!progress.advance()) break;
-    if (operation.f() != "echo") continue;
+    if (!operation.is(Op::kEcho)) continue;
     ++sent;
     if (!operation.ok()) continue;
     ++answered;
@@ -22,9 +22,7 @@ Result check_echo(const CheckerInput& input) {
     const Value &answer = operation.result(), &asked = operation.argument();
     if (answer == asked || (answer.is_map() && answer["echo"] == asked)) continue;
     findings.add([&] {
-      return make_witness("another answer", {&operation},
-                          fmt::format("Let A = {}. It sent {}, but the reply was {}.", describe_with_end(operation),
-                                      excerpt(to_json(asked)), excerpt(to_json(answer))));
+      return prove(Anomaly::kAnotherAnswer, {&operation}, Text("It sent {}, but the reply was {}.", asked, answer));
     });
   }
   result.evidence = {{"messages sent", sent}, {"messages answered", answered}};

@@ -82,7 +82,7 @@ std::string step_in_words(const Value& step) {
 }
 
 // As describe(), but without the structs in which etcd records a request.
-std::string describe_request(const Operation& operation) {
+Text describe_request(const Operation& operation) {
   const Value &request = operation.argument(), &txn = request["Txn"];
   const auto steps = [&txn](std::string_view branch) {
     std::vector<std::string> words;
@@ -111,7 +111,7 @@ std::string describe_request(const Operation& operation) {
   }
   Operation in_words = operation;
   in_words.invocation = &call;
-  return describe(in_words);
+  return mention(in_words);
 }
 
 class EtcdJudge {
@@ -136,7 +136,7 @@ class EtcdJudge {
     std::ranges::stable_sort(calls_, {}, &EtcdCall::reads_at);
     for (const EtcdCall& call : calls_) {
       if (!progress.advance()) return;
-      if (call.operation->f() == "txn") judge_transaction(call);
+      if (call.operation->is(Op::kTxn)) judge_transaction(call);
       if (call.operation->f() == "range")
         judge_range(call, call.operation->argument()["Range"], call.operation->result()["Range"], {});
       if (call.event != nullptr) judge_event(call);
@@ -149,11 +149,9 @@ class EtcdJudge {
 
   Findings findings;
   int64_t judged = 0;
-  std::map<std::string, int64_t> left_out;
+  std::map<Gap, int64_t> left_out;
 
  private:
-  static constexpr const char* kExcused = "responses that an unanswered write or a revoked lease may explain";
-
   void collect_watch(const Operation& operation) {
     const Value& request = operation.argument()["Watch"];
     Watch watch{&operation, request["Key"].string(), request["WithPrefix"].boolean(), request["Revision"].integer()};
@@ -170,7 +168,7 @@ class EtcdJudge {
   }
 
   void collect(const Operation& operation) {
-    if (operation.f() == "watch") return collect_watch(operation);
+    if (operation.is(Op::kWatch)) return collect_watch(operation);
     const Value& answer = operation.result();
     EtcdCall call{&operation, answer["Revision"].integer(), answer["Txn"]["Failure"].boolean(), false,
                   operation.returned};
@@ -182,7 +180,7 @@ class EtcdJudge {
         call.writes = call.writes || put_in(call.steps()[i]) != nullptr || call.results()[i]["Deleted"].integer() > 0;
       place(call);
     } else {
-      left_out["compactions, defragmentations, errors and partial responses"] += operation.ok();
+      left_out[Gap::kOtherEtcdRequests] += operation.ok();
       for (const bool refused : {false, true}) {
         call.refused = refused;
         for (const Value& step : call.steps()) {
@@ -200,8 +198,7 @@ class EtcdJudge {
     placed_.insert(call.operation);
     if (!call.writes) return;
     if (const auto [other, fresh] = writers_.emplace(call.revision, call.operation); !fresh)
-      report("two writes at one revision", call, other->second,
-             fmt::format("Both writes created revision {}", call.revision));
+      report(Anomaly::kSharedRevision, call, other->second, Text("Both writes created revision {}", call.revision));
     for (size_t i = 0; i < call.steps().size(); ++i) {
       const Value &step = call.steps()[i], *put = put_in(step);
       if (is_range(step)) continue;
@@ -244,15 +241,15 @@ class EtcdJudge {
     std::map<int64_t, const EtcdCall*> highest;  // by the event at which the revision rose
     for (const EtcdCall& call : calls_) {
       if (!is_reachable(call) || call.reads_at() > call.revision)
-        report("revision from the future", call, nullptr,
-               fmt::format("It returned revision {}, but not enough writes had started to reach that revision",
-                           std::max(call.revision, call.reads_at())));
+        report(Anomaly::kRevisionFromFuture, call, nullptr,
+               Text("It returned revision {}, but not enough writes had started to reach that revision",
+                    std::max(call.revision, call.reads_at())));
       const auto later = highest.lower_bound(call.operation->invoked);
       const EtcdCall* earlier = later == highest.begin() ? nullptr : std::prev(later)->second;
       if (earlier != nullptr && call.revision - call.writes < earlier->revision) {
-        report("revision goes back", call, earlier->operation,
-               fmt::format("B returned revision {} before A began, yet A found the store at the older revision {}",
-                           earlier->revision, call.revision - call.writes));
+        report(Anomaly::kRevisionGoesBack, call, earlier->operation,
+               Text("{B} returned revision {} before {A} began, yet {A} found the store at the older revision {}",
+                    earlier->revision, call.revision - call.writes));
       }
       if (highest.empty() || highest.rbegin()->second->revision < call.revision) highest[call.known_at] = &call;
     }
@@ -263,7 +260,7 @@ class EtcdJudge {
     for (const Value& condition : conditions) {
       const int64_t expected = condition["ExpectedRevision"].integer();
       if (condition["ExpectedVersion"].integer() > 0 || (call.refused && conditions.size() > 1)) {
-        ++left_out["transaction conditions on versions, and failed transactions with several conditions"];
+        ++left_out[Gap::kEtcdConditions];
       } else if (call.refused) {
         found_other(call, condition["Key"].string(), expected);
       } else {
@@ -276,7 +273,8 @@ class EtcdJudge {
       if (is_range(step)) judge_range(call, step["Range"], result, written);
       if (is_range(step) || !written.insert(key_written(step)).second || put_in(step) != nullptr) continue;
       if (result["Deleted"].integer() > 1) {
-        report("malformed answer", call, nullptr, "It names one key to delete, yet says that it has deleted several");
+        report(Anomaly::kMalformedAnswer, call, nullptr,
+               "It names one key to delete, yet says that it has deleted several");
       } else if (result["Deleted"].integer() > 0) {
         found_other(call, key_written(step), 0);
       } else {
@@ -317,20 +315,20 @@ class EtcdJudge {
         const Value& pair = *next++;
         found(call, key->first, at, pair["ModRevision"].integer(),
               asked["KeysOnly"].boolean() ? nullptr : &pair["Value"]);
-        if (pair["Version"].integer() != 0) ++left_out["versions of keys"];
+        if (pair["Version"].integer() != 0) ++left_out[Gap::kEtcdVersions];
       } else if (key->second.at(at).second.modified != 0) {
         found(call, key->first, at, 0);
       }
     }
     judged += shown.empty();
-    if (full) ++left_out["key counts of range requests that reached their limit"];
+    if (full) ++left_out[Gap::kEtcdCounts];
     if (next != shown.end() || (!full && answer["Count"].integer() != std::ssize(shown)))
-      report("malformed range", call, nullptr,
+      report(Anomaly::kMalformedRange, call, nullptr,
              "The keys that it returned are unsorted or outside the requested range, or their number differs from the "
              "count in the response");
     if (limit > 0 && std::ssize(shown) > limit)
-      report("malformed range", call, nullptr,
-             fmt::format("It returned {} keys, although its limit was {}", shown.size(), limit));
+      report(Anomaly::kMalformedRange, call, nullptr,
+             Text("It returned {} keys, although its limit was {}", shown.size(), limit));
   }
 
   // A revocation of the key's lease that may have happened by revision `at`: an answered one if there is any.
@@ -357,8 +355,8 @@ class EtcdJudge {
     const EtcdCall* revoked = revocation(state, call, at);
     if (modified == state.modified && has_value(state.put)) {
       if (revoked != nullptr && revoked->revision >= since)
-        report("key outlives its lease", call, revoked->operation,
-               fmt::format("A found \"{}\" after B had revoked its lease", name));
+        report(Anomaly::kKeyOutlivesItsLease, call, revoked->operation,
+               Text("{A} found \"{}\" after {B} had revoked its lease", name));
       return;
     }
     const auto fits = [&](const Value* put) { return (put == nullptr) == (modified == 0) && has_value(put); };
@@ -368,13 +366,13 @@ class EtcdJudge {
         modified == 0 ? since < at : since < modified && modified <= at && !writers_.contains(modified);
     const bool expired = modified == 0 && (revoked != nullptr || !candidates(key, call, leases).empty());
     if (has_room && (expired || !candidates(key, call, fits).empty())) {
-      ++left_out[kExcused];
+      ++left_out[Gap::kEtcdResponses];
       key.states[modified == 0 ? at : modified] = {modified, call.operation, nullptr};
       return;
     }
-    report("wrong state of a key", call, state.by,
-           fmt::format("At revision {}, A found {} in \"{}\", yet at that revision the key held {}", at,
-                       in_words(modified, value), name, in_words(state)));
+    report(Anomaly::kWrongStateOfKey, call, state.by,
+           Text("At revision {}, {A} found {} in \"{}\", yet at that revision the key held {}", at,
+                in_words(modified, value), name, in_words(state)));
   }
 
   // `call` found anything but what found() stands for.
@@ -385,28 +383,28 @@ class EtcdJudge {
     if (state.modified != modified) return;
     if (revocation(state, call, call.reads_at()) != nullptr ||
         !candidates(key, call, [](const Value*) { return true; }).empty()) {
-      ++left_out[kExcused];
+      ++left_out[Gap::kEtcdResponses];
       return;
     }
-    report("wrong state of a key", call, state.by,
-           fmt::format("At revision {}, \"{}\" held {}, which contradicts A's response", call.reads_at(), name,
-                       in_words(state)));
+    report(Anomaly::kWrongStateOfKey, call, state.by,
+           Text("At revision {}, \"{}\" held {}, which contradicts {A}'s response", call.reads_at(), name,
+                in_words(state)));
   }
 
-  static std::string in_words(int64_t modified, const Value* value) {
+  static Text in_words(int64_t modified, const Value* value) {
     if (modified == 0) return "nothing";
-    return fmt::format("{} of revision {}", value != nullptr ? excerpt(to_json(*value)) : "the value", modified);
+    return Text("{} of revision {}", value != nullptr ? excerpt(to_json(*value)) : "the value", modified);
   }
-  static std::string in_words(const EtcdKey::State& state) {
+  static Text in_words(const EtcdKey::State& state) {
     return in_words(state.modified, state.put != nullptr ? &(*state.put)["Value"] : nullptr) +
-           (state.by != nullptr ? " since B" : "");
+           (state.by != nullptr ? " since {B}" : "");
   }
 
-  void report(const char* anomaly, const EtcdCall& a, const Operation* b, const std::string& text) {
+  void report(Anomaly anomaly, const EtcdCall& a, const Operation* b, const Text& text) {
     findings.add([&] {
-      return make_witness(anomaly, {a.operation, b != nullptr ? b : a.operation},
-                          fmt::format("Let A = {}{}. {}.", describe_request(*a.operation),
-                                      b != nullptr ? ", B = " + describe_request(*b) : "", text));
+      return prove(anomaly,
+                   {{a.operation, describe_request(*a.operation)}, {b, b != nullptr ? describe_request(*b) : ""}},
+                   text + ".");
     });
   }
 
@@ -425,13 +423,11 @@ class EtcdJudge {
 
 Result check_etcd(const CheckerInput& input) {
   Result result = result_of("etcd", std::string(kEtcdPromise));
-  result.summary = other_than("etcd", input.history, input.data_type);
-  if (!result.summary.empty()) return result;
+  if (refuse_other_than("etcd", input, result)) return result;
   EtcdJudge etcd(input.operations.all());
-  if (!etcd.began_empty()) {
-    result.summary = "not checked: the store was not empty at first, or the operations of some clients are missing";
-    return result;
-  }
+  if (!etcd.began_empty())
+    return result.refuse(
+        {Unknown::kOtherData, "the store was not empty at first, or the operations of some clients are missing"});
   ProgressMeter progress(input.options, "etcd", input.operations.all().size());
   etcd.judge(progress);
   result.summary =

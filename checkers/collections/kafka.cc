@@ -15,13 +15,13 @@ namespace {
 
 constexpr LogWords kKafkaWords = {.record = "message",
                                   .appended = "sent",
-                                  .two_at_one_offset = "two messages at one offset",
-                                  .duplicate = "duplicate message",
-                                  .from_nowhere = "message from nowhere",
-                                  .failed_append = "failed send",
-                                  .append_goes_back = "send goes back",
-                                  .read_goes_back = "poll goes back",
-                                  .read_skips = "poll skips a message"};
+                                  .two_at_one_offset = Anomaly::kSharedOffset,
+                                  .duplicate = Anomaly::kDuplicateMessage,
+                                  .from_nowhere = Anomaly::kMessageFromNowhere,
+                                  .failed_append = Anomaly::kFailedSend,
+                                  .append_goes_back = Anomaly::kSendGoesBack,
+                                  .read_goes_back = Anomaly::kPollGoesBack,
+                                  .read_skips = Anomaly::kPollSkipsMessage};
 
 class KafkaJudge {
  public:
@@ -72,9 +72,9 @@ class KafkaJudge {
     ++lost_;
     findings_.add([&] {
       return offsets_.witness(
-          "lost message", {send.operation, passes->operation},
-          fmt::format("A was acknowledged at offset {}, yet no poll ever showed its message, not even B{}", offset,
-                      of_jepsen_ ? ", which reached that offset" : " at the end of the run"));
+          Anomaly::kLostMessage, {send.operation, passes->operation},
+          Text("{A} was acknowledged at offset {}, yet no poll ever showed its message, not even {B}{}", offset,
+               of_jepsen_ ? ", which reached that offset" : " at the end of the run"));
     });
   }
 
@@ -90,8 +90,8 @@ class KafkaJudge {
         findings_.add([&] {
           return offsets_.witness(
               kKafkaWords.append_goes_back, {send.operation},
-              fmt::format("A sent a message that got offset {}, and then one that got the lower offset {}", last.offset,
-                          placed->offset));
+              Text("{A} sent a message that got offset {}, and then one that got the lower offset {}", last.offset,
+                   placed->offset));
         });
       }
       last = {send.operation, placed->offset};
@@ -101,8 +101,8 @@ class KafkaJudge {
         if (senders[entry.second] != poll.operation) continue;
         findings_.add([&] {
           return offsets_.witness(
-              "poll before the commit", {poll.operation},
-              fmt::format("A polled its own message {}, which it had not committed yet", excerpt(entry.second)));
+              Anomaly::kPollBeforeCommit, {poll.operation},
+              Text("{A} polled its own message {}, which it had not committed yet", excerpt(entry.second)));
         });
       }
     }
@@ -117,10 +117,10 @@ class KafkaJudge {
         offsets_.first_after(later == log_.commits.begin() ? -1 : std::prev(later)->offset);
     if (next == nullptr || next->offset >= listed) return;
     findings_.add([&] {
-      return offsets_.witness("offset that nobody committed", {&assignment, next->by},
-                              fmt::format("A returned {} as the committed offset, yet no client had committed that "
-                                          "far. A consumer that starts there would skip B's message at offset {}",
-                                          listed, next->offset));
+      return offsets_.witness(Anomaly::kUncommittedOffset, {&assignment, next->by},
+                              Text("{A} returned {} as the committed offset, yet no client had committed that far.\nA "
+                                   "consumer that starts there would skip the message of {B} at offset {}",
+                                   listed, next->offset));
     });
   }
 
@@ -139,10 +139,7 @@ Result check_kafka(const CheckerInput& input) {
   const std::optional<Nanos> killed = input.lost_disks.beyond(0);
   const Nanos until = killed.value_or(Nanos::max());
   const KafkaLogs logs = kafka_logs(input.operations.all(), until);
-  if (!logs.obstacle.empty()) {
-    result.summary = "not checked: " + logs.obstacle;
-    return result;
-  }
+  if (!logs.obstacle.empty()) return result.refuse({Unknown::kOtherData, logs.obstacle});
   Findings findings;
   int64_t judged = 0, lost = 0, unjudged = 0, polls = 0, dropped = 0;
   ProgressMeter progress(input.options, "kafka", logs.by_key.size());
@@ -165,22 +162,25 @@ Result check_kafka(const CheckerInput& input) {
         fmt::format("; the final polls did not reach {}, so a loss there would not show", count(unjudged, "message"));
   }
   if (const int64_t others = findings.count() - lost; others > 0)
-    result.summary +=
-        fmt::format("; found {} between what was sent, polled and committed", count(others, "contradiction"));
+    add_clause(result.summary,
+               fmt::format("found {} between what was sent, polled and committed", count(others, "contradiction")),
+               lost == 0);
   if (!logs.cycle.empty()) {
-    result.summary += "; transactions poll each other's messages";
+    add_clause(result.summary, "transactions poll each other's messages", lost == 0);
     findings.add([&] {
-      return make_witness("G1c", logs.cycle,
-                          "Each of these transactions polls a message that the next one sends, and the last one polls "
-                          "a message that the first sends. So one of them saw a message that was not committed yet.");
+      return prove(Anomaly::kG1c, {},
+                   "Each of these transactions polls a message that the next one sends, and the last one polls a "
+                   "message that the first sends.\nSo one of them saw a message that was not committed yet.",
+                   {.also = logs.cycle});
     });
   }
   result.conclude({"messages that had to be polled", judged});
-  result.leave_out(LostDisks::kLateOperations, input.operations_after(killed));
-  result.leave_out("messages that were polled once but are missing at the end", dropped);
-  for (const auto& [what, number] : logs.left_out) result.leave_out(what, number);
+  result.leave_out(Gap::kOperationsAfterWipe, input.operations_after(killed));
+  result.leave_out(Gap::kDroppedMessages, dropped);
+  for (const auto& [what, number] : logs.left_out) result.leave_out(what.first, number, what.second);
   if (!killed && unjudged > 0)
     result.doubt(
+        Unknown::kUnsettled,
         "the final polls must reach the end of each log; if the nodes are merely slow, raise --convergence-limit");
   findings.move_into(result);
   return result;

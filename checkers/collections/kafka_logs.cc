@@ -17,7 +17,7 @@ void add_own_poll(KafkaLog& log, const Operation& poll, int64_t from, const Valu
 }
 
 void add_own(std::map<std::string, KafkaLog>& logs, const Operation& operation, bool answered) {
-  if (operation.f() == "send") {
+  if (operation.is(Op::kSend)) {
     const auto offset = answered ? std::optional(operation.result()["offset"].integer()) : std::nullopt;
     logs[operation.argument()["key"].string()].appends.push_back(
         {&operation, to_json(operation.argument()["msg"]), answered, offset});
@@ -29,22 +29,20 @@ void add_own(std::map<std::string, KafkaLog>& logs, const Operation& operation, 
   for (const auto& [key, part] : parts) {
     const auto& [asked, answer] = part;
     KafkaLog& log = logs[key];
-    if (operation.f() == "poll" && answered && asked.is_int()) {
+    if (operation.is(Op::kPoll) && answered && asked.is_int()) {
       add_own_poll(log, operation, asked.integer(), answer);
-    } else if (operation.f() == "poll") {
+    } else if (operation.is(Op::kPoll)) {
       log.other_polls.push_back({&operation, log_entries(answer)});
-    } else if (operation.f() == "commit" && asked.is_int() && !operation.failed()) {
+    } else if (operation.is(Op::kCommit) && asked.is_int() && !operation.failed()) {
       log.commits.push_back(
           {&operation, std::max(asked.integer(), log.commits.empty() ? -1 : log.commits.back().offset)});
-    } else if (operation.f() == "assign" && answered && asked.is_int() && answer.is_int()) {
+    } else if (operation.is(Op::kAssign) && answered && asked.is_int() && answer.is_int()) {
       log.assignments.push_back({&operation, answer.integer()});
     }
   }
 }
 
-bool has_kafka_steps(const Operation& operation) {
-  return operation.f() == "send" || operation.f() == "poll" || operation.f() == "txn";
-}
+bool has_kafka_steps(const Operation& operation) { return operation.is(Op::kSend, Op::kPoll, Op::kTxn); }
 
 // In Jepsen's form, an operation is a list of steps [:send key message] and [:poll]. They are answered as
 // [:send key [offset message]] and [:poll {key [[offset message] …]}], even if the operation does not succeed.
@@ -88,9 +86,9 @@ class JepsenKafka {
   void move_consumer(const Operation& operation) {
     const std::string& f = operation.f();
     if (operation.failed() || f == "debug-topic-partitions") return;
-    if (f != "assign" && f != "subscribe" && f != "crash") ++logs_.left_out["operations named " + f];
+    if (!operation.is(Op::kAssign) && f != "subscribe" && f != "crash") ++logs_.left_out[{Gap::kOtherOperations, f}];
     auto before = std::exchange(positions_[operation.client], {});
-    if (f != "assign" || operation.field("seek-to-beginning?").boolean()) return;
+    if (!operation.is(Op::kAssign) || operation.field("seek-to-beginning?").boolean()) return;
     for (const Value& key : operation.argument().list())
       positions_[operation.client].insert(before.extract(name_of(key)));
   }
@@ -117,8 +115,7 @@ class JepsenKafka {
       }
     }
     // An operation that does not succeed leaves the consumer where it was. A subscriber may be moved at any time.
-    if (subscribes_)
-      logs_.left_out["the starting offsets of polls by consumers that use subscribe"] += std::ssize(reached);
+    if (subscribes_) logs_.left_out[{Gap::kSubscribedPolls, ""}] += std::ssize(reached);
     if (subscribes_ || !operation.ok()) return;
     for (const auto& [key, offset] : reached) kept[key] = offset;
   }
@@ -134,7 +131,7 @@ class JepsenKafka {
 
   void add_sends(const Operation& operation) {
     const List &asked = operation.argument().list(), &answered = answers(operation);
-    if (!operation.argument().is_list() && operation.f() != "poll") cannot_read(operation.argument());
+    if (!operation.argument().is_list() && !operation.is(Op::kPoll)) cannot_read(operation.argument());
     std::vector<std::pair<Message, std::optional<int64_t>>> sends;
     bool committed = operation.ok();  // or one of its messages was polled
     for (size_t i = 0; i < asked.size(); ++i) {
@@ -148,8 +145,7 @@ class JepsenKafka {
       if (!senders_.emplace(message, &operation).second)
         logs_.obstacle = fmt::format("{} is sent to the log \"{}\" twice", excerpt(message.second), message.first);
     }
-    if (committed && !sends.empty() && sends.size() < asked.size())
-      ++logs_.left_out["dependency cycles through offset order, in transactions that both send and poll"];
+    if (committed && !sends.empty() && sends.size() < asked.size()) ++logs_.left_out[{Gap::kOffsetCycles, ""}];
     for (const auto& [message, offset] : sends)
       logs_.by_key[message.first].appends.push_back(
           {&operation, message.second, committed && (operation.ok() || offset || polled_.contains(message)),
@@ -161,7 +157,7 @@ class JepsenKafka {
     std::map<const Operation*, std::set<const Operation*>> sources;
     for (const auto& [key, log] : logs_.by_key) {
       for (const LogHistory::Read& poll : log.reads) {
-        if (!poll.operation->ok() || poll.operation->f() != "txn") continue;
+        if (!poll.operation->ok() || !poll.operation->is(Op::kTxn)) continue;
         for (const auto& entry : poll.entries) {
           const auto sent = senders_.find({key, entry.second});
           if (sent != senders_.end() && sent->second != poll.operation) sources[poll.operation].insert(sent->second);

@@ -27,7 +27,7 @@ struct KafkaLogs {
   std::vector<const Operation*> cycle;  // committed transactions; each polls a message of the next. Empty if none do
   bool of_jepsen = false;
   std::string obstacle;  // why the history cannot be judged, or empty
-  std::map<std::string, int64_t> left_out;
+  std::map<std::pair<Gap, std::string>, int64_t> left_out;
 };
 
 // A send that returned after `until` is treated as having an unknown outcome.

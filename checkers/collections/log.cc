@@ -20,20 +20,20 @@ namespace {
 
 constexpr LogWords kLogWords = {.record = "record",
                                 .appended = "appended",
-                                .two_at_one_offset = "diverging records",
-                                .duplicate = "duplicate record",
-                                .from_nowhere = "record from nowhere",
-                                .failed_append = "failed append",
-                                .append_goes_back = "reordered appends",
-                                .read_goes_back = "reordered read",
-                                .read_skips = "read skips a record"};
+                                .two_at_one_offset = Anomaly::kDivergingRecords,
+                                .duplicate = Anomaly::kDuplicateRecord,
+                                .from_nowhere = Anomaly::kRecordFromNowhere,
+                                .failed_append = Anomaly::kFailedAppend,
+                                .append_goes_back = Anomaly::kReorderedAppends,
+                                .read_goes_back = Anomaly::kReorderedRead,
+                                .read_skips = Anomaly::kReadSkipsRecord};
 
 // The findings and counts for all logs together. Lost records are reported first, because they can cause the other
 // anomalies. For example, the next append may reuse the offset of a lost record.
 struct LogTally {
   Findings losses, contradictions;
   Exemptions exemptions;
-  std::map<std::string_view, int64_t> anomalies;  // how often each contradiction was found
+  std::map<Anomaly, int64_t> anomalies;  // how often each contradiction was found
   int64_t acknowledged = 0;
   int64_t judged = 0;         // records that a final read had to show
   int64_t lost = 0;           // records that had to be shown, but that no final read shows
@@ -53,11 +53,11 @@ struct JudgedPart : LogHistory {
       const bool too_late = lost_disks.excuse(*of_key.operations.front(), operation->end());
       const bool answered = operation->ok() && !too_late;
       is_cut_short = is_cut_short || too_late;
-      if (operation->f() == "append") {
+      if (operation->is(Op::kAppend)) {
         const Value& offset = operation->field("offset");
         appends.push_back({operation, to_json(operation->argument()), answered,
                            answered && offset.is_int() ? std::optional(offset.integer()) : std::nullopt});
-      } else if (operation->f() == "read" && operation->ok()) {
+      } else if (operation->is(Op::kRead) && operation->ok()) {
         (too_late ? late_reads : reads)
             .push_back({operation, log_entries(operation->result()), std::numeric_limits<int64_t>::min()});
       }
@@ -170,24 +170,23 @@ class WholeLogJudge {
       const Operation& append = *known.append->operation;
       if (!linearizable_ && append.returned > reader.invoked) continue;
       if (const std::optional<Cause> cause = linearizable_ ? std::nullopt : lag_.behind(append, reader))
-        return tally_.exemptions.add("stale read", append, reader, *cause);
-      const char* more = linearizable_ ? "" : ". Replication lag cannot explain a delay that long";
-      return tally_.contradictions.add([&] { return miss_witness("stale read", known, reader, more); });
+        return tally_.exemptions.add(Anomaly::kStaleRead, append, reader, *cause);
+      const char* more = linearizable_ ? "" : ".\nReplication lag cannot explain a delay that long";
+      return tally_.contradictions.add([&] { return miss_witness(Anomaly::kStaleRead, known, reader, more); });
     }
   }
 
   // Returns a witness (the evidence for a violation) that `read` misses the record `known`. `more` is appended to the
   // explanation.
-  Witness miss_witness(std::string_view anomaly, const Known& known, const Operation& read,
-                       const std::string& more) const {
+  Witness miss_witness(Anomaly anomaly, const Known& known, const Operation& read, const Text& more) const {
     std::vector<const Operation*> operations = {known.append->operation, &read};
     const bool by_read = known.by != known.append->operation;
     if (by_read) operations.push_back(known.by);
     const LogOffsets::Placed* placed = offsets_.place_of(known.append->record);
-    return offsets_.witness(anomaly, operations,
-                            fmt::format("{} {}{} before B began, yet B does not show it{}",
-                                        by_read ? "C had shown" : "A had put", excerpt(known.append->record),
-                                        placed == nullptr ? "" : fmt::format(" at offset {}", placed->offset), more));
+    return offsets_.witness(
+        anomaly, operations,
+        Text("{} {}{} before {B} began, yet {B} does not show it{}", by_read ? "{C} had shown" : "{A} had put",
+             excerpt(known.append->record), placed == nullptr ? "" : Text(" at offset {}", placed->offset), more));
   }
 
   // Returns one witness (the evidence for a violation) for all the lost `records`. It proves the first loss and
@@ -200,8 +199,8 @@ class WholeLogJudge {
     }
     const std::string where = everywhere ? "No other final read shows it either"
                                          : fmt::format("Only reads through {} miss that record", join(nodes));
-    Witness witness = miss_witness(everywhere ? "lost record" : "stale replica", first, *first.missed_by.front(),
-                                   fmt::format(". {}. {}", where, extent_of(records)));
+    Witness witness = miss_witness(everywhere ? Anomaly::kLostRecord : Anomaly::kStaleReplica, first,
+                                   *first.missed_by.front(), Text(".\n{}.\n{}", where, extent_of(records)));
     if (!everywhere) witness.replicas = nodes;
     return witness;
   }
@@ -235,20 +234,20 @@ class WholeLogJudge {
   std::set<std::string> gone_;                          // the known records that some final read misses
 };
 
-std::string_view meaning_of(std::string_view anomaly) {
+std::string_view meaning_of(Anomaly anomaly) {
   if (anomaly == kLogWords.two_at_one_offset) return "one offset held two different records";
   if (anomaly == kLogWords.duplicate) return "one record was at two offsets";
   if (anomaly == kLogWords.from_nowhere) return "a read returned a record that nobody had appended";
   if (anomaly == kLogWords.failed_append) return "a failed append took effect";
   if (anomaly == kLogWords.append_goes_back) return "a later append got a lower offset";
   if (anomaly == kLogWords.read_goes_back) return "a read returned offsets out of order or twice";
-  return anomaly == kLogWords.read_skips ? "a read skipped a record" : anomaly;
+  return anomaly == kLogWords.read_skips ? "a read skipped a record" : to_string(anomaly);
 }
 
 std::string log_summary(const LogTally& tally) {
   std::vector<std::string> parts = {
-      tally.judged > 0          ? lost_of(tally.lost, tally.judged, "record")
-      : tally.acknowledged == 0 ? "no append was acknowledged"
+      tally.judged + tally.contradictions.count() > 0 ? lost_of(tally.lost, tally.judged, "record")
+      : tally.acknowledged == 0                       ? "no append was acknowledged"
                                 : "nothing was checked: no acknowledged record could be compared with a final read"};
   if (tally.on_some_nodes > 0) {
     if (tally.lost == 0) parts.clear();
@@ -262,6 +261,8 @@ std::string log_summary(const LogTally& tally) {
   if (tally.unread_logs > 0) parts.push_back(fmt::format("{} not read at the end", count(tally.unread_logs, "log")));
   if (tally.excused_logs > 0)
     parts.push_back(fmt::format("{} checked only until nodes lost their data", count(tally.excused_logs, "log")));
+  if (tally.lost + tally.on_some_nodes == 0 && tally.contradictions.count() > 0)
+    std::ranges::rotate(parts, parts.begin() + 1);
   return join(parts, "; ");
 }
 
@@ -297,10 +298,11 @@ Result check_log(const CheckerInput& input) {
   const bool in_doubt = tally.on_some_nodes > 0 && input.starved();
   if (in_doubt) result.summary += "; " + starvation_of(input.history);
   result.conclude({"records that had to be there at the end", tally.judged});
-  result.leave_out("logs that may have been lost when nodes lost their data", tally.excused_logs);
-  result.leave_out("records of unknown outcome that only some final reads show", tally.late);
+  result.leave_out(Gap::kWipedLogs, tally.excused_logs);
+  result.leave_out(Gap::kLateRecords, tally.late);
   if (tally.late > 0)
-    result.doubt("raise --convergence-limit, so that late appends have more time to reach every node");
+    result.doubt(Unknown::kUnsettled,
+                 "raise --convergence-limit, so that late appends have more time to reach every node");
   if (tally.unread_logs > 0 || in_doubt) result.doubt();
   tally.exemptions.move_into(result);
   tally.losses.move_into(result);

@@ -20,11 +20,11 @@ std::string offsets_of(const std::vector<std::pair<int64_t, std::string>>& entri
 }
 
 // Like describe_with_end(), but for a read of several records it gives only their offsets.
-std::string describe_on_log(const Operation& operation) {
+Text describe_on_log(const Operation& operation) {
   const auto entries = log_entries(operation.result());
-  if (operation.f() != "read" || entries.size() < 2) return describe_with_end(operation);
-  return fmt::format("{}{}, which returned the records at offsets {}", describe(operation),
-                     operation.node().empty() ? "" : " through " + operation.node(), offsets_of(entries));
+  if (!operation.is(Op::kRead) || entries.size() < 2) return with_outcome(operation);
+  return Text("{}{}, which returned the records at offsets {}", mention(operation), through(operation),
+              offsets_of(entries));
 }
 
 }  // namespace
@@ -52,14 +52,13 @@ void LogOffsets::place(const Placed& now) {
   const Placed& same = by_record_.try_emplace(now.record, now).first->second;
   if (there.record != now.record) {
     report(words_.two_at_one_offset, {there.by, now.by}, [&] {
-      return fmt::format("offset {2} holds the {0} {1} according to A, but the {0} {3} according to B", words_.record,
-                         excerpt(there.record), now.offset, excerpt(now.record));
+      return Text("offset {2} holds the {0} {1} according to {A}, but the {0} {3} according to {B}", words_.record,
+                  excerpt(there.record), now.offset, excerpt(now.record));
     });
   } else if (same.offset != now.offset) {
     report(words_.duplicate, {same.by, now.by}, [&] {
-      return fmt::format(
-          "the {} {} was {} once, yet it is at offset {} according to A, and at offset {} according to B",
-          words_.record, excerpt(now.record), words_.appended, same.offset, now.offset);
+      return Text("the {} {} was {} once, yet it is at offset {} according to {A}, and at offset {} according to {B}",
+                  words_.record, excerpt(now.record), words_.appended, same.offset, now.offset);
     });
   }
 }
@@ -82,10 +81,10 @@ void LogOffsets::judge_origins(const LogHistory::Read& read) {
     if ((had_begun && !append->second->failed()) || !without_origin_.insert(record).second) continue;
     if (had_begun) {
       report(words_.failed_append, {append->second, reader},
-             [&] { return fmt::format("B shows A's {}, although A failed and must have no effect", words_.record); });
+             [&] { return Text("{B} shows the {} of {A}, which failed and must have no effect", words_.record); });
     } else {
       report(words_.from_nowhere, {reader},
-             [&] { return fmt::format("A shows {}, which nobody had {}", excerpt(record), words_.appended); });
+             [&] { return Text("{A} shows {}, which nobody had {}", excerpt(record), words_.appended); });
     }
   }
 }
@@ -117,8 +116,8 @@ void LogOffsets::judge_append_order(bool of_all_processes) {
     const auto earlier = highest.find(group_of(later));
     if (earlier == highest.end() || earlier->second.offset <= later.offset) continue;
     report(words_.append_goes_back, {earlier->second.append, later.append}, [&] {
-      return fmt::format("A was acknowledged before B began, yet A has the offset {} and B the lower offset {}",
-                         earlier->second.offset, later.offset);
+      return Text("{A} was acknowledged before {B} began, yet {A} has the offset {} and {B} the lower offset {}",
+                  earlier->second.offset, later.offset);
     });
   }
 }
@@ -129,7 +128,7 @@ void LogOffsets::judge_read_order(const LogHistory::Read& read, const std::set<s
   for (const auto& entry : read.entries) {
     if (last && entry.first <= *last) {
       return report(words_.read_goes_back, {read.operation}, [&] {
-        return fmt::format("A shows offset {} after it has already reached offset {}", entry.first, *last);
+        return Text("{A} shows offset {} after it has already reached offset {}", entry.first, *last);
       });
     }
     last = entry.first;
@@ -141,9 +140,8 @@ void LogOffsets::judge_read_order(const LogHistory::Read& read, const std::set<s
       skipped = first_after(skipped->offset);
     if (skipped != nullptr && skipped->offset < entry.first) {
       return report(words_.read_skips, {read.operation, skipped->by}, [&] {
-        return fmt::format(
-            "A returned offset {} but skipped the earlier offset {}, which according to B holds the {} {}", entry.first,
-            skipped->offset, words_.record, excerpt(skipped->record));
+        return Text("{A} returned offset {} but skipped the earlier offset {}, which according to {B} holds the {} {}",
+                    entry.first, skipped->offset, words_.record, excerpt(skipped->record));
       });
     }
     last = entry.first;
@@ -165,21 +163,21 @@ const Operation* LogOffsets::first_shown_by(const std::string& record) const {
   return found == first_shown_by_.end() ? nullptr : found->second;
 }
 
-Witness LogOffsets::witness(std::string_view anomaly, const std::vector<const Operation*>& operations,
-                            const std::string& text) const {
-  std::vector<std::string> named;
-  named.reserve(operations.size());
-  for (const Operation* operation : operations) {
-    named.push_back(fmt::format("{} = {}", static_cast<char>('A' + named.size()), describe_on_log(*operation)));
+Witness LogOffsets::witness(Anomaly anomaly, const std::vector<const Operation*>& operations, const Text& text) const {
+  std::vector<Cited> cited;
+  for (const Operation* operation : operations) cited.emplace_back(operation, describe_on_log(*operation));
+  Witness made = prove(anomaly, cited, Text("In the log \"{}\", {}.", key_, text), {.key = key_});
+  // Only the first step says which offset is wrong.
+  for (const auto& [kind, words, event] : made.proof.steps.front().parts) {
+    const Operation* named = kind == Text::Kind::kName ? operations.at(words[0] - 'A') : nullptr;
+    made.proof.gist += named != nullptr ? Text("{} {}{}", owner_of(*named), named->final() ? "final " : "", named->f())
+                                        : Text(kind, words, event);
   }
-  Witness made = make_witness(std::string(anomaly), operations,
-                              fmt::format("Let {}. In the log \"{}\", {}.", join(named), key_, text));
-  made.key = key_;
   return made;
 }
 
-void LogOffsets::report(std::string_view anomaly, const std::vector<const Operation*>& operations,
-                        const std::function<std::string()>& explain) {
+void LogOffsets::report(Anomaly anomaly, const std::vector<const Operation*>& operations,
+                        const std::function<Text()>& explain) {
   ++anomalies_[anomaly];
   findings_.add([&] { return witness(anomaly, operations, explain()); });
 }

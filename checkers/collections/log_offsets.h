@@ -41,9 +41,7 @@ std::vector<std::pair<int64_t, std::string>> log_entries(const Value& pairs);
 struct LogWords {
   std::string_view record;    // the noun for an entry of the log, such as "record"
   std::string_view appended;  // the verb for adding an entry, such as "appended"
-  // The names of the anomalies.
-  std::string_view two_at_one_offset, duplicate, from_nowhere, failed_append, append_goes_back, read_goes_back,
-      read_skips;
+  Anomaly two_at_one_offset, duplicate, from_nowhere, failed_append, append_goes_back, read_goes_back, read_skips;
 };
 
 class LogOffsets {
@@ -73,15 +71,13 @@ class LogOffsets {
   // The read that was the first to return this record, or null.
   const Operation* first_shown_by(const std::string& record) const;
   // How often each anomaly was found.
-  const std::map<std::string_view, int64_t>& anomalies() const { return anomalies_; }
+  const std::map<Anomaly, int64_t>& anomalies() const { return anomalies_; }
 
-  // Builds the evidence for a violation. Its explanation has the form "Let A = …, B = …. In the log KEY, TEXT."
-  Witness witness(std::string_view anomaly, const std::vector<const Operation*>& operations,
-                  const std::string& text) const;
+  // `text` continues the sentence "In the log KEY, ", and calls the operations {A}, {B} ….
+  Witness witness(Anomaly anomaly, const std::vector<const Operation*>& operations, const Text& text) const;
 
  private:
-  void report(std::string_view anomaly, const std::vector<const Operation*>& operations,
-              const std::function<std::string()>& explain);
+  void report(Anomaly anomaly, const std::vector<const Operation*>& operations, const std::function<Text()>& explain);
   void place(const Placed& now);
   void place_shown(const LogHistory::Read& read);
 
@@ -95,7 +91,7 @@ class LogOffsets {
   std::map<std::string, const Operation*> appended_by_;
   std::map<std::string, const Operation*> first_shown_by_;
   std::set<std::string> without_origin_;  // records that judge_origins() has reported
-  std::map<std::string_view, int64_t> anomalies_;
+  std::map<Anomaly, int64_t> anomalies_;
 };
 
 }  // namespace checkers

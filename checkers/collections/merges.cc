@@ -1,7 +1,5 @@
 #include "checkers/collections/merges.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cassert>
 
@@ -11,12 +9,12 @@ namespace checkers {
 
 Merges::Merges(const Lag& lag, const KeyOperations& key)
     : lag_(lag),
-      by_time_(lag.input().promises.merge == "last-write-wins"),
-      by_union_(lag.input().promises.merge == "union") {
+      by_time_(lag.input().promises.store.merges_by_time()),
+      by_union_(lag.input().promises.store.merges_by_union()) {
   if (!by_time_ && !by_union_) return;
   for (const Operation* operation : key.operations) {
-    if (operation->f() == "read" && !operation->final()) reads_.push_back(operation);
-    if (operation->f() != "read" && !operation->failed()) writes_.push_back(operation);
+    if (operation->is(Op::kRead) && !operation->final()) reads_.push_back(operation);
+    if (!operation->is(Op::kRead) && !operation->failed()) writes_.push_back(operation);
   }
 }
 
@@ -65,18 +63,17 @@ std::optional<Cause> Merges::as_rival(const Operation& other, const Operation& w
   return cause;
 }
 
-std::string Merges::no_cause_of_loss() const {
+Text Merges::no_cause_of_loss() const {
   if (!by_time_) return "";
-  return fmt::format(" Last-write-wins does not explain this: {}.",
-                     writes_.size() == 1
-                         ? "A is the only write to this key"
-                         : "no other write that the read could reflect came within the settle time of A");
+  return Text("\nLast-write-wins does not explain this: {}.",
+              writes_.size() == 1 ? "{A} is the only write to this key"
+                                  : "no other write that the read could reflect came within the settle time of {A}");
 }
 
-std::string Merges::no_cause_of_return() const {
+Text Merges::no_cause_of_return() const {
   if (!by_time_ && !by_union_) return "";
-  return fmt::format(" {} does not explain this: no fault and no other write came within the settle time of B.",
-                     by_time_ ? "Last-write-wins" : "Merging by union");
+  return Text("\n{} does not explain this: no fault and no other write came within the settle time of {B}.",
+              by_time_ ? "Last-write-wins" : "Merging by union");
 }
 
 }  // namespace checkers

@@ -22,8 +22,8 @@ class Merges {
 
   // Sentences for a proof in which the addition is called A, and its removal B. Empty if the declared merge never
   // causes that anomaly.
-  std::string no_cause_of_loss() const;
-  std::string no_cause_of_return() const;
+  Text no_cause_of_loss() const;
+  Text no_cause_of_return() const;
 
  private:
   struct Rivals {

@@ -4,12 +4,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cassert>
 #include <set>
 
 #include "checkers/collections/checks.h"
 #include "checkers/common/seen_too_early.h"
 #include "checkers/explain.h"
-#include "checkers/formats/value_ids.h"
+#include "checkers/formats/syntax/value_ids.h"
 #include "checkers/input.h"
 
 namespace checkers {
@@ -87,7 +88,7 @@ void Queues::check(const KeyOperations& key) {
       input_.history.test.workload.empty() && std::find(only.begin(), only.end(), result_.checker) != only.end();
   const Operation* last = nullptr;  // the last of the final dequeues, which empty the queue one by one
   for (const Operation* operation : key.operations) {
-    if (operation->f() == "enqueue") {
+    if (operation->is(Op::kEnqueue)) {
       Element& element = element_of(operation->argument());
       put_in_ += !operation->failed();
       acknowledged_ += operation->ok();
@@ -97,13 +98,13 @@ void Queues::check(const KeyOperations& key) {
       } else {
         element.in.push_back(operation);
       }
-    } else if (operation->f() == "dequeue") {
+    } else if (operation->is(Op::kDequeue)) {
       // A dequeue of an empty queue returns null.
       if (!operation->result().is_null()) element_of(operation->result()).out.push_back(operation);
       open += !operation->ok() && !operation->failed();
       if (operation->ok() && operation->final() && (last == nullptr || last->returned < operation->returned))
         last = operation;
-    } else if (operation->f() == "drain") {
+    } else if (operation->is(Op::kDrain)) {
       emptied = emptied || operation->ok();
       if (operation->ok()) {
         judge_drain(*operation);
@@ -133,10 +134,7 @@ void Queues::check(const KeyOperations& key) {
 
 void Queues::judge_drain(const Operation& drain) {
   if (drain.result().is_list() || drain.result().is_null() || drain.result().is_string()) return;  // as :exhausted
-  findings_.add([&] {
-    return make_witness("malformed answer", {&drain},
-                        fmt::format("Let A = {}. Its response is not a list of elements.", describe_with_end(drain)));
-  });
+  findings_.add([&] { return prove(Anomaly::kMalformedAnswer, {&drain}, "Its response is not a list of elements."); });
 }
 
 // Checks that the element never came out too early: when its k-th dequeue returns, at least k of its enqueues must have
@@ -182,26 +180,23 @@ void Queues::judge(Element& element) {
 void Queues::report_early(const Element& element, size_t k, size_t before) {
   findings_.add([&] {
     const Operation& out = *element.out[k];
-    const std::string value = excerpt(to_json(*element.value));
+    const Value& value = *element.value;
     if (before > 0) {
       std::vector<const Operation*> operations = {&out};
       for (size_t earlier = 0; earlier < std::min<size_t>(k, 2); ++earlier) operations.push_back(element.out[earlier]);
       if (!element.in.empty() && !began_after(*element.in.front(), out)) operations.push_back(element.in.front());
-      return make_witness(
-          "duplicate element", operations,
-          fmt::format("Let A = {0}. By the time A returned, the element {2} had been dequeued {3} times, but only {1} "
-                      "of it could have taken effect.",
-                      describe_with_end(out), count(static_cast<int64_t>(before), "enqueue"), value, before + 1));
+      return prove(Anomaly::kDuplicateElement, {&out},
+                   Text("By the time {A} returned, the element {} had been dequeued {} times, but only {} of it could "
+                        "have taken effect.",
+                        value, before + 1, count(static_cast<int64_t>(before), "enqueue")),
+                   {.also = operations});
     }
     if (const Operation* failed = element.failed; failed != nullptr && !began_after(*failed, out)) {
-      return make_witness("failed element", {failed, &out},
-                          fmt::format("Let A = {}, B = {}. A failed and must have no effect, yet B dequeued {}.",
-                                      describe_with_end(*failed), describe_with_end(out), value));
+      return prove(Anomaly::kFailedElement, {failed, &out},
+                   Text("{A} failed and must have no effect, yet {B} dequeued {}.", value));
     }
-    if (!element.in.empty()) return seen_too_early("element from the future", out, value, *element.in.front());
-    return make_witness(
-        "element from nowhere", {&out},
-        fmt::format("Let A = {}. A dequeued {}, which was never enqueued.", describe_with_end(out), value));
+    if (!element.in.empty()) return seen_too_early(Anomaly::kElementFromFuture, out, value, *element.in.front());
+    return prove(Anomaly::kElementFromNowhere, {&out}, Text("{A} dequeued {}, which was never enqueued.", value));
   });
 }
 
@@ -211,6 +206,7 @@ void Queues::report_early(const Element& element, size_t k, size_t before) {
 void Queues::judge_lost(const std::vector<const Element*>& lost, int64_t open, bool emptied) {
   int64_t missing = 0;
   for (const Element* element : lost) {
+    assert(element->acknowledged > std::ssize(element->out) && element->acknowledged <= std::ssize(element->in));
     missing += element->acknowledged - static_cast<int64_t>(element->out.size());
     add_some(lost_values_, *element->value);
   }
@@ -222,16 +218,13 @@ void Queues::judge_lost(const std::vector<const Element*>& lost, int64_t open, b
     findings_.add([&] {
       const Operation& in = **std::find_if(element->in.begin(), element->in.end(),
                                            [](const Operation* operation) { return operation->ok(); });
-      std::string text =
-          element->acknowledged == 1
-              ? fmt::format("Let A = {}. No later dequeue or drain returned this element.", describe_with_end(in))
-              : fmt::format("Let A = {}. This element was enqueued {} times, and dequeued less often.",
-                            describe_with_end(in), element->acknowledged);
+      Text text = element->acknowledged == 1
+                      ? "No later dequeue or drain returned this element."
+                      : Text("This element was enqueued {} times, and dequeued less often.", element->acknowledged);
       if (open > 0)
-        text +=
-            fmt::format(" In all, {1} elements are missing, which is more than {0} of unknown outcome can have taken.",
-                        count(open, "dequeue"), missing);
-      return make_witness("lost element", {&in}, std::move(text));
+        text += Text("\nIn all, {} elements are missing, which is more than {} of unknown outcome can have taken.",
+                     missing, count(open, "dequeue"));
+      return prove(Anomaly::kLostElement, {&in}, text);
     });
   }
 }
@@ -245,15 +238,15 @@ void Queues::summarize() {
   result_.conclude(total_ ? Evidence{"acknowledged elements that a dequeue or the final drain had to return",
                                      acknowledged_ - undone_ - excused_}
                           : Evidence{"elements taken out", taken_});
-  result_.leave_out(LostDisks::kExcusedWrites, undone_);
-  result_.leave_out("missing elements that unanswered dequeues may have removed", excused_);
+  result_.leave_out(Gap::kWipedWrites, undone_);
+  result_.leave_out(Gap::kOpenDequeues, excused_);
   const bool imported = input_.history.test.workload.empty();
   if (imported && std::ranges::count(input_.options.only, "linearizable") == 0) {
-    result_.leave_out("the order of elements in the queue (--model queue checks that it is FIFO)", put_in_);
+    result_.leave_out(Gap::kOrderOfQueue, put_in_);
   } else if (!imported && input_.promises.guarantees.linearizable()) {
-    result_.leave_out("whether the queue's elements were dequeued in a linearizable order", put_in_);
+    result_.leave_out(Gap::kOrderOfDequeues, put_in_);
   }
-  result_.leave_out("missing elements on nodes that were not drained", unreached_);
+  result_.leave_out(Gap::kUndrainedNodes, unreached_);
   if (total_ && unreached_ > 0)
     result_.doubt("look in the report for why the final dequeues failed: every node must answer them");
   if (total_ && emptied_ == 0 && !input_.operations.all().empty())

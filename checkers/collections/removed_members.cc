@@ -1,7 +1,5 @@
 #include "checkers/collections/removed_members.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <set>
 
@@ -11,13 +9,13 @@ namespace checkers {
 namespace {
 
 // Of a read, says only whether it has `member`: an excerpt of the whole set may not show that.
-std::string describe_for(std::string_view member, const Operation& operation) {
-  if (operation.f() != "read" || !operation.ok()) return describe_with_end(operation);
+Text describe_for(std::string_view member, const Operation& operation) {
+  if (!operation.is(Op::kRead) || !operation.ok()) return with_outcome(operation);
   const bool shown = std::ranges::any_of(operation.result().list(),
                                          [&](const Value& entry) { return entry["member"].string() == member; });
-  const std::string node = operation.node();
-  return fmt::format("{}{}, which returned a set {} \"{}\"", describe(operation),
-                     node.empty() ? "" : " through " + node, shown ? "with" : "without", member);
+
+  return Text("{}{}, which returned a set {} \"{}\"", mention(operation), through(operation),
+              shown ? "with" : "without", member);
 }
 
 struct MemberRegisters {
@@ -40,20 +38,16 @@ struct MemberRegisters {
   // An attempt that was not answered may take effect at any later time.
   void add_write(const Operation& write, int32_t member) {
     for (int64_t attempt = write.attempts(); attempt > 0; --attempt)
-      add(write, attempt == 1 ? write.returned : linear::kOpen, member, linear::Kind::kWrite, write.f() == "add");
+      add(write, attempt == 1 ? write.returned : linear::kOpen, member, linear::Kind::kWrite, write.is(Op::kAdd));
   }
 
   Witness witness(const linear::Violation& violation, std::string_view member) const {
-    std::vector<const Operation*> cast;
-    std::vector<std::string> names;
-    for (const size_t position : violation.operations) {
-      names.push_back(
-          fmt::format("{:c} = {}", 'A' + static_cast<int>(cast.size()), describe_for(member, *sources[position])));
-      cast.push_back(sources[position]);
-    }
-    return make_witness(violation.anomaly, cast,
-                        fmt::format("Let {}. The only value that matters here is whether \"{}\" is in the set. {}",
-                                    join(names), member, violation.because));
+    std::vector<Cited> cited;
+    for (const size_t position : violation.operations)
+      cited.emplace_back(sources[position], describe_for(member, *sources[position]));
+    return prove(
+        violation.anomaly, cited,
+        Text("The only value that matters here is whether \"{}\" is in the set.\n{}", member, violation.because));
   }
 };
 
@@ -64,7 +58,7 @@ RemovedMembers judge_removed_members(const std::vector<const Operation*>& operat
   RemovedMembers members;
   std::vector<std::string_view> names;
   for (const Operation* operation : operations) {
-    if (operation->f() != "remove" || operation->failed()) continue;
+    if (!operation->is(Op::kRemove) || operation->failed()) continue;
     const std::string& name = operation->argument()["member"].string();
     if (members.numbers.try_emplace(name, static_cast<int32_t>(names.size())).second) names.emplace_back(name);
   }
@@ -74,13 +68,13 @@ RemovedMembers judge_removed_members(const std::vector<const Operation*>& operat
   std::set<int32_t> added;
   for (const Operation* operation : operations) {
     if (operation->failed()) continue;
-    if (operation->f() == "read") {
+    if (operation->is(Op::kRead)) {
       registers.add_read(*operation, members);
       members.judged = std::ssize(added);
     } else if (members.has(operation->argument())) {
       const int32_t member = members.numbers.at(operation->argument()["member"].string());
       registers.add_write(*operation, member);
-      if (operation->f() == "add") added.insert(member);
+      if (operation->is(Op::kAdd)) added.insert(member);
     }
   }
   const linear::Answer answer = linear::check(registers.history, options);

@@ -10,7 +10,7 @@
 #include "checkers/collections/removed_members.h"
 #include "checkers/common/seen_too_early.h"
 #include "checkers/explain.h"
-#include "checkers/formats/value_ids.h"
+#include "checkers/formats/syntax/value_ids.h"
 #include "checkers/input.h"
 
 namespace checkers {
@@ -42,10 +42,7 @@ class GrowingSets {
 
   // True if the operation adds an element. Jepsen calls that "add", and Maelstrom "broadcast". "write" counts too,
   // because some tests write rows to a table and read the table as a set.
-  static bool adds(const Operation& operation) {
-    const std::string& f = operation.f();
-    return f == "add" || f == "broadcast" || f == "write";
-  }
+  static bool adds(const Operation& operation) { return operation.is(Op::kAdd, Op::kBroadcast, Op::kWrite); }
   const Value& element_in(const Value& value) const { return members_ ? value["member"] : value; }
   std::vector<const Operation*> judged_part(const KeyOperations& key);
   bool fits(const KeyOperations& key);
@@ -57,7 +54,7 @@ class GrowingSets {
   void report_lost(const Element& element, const Fate& fate);
   void summarize();
   void name(std::string_view list, const Value& value);
-  std::string named(size_t e) const { return excerpt(to_json(*elements_[e].value)); }
+  const Value& named(size_t e) const { return *elements_[e].value; }
 
   const CheckerInput& input_;
   const Nanos began_ = input_.options.now();
@@ -93,7 +90,7 @@ void GrowingSets::name(std::string_view list, const Value& value) {
 std::vector<const Operation*> GrowingSets::judged_part(const KeyOperations& key) {
   std::vector<const Operation*> part(key.operations.begin(), key.operations.end());
   if (result_.checker == "set") {
-    const auto is_answered_read = [](const Operation* each) { return each->f() == "read" && each->ok(); };
+    const auto is_answered_read = [](const Operation* each) { return each->is(Op::kRead) && each->ok(); };
     const auto found = std::find_if(part.rbegin(), part.rend(), is_answered_read);
     const Operation* last = found == part.rend() ? nullptr : *found;
     std::erase_if(part, [&](const Operation* each) { return is_answered_read(each) && each != last; });
@@ -108,7 +105,7 @@ std::vector<const Operation*> GrowingSets::judged_part(const KeyOperations& key)
   removed_judged_ += removed_.judged;
   undecided_ += removed_.undecided;
   std::erase_if(part, [this](const Operation* each) {
-    return each->f() == "remove" || (adds(*each) && removed_.has(each->argument()));
+    return each->is(Op::kRemove) || (adds(*each) && removed_.has(each->argument()));
   });
   return part;
 }
@@ -117,19 +114,19 @@ bool GrowingSets::fits(const KeyOperations& key) {
   // Registers have writes too. So a history with writes counts as a set only if some read returns a list.
   bool writes = false, lists = false;
   for (const Operation* operation : key.operations) {
-    if (!adds(*operation) && operation->f() != "read") {
+    if (!adds(*operation) && !operation->is(Op::kRead)) {
       unfit_ = fmt::format("this checker handles only add (or broadcast, write) and read operations, not \"{}\"",
                            operation->f());
     } else if (adds(*operation) && operation->argument().is_null()) {
       unfit_ = "the add operations have no value";
     } else if (adds(*operation) && element_in(operation->argument()).is_map()) {
       unfit_ = "the add operations have tags; use --checker set for them";
-    } else if (operation->f() == "read" && operation->ok() && !operation->result().is_list() &&
+    } else if (operation->is(Op::kRead) && operation->ok() && !operation->result().is_list() &&
                !operation->result().is_null()) {
       unfit_ = "a read did not return a list";
     }
-    writes = writes || operation->f() == "write";
-    lists = lists || (operation->f() == "read" && operation->result().is_list());
+    writes = writes || operation->is(Op::kWrite);
+    lists = lists || (operation->is(Op::kRead) && operation->result().is_list());
   }
   if (writes && !lists && unfit_.empty()) unfit_ = "no read returned a list of the written values";
   return unfit_.empty();
@@ -164,7 +161,7 @@ void GrowingSets::load(const KeyOperations& key) {
     if (!element.add->failed()) set_.adds.push_back({element.add->invoked, element.acknowledged});
   }
   for (const Operation* operation : key.operations) {
-    if (operation->f() == "read" && operation->ok()) load_read(*operation);
+    if (operation->is(Op::kRead) && operation->ok()) load_read(*operation);
   }
 }
 
@@ -187,10 +184,7 @@ void GrowingSets::load_read(const Operation& read) {
         twice.set(place);
         ++duplicates_;
         name("duplicated", value);
-        findings_.add([&] {
-          return make_witness("duplicate element", {&read},
-                              fmt::format("Let A = {}. A lists {} twice.", describe_with_end(read), to_json(value)));
-        });
+        findings_.add([&] { return prove(Anomaly::kDuplicateElement, {&read}, Text("{A} lists {} twice.", value)); });
       }
       loaded.shown.set(place);
       continue;
@@ -199,17 +193,13 @@ void GrowingSets::load_read(const Operation& read) {
     ++unexpected_;
     name("unexpected", value);
     findings_.add([&] {
-      const std::string shows = fmt::format("shows {}", excerpt(to_json(value)));
       if (id == kNoNumber || (!in_set && began_after(*elements_[place].add, read)))
-        return make_witness(
-            "element from nowhere", {&read},
-            fmt::format("Let A = {}. A {}, which no client ever added.", describe_with_end(read), shows));
+        return prove(Anomaly::kElementFromNowhere, {&read}, Text("{A} shows {}, which no client ever added.", value));
       const Operation& add = *elements_[place].add;
       if (!in_set)
-        return make_witness("failed addition", {&add, &read},
-                            fmt::format("Let A = {}, B = {}. A failed and must have no effect, yet B {}.",
-                                        describe_with_end(add), describe_with_end(read), shows));
-      return seen_too_early("element from the future", read, excerpt(to_json(value)), add);
+        return prove(Anomaly::kFailedAddition, {&add, &read},
+                     Text("{A} failed and must have no effect, yet {B} shows {}.", value));
+      return seen_too_early(Anomaly::kElementFromFuture, read, value, add);
     });
   }
 }
@@ -255,22 +245,13 @@ void GrowingSets::judge_fates() {
 
 void GrowingSets::report_lost(const Element& element, const Fate& fate) {
   findings_.add([&] {
-    const Operation& add = *element.add;
-    const Operation& misses = *reads_[fate.last_absent];
-    std::vector<const Operation*> operations = {&add, &misses};
-    std::string text = fmt::format("Let A = {}, B = {}", describe_with_end(add), describe_with_end(misses));
-    if (fate.last_present != Fate::kNone) {
-      const Operation& shows = *reads_[fate.last_present];
-      operations.push_back(&shows);
-      text += fmt::format(", C = {}. C is the last read that shows A's element", describe_with_end(shows));
-    } else {
-      text += ". No read shows A's element";
-    }
-    text += fmt::format(
-        ". The element was certainly in the set at event {}, and B began later, at event {}. Yet neither B nor any "
-        "later read shows it.",
-        fate.known, misses.invoked);
-    return make_witness("lost element", operations, std::move(text));
+    const Operation* misses = reads_[fate.last_absent];
+    const Operation* shows = fate.last_present != Fate::kNone ? reads_[fate.last_present] : nullptr;
+    return prove(
+        Anomaly::kLostElement, {element.add, misses, shows},
+        Text("{} shows {A}'s element.\nThe element was certainly in the set at {}, and {B} began later, at {}.\nYet "
+             "neither {B} nor any later read shows it.",
+             shows != nullptr ? "{C} is the last read that" : "No read", moment(fate.known), moment(misses->invoked)));
   });
 }
 
@@ -284,33 +265,27 @@ void GrowingSets::report(const NotStrong& found) {
     const Operation& read = *reads_[found.read];
     switch (found.reason) {
       case NotStrong::Reason::kMissesKnown:
-        return make_witness("stale read", {&add, &read},
-                            fmt::format("Let A = {}, B = {}. A returned before B began; yet B does not show {}.",
-                                        describe_with_end(add), describe_with_end(read), named(found.element)));
+        return prove(Anomaly::kStaleRead, {&add, &read},
+                     Text("{A} returned before {B} began; yet {B} does not show {}.", named(found.element)));
       case NotStrong::Reason::kGoesBack: {
         const Operation& shows = *reads_[found.other];
-        return make_witness("stale read", {&shows, &read},
-                            fmt::format("Let A = {}, B = {}. A returned before B began; A shows {}, yet B does not.",
-                                        describe_with_end(shows), describe_with_end(read), named(found.element)));
+        return prove(Anomaly::kStaleRead, {&shows, &read},
+                     Text("{A} returned before {B} began; {A} shows {}, yet {B} does not.", named(found.element)));
       }
       case NotStrong::Reason::kIncomparable: {
         const Operation& other = *reads_[found.other];
-        return make_witness(
-            "reads in no order", {&read, &other},
-            fmt::format("Let A = {}, B = {}. A shows {}, which B does not, and B shows {}, which A does not: neither "
-                        "can have come first.",
-                        describe_with_end(read), describe_with_end(other), named(found.element),
-                        named(found.other_element)));
+        return prove(
+            Anomaly::kReadsInNoOrder, {&read, &other},
+            Text("{A} shows {}, which {B} does not, and {B} shows {}, which {A} does not: neither can have come first.",
+                 named(found.element), named(found.other_element)));
       }
       case NotStrong::Reason::kOutOfOrder:
         break;
     }
     const Operation& later = *elements_[found.other_element].add;
-    return make_witness(
-        "additions out of order", {&add, &later, &read},
-        fmt::format("Let A = {}, B = {}, C = {}. A returned before B began; yet C shows B's {} and not A's {}.",
-                    describe_with_end(add), describe_with_end(later), describe_with_end(read),
-                    named(found.other_element), named(found.element)));
+    return prove(Anomaly::kAdditionsOutOfOrder, {&add, &later, &read},
+                 Text("{A} returned before {B} began; yet {C} shows {B}'s {} and not {A}'s {}.",
+                      named(found.other_element), named(found.element)));
   });
 }
 
@@ -345,9 +320,9 @@ void GrowingSets::summarize() {
   result_.details.set("stable_after_ns", quantiles(stable_after_));
   result_.details.set("lost_after_ns", quantiles(lost_after_));
   result_.conclude({"elements that reads had to show", stable_ + lost_ + removed_judged_});
-  result_.leave_out("reads after too many nodes had lost their data", late_reads_);
-  result_.leave_out("set members whose linearizability check ran out of time or memory", undecided_);
-  if (undecided_ > 0) result_.doubt(kAdviceForBudget);
+  result_.leave_out(Gap::kReadsAfterWipe, late_reads_);
+  result_.leave_out(Gap::kUndecidedMembers, undecided_);
+  if (undecided_ > 0) result_.doubt(Unknown::kBudget, kAdviceForBudget);
   findings_.move_into(result_);
   result_.summary =
       all_reads_ == 0
@@ -355,13 +330,15 @@ void GrowingSets::summarize() {
           : fmt::format("{}{}", lost_of(lost_, stable_ + lost_, "element"),
                         never_read_ == 0 ? "" : fmt::format("; {} more never appeared in a read", never_read_));
   if (unexpected_ + duplicates_ > 0)
-    result_.summary += fmt::format("; {} unexpected, {} duplicated", unexpected_, duplicates_);
+    add_clause(result_.summary, fmt::format("{} unexpected, {} duplicated", unexpected_, duplicates_), lost_ == 0);
   if (unexpected_ > 0 && !input_.options.initial && input_.history.test.workload.empty())
     result_.summary += "; if the set was not empty at first, list its elements with --initial";
   if (strong_ && result_.verdict != Verdict::kUnknown)
-    result_.summary += findings_.count() > 0
-                           ? fmt::format("; in {}, reads were not linearizable", count(findings_.count(), "case"))
-                           : "; linearizable";
+    add_clause(result_.summary,
+               findings_.count() > 0
+                   ? fmt::format("in {}, reads were not linearizable", count(findings_.count(), "case"))
+                   : "linearizable",
+               lost_ == 0 && findings_.count() > 0);
 }
 
 }  // namespace

@@ -5,7 +5,7 @@
 
 #include "checkers/collections/checks.h"
 #include "checkers/explain.h"
-#include "checkers/formats/value_ids.h"
+#include "checkers/formats/syntax/value_ids.h"
 #include "checkers/input.h"
 
 namespace checkers {
@@ -21,16 +21,13 @@ Result check_unique_ids(const CheckerInput& input) {
   ProgressMeter progress(input.options, "unique-ids", input.operations.all().size());
   for (const Operation& operation : input.operations.all()) {
     if (!progress.advance()) break;
-    if (operation.f() != "generate") continue;
+    if (!operation.is(Op::kGenerate)) continue;
     ++attempted;
     if (!operation.ok()) continue;
     ++acknowledged;
     const Value& value = operation.result();
     if (value.is_null()) {
-      findings.add([&] {
-        return make_witness("malformed answer", {&operation},
-                            fmt::format("Let A = {}. It succeeded, but returned no id.", describe_with_end(operation)));
-      });
+      findings.add([&] { return prove(Anomaly::kMalformedAnswer, {&operation}, "It succeeded, but returned no id."); });
       continue;
     }
     if (value.is_int()) {
@@ -40,7 +37,7 @@ Result check_unique_ids(const CheckerInput& input) {
     const size_t id = ids.id(value);
     if (id == first.size()) first.emplace_back(&operation, 0);
     // Maelstrom's nodes have no disk, and must find unique ids without one.
-    if (first[id].second == 1 && input.promises.black_box &&
+    if (first[id].second == 1 && input.promises.store.has_target_file() &&
         input.lost_disks.excuse(*first[id].first, operation.end())) {
       ++excused;
       first[id] = {&operation, 0};
@@ -49,9 +46,7 @@ Result check_unique_ids(const CheckerInput& input) {
     ++duplicates;
     findings.add([&] {
       const Operation& earlier = *first[id].first;
-      return make_witness("duplicate id", {&earlier, &operation},
-                          fmt::format("Let A = {}, B = {}. Both returned the id {}.", describe_with_end(earlier),
-                                      describe_with_end(operation), to_json(value)));
+      return prove(Anomaly::kDuplicateId, {&earlier, &operation}, Text("Both returned the id {}.", value));
     });
   }
   Map duplicated;
@@ -63,14 +58,14 @@ Result check_unique_ids(const CheckerInput& input) {
   result.details.set("range", List{low, high});
   // One id cannot be a duplicate. Imported histories keep the verdict that Jepsen gives them.
   result.conclude({"ids", acknowledged == 1 && !input.history.test.workload.empty() ? 0 : acknowledged});
-  result.leave_out("ids that were generated again after nodes had lost their data", excused);
+  result.leave_out(Gap::kIdsAfterWipe, excused);
   result.summary = acknowledged == 0 ? "no id was generated"
                    : duplicates + excused == 0
                        ? fmt::format("{} generated, all different", count(acknowledged, "id"))
                        : fmt::format("{} generated; {} occurred more than once", count(acknowledged, "id"),
                                      count(duplicates + excused, "value"));
   if (findings.count() > duplicates) result.summary += fmt::format("; {} of them nil", findings.count() - duplicates);
-  result.leave_out("uniqueness, because only one id was generated", acknowledged == 1);
+  result.leave_out(Gap::kSingleId, acknowledged == 1);
   findings.move_into(result);
   return result;
 }

@@ -25,14 +25,14 @@ struct WatchTally {
   int64_t behind = 0;     // final watches that fell short while the harness was starved
 };
 
-std::string describe_with_node(const Operation& operation) {
+Text describe_with_node(const Operation& operation) {
   Event call = *operation.invocation;
   if (call.f != "write") call.value = std::exchange(call.key, "");
   Operation renamed = operation;
   renamed.invocation = &call;
-  std::string text = describe(renamed) + (operation.node().empty() ? "" : " through " + operation.node());
+  Text text = mention(renamed) + through(operation);
   if (const Value& oldest = operation.result()["compacted"]; oldest.is_int())
-    text += fmt::format(" (that node had compacted only the revisions below {})", oldest.integer());
+    text += Text(" (that node had compacted only the revisions below {})", oldest.integer());
   return text;
 }
 
@@ -70,10 +70,10 @@ class WatchedKey {
     for (const Operation* each : of_key.operations) {
       const bool late = input.lost_disks.excuse(*of_key.operations.front(), each->end());
       tally.late += late;
-      if (each->f() == "write") writes_[to_json(each->argument())].operation = each;
+      if (each->is(Op::kWrite)) writes_[to_json(each->argument())].operation = each;
       if (each->ok() && !late) {
         answered_.push_back(each);
-      } else if (each->f() == "delete" && !each->failed()) {
+      } else if (each->is(Op::kDelete) && !each->failed()) {
         open_deletions_.push_back(each);
       }
     }
@@ -82,8 +82,8 @@ class WatchedKey {
 
   void check(const FaultCommands& commands) {
     for (const Operation* each : answered_) {
-      if (each->f() == "watch") watches_.push_back(watch_of(*each));
-      if (const Value& revision = each->result()["revision"]; revision.is_int() && each->f() != "watch")
+      if (each->is(Op::kWatch)) watches_.push_back(watch_of(*each));
+      if (const Value& revision = each->result()["revision"]; revision.is_int() && !each->is(Op::kWatch))
         acknowledge({revision.integer(), each->key(), each->argument(), each});
     }
     for (const Watch& watch : watches_) {
@@ -124,17 +124,16 @@ class WatchedKey {
   }
 
   void report_shared_revision(const KeyChange& a, const KeyChange& b) {
-    feed_.report("two writes at one revision", fmt::format("Two changes of {} have revision {}", name_, a.revision),
-                 *a.by, b.by,
-                 in_words(a) == in_words(b) ? "A and B are separate changes, yet both report " + in_words(a)
-                                            : fmt::format("A reports {}, but B reports {}", in_words(a), in_words(b)));
+    feed_.report(Anomaly::kSharedRevision, Text("Two changes of {} have revision {}", name_, a.revision), *a.by, b.by,
+                 in_words(a) == in_words(b) ? Text("{A} and {B} are separate changes, yet both report {}", in_words(a))
+                                            : Text("{A} reports {}, but {B} reports {}", in_words(a), in_words(b)));
   }
 
   // An event that an unanswered write explains becomes a known change. Returns false after a violation.
   bool trace_to_its_write(const KeyChange& event) {
-    const auto wrong = [&](const char* anomaly, const std::string& how, const Operation* other, const char* proof) {
-      feed_.report(anomaly, fmt::format("A watch of {} delivered {}, {}", name_, in_words(event), how), *event.by,
-                   other, proof);
+    const auto wrong = [&](Anomaly anomaly, const Text& how, const Operation* other, const char* proof) {
+      feed_.report(anomaly, Text("A watch of {} delivered {}, {}", name_, in_words(event), how), *event.by, other,
+                   proof);
       return false;
     };
     const auto known = feed_.changes().find({event.revision, event.key});
@@ -148,14 +147,14 @@ class WatchedKey {
     if (event.value.is_null()) deletion.operation = is_new ? next_open_deletion() : known->second.by;
     Write& write = event.value.is_null() ? deletion : writes_[to_json(event.value)];
     if (write.operation == nullptr || write.operation->invoked > event.by->returned)
-      return wrong("event from nowhere", "although no client had made such a change", nullptr,
-                   "No operation that began before A returned can have made that change");
+      return wrong(Anomaly::kEventFromNowhere, "although no client had made such a change", nullptr,
+                   "No operation that began before {A} returned can have made that change");
     if (write.operation->failed())
-      return wrong("event of a failed write", "although that write was reported as failed", write.operation,
-                   "B failed, so it must have no effect");
+      return wrong(Anomaly::kEventOfFailedWrite, "although that write was reported as failed", write.operation,
+                   "{B} failed, so it must have no effect");
     if (write.change && write.change->revision != event.revision)
-      return wrong("write at two revisions", fmt::format("but that write has revision {}", write.change->revision),
-                   write.change->by, "The value was written once, yet A and B give it different revisions");
+      return wrong(Anomaly::kWriteAtTwoRevisions, Text("but that write has revision {}", write.change->revision),
+                   write.change->by, "The value was written once, yet {A} and {B} give it different revisions");
     write.change = feed_.add(event);
     return true;
   }
@@ -168,30 +167,30 @@ class WatchedKey {
   void check_revisions() {
     auto watch = watches_.begin();
     for (const Operation* each : answered_) {
-      const int64_t revision = each->f() == "watch" ? (watch++)->last_revision() : each->result()["revision"].integer();
+      const int64_t revision = each->is(Op::kWatch) ? (watch++)->last_revision() : each->result()["revision"].integer();
       if (revision > newest_before(kNever).revision && feed_.changes().contains({revision, each->key()}))
         newest_[each->returned] = {revision, each};
     }
     auto open_deletion = open_deletions_.begin();
     for (const auto& [place, change] : feed_.changes()) {
-      const bool is_guess = change.value.is_null() && change.by->f() == "watch";
+      const bool is_guess = change.value.is_null() && change.by->is(Op::kWatch);
       const Operation& write = is_guess                 ? **open_deletion++
                                : change.value.is_null() ? *change.by
                                                         : *writes_.at(to_json(change.value)).operation;
       made_by_[change.revision] = &write;
       const Known known = newest_before(write.invoked);
       if (is_guess && known.by != nullptr && change.revision == known.revision)
-        feed_.report("event from nowhere",
-                     fmt::format("A watch of {} delivered {}, although no client had made such a change", name_,
-                                 in_words(change)),
-                     *known.by, nullptr,
-                     "The deletions that began before A returned are all needed to explain other revisions");
+        feed_.report(
+            Anomaly::kEventFromNowhere,
+            Text("A watch of {} delivered {}, although no client had made such a change", name_, in_words(change)),
+            *known.by, nullptr,
+            "The deletions that began before {A} returned are all needed to explain other revisions");
       if (known.by == nullptr || change.revision >= known.revision) continue;
-      feed_.report("revision goes back",
-                   fmt::format("The revision of {} went back from {} to {}", name_, known.revision, change.revision),
-                   write, known.by,
-                   fmt::format("B returned revision {} before A began, yet A{} made {}", known.revision,
-                               is_guess ? " or a later deletion" : "", in_words(change)));
+      feed_.report(Anomaly::kRevisionGoesBack,
+                   Text("The revision of {} went back from {} to {}", name_, known.revision, change.revision), write,
+                   known.by,
+                   Text("{B} returned revision {} before {A} began, yet {A}{} made {}", known.revision,
+                        is_guess ? " or a later deletion" : "", in_words(change)));
     }
   }
 
@@ -208,10 +207,10 @@ class WatchedKey {
     if (command == nullptr) {
       tally_.unasked = what + ", but no command had run since that change was made";
     } else {
-      tally_.shortened.witness =
-          make_witness("compacted range", {write, &asked},
-                       fmt::format("{}, which is allowed: the command {} began at {}", what,
-                                   excerpt(to_json(command->value["fault"])), seconds(command->time)));
+      tally_.shortened.witness = prove(Anomaly::kCompactedRange, {},
+                                       Text("{}, which is allowed: the command {} began at {}", what,
+                                            command->value["fault"], seconds(command->time)),
+                                       {.also = {write, &asked}});
     }
   }
 
@@ -231,9 +230,9 @@ class WatchedKey {
         ++tally_.behind;
         continue;
       }
-      feed_.report("missing event", fmt::format("A watch of {} never delivered {}", name_, in_words(awaited->second)),
+      feed_.report(Anomaly::kMissingEvent, Text("A watch of {} never delivered {}", name_, in_words(awaited->second)),
                    *watch->operation, awaited->second.by,
-                   "B reported that change. A waited for it in vain, after the store had had its time to settle");
+                   "{B} reported that change.\n{A} waited for it in vain, after the store had had its time to settle");
     }
     tally_.compacted += std::distance(feed_.changes().begin(), feed_.changes().lower_bound({oldest, ""}));
   }
@@ -264,8 +263,7 @@ class WatchedKey {
 
 Result check_watch(const CheckerInput& input) {
   Result result = result_of("watch", std::string(kWatchPromise));
-  result.summary = other_than("watch", input.history, input.data_type);
-  if (!result.summary.empty()) return result;
+  if (refuse_other_than("watch", input, result)) return result;
   WatchTally tally;
   const FaultCommands commands(input.operations.faults());
   ProgressMeter progress(input.options, "watch", input.operations.by_key().size());
@@ -280,10 +278,10 @@ Result check_watch(const CheckerInput& input) {
                           : fmt::format("{} arrived in order, once and without gaps", count(tally.events, "event"));
   result.evidence = {{"events that watches delivered", tally.events}, {"watches", tally.watches}};
   result.conclude(result.evidence[0]);
-  result.leave_out("changes that the store had compacted before the final watches", tally.compacted);
-  result.leave_out(LostDisks::kLateOperations, tally.late);
-  result.leave_out(kBehindWhileStarved, tally.behind);
-  if (tally.behind > 0) result.doubt(kAdviceForBusyMachine);
+  result.leave_out(Gap::kCompactedChanges, tally.compacted);
+  result.leave_out(Gap::kOperationsAfterWipe, tally.late);
+  result.leave_out(Gap::kBehindWhileStarved, tally.behind);
+  if (tally.behind > 0) result.doubt(Unknown::kBusyMachine, kAdviceForBusyMachine);
   if (tally.shortened.count > 0) result.exemptions.push_back(std::move(tally.shortened));
   if (!tally.unasked.empty() && tally.findings.count() == 0) {
     result.summary = "changes may have been lost: " + tally.unasked;

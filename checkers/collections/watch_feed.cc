@@ -38,36 +38,35 @@ bool ChangeFeed::check_order(const Watch& watch, Delivered& delivered) {
   for (const Watch::Response& response : watch.responses) {
     const int64_t earlier = newest;
     for (const KeyChange& event : response.events) {
-      const auto wrong = [&](const char* anomaly, const std::string& how, const char* rule) {
-        report(anomaly, fmt::format("{} delivered {}{}", a_watch_of(watch.key), in_words(event), how), *watch.operation,
+      const auto wrong = [&](Anomaly anomaly, const Text& how, const char* rule) {
+        report(anomaly, Text("{} delivered {}{}", a_watch_of(watch.key), in_words(event), how), *watch.operation,
                nullptr, rule);
         return false;
       };
       if (!watch.covers(event.key))
-        return wrong("event of another key", ", which belongs to " + excerpt(to_json(event.key)),
-                     "A did not ask for that key");
+        return wrong(Anomaly::kEventOfAnotherKey, ", which belongs to " + excerpt(to_json(event.key)),
+                     "{A} did not ask for that key");
       if (!delivered.emplace(event.revision, event.key).second)
-        return wrong("duplicate event", " twice", "A must deliver each change once");
+        return wrong(Anomaly::kDuplicateEvent, " twice", "{A} must deliver each change once");
       if (event.revision < watch.from)
-        return wrong("watch goes back", fmt::format(", although it was to start at revision {}", watch.from),
+        return wrong(Anomaly::kWatchGoesBack, Text(", although it was to start at revision {}", watch.from),
                      "A client that resumes a watch would get that change twice");
       if (event.revision < newest)
-        return wrong("reordered events", fmt::format(" after revision {}", newest),
-                     "A must deliver changes in the order of their revisions");
+        return wrong(Anomaly::kReorderedEvents, Text(" after revision {}", newest),
+                     "{A} must deliver changes in the order of their revisions");
       if (event.revision <= progress)
-        return wrong("wrong progress", fmt::format(" after a progress notification for revision {}", progress),
-                     "Such a notification says that A has delivered everything up to its revision");
+        return wrong(Anomaly::kWrongProgress, Text(" after a progress notification for revision {}", progress),
+                     "Such a notification says that {A} has delivered everything up to its revision");
       if (event.revision == earlier)
-        return wrong("split revision", " apart from the other changes of that revision",
-                     "A must deliver all changes of a transaction in one response");
+        return wrong(Anomaly::kSplitRevision, " apart from the other changes of that revision",
+                     "{A} must deliver all changes of a transaction in one response");
       newest = event.revision;
     }
     if (response.progress == 0) continue;
     if (response.progress < std::max(newest, progress)) {
-      report("wrong progress",
-             fmt::format("{} got a progress notification for the old revision {}", a_watch_of(watch.key),
-                         response.progress),
-             *watch.operation, nullptr, fmt::format("A had already reached revision {}", std::max(newest, progress)));
+      report(Anomaly::kWrongProgress,
+             Text("{} got a progress notification for the old revision {}", a_watch_of(watch.key), response.progress),
+             *watch.operation, nullptr, Text("{A} had already reached revision {}", std::max(newest, progress)));
       return false;
     }
     progress = response.progress;
@@ -88,19 +87,18 @@ void ChangeFeed::check_gaps(const Watch& watch, const Delivered& delivered) {
   for (auto each = changes_.lower_bound({after + 1, ""}); each != changes_.end() && each->first.first <= last; ++each) {
     const KeyChange& change = each->second;
     if (!watch.covers(change.key) || delivered.contains({change.revision, change.key})) continue;
-    return report("missing event", fmt::format("{} skipped {}", a_watch_of(change.key), in_words(change)),
+    return report(Anomaly::kMissingEvent, Text("{} skipped {}", a_watch_of(change.key), in_words(change)),
                   *watch.operation, change.by,
-                  fmt::format("B {} revision {}. A watched revisions {} to {}, but never delivered it",
-                              change.by->f() == "watch" ? "delivered" : "created", change.revision, after + 1, last));
+                  Text("{B} {} revision {}.\n{A} watched revisions {} to {}, but never delivered it",
+                       change.by->is(Op::kWatch) ? "delivered" : "created", change.revision, after + 1, last));
   }
 }
 
-void ChangeFeed::report(const char* anomaly, const std::string& sentence, const Operation& a, const Operation* b,
-                        const std::string& proof) {
+void ChangeFeed::report(Anomaly anomaly, const Text& sentence, const Operation& a, const Operation* b,
+                        const Text& proof) {
   findings_.add([&] {
-    return make_witness(anomaly, {b != nullptr ? b : &a, &a},
-                        fmt::format("{}. Let A = {}{}. {}.", sentence, describe_(a),
-                                    b != nullptr ? ", B = " + describe_(*b) : "", proof));
+    return prove(anomaly, {{&a, describe_(a)}, {b, b != nullptr ? describe_(*b) : ""}}, proof + ".",
+                 {.conclusion = sentence + ".", .gist = sentence + ".", .key = a.key()});
   });
 }
 

@@ -40,7 +40,7 @@ struct Watch {
 
 class ChangeFeed {
  public:
-  using Describe = std::string (*)(const Operation&);
+  using Describe = Text (*)(const Operation&);
   using Changes = std::map<std::pair<int64_t, std::string>, KeyChange>;
 
   ChangeFeed(Describe describe, Findings& findings) : describe_(describe), findings_(findings) {}
@@ -53,8 +53,7 @@ class ChangeFeed {
   void check(const Watch& watch);
 
   // `sentence` says what happened. `proof` calls the operations A and B; `b` may be null.
-  void report(const char* anomaly, const std::string& sentence, const Operation& a, const Operation* b,
-              const std::string& proof);
+  void report(Anomaly anomaly, const Text& sentence, const Operation& a, const Operation* b, const Text& proof);
 
  private:
   using Delivered = std::set<std::pair<int64_t, std::string_view>>;

@@ -55,7 +55,7 @@ Nanos clock_error(const TestInfo& test) {
 std::optional<Cause> why_stamped_later(const Lag& lag, const Operation& earlier, const Operation& later) {
   const CheckerInput& input = lag.input();
   if (const Event* fault = wrong_clock(input, earlier, later)) return Cause{Cause::kWrongClock, fault, &earlier};
-  if (input.promises.declared && later.start() - earlier.end() <= clock_error(input.history.test))
+  if (input.promises.store.states_guarantees && later.start() - earlier.end() <= clock_error(input.history.test))
     return Cause{Cause::kClockError, nullptr, &earlier};
   if (input.promises.guarantees.logical_clocks && lag.has_nodes_without_copy())
     return Cause{Cause::kNoCopy, nullptr, &earlier};

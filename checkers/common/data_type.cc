@@ -10,8 +10,8 @@
 
 #include "checkers/base/spelling.h"
 #include "checkers/explain.h"
-#include "checkers/formats/intervals.h"
-#include "checkers/formats/value_ids.h"
+#include "checkers/formats/events/intervals.h"
+#include "checkers/formats/syntax/value_ids.h"
 
 namespace checkers {
 namespace {
@@ -162,7 +162,12 @@ bool has_same_shape(const Value& a, const Value& b) {
 // string if the values fit. Otherwise it says how they differ, and which option overrides the guess.
 class Shapes {
  public:
-  explicit Shapes(const History& history) : history_(history) {}
+  Shapes(const History& history, DataType& data_type) : history_(history), data_type_(data_type) {}
+
+  std::string unexpected_argument(const std::string& hint) const {
+    data_type_.reads_have_argument = true;
+    return "reads have an argument" + hint;
+  }
 
   const Value& asked(std::string_view f) const { return first_value(history_, f, EventType::kInvoke); }
   const Value& answered(std::string_view f) const { return first_value(history_, f, EventType::kOk); }
@@ -175,7 +180,7 @@ class Shapes {
       return "reads return lists, but writes do not write lists; pass --checker set-full to check them as a set of all "
              "writes";
     if (read == "read" ? !asked(read).is_null() : asks_for_something(asked(read)))
-      return "reads have an argument; pass --per-key to treat it as a key, or --model register to ignore it";
+      return unexpected_argument("; pass --per-key to treat it as a key, or --model register to ignore it");
     if (!has_same_shape(written, shown)) {
       return fmt::format(
           "reads return a different type of value ({}) than writes write ({}); pass --model register to check them "
@@ -222,7 +227,7 @@ class Shapes {
   }
 
   std::string unlike_counter() const {
-    return asks_for_something(asked("read")) ? "reads have an argument; pass --checker counter to ignore it" : "";
+    return asks_for_something(asked("read")) ? unexpected_argument("; pass --checker counter to ignore it") : "";
   }
 
   std::string unlike_set(std::string_view add) const {
@@ -233,7 +238,7 @@ class Shapes {
     if (!shown.list().empty() && !is_like(shown.list().front(), added))
       return "reads return a different type of element than was added; pass --checker set-full to check them anyway";
     if (asks_for_something(asked("read")) && !(asked("read") == shown))
-      return "reads have an argument, which may select a part of the set; pass --checker set-full to ignore it";
+      return unexpected_argument(", which may select a part of the set; pass --checker set-full to ignore it");
     if (const Value* twice = added_and_listed_twice(add))
       return fmt::format("{} is added twice and appears twice in a read, so this may be a multiset or a log",
                          in_words(*twice));
@@ -257,7 +262,7 @@ class Shapes {
     if (!asked("transfer").is_map() && !asked("transfer").is_list())
       return "transfers name no accounts; pass --checker bank to check only the reads";
     if (asks_for_something(asked("read")) && !(asked("read") == answered("read")))
-      return "reads have an argument, which may select some of the accounts; pass --checker bank to ignore it";
+      return unexpected_argument(", which may select some of the accounts; pass --checker bank to ignore it");
     return "";
   }
 
@@ -291,12 +296,13 @@ class Shapes {
   }
 
   const History& history_;
+  DataType& data_type_;
 };
 
 // Looks at the history's values to correct or reject `data_type`, the data type that was guessed from the operation
 // names.
 DataType by_values(const History& history, const Names& seen, DataType data_type) {
-  const Shapes shapes(history);
+  const Shapes shapes(history, data_type);
   std::string& name = data_type.name;
   std::string unlike;
   if (seen.count("txn") > 0 ||
@@ -335,7 +341,7 @@ DataType by_values(const History& history, const Names& seen, DataType data_type
   } else if (name.empty()) {
     data_type.why += "; choose what to check with --checker or --model";
   }
-  if (!unlike.empty()) return {"", data_type.why + ", but " + unlike};
+  if (!unlike.empty()) return {"", data_type.why + ", but " + unlike, data_type.reads_have_argument};
   return data_type;
 }
 

@@ -42,7 +42,7 @@ inline std::optional<Cause> plainer(const std::optional<Cause>& a, const std::op
 class Exemptions {
  public:
   // Notes that `read` does not reflect the acknowledged `write`, for this cause.
-  void add(std::string_view anomaly, const Operation& write, const Operation& read, const Cause& cause);
+  void add(Anomaly anomaly, const Operation& write, const Operation& read, const Cause& cause);
   void move_into(Result& result);
 
  private:
@@ -51,6 +51,6 @@ class Exemptions {
 };
 
 // Names a record of the nemesis, as in "kill of n2 at 1.300 s (event 57)".
-std::string describe_fault(const Event& fault);
+Text describe_fault(const Event& fault);
 
 }  // namespace checkers

@@ -4,7 +4,8 @@
 
 #include <algorithm>
 
-#include "checkers/common/conclusions.h"
+#include "checkers/datatypes/semantics.h"
+#include "checkers/findings/stored.h"
 
 namespace checkers {
 
@@ -29,6 +30,10 @@ std::string lost_of(int64_t lost, int64_t all, std::string_view noun) {
   return fmt::format("{} of {} {} lost", lost, count(all, noun), lost == 1 ? "was" : "were");
 }
 
+void add_clause(std::string& summary, const std::string& clause, bool first) {
+  summary = first ? clause + "; " + summary : summary + "; " + clause;
+}
+
 std::string join(const std::vector<std::string>& words, std::string_view separator) {
   return fmt::format("{}", fmt::join(words, separator));
 }
@@ -42,43 +47,17 @@ std::string excerpt(std::string text) {
   return text.substr(0, end) + "…";
 }
 
-// The word between an operation and its key: a read *of*, an enqueue *to*.
-static std::string_view preposition_of(const std::string& f) {
-  if (f == "read" || f == "get" || f == "drain") return "of";
-  if (f == "acquire" || f == "release" || f == "generate" || f == "cas") return "on";
-  return f == "remove" || f == "dequeue" ? "from" : "to";
+Text owner_of(const Operation& operation) {
+  return {Text::Kind::kOwner, fmt::format("process {}'s", operation.invocation->process), operation.invocation->index};
 }
 
-// The argument of an operation: in words for carts, sets and Kafka's logs, and otherwise as JSON.
-static std::string argument_of(const Event& began) {
-  const Value &value = began.value, &item = value[value["item"].is_null() ? "member" : "item"];
-  if ((began.f == "add" || began.f == "remove") && item.is_string()) {
-    std::vector<std::string> details;
-    if (value["quantity"].is_int()) details.push_back("quantity " + to_json(value["quantity"]));
-    if (value["tag"].is_string()) details.push_back("unique tag " + value["tag"].string());
-    return to_json(item) + (details.empty() ? "" : " (" + join(details) + ")");
-  }
-  if (began.f == "send" && value["key"].is_string() && !value["msg"].is_null())
-    return fmt::format("message {} to log {}", to_json(value["msg"]), to_json(value["key"]));
-  if (!began.key.empty() || (began.f != "poll" && began.f != "assign")) return to_json(value);
-  std::vector<std::string> logs;
-  for (const auto& [log, offset] : value.map())
-    logs.push_back(fmt::format("log \"{}\"{}", log, began.f == "poll" ? " from offset " + to_json(offset) : ""));
-  return logs.empty() ? to_json(value) : join(logs);
+std::string through(const Operation& operation) {
+  return operation.node().empty() ? "" : " through " + operation.node();
 }
 
-std::string describe(const Operation& operation) {
+Text mention(const Operation& operation) {
   const Event& began = *operation.invocation;
-  const bool by_owner = began.f == "acquire" || began.f == "release";
-  std::string what = began.value.is_null()
-                         ? ""
-                         : fmt::format(" {} {}", by_owner ? "with owner id" : "of", excerpt(argument_of(began)));
-  if (began.f == "read" && !began.value.is_list() && !began.value.is_map()) what.clear();  // a copy of its result
-  if (began.f == "write" && began.value.is_null()) what = " of null";
-  if (began.f == "txn" && !began.value.is_null()) what = " " + excerpt(to_json(began.value));
-  if (began.f == "echo" || began.f == "generate") what = " request";
-  if (const List& pair = began.value.list(); began.f == "cas" && pair.size() == 2)
-    what = fmt::format(" from {} to {}", excerpt(to_json(pair[0])), excerpt(to_json(pair[1])));
+  const Semantics& semantics = semantics_of(operation);
   // An imported history may have no times and no keys; the description then leaves them out.
   const bool timed = operation.end() != Nanos{0};
   std::string when = fmt::format("event {}", began.index);
@@ -87,83 +66,30 @@ std::string describe(const Operation& operation) {
     when = fmt::format("events {} and {}", began.index, operation.completion->index);
     if (timed) when += fmt::format(", {} to {}", seconds(began.time), seconds(operation.completion->time));
   }
-  if (began.f == "assign") what += ", which fetches the committed offsets";
-  if (began.key.empty() || began.f == "echo" || began.f == "generate") {
-    return fmt::format("process {}'s {}{}{} ({})", began.process, operation.final() ? "final " : "", began.f, what,
-                       when);
-  }
-  return fmt::format("process {}'s {}{}{} {} \"{}\" ({})", began.process, operation.final() ? "final " : "", began.f,
-                     what, preposition_of(began.f), began.key, when);
+  return Text("{} {}{}{} ({})", owner_of(operation), operation.final() ? "final " : "", began.f,
+              semantics.argument(operation) + semantics.target(operation),
+              Text(Text::Kind::kPeriod, when, began.index));
 }
 
-// Shortens the read of a set from [{"member":"a"}] to ["a"], so that more of it fits into an excerpt.
-static Value with_bare_members(const Value& result) {
-  List members;
-  for (const Value& entry : result.list()) {
-    if (entry.map().size() != 1 || !entry["member"].is_string()) return result;
-    members.push_back(entry["member"]);
-  }
-  return members.empty() ? result : Value(std::move(members));
+Text with_outcome(const Operation& operation) {
+  return mention(operation) + semantics_of(operation).outcome(operation);
 }
 
-// A cart that is too long for an excerpt loses its tags rather than its last items.
-static std::string text_of_read(const Value& result) {
-  const std::string json = to_json(with_bare_members(result));
-  std::vector<std::string> items;
-  for (const Value& entry : result.list()) {
-    if (!entry["item"].is_string() || !entry["quantity"].is_int()) return excerpt(json);
-    items.push_back(fmt::format("{} x {}", entry["quantity"].integer(), entry["item"].string()));
-  }
-  return excerpt(items.empty() || excerpt(json) == json ? json : "[" + join(items) + "] (tags omitted)");
+Text precedes(const Text& a, const Operation& first, const Text& b, const Operation& second) {
+  return Text("{} returned at {} and {} began at {}", a, moment(first.returned), b, moment(second.invoked));
 }
 
-std::string describe_with_end(const Operation& operation) {
-  std::string text = describe(operation);
-  const bool reads = operation.f() == "read" || operation.f() == "get" || operation.f() == "txn";
-  if (reads && operation.ok()) {
-    if (const std::string node = operation.node(); !node.empty()) text += fmt::format(" through {}", node);
-    const auto writes = [](const Value& step) {
-      return !step.list().empty() && (step.list()[0].string() == "w" || step.list()[0].string() == "append");
-    };
-    if (operation.f() == "txn" && operation.result().is_list() &&
-        std::ranges::all_of(operation.result().list(), writes))
-      return text + ", which committed";
-    return text + ", which returned " + text_of_read(operation.result());
-  }
-  if (operation.f() == "remove" && operation.result()["removed"].is_list()) {
-    const Value& tags = operation.result()["removed"];
-    text += tags.list().empty() ? ", which found nothing to remove"
-                                : ", which removed the additions tagged " + excerpt(to_json(tags));
-  }
-  if (operation.failed()) return text + ", which failed";
-  if (!operation.ok()) return text + ", whose outcome is unknown";
-  const std::vector<std::string> acks = operation.acks();
-  return text + (acks.empty() ? ", which succeeded" : fmt::format(", acknowledged by {}", join(acks)));
-}
-
+std::string describe(const Operation& operation) { return mention(operation).str(); }
+std::string describe_with_end(const Operation& operation) { return with_outcome(operation).str(); }
 std::string before(std::string_view a, const Operation& first, std::string_view b, const Operation& second) {
-  return fmt::format("{} returned at event {} and {} began at event {}", a, first.returned, b, second.invoked);
-}
-
-Witness make_witness(std::string anomaly, const std::vector<const Operation*>& operations, std::string explanation) {
-  Witness witness;
-  witness.anomaly = std::move(anomaly);
-  witness.explanation = std::move(explanation);
-  for (const Operation* operation : operations) {
-    witness.key = operation->key();
-    witness.events.push_back(operation->invoked);
-    if (operation->completion != nullptr) witness.events.push_back(operation->completion->index);
-  }
-  std::sort(witness.events.begin(), witness.events.end());
-  witness.events.erase(std::unique(witness.events.begin(), witness.events.end()), witness.events.end());
-  return witness;
+  return precedes(a, first, b, second).str();
 }
 
 void Findings::move_into(Result& result) {
   if (count_ > 0) result.verdict = Verdict::kInvalid;
   result.violations += count_;
   for (Witness& witness : witnesses_) {
-    if (result.witnesses.size() < kKept) result.witnesses.push_back(with_conclusion(std::move(witness)));
+    if (result.witnesses.size() < kKept) result.witnesses.push_back(with_proof(std::move(witness)));
   }
 }
 

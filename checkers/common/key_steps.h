@@ -17,7 +17,7 @@ struct KeyStep {
 // Empty for an operation that is no transaction.
 inline std::vector<KeyStep> steps_of(const Operation& operation) {
   std::vector<KeyStep> steps;
-  if (operation.f() != "txn") return steps;
+  if (!operation.is(Op::kTxn)) return steps;
   const Value& listed = operation.ok() && operation.result().is_list() ? operation.result() : operation.argument();
   for (const Value& step : listed.list()) {
     const List& words = step.list();

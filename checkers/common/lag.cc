@@ -10,7 +10,7 @@ namespace {
 
 // An operation of unknown outcome, or an unanswered attempt of one that was retried, can be carried out at any time.
 Nanos latest_effect(const Operation& operation) {
-  return operation.f() != "read" && may_land_late(operation) ? Nanos::max() : operation.end();
+  return !operation.is(Op::kRead) && may_land_late(operation) ? Nanos::max() : operation.end();
 }
 
 }  // namespace
@@ -25,7 +25,7 @@ Lag::Lag(const CheckerInput& input)
                                  [](const Event* record) { return effect_of(*record) == Effect::kJoins; })),
       // An imported history names no nodes, and a node for Maelstrom may keep its data in a replicated service.
       replicated_(input.history.test.nodes.size() != 1 || input.history.test.has("standard-streams") || grows_),
-      bounded_(input.promises.declared && input.promises.black_box),
+      bounded_(input.promises.store.has_settle_time()),
       patience_(bounded_      ? settle_time(input.history.test)
                 : replicated_ ? Nanos::max()
                               : Nanos(0)) {
@@ -92,7 +92,8 @@ std::optional<Cause> Lag::not_yet_settled(const Operation& write, const Operatio
 
 // An operation of the built-in store may ask for smaller quorums than the run has.
 std::optional<Cause> Lag::behind(const Operation& write, const Operation& observer) const {
-  return input_.promises.declared && input_.promises.strict ? std::nullopt : not_yet_settled(write, observer);
+  return input_.promises.store.states_guarantees && input_.promises.strict ? std::nullopt
+                                                                           : not_yet_settled(write, observer);
 }
 
 std::optional<Cause> Lag::left_behind(const Operation& write, Nanos until) const {

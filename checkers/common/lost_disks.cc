@@ -77,7 +77,7 @@ bool is_absent(const Absences& absences, const std::string& node, Nanos Absence:
 
 LostDisks::LostDisks(const History& history, const std::vector<const Event*>& faults, int replicas,
                      bool kill_loses_disk)
-    : replicas_(replicas), of_target_file_(history.test.guarantees && history.test.has("black-box")) {
+    : replicas_(replicas), of_target_file_(StoreModel(history.test).has_settle_time()) {
   if (const auto& declared = history.test.guarantees)
     spare_ = declared->spare_disks(static_cast<int>(history.test.nodes.size()));
   std::map<std::string, std::vector<Nanos>> ends;  // per node, the times at which the node's process exited
@@ -170,7 +170,7 @@ std::string LostDisks::describe(const Operation& write) const {
 std::vector<const Operation*> LostDisks::while_kept(const KeyOperations& key) const {
   std::vector<const Operation*> kept(key.operations.begin(), key.operations.end());
   std::erase_if(
-      kept, [&](const Operation* each) { return each->f() == "read" && excuse(*key.operations.front(), each->end()); });
+      kept, [&](const Operation* each) { return each->is(Op::kRead) && excuse(*key.operations.front(), each->end()); });
   return kept;
 }
 

@@ -3,8 +3,9 @@
 #include <algorithm>
 #include <limits>
 
-#include "checkers/formats/jepsen_operation.h"
+#include "checkers/formats/events/jepsen_operation.h"
 #include "checkers/numbering.h"
+#include "checkers/store_model.h"
 
 namespace checkers {
 namespace {
@@ -15,7 +16,7 @@ const Value kNull;
 // is greater than the index of every invocation, so the operation counts as concurrent with all later ones.
 constexpr int64_t kAfterAllBegan = kNever / 2;
 
-bool is_strict(std::string_view mode) { return mode == "strict" || mode == "lin"; }  // neither mode uses sloppy quorums
+bool is_strict(std::string_view mode) { return StoreModel::mode_named(mode) != StoreModel::Mode::kSloppy; }
 
 int quorum(const Value& asked, int otherwise) { return asked.is_int() ? static_cast<int>(asked.integer()) : otherwise; }
 
@@ -23,7 +24,7 @@ Outcome outcome_of(const Operation& operation) {
   const EventType type = operation.completion != nullptr ? operation.completion->type : EventType::kInfo;
   if (type == EventType::kOk) return Outcome::kOk;
   // An unanswered read had no effect and returned nothing, so it counts as failed.
-  if (type == EventType::kFail || operation.f() == "read") return Outcome::kFail;
+  if (type == EventType::kFail || operation.is(Op::kRead)) return Outcome::kFail;
   return Outcome::kInfo;
 }
 
@@ -36,6 +37,19 @@ void keep_last_final_reads(const History& history, std::vector<Operation>& opera
 }
 
 }  // namespace
+
+Op op_named(std::string_view f) {
+  static constexpr std::string_view kNames[] = {
+      "read",   "write",    "cas",       "add",   "remove",  "append",  "txn",    "get",    "put",
+      "delete", "enqueue",  "dequeue",   "drain", "acquire", "release", "lock",   "unlock", "generate",
+      "echo",   "transfer", "broadcast", "watch", "send",    "poll",    "assign", "commit"};
+  static_assert(std::size(kNames) == static_cast<size_t>(Op::kOther));
+  size_t number = 0;
+  while (number < std::size(kNames) &&
+         (f.size() != kNames[number].size() || f[0] != kNames[number][0] || f != kNames[number]))
+    ++number;
+  return static_cast<Op>(number);
+}
 
 const Value& Operation::result() const { return ok() ? completion->value : kNull; }
 
@@ -88,6 +102,7 @@ Defaults::Defaults(const TestInfo& test) : fixed(test.guarantees.has_value()) {
 
 void settle(Operation& operation, const Defaults& defaults) {
   operation.invoked = operation.invocation->index;
+  operation.op = op_named(operation.f());
   operation.outcome = outcome_of(operation);
   if (operation.outcome != Outcome::kInfo && operation.completion != nullptr)
     operation.returned = operation.completion->index;

@@ -2,8 +2,6 @@
 // that value, because the read cannot have seen that write.
 #pragma once
 
-#include <fmt/format.h>
-
 #include "checkers/explain.h"
 
 namespace checkers {
@@ -12,13 +10,10 @@ inline bool began_after(const Operation& operation, const Operation& read) { ret
 
 // Returns the evidence that a read showed `what` before anything wrote it. `first` is the earliest write of `what`; it
 // began after the read returned. Only the read is listed in the result's operations.
-inline Witness seen_too_early(std::string anomaly, const Operation& read, const std::string& what,
-                              const Operation& first) {
-  return make_witness(
-      std::move(anomaly), {&read},
-      fmt::format(
-          "Let A = {}. A returned {} too early: A ended at event {}, and the first write of it began only at event {}.",
-          describe_with_end(read), what, read.returned, first.invoked));
+inline Witness seen_too_early(Anomaly anomaly, const Operation& read, const Text& what, const Operation& first) {
+  return prove(anomaly, {&read},
+               Text("{A} returned {} too early: {A} ended at {}, and the first write of it began only at {}.", what,
+                    moment(read.returned), moment(first.invoked)));
 }
 
 }  // namespace checkers

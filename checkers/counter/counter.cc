@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cassert>
 #include <map>
 #include <set>
 #include <unordered_map>
@@ -78,19 +79,19 @@ void CounterChecker::check_bounds(const CounterHistory& counter) {
     if (read->final()) continue;  // final reads are judged by the stricter rule in check_finals()
     ++reads_;
     const Bounds bounds = counter.attempted(*read);
+    assert(read->ok());
     const int64_t value = read->result().integer();
     if (value >= bounds.low && value <= bounds.high) continue;
     ++(value > bounds.high ? doubled_ : lost_);
     findings_.add([&] {
       const bool above = value > bounds.high;
       const int64_t bound = above ? bounds.high : bounds.low;
-      CounterBlame guess = blame(counter, {.off = value - bound, .ended = read->returned, .shortage = false});
-      guess.suspects.push_back(read);
-      return make_witness(
-          guess.anomaly, guess.suspects,
-          fmt::format(
-              "Let A = {}. All the {}s that could have taken effect by then add up to only {}. Yet A returned {}.{}",
-              describe_with_end(*read), above ? "increment" : "decrement", bound, value, guess.words));
+      const CounterBlame guess = blame(counter, {.off = value - bound, .ended = read->returned, .shortage = false});
+
+      return prove(guess.anomaly, {read},
+                   Text("All the {}s that could have taken effect by then add up to only {}.\nYet {A} returned {}.{}",
+                        above ? "increment" : "decrement", bound, value, guess.words),
+                   {.also = guess.suspects});
     });
   }
 }
@@ -106,6 +107,36 @@ void CounterChecker::check_order(const KeyOperations& key) {
   if (findings_.count() == known) check_pairs_of_reads(counter, findings_);
 }
 
+// Says which values a final read could have returned, and adds the updates that this mentions to `operations`.
+Text why_impossible(const CounterHistory& counter, const CounterFinal& final, int64_t value,
+                    std::vector<const Operation*>& operations) {
+  assert(!final.allows(value));
+  const int64_t off = final.off(value);
+  const Operation* last = nullptr;
+  std::vector<Text> open;
+  for (const Operation* add : counter.adds()) {
+    if (add->ok() && (last == nullptr || add->returned > last->returned)) last = add;
+    if (!add->ok() && operations.size() < 5) {
+      operations.push_back(add);
+      open.push_back(mention_update(*add));
+    }
+  }
+  operations.push_back(last);
+  Text text = Text("Before {A}, the store had acknowledged {}, with a sum of {}.\n",
+                   count(final.definite_adds, "update"), final.definite.total());
+  if (final.optional.empty()) {
+    text += Text("No other update could have been applied, so {A} had to return {}.\nIt returned {}",
+                 final.definite.total(), value);
+  } else {
+    text += Text("{} may or may not have been applied{}, so {A} had to return {} {} and {}.\nIt returned {}",
+                 count(static_cast<int64_t>(final.optional.size()), "further update"),
+                 open.empty() ? "" : ": " + joined(open),
+                 off != 0 ? "between" : "that sum plus some of these, which gives only certain values between",
+                 final.low(), final.high(), value);
+  }
+  return text + (off == 0 ? "." : Text(", which is too {} by {}.", off < 0 ? "low" : "high", std::abs(off)));
+}
+
 void CounterChecker::report_final(const CounterHistory& counter, const Operation& read, const CounterFinal& final) {
   const int64_t value = read.result().integer(), off = final.off(value);
   lost_ += off < 0;
@@ -114,7 +145,7 @@ void CounterChecker::report_final(const CounterHistory& counter, const Operation
     CounterFault fault{.off = off,
                        .began = read.invoked,
                        .ended = read.returned,
-                       .may_repeat = input_.promises.opaque() && !imported_};
+                       .may_repeat = !input_.promises.store.shows_ids && !imported_};
     const std::optional<CounterSums> in_dump = held(read);
     const CounterSums &must = final.definite, &may = final.possible;
     if (in_dump) {  // The dump has separate sums of increments and decrements, which narrow down the cause.
@@ -123,41 +154,19 @@ void CounterChecker::report_final(const CounterHistory& counter, const Operation
       fault.surplus = off > 0 ? more_up : more_down;
       fault.shortage = off > 0 ? less_down : less_up;
     }
-    const CounterBlame guess = off != 0 ? blame(counter, fault) : CounterBlame{"impossible sum", {}, ""};
+    const CounterBlame guess = off != 0 ? blame(counter, fault) : CounterBlame();
     std::vector<const Operation*> operations = guess.suspects;
     operations.push_back(&read);
-    const Operation* last = nullptr;
-    std::string open;
-    for (const Operation* add : counter.adds()) {
-      if (add->ok() && (last == nullptr || add->returned > last->returned)) last = add;
-      if (!add->ok() && operations.size() < 5) {
-        operations.push_back(add);
-        open += fmt::format("{}{:+d} (event {})", open.empty() ? "" : ", ", add->argument().integer(), add->invoked);
-      }
-    }
-    if (last != nullptr) operations.push_back(last);
-    std::string text = fmt::format("Let A = {}. Before A, the store had acknowledged {}, with a sum of {}. ",
-                                   describe_with_end(read), count(final.definite_adds, "update"), must.total());
-    if (final.optional.empty()) {
-      text += fmt::format("No other update could have been applied, so A had to return {}. It returned {}",
-                          must.total(), value);
-    } else {
-      text += fmt::format("{} may or may not have been applied{}, so A had to return {} {} and {}. It returned {}",
-                          count(static_cast<int64_t>(final.optional.size()), "further update"),
-                          open.empty() ? "" : ": " + open,
-                          off != 0 ? "between" : "that sum plus some of these, which gives only certain values between",
-                          final.low(), final.high(), value);
-    }
-    text += off == 0 ? "." : fmt::format(", which is too {} by {}.", off < 0 ? "low" : "high", std::abs(off));
+    Text text = why_impossible(counter, final, value, operations);
     if (in_dump && (in_dump->up > must.up + may.up || in_dump->down < must.down + may.down))
-      text += " The replicas' stored data confirms that updates were counted too often.";
+      text += "\nThe replicas' stored data confirms that updates were counted too often.";
     text += guess.words;
     if (const Operation* missing = off != 0 && fault.shortage ? unheld(counter, read, off < 0) : nullptr) {
-      if (missing != last) operations.push_back(missing);
-      text += fmt::format(" The dumps taken before the final reads show that no replica had applied {}.",
-                          describe_with_end(*missing));
+      operations.push_back(missing);
+      text +=
+          Text("\nThe dumps taken before the final reads show that no replica had applied {}.", with_outcome(*missing));
     }
-    return make_witness(guess.anomaly, operations, std::move(text));
+    return prove(guess.anomaly, {&read}, text, {.also = operations});
   });
 }
 
@@ -203,7 +212,7 @@ void CounterChecker::check_finals(const CounterHistory& counter, std::string_vie
   if (!counter.adds().empty() && input_.lost_disks.excuse_difference(*counter.adds().front(), differing->end())) return;
   // An external store may apply such an increment between the two reads, or spread it by read repair.
   const auto is_open = [](const Operation* add) { return !add->ok(); };
-  if ((input_.promises.black_box || (input_.promises.foreign && input_.promises.strict)) &&
+  if ((input_.promises.store.has_target_file() || (input_.promises.store.is_external() && input_.promises.strict)) &&
       std::any_of(counter.adds().begin(), counter.adds().end(), is_open))
     return;
   if (input_.starved()) {
@@ -211,11 +220,10 @@ void CounterChecker::check_finals(const CounterHistory& counter, std::string_vie
   } else {
     findings_.add([&] {
       const Operation& first = *reads.front();
-      return make_witness("final values differ", {&first, differing},
-                          fmt::format("Let A = {}, B = {}. Both happened at the end of the run, after every update of "
-                                      "\"{}\", yet one returned {} and the other {}.",
-                                      describe_with_end(first), describe_with_end(*differing), key,
-                                      first.result().integer(), differing->result().integer()));
+      return prove(Anomaly::kFinalValuesDiffer, {&first, differing},
+                   Text("Both happened at the end of the run, after every update of \"{}\", yet one returned {} and "
+                        "the other {}.",
+                        key, first.result().integer(), differing->result().integer()));
     });
   }
 }
@@ -279,30 +287,29 @@ void CounterChecker::check_session(const CounterHistory& counter, const std::vec
   const int64_t surplus = ups ? held.up - sent.up : sent.down - held.down;
   (surplus > 0 ? doubled_ : lost_) += 1;
   findings_.add([&] {
-    const std::string what = ups ? "increment" : "decrement";
-    std::string anomaly = surplus > 0 ? what + " counted twice" : "lost " + what;
-    std::vector<const Operation*> operations;
-    if (last != nullptr) operations.push_back(last);
-    std::string failed;
-    for (const Operation* add : counter.failed()) {
-      if (add->session() != version["id"].string() || add->argument().integer() != (ups ? surplus : -surplus)) continue;
-      anomaly = "failed " + what + " counted";
-      failed = fmt::format(" The difference equals {}.", describe_with_end(*add));
-      operations.push_back(add);
-      break;
-    }
-    Witness witness = make_witness(std::move(anomaly), operations, "");
-    witness.key = adds.front()->key();
-    witness.replicas = {dump.node};
-    const std::string known =
-        last != nullptr ? fmt::format("Let A = {}. ", describe_with_end(*last)) : "A replica holds a wrong count. ";
-    witness.explanation = fmt::format(
-        "{}Up to its update number {}, the client with the session id {} had changed \"{}\" by {:+d} in increments and "
-        "{} in decrements{}. Yet the copy on {} at {} has, up to that same update {}, {:+d} in increments and {} in "
-        "decrements.{}",
-        known, seq, version["id"].string(), witness.key, sent.up, sent.down,
-        last != nullptr ? ", A being the last" : "", dump.node, seconds(dump.time), seq, held.up, held.down, failed);
-    return witness;
+    const auto failed = std::ranges::find_if(counter.failed(), [&](const Operation* add) {
+      return add->session() == version["id"].string() && add->argument().integer() == (ups ? surplus : -surplus);
+    });
+    const Operation* counted = failed != counter.failed().end() ? *failed : nullptr;
+    const UpdateAnomalies& of_sign = ups ? kOfIncrements : kOfDecrements;
+    const std::string& key = adds.front()->key();
+    const auto sums = [](const CounterSums& each) {
+      return fmt::format("{:+d} in increments and {} in decrements", each.up, each.down);
+    };
+    Text text(
+        "Up to its update number {0}, the client with the session id {1} had changed \"{2}\" by {3}{4}.\nYet the copy "
+        "on {5} at {6} has, up to that same update {0}, {7}.",
+        seq, version["id"].string(), key, sums(sent), last != nullptr ? ", {A} being the last" : "", dump.node,
+        seconds(dump.time), sums(held));
+    if (counted != nullptr) text += Text("\nThe difference equals {}.", with_outcome(*counted));
+    return prove(counted != nullptr ? of_sign.failed
+                 : surplus > 0      ? of_sign.repeated
+                                    : of_sign.lost,
+                 {last}, text,
+                 {.conclusion = last == nullptr ? "A replica holds a wrong count." : "",
+                  .key = key,
+                  .also = {counted},
+                  .replicas = {dump.node}});
   });
 }
 
@@ -341,8 +348,7 @@ void CounterChecker::judge_one_object(const KeyOperations& key, const CounterHis
 }
 
 Result CounterChecker::check() {
-  if (result_.summary = other_than("counter", input_.history, input_.data_type); !result_.summary.empty())
-    return std::move(result_);
+  if (refuse_other_than("counter", input_, result_)) return std::move(result_);
   ProgressMeter progress(input_.options, "counter", input_.operations.all().size());
   for (const KeyOperations& key : input_.operations.by_key()) {
     if (!progress.advance(key.operations.size())) break;
@@ -375,6 +381,8 @@ void CounterChecker::summarize() {
   result_.details.set("keys without a final read", unread_keys_);
   result_.details.set("values too low", lost_);
   result_.details.set("values too high", doubled_);
+  result_.frequencies = {{Family::kLoss, {lost_, final_reads_ + reads_}},
+                         {Family::kRepetition, {doubled_, final_reads_ + reads_}}};
   if (imported_) {
     result_.evidence = {{"acknowledged increments", acknowledged_},
                         {"indeterminate increments", indeterminate_},
@@ -399,11 +407,10 @@ void CounterChecker::summarize() {
     return;
   }
   result_.conclude({"increments that final reads were compared with", must_count_});
-  result_.leave_out(LostDisks::kExcusedWrites, excused_);
-  if (input_.promises.foreign)
-    result_.leave_out("increments of unknown outcome, which could hide lost increments", indeterminate_);
-  result_.leave_out("counters without a final read", unread_keys_);
-  result_.leave_out(kBehindWhileStarved, in_doubt_);
+  result_.leave_out(Gap::kWipedWrites, excused_);
+  if (input_.promises.store.is_external()) result_.leave_out(Gap::kOpenIncrements, indeterminate_);
+  result_.leave_out(Gap::kUnreadCounters, unread_keys_);
+  result_.leave_out(Gap::kBehindWhileStarved, in_doubt_);
   if (in_doubt_ > 0) result_.doubt();
   if (final_reads_ == 0) {
     result_.summary = "no final read succeeded";

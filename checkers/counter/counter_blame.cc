@@ -15,8 +15,8 @@ constexpr size_t kMostNamed = 3;
 // One possible cause of a counter's wrong value, and the operations that may be responsible. If the deltas of some of
 // those operations match the error exactly, only the matching operations are kept.
 struct CounterMistake {
-  std::string anomaly;
-  std::string words;
+  Anomaly anomaly;
+  Text words;
   std::vector<const Operation*> suspects = {};
   bool exact = false;
 
@@ -37,25 +37,28 @@ struct CounterMistake {
   }
 };
 
-std::string named(const std::vector<const Operation*>& suspects) {
-  std::vector<std::string> names;
-  for (size_t i = 0; i < suspects.size() && i < kMostNamed; ++i)
-    names.push_back(fmt::format("the {:+d} at event {}", suspects[i]->argument().integer(), suspects[i]->invoked));
-  if (suspects.size() > kMostNamed) names.push_back(fmt::format("and {} more", suspects.size() - kMostNamed));
-  return join(names);
+Text named(const std::vector<const Operation*>& suspects) {
+  std::vector<Text> names;
+  for (size_t i = 0; i < suspects.size() && i < kMostNamed; ++i) names.push_back(mention_update(*suspects[i]));
+  if (suspects.size() > kMostNamed) names.push_back(Text("and {} more", suspects.size() - kMostNamed));
+  return joined(names);
 }
 
 }  // namespace
 
+Text mention_update(const Operation& add) {
+  return Text("{} ({})", fmt::format("{:+d}", add.argument().integer()), moment(add.invoked));
+}
+
 CounterBlame blame(const CounterHistory& counter, const CounterFault& fault) {
   const bool above = fault.off > 0;
-  const std::string more = above ? "increment" : "decrement", less = above ? "decrement" : "increment";
+  const UpdateAnomalies &more = above ? kOfIncrements : kOfDecrements, &less = above ? kOfDecrements : kOfIncrements;
   const auto same_way = [above](const Operation& add) { return (add.argument().integer() > 0) == above; };
-  CounterMistake repeated{more + " counted twice", fault.may_repeat
-                                                       ? fmt::format("the store applied some {} twice", more)
-                                                       : fmt::format("a retried {} was counted more than once", more)};
-  CounterMistake failed{"failed " + more + " counted", "an operation that was reported as failed took effect"};
-  CounterMistake lost{"lost " + less, fmt::format("an acknowledged {} was lost", less)};
+  CounterMistake repeated{more.repeated, fault.may_repeat
+                                             ? Text("the store applied some {} twice", more.update)
+                                             : Text("a retried {} was counted more than once", more.update)};
+  CounterMistake failed{more.failed, "an operation that was reported as failed took effect"};
+  CounterMistake lost{less.lost, Text("an acknowledged {} was lost", less.update)};
   for (const Operation* add : counter.adds()) {
     if (fault.surplus && same_way(*add) && (fault.may_repeat || add->attempts() > 1) && add->invoked < fault.ended)
       repeated.add(*add, fault.off);
@@ -68,22 +71,22 @@ CounterBlame blame(const CounterHistory& counter, const CounterFault& fault) {
   for (const CounterMistake* cause : {&repeated, &failed, &lost}) {
     if (cause->suspects.empty()) continue;
     const bool first = blame.words.empty();
-    blame.anomaly = first ? cause->anomaly : above ? "sum too high" : "sum too low";
-    blame.words += (first ? " Possible cause: " : ". Another possible cause: ") + cause->words;
+    blame.anomaly = first ? cause->anomaly : more.surplus;
+    blame.words += (first ? "\nPossible cause: " : ".\nAnother possible cause: ") + cause->words;
     // Name no suspects if there are too many adds that may have been lost.
     if (cause == &lost && lost.suspects.size() > kMostNamed) continue;
-    if (cause != &lost) blame.words += " (candidates: " + named(cause->suspects) + ")";
+    if (cause != &lost) blame.words += "; candidates: " + named(cause->suspects);
     for (const Operation* suspect : cause->suspects) {
       if (blame.suspects.size() < kMostNamed) blame.suspects.push_back(suspect);
     }
   }
   const bool any = std::any_of(counter.adds().begin(), counter.adds().end(),
                                [&](const Operation* add) { return same_way(*add) && add->invoked < fault.ended; });
-  if (blame.words.empty()) return {any ? more + " counted twice" : "value from nowhere", {}, ""};
+  if (blame.words.empty()) return {any ? more.repeated : Anomaly::kValueFromNowhere, {}, ""};
   // A store can also repeat an operation by itself, which no client sees.
   if (any && blame.anomaly == failed.anomaly && !failed.fits(fault.off))
-    return {above ? "sum too high" : "sum too low", blame.suspects,
-            " The store may have applied an update twice, or one that it reported as failed."};
+    return {more.surplus, blame.suspects,
+            "\nThe store may have applied an update twice, or one that it reported as failed."};
   blame.words = blame.anomaly == lost.anomaly ? "" : blame.words + ".";
   return blame;
 }

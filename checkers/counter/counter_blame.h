@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "checkers/counter/counter_history.h"
+#include "checkers/explain.h"
 
 namespace checkers {
 
@@ -20,10 +21,21 @@ struct CounterFault {
   bool may_repeat = false;  // whether the store may apply an add twice although it was sent once
 };
 
+struct UpdateAnomalies {
+  const char* update;
+  Anomaly lost, repeated, failed, surplus;
+};
+inline constexpr UpdateAnomalies kOfIncrements = {"increment", Anomaly::kLostIncrement, Anomaly::kIncrementCountedTwice,
+                                                  Anomaly::kFailedIncrementCounted, Anomaly::kSumTooHigh};
+inline constexpr UpdateAnomalies kOfDecrements = {"decrement", Anomaly::kLostDecrement, Anomaly::kDecrementCountedTwice,
+                                                  Anomaly::kFailedDecrementCounted, Anomaly::kSumTooLow};
+
+Text mention_update(const Operation& add);  // "+3 (event 12)"
+
 struct CounterBlame {
-  std::string anomaly;                     // "lost increment", "decrement counted twice", "sum too low" …
+  Anomaly anomaly = Anomaly::kImpossibleSum;
   std::vector<const Operation*> suspects;  // a few operations that may be the cause
-  std::string words;                       // sentences about the suspects, each with a leading space; may be empty
+  Text words;                              // further steps about the suspects, or empty
 };
 
 // Finds the possible causes of the wrong value that `fault` describes. Takes O(adds).

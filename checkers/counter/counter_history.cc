@@ -21,8 +21,8 @@ int64_t RunningTotal::before(int64_t when) const {
 CounterHistory::CounterHistory(const KeyOperations& key, bool identified, int64_t initial)
     : identified_(identified), initial_(initial) {
   for (const Operation* operation : key.operations) {
-    if (operation->f() == "read" && operation->ok()) reads_.push_back(operation);
-    if (operation->f() != "add") continue;
+    if (operation->is(Op::kRead) && operation->ok()) reads_.push_back(operation);
+    if (!operation->is(Op::kAdd)) continue;
     if (operation->failed()) {
       failed_.push_back(operation);
       continue;

@@ -42,7 +42,7 @@ class Sweep {
   void judge(const Operation& read, const Under& under);
   bool reachable(int64_t rest, const CounterInterval& interval, const Under& under) const;
   void report(const Operation& read, const Under& under, const CounterInterval& interval);
-  static bool is_add(const Operation& operation) { return operation.f() == "add"; }
+  static bool is_add(const Operation& operation) { return operation.is(Op::kAdd); }
 
   const CounterHistory& counter_;
   Findings& findings_;
@@ -148,11 +148,10 @@ void Sweep::judge(const Operation& read, const Under& under) {
   if (value >= under.at_least) return;
   findings_.add([&] {
     const Operation& earlier = *under.earlier;
-    return make_witness("counter went back", {&earlier, &read},
-                        fmt::format("Let A = {}, B = {}. {}. Counting the increments that began and ended between "
-                                    "them, B must be at least {}, since there are no decrements; yet it is {}.",
-                                    describe_with_end(earlier), describe_with_end(read),
-                                    before("A", earlier, "B", read), under.at_least, value));
+    return prove(Anomaly::kCounterWentBack, {&earlier, &read},
+                 Text("{}.\nCounting the increments that began and ended between them, {B} must be at least {}, since "
+                      "there are no decrements; yet it is {}.",
+                      precedes("{A}", earlier, "{B}", read), under.at_least, value));
   });
 }
 
@@ -185,7 +184,7 @@ void Sweep::report(const Operation& read, const Under& under, const CounterInter
         outside ? blame(counter_, {.off = off, .began = read.invoked, .ended = read.returned}) : CounterBlame();
     std::vector<const Operation*> few = guess.suspects;
     few.push_back(&read);
-    std::string open;
+    Text open;
     size_t more = 0;
     for (auto add = begun_.rbegin(); add != begun_.rend(); ++add) {
       if ((*add)->returned < read.invoked) continue;
@@ -194,21 +193,20 @@ void Sweep::report(const Operation& read, const Under& under, const CounterInter
         continue;
       }
       few.push_back(*add);
-      open +=
-          fmt::format("{}{:+d} (event {})", open.empty() ? "" : ", ", (*add)->argument().integer(), (*add)->invoked);
+      open += (open.empty() ? "" : ", ") + mention_update(**add);
     }
     if (more > 0) open += fmt::format(" and {} more", more);
-    return make_witness(
-        outside ? guess.anomaly : "impossible sum", few,
-        fmt::format("Let A = {}. The increments acknowledged before A began (event {}) add up to {}. {} So A must be "
-                    "{}{}, yet it is {}.{}",
-                    describe_with_end(read), read.invoked, must,
-                    open.empty() ? "No add was concurrent with A."
-                                 : "These adds were concurrent with A and may have counted: " + open + ".",
-                    outside ? "" : "that sum plus a subset of these, ",
-                    interval.low == interval.high ? fmt::format("{}", interval.low)
-                                                  : fmt::format("between {} and {}", interval.low, interval.high),
-                    value, guess.words));
+    return prove(
+        guess.anomaly, {&read},
+        Text(
+            "The increments acknowledged before {A} began ({}) add up to {}.\n{}\nSo {A} must be {}{}, yet it is {}.{}",
+            moment(read.invoked), must,
+            open.empty() ? "No add was concurrent with {A}."
+                         : "These adds were concurrent with {A} and may have counted: " + open + ".",
+            outside ? "" : "that sum plus a subset of these, ",
+            interval.low == interval.high ? Text(interval.low) : Text("between {} and {}", interval.low, interval.high),
+            value, guess.words),
+        {.also = few});
   });
 }
 

@@ -51,11 +51,11 @@ void check_pairs_of_reads(const CounterHistory& counter, Findings& findings) {
     if (__builtin_sub_overflow(read->result().integer(), earlier.result().integer(), &change)) continue;
     if (change >= low && change <= high) continue;
     findings.add([&] {
-      return make_witness("reads in no order", {&earlier, read},
-                          fmt::format("Let A = {}, B = {}. {}. The adds that can have taken effect between them change "
-                                      "the counter by {:+d} to {:+d}, yet it changed by {:+d}.",
-                                      describe_with_end(earlier), describe_with_end(*read),
-                                      before("A", earlier, "B", *read), low, high, change));
+      return prove(Anomaly::kReadsInNoOrder, {&earlier, read},
+                   Text("{}.\nThe adds that can have taken effect between them change the counter by {} to {}, yet it "
+                        "changed by {}.",
+                        precedes("{A}", earlier, "{B}", *read), fmt::format("{:+}", low), fmt::format("{:+}", high),
+                        fmt::format("{:+}", change)));
     });
   }
 }

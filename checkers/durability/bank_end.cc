@@ -104,7 +104,7 @@ class BankEnd {
 
   // Explains why the balances `shown` are impossible, whichever transfers of unknown outcome took effect. Returns an
   // empty string if the balances are possible.
-  std::string contradiction(const Balances& shown) const {
+  Text contradiction(const Balances& shown) const {
     const Balances off = plus(shown, expected_, -1);
     if (together_.contains(off)) return "";
     const std::string others = count(static_cast<int64_t>(optional_.size()), "transfer");
@@ -112,49 +112,53 @@ class BankEnd {
       const auto alone = [account](const Balances& change) { return Balances{change[account]}; };
       const std::set<Balances> sums = combinations(optional_, alone);
       if (sums.empty() || sums.contains(alone(off))) continue;
-      return fmt::format("The {} acknowledged before A leave account {} with {}, yet A shows {}.{}",
-                         count(judged(), "transfer"), account + 1, expected_[account], shown[account],
-                         optional_.empty() ? ""
-                                           : " No combination of the " + others +
-                                                 " that may have taken effect explains the difference.");
+      return Text("The {} acknowledged before {A} leave account {} with {}, yet {A} shows {}.{}",
+                  count(judged(), "transfer"), account + 1, expected_[account], shown[account],
+                  optional_.empty()
+                      ? ""
+                      : Text("\nNo combination of the {} that may have taken effect explains the difference.", others));
     }
     if (together_.empty()) return "";
-    return fmt::format(
-        "The {} acknowledged before A leave the accounts with {}. No combination of the {} that may have taken effect "
-        "gives A's balances.",
-        count(judged(), "transfer"), to_json(List(expected_.begin(), expected_.end())), others);
+    return Text(
+        "The {} acknowledged before {A} leave the accounts with {}.\nNo combination of the {} that may have taken "
+        "effect gives {A}'s balances.",
+        count(judged(), "transfer"), Value(List(expected_.begin(), expected_.end())), others);
   }
 
   // Adds to the witness every cause that would give exactly the balances `shown`. If there is just one such cause, the
   // anomaly is named after it.
-  void name_cause(const Balances& shown, Witness& witness) const {
+  Witness prove_with_causes(const Operation& read, const Balances& shown, Text text) const {
     constexpr size_t kMostTried = 256;
     struct Cause {
-      const char *anomaly, *words;
+      Anomaly anomaly;
+      const char* words;
       const Transfers& transfers;
       int64_t sign;
     };
-    int fitting = 0;
-    for (const Cause& cause : {Cause{"lost transfer", "had no effect", acknowledged_, -1},
-                               Cause{"applied twice", "counted twice", acknowledged_, 1},
-                               Cause{"failed transfer kept", "took effect", failed_, 1}}) {
+    Anomaly anomaly = Anomaly::kWrongBalance;
+    Particulars particulars;
+    for (const Cause& cause : {Cause{Anomaly::kLostTransfer, "had no effect", acknowledged_, -1},
+                               Cause{Anomaly::kAppliedTwice, "counted twice", acknowledged_, 1},
+                               Cause{Anomaly::kFailedTransferKept, "took effect", failed_, 1}}) {
       std::optional<TransferRun> run;
       for (auto some = together_.begin(); !run && together_.size() <= kMostTried && some != together_.end(); ++some)
         run = run_that_makes(cause.transfers, plus({}, plus(plus(shown, expected_, -1), *some, -1), cause.sign));
       if (!run) continue;
-      witness.anomaly = ++fitting == 1 ? cause.anomaly : "wrong balance";
-      const std::string which = run->length == 1
-                                    ? fmt::format("{}, {}", describe_with_end(*run->first), cause.words)
-                                    : fmt::format("{} {} transfers {}. The first of them is {}, and the last is {}",
-                                                  run->length, run->first->failed() ? "failed" : "acknowledged",
-                                                  cause.words, describe(*run->first), describe(*run->last));
-      witness.explanation += fmt::format(" The balances {}fit if {}.", fitting > 1 ? "also " : "", which);
-      witness.events.push_back(run->first->invoked);
+      anomaly = particulars.also.empty() ? cause.anomaly : Anomaly::kWrongBalance;
+      const Text which = run->length == 1 ? Text("{}, {}", with_outcome(*run->first), cause.words)
+                                          : Text("{} {} transfers {}.\nThe first of them is {}, and the last is {}",
+                                                 run->length, run->first->failed() ? "failed" : "acknowledged",
+                                                 cause.words, mention(*run->first), mention(*run->last));
+      text += Text("\nThe balances {}fit if {}.", particulars.also.empty() ? "" : "also ", which);
+      particulars.also.push_back(run->first);
     }
-    if (fitting == 0)
-      witness.explanation += " Acknowledged transfers were lost or applied twice, or failed ones took effect.";
-    std::sort(witness.events.begin(), witness.events.end());
-    witness.events.erase(std::unique(witness.events.begin(), witness.events.end()), witness.events.end());
+    if (particulars.also.empty())
+      text += "\nAcknowledged transfers were lost or applied twice, or failed ones took effect.";
+    if (anomaly == Anomaly::kAppliedTwice)
+      particulars.conclusion = "The final balances are wrong, as if transfers had been applied twice.";
+    particulars.gist =
+        particulars.conclusion.empty() ? conclusion_of_anomaly(to_string(anomaly), "") : particulars.conclusion;
+    return prove(anomaly, {&read}, text, particulars);
   }
 
  private:
@@ -169,9 +173,9 @@ void judge_bank_end(DurabilityTally& tally) {
   Transfers transfers, reads;
   std::optional<Balances> first;  // the balances in the first read
   for (const Operation& operation : tally.input.operations.all()) {
-    const bool answered = operation.f() == "read" && operation.ok();
+    const bool answered = operation.is(Op::kRead) && operation.ok();
     if (answered && !first) first = balances_of(operation);
-    if (operation.f() == "transfer") transfers.push_back(&operation);
+    if (operation.is(Op::kTransfer)) transfers.push_back(&operation);
     if (answered && operation.final()) reads.push_back(&operation);
   }
   tally.acknowledged =
@@ -200,17 +204,12 @@ void judge_bank_end(DurabilityTally& tally) {
   }
   tally.findings.add([&] {
     const Operation& read = *wrong.front();
-    Witness witness = make_witness("wrong balance", {&read},
-                                   fmt::format("Let A = {}. Each account began with {}. {}", describe_with_end(read),
-                                               opening, end.contradiction(*balances_of(read))));
-    if (wrong.size() == reads.size()) {
-      end.name_cause(*balances_of(read), witness);
-      return witness;
-    }
-    witness.anomaly = "stale replica";
-    witness.explanation += " The final reads through other nodes are correct.";
-    for (const Operation* stale : wrong) witness.replicas.push_back(stale->node());
-    return witness;
+    const Text text("Each account began with {}.\n{}", opening, end.contradiction(*balances_of(read)));
+    if (wrong.size() == reads.size()) return end.prove_with_causes(read, *balances_of(read), text);
+    Particulars particulars;
+    for (const Operation* stale : wrong) particulars.replicas.push_back(stale->node());
+    return prove(Anomaly::kStaleReplica, {&read}, text + "\nThe final reads through other nodes are correct.",
+                 particulars);
   });
 }
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cassert>
 #include <cmath>
 
 #include "checkers/common/clocks.h"
@@ -31,7 +32,7 @@ std::string durability_summary(const DurabilityTally& tally) {
   if (!tally.unfit.empty()) return tally.unfit;
   if (tally.final_reads == 0) return "no final read succeeded";
   if (tally.acknowledged == 0) return "no write was acknowledged";
-  if (tally.judged == 0)
+  if (tally.judged + tally.findings.count() == 0)
     return "nothing was checked: no write had to survive (each was unacknowledged, possibly overwritten, or on a wiped "
            "node)";
   if (bank) {
@@ -40,7 +41,7 @@ std::string durability_summary(const DurabilityTally& tally) {
                        count(tally.judged, "acknowledged transfer"));
   }
   std::string summary = lost_of(tally.lost, tally.judged, "write");
-  if (!tally.losers.empty() && (*tally.losers.begin())->f() == "txn")
+  if (!tally.losers.empty() && (*tally.losers.begin())->is(Op::kTxn))
     summary += " (from " + count(static_cast<int64_t>(tally.losers.size()), "committed transaction") + ")";
   if (tally.lost > 0 && tally.lost_in_places == tally.lost) {
     summary =
@@ -53,7 +54,8 @@ std::string durability_summary(const DurabilityTally& tally) {
               ", which the store's declared guarantees allow";
   }
   if (const int64_t others = tally.findings.count() - tally.lost; others > 0)
-    summary += fmt::format("; final reads showed {} that should not be there", count(others, "value"));
+    add_clause(summary, fmt::format("final reads showed {} that should not be there", count(others, "value")),
+               tally.lost == 0);
   return summary;
 }
 
@@ -79,12 +81,8 @@ void judge_agreement(const std::string& key, const KeyEnd& end, DurabilityTally&
       !tally.is_certain(1, end.reads.size()))
     return;
   tally.findings.add([&] {
-    Witness witness = make_witness(
-        "final reads differ", {first.operation, other->operation},
-        fmt::format("Let A = {}, B = {}. Both began after the settle time, yet they returned different values.",
-                    describe_with_end(*first.operation), describe_with_end(*other->operation)));
-    witness.key = key;
-    return witness;
+    return prove(Anomaly::kFinalReadsDiffer, {first.operation, other->operation},
+                 "Both began after the settle time, yet they returned different values.", {.key = key});
   });
 }
 
@@ -93,9 +91,9 @@ int64_t excused_writes(const CheckerInput& input) {
   const std::vector<Operation>& all = input.operations.all();
   return std::count_if(all.begin(), all.end(), [&](const Operation& each) {
     const std::vector<KeyStep> steps = steps_of(each);
-    const bool writes = each.f() == "txn"
+    const bool writes = each.is(Op::kTxn)
                             ? std::any_of(steps.begin(), steps.end(), [](const KeyStep& step) { return step.writes; })
-                            : each.f() != "read";
+                            : !each.is(Op::kRead);
     return writes && each.ok() && input.lost_disks.excuse(each, all.back().end());
   });
 }
@@ -110,12 +108,13 @@ bool DurabilityTally::is_certain(size_t wrong, size_t reads) {
 
 void DurabilityTally::add_loss(const std::string& key, const Operation& write, const std::string& what_it_did,
                                const std::vector<const Operation*>& missed, size_t reads, const Operation* older) {
+  assert(!missed.empty() && missed.size() <= reads && !write.failed());
   // Where nothing repairs replicas, one that missed the write may stay behind until the end.
   const bool stays_behind =
       !input.promises.finals_complete || (missed.size() < reads && !input.promises.guarantees.converges);
   if (stays_behind && lag.is_replicated()) {
     ++lost_as_expected;
-    return exemptions.add("lost write", write, *missed.front(),
+    return exemptions.add(Anomaly::kLostWrite, write, *missed.front(),
                           lag.behind(write, *missed.front()).value_or(Cause{Cause::kAssumedLag}));
   }
   if (!is_certain(missed.size(), reads)) return;
@@ -123,53 +122,37 @@ void DurabilityTally::add_loss(const std::string& key, const Operation& write, c
   lost_in_places += missed.size() < reads;
   losers.insert(&write);
   findings.add([&] {
-    const Operation& read = *missed.front();
-    std::vector<const Operation*> cast = {&write, &read};
-    std::string text = fmt::format("Let A = {}, B = {}", describe_with_end(write), describe_with_end(read));
-    if (older != nullptr) text += ", C = " + describe_with_end(*older);
-    text += fmt::format(". A {}. A returned before B began, yet B ", what_it_did);
-    if (older != nullptr) {
-      cast.push_back(older);
-      text += fmt::format("shows the older value of C: {}.", before("C", *older, "A", write));
-    } else {
-      text += "does not show that write.";
-    }
+    Text text("{A} {}.\n{A} returned before {B} began, yet {B} {}.", what_it_did,
+              older != nullptr ? "shows the older value of {C}: " + precedes("{C}", *older, "{A}", write)
+                               : "does not show that write");
     const bool everywhere = missed.size() == reads;
-    text += everywhere ? " No final read shows it." : " The final reads through other nodes are correct.";
+    text += everywhere ? "\nNo final read shows it." : "\nThe final reads through other nodes are correct.";
     if (older != nullptr && input.promises.guarantees.logical_clocks) {
       text +=
-          " Logical clocks do not explain this: C had its time to settle before A began. (If some nodes hold no copy "
-          "of a key, declare `replicas` in the target file.)";
-    } else if (older != nullptr && input.promises.by_clock && input.promises.black_box && input.promises.declared) {
+          "\nLogical clocks do not explain this: {C} had its time to settle before {A} began.\n(If some nodes hold no "
+          "copy of a key, declare `replicas` in the target file.)";
+    } else if (older != nullptr && input.promises.by_clock && input.promises.store.has_settle_time()) {
       text +=
-          fmt::format(" A began {} after C, and without faults the clocks may be off by only {} (clock_error_seconds).",
-                      duration(write.start() - older->end()), duration(clock_error(input.history.test)));
+          Text("\n{A} began {} after {C}, and without faults the clocks may be off by only {} (clock_error_seconds).",
+               duration(write.start() - older->end()), duration(clock_error(input.history.test)));
     }
-    const char* loss = write.f() == "txn" ? "lost transaction" : "lost write";
-    Witness witness = make_witness(everywhere ? loss : "stale replica", cast, std::move(text));
-    witness.key = key;
+    Particulars particulars{.key = key};
     for (const Operation* stale : missed) {
-      if (!everywhere) witness.replicas.push_back(stale->node());
+      if (!everywhere) particulars.replicas.push_back(stale->node());
     }
-    return witness;
+    const Anomaly loss = write.is(Op::kTxn) ? Anomaly::kLostTransaction : Anomaly::kLostWrite;
+    return prove(everywhere ? loss : Anomaly::kStaleReplica, {&write, missed.front(), older}, text, particulars);
   });
 }
 
 void DurabilityTally::add_phantom(const std::string& key, const Operation* write, const Value& value,
                                   const Operation& read) {
   findings.add([&] {
-    const std::string shown = excerpt(to_json(value));
-    Witness witness =
-        write == nullptr
-            ? make_witness("value from nowhere", {&read},
-                           fmt::format("Let A = {}. No client had started to write {} to this key, yet A shows it.",
-                                       describe_with_end(read), shown))
-            : make_witness(
-                  "failed write kept", {write, &read},
-                  fmt::format("Let A = {}, B = {}. A failed and must have no effect, yet B shows A's value {}.",
-                              describe_with_end(*write), describe_with_end(read), shown));
-    witness.key = key;
-    return witness;
+    if (write == nullptr)
+      return prove(Anomaly::kValueFromNowhere, {&read},
+                   Text("No client had started to write {} to this key, yet {A} shows it.", value), {.key = key});
+    return prove(Anomaly::kFailedWriteKept, {write, &read},
+                 Text("{A} failed and must have no effect, yet {B} shows {A}'s value {}.", value), {.key = key});
   });
 }
 
@@ -198,7 +181,7 @@ std::vector<Promise> durability_promises(const TestInfo& test, const Promises& p
          "some nodes may miss a write that others show: Maelstrom's transaction workloads do not require convergence"});
   }
   if (test.workload != "append" && test.workload != "bank" && promises.by_clock &&
-      (promises.declared || expects(test, Effect::kClockOff))) {
+      (promises.store.states_guarantees || expects(test, Effect::kClockOff))) {
     rows.push_back(
         {"durability", kExpected,
          "with clock skew, an earlier write may win over a later one; such losses are counted but are not violations"});
@@ -222,10 +205,10 @@ Result check_durability(const CheckerInput& input) {
   Result result =
       result_of("durability", rows.empty() ? "final reads show every acknowledged write" : rows.front().text);
   if (rows.empty()) {
-    result.summary =
-        "not checked: this checker applies only to the harness's own runs with single-value registers, transactions or "
-        "a bank";
-    return result;
+    return result.refuse(
+        {Unknown::kOtherData,
+         "this checker applies only to the harness's own runs with single-value registers, transactions or "
+         "a bank"});
   }
   DurabilityTally tally(input);
   if (workload == "bank") {
@@ -246,11 +229,13 @@ Result check_durability(const CheckerInput& input) {
                      {"writes that must be there at the end", tally.judged},
                      {"final reads", tally.final_reads}};
   result.details.set("lost writes", tally.lost + tally.lost_as_expected);
+  result.frequencies[Family::kLoss] = {tally.lost + tally.lost_as_expected, tally.judged};
   result.summary = durability_summary(tally);
   result.conclude({"writes that had to be there at the end", tally.judged},
                   rows.front().status == Promise::Status::kPromised);
-  result.leave_out(LostDisks::kExcusedWrites, excused_writes(input));
-  if (tally.in_doubt || !tally.unfit.empty()) result.doubt();
+  result.leave_out(Gap::kWipedWrites, excused_writes(input));
+  if (tally.in_doubt || !tally.unfit.empty())
+    result.doubt(tally.in_doubt ? Unknown::kBusyMachine : Unknown::kOtherData);
   if (tally.in_doubt) result.summary += "; some nodes are behind, but " + starvation_of(input.history);
   if (!tally.rule_to_suggest.empty() && input.promises.guarantees.order == Guarantees::Order::kEventual) {
     result.summary += fmt::format("; if the store resolves conflicts by {}, declare that with --conflicts {}",

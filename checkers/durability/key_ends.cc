@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "checkers/common/register_writes.h"
+#include "checkers/datatypes/register_writes.h"
 
 namespace checkers {
 
@@ -13,7 +13,7 @@ std::map<std::string, KeyEnd> key_ends(const CheckerInput& input) {
     if (!progress.advance()) return {};
     const bool final_read = operation.ok() && operation.final();
     if (writes_register(operation)) keys[operation.key()].writes.push_back({&operation, &new_value(operation)});
-    if (final_read && operation.f() == "read") keys[operation.key()].reads.push_back({&operation, &operation.result()});
+    if (final_read && operation.is(Op::kRead)) keys[operation.key()].reads.push_back({&operation, &operation.result()});
     for (const KeyStep& step : steps_of(operation)) {
       if (step.writes) keys[step.key].writes.push_back({&operation, step.value});
       if (!step.writes && final_read) keys[step.key].reads.push_back({&operation, step.value});

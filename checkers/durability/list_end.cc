@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "checkers/durability/tally.h"
-#include "checkers/formats/value_ids.h"
+#include "checkers/formats/syntax/value_ids.h"
 
 namespace checkers {
 namespace {
@@ -22,12 +22,10 @@ void report_surplus(const std::string& key, const ListElement& element, int64_t 
                     DurabilityTally& tally) {
   if (element.may_show == 0) return tally.add_phantom(key, element.append, *element.value, read);
   tally.findings.add([&] {
-    Witness witness = make_witness("applied twice", {element.append, &read},
-                                   fmt::format("Let A = {}, B = {}. A appended {} to key {} once, yet B shows it {}.",
-                                               describe_with_end(*element.append), describe_with_end(read),
-                                               excerpt(to_json(*element.value)), key, count(times, "time")));
-    witness.key = key;
-    return witness;
+    return prove(
+        Anomaly::kAppliedTwice, {element.append, &read},
+        Text("{A} appended {} to key {} once, yet {B} shows it {}.", *element.value, key, count(times, "time")),
+        {.key = key});
   });
 }
 

@@ -24,19 +24,19 @@ class KeyRecovery {
   void note(const Operation& operation) {
     if (operation.final()) {
       finals_.push_back(&operation);
-    } else if (operation.f() == "acquire" || operation.f() == "release") {
-      holders_ += !operation.ok() ? 0 : operation.f() == "acquire" ? 1 : -1;
+    } else if (operation.is(Op::kAcquire, Op::kRelease)) {
+      holders_ += !operation.ok() ? 0 : operation.is(Op::kAcquire) ? 1 : -1;
       in_doubt_ = in_doubt_ || operation.outcome == Outcome::kInfo;
-      if (operation.ok() && operation.f() == "release") last_release_ = &operation;
+      if (operation.ok() && operation.is(Op::kRelease)) last_release_ = &operation;
     } else {
-      written_ = written_ || (operation.f() != "read" && !operation.failed());
+      written_ = written_ || (!operation.is(Op::kRead) && !operation.failed());
     }
   }
 
   // True if some final read succeeded. A queue counts as answered only once it reported that it is empty.
   bool answered() const {
     return std::any_of(finals_.begin(), finals_.end(), [](const Operation* read) {
-      return read->ok() && (read->f() != "dequeue" || read->result().is_null());
+      return read->ok() && (!read->is(Op::kDequeue) || read->result().is_null());
     });
   }
 
@@ -44,7 +44,7 @@ class KeyRecovery {
   // succeed if the lock may still be held. For example, an earlier acquire of unknown outcome may hold the lock.
   bool needs_answer() const {
     if (finals_.empty()) return written_;
-    if (finals_.front()->f() != "acquire") return true;
+    if (!finals_.front()->is(Op::kAcquire)) return true;
     const auto is_open = [](const Operation* acquire) { return acquire->outcome == Outcome::kInfo; };
     const bool taken = std::any_of(finals_.begin(), finals_.end(), is_open) && !is_open(finals_.back());
     return holders_ == 0 && !in_doubt_ && !taken;
@@ -92,32 +92,31 @@ Witness unanswered_witness(const std::string& key, const KeyRecovery& recovery, 
     const std::string node = read->node() + ": ", error = excerpt(read->field("error").string());
     errors.push_back(error.starts_with(node) ? error : node + error);
   }
-  std::string text = fmt::format("Let A = {}. It began {} {}, and still every node failed to answer it (errors: {}).",
-                                 describe(*failures.front()), duration(waited), heal.since, join(errors, "; "));
+  Text text = Text("It began {} {}, and still every node failed to answer it (errors: {}).", duration(waited),
+                   heal.since, join(errors, "; "));
   if (const Operation* release = recovery.last_release()) {
-    text += fmt::format(" The lock should have been free since {}.", describe_with_end(*release));
+    text += Text("\nThe lock should have been free since {}.", with_outcome(*release));
     failures.push_back(release);
   }
-  text += others_answered ? " Final reads of other keys had succeeded." : " No other key was answered either.";
-  Witness witness = make_witness(others_answered ? "key is refused" : "no recovery", failures, std::move(text));
-  witness.key = key;
-  return witness;
+  text += others_answered ? "\nFinal reads of other keys had succeeded." : "\nNo other key was answered either.";
+  return prove(others_answered ? Anomaly::kKeyIsRefused : Anomaly::kNoRecovery,
+               {{failures.front(), mention(*failures.front())}}, text,
+               {.conclusion = failures.front()->is(Op::kEcho) ? "At the end of the run, no node serves requests." : "",
+                .key = key,
+                .also = failures});
 }
 
 Witness read_only_witness(const Event& probe, Heal heal) {
-  Witness witness;
-  std::vector<std::string> errors;
+  std::vector<std::string> nodes, errors;
   for (const auto& [node, error] : probe.value["errors"].map()) {
-    witness.replicas.push_back(node);
+    nodes.push_back(node);
     errors.push_back(fmt::format("{}: {}", node, excerpt(error.string())));
   }
-  witness.anomaly = "writes are refused";
-  witness.events = {probe.index};
-  witness.explanation = fmt::format(
-      "The store accepts no writes at the end of the run. All keys could be read, but no node acknowledged a write. "
-      "Writes were still failing {} {}. The last \"{}\" got these errors: {}.",
-      duration(probe.time - heal.time), heal.since, probe.value["f"].string(), join(errors, "; "));
-  return witness;
+  return prove(Anomaly::kWritesAreRefused, {},
+               Text("The store accepts no writes at the end of the run.\nAll keys could be read, but no node "
+                    "acknowledged a write.\nWrites were still failing {} {}.\nThe last \"{}\" got these errors: {}.",
+                    duration(probe.time - heal.time), heal.since, probe.value["f"].string(), join(errors, "; ")),
+               {.events = {probe.index}, .replicas = nodes});
 }
 
 // After the final reads, the harness tries one more write. If no node acknowledged that write, this returns the event
@@ -146,17 +145,19 @@ bool is_cut_short(const History& history) {
 
 // Why unanswered keys are not a violation in this run.
 struct Excuse {
+  Unknown kind;
   std::string why, advice;
 };
 
 std::optional<Excuse> excuse_for_silence(const CheckerInput& input, Nanos limit, bool all_silent) {
-  if (!input.history.withheld.empty()) return Excuse{input.history.withheld + kNotSimulated, kAdviceForNotSimulated};
-  if (input.starved()) return Excuse{starvation_of(input.history), kAdviceForBusyMachine};
+  if (!input.history.withheld.empty())
+    return Excuse{Unknown::kNotSimulated, input.history.withheld + kNotSimulated, kAdviceForNotSimulated};
+  if (input.starved()) return Excuse{Unknown::kBusyMachine, starvation_of(input.history), kAdviceForBusyMachine};
   // Damage may show at any later start. But a single node that keeps nothing is as new after a kill, and a store that
   // has served since it last forgot something cannot be waiting for that.
   const auto damages = [](const Event* fault) { return effect_of(*fault) == Effect::kDiskLost; };
   const auto follows_last_loss = [&input](const Operation& each) {
-    return each.ok() && each.f() != "read" && !input.lost_disks.beyond(0, each.start());
+    return each.ok() && !each.is(Op::kRead) && !input.lost_disks.beyond(0, each.start());
   };
   const bool is_as_new = input.promises.kill_loses_disk && members_ever(input.history).size() == 1;
   if (std::ranges::none_of(input.operations.faults(), damages) &&
@@ -166,6 +167,7 @@ std::optional<Excuse> excuse_for_silence(const CheckerInput& input, Nanos limit,
   const std::optional<Nanos> lost = input.lost_disks.beyond(declared ? declared->survives_lost_disks.value_or(0) : 0);
   if (!lost || *lost >= limit) return std::nullopt;
   return Excuse{
+      Unknown::kLostDisks,
       fmt::format("nodes lost their data at {}, and the store may be unable to recover without it", seconds(*lost)),
       LostDisks::kAdvice};
 }
@@ -173,15 +175,13 @@ std::optional<Excuse> excuse_for_silence(const CheckerInput& input, Nanos limit,
 // Names what the final reads have not reached, although the store has recovered.
 void note_unread(const CheckerInput& input, const std::set<std::string>& answering, int64_t other_keys,
                  Result& result) {
-  if (input.promises.foreign) {
+  if (input.promises.store.is_external()) {
     const auto of_load = [](const Operation& each) { return !each.field("final").boolean(); };
     std::set<std::string> unused(input.history.test.nodes.begin(), input.history.test.nodes.end());
     for (auto each = input.operations.all().begin(); each != input.operations.all().end() && !unused.empty(); ++each) {
       if (of_load(*each)) unused.erase(each->invocation->fields["node"].string());
     }
-    result.leave_out(
-        fmt::format("nodes without a client ({}; see --concurrency)", join(std::vector(unused.begin(), unused.end()))),
-        std::ssize(unused));
+    result.leave_out(Gap::kNodesWithoutClient, std::ssize(unused), join(std::vector(unused.begin(), unused.end())));
     const std::vector<const Event*>& faults = input.operations.faults();
     const auto restart =
         std::find_if(faults.begin(), faults.end(), [](const Event* fault) { return effect_of(*fault) == Effect::kUp; });
@@ -189,20 +189,30 @@ void note_unread(const CheckerInput& input, const std::set<std::string>& answeri
       return each.ok() && of_load(each) && each.invoked > (*restart)->index;
     };
     if (restart != faults.end() && std::none_of(input.operations.all().begin(), input.operations.all().end(), follows))
-      result.leave_out("whether restarted nodes accept writes", std::ssize((*restart)->value["nodes"].list()));
+      result.leave_out(Gap::kWritesAfterRestart, std::ssize((*restart)->value["nodes"].list()));
   }
-  if (input.history.test.workload == "custom")
-    result.leave_out("whether nodes accept writes after the last fault", std::ssize(answering));
-  result.leave_out(
-      "convergence within the original settle time; number of times it was restarted because keys became readable late",
-      std::ssize(input.history.final_read_rounds()) - 1);
+  if (input.history.test.workload == "custom") result.leave_out(Gap::kWritesAfterFaults, std::ssize(answering));
+  result.leave_out(Gap::kSettleTime, std::ssize(input.history.final_read_rounds()) - 1);
   // For a lock, nodes without an answer are normal: only the first node that is asked can grant the lock.
-  if (input.history.test.workload == "lock")
-    return result.leave_out("locks that may still be held at the end", other_keys);
+  if (input.history.test.workload == "lock") return result.leave_out(Gap::kHeldLocks, other_keys);
   std::vector<std::string> idle = members_at_end(input.history);
   std::erase_if(idle, [&answering](const std::string& node) { return answering.contains(node); });
   if (!idle.empty()) result.summary += "; no final read was answered by " + join(idle);
-  result.leave_out(fmt::format("nodes that answered no final read ({})", join(idle)), std::ssize(idle));
+  result.leave_out(Gap::kUnreadNodes, std::ssize(idle), join(idle));
+}
+
+void note_keys(const TestInfo& test, const Operation& operation, std::map<std::string, KeyRecovery>& keys) {
+  if (test.workload == "kafka") {  // in this workload the keys are inside the values
+    if (operation.is(Op::kSend)) keys[operation.argument()["key"].string()].note(operation);
+    for (const auto& [key, offset] : operation.argument().map()) {
+      if (operation.final()) keys[key].note(operation);
+    }
+    return;
+  }
+  if (!operation.is(Op::kTxn)) keys[operation.key()].note(operation);
+  for (const KeyStep& step : steps_of(operation)) {
+    if (step.writes || operation.final()) keys[step.key].note(operation);
+  }
 }
 
 }  // namespace
@@ -217,27 +227,15 @@ bool has_recovery_to_judge(const CheckerInput& input) { return has_final_reads_o
 
 Result check_recovery(const CheckerInput& input) {
   Result result = result_of("recovery", recovery_promise().text);
-  if (input.history.test.workload.empty()) {
-    result.summary = "not checked: only the harness's own histories record when the faults ended";
-    return result;
-  }
+  if (input.history.test.workload.empty())
+    return result.refuse({Unknown::kOtherData, "only the harness's own histories record when the faults ended"});
   std::map<std::string, KeyRecovery> keys;
   std::set<std::string> answering;  // the nodes that answered a final read
   ProgressMeter progress(input.options, "recovery", input.operations.all().size());
   for (const Operation& operation : input.operations.all()) {
     if (!progress.advance()) return result;
     if (operation.final() && operation.ok()) answering.insert(operation.node());
-    if (input.history.test.workload == "kafka") {  // in this workload the keys are inside the values
-      if (operation.f() == "send") keys[operation.argument()["key"].string()].note(operation);
-      for (const auto& [key, offset] : operation.argument().map()) {
-        if (operation.final()) keys[key].note(operation);
-      }
-      continue;
-    }
-    if (operation.f() != "txn") keys[operation.key()].note(operation);
-    for (const KeyStep& step : steps_of(operation)) {
-      if (step.writes || operation.final()) keys[step.key].note(operation);
-    }
+    note_keys(input.history.test, operation, keys);
   }
 
   const std::vector<std::string> nodes = members_at_end(input.history);
@@ -263,7 +261,7 @@ Result check_recovery(const CheckerInput& input) {
   const auto note_excuse = [&] {
     if (!excuse) return;
     result.summary += "; " + excuse->why;
-    result.doubt(excuse->advice);
+    result.doubt(excuse->kind, excuse->advice);
   };
   if (unanswered > 0) {
     constexpr size_t kNamed = 5;

@@ -10,44 +10,43 @@
 namespace checkers {
 namespace {
 
-using Access = KeyEnd::Access;
-
 // The value that a read shows, or null for the initial value. Runs record a register's read as a list of siblings.
-const Value* value_shown(const Access& read) {
+const Value* value_shown(const KeyEnd::Access& read) {
   const Value& shown = *read.value;
   if (!shown.is_list()) return shown.is_null() ? nullptr : &shown;
   return shown.list().empty() ? nullptr : &shown.list().front();
 }
 
 // True if `last` must have overwritten `write`.
-bool must_replace(const Access& last, const Access& write, const Operation& read, const DurabilityTally& tally) {
+bool must_replace(const KeyEnd::Access& last, const KeyEnd::Access& write, const Operation& read,
+                  const DurabilityTally& tally) {
   const Operation &later = *last.operation, &earlier = *write.operation;
   if (&later == &earlier) return &last != &write;  // both writes are steps of one transaction
   // A write that lost disks may have taken can still be on replicas that `later` did not meet.
   if (may_land_late(earlier) || tally.lag.forgotten(earlier, read)) return false;
   const Promises& promises = tally.input.promises;
   const bool same_time =
-      (promises.by_clock || (promises.foreign && !promises.strict)) && in_one_clock_tick(earlier, later);
+      (promises.by_clock || (promises.store.is_external() && !promises.strict)) && in_one_clock_tick(earlier, later);
   return earlier.returned < later.invoked && !same_time;
 }
 
 // A write that is missing from a final read, and the write whose value the read shows instead.
 struct Loss {
-  const Access* lost = nullptr;
-  const Access* shown = nullptr;  // null for the initial value
+  const KeyEnd::Access* lost = nullptr;
+  const KeyEnd::Access* shown = nullptr;  // null for the initial value
   std::optional<Cause> cause = {};
 };
 
 // Clocks excuse the loss of `last` only if they can have preferred `shown` to every write that had to replace it.
-Loss loss_in(const Operation& read, const Access& last, const Access* shown, const KeyEnd& end,
+Loss loss_in(const Operation& read, const KeyEnd::Access& last, const KeyEnd::Access* shown, const KeyEnd& end,
              const DurabilityTally& tally) {
   if (shown == nullptr) return {&last};
-  const auto why = [&](const Access& later) {
+  const auto why = [&](const KeyEnd::Access& later) {
     return why_clocks_may_prefer(tally.lag, *shown->operation, *later.operation);
   };
   const std::optional<Cause> cause = why(last);
   if (!cause) return {&last, shown};
-  const auto refutes = std::ranges::find_if(end.writes, [&](const Access& write) {
+  const auto refutes = std::ranges::find_if(end.writes, [&](const KeyEnd::Access& write) {
     return write.operation != shown->operation && tally.must_last(*write.operation, read) &&
            must_replace(write, *shown, read, tally) && !why(write);
   });
@@ -57,7 +56,8 @@ Loss loss_in(const Operation& read, const Access& last, const Access* shown, con
 // Names the declaration under which the store could have chosen `older` over `lost`, if there is one.
 std::string_view rule_that_allows(const Operation& older, const Operation& lost, const DurabilityTally& tally) {
   if (!tally.input.promises.by_clock) return why_stamped_later(tally.lag, older, lost) ? "last-write-wins" : "";
-  const bool could_declare_it = tally.input.promises.declared && !tally.input.promises.guarantees.logical_clocks;
+  const bool could_declare_it =
+      tally.input.promises.store.states_guarantees && !tally.input.promises.guarantees.logical_clocks;
   return could_declare_it && tally.lag.unseen(older, lost) ? "logical-clocks" : "";
 }
 
@@ -65,7 +65,7 @@ std::string_view rule_that_allows(const Operation& older, const Operation& lost,
 
 void judge_register_end(const std::string& key, const KeyEnd& end, DurabilityTally& tally) {
   const Operation &first_read = *end.reads.front().operation, &last_read = *end.reads.back().operation;
-  const auto last = std::find_if(end.writes.rbegin(), end.writes.rend(), [&](const Access& write) {
+  const auto last = std::find_if(end.writes.rbegin(), end.writes.rend(), [&](const KeyEnd::Access& write) {
     return tally.must_last(*write.operation, first_read) && tally.must_last(*write.operation, last_read);
   });
   const bool any_must_last = last != end.writes.rend();
@@ -75,10 +75,10 @@ void judge_register_end(const std::string& key, const KeyEnd& end, DurabilityTal
   Loss first;  // in the read missed.front()
   bool phantom = false;
   std::optional<std::pair<const Operation*, Cause>> by_clocks;  // a read, and why it may show an older value
-  for (const Access& read : end.reads) {
+  for (const KeyEnd::Access& read : end.reads) {
     const Value* shown = value_shown(read);
-    const Access* source = nullptr;  // the latest write of the shown value, preferring one that did not fail
-    for (const Access& write : end.writes) {
+    const KeyEnd::Access* source = nullptr;  // the latest write of the shown value, preferring one that did not fail
+    for (const KeyEnd::Access& write : end.writes) {
       if (shown == nullptr || !(*write.value == *shown) || write.operation->invoked > read.operation->returned)
         continue;
       if (source == nullptr || !write.operation->failed()) source = &write;
@@ -97,7 +97,7 @@ void judge_register_end(const std::string& key, const KeyEnd& end, DurabilityTal
   }
   if (by_clocks && missed.empty()) {
     ++tally.lost_as_expected;
-    tally.exemptions.add("lost write", *last->operation, *by_clocks->first, by_clocks->second);
+    tally.exemptions.add(Anomaly::kLostWrite, *last->operation, *by_clocks->first, by_clocks->second);
   }
   if (missed.empty()) return;
   const Operation& lost = *first.lost->operation;

@@ -6,39 +6,39 @@ add_library(history_formats STATIC
   ../base/spelling.cc
   ../base/utf8.cc
   ../base/value.cc
-  value_ids.cc
-  csv.cc
-  edn_history.cc
-  edn_operation.cc
-  edn_read.cc
-  edn_rows.cc
-  edn_write.cc
-  exported_run.cc
-  history_builder.cc
-  intervals.cc
-  jepsen_operation.cc
-  json.cc
-  json_lines.cc
-  json_operation.cc
-  json_records.cc
-  json_rows.cc
-  line_order.cc
-  log.cc
-  log_words.cc
+  events/history_builder.cc
+  events/intervals.cc
+  events/jepsen_operation.cc
+  events/line_order.cc
+  jepsen/edn_history.cc
+  jepsen/edn_operation.cc
+  jepsen/exported_run.cc
+  jepsen/log.cc
+  json/json_lines.cc
+  json/json_operation.cc
+  json/json_records.cc
   read.cc
-  repeats.cc
-  row_fields.cc
-  row_leftovers.cc
-  row_names.cc
-  row_outcomes.cc
-  row_places.cc
-  row_reading.cc
-  row_table.cc
-  row_times.cc
-  row_values.cc
-  rows.cc
+  rows/csv.cc
+  rows/edn_rows.cc
+  rows/json_rows.cc
+  rows/row_fields.cc
+  rows/row_leftovers.cc
+  rows/row_names.cc
+  rows/row_outcomes.cc
+  rows/row_places.cc
+  rows/row_reading.cc
+  rows/row_table.cc
+  rows/row_times.cc
+  rows/row_values.cc
+  rows/rows.cc
   sessions.cc
-  text_input.cc
+  syntax/edn_read.cc
+  syntax/edn_write.cc
+  syntax/json.cc
+  syntax/log_words.cc
+  syntax/repeats.cc
+  syntax/text_input.cc
+  syntax/value_ids.cc
   write.cc)
 target_link_libraries(history_formats PUBLIC fmt::fmt)
 inline_eagerly(history_formats)

@@ -7,12 +7,12 @@
 #include <charconv>
 #include <memory>
 
-#include "checkers/formats/characters.h"
-#include "checkers/formats/edn.h"
-#include "checkers/formats/history_builder.h"
-#include "checkers/formats/json.h"
-#include "checkers/formats/rows.h"
+#include "checkers/formats/events/history_builder.h"
+#include "checkers/formats/rows/rows.h"
 #include "checkers/formats/sessions.h"
+#include "checkers/formats/syntax/characters.h"
+#include "checkers/formats/syntax/edn.h"
+#include "checkers/formats/syntax/json.h"
 
 namespace checkers {
 namespace {

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/formats/rows.h"
+#include "checkers/formats/rows/rows.h"
 #include "checkers/history_file.h"
 #include "checkers/packed_history.h"
 

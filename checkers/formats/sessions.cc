@@ -6,9 +6,9 @@
 #include <set>
 #include <tuple>
 
-#include "checkers/formats/characters.h"
-#include "checkers/formats/json.h"
 #include "checkers/formats/read.h"
+#include "checkers/formats/syntax/characters.h"
+#include "checkers/formats/syntax/json.h"
 
 namespace checkers {
 namespace {

@@ -1,7 +1,7 @@
 // The formats of dbcop, Cobra, PolySI and Plume: sessions of transactions on registers, without real time.
 #pragma once
 
-#include "checkers/formats/history_builder.h"
+#include "checkers/formats/events/history_builder.h"
 
 namespace checkers {
 

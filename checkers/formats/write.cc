@@ -2,9 +2,9 @@
 // speed, the writers therefore append straight to one string, without building a tree of values first.
 #include <limits>
 
-#include "checkers/formats/edn.h"
-#include "checkers/formats/jepsen_operation.h"
-#include "checkers/formats/json_records.h"
+#include "checkers/formats/events/jepsen_operation.h"
+#include "checkers/formats/json/json_records.h"
+#include "checkers/formats/syntax/edn.h"
 #include "checkers/history_file.h"
 
 namespace checkers {

@@ -7,7 +7,7 @@
 
 namespace checkers {
 
-// For an unknown result whose checker has given no advice of its own: it had nothing to examine, or was kept from it.
-std::string advice_for(const CheckerInput& input, const Result& result);
+// Gives an unknown result the advice and the reason that its checker has left open. Other results keep no advice.
+void add_advice(const CheckerInput& input, Result& result);
 
 }  // namespace checkers

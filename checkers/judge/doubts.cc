@@ -27,14 +27,15 @@ std::optional<Doubt> fault_in_force(const CheckerInput& input) {
     if (!input.promises.guarantees.linearizable() && event.fields["final"].boolean()) event.fields.set("final", false);
   }
   if (fault == records.end()) {
-    return Doubt{std::move(history),
-                 "data may still be moving between nodes, because " + describe_fault(**change) + " failed",
+    return Doubt{Unknown::kSetUp, std::move(history),
+                 "data may still be moving between nodes, because " + describe_fault(**change).str() + " failed",
                  kAdviceForFailedChange, "recovery"};
   }
   std::erase_if(history.phases, [](const Phase& phase) { return phase.name == kRecoveryLimit; });
   std::erase_if(history.events,
                 [](const Event& event) { return event.process == kNemesisProcess && event.f == kProbeRecord; });
-  return Doubt{std::move(history), "a fault could not be undone: " + describe_fault(**fault) + " failed",
+  return Doubt{Unknown::kSetUp, std::move(history),
+               "a fault could not be undone: " + describe_fault(**fault).str() + " failed",
                "fix the command that undoes the fault; its error is in the report"};
 }
 
@@ -53,7 +54,8 @@ std::optional<Doubt> failures_in_fields(const CheckerInput& input) {
       for (const auto& [name, value] : event->fields.map()) {
         if (!tells_of_failure(name, value)) continue;
         if (!doubt)
-          doubt = Doubt{input.history, "the field \"" + name + "\" may mean that operations failed",
+          doubt = Doubt{Unknown::kUnclearMeaning, input.history,
+                        "the field \"" + name + "\" may mean that operations failed",
                         "record operations that failed as fail or info"};
         doubt->lenient->events[static_cast<size_t>(operation.completion - input.history.events.data())].type =
             EventType::kInfo;
@@ -67,7 +69,7 @@ std::optional<Doubt> failures_in_fields(const CheckerInput& input) {
 
 std::optional<Doubt> doubt_about(const CheckerInput& input) {
   if (input.history.phase_time(kFailedMove)) {
-    return Doubt{std::nullopt, "the harness made a node's rename or link fail",
+    return Doubt{Unknown::kSetUp, std::nullopt, "the harness made a node's rename or link fail",
                  "keep the files that the store renames or links inside {data}; or set may_change = [\"/\"] in the "
                  "target file, and run without --sim and disk faults"};
   }

@@ -14,6 +14,7 @@ namespace checkers {
 inline constexpr std::string_view kFailedMove = "failed-move";
 
 struct Doubt {
+  Unknown kind;
   std::optional<History> lenient;  // the second reading, whose events keep their indices; none: nothing is certain
   std::string why;
   std::string advice;

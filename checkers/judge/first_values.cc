@@ -8,8 +8,8 @@
 
 #include "checkers/base/spelling.h"
 #include "checkers/explain.h"
-#include "checkers/formats/edn.h"
-#include "checkers/formats/value_ids.h"
+#include "checkers/formats/syntax/edn.h"
+#include "checkers/formats/syntax/value_ids.h"
 #include "checkers/input.h"
 #include "checkers/linear/fields.h"
 #include "checkers/linear/key_value_call.h"
@@ -45,8 +45,7 @@ class FirstValues {
     judgement.verdict = Verdict::kUnknown;
     for (Result& result : judgement.results) {
       if (result.verdict != Verdict::kInvalid) continue;
-      result.verdict = Verdict::kUnknown;
-      result.violations = 0;
+      result.withdraw(Unknown::kUnclearMeaning, "");
       result.summary = fmt::format("a key held {} before its first write; if keys started empty, {}",
                                    excerpt(to_json(example_)), result.summary);
       result.advice = "pass --initial null if the store was empty when the history began; otherwise " +

@@ -2,7 +2,7 @@
 // it, if the history shows a value that nobody wrote before the first write of its key has ended.
 #pragma once
 
-#include "checkers/formats/rows.h"
+#include "checkers/formats/rows/rows.h"
 #include "checkers/packed_history.h"
 #include "checkers/verdict.h"
 

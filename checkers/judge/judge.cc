@@ -1,10 +1,9 @@
 // Selects the checkers that fit a history, runs them, and combines their verdicts.
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <utility>
 
 #include "checkers/explain.h"
+#include "checkers/findings/stored.h"
 #include "checkers/judge/advice.h"
 #include "checkers/judge/checker.h"
 #include "checkers/judge/coverage.h"
@@ -31,17 +30,21 @@ bool wanted(const Checker& checker, const CheckerInput& input) {
   return checker.workloads.empty() || contains(checker.workloads, workload);
 }
 
-Result not_checked(const Checker& checker, const Misfit& misfit) {
+Obstacle obstacle_of(const Misfit& misfit) {
+  return {misfit.field.empty() ? Unknown::kOtherData : Unknown::kUnreadField, misfit.why, misfit.field};
+}
+
+Result not_checked(const Checker& checker, Obstacle obstacle, std::string advice) {
   Result result = result_of(std::string(checker.info.name), std::string(checker.info.promise));
-  result.summary = "not checked: " + misfit.why;
-  result.advice = misfit.advice;
+  result.refuse(std::move(obstacle)).advice = std::move(advice);
   return result;
 }
 
 void note_unread(const Misfit& misfit, Result& result) {
   if (result.verdict != Verdict::kValid) return;
   result.doubt(misfit.advice);
-  result.summary += "; but " + misfit.why;
+  result.summary += "; but " + misfit.why.str();
+  result.obstacle = obstacle_of(misfit);
 }
 
 // Such a run ended with an error and no verdict. Its nodes may have exited for a full disk or a port that was in use.
@@ -52,7 +55,7 @@ bool never_started(const CheckerInput& input) {
 // Marks the result of a checker that was interrupted. The violations found so far still count, but the result cannot be
 // valid.
 void cut_short(Result& result) {
-  if (result.verdict == Verdict::kValid) result.verdict = Verdict::kUnknown;
+  if (result.verdict == Verdict::kValid) result.doubt(Unknown::kInterrupted);
   result.summary += "; the check was interrupted and may be incomplete";
 }
 
@@ -68,12 +71,11 @@ Result check_without_excuse(const Checker& checker, const CheckerInput& input, c
   if (excused.verdict == Verdict::kInvalid) return excused;
   Result result = checker.check(unexcused);
   if (result.verdict != Verdict::kInvalid) return result;
-  result.verdict = Verdict::kUnknown;
-  result.leave_out("anomalies of " + result.checker + " that lost disks may explain",
-                   std::exchange(result.violations, 0));
+  result.leave_out(Gap::kAnomaliesAfterWipe, result.violations, result.checker);
   result.summary += "; lost disks may explain this, but the target file does not set survives_lost_disks";
-  result.advice =
-      "set survives_lost_disks in the target file to the number of lost disks that the store tolerates (0 or more)";
+  result.withdraw(
+      Unknown::kLostDisks,
+      "set survives_lost_disks in the target file to the number of lost disks that the store tolerates (0 or more)");
   return result;
 }
 
@@ -88,38 +90,45 @@ void confirm(const Checker& checker, const CheckerInput& input, Result& result) 
     result = std::move(certain);
     return;
   }
-  result.verdict = Verdict::kUnknown;
-  result.violations = 0;
+  result.withdraw(doubt->kind, doubt->advice);
   result.summary += "; but " + doubt->why;
-  result.advice = doubt->advice;
 }
 
 // Checkers leave out what lost disks can have taken. This names the disks, for the first such write.
 void name_lost_disks(const CheckerInput& input, Result& result) {
-  const auto left_out = std::ranges::find(result.left_out, LostDisks::kExcusedWrites, &Evidence::what);
-  if (left_out == result.left_out.end()) return;
+  const auto left_out = std::ranges::find(result.gaps, Gap::kWipedWrites, &Untested::gap);
+  if (left_out == result.gaps.end()) return;
   const std::vector<Operation>& all = input.operations.all();
   const auto write = std::ranges::find_if(all, [&input](const Operation& each) {
-    return each.ok() && each.f() != "read" && input.lost_disks.excuse(each, Nanos::max());
+    return each.ok() && !each.is(Op::kRead) && input.lost_disks.excuse(each, Nanos::max());
   });
   if (write == all.end()) return;
-  const std::string why = fmt::format("after the {} operation at event {} was stored, faults wiped the data of {}",
-                                      write->f(), write->invoked, input.lost_disks.describe(*write));
-  result.exemptions.push_back({left_out->count, 0, make_witness("unchecked write", {&*write}, why)});
+  const Text why("after the {} operation at {} was stored, faults wiped the data of {}", write->f(),
+                 moment(write->invoked), input.lost_disks.describe(*write));
+  result.exemptions.push_back({left_out->count, 0, prove(Anomaly::kUncheckedWrite, {}, why, {.also = {&*write}})});
 }
 
-// Beside "invalid", a summary that begins with "no write was lost" or "nothing was checked" would read as a
-// contradiction.
-void put_bad_news_first(Result& result) {
-  if (result.verdict != Verdict::kInvalid) return;
-  const size_t end = result.summary.find("; ");
-  const std::string first = result.summary.substr(0, end),
-                    rest = end == std::string::npos ? "" : result.summary.substr(end + 2);
-  if (first.starts_with("nothing was checked")) {
-    result.summary = rest.empty() ? "found " + count(result.violations, "violation") : rest;
-  } else if (!rest.empty() && first.starts_with("no ") && first.ends_with(" checked)")) {
-    result.summary = rest + "; " + first;
-  }
+// A user's checker may supply words alone.
+void complete(Result& result) {
+  for (Witness& witness : result.witnesses) witness = with_proof(std::move(witness));
+  for (size_t i = result.gaps.size(); i < result.left_out.size(); ++i)
+    result.gaps.push_back({Gap::kOther, result.left_out[i].what, result.left_out[i].count});
+}
+
+Result run_checker(const Checker& checker, const CheckerInput& input, const std::optional<CheckerInput>& unexcused) {
+  if (input.options.stopped())
+    return not_checked(checker, {Unknown::kInterrupted, "the harness was interrupted before this checker started"}, "");
+  if (never_started(input))
+    return not_checked(checker, {Unknown::kSetUp, "the run never started its workload"},
+                       "fix the error that the run printed, and run the test again");
+  const std::optional<Misfit> misfit = find_misfit(checker.info.name, input);
+  if (misfit && !misfit->only_unread) return not_checked(checker, obstacle_of(*misfit), misfit->advice);
+  Result result = unexcused ? check_without_excuse(checker, input, *unexcused) : checker.check(input);
+  confirm(checker, input, result);
+  name_lost_disks(input, result);
+  if (misfit) note_unread(*misfit, result);
+  if (input.options.stopped()) cut_short(result);
+  return result;
 }
 
 Judgement run_checkers(const CheckerInput& input) {
@@ -134,35 +143,13 @@ Judgement run_checkers(const CheckerInput& input) {
   judgement.subject = input.data_type;  // earlier name
   judgement.nemeses_left_out = input.history.test.nemeses_left_out;
   for (const Checker& checker : table_of_checkers()) {
-    if (!wanted(checker, input)) continue;
-    if (input.options.stopped()) {
-      judgement.results.push_back(
-          not_checked(checker, {"the harness was interrupted before this checker started", ""}));
-      continue;
-    }
-    const std::optional<Misfit> misfit =
-        never_started(input)
-            ? Misfit{"the run never started its workload", "fix the error that the run printed, and run the test again"}
-            : find_misfit(checker.info.name, input);
-    if (misfit && !misfit->only_unread) {
-      judgement.results.push_back(not_checked(checker, *misfit));
-      continue;
-    }
-    judgement.results.push_back(unexcused ? check_without_excuse(checker, input, *unexcused) : checker.check(input));
-    confirm(checker, input, judgement.results.back());
-    name_lost_disks(input, judgement.results.back());
-    if (misfit) note_unread(*misfit, judgement.results.back());
-    if (input.options.stopped()) cut_short(judgement.results.back());
+    if (wanted(checker, input)) judgement.results.push_back(run_checker(checker, input, unexcused));
   }
   const TestInfo& test = input.history.test;
   if (input.options.only.empty() && !test.workload.empty()) demand_every_promise(test, judgement.results);
   for (Result& result : judgement.results) {
-    put_bad_news_first(result);
-    if (result.verdict != Verdict::kUnknown) {
-      result.advice.clear();
-    } else if (result.advice.empty()) {
-      result.advice = advice_for(input, result);
-    }
+    complete(result);
+    add_advice(input, result);
   }
   judgement.verdict = overall(judgement.results);
   return judgement;

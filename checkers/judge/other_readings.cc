@@ -85,9 +85,9 @@ class OtherReadings {
     how.time_budget = std::max(deadline_ - how_.now(), how_.time_budget / 100);
     std::optional<Judgement> judgement = judge_packed(*packed, how);
     if (!judgement) judgement = judge(unpack(std::move(*packed)), how);
-    const auto refuses = [](const Result& result) { return result.summary.starts_with("not checked"); };
+
     if (verdict_ == Verdict::kValid && judgement->verdict == Verdict::kUnknown &&
-        std::ranges::any_of(judgement->results, refuses))
+        std::ranges::any_of(judgement->results, &Result::refused))
       return std::nullopt;
     return Other{doubts, std::move(*judgement)};
   }
@@ -107,22 +107,18 @@ std::string advice_on_reading(const RowAccount& account, const Judgement& judgem
         "each is get, put, append, delete or cas (--skip NAME leaves one out)",
         as_typed(account.suggested));
   for (const auto& [path, rows] : account.ignored) {
-    const std::string name = path.substr(path.rfind('.') + 1) + "\"";
+    const std::string name = path.substr(path.rfind('.') + 1);
     const auto names_it = [&](const Result& result) {
-      return result.summary.find("field \"" + name) != std::string::npos ||
-             result.summary.find("_" + name) != std::string::npos;
+      return result.obstacle.field == name || result.obstacle.field.ends_with("_" + name);
     };
     const bool may_be_key = !account.fields.has(FieldRole::kKey) && std::cmp_greater_equal(rows, account.pairs.size());
     if (std::ranges::any_of(judgement.results, names_it))
       return fmt::format("pass {} if that field does not matter, or give it a role, as in {}",
                          as_typed({{"ignore", path}}), as_typed({{"field", (may_be_key ? "key=" : "output=") + path}}));
   }
-  if (account.fields.has(FieldRole::kKey) &&
-      judgement.data_type.why.find("reads have an argument") != std::string::npos)
+  if (account.fields.has(FieldRole::kKey) && judgement.data_type.reads_have_argument)
     return "if the store does not use the value that your reads carry, pass " + as_typed({{"ignore", kInputOfReads}});
-  const auto lacks_meaning = [](const Result& result) {
-    return result.summary.find("would ignore the answer") != std::string::npos;
-  };
+  const auto lacks_meaning = [](const Result& result) { return result.obstacle.kind == Unknown::kUnreadAnswer; };
   if (std::ranges::any_of(judgement.results, lacks_meaning))
     return "specify what that answer means: --refused TEXT if the store rejected the operation, --failed TEXT or "
            "--unknown TEXT for an error (in TEXT, * stands for anything, as in '*conflict*')";
@@ -140,14 +136,14 @@ void advise(const RowAccount& account, Judgement& judgement) {
   if (advice.empty()) return;
   const auto unknown = std::ranges::find(judgement.results, Verdict::kUnknown, &Result::verdict);
   if (unknown != judgement.results.end()) {
-    const bool replaces = unknown->advice.empty() || unknown->summary.starts_with("not checked");
+    const bool replaces = unknown->advice.empty() || unknown->refused;
     unknown->advice = advice + (replaces ? "" : "; or " + unknown->advice);
     return;
   }
   Result& result = judgement.results.emplace_back(result_of(kReadingResult, kReadingPromise));
   result.summary =
       "some fields in the history file were not recognised, and may affect the verdict; see the next step below";
-  result.advice = advice;
+  result.doubt(Unknown::kUnreadField, advice);
 }
 
 void withhold_verdict(const OtherReadings::Other& other, Judgement& judgement) {
@@ -158,8 +154,7 @@ void withhold_verdict(const OtherReadings::Other& other, Judgement& judgement) {
   const std::string_view verdict = to_string(judgement.verdict), other_verdict = to_string(other.judgement.verdict);
   for (Result& each : judgement.results) {
     if (each.verdict != Verdict::kValid && each.verdict != Verdict::kInvalid) continue;
-    each.verdict = Verdict::kUnknown;
-    each.violations = 0;
+    each.withdraw(Unknown::kUnclearMeaning, "");
     each.summary =
         "the meaning of a value or field in the file is unclear (see below); with one meaning, " + each.summary;
   }
@@ -171,6 +166,7 @@ void withhold_verdict(const OtherReadings::Other& other, Judgement& judgement) {
       "the verdict depends on what a value or field in your file means: pass either {} or {}, whichever is true of "
       "your client (harness check --help-all explains these flags)",
       other_flags, flags);
+  result.obstacle.kind = Unknown::kUnclearMeaning;
   result.details = Map{{"readings", List{Map{{"flags", flags}, {"verdict", verdict}},
                                          Map{{"flags", other_flags}, {"verdict", other_verdict}}}}};
 }

@@ -1,7 +1,7 @@
 // A verdict on a file of rows must not rest on a guess about what the file means (formats/row_reading.h).
 #pragma once
 
-#include "checkers/formats/rows.h"
+#include "checkers/formats/rows/rows.h"
 #include "checkers/verdict.h"
 
 namespace checkers {

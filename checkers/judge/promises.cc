@@ -35,14 +35,15 @@ double in_seconds(Nanos time) { return std::chrono::duration<double>(time).count
 // The guarantees that follow from Dynamo's settings. Older histories describe other stores by such settings, too.
 Guarantees derived_guarantees(const TestInfo& test) {
   using enum Guarantees::Order;
-  const bool strict = test.mode == "strict", lin = test.mode == "lin";
+  const StoreModel store(test);
+  const bool strict = store.mode == StoreModel::Mode::kStrict, lin = store.mode == StoreModel::Mode::kLin;
   const bool overlap = strict && test.read_quorum + test.write_quorum > replicas_of(test);
   const bool transactions = test.workload == "append" || test.workload == "txn-register";
   return {
       .order = lin       ? kLinearizable
                : overlap ? kReadAfterWrite
                          : kEventual,
-      .survives_kill = test.storage != "memory",
+      .survives_kill = store.storage != StoreModel::Storage::kMemory,
       .survives_lost_disks = std::max(1, test.write_quorum) - 1,
       .last_write_wins = test.has("sloppy") && !test.has("contexts") && !lin && !(strict && test.has("ordered-writes")),
       .converges = !(test.has("standard-streams") && transactions)};
@@ -87,27 +88,28 @@ Promise power_cycle_row(const TestInfo& test, const Promises& promises) {
     return {
         "convergence", Status::kNotJudged,
         "whether data survives a restart of all nodes: for this store, that is tested only if a nemesis restarts them"};
-  if (test.storage == "memory") {
+  if (promises.store.storage == StoreModel::Storage::kMemory) {
     return {"convergence", Status::kNotJudged,
             "whether data survives a restart of all nodes: memory storage does not persist anything"};
   }
-  if (test.storage == "redis-everysec") {
+  if (promises.store.storage == StoreModel::Storage::kRedisEverySecond) {
     return {"convergence", Status::kNotJudged,
             "whether data survives a restart of all nodes: with appendfsync everysec, each node's Redis may lose two "
             "seconds of writes"};
   }
   return {"convergence", Status::kPromised,
-          std::string("after all nodes") + (test.storage == "redis" ? "and their Redis servers" : "") +
+          std::string("after all nodes") +
+              (promises.store.storage == StoreModel::Storage::kRedis ? " and their Redis servers" : "") +
               " are killed at once (kill -9) and restarted, every replica has the same data as before"};
 }
 
 Promise quorum_reads_row(const TestInfo& test, const Promises& promises, const std::string& reduced) {
   const int r = test.read_quorum, w = test.write_quorum, n = promises.replicas;
-  if ((test.workload == "cart" || test.workload == "set") && promises.merge == "last-write-wins") {
+  if ((test.workload == "cart" || test.workload == "set") && promises.store.merges_by_time()) {
     return {"quorum-reads", Status::kExpected,
             "reads may miss acknowledged additions, because last-write-wins discards concurrent writes"};
   }
-  if (!promises.strict && promises.foreign) {
+  if (!promises.strict && promises.store.is_external()) {
     return {"quorum-reads", Status::kExpected,
             "stale reads are only reported: the store promises only eventual consistency"};
   }
@@ -115,7 +117,7 @@ Promise quorum_reads_row(const TestInfo& test, const Promises& promises, const s
     return {"quorum-reads", Status::kExpected,
             "stale reads are only reported: with sloppy quorums, a read quorum and a write quorum may not overlap"};
   }
-  if (promises.black_box && promises.guarantees.linearizable())
+  if (promises.store.has_target_file() && promises.guarantees.linearizable())
     return {"quorum-reads", Status::kPromised,
             "a read reflects every write acknowledged before it began, because the store promises to be linearizable" +
                 reduced};
@@ -131,10 +133,10 @@ Promise quorum_reads_row(const TestInfo& test, const Promises& promises, const s
     return {"quorum-reads", Status::kExpected,
             "stale reads are only reported: conflicting writes of plain values are resolved by timestamp"};
   }
-  if (promises.foreign && promises.guarantees.order == Guarantees::Order::kEventual)
+  if (promises.store.is_external() && promises.guarantees.order == Guarantees::Order::kEventual)
     return {"quorum-reads", Status::kExpected,
             "stale reads are only reported: the store is allowed to return old values"};
-  if (promises.foreign)
+  if (promises.store.is_external())
     return {"quorum-reads", Status::kPromised, "a read reflects every write acknowledged before it began" + reduced};
   if (r + w <= n) {
     return {"quorum-reads", Status::kExpected,
@@ -150,11 +152,12 @@ Promise sessions_row(const Promises& promises, const std::string& reduced) {
   const bool linearizable = promises.guarantees.linearizable();
   const std::string four = "read your writes, monotonic reads, monotonic writes, writes follow reads";
   if (linearizable && reduced.empty()) {
-    return {"sessions", Status::kPromised,
-            fmt::format("every session has the four session guarantees ({}), because {}", four,
-                        promises.foreign ? "the store promises to be linearizable" : "clients use MODE lin")};
+    return {
+        "sessions", Status::kPromised,
+        fmt::format("every session has the four session guarantees ({}), because {}", four,
+                    promises.store.is_external() ? "the store promises to be linearizable" : "clients use MODE lin")};
   }
-  if (promises.foreign) {
+  if (promises.store.is_external()) {
     return {"sessions", Status::kExpected,
             fmt::format("violations of the session guarantees ({}) are only counted: {}", four,
                         linearizable ? "data that a session has seen may be lost with a node's memory or disk"
@@ -188,11 +191,12 @@ Promise availability_row(const TestInfo& test) {
 std::string limit_of_writes(const TestInfo& test, const Promises& promises) {
   constexpr const char* kUntilAKill = ", until a node is killed, which loses its data";
   const bool kills = promises.kill_loses_disk && expects(test, Effect::kDown);
-  if (promises.black_box && promises.kill_loses_disk && promises.spare_disks == 0) return kills ? kUntilAKill : "";
+  if (promises.store.has_target_file() && promises.kill_loses_disk && promises.spare_disks == 0)
+    return kills ? kUntilAKill : "";
   if (!kills && !expects(test, Effect::kDiskLost)) return "";
   const int64_t survived = promises.guarantees.spare_disks(nodes_of(test));
-  if (promises.foreign && kills && survived == 0) return kUntilAKill;
-  if (promises.foreign) {
+  if (promises.store.is_external() && kills && survived == 0) return kUntilAKill;
+  if (promises.store.is_external()) {
     return fmt::format(" (this holds while fewer than {} have {})", count(survived + 1, "node"),
                        kills ? "been killed, since nodes keep nothing on disk" : "lost their disks");
   }
@@ -204,8 +208,9 @@ std::string limit_of_writes(const TestInfo& test, const Promises& promises) {
 // Returns the clause that limits a guarantee about the whole history, such as linearizability.
 std::string limit_of_history(const Promises& promises) {
   const bool one = promises.spare_disks <= 1;
-  const char* what = promises.foreign && promises.kill_loses_disk ? (one ? "is killed" : "are killed")
-                                                                  : (one ? "loses its disk" : "lose their disks");
+  const char* what = promises.store.is_external() && promises.kill_loses_disk
+                         ? (one ? "is killed" : "are killed")
+                         : (one ? "loses its disk" : "lose their disks");
   return fmt::format(", as long as {} {}",
                      promises.spare_disks == 0 ? "no node" : "at most " + count(promises.spare_disks, "node"), what);
 }
@@ -217,9 +222,9 @@ Promise linearizable_row(const TestInfo& test, const Promises& promises, const s
             "and its completion"
           : "each operation takes effect atomically between its invocation and its completion, checked per key";
   const bool linearizable = promises.guarantees.linearizable();
-  if (promises.black_box && (linearizable || test.workload == "lock"))
+  if (promises.store.has_target_file() && (linearizable || test.workload == "lock"))
     return {"linearizable", Status::kPromised, text + reduced};
-  if (linearizable && promises.foreign)
+  if (linearizable && promises.store.is_external())
     return {"linearizable", Status::kPromised, text + (reduced.empty() ? "" : limit_of_history(promises))};
   if (linearizable) {
     return {"linearizable", Status::kPromised, text + limit_of_history(promises)};
@@ -254,17 +259,73 @@ std::vector<Promise> promises_of_checkers(const std::string& workload) {
   return promises;
 }
 
+void set_rows_of_items(const TestInfo& test, const std::string& reduced, const std::string& behind,
+                       Promises& promises) {
+  const bool union_merge = promises.store.merges_by_union();
+  const bool last_write_wins = promises.store.merges_by_time();
+  const std::string bag = test.workload == "set" ? "set" : "cart";
+  const std::string item = test.workload == "set" ? "member" : "item";
+  promises.lost_additions =
+      last_write_wins
+          ? Promise{bag, Status::kExpected,
+                    "acknowledged additions may be lost: last-write-wins keeps one of two concurrent " + bag +
+                        "s; losses are counted, and a loss without a conflicting write is a violation"}
+      : !promises.finals_complete
+          ? Promise{bag, Status::kExpected, "final reads may miss acknowledged additions: " + behind}
+          : Promise{bag, Status::kPromised,
+                    (bag == "set"
+                         ? "an acknowledged addition is in the final set, unless a client may have removed that member"
+                         : "an acknowledged addition is in the final cart unless a client may have removed "
+                           "it") +
+                        reduced};
+  if (union_merge || last_write_wins) {
+    promises.returned_items = {
+        bag, Status::kExpected,
+        "removed " + item + "s may come back: the " +
+            (union_merge ? "union of two " + bag + "s still contains what only one of them removed"
+                         : bag + " that wins may be the one without the removal") +
+            "; such cases are only counted, but coming back for any other reason is a violation"};
+  } else if (!promises.finals_complete) {
+    promises.returned_items = {bag, Status::kExpected, "final reads may show removed " + item + "s: " + behind};
+  } else if (bag == "set" && !promises.store.shows_ids) {
+    promises.returned_items = {
+        bag, Status::kPromised,
+        fmt::format(
+            "a removed element stays removed, if the store had already acknowledged all additions of that element{}",
+            promises.strict ? "" : ", and had had time to settle") +
+            reduced};
+  } else {
+    promises.returned_items = {
+        bag, Status::kPromised,
+        "once a removal is acknowledged, the additions that it removed must not be in the final " + bag + reduced};
+  }
+  promises.honest_items = {
+      bag, Status::kPromised,
+      std::string("every read shows only additions that a client attempted, each once and with the correct ") +
+          (bag == "set" ? "member" : "quantity")};
+}
+
 }  // namespace
+
+StoreModel::StoreModel(const TestInfo& test) : mode(mode_named(test.mode)), states_guarantees(test.guarantees) {
+  const bool is_program = test.has("standard-streams") || test.guarantees;
+  kind = test.has("black-box") ? Kind::kTargetFile : is_program ? Kind::kProgram : Kind::kDynamo;
+  const std::string& rule = test.guarantees ? test.guarantees->merge : test.merge;
+  merge = rule == "union" ? Merge::kUnion : rule == "last-write-wins" ? Merge::kLastWriteWins : Merge::kObservedRemove;
+  storage = test.storage == "memory"           ? Storage::kMemory
+            : test.storage == "redis"          ? Storage::kRedis
+            : test.storage == "redis-everysec" ? Storage::kRedisEverySecond
+                                               : Storage::kDisk;
+  shows_ids = kind == Kind::kDynamo && test.has("dump");
+}
 
 Promises::Promises(const TestInfo& test)
     : guarantees(test.guarantees ? *test.guarantees : derived_guarantees(test)),
-      declared(test.guarantees.has_value()),
+      store(test),
       replicas(replicas_of(test)),
       merge(test.guarantees ? test.guarantees->merge : test.merge),
       strict(Defaults(test).strict),
       dumps(test.has("dump")),
-      black_box(test.has("black-box")),
-      foreign(black_box || test.has("standard-streams") || test.guarantees),
       contexts(test.has("contexts")),
       by_clock(guarantees.last_write_wins),
       identified(test.has("operation-ids")),
@@ -272,21 +333,17 @@ Promises::Promises(const TestInfo& test)
       mended(test.guarantees || (test.experiment.empty() && (test.anti_entropy || !has_faults(test)))),
       finals_complete(mended || guarantees.linearizable() || test.read_quorum + test.write_quorum > replicas),
       spare_disks(replicas / 2) {
-  if (test.guarantees || (black_box && kill_loses_disk)) {
+  if (test.guarantees || (store.has_target_file() && kill_loses_disk)) {
     replicas = 1;  // how the store replicates is unknown
     spare_disks = test.guarantees ? guarantees.spare_disks(nodes_of(test)) : 0;
   }
   const std::string reduced = limit_of_writes(test, *this);
   const std::string behind =
-      foreign
+      store.is_external()
           ? "nodes that missed a write may stay stale"
           : fmt::format("replicas that missed a write stay stale, because {}, and R+W = {}+{} does not exceed N = {}",
                         test.experiment.empty() ? "anti-entropy is off" : "quorums do not expand", test.read_quorum,
                         test.write_quorum, replicas);
-  const bool union_merge = merge == "union";
-  const bool last_write_wins = merge == "last-write-wins";
-  const std::string bag = test.workload == "set" ? "set" : "cart";
-  const std::string item = test.workload == "set" ? "member" : "item";
 
   convergence = convergence_row(test, *this);
   power_cycle = power_cycle_row(test, *this);
@@ -297,43 +354,7 @@ Promises::Promises(const TestInfo& test)
       std::string("no node exits unexpectedly, or reports a memory error, a failed assertion or a broken invariant") +
           (test.guarantees ? "" : " (a node may exit if its disk is full or failing)")};
 
-  lost_additions =
-      last_write_wins
-          ? Promise{bag, Status::kExpected,
-                    "acknowledged additions may be lost: last-write-wins keeps one of two concurrent " + bag +
-                        "s; losses are counted, and a loss without a conflicting write is a violation"}
-      : !finals_complete
-          ? Promise{bag, Status::kExpected, "final reads may miss acknowledged additions: " + behind}
-          : Promise{bag, Status::kPromised,
-                    (bag == "set"
-                         ? "an acknowledged addition is in the final set, unless a client may have removed that member"
-                         : "an acknowledged addition is in the final cart unless a client may have removed "
-                           "it") +
-                        reduced};
-  if (union_merge || last_write_wins) {
-    returned_items = {bag, Status::kExpected,
-                      "removed " + item + "s may come back: the " +
-                          (union_merge ? "union of two " + bag + "s still contains what only one of them removed"
-                                       : bag + " that wins may be the one without the removal") +
-                          "; such cases are only counted, but coming back for any other reason is a violation"};
-  } else if (!finals_complete) {
-    returned_items = {bag, Status::kExpected, "final reads may show removed " + item + "s: " + behind};
-  } else if (bag == "set" && opaque()) {
-    returned_items = {
-        bag, Status::kPromised,
-        fmt::format(
-            "a removed element stays removed, if the store had already acknowledged all additions of that element{}",
-            strict ? "" : ", and had had time to settle") +
-            reduced};
-  } else {
-    returned_items = {
-        bag, Status::kPromised,
-        "once a removal is acknowledged, the additions that it removed must not be in the final " + bag + reduced};
-  }
-  honest_items = {
-      bag, Status::kPromised,
-      std::string("every read shows only additions that a client attempted, each once and with the correct ") +
-          (bag == "set" ? "member" : "quantity")};
+  set_rows_of_items(test, reduced, behind, *this);
 
   const std::string once = identified ? "once" : "once (or once per attempt, if the client retried)";
   counter_total = {"counter", Status::kPromised,
@@ -354,7 +375,7 @@ Promises::Promises(const TestInfo& test)
 
   linearizable = linearizable_row(test, *this, reduced);
   one_object = one_object_row(test, reduced);
-  const std::string until = black_box || reduced.empty() ? reduced : limit_of_history(*this);
+  const std::string until = store.has_target_file() || reduced.empty() ? reduced : limit_of_history(*this);
   isolation = {test.workload == "append" ? "list-append" : "rw-register", Status::kPromised,
                fmt::format("transactions satisfy {}{}", test.isolation, until)};
   lost_writes =
@@ -380,7 +401,8 @@ std::vector<Promise> derive_promises(const TestInfo& test) {
   std::vector<Promise> table;
   if (stored) table = {promises.convergence, promises.power_cycle};
   // What is not judged would tell the user of another store nothing.
-  if (promises.foreign) std::erase_if(table, [](const Promise& row) { return row.status == Status::kNotJudged; });
+  if (promises.store.is_external())
+    std::erase_if(table, [](const Promise& row) { return row.status == Status::kNotJudged; });
   if (test.workload == "cart" || test.workload == "set") {
     table.insert(table.end(), {promises.lost_additions, promises.returned_items, promises.honest_items});
     if (test.segregated_carts) {

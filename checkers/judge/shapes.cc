@@ -7,7 +7,7 @@
 #include <set>
 
 #include "checkers/base/spelling.h"
-#include "checkers/common/entries.h"
+#include "checkers/datatypes/entries.h"
 #include "checkers/explain.h"
 #include "checkers/linear/fields.h"
 
@@ -107,27 +107,24 @@ constexpr Shape kShapes[] = {
     {" kafka ", ""},
 };
 
-std::string named(const Operation& operation) {
-  return fmt::format("the {} at event {}", operation.f(), operation.invoked);
-}
+Text named(const Operation& operation) { return Text("the {} at {}", operation.f(), moment(operation.invoked)); }
 
 Misfit wrong_form(const Operation& operation, std::string_view part, const Value& value, const Form& form) {
-  return {fmt::format("{} has the {} {}, but the checker needs {}", named(operation), part, excerpt(to_json(value)),
-                      form.words),
+  return {Text("{} has the {} {}, but the checker needs {}", named(operation), part, value, form.words),
           fmt::format("record it in that form, or name the field that has it with --field {}=NAME", part)};
 }
 
 Misfit unread_field(const Operation& operation, const std::string& name) {
   return {
-      fmt::format("{} has the field \"{}\", which the checker does not read", named(operation), name),
+      Text("{} has the field \"{}\", which the checker does not read", named(operation), name),
       fmt::format("pass --ignore {0} if that field does not matter, or give it a role, as in --field output={0}", name),
-      true};
+      true, name};
 }
 
 // False, or a text, may say that the write had no effect.
 Misfit unread_answer(const Operation& write) {
   const Value& answer = write.result();
-  return {fmt::format("{} returned {}, which the checker does not read", named(write), excerpt(to_json(answer))),
+  return {Text("{} returned {}, which the checker does not read", named(write), answer),
           "pass --ignore output-of-writes to leave such answers unchecked, --failed TEXT if one means that the "
           "operation had no effect, or --model ./PROGRAM to check them with your own model",
           !answer.is_bool() && !answer.is_string()};
@@ -250,7 +247,7 @@ std::optional<Misfit> failures_with_answers(const Operations& operations) {
     const auto field = answer_of_failed_cas(*each.invocation, *each.completion, names);
     if (!field || key_value_verb(each.f()) != KeyValueVerb::kCas) continue;
     if (!field->empty()) return unread_field(each, *field);
-    return Misfit{fmt::format("{} failed and returned {}", named(each), excerpt(to_json(each.completion->value))),
+    return Misfit{Text("{} failed and returned {}", named(each), each.completion->value),
                   "pass --cas-output exact if that is the value that the key held, or else --cas-output ignored", true};
   }
   return std::nullopt;

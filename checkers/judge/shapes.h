@@ -13,8 +13,10 @@
 namespace checkers {
 
 struct Misfit {
-  std::string why, advice;
+  Text why;
+  std::string advice;
   bool only_unread = false;  // the checker would skip an answer but misread nothing, so its violations hold
+  std::string field = {};    // the one that it would skip
 };
 
 std::optional<Misfit> find_misfit(std::string_view checker, const CheckerInput& input);

@@ -12,7 +12,7 @@
 #include "checkers/base/names.h"
 #include "checkers/common/seen_too_early.h"
 #include "checkers/explain.h"
-#include "checkers/formats/value_ids.h"
+#include "checkers/formats/syntax/value_ids.h"
 #include "checkers/linear/container_model.h"
 #include "checkers/linear/container_proofs.h"
 #include "checkers/linear/fields.h"
@@ -52,7 +52,7 @@ class ContainerCalls {
   std::vector<const checkers::Value*> values;
   std::vector<bool> offered;  // of each value: some insertion has it, even if that failed
   std::vector<uint32_t> initial;
-  std::map<std::string, int64_t> left_out;
+  std::map<std::pair<Gap, std::string>, int64_t> left_out;
   std::string refused;  // why the operations cannot be judged, or empty
 
  private:
@@ -72,7 +72,7 @@ class ContainerCalls {
     const uint32_t inserted = verb == Verb::kInsert ? number(source.argument()) : kNoNumber;
     // Jepsen records a removal that found nothing as a failure.
     const bool found_nothing = source.failed() && verb != Verb::kInsert && source.field("error").string() == "empty";
-    if (source.failed() && !found_nothing && verb == Verb::kRemove) ++left_out["removals that failed"];
+    if (source.failed() && !found_nothing && verb == Verb::kRemove) ++left_out[{Gap::kFailedRemovals, ""}];
     if ((source.failed() && !found_nothing) || (end_ && source.start() > *end_)) return "";
     if (std::string why = note_fields(source); !why.empty()) return why;
     const bool answered = (source.ok() || found_nothing) && (!end_ || source.end() <= *end_);
@@ -89,7 +89,7 @@ class ContainerCalls {
     const checkers::Value& asked = source.argument();
     if (!is_blank(asked) && asked != answer && !(asked.is_int() && asked.integer() <= 0))
       return fmt::format("{} has the input {}", source.f(), excerpt(to_json(asked)));
-    if (source.f() == "drain") return answered ? add_drain(answer, period, calls) : "a drain has no response";
+    if (source.is(Op::kDrain)) return answered ? add_drain(answer, period, calls) : "a drain has no response";
     if (answered || verb == Verb::kRemove)
       calls.push_back({*verb, answered && !answer.is_null() ? number(answer, false) : kNoNumber, period});
     return "";
@@ -100,7 +100,7 @@ class ContainerCalls {
     if (!answer.is_list()) return "a drain does not return a list of the elements that it removed";
     for (const checkers::Value& value : answer.list()) calls.push_back({Verb::kRemove, number(value, false), period});
     calls.push_back({Verb::kRemove, kNoNumber, period});
-    left_out["the order of elements within each drain"] += answer.list().size() > 1;
+    left_out[{Gap::kOrderOfDrains, ""}] += answer.list().size() > 1;
     return "";
   }
 
@@ -109,7 +109,7 @@ class ContainerCalls {
     for (const auto& [name, value] : field_names_.telling_fields(source)) {
       if (input_.options.model.empty() || field_names_.kind_of(name) == FieldNames::Kind::kCondition)
         return fmt::format("{} has a field \"{}\"", source.f(), name);
-      ++left_out[fmt::format("operations with the field \"{}\", which was ignored", name)];
+      ++left_out[{Gap::kIgnoredField, name}];
     }
     return "";
   }
@@ -144,7 +144,7 @@ class ContainerCheck {
     ContainerModel model(container_, calls_.values);
     Result result = check_by_steps(input_, searched_, model, model.state_with(calls_.initial), budget_, checked_);
     result.promise += container_ == Container::kQueue ? "; the model is a FIFO queue" : "; the model is a stack";
-    for (const auto& [what, times] : calls_.left_out) result.leave_out(what, times);
+    for (const auto& [what, times] : calls_.left_out) result.leave_out(what.first, times, what.second);
     return result;
   }
 
@@ -172,7 +172,8 @@ class ContainerCheck {
       if (!answer.conflict && !is_all) return false;
       checked_.undecided += !answer.decided;
       if (answer.conflict)
-        checked_.findings.add([&] { return prove(*answer.conflict, container_, unanswered, calls_.values, input_); });
+        checked_.findings.add(
+            [&] { return prove_conflict(*answer.conflict, container_, unanswered, calls_.values, input_); });
     }
     count_key(calls, !used.empty());
     return true;
@@ -235,20 +236,18 @@ class ContainerCheck {
 
   Witness unmatched(const ContainerCall& removal, const Element& element) const {
     const checkers::Operation& out = input_.sweep.at(removal.period.position);
-    const std::string value = excerpt(to_json(*calls_.values[removal.value]));
+    const Text value = *calls_.values[removal.value];
     if (element.insertions == 0) {
-      return make_witness("element from nowhere", {&out},
-                          fmt::format("Let A = {}. {}", describe_in_container(out),
-                                      calls_.offered[removal.value]
-                                          ? "No insertion of " + value + " into this key can have taken effect."
-                                          : "Nobody put " + value + " in."));
+      return prove(Anomaly::kElementFromNowhere, {{&out, describe_in_container(out)}},
+                   calls_.offered[removal.value] ? "No insertion of " + value + " into this key can have taken effect."
+                                                 : "Nobody put " + value + " in.");
     }
     if (!element.stay.was_returned())
-      return seen_too_early("element from the future", out, value, input_.sweep.at(element.stay.in.position));
+      return seen_too_early(Anomaly::kElementFromFuture, out, value, input_.sweep.at(element.stay.in.position));
     const checkers::Operation& first = input_.sweep.at(element.stay.out.position);
-    return make_witness("duplicate element", {&first, &out},
-                        fmt::format("Let A = {}, B = {}. {} was put in once, yet it came out twice.",
-                                    describe_in_container(first), describe_in_container(out), value));
+    return prove(Anomaly::kDuplicateElement,
+                 {{&first, describe_in_container(first)}, {&out, describe_in_container(out)}},
+                 Text("{} was put in once, yet it came out twice.", value));
   }
 
   void add_to_search(std::string_view key, const std::vector<ContainerCall>& calls) {
@@ -285,10 +284,8 @@ std::optional<uint32_t> possible_word_for_empty(const ContainerCalls& calls) {
 
 // Makes a violation unknown, because the history has none under another plausible reading.
 Result under_two_readings(Result result, const std::string& readings, std::string advice) {
-  result.verdict = Verdict::kUnknown;
-  result.violations = 0;
+  result.withdraw(Unknown::kUnclearMeaning, std::move(advice));
   result.summary += "; but " + readings;
-  result.advice = std::move(advice);
   return result;
 }
 
@@ -310,8 +307,8 @@ Result check_container(const CheckerInput& input, std::optional<Nanos> end) {
   const ContainerCalls calls(input, end);
   if (!calls.refused.empty()) {
     Result result = result_of("linearizable", input.promises.linearizable.text);
-    result.summary = fmt::format("not checked: {}; to use your own model, pass --model ./PROGRAM", calls.refused);
-    return result;
+    return result.refuse(
+        {Unknown::kOtherData, fmt::format("{}; to use your own model, pass --model ./PROGRAM", calls.refused)});
   }
   const bool stack = input.data_type.name == "stack";
   Result result = check_as(stack ? Container::kStack : Container::kQueue, input, calls);

@@ -11,11 +11,11 @@
 namespace checkers::linear {
 
 // Describes a removal with what it returned, or an insertion with its outcome.
-std::string describe_in_container(const checkers::Operation& operation);
+Text describe_in_container(const checkers::Operation& operation);
 
 // Stay::value points into `values`, and Period::position into the operations of `input`. An insertion without a
 // position stands for an initial element.
-Witness prove(const Conflict& conflict, Container container, const std::vector<int64_t>& unanswered,
-              const std::vector<const checkers::Value*>& values, const CheckerInput& input);
+Witness prove_conflict(const Conflict& conflict, Container container, const std::vector<int64_t>& unanswered,
+                       const std::vector<const checkers::Value*>& values, const CheckerInput& input);
 
 }  // namespace checkers::linear

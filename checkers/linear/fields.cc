@@ -40,7 +40,7 @@ bool FieldNames::is_more_than_it_seems(const checkers::Operation& operation, con
     const std::string word = folded(value.is_string() ? value.string() : to_json(value));
     return !is_word_of(word, " 0 false ok none nil ") && !says_not_found(word);
   }
-  if (!operation.key().empty() || operation.f() == "txn") return false;
+  if (!operation.key().empty() || operation.is(Op::kTxn)) return false;
   // These may be the key: an id that several operations have, or an address that is none of a server.
   if (name == "id") return ids_.try_emplace(to_json(value), operation.invoked).first->second != operation.invoked;
   return (name == "address" || name == "addr") && value.string().find_first_of(".:") == std::string::npos;

@@ -12,9 +12,10 @@
 namespace checkers::linear {
 
 struct Finding {
-  std::string anomaly;
+  Anomaly anomaly;
   std::vector<uint32_t> operations;  // the positions of the operations that the explanation calls A, B, C …
-  std::string because;
+  Text because;
+  bool is_excerpt = false;
 };
 
 // True for a read that was answered with a known result.
@@ -30,11 +31,11 @@ class Letters {
   Letters(const std::vector<Operation>& operations, std::vector<uint32_t> cast);
 
   const std::vector<uint32_t>& cast() const { return cast_; }  // the named operations, in order of their letters
-  std::string of(uint32_t position) const;
+  Text of(uint32_t position) const;
   // Returns a phrase such as "A was over at 5, before B began at 9".
-  std::string before(uint32_t first, uint32_t second) const;
+  Text before(uint32_t first, uint32_t second) const;
   // Returns the letters of these operations as a phrase, such as "A, B and C".
-  std::string list(const std::vector<uint32_t>& positions) const;
+  Text list(const std::vector<uint32_t>& positions) const;
 
  private:
   const std::vector<Operation>& operations_;
@@ -53,6 +54,6 @@ Finding from_the_future(const std::vector<Operation>& operations, uint32_t reade
 
 // Says how many keys are undecided, why (Budget::shortage), and how far the search got with `first`, whose name is
 // `key`.
-std::string how_far(int64_t keys, const std::string& shortage, const std::string& key, const Undecided& first);
+Text how_far(int64_t keys, const std::string& shortage, const std::string& key, const Undecided& first);
 
 }  // namespace checkers::linear

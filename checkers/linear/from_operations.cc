@@ -7,8 +7,8 @@
 #include <span>
 #include <unordered_map>
 
-#include "checkers/formats/jepsen_operation.h"
-#include "checkers/formats/value_ids.h"
+#include "checkers/formats/events/jepsen_operation.h"
+#include "checkers/formats/syntax/value_ids.h"
 #include "checkers/linear/fields.h"
 #include "checkers/linear/key_value_call.h"
 #include "checkers/linear/list_append.h"
@@ -69,7 +69,7 @@ class Translator {
     // Ignore the real-time order of transactions in two cases:
     // - The operation is not named "txn". Such operations come from Jepsen's long-fork test, which allows stale reads.
     // - The history has only completions, so it does not say when transactions began.
-    if (transactions_ && (source.f() != "txn" || is_supplied(*source.invocation))) forget_times(operation);
+    if (transactions_ && (!source.is(Op::kTxn) || is_supplied(*source.invocation))) forget_times(operation);
     if (!fill(source, operation) || (imported_ && !operation.failed && !takes_whole(source, operation))) return;
     note_use(operation);
     out_.history.operations.push_back(operation);
@@ -92,7 +92,7 @@ class Translator {
           answer.is_string() && (answer.string() == "ErrNoKey" || (answer.string().empty() && model_ != "kv"));
       return !(guessed && absent) || refuse(source.f() + " of a missing key");
     }
-    if (source.f() == "cas" && source.ok()) {
+    if (source.is(Op::kCas) && source.ok()) {
       cas_says_true_ |= answer.boolean();
       cas_says_null_ |= answer.is_null();
       if (cas_says_true_ && cas_says_null_) return refuse("cas that returns true or null");
@@ -194,28 +194,28 @@ class Translator {
     const std::string_view f = source.f();
     if (is_lock()) {
       operation.kind = Kind::kCas;
-      const bool acquires = f == "acquire" || f == "lock";
-      if (!acquires && f != "release" && f != "unlock") return refuse(f);
+      const bool acquires = source.is(Op::kAcquire, Op::kLock);
+      if (!acquires && !source.is(Op::kRelease, Op::kUnlock)) return refuse(f);
       const Value held = model_ == "lock" ? std::max<Value>(1, number(source.argument())) : 1;
       operation.expected = acquires ? 0 : held;
       operation.value = acquires ? held : 0;
       return model_ != "reentrant-mutex" || is_outermost(source, acquires);
     } else if (model_ == "kv") {
-      const bool empties = f == "delete" && source.argument().is_null() && !input_.options.initial;
-      if (f != "get" && f != "put" && f != "append" && !empties) return refuse(f);
-      operation.kind = f == "get" ? Kind::kRead : f == "append" ? Kind::kAppend : Kind::kWrite;
-      if (f == "get" && operation.returned == kOpen) return false;
-      const checkers::Value& value = f == "get" ? source.result() : source.argument();
+      const bool empties = source.is(Op::kDelete) && source.argument().is_null() && !input_.options.initial;
+      if (!source.is(Op::kGet, Op::kPut, Op::kAppend) && !empties) return refuse(f);
+      operation.kind = source.is(Op::kGet) ? Kind::kRead : source.is(Op::kAppend) ? Kind::kAppend : Kind::kWrite;
+      if (source.is(Op::kGet) && operation.returned == kOpen) return false;
+      const checkers::Value& value = source.is(Op::kGet) ? source.result() : source.argument();
       if (!value.is_null() && !value.is_string())
         return refuse(source.f() + " of a value that is not a string: " + to_json(value));
       operation.value = value.is_null() ? out_.history.initial : text(value.string());
-    } else if (f == "read" || f == "get") {
+    } else if (source.is(Op::kRead, Op::kGet)) {
       operation.kind = Kind::kRead;
       return operation.returned != kOpen && fill_read(source, operation);
-    } else if (f == "write" || f == "put" || f == "delete") {
+    } else if (source.is(Op::kWrite, Op::kPut, Op::kDelete)) {
       operation.kind = Kind::kWrite;
-      operation.value = f == "delete" ? 0 : number(source.argument());
-    } else if (f == "cas") {
+      operation.value = source.is(Op::kDelete) ? 0 : number(source.argument());
+    } else if (source.is(Op::kCas)) {
       operation.kind = Kind::kCas;
       const List& pair = source.argument().list();
       if (pair.size() != 2) return refuse(source.f() + " of " + to_json(source.argument()));

@@ -138,10 +138,10 @@ std::vector<Conventions::Append> meanings_of_appends(const KeyValueCalls& calls)
   return meanings;
 }
 
-enum class Versions { kCountWrites, kPartOfValue, kUnclear };
+enum class VersionsAre { kCountWrites, kPartOfValue, kUnclear };
 
 // Compares the versions of puts with those that gets show for the same values.
-Versions meaning_of_versions(const KeyValueCalls& calls) {
+VersionsAre meaning_of_versions(const KeyValueCalls& calls) {
   std::map<std::string, std::set<int64_t>> by_value, by_key;
   bool from_zero = false, only_zero = true;
   for (const KeyValueCall& put : calls) {
@@ -168,8 +168,8 @@ Versions meaning_of_versions(const KeyValueCalls& calls) {
   });
   for (const auto& [key, named] : by_key) leaps |= !answered && *named.rbegin() >= std::ssize(named);
   // A store that forgets to count also shows the versions that were put: its clients never get beyond 0.
-  if (same > counted) return only_zero ? Versions::kUnclear : Versions::kPartOfValue;
-  return from_zero && !leaps && counted >= other ? Versions::kCountWrites : Versions::kUnclear;
+  if (same > counted) return only_zero ? VersionsAre::kUnclear : VersionsAre::kPartOfValue;
+  return from_zero && !leaps && counted >= other ? VersionsAre::kCountWrites : VersionsAre::kUnclear;
 }
 
 // Returns why the gets cannot be compared with the writes, or "".
@@ -221,7 +221,7 @@ void find_row_counts(KeyValueCalls& calls) {
   }
 }
 
-tl::expected<KeyValueCalls, std::string> calls_in(const List& operations, bool with_versions) {
+tl::expected<KeyValueCalls, Obstacle> calls_in(const List& operations, bool with_versions) {
   KeyValueCalls calls;
   for (const Value& operation : operations) {
     auto call = key_value_call(operation, with_versions);
@@ -234,13 +234,16 @@ tl::expected<KeyValueCalls, std::string> calls_in(const List& operations, bool w
   find_row_counts(calls);
   if (all_answering(calls, kAppend, 0) > 0 || all_answering(calls, kAppend, 1) > 1 ||
       all_answering(calls, kAppend, 200) > 1 || all_answering(calls, kDelete, 0) > 0)
-    return tl::unexpected(std::string(
-        "every append or every delete returns the same number (output value), which may be a status or a count"));
-  if (std::string why = why_values_are_unlike(calls); !why.empty()) return tl::unexpected(std::move(why));
-  const Versions versions = conventions_of(calls).versions ? meaning_of_versions(calls) : Versions::kCountWrites;
-  if (versions == Versions::kUnclear)
-    return tl::unexpected(std::string("the field \"version\" does not seem to count the puts of a key from 0"));
-  return versions == Versions::kPartOfValue ? calls_in(operations, false) : calls;
+    return tl::unexpected(Obstacle{
+        Unknown::kOtherData,
+        "every append or every delete returns the same number (output value), which may be a status or a count"});
+  if (std::string why = why_values_are_unlike(calls); !why.empty())
+    return tl::unexpected(Obstacle{Unknown::kOtherData, why});
+  const VersionsAre versions = conventions_of(calls).versions ? meaning_of_versions(calls) : VersionsAre::kCountWrites;
+  if (versions == VersionsAre::kUnclear)
+    return tl::unexpected(
+        Obstacle{Unknown::kOtherData, "the field \"version\" does not seem to count the puts of a key from 0"});
+  return versions == VersionsAre::kPartOfValue ? calls_in(operations, false) : calls;
 }
 
 }  // namespace
@@ -249,8 +252,8 @@ Result check_key_value(const CheckerInput& input, linear::StepHistory history) {
   const auto calls = calls_in(history.operations, true);
   if (!calls) {
     Result result = result_of("linearizable", input.promises.linearizable.text);
-    result.summary = fmt::format("not checked: {}; to use your own model, pass --model ./PROGRAM", calls.error());
-    return result;
+    return result.refuse({calls.error().kind, calls.error().why + "; to use your own model, pass --model ./PROGRAM",
+                          calls.error().field});
   }
   history.operations.clear();
   history.tries_likely_orders = false;  // the model declares what each operation does

@@ -1,7 +1,5 @@
 #include "checkers/linear/key_value_call.h"
 
-#include <fmt/format.h>
-
 #include "checkers/explain.h"
 #include "checkers/linear/fields.h"
 
@@ -67,16 +65,16 @@ bool has_version(const Value& value) {
   return version != nullptr && version->is_int() && part_named(value, " value ") != nullptr;
 }
 
-tl::expected<KeyValueCall, std::string> key_value_call(const Value& operation, bool with_versions) {
+tl::expected<KeyValueCall, Obstacle> key_value_call(const Value& operation, bool with_versions) {
   using enum KeyValueVerb;
   const Value &input = operation["input"], &output = operation["output"];
   const std::string& f = operation["f"].string();
-  const auto ignored = [&f](const std::string& part, const Value& value) {
+  const auto ignored = [&f](Unknown kind, const std::string& part, const Value& value, const std::string& field = "") {
     return tl::unexpected(
-        fmt::format("the built-in model would ignore the {} of {} (for example {})", part, f, excerpt(to_json(value))));
+        Obstacle{kind, Text("the built-in model would ignore the {} of {} (for example {})", part, f, value), field});
   };
   const auto verb = key_value_verb(f);
-  if (!verb) return tl::unexpected("the model has no operation " + f);
+  if (!verb) return tl::unexpected(Obstacle{Unknown::kOtherData, "the model has no operation " + f});
   KeyValueCall call{.verb = *verb,
                     .key = operation["key"],
                     .value = verb == kGet ? output : input,
@@ -92,7 +90,7 @@ tl::expected<KeyValueCall, std::string> key_value_call(const Value& operation, b
     // A struct in Go has the field in its input and its output, and leaves 0 in the one that says nothing.
     const bool answered = folded(name) == "outputversion" && (verb == kGet || value == Value(0));
     if (!takes_version || (folded(name) != "version" && !answered) || !value.is_int())
-      return ignored("field \"" + name + "\"", value);
+      return ignored(Unknown::kUnreadField, "field \"" + name + "\"", value, name);
     if (verb == kGet || !answered) call.version = value.integer();
   }
   const bool no_argument = linear::is_blank(input) || (verb == kGet && input == Value(0)) || input == call.key;
@@ -100,9 +98,9 @@ tl::expected<KeyValueCall, std::string> key_value_call(const Value& operation, b
                           : verb == kDelete ? no_argument
                           : verb == kAppend ? input.is_string()
                                             : verb != kCas || read_cas(input, call);
-  if (!understood) return ignored("input value", input);
+  if (!understood) return ignored(Unknown::kOtherData, "input value", input);
   if (verb != kGet && !call.unknown && !read_answer(input, output, call))
-    return ignored("answer (output value)", output);
+    return ignored(Unknown::kUnreadAnswer, "answer (output value)", output);
   return call;
 }
 

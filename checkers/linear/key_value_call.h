@@ -7,6 +7,7 @@
 
 #include "checkers/base/spelling.h"
 #include "checkers/value.h"
+#include "checkers/verdict.h"
 
 namespace checkers {
 
@@ -31,6 +32,6 @@ bool read_cas(const Value& input, KeyValueCall& call);
 bool has_version(const Value& value);
 
 // `operation` is as a StepModel gets it. The error names the part that would be ignored.
-tl::expected<KeyValueCall, std::string> key_value_call(const Value& operation, bool with_versions);
+tl::expected<KeyValueCall, Obstacle> key_value_call(const Value& operation, bool with_versions);
 
 }  // namespace checkers

@@ -7,7 +7,7 @@
 #include <unordered_map>
 #include <utility>
 
-#include "checkers/formats/value_ids.h"
+#include "checkers/formats/syntax/value_ids.h"
 #include "checkers/linear/fields.h"
 
 namespace checkers::linear {

@@ -198,10 +198,11 @@ Answer check(const History& history, const CheckOptions& how) {
     answer.configurations += key.configurations;
     if (key.undecided) answer.undecided.push_back(*key.undecided);
     if (!key.finding) continue;
-    answer.violations.push_back({std::move(key.finding->anomaly),
+    answer.violations.push_back({key.finding->anomaly,
                                  parts.all()[i].key,
                                  {key.finding->operations.begin(), key.finding->operations.end()},
-                                 std::move(key.finding->because)});
+                                 std::move(key.finding->because),
+                                 key.finding->is_excerpt});
   }
   if (!answer.undecided.empty()) {
     answer.verdict = Answer::Verdict::kUnknown;

@@ -13,7 +13,9 @@
 #include <string>
 #include <vector>
 
+#include "checkers/anomaly.h"
 #include "checkers/check_options.h"
+#include "checkers/text.h"
 
 namespace checkers::linear {
 
@@ -56,10 +58,11 @@ struct History {
 };
 
 struct Violation {
-  std::string anomaly;             // the kind of violation, such as "stale read"
+  Anomaly anomaly;
   int32_t key = 0;                 // the violating key; if transactions tie several keys together, the lowest one
   std::vector<size_t> operations;  // positions in History::operations; `because` calls them A, B, C …
-  std::string because;             // the explanation: a proof that a person can check by hand
+  Text because;                    // the explanation: a proof that a person can check by hand
+  bool is_excerpt = false;         // the contradiction needs more operations than are listed
 };
 
 // A key whose search ran out of budget, or was asked to stop.

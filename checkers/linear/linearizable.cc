@@ -6,7 +6,7 @@
 #include <algorithm>
 
 #include "checkers/explain.h"
-#include "checkers/formats/edn.h"
+#include "checkers/formats/syntax/edn.h"
 #include "checkers/input.h"
 #include "checkers/linear/checks.h"
 #include "checkers/linear/container_check.h"
@@ -32,8 +32,7 @@ std::string end_of_text(const std::string& text) {
 }
 
 // Returns a sentence such as `Process 7's read found 4 at event 73, when "x" could have held only 1 or 2. `, or "".
-std::string wrong_answer_of(const linear::Violation& violation, const Translation& translation,
-                            const CheckerInput& input) {
+Text wrong_answer_of(const linear::Violation& violation, const Translation& translation, const CheckerInput& input) {
   constexpr size_t kMostValues = 8;
   const std::string& model = input.data_type.name;
   if (model == "list-append" || translation.any_time) return "";
@@ -54,20 +53,19 @@ std::string wrong_answer_of(const linear::Violation& violation, const Translatio
   const Operation& reader = input.sweep.at(translation.sources[wrong->operation]);
   const std::string& key = translation.keys[static_cast<size_t>(wrong->key)];
   const std::string it = !key.empty() ? fmt::format("\"{}\"", excerpt(key)) : is_lock ? "the lock" : "the key";
-  const std::string who = fmt::format("Process {}'s {}", reader.invocation->process, reader.f());
+  const Text who("{} {}", owner_of(reader), reader.f());
   if (is_lock && possible.size() <= kMostValues) {
-    return fmt::format("{} found {} {} at event {}, when it must have been {}. ", who, it, name(wrong->found),
-                       reader.returned, either);
+    return Text("{} found {} {} at {}, when it must have been {}.", who, it, name(wrong->found),
+                moment(reader.returned), either);
   }
   if (possible.size() > kMostValues) {
-    return fmt::format("{} found {} at event {}, when {} could not have been in that state. ", who, name(wrong->found),
-                       reader.returned, it);
+    return Text("{} found {} at {}, when {} could not have been in that state.", who, name(wrong->found),
+                moment(reader.returned), it);
   }
   const std::string state = either == "nothing"             ? "only have been empty"
                             : possible.front() == "nothing" ? "have held " + either
                                                             : "have held only " + either;
-  return fmt::format("{} found {} at event {}, when {} could {}. ", who, name(wrong->found), reader.returned, it,
-                     state);
+  return Text("{} found {} at {}, when {} could {}.", who, name(wrong->found), moment(reader.returned), it, state);
 }
 
 // Returns a write that was reported as failed, although the last operation of `proof` read its value, or null. Only a
@@ -75,13 +73,13 @@ std::string wrong_answer_of(const linear::Violation& violation, const Translatio
 const Operation* failed_write_behind(const std::vector<const Operation*>& proof, const OperationSweep& sweep) {
   if (proof.empty()) return nullptr;
   const Operation& read = **std::ranges::max_element(proof, {}, &Operation::invoked);
-  if (read.f() != "read" || !read.ok()) return nullptr;
+  if (!read.is(Op::kRead) || !read.ok()) return nullptr;
   int64_t since = 0;
   for (const Operation* other : proof) since = other == &read ? since : std::max<int64_t>(since, other->invoked);
   std::optional<uint32_t> found;
   sweep.each("looking for failed writes", [&](uint32_t position, const Operation& each) {
     if (each.invoked >= read.returned) return false;
-    const bool of_value = each.failed() && each.f() == "write" && each.argument() == read.result();
+    const bool of_value = each.failed() && each.is(Op::kWrite) && each.argument() == read.result();
     if (of_value && each.key() == read.key() && each.invoked > since) found = position;
     return true;
   });
@@ -89,24 +87,20 @@ const Operation* failed_write_behind(const std::vector<const Operation*>& proof,
 }
 
 Witness witness_of(const linear::Violation& violation, const Translation& translation, const CheckerInput& input) {
-  const std::string conclusion = wrong_answer_of(violation, translation, input);
+  const Text conclusion = wrong_answer_of(violation, translation, input);
   std::vector<const Operation*> operations;
-  std::string cast;
-  char letter = 'A';
+  std::vector<Cited> cited;
   for (const size_t position : violation.operations) {
     const uint32_t place = translation.sources[position];
-    const Operation* source = place != kNoNumber ? &input.sweep.at(place) : nullptr;
-    cast += fmt::format("{}{} = {}", cast.empty() ? "Let " : ", ", letter++,
-                        source != nullptr ? describe_with_end(*source) : "the initial value");
-    if (source != nullptr) operations.push_back(source);
+    cited.push_back(place != kNoNumber ? operations.emplace_back(&input.sweep.at(place))
+                                       : Cited(nullptr, "the initial value"));
   }
-  std::string because = violation.because;
-  if (const Operation* failed = failed_write_behind(operations, input.sweep)) {
-    operations.push_back(failed);
-    because += fmt::format(" The value may come from {}. If so, that took effect although it was reported as failed.",
-                           describe(*failed));
-  }
-  return make_witness(violation.anomaly, operations, conclusion + cast + ". " + because);
+  Text because = violation.because;
+  const Operation* failed = failed_write_behind(operations, input.sweep);
+  if (failed != nullptr)
+    because += Text("\nThe value may come from {}.\nIf so, that took effect although it was reported as failed.",
+                    mention(*failed));
+  return prove(violation.anomaly, cited, because, {.conclusion = conclusion, .gist = conclusion, .also = {failed}});
 }
 
 // Only the first few violations are shown, and the earliest is nearest to the cause.
@@ -123,9 +117,7 @@ std::vector<const linear::Violation*> earliest_first(const Answer& answer, const
 }
 
 Witness siblings_witness(const Operation& read) {
-  return make_witness(
-      "several values at once", {&read},
-      fmt::format("Let A = {}. A linearizable register has one value at a time.", describe_with_end(read)));
+  return prove(Anomaly::kSeveralValuesAtOnce, {&read}, "A linearizable register has one value at a time.");
 }
 
 Value details_of(const Answer& answer, const Translation& translation) {
@@ -195,14 +187,13 @@ Result check_linearizable(const CheckerInput& input) {
     result = input.options.step_model ? check_by_steps(input, linear::StepHistory(input, end),
                                                        *input.options.step_model, input.options.initial)
                                       : linear::check_container(input, end);
-    result.leave_out(LostDisks::kLateOperations, input.operations_after(end));
+    result.leave_out(Gap::kOperationsAfterWipe, input.operations_after(end));
     return result;
   }
   const Translation translation = linear::translate(input, end);
   if (!translation.refused.empty()) {
     if (may_be_key_value(input)) return check_key_value(input, linear::StepHistory(input, end));
-    result.summary = "not checked: " + translation.refused;
-    return result;
+    return result.refuse({Unknown::kOtherData, translation.refused});
   }
   if (translation.any_time)
     result.promise = "transactions are serializable: some serial order explains all their reads";
@@ -221,9 +212,8 @@ Result check_linearizable(const CheckerInput& input) {
                      {"answers that could have contradicted", translation.observations}};
   result.details = details_of(answer, translation);
   result.conclude({"answers that could have contradicted", translation.observations});
-  result.leave_out(LostDisks::kLateOperations, translation.late);
-  for (const auto& [name, times] : translation.ignored)
-    result.leave_out(fmt::format("operations with the field \"{}\", which was ignored", name), times);
+  result.leave_out(Gap::kOperationsAfterWipe, translation.late);
+  for (const auto& [name, times] : translation.ignored) result.leave_out(Gap::kIgnoredField, times, name);
   const std::string all =
       fmt::format("{} on {}", count(operations, "operation"), count(static_cast<int64_t>(answer.keys), "key"));
   if (findings.count() > 0) {
@@ -233,17 +223,19 @@ Result check_linearizable(const CheckerInput& input) {
   } else {
     result.summary = all + (answer.undecided.empty() ? (operations == 1 ? " is linearizable" : " are linearizable")
                                                      : ": no violation found");
-    if (!answer.undecided.empty()) result.doubt(answer.advice);
+    if (!answer.undecided.empty()) result.doubt(Unknown::kBudget, answer.advice);
     if (input.data_type.name == "reentrant-mutex" && input.options.model.empty()) {
       // The lock was only guessed to be reentrant.
-      result.doubt("say whether the lock is reentrant with --model mutex or --model reentrant-mutex");
+      result.doubt(Unknown::kUnclearMeaning,
+                   "say whether the lock is reentrant with --model mutex or --model reentrant-mutex");
       result.summary += " only if the lock is reentrant: pass --model reentrant-mutex if it is, --model mutex if not";
     }
   }
   if (!answer.undecided.empty()) {
     const linear::Undecided& first = answer.undecided.front();
-    result.summary += "; " + linear::how_far(std::ssize(answer.undecided), answer.shortage,
-                                             translation.keys[static_cast<size_t>(first.key)], first);
+    result.obstacle.why = linear::how_far(std::ssize(answer.undecided), answer.shortage,
+                                          translation.keys[static_cast<size_t>(first.key)], first);
+    result.summary += "; " + result.obstacle.why.str();
   }
   result.summary += hint_at_initial(answer, translation, input);
   if (end)
@@ -251,6 +243,7 @@ Result check_linearizable(const CheckerInput& input) {
         "; checked only until {}, when more disks had been lost than the store promises to survive", seconds(*end));
   if (translation.late < input.operations_after(end)) result.summary += ", and keys that were first used later";
   findings.move_into(result);
+  result.frequencies[Family::kOrder] = {result.violations, static_cast<int64_t>(answer.keys)};
   return result;
 }
 

@@ -7,7 +7,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "checkers/formats/value_ids.h"
+#include "checkers/formats/syntax/value_ids.h"
 #include "checkers/linear/linearizability.h"
 
 namespace checkers::linear {

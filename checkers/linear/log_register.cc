@@ -1,7 +1,5 @@
 #include "checkers/linear/log_register.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <string_view>
 
@@ -112,10 +110,10 @@ class Texts {
   }
 
   Finding nowhere(uint32_t i, size_t from) const {
-    return {"value from nowhere",
+    return {Anomaly::kValueFromNowhere,
             {positions_[i]},
-            fmt::format("A returned a string that, starting at byte {}, contains text that nobody wrote{}.", from,
-                        from > 0 ? " or appended" : "")};
+            Text("{A} returned a string that, starting at byte {}, contains text that nobody wrote{}.", from,
+                 from > 0 ? " or appended" : "")};
   }
 
   Finding twice(uint32_t i, Value appended) const {
@@ -126,13 +124,13 @@ class Texts {
     const uint32_t append = positions_[static_cast<size_t>(appended - 1)];
     const Letters letters(history_.operations, {positions_[i], positions_[other], append});
     if (other == i) {
-      return {"append seen twice", letters.cast(),
-              fmt::format("{} shows the text of {} in two places, and it was appended only once.",
-                          letters.of(positions_[i]), letters.of(append))};
+      return {Anomaly::kAppendSeenTwice, letters.cast(),
+              Text("{} shows the text of {} in two places, and it was appended only once.", letters.of(positions_[i]),
+                   letters.of(append))};
     }
-    return {"append seen in two places", letters.cast(),
-            fmt::format("{} and {} show the text of {} after different prefixes, although it was appended only once.",
-                        letters.of(positions_[other]), letters.of(positions_[i]), letters.of(append))};
+    return {Anomaly::kAppendSeenInTwoPlaces, letters.cast(),
+            Text("{} and {} show the text of {} after different prefixes, although it was appended only once.",
+                 letters.of(positions_[other]), letters.of(positions_[i]), letters.of(append))};
   }
 
   const History& history_;

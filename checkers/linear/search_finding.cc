@@ -1,7 +1,5 @@
 #include "checkers/linear/search_finding.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <numeric>
 
@@ -148,12 +146,12 @@ Finding explain_search(const History& history, std::span<const uint32_t> positio
   if (enough <= kMostShown) {
     const Letters letters(history.operations, cast);
     if (enough == 1)
-      return {"no order", letters.cast(),
-              "A saw a value that cannot come from any operation that began before A returned."};
-    return {"no order", letters.cast(),
-            fmt::format("No linearization of {} exists: in every order that their times allow, one of them would have "
-                        "seen a different value.",
-                        letters.list(cast))};
+      return {Anomaly::kNoOrder, letters.cast(),
+              "{A} saw a value that cannot come from any operation that began before {A} returned."};
+    return {Anomaly::kNoOrder, letters.cast(),
+            Text("No linearization of {} exists: in every order that their times allow, one of them would have seen a "
+                 "different value.",
+                 letters.list(cast))};
   }
   cast = answer.under_way;
   cast.erase(std::remove(cast.begin(), cast.end(), answer.stuck), cast.end());
@@ -161,13 +159,14 @@ Finding explain_search(const History& history, std::span<const uint32_t> positio
   std::vector<uint32_t> shown = cast;
   shown.push_back(answer.stuck);
   const Letters letters(history.operations, shown);
-  return {"no order", letters.cast(),
-          fmt::format("This key's history is linearizable until {0} returns, but no order of the {1} operations up to "
-                      "then lets {0} {2}.{3}",
-                      letters.of(answer.stuck), excerpt.size(), found_by(stuck),
-                      cast.empty() ? ""
-                                   : fmt::format(" The search also tried every position of the concurrent {}.",
-                                                 letters.list(cast)))};
+  return {
+      Anomaly::kNoOrder, letters.cast(),
+      Text(
+          "This key's history is linearizable until {0} returns, but no order of the {1} operations up to then lets "
+          "{0} {2}.{3}",
+          letters.of(answer.stuck), excerpt.size(), found_by(stuck),
+          cast.empty() ? "" : Text("\nThe search also tried every position of the concurrent {}.", letters.list(cast))),
+      true};
 }
 
 }  // namespace checkers::linear

@@ -106,7 +106,7 @@ class StepCheck {
     if (model_.failure().empty()) {
       summarize(result);
     } else {
-      result.summary = "not checked: " + model_.failure();
+      result.refuse({Unknown::kOtherData, model_.failure()});
     }
     return result;
   }
@@ -161,7 +161,8 @@ class StepCheck {
     answer = search(model, orders_for(model), budget_, most);
     if (table_.has_sets() != had_sets) return search_key(key, most);  // reads were taken for less than they are
     configurations_ += static_cast<int64_t>(answer.configurations);
-    if (answer.verdict == SearchAnswer::Verdict::kNoOrder) findings_.add([&] { return prove(key, model, answer); });
+    if (answer.verdict == SearchAnswer::Verdict::kNoOrder)
+      findings_.add([&] { return witness_of(key, model, answer); });
     return answer;
   }
 
@@ -170,9 +171,9 @@ class StepCheck {
     return words && words->front().is_string() ? std::optional(excerpt(words->front().string())) : std::nullopt;
   }
 
-  std::string name_of(const Item& item) {
+  Text name_of(const Item& item) {
     const checkers::Operation& operation = input_.sweep.at(item.position);
-    const std::string text = describe(operation);
+    const Text text = mention(operation);
     if (item.crashed()) return text + ", whose outcome is unknown";
     if (const auto words = words_for("describe_operation", split_.operations.values[static_cast<size_t>(item.needs)]))
       return text + ": " + *words;
@@ -199,7 +200,7 @@ class StepCheck {
     return (all ? "only " : "for example ") + join(names, " or ");
   }
 
-  Witness prove(size_t key, TableModel& model, const SearchAnswer& answer) {
+  Witness witness_of(size_t key, TableModel& model, const SearchAnswer& answer) {
     constexpr size_t kMostOthers = 4;
     const std::vector<Item>& items = model.items();
     const Item& stuck =
@@ -210,21 +211,18 @@ class StepCheck {
       if (item->called < stuck.returned && &*item != &stuck) shown.insert(shown.begin(), &*item);
     }
     shown.push_back(&stuck);
-    std::vector<const checkers::Operation*> operations;
-    std::vector<std::string> names;
-    for (const Item* item : shown) {
-      operations.push_back(&input_.sweep.at(item->position));
-      names.push_back(fmt::format("{} = {}", static_cast<char>('A' + names.size()), name_of(*item)));
-    }
+    std::vector<Cited> cited;
+    for (const Item* item : shown) cited.emplace_back(&input_.sweep.at(item->position), name_of(*item));
     const checkers::Value& name = split_.keys.values[key];
-    return make_witness(
-        "no order", operations,
-        fmt::format(
-            "Process {0}'s {1} returned an impossible result at event {2}, when {3} could have held {4}. Let {5}. The "
-            "history is linearizable until {6} returns, but no order of the operations explains the result of {6}.",
-            operations.back()->invocation->process, operations.back()->f(), stuck.returned,
-            name.is_null() ? "the state" : excerpt(to_json(name)), possible_states(model, answer), join(names),
-            names.back().front()));
+    const Text conclusion("{} {} returned an impossible result at {}, when {} could have held {}.",
+                          owner_of(*cited.back().operation), cited.back().operation->f(), moment(stuck.returned),
+                          name.is_null() ? "the state" : Text(name), possible_states(model, answer));
+    return prove(
+        Anomaly::kNoOrder, cited,
+        Text(
+            "The history is linearizable until {0} returns, but no order of the operations explains the result of {0}.",
+            letter(cited.size() - 1)),
+        {.conclusion = conclusion, .gist = conclusion});
   }
 
   // For a history whose answers fit every state: how many of its first distinct answers could have been wrong at all.
@@ -273,8 +271,9 @@ class StepCheck {
         : telling == 0   ? all + ", but the model accepts each of them in every state"
                          : all + (size_ == 1 ? " is linearizable" : " are linearizable");
     if (undecided_ > 0) {
-      result.summary += "; " + how_far(undecided_ + put_off_, budget_.shortage(), its_name_, first_undecided_);
-      result.doubt(budget_.advice());
+      result.obstacle.why = how_far(undecided_ + put_off_, budget_.shortage(), its_name_, first_undecided_);
+      result.summary += "; " + result.obstacle.why.str();
+      result.doubt(Unknown::kBudget, budget_.advice());
     } else if (put_off_ > 0) {
       result.summary += fmt::format("; {} undecided", count(put_off_, "key"));
     }

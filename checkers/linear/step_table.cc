@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "checkers/explain.h"
-#include "checkers/formats/edn.h"
+#include "checkers/formats/syntax/edn.h"
 
 namespace checkers::linear {
 

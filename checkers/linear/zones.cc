@@ -1,8 +1,7 @@
 #include "checkers/linear/zones.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <cassert>
 
 #include "checkers/linear/value_table.h"
 
@@ -61,7 +60,7 @@ class Register {
 
   uint32_t proof_of(uint32_t cluster) const;
   void add_proofs(const std::vector<uint32_t>& clusters, std::vector<uint32_t>& cast) const;
-  std::string shown(const Letters& letters, const std::vector<uint32_t>& clusters) const;
+  Text shown(const Letters& letters, const std::vector<uint32_t>& clusters) const;
   Finding never_there(uint32_t cluster) const;
   Finding forked(uint32_t one, uint32_t other) const;
   Finding circular(uint32_t cluster) const;
@@ -291,13 +290,13 @@ void Register::add_proofs(const std::vector<uint32_t>& clusters, std::vector<uin
 
 // Returns sentences such as " C shows the value of B.", which prove that the compare-and-sets of `clusters` took
 // effect. An acknowledged compare-and-set needs no such sentence.
-std::string Register::shown(const Letters& letters, const std::vector<uint32_t>& clusters) const {
-  std::string words;
+Text Register::shown(const Letters& letters, const std::vector<uint32_t>& clusters) const {
+  Text words;
   for (const uint32_t cluster : clusters) {
     const uint32_t proof = proof_of(cluster), writer = clusters_[cluster].writer;
     if (proof == kNone) continue;
-    words += fmt::format(" {} shows {} of {}.", letters.of(proof),
-                         cluster_of(proof) == cluster ? "the value" : "a value derived from that", letters.of(writer));
+    words += Text("\n{} shows {} of {}.", letters.of(proof),
+                  cluster_of(proof) == cluster ? "the value" : "a value derived from that", letters.of(writer));
   }
   return words;
 }
@@ -310,20 +309,20 @@ Finding Register::never_there(uint32_t cluster) const {
   std::vector<uint32_t> cast = {writer, proof};
   const Letters letters(operations_, cast);
   return {finding.anomaly, letters.cast(),
-          fmt::format("{} replaced a value that no successful write had written.{}", letters.of(writer),
-                      shown(letters, {cluster}))};
+          Text("{} replaced a value that no successful write had written.{}", letters.of(writer),
+               shown(letters, {cluster}))};
 }
 
 Finding Register::forked(uint32_t one, uint32_t other) const {
+  assert(one != other);
   const uint32_t a = clusters_[one].writer, b = clusters_[other].writer;
   std::vector<uint32_t> cast = {a, b};
   add_proofs({one, other}, cast);
   const Letters letters(operations_, cast);
   return {
-      "value replaced twice", letters.cast(),
-      fmt::format(
-          "{} both succeeded, but only one of them could: whichever came second had to see the effect of the first.{}",
-          letters.list({a, b}), shown(letters, {one, other}))};
+      Anomaly::kValueReplacedTwice, letters.cast(),
+      Text("{} both succeeded, but only one of them could: whichever came second had to see the effect of the first.{}",
+           letters.list({a, b}), shown(letters, {one, other}))};
 }
 
 Finding Register::circular(uint32_t cluster) const {
@@ -334,18 +333,17 @@ Finding Register::circular(uint32_t cluster) const {
   std::vector<uint32_t> cast = circle;
   add_proofs({cluster}, cast);
   const Letters letters(operations_, cast);
-  const std::string shows = shown(letters, {cluster});
+  const Text shows = shown(letters, {cluster});
   if (length == 1) {
-    return {"values out of each other", letters.cast(),
-            fmt::format("{} replaced a value that only {} itself wrote.{}", letters.of(circle[0]),
-                        letters.of(circle[0]), shows)};
+    return {
+        Anomaly::kValuesOutOfEachOther, letters.cast(),
+        Text("{} replaced a value that only {} itself wrote.{}", letters.of(circle[0]), letters.of(circle[0]), shows)};
   }
-  return {
-      "values out of each other", letters.cast(),
-      fmt::format("{}{} form a cycle: each used {} to replace a value that another of them wrote. Nobody else wrote "
-                  "these values, so none of these operations can have come first.{}",
-                  letters.list(circle),
-                  length > circle.size() ? fmt::format(" and {} more", length - circle.size()) : "", made_by_, shows)};
+  return {Anomaly::kValuesOutOfEachOther, letters.cast(),
+          Text("{}{} form a cycle: each used {} to replace a value that another of them wrote.\nNobody else wrote "
+               "these values, so none of these operations can have come first.{}",
+               letters.list(circle), length > circle.size() ? Text(" and {} more", length - circle.size()) : "",
+               made_by_, shows)};
 }
 
 Finding Register::out_of_order(uint32_t head, uint32_t later) const {
@@ -366,12 +364,12 @@ Finding Register::out_of_order(uint32_t head, uint32_t later) const {
   std::vector<uint32_t> cast = {first, second, made};
   add_proofs({later}, cast);
   const Letters letters(operations_, cast);
-  return {"replaced value seen", letters.cast(),
-          fmt::format("{} by {}. {} saw or wrote that older value, so it must have come first. Yet {}.{}",
-                      second == made ? fmt::format("{} replaced an older value", letters.of(made))
-                                     : fmt::format("The value of {}, which {} wrote, replaced an older one",
-                                                   letters.of(second), letters.of(made)),
-                      made_by_, letters.of(first), letters.before(second, first), shown(letters, {later}))};
+  return {Anomaly::kReplacedValueSeen, letters.cast(),
+          Text("{} by {}.\n{} saw or wrote that older value, so it must have come first.\nYet {}.{}",
+               second == made ? Text("{} replaced an older value", letters.of(made))
+                              : Text("The value of {}, which {} wrote, replaced an older one", letters.of(second),
+                                     letters.of(made)),
+               made_by_, letters.of(first), letters.before(second, first), shown(letters, {later}))};
 }
 
 // Explains why the blocks (groups of operations) x and y must each come before the other: each has an operation that
@@ -400,23 +398,24 @@ Finding Register::contradiction(uint32_t x, uint32_t y) const {
   // For each compare-and-set in the proof, also name the operation that shows that the compare-and-set took effect.
   std::vector<uint32_t> to_show;
   for (const uint32_t position : {of_x.first_over, of_x.last_called, of_y.first_over, of_y.last_called}) {
-    if (position != kNone && at(position).kind == Kind::kCas) to_show.push_back(cluster_of(position));
+    const bool is_cited = x != kInitial || position == of_x.last_called || position == of_y.first_over;
+    if (is_cited && position != kNone && at(position).kind == Kind::kCas) to_show.push_back(cluster_of(position));
   }
   std::sort(to_show.begin(), to_show.end());
   to_show.erase(std::unique(to_show.begin(), to_show.end()), to_show.end());
   const auto made = [&](const Ends& block) {
-    return block.values > 1 ? fmt::format(" (or a value derived from it by {})", made_by_) : "";
+    return block.values > 1 ? Text(" (or a value derived from it by {})", made_by_) : "";
   };
 
   if (x == kInitial) {
     std::vector<uint32_t> cast = {of_x.last_called, of_y.first_over};
     add_proofs(to_show, cast);
     const Letters letters(operations_, cast);
-    return {"stale read", letters.cast(),
-            fmt::format("{}. So the initial value was gone by the end of {}, and no write restored it. "
-                        "Yet {} still found the initial value{}.{}",
-                        letters.before(of_y.first_over, of_x.last_called), letters.of(of_y.first_over),
-                        letters.of(of_x.last_called), made(of_x), shown(letters, to_show))};
+    return {Anomaly::kStaleRead, letters.cast(),
+            Text("{}.\nSo the initial value was gone by the end of {}, and no write restored it.\nYet {} still found "
+                 "the initial value{}.{}",
+                 letters.before(of_y.first_over, of_x.last_called), letters.of(of_y.first_over),
+                 letters.of(of_x.last_called), made(of_x), shown(letters, to_show))};
   }
   std::vector<uint32_t> cast = {of_x.first_over, of_x.last_called, of_y.first_over, of_y.last_called};
   add_proofs(to_show, cast);
@@ -430,13 +429,12 @@ Finding Register::contradiction(uint32_t x, uint32_t y) const {
   const bool is_stale = stale(x, of_x, y) || stale(y, of_y, x);
   const bool is_x_first = at(of_x.first_over).returned <= at(of_y.first_over).returned;
   const Ends &old = is_x_first ? of_x : of_y, &fresh = is_x_first ? of_y : of_x;
-  return {is_stale ? "stale read" : "new value, then old", letters.cast(),
-          fmt::format(
-              "{0}, so {1}'s value is newer than {2}'s. {5}, so {4} had to see the new value{3} or a later one. Yet "
-              "{4} saw {2}'s old value{6}, which nobody wrote again.{7}",
-              letters.before(old.first_over, fresh.last_called), letters.of(fresh.last_called),
-              letters.of(old.first_over), made(fresh), letters.of(old.last_called),
-              letters.before(fresh.first_over, old.last_called), made(old), shown(letters, to_show))};
+  return {is_stale ? Anomaly::kStaleRead : Anomaly::kNewThenOld, letters.cast(),
+          Text("{0}, so {1}'s value is newer than {2}'s.\n{5}, so {4} had to see the new value{3} or a later one.\nYet "
+               "{4} saw {2}'s old value{6}, which nobody wrote again.{7}",
+               letters.before(old.first_over, fresh.last_called), letters.of(fresh.last_called),
+               letters.of(old.first_over), made(fresh), letters.of(old.last_called),
+               letters.before(fresh.first_over, old.last_called), made(old), shown(letters, to_show))};
 }
 
 }  // namespace

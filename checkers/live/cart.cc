@@ -9,14 +9,12 @@
 // - per session, the last n, and the n of each failed addition;
 // - per key, the additions that reads may still show. An addition is forgotten once its removal is acknowledged and
 //   all reads that were open at that time have ended.
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <charconv>
 #include <set>
 #include <unordered_map>
 
-#include "checkers/common/entries.h"
+#include "checkers/datatypes/entries.h"
 #include "checkers/explain.h"
 #include "checkers/live/live.h"
 
@@ -38,7 +36,7 @@ class LiveCart : public LiveChecker {
         collection_(collection_of(test)),
         replicas_(Promises(test).replicas),
         strict_(Promises(test).quorum_reads.status == Promise::Status::kPromised),
-        lossless_(Promises(test).merge != "last-write-wins"),
+        lossless_(!Promises(test).store.merges_by_time()),
         removals_promised_(Promises(test).returned_items.status == Promise::Status::kPromised) {}
 
   void begin(const Operation& operation) override;
@@ -101,9 +99,9 @@ void LiveCart::hide(Key& key, Added& added, int64_t from) {
 
 void LiveCart::begin(const Operation& operation) {
   Key& key = keys_[operation.key()];
-  if (operation.f() == "read") {
+  if (operation.is(Op::kRead)) {
     key.open_reads[operation.invocation->process] = operation.invoked;
-  } else if (operation.f() == "remove") {
+  } else if (operation.is(Op::kRemove)) {
     begin_removal(key, operation);
   } else {
     const std::string& tag = operation.argument()["tag"].string();
@@ -158,10 +156,10 @@ void LiveCart::end_removal(Key& key, const Operation& removal) {
 
 void LiveCart::end(const Operation& operation) {
   Key& key = keys_[operation.key()];
-  if (operation.f() == "read") {
+  if (operation.is(Op::kRead)) {
     if (operation.ok()) judge(operation, key);
     key.open_reads.erase(operation.invocation->process);
-  } else if (operation.f() == "remove") {
+  } else if (operation.is(Op::kRemove)) {
     end_removal(key, operation);
   } else if (const auto found = key.additions.find(operation.argument()["tag"].string());
              found != key.additions.end()) {
@@ -210,37 +208,34 @@ bool LiveCart::may_be_hidden(const Key& key, const Added& added, int64_t until) 
 void LiveCart::judge(const Operation& read, Key& key) {
   count_judged();
   std::set<std::string> tags, items;
-  const auto dishonest = [&](const char* anomaly, std::string_view tag, const std::string& why) {
-    violated([&] {
-      return make_witness(anomaly, {&read},
-                          fmt::format("Let A = {}. A shows {}, {}.", describe_with_end(read), tag, why));
-    });
+  const auto dishonest = [&](Anomaly anomaly, std::string_view tag, const Text& why) {
+    violated([&] { return prove(anomaly, {&read}, Text("{A} shows {}, {}.", tag, why)); });
   };
   for (const Value& entry : read.result().list()) {
     const std::string& item = item_of(entry).string();
     items.insert(item);
     for_each_tag(entry, [&](const std::string& tag, int64_t /*quantity*/) {
-      if (!tags.insert(tag).second) dishonest("doubled addition", tag, "twice");
+      if (!tags.insert(tag).second) dishonest(Anomaly::kDoubledAddition, tag, "twice");
       const auto found = key.additions.find(tag);
       if (found == key.additions.end()) {
         const auto [session, number] = parse_tag(tag);
         const auto known = key.sessions.find(session);
         if (number == 0 || known == key.sessions.end() || number > known->second.last)
-          return dishonest("item from nowhere", tag, "which no client had started to add");
+          return dishonest(Anomaly::kItemFromNowhere, tag, "which no client had started to add");
         if (known->second.failed.count(number) > 0)
-          return dishonest("failed addition", tag, "whose addition had failed");
+          return dishonest(Anomaly::kFailedAddition, tag, "whose addition had failed");
         // The checker no longer remembers this tag's addition. It forgets only additions that were removed, so the read
         // shows an addition that was removed before the read began.
         if (removals_promised_ && strict_ && !lost_ && read.strict)
-          dishonest("stale read", tag, "whose removal was acknowledged before A began");
+          dishonest(Anomaly::kStaleRead, tag, "whose removal was acknowledged before {A} began");
         return;
       }
       const Added& added = found->second;
       if (added.item != item)
-        return dishonest("wrong item", tag, fmt::format("under {}, yet it was added as {}", item, added.item));
+        return dishonest(Anomaly::kWrongItem, tag, Text("under {}, yet it was added as {}", item, added.item));
       if (removals_promised_ && !lost_ && added.removed_by < read.invoked &&
           meet(read, added.removed_strictly, added.removed_w))
-        dishonest("stale read", tag, fmt::format("whose removal was acknowledged at event {}", added.removed_by));
+        dishonest(Anomaly::kStaleRead, tag, Text("whose removal was acknowledged at {}", moment(added.removed_by)));
     });
   }
   if (lossless_ && !lost_ && read.strict) judge_missing(read, key, tags, items);
@@ -255,12 +250,10 @@ void LiveCart::judge_missing(const Operation& read, const Key& key, const std::s
     if (collection_ == Collection::kSet && items.count(added.item) > 0) continue;
     if (may_be_hidden(key, added, read.returned)) continue;
     return violated([&] {
-      return make_witness(
-          "stale read", {&read},
-          fmt::format(
-              "Let A = {}. The addition {} of {} was acknowledged at event {}, before A began at event {}, and no "
-              "removal that could have hidden it had begun before A returned; yet A does not show it.",
-              describe_with_end(read), tag, added.item, added.acknowledged, read.invoked));
+      return prove(Anomaly::kStaleRead, {&read},
+                   Text("The addition {} of {} was acknowledged at {}, before {A} began at {}, and no removal that "
+                        "could have hidden it had begun before {A} returned; yet {A} does not show it.",
+                        tag, added.item, moment(added.acknowledged), moment(read.invoked)));
     });
   }
 }

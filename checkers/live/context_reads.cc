@@ -7,8 +7,6 @@
 // writes without an acknowledged descendant.
 //
 // A read is skipped if its verdict depends on an open write whose ancestors are not known yet.
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <deque>
 #include <set>
@@ -27,7 +25,7 @@ class LiveContextReads : public LiveChecker {
 
   void begin(const Operation& operation) override {
     Key& key = keys_[operation.key()];
-    if (operation.f() == "write") {
+    if (operation.is(Op::kWrite)) {
       key.writes[operation.argument().string()].begin(operation);
     } else {
       key.open_reads[operation.invocation->process] = operation.invoked;
@@ -36,7 +34,7 @@ class LiveContextReads : public LiveChecker {
 
   void end(const Operation& operation) override {
     Key& key = keys_[operation.key()];
-    if (operation.f() == "write") {
+    if (operation.is(Op::kWrite)) {
       const auto found = key.writes.find(operation.argument().string());
       // The write may be forgotten already. That happens once every future read must reflect one of its descendants.
       if (found == key.writes.end()) return;
@@ -149,12 +147,10 @@ void LiveContextReads::judge(const Operation& read, const Key& key) {
     if (!operation.ok() || operation.returned >= read.invoked || !quorums_overlap(read, operation, replicas_)) continue;
     if (operation.invoked < covered.until || covered.values.count(value) > 0) continue;
     violated([&] {
-      return make_witness(
-          "stale read", {&read},
-          fmt::format(
-              "Let A = {}. \"{}\" was written from event {} to event {}, before A began at event {}, and A's quorum "
-              "had to include a node that has it; yet no value that A returned is that value or was built on it.",
-              describe_with_end(read), value, operation.invoked, operation.returned, read.invoked));
+      return prove(Anomaly::kStaleRead, {&read},
+                   Text("\"{}\" was written from {} to {}, before {A} began at {}, and {A}'s quorum had to include a "
+                        "node that has it; yet no value that {A} returned is that value or was built on it.",
+                        value, moment(operation.invoked), moment(operation.returned), moment(read.invoked)));
     });
   }
 }

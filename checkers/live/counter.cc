@@ -3,8 +3,6 @@
 //
 // An increment without an id may count once per attempt, and the number of attempts is known only when the increment
 // ends. So a read that returns while such an increment is open is checked only at the end of the run.
-#include <fmt/format.h>
-
 #include <unordered_map>
 
 #include "checkers/counter/counter_sums.h"
@@ -21,11 +19,11 @@ class LiveCounter : public LiveChecker {
 
   void begin(const Operation& operation) override {
     Key& key = keys_[operation.key()];
-    if (operation.f() == "add") {
+    if (operation.is(Op::kAdd)) {
       key.attempted.add(operation.argument().integer());
       ++key.open_adds;
     }
-    if (operation.f() != "read") return;
+    if (!operation.is(Op::kRead)) return;
     CounterSums must;
     for (const auto& [w, sums] : key.acknowledged) {
       if (!operation.strict || operation.r + w <= replicas_) continue;
@@ -38,16 +36,16 @@ class LiveCounter : public LiveChecker {
   void end(const Operation& operation) override {
     Key& key = keys_[operation.key()];
     const int64_t delta = operation.argument().integer();
-    if (operation.f() == "add") {
+    if (operation.is(Op::kAdd)) {
       --key.open_adds;
       if (!identified_ && !operation.failed()) key.attempted.add(delta * (operation.attempts() - 1));
     }
-    if (operation.f() == "add" && operation.failed()) {
+    if (operation.is(Op::kAdd) && operation.failed()) {
       key.attempted.take_back(delta);
       key.failed.add(delta);
-    } else if (operation.f() == "add" && operation.ok() && operation.strict && !lost_) {
+    } else if (operation.is(Op::kAdd) && operation.ok() && operation.strict && !lost_) {
       key.acknowledged[operation.w].add(delta);
-    } else if (operation.f() == "read") {
+    } else if (operation.is(Op::kRead)) {
       if (operation.ok()) judge(operation, key, open_[operation.invocation->process]);
       open_.erase(operation.invocation->process);
     }
@@ -80,10 +78,10 @@ class LiveCounter : public LiveChecker {
 
 // Returns the name of the anomaly for a value above or below the possible range. It is a specific name such as "lost
 // increment" if only one cause fits, and otherwise "sum too high" or "sum too low".
-std::string anomaly_of(bool above, const CounterSums& must, const CounterSums& attempted, const CounterSums& failed) {
-  if (above) return must.down == 0 && failed.up == 0 ? "increment counted twice" : "sum too high";
-  if (attempted.down == 0 && failed.down == 0) return "lost increment";
-  return must.up == 0 && failed.down == 0 ? "decrement counted twice" : "sum too low";
+Anomaly anomaly_of(bool above, const CounterSums& must, const CounterSums& attempted, const CounterSums& failed) {
+  if (above) return must.down == 0 && failed.up == 0 ? Anomaly::kIncrementCountedTwice : Anomaly::kSumTooHigh;
+  if (attempted.down == 0 && failed.down == 0) return Anomaly::kLostIncrement;
+  return must.up == 0 && failed.down == 0 ? Anomaly::kDecrementCountedTwice : Anomaly::kSumTooLow;
 }
 
 void LiveCounter::judge(const Operation& read, const Key& key, const CounterSums& must) {
@@ -93,10 +91,10 @@ void LiveCounter::judge(const Operation& read, const Key& key, const CounterSums
   const CounterInterval allowed = interval_of(must, key.attempted);
   if (allowed.contains(value)) return;
   violated([&] {
-    return make_witness(anomaly_of(value > allowed.high, must, key.attempted, key.failed), {&read},
-                        fmt::format("Let A = {}. When A returned (event {}), the adds so far allowed only values "
-                                    "between {} and {}, yet A returned {}.",
-                                    describe_with_end(read), read.returned, allowed.low, allowed.high, value));
+    return prove(
+        anomaly_of(value > allowed.high, must, key.attempted, key.failed), {&read},
+        Text("When {A} returned ({}), the adds so far allowed only values between {} and {}, yet {A} returned {}.",
+             moment(read.returned), allowed.low, allowed.high, value));
   });
 }
 

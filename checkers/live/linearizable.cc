@@ -10,12 +10,10 @@
 // - The first returns of X and Y are earlier than the start of every open operation.
 // A later read of X's value is reported like a read of a value that nobody wrote. So memory holds only the clusters of
 // open writes, of writes of unknown outcome, and of a few recent writes.
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <unordered_map>
 
-#include "checkers/common/register_writes.h"
+#include "checkers/datatypes/register_writes.h"
 #include "checkers/explain.h"
 #include "checkers/live/live.h"
 
@@ -95,11 +93,9 @@ void LiveLinearizable::judge_read(const Operation& read, Key& key) {
   const std::string name = name_of(value);
   if (!several && key.clusters.count(name) > 0) return judge(read, key, name);
   violated([&] {
-    return make_witness(
-        several ? "several values at once" : "stale read", {&read},
-        fmt::format("Let A = {}. {}", describe_with_end(read),
-                    several ? "A linearizable register has one value at a time."
-                            : fmt::format("Nobody wrote {}, or it had been overwritten before A began.", shown(name))));
+    return prove(several ? Anomaly::kSeveralValuesAtOnce : Anomaly::kStaleRead, {&read},
+                 several ? "A linearizable register has one value at a time."
+                         : Text("Nobody wrote {}, or it had been overwritten before {A} began.", shown(name)));
   });
 }
 
@@ -108,10 +104,8 @@ void LiveLinearizable::fail(const Operation& write, Key& key, const std::string&
   key.clusters.erase(value);
   if (!read) return;
   violated([&] {
-    return make_witness(
-        "failed write", {&write},
-        fmt::format("Let A = {}. A failed and must have no effect, yet an earlier read returned its value.",
-                    describe_with_end(write)));
+    return prove(Anomaly::kFailedWrite, {&write},
+                 "{A} failed and must have no effect, yet an earlier read returned its value.");
   });
 }
 
@@ -122,13 +116,12 @@ void LiveLinearizable::judge(const Operation& operation, Key& key, const std::st
   for (const auto& [name, other] : key.clusters) {
     if (&other == &own || !other.before(own) || !own.before(other)) continue;
     return violated([&, theirs = shown(name), last = other] {
-      return make_witness(
-          "new value, then old", {&operation},
-          fmt::format("Let A = {}. A read or write of A's value, {}, returned at event {}, before a read or write of "
-                      "{} began at event {}. But a read or write of {} also returned at event {}, before one of {} "
-                      "began at event {}. So neither value can have come first.",
-                      describe_with_end(operation), shown(value), own.first_returned, theirs, last.last_invoked, theirs,
-                      last.first_returned, shown(value), own.last_invoked));
+      return prove(Anomaly::kNewThenOld, {&operation},
+                   Text("{A} read or write of {A}'s value, {}, returned at {}, before a read or write of {} began at "
+                        "{}.\nBut a read or write of {} also returned at {}, before one of {} began at {}.\nSo neither "
+                        "value can have come first.",
+                        shown(value), moment(own.first_returned), theirs, moment(last.last_invoked), theirs,
+                        moment(last.first_returned), shown(value), moment(own.last_invoked)));
     });
   }
 }

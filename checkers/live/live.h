@@ -11,7 +11,7 @@
 //   void end(const Operation& echo) override {
 //     if (!echo.ok()) return;
 //     count_judged();
-//     if (echo.result() != echo.argument()) violated([&] { return make_witness("another answer", {&echo}, "…"); });
+//     if (echo.result() != echo.argument()) violated([&] { return prove(Anomaly::kAnotherAnswer, {&echo}, "…"); });
 //   }
 #pragma once
 

@@ -4,12 +4,10 @@
 // The checker forgets a write once no read may show it any more: a later write has been acknowledged, and all reads
 // that were open at that time have ended. A read of a forgotten value is a violation, just like a read of a value that
 // nobody wrote. So per key, memory holds only open writes, writes of unknown outcome, and a few recent writes.
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <unordered_map>
 
-#include "checkers/common/register_writes.h"
+#include "checkers/datatypes/register_writes.h"
 #include "checkers/explain.h"
 #include "checkers/live/live.h"
 
@@ -102,22 +100,21 @@ void LiveRegister::judge(const Operation& read, const Key& key) {
     const auto found = key.writes.find(value.string());
     if (found == key.writes.end()) {
       return violated([&] {
-        return make_witness("stale read", {&read},
-                            fmt::format("Let A = {}. A returned {}, but either nobody wrote that value, or a write "
-                                        "that replaced it was acknowledged before A began.",
-                                        describe_with_end(read), to_json(value)));
+        return prove(Anomaly::kStaleRead, {&read},
+                     Text("{A} returned {}, but either nobody wrote that value, or a write that replaced it was "
+                          "acknowledged before {A} began.",
+                          value));
       });
     }
     until = std::max(until, found->second.returned);
   }
   if (frontier.invoked <= until) return;
   violated([&] {
-    return make_witness(
-        "stale read", {&read},
-        fmt::format(
-            "Let A = {}. \"{}\" was written from event {} to event {}, before A began at event {}; yet {}.",
-            describe_with_end(read), frontier.value, frontier.invoked, frontier.returned, read.invoked,
-            shown.empty() ? "A showed no value" : fmt::format("what A showed had been written by event {}", until)));
+    return prove(
+        Anomaly::kStaleRead, {&read},
+        Text("\"{}\" was written from {} to {}, before {A} began at {}; yet {}.", frontier.value,
+             moment(frontier.invoked), moment(frontier.returned), moment(read.invoked),
+             shown.empty() ? "{A} showed no value" : Text("what {A} showed had been written by {}", moment(until))));
   });
 }
 

@@ -1,13 +1,11 @@
 // The live checker of read-your-writes and monotonic reads, for single-valued registers. Per key, it remembers the most
 // recent writes and what each active session has seen. It forgets keys that have not been used recently. A read that
 // shows a forgotten write is checked only at the end of the run.
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <deque>
 #include <map>
 
-#include "checkers/common/register_writes.h"
+#include "checkers/datatypes/register_writes.h"
 #include "checkers/explain.h"
 #include "checkers/live/live.h"
 #include "checkers/live/recent.h"
@@ -95,25 +93,22 @@ void LiveSessions::judge(const Operation& read, Key& key, Session& session) {
   const int64_t happened = initial ? -1 : write->happened;
   count_judged();
   const std::string value = initial ? "no value" : "\"" + shown->string() + "\"";
-  const auto too_old = [&](const char* anomaly, const char* what, int64_t since) {
+  const auto too_old = [&](Anomaly anomaly, const char* what, int64_t since) {
     violated([&] {
-      return make_witness(anomaly, {&read},
-                          fmt::format("Let A = {}. Its process had {} a write of the key that began at event {}; yet A "
-                                      "showed {}{}.",
-                                      describe_with_end(read), what, since, value,
-                                      initial ? "" : fmt::format(", which had happened by event {}", happened)));
+      return prove(anomaly, {&read},
+                   Text("Its process had {} a write of the key that began at {}; yet {A} showed {}{}.", what,
+                        moment(since), value, initial ? "" : Text(", which had happened by {}", moment(happened))));
     });
   };
-  if (happened < session.own) too_old("read your writes", "done", session.own);
-  if (happened < session.read) too_old("monotonic reads", "read", session.read);
+  if (happened < session.own) too_old(Anomaly::kReadYourWrites, "done", session.own);
+  if (happened < session.read) too_old(Anomaly::kMonotonicReads, "read", session.read);
   if (initial) return;
   auto& replaced = session.replaced;
   if (std::find(replaced.begin(), replaced.end(), shown->string()) != replaced.end() &&
       session.last != shown->string()) {
     violated([&] {
-      return make_witness("monotonic reads", {&read},
-                          fmt::format("Let A = {}. Its process had read {} before, then \"{}\", and now {} again.",
-                                      describe_with_end(read), value, session.last, value));
+      return prove(Anomaly::kMonotonicReads, {&read},
+                   Text("Its process had read {} before, then \"{}\", and now {} again.", value, session.last, value));
     });
   }
   if (!session.last.empty() && session.last != shown->string()) {

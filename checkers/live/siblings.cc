@@ -3,12 +3,10 @@
 //
 // The checker remembers the last writes of each key. If a key has not been used for a long time, only a hash of its
 // name is kept. Reads of forgotten writes are left to the check at the end of the run.
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <unordered_set>
 
-#include "checkers/common/register_writes.h"
+#include "checkers/datatypes/register_writes.h"
 #include "checkers/explain.h"
 #include "checkers/live/live.h"
 #include "checkers/live/recent.h"
@@ -81,16 +79,13 @@ void LiveSiblings::judge(const Operation& read, Key& key) {
     const Write* write = key.writes.find(value.string());
     if (write == nullptr && !key.forgot()) {
       violated([&] {
-        return make_witness("value from nowhere", {&read},
-                            fmt::format("Let A = {}. Nobody had begun to write {} by then, yet A returned it.",
-                                        describe_with_end(read), excerpt(to_json(value))));
+        return prove(Anomaly::kValueFromNowhere, {&read},
+                     Text("Nobody had begun to write {} by then, yet {A} returned it.", value));
       });
     } else if (write != nullptr && write->failed) {
       violated([&] {
-        return make_witness(
-            "failed write", {&read},
-            fmt::format("Let A = {}. The write of {} had failed and must have no effect, yet A returned its value.",
-                        describe_with_end(read), excerpt(to_json(value))));
+        return prove(Anomaly::kFailedWrite, {&read},
+                     Text("The write of {} had failed and must have no effect, yet {A} returned its value.", value));
       });
     }
     if (write == nullptr || !contexts_ || !write->stored_once) continue;
@@ -100,10 +95,9 @@ void LiveSiblings::judge(const Operation& read, Key& key) {
       const List& parents = later->parents.list();
       if (std::find(parents.begin(), parents.end(), value) == parents.end()) continue;
       violated([&] {
-        return make_witness("superseded sibling", {&read},
-                            fmt::format("Let A = {}. {} was written with a context that covered {}, yet A returned "
-                                        "both side by side.",
-                                        describe_with_end(read), excerpt(to_json(other)), excerpt(to_json(value))));
+        return prove(
+            Anomaly::kSupersededSibling, {&read},
+            Text("{} was written with a context that covered {}, yet {A} returned both side by side.", other, value));
       });
     }
   }

@@ -1,6 +1,6 @@
 #include "checkers/quiet/contents.h"
 
-#include "checkers/common/entries.h"
+#include "checkers/datatypes/entries.h"
 
 namespace checkers {
 

@@ -8,8 +8,8 @@
 #include <map>
 
 #include "checkers/common/clocks.h"
-#include "checkers/common/entries.h"
 #include "checkers/common/starved.h"
+#include "checkers/datatypes/entries.h"
 #include "checkers/explain.h"
 #include "checkers/quiet/contents.h"
 
@@ -41,7 +41,7 @@ std::vector<QuietStep> quiet_steps(const KeyOperations& key) {
   ReadsByNode reads;
   for (const Operation* operation : key.operations) {
     if (operation->failed()) continue;
-    if (operation->f() == "read") {
+    if (operation->is(Op::kRead)) {
       if (used_a_stand_in(*operation)) continue;
       reads[operation->node()] = operation;
       if (!steps.empty()) steps.back().after.push_back(operation);
@@ -75,20 +75,22 @@ std::string how_it_differs(const Contents& shown, const Contents& expected) {
   return extra.empty() ? "lacks " + missing : fmt::format("lacks {}, and shows {}", missing, extra);
 }
 
-const char* name_of_loss(const Operation& write) {
-  if (write.argument().is_int()) return write.argument().integer() > 0 ? "lost increment" : "lost decrement";
-  return write.f() == "write" ? "lost write" : write.f() == "add" ? "lost addition" : "lost removal";
+Anomaly name_of_loss(const Operation& write) {
+  if (write.argument().is_int())
+    return write.argument().integer() > 0 ? Anomaly::kLostIncrement : Anomaly::kLostDecrement;
+  return write.is(Op::kWrite) ? Anomaly::kLostWrite
+         : write.is(Op::kAdd) ? Anomaly::kLostAddition
+                              : Anomaly::kLostRemoval;
 }
 
 Witness quiet_witness(const QuietStep& step, const Operation& read) {
   const Operation &first = step.read_before(read), &write = *step.write;
   const Contents shown = Contents::shown_by(read.result());
-  return make_witness(
-      shown == Contents::shown_by(first.result()) ? name_of_loss(write) : "wrong effect", {&first, &write, &read},
-      fmt::format("Let A = {}, B = {}, C = {}. The store had settled before A, no fault was active, and B was the only "
-                  "write between A and C. So C had to show what A showed, changed only by B. Yet C, {} after B, {}.",
-                  describe_with_end(first), describe_with_end(write), describe_with_end(read),
-                  duration(read.start() - write.end()), how_it_differs(shown, step.expected_from(first))));
+  return prove(shown == Contents::shown_by(first.result()) ? name_of_loss(write) : Anomaly::kWrongEffect,
+               {&first, &write, &read},
+               Text("The store had settled before {A}, no fault was active, and {B} was the only write between {A} and "
+                    "{C}.\nSo {C} had to show what {A} showed, changed only by {B}.\nYet {C}, {} after {B}, {}.",
+                    duration(read.start() - write.end()), how_it_differs(shown, step.expected_from(first))));
 }
 
 class QuietWrites {
@@ -118,7 +120,7 @@ class QuietWrites {
 
 // Although every node shows the previous write, the copy on which the next one is based may still lack it.
 bool QuietWrites::needs_full_waits(const Operation& write) const {
-  return !earlier_.empty() && (may_undo_ || write.f() == "remove" || write.field("parents").is_list());
+  return !earlier_.empty() && (may_undo_ || write.is(Op::kRemove) || write.field("parents").is_list());
 }
 
 // Even a read may disturb a write that is still spreading, by storing what it has merged.
@@ -129,10 +131,10 @@ bool QuietWrites::had_full_waits(const QuietStep& step) const {
 
 void QuietWrites::check_step(const QuietStep& step) {
   const Operation& write = *step.write;
-  const bool may_lose =
-      may_undo_ && input_.promises.merge != "union" && std::ranges::any_of(earlier_, [&](const Operation* each) {
-        return why_stamped_later(lag_, *each, write).has_value();
-      });
+  const bool may_lose = may_undo_ && !input_.promises.store.merges_by_union() &&
+                        std::ranges::any_of(earlier_, [&](const Operation* each) {
+                          return why_stamped_later(lag_, *each, write).has_value();
+                        });
   std::vector<Contents> allowed;
   for (const auto& [node, read] : step.before) {
     if (!allowed.empty() && read->result() == step.before.begin()->second->result()) continue;
@@ -163,7 +165,7 @@ void QuietWrites::check_key(const KeyOperations& key) {
   const std::vector<KeyOperations>& keys = input_.operations.by_key();
   if (const auto busy = std::ranges::find(keys, key.key, &KeyOperations::key); busy != keys.end()) {
     std::ranges::copy_if(busy->operations, std::back_inserter(earlier_),
-                         [](const Operation* each) { return each->f() != "read" && !each->failed(); });
+                         [](const Operation* each) { return !each->is(Op::kRead) && !each->failed(); });
   }
   for (const QuietStep& step : quiet_steps(key)) {
     const auto interrupts = [&](const NodeExit& exit) {
@@ -189,18 +191,17 @@ Result QuietWrites::check() {
   result.summary = findings_.count() > 0
                        ? fmt::format("{} of {} had a wrong effect, or none", findings_.count(), writes)
                        : writes + " took effect";
-  result.leave_out("quiet writes that the store's clocks may have ordered before an earlier write", by_clocks_);
-  result.leave_out("quiet writes that a stand-in accepted in place of a replica", by_stand_ins_);
-  if (findings_.count() == 0)
-    result.leave_out("quiet writes that went wrong, but had not been given the whole settle time", hurried_);
+  result.leave_out(Gap::kQuietWritesByClock, by_clocks_);
+  result.leave_out(Gap::kQuietWritesAsHints, by_stand_ins_);
+  if (findings_.count() == 0) result.leave_out(Gap::kHurriedQuietWrites, hurried_);
   if (in_doubt_ > 0) {
     result.summary += "; others went wrong, but " + starvation_of(input_.history);
-    result.doubt(kAdviceForBusyMachine);
+    result.doubt(Unknown::kBusyMachine, kAdviceForBusyMachine);
   } else if (checked_ == 0) {
     const bool is_planned = input_.history.test.has(kQuietRound);
     result.summary =
         is_planned ? "no write was made and read back after the final reads" : "this run has no quiet round";
-    result.leave_out("whether a write that nothing conflicts with takes effect, and changes nothing else", 1);
+    result.leave_out(Gap::kQuietWrites, 1);
     if (!round_.all().empty())
       result.advice = "look in the report at the errors of the operations after the final reads";
     if (!is_planned || !may_undo_) result.verdict = Verdict::kReported;
@@ -212,7 +213,7 @@ bool has_settled(const KeyOperations& key, const LostDisks& lost_disks) {
   std::optional<Contents> agreed;
   for (const Operation* each : key.operations) {
     if (each->failed()) continue;
-    if (each->f() != "read" && (may_land_late(*each) || lost_disks.excuse(*each, Nanos::max()))) return false;
+    if (!each->is(Op::kRead) && (may_land_late(*each) || lost_disks.excuse(*each, Nanos::max()))) return false;
     if (!each->final()) continue;
     Contents shown = Contents::shown_by(each->result());
     if (agreed && shown != agreed) return false;

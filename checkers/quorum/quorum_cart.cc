@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cassert>
 #include <unordered_set>
 
 #include "checkers/collections/cart_history.h"
@@ -26,7 +27,7 @@ class CartReads {
         cart_(cart),
         merges_(merges),
         tally_(tally),
-        promised_(input.promises.merge != "last-write-wins"),
+        promised_(!input.promises.store.merges_by_time()),
         removals_promised_(input.promises.returned_items.status == Promise::Status::kPromised),
         last_shown_to_(cart.additions().size()) {
     for (const Addition& addition : cart.additions()) {
@@ -50,7 +51,7 @@ class CartReads {
   bool meets(const Operation& observer, const Operation& write) const {
     return quorums_overlap(observer, write, input_.promises.replicas) ||
            (!observer.final() &&
-            !(observer.f() == "read" ? tally_.lag.behind(write, observer) : tally_.lag.unseen(write, observer)));
+            !(observer.is(Op::kRead) ? tally_.lag.behind(write, observer) : tally_.lag.unseen(write, observer)));
   }
   bool exempts(const Operation& read, const Operation& write, const Operation* removed);
   void report(const Operation& observer, const Addition& addition, const Missed& missed);
@@ -92,7 +93,7 @@ void CartReads::judge() {
 }
 
 void CartReads::judge(const Operation& observer) {
-  const bool is_read = observer.f() == "read";
+  const bool is_read = observer.is(Op::kRead);
   std::unordered_set<std::string_view> items;
   Missed missed;
   exempted_.reset();
@@ -128,7 +129,7 @@ void CartReads::judge(const Operation& observer) {
   if (must_show != nullptr) {
     report(observer, *must_show, missed);
   } else if (exempted_) {
-    tally_.exemptions.add("stale read", *exempted_->first, observer, exempted_->second);
+    tally_.exemptions.add(Anomaly::kStaleRead, *exempted_->first, observer, exempted_->second);
   }
 }
 
@@ -148,19 +149,18 @@ bool CartReads::exempts(const Operation& read, const Operation& write, const Ope
 }
 
 void CartReads::report(const Operation& observer, const Addition& addition, const Missed& missed) {
+  assert(addition.operation->ok() && addition.operation->returned < observer.invoked);
   tally_.findings.add([&] {
     const Operation& add = *addition.operation;
     const std::string more =
         missed.versions > 1
             ? fmt::format(" ({} acknowledged additions and removals are missed in all)", missed.versions)
             : "";
-    return make_witness(
-        "stale read", {&add, &observer},
-        fmt::format("Let A = {}, B = {}. {}A returned before B began, and no removal that could have undone A had "
-                    "begun when B returned. So B had to see A, because {}. Yet B does not show A's addition{}.{}",
-                    describe_with_end(add), describe_with_end(observer),
-                    observer.f() == "read" ? "" : "A removal first reads what is there. ",
-                    why_read_must_see(observer, add, input_), more, merges_.no_cause_of_loss()));
+    return prove(Anomaly::kStaleRead, {&add, &observer},
+                 Text("{}{A} returned before {B} began, and no removal that could have undone {A} had begun when {B} "
+                      "returned.\nSo {B} had to see {A}, because {}.\nYet {B} does not show {A}'s addition{}.{}",
+                      observer.is(Op::kRead) ? "" : "A removal first reads what is there.\n",
+                      why_read_must_see(observer, add, input_), more, merges_.no_cause_of_loss()));
   });
 }
 
@@ -181,12 +181,10 @@ void CartReads::judge_shown(const Operation& read, std::string_view tag, Missed&
   const bool judged = removals_promised_ && quorums_overlap(read, removal, input_.promises.replicas);
   if (!judged && exempts(read, removal, addition->operation)) return;
   tally_.findings.add([&] {
-    return make_witness(
-        "stale read", {addition->operation, &removal, &read},
-        fmt::format("Let A = {}, B = {}, C = {}. B removed A's addition (tag {}), and returned before "
-                    "C began. So C had to see the removal, because {}. Yet C still shows the tag {}.{}",
-                    describe_with_end(*addition->operation), describe_with_end(removal), describe_with_end(read), tag,
-                    why_read_must_see(read, removal, input_), tag, merges_.no_cause_of_return()));
+    return prove(Anomaly::kStaleRead, {addition->operation, &removal, &read},
+                 Text("{B} removed {A}'s addition (tag {}), and returned before {C} began.\nSo {C} had to see the "
+                      "removal, because {}.\nYet {C} still shows the tag {}.{}",
+                      tag, why_read_must_see(read, removal, input_), tag, merges_.no_cause_of_return()));
   });
 }
 
@@ -210,13 +208,11 @@ void CartReads::judge_shown_item(const Operation& read, std::string_view item) {
     if (!all_found || last == nullptr || input_.lost_disks.excuse(*removal, read.end())) continue;
     if (!removals_promised_ && exempts(read, *removal, first)) continue;
     tally_.findings.add([&] {
-      return make_witness(
-          "stale read", {last, removal, &read},
-          fmt::format(
-              "Let A = {}, B = {}, C = {}. A is the last addition of {}. It returned before B began, so B had to "
-              "remove it. B returned before C began, so C had to see the removal, because {}. Yet C still shows {}.{}",
-              describe_with_end(*last), describe_with_end(*removal), describe_with_end(read), item,
-              why_read_must_see(read, *removal, input_), item, merges_.no_cause_of_return()));
+      return prove(
+          Anomaly::kStaleRead, {last, removal, &read},
+          Text("{A} is the last addition of {}.\nIt returned before {B} began, so {B} had to remove it.\n{B} returned "
+               "before {C} began, so {C} had to see the removal, because {}.\nYet {C} still shows {}.{}",
+               item, why_read_must_see(read, *removal, input_), item, merges_.no_cause_of_return()));
     });
     return;
   }

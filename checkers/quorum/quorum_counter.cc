@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cassert>
 
 #include "checkers/counter/counter_history.h"
 #include "checkers/quorum/quorum_reads.h"
@@ -121,11 +122,10 @@ void CounterReads::judge(const Operation& read) {
   if (misses_ups ? value >= must + other : value <= must + other) {
     const std::optional<Cause> cause =
         missed == nullptr || read.final() ? std::nullopt : tally_.lag.behind(*missed, read);
-    if (cause) tally_.exemptions.add("stale read", *missed, read, *cause);
+    if (cause) tally_.exemptions.add(Anomaly::kStaleRead, *missed, read, *cause);
     return;
   }
   tally_.findings.add([&] {
-    std::vector<const Operation*> operations = {&read};
     const Operation* last = nullptr;
     int64_t how_many = 0;
     const size_t count_before = adds.count_before(read.invoked);
@@ -134,21 +134,22 @@ void CounterReads::judge(const Operation& read) {
       last = adds.adds()[i];
       ++how_many;
     }
-    operations.push_back(last);
-    return make_witness(
-        "stale read", operations,
-        fmt::format(
-            "Let A = {}, B = {}. A returned before B began. B had to include {}, because {}. {}, so B had to return "
-            "at {} {}. Yet it returned {}.",
-            describe_with_end(*last), describe_with_end(read),
-            how_many == 1 ? "A"
-                          : fmt::format("all {} acknowledged by then ({:+d} in total)",
-                                        count(how_many, misses_ups ? "increment" : "decrement"), must),
-            why_read_must_see(read, *last, input_),
-            fmt::format(fmt::runtime(other == 0 ? "No update can have {0} the counter"
-                                                : "Other updates can have {0} the counter by at most {1}"),
-                        misses_ups ? "lowered" : "raised", std::abs(other)),
-            misses_ups ? "least" : "most", must + other, value));
+    assert(last != nullptr);
+    // The sum alone cannot tell a missed update from one of the other sign that counted twice.
+    return prove(other == 0   ? Anomaly::kStaleRead
+                 : misses_ups ? Anomaly::kSumTooLow
+                              : Anomaly::kSumTooHigh,
+                 {last, &read},
+                 Text("{A} returned before {B} began.\n{B} had to include {}, because {}.\n{}, so {B} had to return at "
+                      "{} {}.\nYet it returned {}.",
+                      how_many == 1 ? letter(0)
+                                    : fmt::format("all {} acknowledged by then ({:+d} in total)",
+                                                  count(how_many, misses_ups ? "increment" : "decrement"), must),
+                      why_read_must_see(read, *last, input_),
+                      fmt::format(fmt::runtime(other == 0 ? "No update can have {0} the counter"
+                                                          : "Other updates can have {0} the counter by at most {1}"),
+                                  misses_ups ? "lowered" : "raised", std::abs(other)),
+                      misses_ups ? "least" : "most", must + other, value));
   });
 }
 

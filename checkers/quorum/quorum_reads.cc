@@ -60,12 +60,13 @@ bool OverlappingWrites::before(const Operation& read, int replicas) const {
 std::string why_read_must_see(const Operation& read, const Operation& write, const CheckerInput& input) {
   const Promises& promises = input.promises;
   if (!quorums_overlap(read, write, promises.replicas)) {
-    if (!promises.declared) return "the store has only one node, so no replica can lag";
+    if (!promises.store.states_guarantees) return "the store has only one node, so no replica can lag";
     return fmt::format("no fault was active, and the target file allows reads to lag by only {} (settle_seconds)",
                        duration(input.history.test.convergence_limit));
   }
-  if (promises.black_box && promises.guarantees.linearizable()) return "the store promises to be linearizable";
-  if (promises.foreign) return "the store promises that a read reflects every acknowledged write";
+  if (promises.store.has_target_file() && promises.guarantees.linearizable())
+    return "the store promises to be linearizable";
+  if (promises.store.is_external()) return "the store promises that a read reflects every acknowledged write";
   return fmt::format("both used strict quorums and R+W = {}+{} exceeds N = {}", read.r, write.w, promises.replicas);
 }
 
@@ -79,22 +80,20 @@ Result check_quorum_reads(const CheckerInput& input) {
   if (data == "register") judge_register_reads(input, tally);
   if (data == "counter") judge_counter_reads(input, tally);
   if (workload == "cart" || workload == "set") judge_cart_reads(input, tally);
-  if (imported && data != "register" && data != "counter") {
-    result.summary = "not checked: the data is neither a register nor a counter; " + input.data_type.why;
-    return result;
-  }
+  if (imported && data != "register" && data != "counter")
+    return result.refuse({Unknown::kOtherData, "the data is neither a register nor a counter; " + input.data_type.why});
   const bool quorums_known = !imported || input.options.quorums.has_value();
   if (!quorums_known)
     result.promise = "stale reads are only reported, because N, R and W are unknown (pass --quorums N,R,W)";
 
   result.evidence = {
       {"reads judged", tally.judged}, {"reads answered before the end", tally.reads}, {"stale reads", tally.stale}};
+  result.frequencies[Family::kStaleness] = {tally.stale, tally.reads};
   if (tally.excused > 0) result.evidence.push_back({"missed writes excused by lost disks", tally.excused});
   Value versions = quantiles(tally.versions_behind);
   Value nanos = quantiles(tally.nanos_behind);
   result.conclude({"reads that had to reflect a write", tally.judged});
-  if (input.promises.foreign && tally.reads == 0)
-    result.leave_out("whether reads are up to date, because there were only final reads", tally.judged);
+  if (input.promises.store.is_external() && tally.reads == 0) result.leave_out(Gap::kOnlyFinalReads, tally.judged);
   if (tally.judged > 0) {
     result.summary = fmt::format("{} checked", count(tally.judged, "read"));
   } else if (imported && tally.reads == 0) {
@@ -128,7 +127,7 @@ Result check_quorum_reads(const CheckerInput& input) {
   // The promise's own text says that stale reads are tolerated. Name the limit that these reads exceeded.
   if (tally.findings.count() > 0 && promise.status != Promise::Status::kPromised) {
     result.promise =
-        input.promises.foreign
+        input.promises.store.is_external()
             ? "a read may be stale only while a fault or replication lag can explain it"
             : "a read reflects an acknowledged write if their quorums overlap, or if no replica can have been behind";
   }

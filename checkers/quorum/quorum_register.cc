@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cassert>
 #include <map>
 
 #include "checkers/common/acknowledged_writes.h"
@@ -194,46 +195,49 @@ const Operation* RegisterReads::missed_without_cause(const RegisterRead& read, c
 
 void RegisterReads::report(const RegisterRead& read, Missed missed) {
   if (missed.versions == 0) return;
+  assert(missed.oldest != nullptr && missed.oldest->returned < read.operation->invoked);
   tally_.note_stale(*read.operation, missed);
   if (missed.must_show == nullptr) {
     if (read.operation->final()) return;  // the checkers of final reads judge it
     if (const std::optional<Cause> cause = why_stale(read, *missed.oldest)) {
       missed.must_show = missed_without_cause(read, *missed.oldest);
       if (missed.must_show == nullptr)
-        return tally_.exemptions.add("stale read", *missed.oldest, *read.operation, *cause);
+        return tally_.exemptions.add(Anomaly::kStaleRead, *missed.oldest, *read.operation, *cause);
     }
   }
   tally_.findings.add([&] {
     const Operation &a = missed.must_show != nullptr ? *missed.must_show : *missed.oldest, &b = *read.operation;
     std::vector<const Operation*> operations = {&a, &b};
-    std::string yet = "Yet B returned no value at all";
+    Text yet = "Yet {B} returned no value at all";
     if (!read.siblings.empty()) {
-      yet = "Yet B shows neither";
+      yet = "Yet {B} shows neither";
       for (const size_t sibling : read.siblings) {
         const Write& write = history_.writes()[sibling];
         if (began_after(*write.operation, b)) {
-          yet += fmt::format(". The value \"{}\" had not been written yet", write.value);
+          yet += Text(".\nThe value \"{}\" had not been written yet", write.value);
           continue;
         }
         if (operations.size() < 6) operations.push_back(write.operation);
         std::vector<std::string> parents;
         for (const size_t parent : write.parents)
           parents.push_back(fmt::format("\"{}\"", history_.writes()[parent].value));
-        yet += fmt::format(". The value \"{}\" ", write.value);
+        yet += Text(".\nThe value \"{}\" ", write.value);
         if (write.plain && write.operation->returned == kNever && over_at(*write.operation) < a.invoked) {
-          yet += fmt::format("had been read at event {}, before A began", over_at(*write.operation));
+          yet += Text("had been read at {}, before {A} began", moment(over_at(*write.operation)));
         } else if (write.plain) {
-          yet += write.operation->returned < a.invoked ? "was written before A began" : "was written without a context";
+          yet +=
+              write.operation->returned < a.invoked ? "was written before {A} began" : "was written without a context";
         } else {
           yet += parents.empty() ? "was written without having seen any value"
-                                 : fmt::format("replaced only {}", excerpt(join(parents)));
+                                 : Text("replaced only {}", excerpt(join(parents)));
         }
       }
     }
-    return make_witness("stale read", operations,
-                        fmt::format("Let A = {}, B = {}. A returned before B began. B had to show A's value or a later "
-                                    "one that superseded it, because {}. {}.",
-                                    describe_with_end(a), describe_with_end(b), why_read_must_see(b, a, input_), yet));
+    return prove(Anomaly::kStaleRead, {&a, &b},
+                 Text("{A} returned before {B} began.\n{B} had to show {A}'s value or a later one that superseded it, "
+                      "because {}.\n{}.",
+                      why_read_must_see(b, a, input_), yet),
+                 {.also = operations});
   });
 }
 

@@ -7,21 +7,19 @@
 #include <unordered_map>
 
 #include "checkers/common/acknowledged_writes.h"
-#include "checkers/common/register_writes.h"
 #include "checkers/common/seen_too_early.h"
+#include "checkers/datatypes/register_writes.h"
+#include "checkers/datatypes/semantics.h"
 
 namespace checkers {
 namespace {
 
 using Shows = ReadFacts::Shows;
 
-bool is_read(const Operation& operation) { return operation.f() == "read" || operation.f() == "get"; }
-
 // The value that a write, put or compare-and-set wrote; null for a delete; nullopt for any other operation.
 std::optional<Value> written(const Operation& operation) {
-  const std::string& f = operation.f();
-  if (writes_register(operation) || f == "put") return new_value(operation);
-  if (f == "delete") return Value();
+  if (writes_register(operation) || operation.is(Op::kPut)) return new_value(operation);
+  if (operation.is(Op::kDelete)) return Value();
   return {};
 }
 

@@ -17,37 +17,29 @@ using Shows = ReadFacts::Shows;
 Witness witness_of(const ReadFacts& facts) {
   const Operation& read = *facts.read;
   if (facts.shows == Shows::kUnwritten) {
-    return make_witness("value from nowhere", {&read},
-                        fmt::format("Let A = {}. Nobody wrote that value.", describe_with_end(read)));
+    return prove(Anomaly::kValueFromNowhere, {&read}, "Nobody wrote that value.");
   }
   if (facts.shows == Shows::kFailed) {
-    return make_witness("failed write seen", {facts.shown, &read},
-                        fmt::format("Let A = {}, B = {}. A failed, and nobody else wrote its value before B returned.",
-                                    describe_with_end(*facts.shown), describe_with_end(read)));
+    return prove(Anomaly::kFailedWriteSeen, {facts.shown, &read},
+                 "{A} failed, and nobody else wrote its value before {B} returned.");
   }
-  if (facts.shows == Shows::kFuture) return seen_too_early("value from the future", read, "a value", *facts.shown);
+  if (facts.shows == Shows::kFuture) return seen_too_early(Anomaly::kValueFromFuture, read, "a value", *facts.shown);
   const Operation& missed = *facts.missed;
   if (facts.shown == nullptr) {
-    return make_witness(
-        "stale read", {&missed, &read},
-        fmt::format("Let A = {}, B = {}. Then A returned before B began; yet B shows what was there before any write.",
-                    describe_with_end(missed), describe_with_end(read)));
+    return prove(Anomaly::kStaleRead, {&missed, &read},
+                 "Then {A} returned before {B} began; yet {B} shows what was there before any write.");
   }
   const Operation& shown = *facts.shown;
-  return make_witness("stale read", {&shown, &missed, &read},
-                      fmt::format("Let A = {}, B = {}, C = {}. B came after A and before C, because {} and {}; yet C "
-                                  "shows the value of A, which nobody wrote later.",
-                                  describe_with_end(shown), describe_with_end(missed), describe_with_end(read),
-                                  before("A", shown, "B", missed), before("B", missed, "C", read)));
+  return prove(Anomaly::kStaleRead, {&shown, &missed, &read},
+               Text("{B} came after {A} and before {C}, because {} and {}; yet {C} shows the value of {A}, which "
+                    "nobody wrote later.",
+                    precedes("{A}", shown, "{B}", missed), precedes("{B}", missed, "{C}", read)));
 }
 
 Result check_reads(const CheckerInput& input, std::string name, std::string promise, bool only_alone) {
   Result result = result_of(std::move(name), std::move(promise));
   const ObservedReads reads = look_at_reads(input);
-  if (!reads.refused.empty()) {
-    result.summary = "not checked: " + reads.refused;
-    return result;
-  }
+  if (!reads.refused.empty()) return result.refuse({Unknown::kOtherData, reads.refused});
   int64_t judged = 0;
   // True if some read returned a value that was never written, not yet written, or written only by a failed write.
   bool unwritten = false;

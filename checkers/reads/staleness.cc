@@ -21,7 +21,7 @@ using Shows = ReadFacts::Shows;
 // Returns a table that gives, for several k, the fraction of reads that show one of the last k versions. Also appends
 // these figures to `words` as text.
 Value versions_table(const std::vector<int64_t>& behind, const TestInfo& test, std::string& words) {
-  const bool foreign = Promises(test).foreign;
+  const bool is_external = StoreModel(test).is_external();
   List table;
   for (const int k : {1, 2, 3, 5, 10}) {
     const auto within = std::count_if(behind.begin(), behind.end(), [k](int64_t versions) { return versions < k; });
@@ -33,7 +33,7 @@ Value versions_table(const std::vector<int64_t>& behind, const TestInfo& test, s
     if (!test.nodes.empty() && !test.guarantees) {
       const double expected = within_versions(test.replicas, test.read_quorum, test.write_quorum, k);
       row.set("expected_of_quorums_that_do_not_expand", expected);
-      if (!foreign) words += fmt::format(" ({:.3f})", expected);
+      if (!is_external) words += fmt::format(" ({:.3f})", expected);
     }
     table.push_back(std::move(row));
   }
@@ -102,10 +102,7 @@ std::string describe_deltas(Disorder& disorder, Value& details) {
 Result check_staleness(const CheckerInput& input) {
   Result result = result_of("staleness", "reports how stale reads are; this does not affect the verdict");
   const ObservedReads reads = look_at_reads(input);
-  if (!reads.refused.empty()) {
-    result.summary = "not checked: " + reads.refused;
-    return result;
-  }
+  if (!reads.refused.empty()) return result.refuse({Unknown::kOtherData, reads.refused});
   std::vector<int64_t> versions, nanos, nanos_of_stale;
   for (const ReadFacts& facts : reads.reads) {
     // Skip the final reads, which are made at the end of the run: a write that they miss is a lost write, and does not

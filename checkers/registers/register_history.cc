@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "checkers/common/register_writes.h"
 #include "checkers/common/seen_too_early.h"
-#include "checkers/formats/edn.h"
+#include "checkers/datatypes/register_writes.h"
+#include "checkers/formats/syntax/edn.h"
 
 namespace checkers {
 // Returns the value as text. This harness writes only strings, but an imported history may hold values of any type.
@@ -34,7 +34,7 @@ RegisterHistory::RegisterHistory(const KeyOperations& key, const std::optional<V
     for (const size_t parent : write.parents) writes_[parent].children.push_back(i);
   }
   for (const Operation* operation : key.operations) {
-    if (operation->f() != "read" || !operation->ok()) continue;
+    if (!operation->is(Op::kRead) || !operation->ok()) continue;
     RegisterRead& read = reads_.emplace_back();
     read.operation = operation;
     const auto note = [&](const Value& value) {

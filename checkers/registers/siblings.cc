@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cassert>
 #include <unordered_set>
 
 #include "checkers/common/lag.h"
@@ -51,21 +52,18 @@ void SiblingsChecker::check_read(const RegisterHistory& history, const RegisterR
   most_siblings_ = std::max(most_siblings_, static_cast<int64_t>(read.siblings.size() + read.unknown.size()));
   for (const std::string_view value : read.unknown) {
     findings_.add([&] {
-      return make_witness("value from nowhere", {&operation},
-                          fmt::format("Let A = {}. No client ever wrote \"{}\", yet A returned it.",
-                                      describe_with_end(operation), excerpt(std::string(value))));
+      return prove(Anomaly::kValueFromNowhere, {&operation},
+                   Text("No client ever wrote \"{}\", yet {A} returned it.", excerpt(std::string(value))));
     });
   }
   for (const size_t sibling : read.siblings) {
     const Write& write = history.writes()[sibling];
     if (began_after(*write.operation, operation)) {
-      findings_.add([&] { return seen_too_early("value from the future", operation, "a value", *write.operation); });
+      findings_.add([&] { return seen_too_early(Anomaly::kValueFromFuture, operation, "a value", *write.operation); });
     } else if (write.operation->failed()) {
       findings_.add([&] {
-        return make_witness(
-            "failed write", {write.operation, &operation},
-            fmt::format("Let A = {}, B = {}. A failed and must have no effect, yet B returned its value.",
-                        describe_with_end(*write.operation), describe_with_end(operation)));
+        return prove(Anomaly::kFailedWrite, {write.operation, &operation},
+                     "{A} failed and must have no effect, yet {B} returned its value.");
       });
     }
     if (!input_.promises.contexts || !stored_once(*write.operation)) continue;
@@ -73,11 +71,9 @@ void SiblingsChecker::check_read(const RegisterHistory& history, const RegisterR
       if (std::find(read.siblings.begin(), read.siblings.end(), child) == read.siblings.end()) continue;
       const Operation& later = *history.writes()[child].operation;
       findings_.add([&] {
-        return make_witness(
-            "superseded sibling", {write.operation, &later, &operation},
-            fmt::format("Let A = {}, B = {}, C = {}. B's client had seen A's value, so B should have replaced it. Yet "
-                        "C returned both values as siblings.",
-                        describe_with_end(*write.operation), describe_with_end(later), describe_with_end(operation)));
+        return prove(Anomaly::kSupersededSibling, {write.operation, &later, &operation},
+                     "{B}'s client had seen {A}'s value, so {B} should have replaced it.\nYet {C} returned both values "
+                     "as siblings.");
       });
     }
   }
@@ -138,23 +134,21 @@ void SiblingsChecker::check_lost(const RegisterHistory& history) {
     }
     ++lost_;
     if (const std::optional<Cause> cause = complete() ? std::nullopt : lag_.behind(operation, *missed)) {
-      exemptions_.add("lost write", operation, *missed, *cause);
+      exemptions_.add(Anomaly::kLostWrite, operation, *missed, *cause);
       continue;
     }
     findings_.add([&] {
-      const std::string everywhere =
-          without.size() == finals_.size()
-              ? "neither B nor any other final read returned A's value"
-              : fmt::format("the final reads through {} did not return A's value", join(without));
-      return make_witness(
-          "lost write", {&operation, missed},
-          fmt::format("Let A = {}, B = {}. A returned before B began, and {}. Yet {}.{}", describe_with_end(operation),
-                      describe_with_end(*missed),
-                      write.children.empty() ? "no writer had read A's value before writing, so the store had to keep "
-                                               "it beside any concurrent values"
-                                             : "no acknowledged write overwrote A's value (some writes of unknown "
-                                               "outcome tried to, but the final reads do not show their values either)",
-                      everywhere, where_held(input_.history, operation.key(), write.value)));
+      const Text everywhere = without.size() == finals_.size()
+                                  ? "neither {B} nor any other final read returned {A}'s value"
+                                  : Text("the final reads through {} did not return {A}'s value", join(without));
+      return prove(
+          Anomaly::kLostWrite, {&operation, missed},
+          Text("{A} returned before {B} began, and {}.\nYet {}.{}",
+               write.children.empty() ? "no writer had read {A}'s value before writing, so the store had to keep it "
+                                        "beside any concurrent values"
+                                      : "no acknowledged write overwrote {A}'s value (some writes of unknown outcome "
+                                        "tried to, but the final reads do not show their values either)",
+               everywhere, where_held(input_.history, operation.key(), write.value)));
     });
   }
 }
@@ -190,20 +184,17 @@ void SiblingsChecker::check_returned(const RegisterHistory& history) {
           std::find(successor.parents.begin(), successor.parents.end(), sibling) != successor.parents.end();
       const Operation& later = *successor.operation;
       findings_.add([&] {
-        return make_witness("superseded value returned", {write.operation, &later, read->operation},
-                            fmt::format("Let A = {}, B = {}, C = {}. B's client had seen {}, so B replaced it. B "
-                                        "returned before C began. Yet C returned A's value.",
-                                        describe_with_end(*write.operation), describe_with_end(later),
-                                        describe_with_end(*read->operation),
-                                        direct ? "A's value" : "a value that was in turn built on A's"));
+        return prove(Anomaly::kSupersededValue, {write.operation, &later, read->operation},
+                     Text("{B}'s client had seen {}, so {B} replaced it.\n{B} returned before {C} began.\nYet {C} "
+                          "returned {A}'s value.",
+                          direct ? "{A}'s value" : "a value that was in turn built on {A}'s"));
       });
     }
   }
 }
 
 Result SiblingsChecker::check() {
-  if (result_.summary = other_than("register", input_.history, input_.data_type); !result_.summary.empty())
-    return std::move(result_);
+  if (refuse_other_than("register", input_, result_)) return std::move(result_);
   ProgressMeter progress(input_.options, "siblings", input_.operations.all().size());
   for (const KeyOperations& key : input_.operations.by_key()) {
     if (!progress.advance(key.operations.size())) break;
@@ -224,12 +215,14 @@ Result SiblingsChecker::check() {
 }
 
 void SiblingsChecker::summarize() {
+  assert(lost_ <= judged_ && judged_ + excused_ <= acknowledged_);
   result_.evidence = {{"acknowledged writes", acknowledged_},
                       {"writes that must be there at the end", judged_},
                       {"final reads", final_reads_},
                       {"reads looked at", reads_}};
   result_.details.set("most siblings in a read", most_siblings_);
   result_.details.set("lost writes", lost_);
+  result_.frequencies[Family::kLoss] = {lost_, judged_};
   if (reads_ == 0) {
     result_.summary = "no read succeeded";
   } else if (!input_.promises.contexts) {
@@ -242,7 +235,7 @@ void SiblingsChecker::summarize() {
                           : fmt::format("{} checked", count(reads_, "read"));
   } else if (final_reads_ == 0) {
     result_.summary = "no final read succeeded";
-  } else if (judged_ == 0) {
+  } else if (judged_ + findings_.count() == 0) {
     result_.summary =
         "nothing was checked: no write had to survive (each was unacknowledged, possibly overwritten, or on a wiped "
         "node)";
@@ -253,16 +246,17 @@ void SiblingsChecker::summarize() {
     if (most_siblings_ > 1 && findings_.count() == 0)
       result_.summary += fmt::format("; reads returned up to {} concurrent values", most_siblings_);
   }
-  result_.leave_out(LostDisks::kExcusedWrites, excused_);
-  result_.leave_out(kBehindWhileStarved, in_doubt_);
+  result_.leave_out(Gap::kWipedWrites, excused_);
+  result_.leave_out(Gap::kBehindWhileStarved, in_doubt_);
   if (in_doubt_ > 0 && complete()) result_.doubt();
   exemptions_.move_into(result_);
   findings_.move_into(result_);
   const int64_t others = findings_.count() - (complete() ? lost_ : 0);
   if (others > 0)
-    result_.summary +=
-        fmt::format("; in {}, a read returned a value that had been overwritten or never successfully written",
-                    count(others, "case"));
+    add_clause(result_.summary,
+               fmt::format("in {}, a read returned a value that had been overwritten or never successfully written",
+                           count(others, "case")),
+               lost_ == 0);
 }
 
 }  // namespace

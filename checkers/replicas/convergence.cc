@@ -9,10 +9,10 @@
 #include <unordered_set>
 
 #include "checkers/common/effects.h"
-#include "checkers/common/entries.h"
 #include "checkers/common/looks.h"
 #include "checkers/common/members.h"
 #include "checkers/common/starved.h"
+#include "checkers/datatypes/entries.h"
 #include "checkers/explain.h"
 #include "checkers/input.h"
 #include "checkers/replicas/checks.h"
@@ -123,7 +123,7 @@ void Convergence::note_uses(const Stage& stage) {
     KeyUse& use = uses_[operation.key()];
     if (use.first == nullptr) use.first = &operation;
     if (!operation.ok()) continue;
-    if (operation.f() != "read") {
+    if (!operation.is(Op::kRead)) {
       use.acknowledged = &operation;
     } else if (operation.start() < stage.time) {
       use.read_before_dump = true;
@@ -235,37 +235,31 @@ std::string one_difference(const KeyCopies& key, int needed, const std::vector<c
 
 Witness Convergence::differing_witness(const KeyCopies& key, const KeyAgreement& found, int needed,
                                        const Stage& stage) const {
-  const auto use = uses_.find(key.key);
-  const Operation* write = use != uses_.end() ? use->second.acknowledged : nullptr;
-  Witness witness = write != nullptr ? make_witness("", {write}, "") : Witness();
-  std::string explanation = fmt::format("The copies of \"{}\" still differ at the end of the run. ", key.key);
-  witness.key = key.key;
+  Particulars particulars{.conclusion = Text("The copies of \"{}\" still differ at the end of the run.", key.key),
+                          .key = std::string(key.key),
+                          .also = {uses_.at(key.key).acknowledged}};
+  const Text ended("The {} ended at {}", what_ended(input_), seconds(healed(stage)));
+  if (found.state != KeyState::kTooFew) {
+    particulars.replicas = {found.aside.dump->node};
+    return prove(Anomaly::kUpdateHeldAside, {},
+                 Text("{}, and the harness began to dump the replicas at {}.\nThen {} nodes held equal copies of "
+                      "\"{}\", yet {} {} holds {}, which they lack and which no client removed or superseded: {}.",
+                      ended, seconds(stage.time), found.holders, key.key,
+                      found.aside.record->home.empty() ? "a further copy on" : "a hint on", found.aside.dump->node,
+                      describe_version(*found.update), who_holds_what(key, stage.dumps)),
+                 particulars);
+  }
   for (const Copy& copy : key.copies) {
     if (found.agreed == nullptr || !same_versions(*copy.record, *found.agreed))
-      witness.replicas.push_back(copy.dump->node);
+      particulars.replicas.push_back(copy.dump->node);
   }
-  if (found.state == KeyState::kTooFew) {
-    witness.anomaly = "replicas differ";
-    for (const Dump* dump : stage.dumps) {
-      const bool has =
-          std::any_of(key.copies.begin(), key.copies.end(), [&](const Copy& copy) { return copy.dump == dump; });
-      if (!has) witness.replicas.push_back(dump->node);
-    }
-    explanation +=
-        fmt::format("The {} ended at {}, so by {} its {} replicas should have been equal. {}", what_ended(input_),
-                    seconds(healed(stage)), seconds(stage.time), needed, one_difference(key, needed, stage.dumps));
-  } else {
-    witness.anomaly = "update held aside";
-    witness.replicas = {found.aside.dump->node};
-    explanation += fmt::format(
-        "The {} ended at {}, and the harness began to dump the replicas at {}. Then {} nodes held equal copies of "
-        "\"{}\", yet {} {} holds {}, which they lack and which no client removed or superseded: {}.",
-        what_ended(input_), seconds(healed(stage)), seconds(stage.time), found.holders, key.key,
-        found.aside.record->home.empty() ? "a further copy on" : "a hint on", found.aside.dump->node,
-        describe_version(*found.update), who_holds_what(key, stage.dumps));
+  for (const Dump* dump : stage.dumps) {
+    if (std::ranges::count(key.copies, dump, &Copy::dump) == 0) particulars.replicas.push_back(dump->node);
   }
-  witness.explanation = std::move(explanation);
-  return witness;
+  return prove(Anomaly::kReplicasDiffer, {},
+               Text("{}, so by {} its {} replicas should have been equal.\n{}", ended, seconds(stage.time), needed,
+                    one_difference(key, needed, stage.dumps)),
+               particulars);
 }
 
 void Convergence::compare(const Stage& stage) {
@@ -304,7 +298,7 @@ void Convergence::compare(const Stage& stage) {
   }
   result_.evidence = {
       {"acknowledged keys", acknowledged}, {"keys compared", compared_}, {"cold keys (never read before)", cold}};
-  result_.leave_out(LostDisks::kExcusedKeys, excused);
+  result_.leave_out(Gap::kWipedKeys, excused);
   result_.details.set("unacknowledged keys, not judged", unacknowledged);
 }
 
@@ -321,7 +315,7 @@ std::string addition_name(const Value& addition, const Value& tag) {
 void Convergence::find_phantoms(const Stage& stage) {
   std::unordered_map<std::string_view, std::unordered_set<std::string>> attempted;
   for (const Operation& operation : input_.operations.all()) {
-    if (operation.f() == "read" || operation.f() == "remove" || operation.failed()) continue;
+    if (operation.is(Op::kRead, Op::kRemove) || operation.failed()) continue;
     auto& of_key = attempted[operation.key()];
     if (operation.argument().is_string()) of_key.insert(operation.argument().string());
     const Value &argument = operation.argument(), &result = operation.result();
@@ -344,14 +338,10 @@ void Convergence::find_phantoms(const Stage& stage) {
     }
     if (of_key->second.count(name) > 0) return;
     broken_.add([&] {
-      Witness witness;
-      witness.anomaly = "phantom version";
-      witness.key = record.key;
-      witness.replicas = {dump.node};
-      witness.explanation =
-          fmt::format("In the dump of {} at {}, \"{}\" holds {}, but no client wrote that value successfully.",
-                      dump.node, seconds(dump.time), record.key, describe_version(update));
-      return witness;
+      return prove(Anomaly::kPhantomVersion, {},
+                   Text("In the dump of {} at {}, \"{}\" holds {}, but no client wrote that value successfully.",
+                        dump.node, seconds(dump.time), record.key, describe_version(update)),
+                   {.key = record.key, .replicas = {dump.node}});
     });
   };
   size_t records_of_all = 0;
@@ -404,24 +394,21 @@ void Convergence::compare_power_cycle() {
     }
     ++changed_by_restart_;
     broken_.add([&] {
-      Witness witness;
-      witness.anomaly = "changed by a power cycle";
-      witness.key = before.key;
+      std::vector<std::string> changed;
       for (const Dump* dump : third.dumps) {
         const auto kept =
             std::find_if(now.copies.begin(), now.copies.end(), [&](const Copy& copy) { return copy.dump == dump; });
-        if (kept == now.copies.end() || !same_versions(*kept->record, *was.agreed))
-          witness.replicas.push_back(dump->node);
+        if (kept == now.copies.end() || !same_versions(*kept->record, *was.agreed)) changed.push_back(dump->node);
       }
       const std::string change = first_change(before, now);
-      witness.explanation = fmt::format(
-          "Restarting all nodes changed the data of \"{}\". After the final reads, at {}, every node was killed with "
-          "SIGKILL and restarted. No client wrote anything.{}",
-          before.key, seconds(second.time),
-          change.empty() ? fmt::format(" Before the restart: {}. After it: {}.", who_holds_what(before, second.dumps),
-                                       who_holds_what(now, third.dumps))
-                         : change);
-      return witness;
+      return prove(Anomaly::kChangedByPowerCycle, {},
+                   Text("Restarting all nodes changed the data of \"{}\".\nAfter the final reads, at {}, every node "
+                        "was killed with SIGKILL and restarted.\nNo client wrote anything.{}",
+                        before.key, seconds(second.time),
+                        change.empty() ? Text("\nBefore the restart: {}.\nAfter it: {}.",
+                                              who_holds_what(before, second.dumps), who_holds_what(now, third.dumps))
+                                       : change),
+                   {.key = std::string(before.key), .replicas = changed});
     });
   }
   result_.evidence.push_back({"keys that survived the power cycle", survived});
@@ -479,15 +466,17 @@ void Convergence::judge(const Stage& stage) {
                                 count(static_cast<int64_t>(stage.dumps.size()), "node"));
   if (differing_.count() == 0) {
     result_.conclude({"keys whose replicas were compared", compared_});
-    if (compared_ == 0)
+    if (compared_ + broken_.count() == 0)
       result_.summary = result_.left_out.empty()
                             ? "nothing was checked: the replicas hold none of the keys that clients wrote"
                             : "nothing was checked: lost disks could explain the loss of any key";
     if (!stage.missing.empty()) {
-      result_.doubt("look at the logs in the run's nodes/ folder to see why a node could not be dumped");
+      result_.doubt(Unknown::kSetUp,
+                    "look at the logs in the run's nodes/ folder to see why a node could not be dumped");
       result_.summary += "; the data of some nodes could not be fetched: " + join(stage.missing, "; ");
     } else if (!unlike_reads_.empty()) {
-      result_.doubt("raise settle_seconds, or make the client's dump return the same data as a read");
+      result_.doubt(Unknown::kUnsettled,
+                    "raise settle_seconds, or make the client's dump return the same data as a read");
       result_.summary += fmt::format(
           "; but the final reads of {}, such as \"{}\", differ from the dumps: the writes are stored elsewhere, "
           "arrived after the settle time, or are missing from the dumps",
@@ -500,11 +489,12 @@ void Convergence::judge(const Stage& stage) {
     result_.verdict = Verdict::kUnknown;
     result_.summary += fmt::format("; {}, but {}", differ, starvation_of(history_));
   } else if (const auto unseen = members_in_doubt(history_); !unseen.empty()) {
-    result_.doubt(kAdviceForFailedChange);
+    result_.doubt(Unknown::kSetUp, kAdviceForFailedChange);
     result_.summary +=
         fmt::format("; {}, but copies may be on {}, whose join was never confirmed", differ, join(unseen, ", "));
   } else if (waited < history_.test.convergence_limit) {
     result_.doubt(
+        Unknown::kUnsettled,
         "run the test again so that replicas get the whole --convergence-limit to converge: the wait ends early if a "
         "node is down or the run is interrupted");
     result_.summary +=
@@ -534,9 +524,9 @@ Result check_convergence(const CheckerInput& input) {
   Result reads = compare_final_reads(input);
   if (reads.verdict == Verdict::kInvalid) return reads;
   if (reads.verdict == Verdict::kUnknown && replicas.verdict == Verdict::kValid) return reads;
-  for (const Evidence& each : reads.left_out) {
+  for (const Untested& each : reads.gaps) {
     // Both comparisons count the keys that lost disks excuse.
-    if (std::ranges::count(replicas.left_out, each.what, &Evidence::what) == 0) replicas.left_out.push_back(each);
+    if (std::ranges::count(replicas.gaps, each.gap, &Untested::gap) == 0) replicas.leave_out(each.gap, each.count);
   }
   return replicas;
 }

@@ -44,8 +44,8 @@ void by_reads(const CheckerInput& input, Nanos heal, Nanos until, ConvergenceTim
     std::vector<const Operation*> reads;
     bool written = false;
     for (const Operation* operation : key.operations) {
-      if (operation->f() != "read") written = written || (!operation->failed() && operation->end() > heal);
-      if (operation->f() == "read" && operation->ok() && operation->start() >= heal && operation->end() <= until)
+      if (!operation->is(Op::kRead)) written = written || (!operation->failed() && operation->end() > heal);
+      if (operation->is(Op::kRead) && operation->ok() && operation->start() >= heal && operation->end() <= until)
         reads.push_back(operation);
     }
     if (written || reads.size() < 2) continue;

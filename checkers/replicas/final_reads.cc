@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <set>
 
-#include "checkers/common/register_writes.h"
+#include "checkers/datatypes/register_writes.h"
 #include "checkers/explain.h"
 #include "checkers/replicas/convergence_times.h"
 #include "checkers/replicas/replicas.h"
@@ -17,7 +17,7 @@ namespace {
 // reads, or the first read may spread it by read repair, so the reads may legally differ.
 bool may_come_between(const KeyOperations& key, const Operation& a, const Operation& b) {
   return std::any_of(key.operations.begin(), key.operations.end(), [&](const Operation* write) {
-    if (write->f() == "add" || write->f() == "remove") return write->outcome == Outcome::kInfo;
+    if (write->is(Op::kAdd, Op::kRemove)) return write->outcome == Outcome::kInfo;
     const auto shows = [write](const Operation& read) {
       return std::ranges::count(read.values_read(), new_value(*write)) > 0;
     };
@@ -29,7 +29,7 @@ bool may_come_between(const KeyOperations& key, const Operation& a, const Operat
 const Operation* last_acknowledged(const KeyOperations& key, const Operation& read) {
   const Operation* last = nullptr;
   for (const Operation* write : key.operations) {
-    const bool before = write->ok() && write->f() != "read" && write->returned < read.invoked;
+    const bool before = write->ok() && !write->is(Op::kRead) && write->returned < read.invoked;
     if (before && (last == nullptr || write->returned > last->returned)) last = write;
   }
   return last;
@@ -52,7 +52,7 @@ Result compare_final_reads(const CheckerInput& input) {
       return input.lost_disks.excuse_difference(*key.operations.front(), read.end());
     };
     for (const Operation* read : key.operations) {
-      if (!read->final() || read->f() != "read") continue;
+      if (!read->final() || !read->is(Op::kRead)) continue;
       asked.insert(read->node());
       if (!read->ok()) continue;
       if (first == nullptr) {
@@ -65,21 +65,15 @@ Result compare_final_reads(const CheckerInput& input) {
       if (a == b || (a.is_list() && b.is_list() && in_order(a.list()) == in_order(b.list()))) continue;
       if (is_excused(*read)) continue;
       // Maelstrom's workloads demand convergence without reads.
-      if ((reads_are_judged || input.promises.black_box) && may_come_between(key, *first, *read)) {
+      if ((reads_are_judged || input.promises.store.has_target_file()) && may_come_between(key, *first, *read)) {
         ++undecided;
         continue;
       }
       differing.add([&] {
-        std::vector<const Operation*> cast = {first, read};
-        std::string text = fmt::format(
-            "Let A = {}, B = {}. Both happened at the end of the run, after the last write, yet they returned "
-            "different values.",
-            describe_with_end(*first), describe_with_end(*read));
-        if (const Operation* write = last_acknowledged(key, *first)) {
-          cast.push_back(write);
-          text += fmt::format(" The last write to be acknowledged was {}.", describe(*write));
-        }
-        return make_witness("final reads differ", cast, text);
+        Text text = "Both happened at the end of the run, after the last write, yet they returned different values.";
+        const Operation* write = last_acknowledged(key, *first);
+        if (write != nullptr) text += Text("\nThe last write to be acknowledged was {}.", mention(*write));
+        return prove(Anomaly::kFinalReadsDiffer, {first, read}, text, {.also = {write}});
       });
     }
     if (first == nullptr || asked.size() < 2) continue;
@@ -87,8 +81,8 @@ Result compare_final_reads(const CheckerInput& input) {
     if (last_acknowledged(key, *first) != nullptr) ++(is_excused(*first) ? excused : written);
   }
   result.evidence = {{"pairs of final reads compared", compared}, {"keys asked of several nodes", asked_of_several}};
-  result.leave_out(LostDisks::kExcusedKeys, excused);
-  result.leave_out("differences between final reads that a write of unknown outcome may explain", undecided);
+  result.leave_out(Gap::kWipedKeys, excused);
+  result.leave_out(Gap::kFinalReadsAroundWrite, undecided);
   // For a valid verdict it is enough that some key was requested from several nodes, even if only one node (such as a
   // leader) answered. The other nodes had the chance to return a different value, and did not.
   const bool promised =
@@ -111,7 +105,7 @@ Result compare_final_reads(const CheckerInput& input) {
   if (reads_are_judged || !input.starved()) {
     differing.move_into(result);
   } else {
-    result.leave_out(kBehindWhileStarved, differing.count());
+    result.leave_out(Gap::kBehindWhileStarved, differing.count());
     result.doubt();
   }
   return result;

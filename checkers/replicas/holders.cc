@@ -18,7 +18,7 @@ namespace {
 // True for an acknowledged write whose reply names the nodes that hold the write. A removal that found nothing stores
 // nothing, so its reply names no nodes.
 bool names_holders(const Operation& operation) {
-  return operation.ok() && operation.f() != "read" && !operation.field("acks").list().empty();
+  return operation.ok() && !operation.is(Op::kRead) && !operation.field("acks").list().empty();
 }
 
 // Returns the nodes that stored the write and count towards W. Empty for histories of an older format, which does not
@@ -71,12 +71,11 @@ Result check_holders(const CheckerInput& input) {
       ++judged;
       if (static_cast<int>(holders.size()) < write->w) {
         findings.add([&] {
-          return make_witness(
-              "too few holders", {write},
-              fmt::format("Let A = {}. It asked for W = {}{}, yet its reply names {}: {}.", describe_with_end(*write),
-                          write->w, write->strict ? " home replicas" : " nodes",
-                          count(static_cast<int64_t>(holders.size()), "node"),
-                          join(std::vector<std::string>(holders.begin(), holders.end()))));
+          return prove(
+              Anomaly::kTooFewHolders, {write},
+              Text("It asked for W = {}{}, yet its reply names {}: {}.", write->w,
+                   write->strict ? " home replicas" : " nodes", count(static_cast<int64_t>(holders.size()), "node"),
+                   join(std::vector<std::string>(holders.begin(), holders.end()))));
         });
       }
       if (!write->strict) continue;
@@ -89,14 +88,11 @@ Result check_holders(const CheckerInput& input) {
       const auto most = static_cast<size_t>(input.promises.replicas);
       if (before <= most && homes.size() > most) {
         findings.add([&] {
-          std::vector<const Operation*> operations = {write};
-          if (last != nullptr) operations.push_back(last);
-          return make_witness(
-              "more homes than replicas", operations,
-              fmt::format("Let A = {}. Only the {} home replicas of \"{}\" may count toward a quorum, and membership "
-                          "did not change, yet {} different nodes acknowledged A or earlier writes of that key: {}.",
-                          describe_with_end(*write), most, key.key, homes.size(),
-                          join(std::vector<std::string>(homes.begin(), homes.end()))));
+          return prove(Anomaly::kMoreHomesThanReplicas, {write},
+                       Text("Only the {} home replicas of \"{}\" may count toward a quorum, and membership did not "
+                            "change, yet {} different nodes acknowledged {A} or earlier writes of that key: {}.",
+                            most, key.key, homes.size(), join(std::vector<std::string>(homes.begin(), homes.end()))),
+                       {.also = {last}});
         });
       }
       last = write;

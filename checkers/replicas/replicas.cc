@@ -6,7 +6,7 @@
 #include <set>
 #include <unordered_map>
 
-#include "checkers/common/entries.h"
+#include "checkers/datatypes/entries.h"
 #include "checkers/operations.h"
 #include "checkers/verdict.h"
 
@@ -69,7 +69,7 @@ bool RightlyGone::operator()(std::string_view key, const Value& update) {
   // Under last-write-wins, any update may legally be missing. The nodes' wall clocks decide which updates are dropped,
   // and the history does not record those clocks.
   const std::string& workload = history_.test.workload;
-  if ((workload == "cart" || workload == "set") && history_.test.merge == "last-write-wins") return true;
+  if ((workload == "cart" || workload == "set") && StoreModel(history_.test).merges_by_time()) return true;
   if (!built_) build();
   const auto has = [&](Gone::Kind kind, std::string_view what) {
     return std::binary_search(gone_.begin(), gone_.end(), Gone{key, kind, what});
@@ -276,7 +276,7 @@ std::string describe_versions(const Record& record) {
   return text + "]";
 }
 
-std::string where_held(const History& history, std::string_view key, std::string_view name) {
+Text where_held(const History& history, std::string_view key, std::string_view name) {
   if (history.test.guarantees && history.test.workload == "set") return "";  // its dumps have no tags
   std::string holders;
   bool dumped = false;
@@ -296,7 +296,7 @@ std::string where_held(const History& history, std::string_view key, std::string
     if (holds) holders += (holders.empty() ? "" : ", ") + dump.node;
   }
   if (!dumped) return "";
-  return fmt::format(" Just before the final reads, it was stored on {}.", holders.empty() ? "no replica" : holders);
+  return Text("\nJust before the final reads, it was stored on {}.", holders.empty() ? "no replica" : holders);
 }
 
 }  // namespace checkers

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "checkers/history.h"
+#include "checkers/text.h"
 
 namespace checkers {
 
@@ -95,6 +96,6 @@ std::string describe_versions(const Record& record);
 // Returns a sentence that says which nodes held a cart tag or register value `name`, such as " In the dumps before the
 // final reads n1, n2 held it." This tells the user whether a write was lost, or only missed by a read. Returns "" if
 // there are no dumps.
-std::string where_held(const History& history, std::string_view key, std::string_view name);
+Text where_held(const History& history, std::string_view key, std::string_view name);
 
 }  // namespace checkers

@@ -33,19 +33,15 @@ std::vector<TableReport> reported_tables(const CheckerInput& input) {
   return tables;
 }
 
-std::string describe_table(const TableReport& table) {
-  return fmt::format("{}'s table of epoch {} at {} (event {}), digest {}", table.node, table.epoch,
-                     seconds(table.event->time), table.event->index, table.digest);
+Text describe_table(const TableReport& table) {
+  return Text("{}'s table of epoch {} at {} ({}), digest {}", table.node, table.epoch, seconds(table.event->time),
+              moment(table.event->index), table.digest);
 }
 
-Witness witness_of(std::string anomaly, const TableReport& a, const TableReport& b, std::string_view yet) {
-  Witness witness;
-  witness.anomaly = std::move(anomaly);
-  witness.events = {a.event->index, b.event->index};
-  witness.replicas = {a.node};
-  if (b.node != a.node) witness.replicas.push_back(b.node);
-  witness.explanation = fmt::format("Let A = {}, B = {}. {}", describe_table(a), describe_table(b), yet);
-  return witness;
+Witness witness_of(Anomaly anomaly, const TableReport& a, const TableReport& b, const Text& yet) {
+  Particulars particulars{.events = {a.event->index, b.event->index}, .replicas = {a.node}};
+  if (b.node != a.node) particulars.replicas.push_back(b.node);
+  return prove(anomaly, {{nullptr, describe_table(a)}, {nullptr, describe_table(b)}}, yet, particulars);
 }
 
 // The nodes that lost their disks, and so may have forgotten their tables.
@@ -91,7 +87,7 @@ Result check_routing(const CheckerInput& input) {
     if (known->second.node != table.node) shared.insert(table.epoch);
     if (!is_new && known->second.digest != table.digest) {
       findings.add([&, &other = known->second] {
-        return witness_of("two tables of one epoch", other, table,
+        return witness_of(Anomaly::kTwoTablesOfOneEpoch, other, table,
                           "All nodes must have the same routing table in the same epoch, yet these two differ.");
       });
     }
@@ -99,8 +95,8 @@ Result check_routing(const CheckerInput& input) {
     const bool keeps_disk = !input.promises.kill_loses_disk && forgetful.count(table.node) == 0;
     if (before != last.end() && keeps_disk && table.epoch < before->second.epoch) {
       findings.add([&, &newer = before->second] {
-        return witness_of("epoch went back", newer, table,
-                          "A happened before B and the node kept its disk, yet B has an earlier epoch.");
+        return witness_of(Anomaly::kEpochWentBack, newer, table,
+                          "{A} happened before {B} and the node kept its disk, yet {B} has an earlier epoch.");
       });
     }
     last.insert_or_assign(table.node, table);

@@ -1,6 +1,8 @@
 // The checkers `causal` (CC) and `causal-convergent` (CCv). causal_order.h finds the flaws; this file explains them.
 #include <fmt/format.h>
 
+#include <cassert>
+
 #include "checkers/explain.h"
 #include "checkers/input.h"
 #include "checkers/sessions/causal_order.h"
@@ -33,8 +35,8 @@ class Causal {
   Witness not_latest(const CausalFlaw& flaw) const;
   Witness cyclic_cf(const CausalFlaw& flaw) const;
   const Operation& operation(uint32_t step) const { return *history_.steps[step].operation; }
-  std::string why_before(uint32_t from, uint32_t to, const std::string& a, const std::string& b,
-                         std::vector<const Operation*>& mentioned) const;
+  Text why_before(uint32_t from, uint32_t to, const Text& a, const Text& b,
+                  std::vector<const Operation*>& mentioned) const;
 
   const bool convergent_;
   const CheckerInput& input_;
@@ -43,54 +45,47 @@ class Causal {
   Findings findings_;
 };
 
-std::string letter(size_t i) { return std::string(1, static_cast<char>('A' + i)); }
-
 // Returns a sentence such as "A happened before B, because process 2's read … read what A wrote, and process 2 then did
 // B".
-std::string Causal::why_before(uint32_t from, uint32_t to, const std::string& a, const std::string& b,
-                               std::vector<const Operation*>& mentioned) const {
+Text Causal::why_before(uint32_t from, uint32_t to, const Text& a, const Text& b,
+                        std::vector<const Operation*>& mentioned) const {
   const std::vector<uint32_t> chain = causal_chain(history_, from, to);
   const auto process = [&](uint32_t step) { return operation(step).invocation->process; };
   if (chain.size() == 2) {
     if (history_.steps[from].session == history_.steps[to].session)
-      return fmt::format("{} happened before {}, because process {} did {} after {}", a, b, process(from), b, a);
-    return fmt::format("{} happened before {}, because {} read what {} wrote", a, b, b, a);
+      return Text("{} happened before {}, because process {} did {} after {}", a, b, process(from), b, a);
+    return Text("{} happened before {}, because {} read what {} wrote", a, b, b, a);
   }
-  std::vector<std::string> links;
+  std::vector<Text> links;
   constexpr size_t kTold = 4;
   for (size_t i = 1; i + 1 < chain.size(); ++i) {
     if (links.size() == kTold) {
-      links.push_back(fmt::format("so on over {} further steps", chain.size() - 2 - kTold));
+      links.push_back(Text("so on over {} further steps", chain.size() - 2 - kTold));
       break;
     }
     const bool same = history_.steps[chain[i]].session == history_.steps[chain[i - 1]].session;
     mentioned.push_back(&operation(chain[i]));
-    links.push_back(
-        fmt::format("{} {}", describe_with_end(operation(chain[i])),
-                    same ? fmt::format("followed in process {}", process(chain[i])) : "read what was written there"));
+    links.push_back(Text("{} {}", with_outcome(operation(chain[i])),
+                         same ? Text("followed in process {}", process(chain[i])) : "read what was written there"));
   }
   const bool same = history_.steps[to].session == history_.steps[chain[chain.size() - 2]].session;
-  return fmt::format("{} happened before {}, because after {} {}, and {} {}", a, b, a, join(links, ", then "), b,
-                     same ? "followed there" : "read that");
+  return Text("{} happened before {}, because after {} {}, and {} {}", a, b, a, joined(links, ", then "), b,
+              same ? "followed there" : "read that");
 }
 
 Witness Causal::cyclic_co(const CausalFlaw& flaw) const {
-  std::vector<const Operation*> operations;
-  std::string letters, links;
+  std::vector<Cited> cited;
+  Text links;
   constexpr size_t kTold = 6;
-  for (size_t i = 0; i < flaw.steps.size() && i < kTold; ++i) {
-    operations.push_back(&operation(flaw.steps[i]));
-    letters += fmt::format("{}{} = {}", i == 0 ? "" : ", ", letter(i), describe_with_end(operation(flaw.steps[i])));
-  }
-  for (size_t i = 0; i + 1 < operations.size(); i += 2) {
+  for (size_t i = 0; i < flaw.steps.size() && i < kTold; ++i) cited.emplace_back(&operation(flaw.steps[i]));
+  for (size_t i = 0; i + 1 < cited.size(); i += 2) {
     const bool last = i + 2 >= flaw.steps.size();
-    const std::string next = last ? "A" : i + 2 < operations.size() ? letter(i + 2) : "a further such read";
-    links += fmt::format("{}{} read what {} wrote, and {} came after {} in its session", i == 0 ? "" : "; ", letter(i),
-                         letter(i + 1), letter(i + 1), next);
+    const Text next = last ? "{A}" : i + 2 < cited.size() ? letter(i + 2) : "a further such read";
+    links += Text("{}{} read what {} wrote, and {} came after {} in its session", i == 0 ? "" : "; ", letter(i),
+                  letter(i + 1), letter(i + 1), next);
   }
-  return make_witness(
-      "CyclicCO", operations,
-      fmt::format("Let {}. {}: that is a cycle, in which each would have happened before itself.", letters, links));
+  return prove(Anomaly::kCyclicCO, cited,
+               links + ": that is a cycle, in which each would have happened before itself.");
 }
 
 Witness Causal::not_latest(const CausalFlaw& flaw) const {
@@ -99,31 +94,26 @@ Witness Causal::not_latest(const CausalFlaw& flaw) const {
   std::vector<const Operation*> operations;
   for (const uint32_t step : flaw.steps) operations.push_back(&operation(step));
   if (initial) {
-    const std::string why = why_before(write, read, "A", "B", operations);
-    return make_witness("WriteCOInitRead", operations,
-                        fmt::format("Let A = {}, B = {}. {}; yet B shows the value from before any write.",
-                                    describe_with_end(operation(write)), describe_with_end(operation(read)), why));
+    const Text why = why_before(write, read, "{A}", "{B}", operations);
+    return prove(Anomaly::kWriteCOInitRead, {&operation(write), &operation(read)},
+                 Text("{}; yet {B} shows the value from before any write.", why), {.also = operations});
   }
-  const std::string first = why_before(flaw.steps[0], write, "A", "B", operations);
-  const std::string second = why_before(write, read, "B", "C", operations);
-  return make_witness(
-      "WriteCORead", operations,
-      fmt::format("Let A = {}, B = {}, C = {}. {}. And {}; yet C shows A's value, which B had replaced.",
-                  describe_with_end(operation(flaw.steps[0])), describe_with_end(operation(write)),
-                  describe_with_end(operation(read)), first, second));
+  const Text first = why_before(flaw.steps[0], write, "{A}", "{B}", operations);
+  const Text second = why_before(write, read, "{B}", "{C}", operations);
+  return prove(Anomaly::kWriteCORead, {&operation(flaw.steps[0]), &operation(write), &operation(read)},
+               Text("{}.\nAnd {}; yet {C} shows {A}'s value, which {B} had replaced.", first, second),
+               {.also = operations});
 }
 
 Witness Causal::cyclic_cf(const CausalFlaw& flaw) const {
   std::vector<const Operation*> operations;
-  std::string letters, links;
+  std::vector<Cited> cited;
+  Text links;
   constexpr size_t kTold = 4;
-  for (size_t i = 0; i < flaw.steps.size() && i < kTold; ++i) {
-    operations.push_back(&operation(flaw.steps[i]));
-    letters += fmt::format("{}{} = {}", i == 0 ? "" : ", ", letter(i), describe_with_end(operation(flaw.steps[i])));
-  }
-  const size_t told = operations.size();
+  for (size_t i = 0; i < flaw.steps.size() && i < kTold; ++i) cited.emplace_back(&operation(flaw.steps[i]));
+  const size_t told = cited.size();
   for (size_t i = 0; i < told; ++i) {
-    const std::string next = i + 1 == flaw.steps.size() ? "A" : i + 1 < told ? letter(i + 1) : "the next";
+    const Text next = i + 1 == flaw.steps.size() ? "{A}" : i + 1 < told ? letter(i + 1) : "the next";
     links += i == 0 ? "" : "; ";
     if (flaw.reads[i] == CausalFlaw::kNoStep) {
       const uint32_t to = flaw.steps[(i + 1) % flaw.steps.size()];
@@ -132,12 +122,11 @@ Witness Causal::cyclic_cf(const CausalFlaw& flaw) const {
     }
     const Operation& read = operation(flaw.reads[i]);
     operations.push_back(&read);
-    links += fmt::format("{} must come before {}, because {} had seen {}, yet showed {}'s value", letter(i), next,
-                         describe_with_end(read), letter(i), next);
+    links += Text("{} must come before {}, because {} had seen {}, yet showed {}'s value", letter(i), next,
+                  with_outcome(read), letter(i), next);
   }
-  return make_witness(
-      "CyclicCF", operations,
-      fmt::format("Let {}. {}: no order of these writes is consistent with all reads.", letters, links));
+  return prove(Anomaly::kCyclicCF, cited, links + ": no order of these writes is consistent with all reads.",
+               {.also = operations});
 }
 
 void Causal::report(const CausalFlaw& flaw) {
@@ -157,12 +146,9 @@ void Causal::report_thin_air() {
   for (const ThinAir& thin : history_.thin_air) {
     findings_.add([&] {
       if (thin.failed == nullptr)
-        return make_witness(
-            "ThinAir", {thin.read},
-            fmt::format("Let A = {}. A shows {}, which nobody wrote.", describe_with_end(*thin.read), thin.value));
-      return make_witness("ThinAir", {thin.failed, thin.read},
-                          fmt::format("Let A = {}, B = {}. A failed and must have no effect, yet B shows its value.",
-                                      describe_with_end(*thin.failed), describe_with_end(*thin.read)));
+        return prove(Anomaly::kThinAir, {thin.read}, Text("{A} shows {}, which nobody wrote.", thin.value));
+      return prove(Anomaly::kThinAir, {thin.failed, thin.read},
+                   "{A} failed and must have no effect, yet {B} shows its value.");
     });
   }
 }
@@ -172,6 +158,7 @@ Result Causal::check() {
     result_.summary = history_.unfit.empty()
                           ? "reads return several siblings, but this checker handles only single-value registers"
                           : history_.unfit;
+    result_.doubt(history_.obstacle);
     return std::move(result_);
   }
   const CausalAnswer answer = find_causal_flaws(history_, convergent_, input_.options);
@@ -194,7 +181,7 @@ Result Causal::check() {
     if (convergent_ || std::string_view(name) != "CyclicCF") result_.details.set(name, count);
   }
   result_.conclude({"reads that could have missed a write", history_.writes.empty() ? 0 : answer.reads});
-  if (answer.stopped) result_.doubt();
+  if (answer.stopped) result_.doubt(answer.out_of_memory ? Unknown::kBudget : Unknown::kInterrupted);
   result_.summary = answer.reads + thin == 0 ? "no read succeeded"
                     : all > 0                ? "causal anomalies: " + join(found)
                     : answer.out_of_memory ? fmt::format("the check is incomplete: it needs more than {} MiB of memory",
@@ -205,6 +192,7 @@ Result Causal::check() {
   if (thin > 0 && !input_.options.initial && input_.history.test.workload.empty())
     result_.summary += "; if keys had an initial value, pass it with --initial";
   const int64_t told = findings_.count();
+  assert(told <= all);
   findings_.move_into(result_);
   result_.violations += all - told;  // also count the violations for which no explanation was written
   return std::move(result_);

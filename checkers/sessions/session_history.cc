@@ -7,7 +7,7 @@
 
 #include "checkers/common/seen_too_early.h"
 #include "checkers/explain.h"
-#include "checkers/formats/value_ids.h"
+#include "checkers/formats/syntax/value_ids.h"
 
 namespace checkers {
 namespace {
@@ -138,6 +138,7 @@ void SessionLoader::note_write(const Operation& operation, const Value& value) {
     written.written_by = &operation;
     if (operation.ok()) written.happened = std::min(written.happened, operation.returned);
   } else if (!operation.failed()) {
+    out_.obstacle = Unknown::kRepeatedValue;
     out_.unfit = fmt::format("{} was written twice to \"{}\": each value must be written only once",
                              excerpt(to_json(value)), operation.key());
   }

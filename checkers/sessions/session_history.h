@@ -56,6 +56,7 @@ struct SessionHistory {
   uint32_t sessions = 0;
   uint32_t keys = 0;
   std::string unfit;  // why the history cannot be judged, or empty
+  Unknown obstacle = Unknown::kOtherData;
 };
 
 }  // namespace checkers

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cassert>
 #include <span>
 
 #include "checkers/common/seen_too_early.h"
@@ -31,7 +32,7 @@ class Sessions {
   Witness witness(const SessionFlaw& flaw) const;
   const Operation& step(uint32_t number) const { return *history_.steps[number].operation; }
   const Operation& write(uint32_t number) const { return *history_.writes[number].operation; }
-  std::string why_older(const SessionFlaw& flaw) const;
+  Text why_older(const SessionFlaw& flaw) const;
   const Operation* first_to_show(uint32_t number) const;
 
   const CheckerInput& input_;
@@ -44,14 +45,15 @@ class Sessions {
 
 // Returns a text that explains why the read returned something older than the write that it missed. The text calls the
 // read R and the missed write W.
-std::string Sessions::why_older(const SessionFlaw& flaw) const {
+Text Sessions::why_older(const SessionFlaw& flaw) const {
   const SessionStep& read = history_.steps[flaw.read];
-  if (read.write == kInitialWrite) return "R returned the initial state, as if nothing had been written";
+  if (read.write == kInitialWrite) return "{B} returned the initial state, as if nothing had been written";
   int64_t latest = history_.writes[read.write].happened;
   for (uint32_t k = 0; k < read.more_count; ++k)
     latest = std::max(latest, history_.writes[history_.siblings[read.more + k]].happened);
-  return fmt::format("{} R found is older than W: it was written no later than event {}, and W began at event {}",
-                     read.more_count == 0 ? "the value that" : "each value that", latest, write(flaw.write).invoked);
+  return Text("{} {B} found is older than {A}: it was written no later than {}, and {A} began at {}",
+              read.more_count == 0 ? "the value that" : "each value that", moment(latest),
+              moment(write(flaw.write).invoked));
 }
 
 // Returns the earliest read (by time of return) that saw the write `number`, or null.
@@ -72,44 +74,34 @@ Witness Sessions::witness(const SessionFlaw& flaw) const {
     // read returned its value before it was written. That is the real error, so report it instead of the session
     // guarantee.
     if (const Operation* early = first_to_show(number); early != nullptr && began_after(write(number), *early))
-      return seen_too_early("value from the future", *early, "a value", write(number));
+      return seen_too_early(Anomaly::kValueFromFuture, *early, "a value", write(number));
   }
   const int64_t process = read.invocation->process;
-  const std::string name(kGuarantees[static_cast<size_t>(flaw.guarantee)]);
-  const std::string r = describe_with_end(read), w = describe_with_end(missed);
-  if (flaw.read_before != kInitialWrite) {
-    return make_witness(name, {&step(flaw.read_before), &known, &read},
-                        fmt::format("Let A = {}, B = {}, C = {}. Process {} ran A, B and C in that order. B showed "
-                                    "that A's value had been overwritten, yet C shows A's value again.",
-                                    describe_with_end(step(flaw.read_before)), describe_with_end(known), r, process));
-  }
-  switch (flaw.guarantee) {
-    case Guarantee::kReadYourWrites:
-      return make_witness(name, {&missed, &read},
-                          fmt::format("Let W = {}, R = {}. Process {} made the write W before the read R; yet {}.", w,
-                                      r, process, why_older(flaw)));
-    case Guarantee::kMonotonicReads:
-      return make_witness(
-          name, {&missed, &known, &read},
-          fmt::format("Let W = {}, A = {}, R = {}. Process {} saw W's value in A and then ran R; yet {}.", w,
-                      describe_with_end(known), r, process, why_older(flaw)));
-    default:
-      break;
-  }
-  const Operation& through = write(flaw.through);
-  const bool follows = flaw.guarantee == Guarantee::kWritesFollowReads;
-  return make_witness(
-      name, {&missed, &through, &known, &read},
-      fmt::format("Let W = {}, V = {}, A = {}, R = {}. Process {} wrote V after it had {}. Process {} saw V's value in "
-                  "A{}; yet {}.",
-                  w, describe_with_end(through), describe_with_end(known), r, through.invocation->process,
-                  follows ? "read W's value" : "written W", process,
-                  &known == &read ? ", which is the same operation as R" : " and then ran R", why_older(flaw)));
+  const Anomaly anomaly = anomaly_named(kGuarantees[static_cast<size_t>(flaw.guarantee)]);
+  if (flaw.read_before != kInitialWrite)
+    return prove(anomaly, {&step(flaw.read_before), &known, &read},
+                 Text("Process {} ran {A}, {B} and {C} in that order.\n{B} showed that {A}'s value had been "
+                      "overwritten, yet {C} shows {A}'s value again.",
+                      process));
+  if (flaw.guarantee == Guarantee::kReadYourWrites)
+    return prove(anomaly, {&missed, &read},
+                 Text("Process {} made the write {A} before the read {B}; yet {}.", process, why_older(flaw)));
+  if (flaw.guarantee == Guarantee::kMonotonicReads)
+    return prove(anomaly, {&missed, &read, &known},
+                 Text("Process {} saw {A}'s value in {C} and then ran {B}; yet {}.", process, why_older(flaw)));
+  const Operation& later = write(flaw.through);
+  return prove(anomaly, {&missed, &read, &later, &known == &read ? nullptr : &known},
+               Text("Process {} wrote {C} after it had {}.\nProcess {} saw {C}'s value in {}; yet {}.",
+                    later.invocation->process,
+                    flaw.guarantee == Guarantee::kWritesFollowReads ? "read {A}'s value" : "written {A}", process,
+                    &known == &read ? "{B}" : "{D} and then ran {B}", why_older(flaw)),
+               {.key = read.key()});
 }
 
 Result Sessions::check() {
   if (!history_.unfit.empty()) {
     result_.summary = history_.unfit;
+    result_.doubt(history_.obstacle);
     return std::move(result_);
   }
   const SessionAnswer answer = find_session_flaws(history_, input_.options);
@@ -122,6 +114,9 @@ Result Sessions::check() {
     result_.details.set(name, answer.violations[g]);
     judged += answer.judged[g];
     violations += answer.violations[g];
+    // Only the first two guarantees are about what a client itself has seen.
+    if (g == static_cast<size_t>(Guarantee::kMonotonicReads))
+      result_.frequencies[Family::kSession] = {violations, judged};
     if (answer.violations[g] > 0)
       found.push_back(
           fmt::format(fmt::runtime(judge ? "{0} violated \"{1}\" ({2} checked)"
@@ -141,6 +136,7 @@ Result Sessions::check() {
   Findings findings;
   for (const SessionFlaw& flaw : answer.flaws) findings.add([&] { return witness(flaw); });
   const int64_t told = findings.count();
+  assert(0 < told && told <= violations);
   findings.move_into(result_);
   result_.violations += violations - told;
   return std::move(result_);

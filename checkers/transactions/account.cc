@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cassert>
 #include <tuple>
 
 #include "checkers/input.h"
@@ -101,21 +102,23 @@ size_t length_of(const Refutation& refutation) {
 Account::Account(const Steps& steps, const Model& asked)
     : steps_(steps), asked_(asked), standing_(asked), named_(steps.all.size(), false), in_violation_(named_) {}
 
-void Account::add(const Anomaly& anomaly) {
+void Account::add(const Flaw& anomaly) {
   standing_.rule_out(anomaly.kind, Order::kFree);
   ++counts_[name_of(anomaly.kind)];
   const uint32_t cause = anomaly.second == kNone ? anomaly.transaction : anomaly.second;
-  if (anomaly.kind == AnomalyKind::kLostUpdate) named_[anomaly.transaction] = named_[cause] = true;
+  if (anomaly.kind == Anomaly::kLostUpdate) named_[anomaly.transaction] = named_[cause] = true;
   if (!rules_out(anomaly.kind, Order::kFree, asked_)) return;
   // Normally a transaction counts in only one violation. But each unwritten or duplicate list element counts
   // separately. Only a key's longest read is examined, so all such elements would otherwise be merged into one
   // violation.
-  const bool of_element = anomaly.kind == AnomalyKind::kGarbageRead || anomaly.kind == AnomalyKind::kDuplicateElements;
-  if (!in_violation_[cause] || (steps_.on_lists && of_element)) findings_.add([&] { return prove(steps_, anomaly); });
+  const bool of_element = anomaly.kind == Anomaly::kGarbageRead || anomaly.kind == Anomaly::kDuplicateElements;
+  if (!in_violation_[cause] || (steps_.on_lists && of_element))
+    findings_.add([&] { return witness_of(steps_, anomaly); });
   in_violation_[anomaly.transaction] = in_violation_[cause] = named_[anomaly.transaction] = named_[cause] = true;
 }
 
 void Account::add(const Cycle& cycle) {
+  assert(!cycle.hops.empty() && family_of(cycle.anomaly) == Family::kIsolation);
   // Record the cycle as refuting strict serializability (the default Model), which allows no cycle of any kind.
   Refutation refutation{cycle.anomaly, cycle.order, Model{}, {}, {{cycle.hops}}};
   for (const Hop& hop : cycle.hops) refutation.transactions.push_back(hop.from);
@@ -152,7 +155,7 @@ void Account::count_entries() {
     // The checks of different isolation models may report the same transactions under different anomalies. Prefer the
     // worst anomaly.
     return std::tuple(!entry.violation, order == 2, length_of(one) > kReadable, blames_latecomer(steps_, one), order,
-                      entry.searched, entry.searched ? one.anomaly : AnomalyKind::kG0, length_of(one));
+                      entry.searched, entry.searched ? one.anomaly : Anomaly::kG0, length_of(one));
   };
   std::stable_sort(entries_.begin(), entries_.end(), [&](const Entry& a, const Entry& b) { return rank(a) < rank(b); });
   for (const Entry& entry : entries_) {
@@ -167,7 +170,7 @@ void Account::count_entries() {
       for (const uint32_t each : one.transactions) named_[each] = true;
     }
     if (!counts) continue;
-    findings_.add([&] { return prove(steps_, one); });
+    findings_.add([&] { return witness_of(steps_, one); });
     for (const uint32_t each : one.transactions) in_violation_[each] = true;
   }
 }
@@ -210,7 +213,9 @@ void Account::move_into(Result& result) {
   result.details.set("strongest_that_holds", list_of(standing_.strongest()));
   result.details.set("undecided", list_of(standing_.open()));
   result.summary += summary();
-  if (!standing_.holds(asked_)) result.doubt(result.examined.count > 0 ? advice_ : "");
+  if (!standing_.holds(asked_))
+    result.doubt(cut_short_.empty() ? Unknown::kTooLittleEvidence : Unknown::kBudget,
+                 result.examined.count > 0 ? advice_ : "");
   findings_.move_into(result);  // makes the result invalid if an anomaly rules out the requested model
 }
 

@@ -21,7 +21,7 @@ class Account {
   // Anomalies that rule out the model `asked` are violations. Other anomalies are only listed.
   Account(const Steps& steps, const Model& asked);
 
-  void add(const Anomaly& anomaly);
+  void add(const Flaw& anomaly);
   void add(const Cycle& cycle);
   void add(const Model& model, Decision decision);
 

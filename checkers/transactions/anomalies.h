@@ -12,8 +12,8 @@
 
 namespace checkers::transactions {
 
-struct Anomaly {
-  AnomalyKind kind;
+struct Flaw {
+  Anomaly kind;
   uint32_t step = 0;  // the step of `transaction` that shows the anomaly
   uint32_t transaction = 0;
   uint32_t second = kNone;  // `second` and `third` are the other transactions involved, if any
@@ -25,20 +25,19 @@ struct Anomaly {
 
 // Returns the anomaly to report for a read that saw a version which must not be visible. This is normally `kind`. It
 // is kGarbageRead if the version's writer began only after the read returned.
-inline Anomaly forbidden_read(const Steps& steps, AnomalyKind kind, uint32_t step, uint32_t reader, uint32_t version) {
+inline Flaw forbidden_read(const Steps& steps, Anomaly kind, uint32_t step, uint32_t reader, uint32_t version) {
   const Version& shown = steps.versions[version];
-  if (steps.began_after(shown.writer, reader))
-    return {AnomalyKind::kGarbageRead, step, reader, kNone, kNone, shown.place};
+  if (steps.began_after(shown.writer, reader)) return {Anomaly::kGarbageRead, step, reader, kNone, kNone, shown.place};
   return {kind, step, reader, shown.writer, kNone, version};
 }
 
 // Adds the dependencies of list-append transactions to `graph`, and their anomalies to `found`. The longest read of a
 // key reveals the order of its versions, so no edge has to be guessed.
-void look_at_lists(const Steps& steps, Graph& graph, std::vector<Anomaly>& found);
+void look_at_lists(const Steps& steps, Graph& graph, std::vector<Flaw>& found);
 
 // Adds the known dependencies of register transactions to `graph`, and their anomalies to `found`. Only two things are
 // known without a search: which write each read saw, and that all writes follow the initial state.
-void look_at_registers(const Steps& steps, Graph& graph, std::vector<Anomaly>& found);
+void look_at_registers(const Steps& steps, Graph& graph, std::vector<Flaw>& found);
 
 // Adds the edges of process order and of real time.
 void add_time(const Steps& steps, Graph& graph);

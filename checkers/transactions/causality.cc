@@ -265,7 +265,7 @@ class CausalCheck {
         if (hop.edge == Edge::kProcess) order = Order::kProcess;
       }
     }
-    found_.push_back({AnomalyKind::kCausalityViolation, order, model_, {all.begin(), all.end()}, std::move(cases)});
+    found_.push_back({Anomaly::kCausalityViolation, order, model_, {all.begin(), all.end()}, std::move(cases)});
   }
 
   static constexpr size_t kBytesPerOrder = 16;

@@ -7,7 +7,7 @@
 
 #include "checkers/durability/key_ends.h"
 #include "checkers/explain.h"
-#include "checkers/formats/jepsen_operation.h"
+#include "checkers/formats/events/jepsen_operation.h"
 #include "checkers/input.h"
 #include "checkers/linear/checks.h"
 #include "checkers/transactions/account.h"
@@ -19,9 +19,9 @@ namespace checkers {
 namespace {
 
 using transactions::Account;
-using transactions::Anomaly;
 using transactions::Cycle;
 using transactions::Facts;
+using transactions::Flaw;
 using transactions::Level;
 using transactions::Model;
 using transactions::Order;
@@ -59,10 +59,10 @@ Result searched(const CheckerInput& input, const Result& result) {
 
 // Returns a hint that suggests the flag --initial, or "". The hint is given if all reads of unwritten values returned
 // the same value, which is then probably the initial value.
-std::string hint_at_first_value(const CheckerInput& input, const Steps& steps, const std::vector<Anomaly>& anomalies) {
+std::string hint_at_first_value(const CheckerInput& input, const Steps& steps, const std::vector<Flaw>& anomalies) {
   const Value* first = nullptr;
-  for (const Anomaly& anomaly : anomalies) {
-    if (anomaly.kind != transactions::AnomalyKind::kGarbageRead) continue;
+  for (const Flaw& anomaly : anomalies) {
+    if (anomaly.kind != Anomaly::kGarbageRead) continue;
     const Value& shown = steps.words(anomaly.transaction, anomaly.step)[2];
     if (first != nullptr && !(*first == shown)) return "";
     first = &shown;
@@ -119,20 +119,18 @@ Result judge_transactions(const CheckerInput& input, bool on_lists) {
   const Model asked = asked_for(input);
   Result result =
       result_of(on_lists ? "list-append" : "rw-register", fmt::format("transactions satisfy {}", name_of(asked)));
-  result.summary = other_than(on_lists ? "list-append" : "multi-register", input.history, input.data_type);
-  if (!result.summary.empty()) return result;
+  if (refuse_other_than(on_lists ? "list-append" : "multi-register", input, result)) return result;
   // The linearizability search can serve as a fallback only for strict serializability, which is the default model.
   const bool named = !input.options.isolation.empty() || !input.history.test.isolation.empty();
   const bool can_be_searched = !on_lists && (!named || asked == Model{});
   const Steps steps = transactions::read_steps(input, on_lists);
   if (!steps.refused.empty()) {
     if (steps.few_values && can_be_searched) return searched(input, result);
-    result.summary = "not checked: " + steps.refused;
-    return result;
+    return result.refuse({steps.repeats ? Unknown::kRepeatedValue : Unknown::kOtherData, steps.refused});
   }
   const Facts facts = transactions::facts_of(steps);
   Account account(steps, asked);
-  for (const Anomaly& anomaly : facts.anomalies) account.add(anomaly);
+  for (const Flaw& anomaly : facts.anomalies) account.add(anomaly);
   for (const Cycle& cycle : find_cycles(facts.graph, widest_order(input, asked))) account.add(cycle);
   decide_models(input, steps, facts, asked, account);
   result.evidence = {{"transactions", static_cast<int64_t>(steps.all.size())},
@@ -141,7 +139,7 @@ Result judge_transactions(const CheckerInput& input, bool on_lists) {
   result.summary = fmt::format("{} on {}", count(static_cast<int64_t>(steps.all.size()), "transaction"),
                                count(static_cast<int64_t>(steps.keys.size()), "key"));
   result.conclude({"reads", telling_reads(input, steps)});
-  result.leave_out("committed transactions whose responses omit some of their steps", steps.incomplete);
+  result.leave_out(Gap::kIncompleteTransactions, steps.incomplete);
   account.move_into(result);
   if (result.verdict == Verdict::kUnknown && result.examined.count == 0)
     result.summary += steps.reads == 0 ? ", but no transaction read anything"
@@ -170,10 +168,9 @@ void judge_origins(const CheckerInput& input, Result& result) {
       });
       if (odd == shown.end()) continue;
       findings.add([&] {
-        return make_witness(
-            "value from nowhere", {&transaction},
-            fmt::format("Let A = {}. It shows {} in key {}, but no transaction that may have committed wrote that.",
-                        describe_with_end(transaction), excerpt(to_json(*odd)), step.key));
+        return prove(
+            Anomaly::kValueFromNowhere, {&transaction},
+            Text("It shows {} in key {}, but no transaction that may have committed wrote that.", *odd, step.key));
       });
     }
   }
@@ -195,7 +192,7 @@ Result judge_what_is_kept(const CheckerInput& input, bool on_lists) {
   Result result = judge_transactions(CheckerInput(before, input.options), on_lists);
   result.summary += fmt::format(
       "; checked only until {}, when more disks had been lost than the store promises to survive", seconds(*end));
-  result.leave_out(LostDisks::kLateOperations, input.operations_after(end));
+  result.leave_out(Gap::kOperationsAfterWipe, input.operations_after(end));
   if (result.verdict != Verdict::kInvalid && !input.options.stopped()) judge_origins(input, result);
   return result;
 }

@@ -30,7 +30,7 @@ class Search {
     if (hops.empty()) return false;
     Cycle cycle = named(with_plainest_edges(hops));
     if (cycle.order != order_) return true;
-    const auto same = [&](AnomalyKind other) { return other == cycle.anomaly; };
+    const auto same = [&](Anomaly other) { return other == cycle.anomaly; };
     if (std::any_of(anomalies_.begin(), anomalies_.end(), same)) return true;
     anomalies_.push_back(cycle.anomaly);
     for (Hop& hop : cycle.hops) hop.from = names_[hop.from];
@@ -99,7 +99,7 @@ class Search {
   const Order order_;
   const Edges more_;
   std::vector<Cycle>& found_;
-  std::vector<AnomalyKind> anomalies_;  // the anomalies found in this component
+  std::vector<Anomaly> anomalies_;  // the anomalies found in this component
 };
 
 }  // namespace
@@ -129,6 +129,10 @@ Edges edges_of(Order order) {
   return order == Order::kFree ? Edges{0} : only(order == Order::kProcess ? Edge::kProcess : Edge::kTime);
 }
 
+// Of several anomalies, std::max() must give the mildest.
+static_assert(std::ranges::is_sorted(std::array{Anomaly::kG0, Anomaly::kG1c, Anomaly::kGSingle, Anomaly::kGNonadjacent,
+                                                Anomaly::kG2}));
+
 Cycle named(std::vector<Hop> hops) {
   size_t missed = 0;
   bool in_a_row = false, reads = false;
@@ -141,11 +145,11 @@ Cycle named(std::vector<Hop> hops) {
     if (edge == Edge::kProcess) order = std::max(order, Order::kProcess);
     if (edge == Edge::kTime) order = Order::kTime;
   }
-  const AnomalyKind anomaly = missed == 1  ? AnomalyKind::kGSingle
-                              : in_a_row   ? AnomalyKind::kG2
-                              : missed > 1 ? AnomalyKind::kGNonadjacent
-                              : reads      ? AnomalyKind::kG1c
-                                           : AnomalyKind::kG0;
+  const Anomaly anomaly = missed == 1  ? Anomaly::kGSingle
+                          : in_a_row   ? Anomaly::kG2
+                          : missed > 1 ? Anomaly::kGNonadjacent
+                          : reads      ? Anomaly::kG1c
+                                       : Anomaly::kG0;
   return {anomaly, order, std::move(hops)};
 }
 

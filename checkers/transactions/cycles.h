@@ -9,7 +9,7 @@
 namespace checkers::transactions {
 
 struct Cycle {
-  AnomalyKind anomaly;
+  Anomaly anomaly;
   Order order;
   std::vector<Hop> hops;
 };

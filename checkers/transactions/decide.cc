@@ -38,8 +38,8 @@ std::optional<Level> searched_as(Level level) {
   }
 }
 
-const Anomaly* anomaly_against(const Facts& facts, const Model& model) {
-  for (const Anomaly& anomaly : facts.anomalies) {
+const Flaw* anomaly_against(const Facts& facts, const Model& model) {
+  for (const Flaw& anomaly : facts.anomalies) {
     if (rules_out(anomaly.kind, Order::kFree, model)) return &anomaly;
   }
   return nullptr;
@@ -76,7 +76,7 @@ class Sources {
   Decision find() {
     const std::set<uint32_t> against = search();
     if (budget_.is_spent() || against.empty()) return {{}, budget_.why()};
-    return {{{AnomalyKind::kNoOrder, Order::kFree, model_, {against.begin(), against.end()}, {}}}, ""};
+    return {{{Anomaly::kNoOrder, Order::kFree, model_, {against.begin(), against.end()}, {}}}, ""};
   }
 
  private:
@@ -92,7 +92,7 @@ class Sources {
       if (written_[i]) steps.all[steps.versions[read.version].writer].happened = true;
     }
     const Facts facts = facts_of(steps);
-    if (const Anomaly* anomaly = anomaly_against(facts, model_))
+    if (const Flaw* anomaly = anomaly_against(facts, model_))
       return {anomaly->transaction, anomaly->second == kNone ? anomaly->transaction : anomaly->second};
     const Decision decision = decide_as_told(steps, facts, model_, 1, budget_);
     if (decision.refutations.empty()) return {};

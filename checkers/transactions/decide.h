@@ -11,7 +11,7 @@ namespace checkers::transactions {
 // The dependencies and anomalies that are certain without any search.
 struct Facts {
   Graph graph;
-  std::vector<Anomaly> anomalies;
+  std::vector<Flaw> anomalies;
 };
 Facts facts_of(const Steps& steps);
 

@@ -23,7 +23,7 @@ struct Case {
 
 // A proof that a set of transactions violates an isolation model in every possible order of their writes.
 struct Refutation {
-  AnomalyKind anomaly = AnomalyKind::kNoOrder;  // every order of the writes has this anomaly or a worse one
+  Anomaly anomaly = Anomaly::kNoOrder;  // every order of the writes has this anomaly or a worse one
   Order order = Order::kFree;
   Model model;
   std::vector<uint32_t> transactions;  // all transactions involved, sorted

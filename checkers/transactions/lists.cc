@@ -30,14 +30,13 @@ class ByKey {
 
 class ListLook {
  public:
-  ListLook(const Steps& steps, Graph& graph, std::vector<Anomaly>& found)
-      : steps_(steps), graph_(graph), found_(found) {}
+  ListLook(const Steps& steps, Graph& graph, std::vector<Flaw>& found) : steps_(steps), graph_(graph), found_(found) {}
 
   void look() {
     next_.assign(steps_.shown.size(), kNone);
     for (uint32_t key = 0; key < steps_.longest.size(); ++key) follow(key);
     for (const auto& [reader, step, version, repeated] : steps_.misplaced) {
-      found_.push_back({repeated ? AnomalyKind::kDuplicateElements : AnomalyKind::kSkippedAppend, step, reader,
+      found_.push_back({repeated ? Anomaly::kDuplicateElements : Anomaly::kSkippedAppend, step, reader,
                         repeated ? kNone : writer(version), kNone, version});
     }
     updaters_.assign(steps_.shown.size(), kNone);
@@ -81,21 +80,21 @@ class ListLook {
     uint32_t failed = kNone, installed = kNone;
     for (size_t place = 1; place <= length; ++place) {
       const uint32_t version = steps_.shown[first + place];
-      const auto odd = [&](AnomalyKind anomaly, uint32_t second, uint32_t third = kNone) {
+      const auto odd = [&](Anomaly anomaly, uint32_t second, uint32_t third = kNone) {
         found_.push_back({anomaly, step_of(longest.reader, key, length), longest.reader, second, third, version});
       };
       if (version == kNone) {
-        odd(AnomalyKind::kGarbageRead, kNone);
+        odd(Anomaly::kGarbageRead, kNone);
         found_.back().version = static_cast<uint32_t>(place);
       } else if (steps_.versions[version].place != place) {
-        odd(AnomalyKind::kDuplicateElements, kNone);
+        odd(Anomaly::kDuplicateElements, kNone);
       } else if (!is_committed(version, place)) {
         const uint32_t step = step_of(longest.reader, key, length);
-        found_.push_back(forbidden_read(steps_, AnomalyKind::kG1a, step, longest.reader, version));
-        if (found_.back().kind == AnomalyKind::kG1a) failed = version;
+        found_.push_back(forbidden_read(steps_, Anomaly::kG1a, step, longest.reader, version));
+        if (found_.back().kind == Anomaly::kG1a) failed = version;
       } else {
-        if (skips_an_append(steps_.versions[version])) odd(AnomalyKind::kSkippedAppend, writer(version));
-        if (failed != kNone) odd(AnomalyKind::kDirtyUpdate, writer(std::exchange(failed, kNone)), writer(version));
+        if (skips_an_append(steps_.versions[version])) odd(Anomaly::kSkippedAppend, writer(version));
+        if (failed != kNone) odd(Anomaly::kDirtyUpdate, writer(std::exchange(failed, kNone)), writer(version));
         if (installed != kNone && writer(installed) != writer(version))
           graph_.add(writer(installed), writer(version), Edge::kWw);
         installed = version;
@@ -130,7 +129,7 @@ class ListLook {
         look_at_append(transaction, i, steps[i].what, seen);
       } else if (steps[i].what == kOdd) {
         found_.push_back(
-            {AnomalyKind::kIncompatibleOrder, i, transaction, steps_.longest[steps[i].key].reader, kNone, kNone});
+            {Anomaly::kIncompatibleOrder, i, transaction, steps_.longest[steps[i].key].reader, kNone, kNone});
       } else if (steps[i].what != kUntold) {
         look_at_read(transaction, i, steps[i].key, steps[i].what, seen);
       }
@@ -140,13 +139,13 @@ class ListLook {
   void look_at_append(uint32_t transaction, uint32_t step, uint32_t version, Seen& seen) {
     const uint32_t place = steps_.versions[version].place;
     if (place > 0 && place <= seen.read)
-      found_.push_back({AnomalyKind::kFutureRead, step, transaction, kNone, kNone, version});
+      found_.push_back({Anomaly::kFutureRead, step, transaction, kNone, kNone, version});
     if (seen.own == 0 && seen.state != kNone) {
       uint32_t& updater = updaters_[seen.state];
       if (updater == kNone) {
         updater = transaction;
       } else {
-        found_.push_back({AnomalyKind::kLostUpdate, step, transaction, updater, kNone, version});
+        found_.push_back({Anomaly::kLostUpdate, step, transaction, updater, kNone, version});
       }
     }
     seen.in_row = seen.own == 0 || (seen.in_row && place == seen.last_place + 1);
@@ -158,7 +157,7 @@ class ListLook {
   void look_at_read(uint32_t transaction, uint32_t step, uint32_t key, uint32_t length, Seen& seen) {
     const bool expected = (seen.length == kUntold || seen.length == length) &&
                           (seen.own == 0 || (seen.in_row && seen.last_place == length && length > 0));
-    if (!expected) found_.push_back({AnomalyKind::kInternal, step, transaction, kNone, kNone, kNone});
+    if (!expected) found_.push_back({Anomaly::kInternal, step, transaction, kNone, kNone, kNone});
     if (seen.own > 0 ? !expected : seen.length != length) look_at_state(transaction, step, key, length, seen);
     seen.length = length;
     seen.read = std::max(seen.read, length);
@@ -177,7 +176,7 @@ class ListLook {
       if (writer(version) != transaction) {
         graph_.add(writer(version), transaction, Edge::kWr);
         if (!steps_.versions[version].last)
-          found_.push_back(forbidden_read(steps_, AnomalyKind::kG1b, step, transaction, version));
+          found_.push_back(forbidden_read(steps_, Anomaly::kG1b, step, transaction, version));
       }
     }
     if (seen.own > 0) return;
@@ -210,7 +209,7 @@ class ListLook {
 
   const Steps& steps_;
   Graph& graph_;
-  std::vector<Anomaly>& found_;
+  std::vector<Flaw>& found_;
   // For each prefix of a list, the version that was appended next. kNone if no read shows a next element.
   std::vector<uint32_t> next_;
   // Per prefix of a list, the transaction that read this prefix and then appended to the list.
@@ -221,8 +220,6 @@ class ListLook {
 
 }  // namespace
 
-void look_at_lists(const Steps& steps, Graph& graph, std::vector<Anomaly>& found) {
-  ListLook(steps, graph, found).look();
-}
+void look_at_lists(const Steps& steps, Graph& graph, std::vector<Flaw>& found) { ListLook(steps, graph, found).look(); }
 
 }  // namespace checkers::transactions

@@ -132,96 +132,53 @@ Levels implied_by(Level level) {
 }
 
 // Returns the weakest isolation levels that forbid the anomaly.
-std::vector<Level> forbidding(AnomalyKind anomaly) {
+std::vector<Level> forbidding(Anomaly anomaly) {
   using L = Level;
   switch (anomaly) {
-    case AnomalyKind::kG0:
-    case AnomalyKind::kDuplicateElements:
-    case AnomalyKind::kSkippedAppend:
+    case Anomaly::kG0:
+    case Anomaly::kDuplicateElements:
+    case Anomaly::kSkippedAppend:
       return {L::kReadUncommitted};
-    case AnomalyKind::kGarbageRead:
+    case Anomaly::kGarbageRead:
       return {L::kReadCommitted, L::kReadYourWrites, L::kMonotonicReads, L::kMonotonicWrites, L::kWritesFollowReads};
-    case AnomalyKind::kG1a:
-    case AnomalyKind::kDirtyUpdate:
-    case AnomalyKind::kG1b:
-    case AnomalyKind::kG1c:
-    case AnomalyKind::kFutureRead:
-    case AnomalyKind::kIncompatibleOrder:
+    case Anomaly::kG1a:
+    case Anomaly::kDirtyUpdate:
+    case Anomaly::kG1b:
+    case Anomaly::kG1c:
+    case Anomaly::kFutureRead:
+    case Anomaly::kIncompatibleOrder:
       return {L::kReadCommitted};
-    case AnomalyKind::kLostUpdate:
+    case Anomaly::kLostUpdate:
       return {L::kCursorStability};
     // Repeatable read and consistent view do not forbid kInternal, because they say nothing about a transaction's reads
     // of its own writes.
-    case AnomalyKind::kInternal:
-    case AnomalyKind::kFracturedRead:
+    case Anomaly::kInternal:
+    case Anomaly::kFracturedRead:
       return {L::kReadAtomic};
-    case AnomalyKind::kCausalityViolation:
+    case Anomaly::kCausalityViolation:
       return {L::kCausalCerone};
-    case AnomalyKind::kGSingle:
+    case Anomaly::kGSingle:
       return {L::kConsistentView, L::kRepeatableRead};
-    case AnomalyKind::kGNonadjacent:
+    case Anomaly::kGNonadjacent:
       return {L::kSnapshotIsolation, L::kRepeatableRead};
-    case AnomalyKind::kG2:
+    case Anomaly::kG2:
       return {L::kRepeatableRead};
-    case AnomalyKind::kNoOrder:
-      break;
+    default:
+      return {};
   }
-  return {};
 }
 
 const Named& row_of(const Model& model) {
   return *std::find_if(std::begin(kTable), std::end(kTable), [&](const Named& row) { return row.model == model; });
 }
 
-std::string_view plain_name(AnomalyKind anomaly) {
-  switch (anomaly) {
-    case AnomalyKind::kG0:
-      return "G0";
-    case AnomalyKind::kDuplicateElements:
-      return "duplicate-elements";
-    case AnomalyKind::kSkippedAppend:
-      return "skipped-append";
-    case AnomalyKind::kG1a:
-      return "G1a";
-    case AnomalyKind::kDirtyUpdate:
-      return "dirty-update";
-    case AnomalyKind::kGarbageRead:
-      return "garbage-read";
-    case AnomalyKind::kG1b:
-      return "G1b";
-    case AnomalyKind::kG1c:
-      return "G1c";
-    case AnomalyKind::kFutureRead:
-      return "future-read";
-    case AnomalyKind::kIncompatibleOrder:
-      return "incompatible-order";
-    case AnomalyKind::kLostUpdate:
-      return "lost-update";
-    case AnomalyKind::kInternal:
-      return "internal";
-    case AnomalyKind::kGSingle:
-      return "G-single-item";
-    case AnomalyKind::kGNonadjacent:
-      return "G-nonadjacent-item";
-    case AnomalyKind::kG2:
-      return "G2-item";
-    case AnomalyKind::kFracturedRead:
-      return "fractured-read";
-    case AnomalyKind::kCausalityViolation:
-      return "causality-violation";
-    case AnomalyKind::kNoOrder:
-      return "no order";
-  }
-  return "";
-}
-
 }  // namespace
 
-std::string name_of(AnomalyKind anomaly, Order order) {
-  std::string name(plain_name(anomaly));
-  if (order != Order::kFree) name += order == Order::kProcess ? "-process" : "-realtime";
-  return name;
+std::string_view suffix_of(Order order) {
+  return order == Order::kFree ? "" : order == Order::kProcess ? "-process" : "-realtime";
 }
+
+std::string name_of(Anomaly anomaly, Order order) { return std::string(to_string(anomaly)).append(suffix_of(order)); }
 
 std::string_view name_of(const Model& model) { return row_of(model).name; }
 
@@ -267,7 +224,7 @@ bool implies(const Model& stronger, const Model& weaker) {
          stronger.order >= weaker.order;
 }
 
-bool rules_out(AnomalyKind anomaly, Order order, const Model& model) {
+bool rules_out(Anomaly anomaly, Order order, const Model& model) {
   const std::vector<Level> levels = forbidding(anomaly);
   return std::any_of(levels.begin(), levels.end(), [&](Level level) { return implies(model, {level, order}); });
 }
@@ -282,7 +239,7 @@ void Standing::rule_out(const Model& model) {
   if (!is_broken(model)) broken_.push_back(model);
 }
 
-void Standing::rule_out(AnomalyKind anomaly, Order order) {
+void Standing::rule_out(Anomaly anomaly, Order order) {
   for (const Level level : forbidding(anomaly)) rule_out(Model{level, order});
 }
 

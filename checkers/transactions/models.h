@@ -7,31 +7,9 @@
 #include <string>
 #include <string_view>
 #include <vector>
+#include "checkers/anomaly.h"
 
 namespace checkers::transactions {
-
-enum class AnomalyKind : uint8_t {
-  kG0,
-  kDuplicateElements,
-  kSkippedAppend,
-  kG1a,
-  kDirtyUpdate,
-  kGarbageRead,
-  kG1b,
-  kG1c,
-  kFutureRead,
-  kIncompatibleOrder,
-  kLostUpdate,
-  kInternal,
-  kGSingle,
-  kGNonadjacent,
-  kG2,
-  kFracturedRead,
-  kCausalityViolation,
-  // The isolation model is violated, but no single cycle shows it. Some reads could have seen either the initial state
-  // or a write of the same value (Ambiguous in steps.h). Every way to resolve these reads leads to some anomaly.
-  kNoOrder,
-};
 
 // The order that transactions must respect besides their reads and writes: none, per process, or real time. Each of
 // these orders includes those listed before it.
@@ -72,7 +50,8 @@ struct Model {
 };
 
 // For example "G-single-item-realtime".
-std::string name_of(AnomalyKind anomaly, Order order = Order::kFree);
+std::string name_of(Anomaly anomaly, Order order = Order::kFree);
+std::string_view suffix_of(Order order);
 std::string_view name_of(const Model& model);
 // Finds a model by any of the names that Elle accepts.
 std::optional<Model> model_named(std::string_view name);
@@ -83,13 +62,13 @@ const std::vector<Model>& all_models();
 bool is_common(const Model& model);
 
 bool implies(const Model& stronger, const Model& weaker);
-bool rules_out(AnomalyKind anomaly, Order order, const Model& model);
+bool rules_out(Anomaly anomaly, Order order, const Model& model);
 
 // Which models are known to hold, and which are known not to.
 class Standing {
  public:
   explicit Standing(const Model& asked);
-  void rule_out(AnomalyKind anomaly, Order order);
+  void rule_out(Anomaly anomaly, Order order);
   void rule_out(const Model& model);   // also rules out all stronger models
   void establish(const Model& model);  // also establishes all weaker models
 

@@ -369,7 +369,7 @@ class OrderSearch {
     // If the proof has several cases, report at worst G-single (a cycle with one rw edge). Such a proof assumes that a
     // transaction's write directly follows the version that it read. If another write came between, that is only
     // G-single.
-    out.anomaly = cases.size() > 1 ? AnomalyKind::kGSingle : AnomalyKind::kG0;
+    out.anomaly = cases.size() > 1 ? Anomaly::kGSingle : Anomaly::kG0;
     out.model = model_;
     for (auto& [number, place] : cases) {
       place = static_cast<uint32_t>(out.cases.size());

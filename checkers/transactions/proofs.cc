@@ -15,11 +15,13 @@ namespace {
 
 // Formats the event numbers of a transaction for a proof. If the history records only completions, a transaction has
 // only one event.
-std::string events_of(const Operation& source) {
-  if (source.completion == nullptr) return fmt::format("event {}, never answered", source.invoked);
+Text events_of(const Operation& source) {
+  if (source.completion == nullptr) return moment(source.invoked) + ", never answered";
   const char* outcome = source.ok() ? "" : source.failed() ? ", failed" : ", outcome unknown";
-  if (source.completion->index == source.invoked) return fmt::format("event {}{}", source.invoked, outcome);
-  return fmt::format("events {} and {}{}", source.invoked, source.completion->index, outcome);
+  if (source.completion->index == source.invoked) return moment(source.invoked) + outcome;
+  return Text(Text::Kind::kPeriod, fmt::format("events {} and {}", source.invoked, source.completion->index),
+              source.invoked) +
+         outcome;
 }
 
 std::string text_of(const Value& value) { return value.is_string() ? value.string() : excerpt(to_json(value)); }
@@ -46,16 +48,15 @@ std::string first_difference(const List& one, const List& other) {
 
 // Builds the text of a proof. It names the transactions A, B …, and tracks which of their reads and writes are
 // mentioned.
-class Proof {
+class Cast {
  public:
-  explicit Proof(const Steps& steps) : steps_(steps) {}
+  explicit Cast(const Steps& steps) : steps_(steps) {}
 
-  std::string letter(uint32_t transaction) {
+  Text letter(uint32_t transaction) {
     auto found =
         std::find_if(cast_.begin(), cast_.end(), [&](const Member& one) { return one.transaction == transaction; });
     if (found == cast_.end()) found = cast_.insert(cast_.end(), {transaction, {}});
-    const auto number = static_cast<size_t>(found - cast_.begin());
-    return number < 26 ? std::string(1, static_cast<char>('A' + number)) : fmt::format("T{}", number + 1);
+    return checkers::letter(found - cast_.begin());
   }
   // Returns one read or write of a transaction, and marks it as mentioned. The proof introduces each transaction ("Let
   // A = …") with only its marked steps.
@@ -74,37 +75,28 @@ class Proof {
         all.begin());
   }
   // Returns a phrase such as "A's append of 1 to x".
-  std::string write(uint32_t version) {
+  Text write(uint32_t version) {
     const uint32_t writer = steps_.versions[version].writer;
     const List& words = step(writer, step_of(version));
-    return steps_.on_lists
-               ? fmt::format("{}'s append of {} to key {}", letter(writer), text_of(words[2]), text_of(words[1]))
-               : fmt::format("{}'s write of key {} = {}", letter(writer), text_of(words[1]), text_of(words[2]));
+    return steps_.on_lists ? Text("{}'s append of {} to key {}", letter(writer), text_of(words[2]), text_of(words[1]))
+                           : Text("{}'s write of key {} = {}", letter(writer), text_of(words[1]), text_of(words[2]));
   }
   // Returns a phrase such as "B's read of key x = [1]".
-  std::string read(uint32_t transaction, uint32_t at) {
+  Text read(uint32_t transaction, uint32_t at) {
     static const Value kNothing;
     const List& words = step(transaction, at);
-    return fmt::format("{}'s read of key {} = {}", letter(transaction), text_of(words[1]),
-                       steps_.on_lists && words[2].is_null() ? "[]" : end_of(words.size() > 2 ? words[2] : kNothing));
+    return Text("{}'s read of key {} = {}", letter(transaction), text_of(words[1]),
+                steps_.on_lists && words[2].is_null() ? "[]" : end_of(words.size() > 2 ? words[2] : kNothing));
   }
 
-  Witness witness(std::string anomaly, std::string_view key, const std::string& because) const {
-    Witness witness;
-    witness.anomaly = std::move(anomaly);
-    witness.key = key;
-    std::string cast;
-    for (size_t i = 0; i < cast_.size(); ++i) {
-      const Operation& source = *steps_.all[cast_[i].transaction].source;
-      (cast += cast.empty() ? "Let " : ", ") += fmt::format(
-          "{} = {} (process {}, {})", i < 26 ? std::string(1, static_cast<char>('A' + i)) : fmt::format("T{}", i + 1),
-          shown(cast_[i]), source.invocation->process, events_of(source));
-      witness.events.push_back(source.invoked);
-      if (source.completion != nullptr) witness.events.push_back(source.completion->index);
+  Witness witness(Anomaly anomaly, const Text& because, const Particulars& particulars) const {
+    std::vector<Cited> cited;
+    for (const Member& member : cast_) {
+      const Operation* source = steps_.all[member.transaction].source;
+      cited.emplace_back(source,
+                         Text("{} (process {}, {})", shown(member), source->invocation->process, events_of(*source)));
     }
-    std::sort(witness.events.begin(), witness.events.end());
-    witness.explanation = cast + ". " + because;
-    return witness;
+    return prove(anomaly, cited, because, particulars);
   }
 
  private:
@@ -138,13 +130,13 @@ class Proof {
 // Explains why one transaction must come before another.
 class Reason {
  public:
-  Reason(const Steps& steps, Proof& proof) : steps_(steps), proof_(proof) {}
+  Reason(const Steps& steps, Cast& proof) : steps_(steps), proof_(proof) {}
 
   // Assumes that one version precedes another, until the matching forget().
   void suppose(uint32_t earlier, uint32_t later) { supposed_.emplace_back(earlier, later); }
   void forget() { supposed_.pop_back(); }
 
-  std::string because(uint32_t from, uint32_t to, Edge edge) {
+  Text because(uint32_t from, uint32_t to, Edge edge) {
     switch (edge) {
       case Edge::kWw:
         return overwritten(from, to);
@@ -154,10 +146,10 @@ class Reason {
         return steps_.on_lists ? missed(from, to) : replaced(from, to);
       default:
         if (!steps_.began_after(to, from))  // the history has no real time
-          return fmt::format("{} came before {} in the same process", proof_.letter(from), proof_.letter(to));
-        return fmt::format("{} was answered at event {}, before {} began at event {}{}", proof_.letter(from),
-                           steps_.all[from].returned(), proof_.letter(to), steps_.all[to].called(),
-                           edge == Edge::kProcess ? " in the same process" : "");
+          return Text("{} came before {} in the same process", proof_.letter(from), proof_.letter(to));
+        return Text("{} was answered at {}, before {} began at {}{}", proof_.letter(from),
+                    moment(steps_.all[from].returned()), proof_.letter(to), moment(steps_.all[to].called()),
+                    edge == Edge::kProcess ? " in the same process" : "");
     }
   }
 
@@ -179,7 +171,7 @@ class Reason {
     return read == steps.size() ? kNone : read;
   }
 
-  std::string shown(uint32_t writer, uint32_t reader) {
+  Text shown(uint32_t writer, uint32_t reader) {
     const auto steps = steps_.of(reader);
     uint32_t version = kNone;
     const uint32_t read = find(steps, [&](const Step& step) {
@@ -195,11 +187,11 @@ class Reason {
       return version != kNone && steps_.versions[version].writer == writer;
     });
     if (read == steps.size()) return shown_within(writer, reader);
-    return fmt::format("{} shows {}", proof_.read(reader, read), proof_.write(version));
+    return Text("{} shows {}", proof_.read(reader, read), proof_.write(version));
   }
 
   // For causality, an element in the middle of a list counts as well.
-  std::string shown_within(uint32_t writer, uint32_t reader) {
+  Text shown_within(uint32_t writer, uint32_t reader) {
     const auto steps = steps_.of(reader);
     for (const Step& write : steps_.of(writer)) {
       const uint32_t place = write.write ? steps_.versions[write.what].place : 0;
@@ -207,14 +199,14 @@ class Reason {
         return !step.write && step.key == write.key && step.what < kOdd && step.what >= place;
       });
       if (place > 0 && read < steps.size())
-        return fmt::format("{} shows {}", proof_.read(reader, read), proof_.write(write.what));
+        return Text("{} shows {}", proof_.read(reader, read), proof_.write(write.what));
     }
     return "of what was read";
   }
 
   // Describes a read by `reader` that certainly missed a write by `writer`. Such a read saw a register's initial state,
   // or a list without the element that `writer` appended. Returns "" if there is no such read.
-  std::string missed(uint32_t reader, uint32_t writer) const {
+  Text missed(uint32_t reader, uint32_t writer) const {
     const auto steps = steps_.of(reader);
     uint32_t version = kNone;
     const uint32_t read = find(steps, [&](const Step& step) {
@@ -228,7 +220,7 @@ class Reason {
       return false;
     });
     if (read == steps.size()) return "";
-    return fmt::format("{} misses {}", proof_.read(reader, read), proof_.write(version));
+    return Text("{} misses {}", proof_.read(reader, read), proof_.write(version));
   }
 
   // The first transaction that read at least `length` elements of a list, and the step of that read.
@@ -241,10 +233,10 @@ class Reason {
     }
   }
 
-  std::string overwritten(uint32_t first, uint32_t second) {
+  Text overwritten(uint32_t first, uint32_t second) {
     for (const auto& [earlier, later] : supposed_) {
       if (steps_.versions[earlier].writer == first && steps_.versions[later].writer == second)
-        return fmt::format("{} precedes {}", proof_.write(earlier), proof_.write(later));
+        return Text("{} precedes {}", proof_.write(earlier), proof_.write(later));
     }
     for (const Step& one : steps_.of(first)) {
       for (const Step& other : steps_.of(second)) {
@@ -252,39 +244,39 @@ class Reason {
         const uint32_t place = steps_.versions[one.what].place, next = steps_.versions[other.what].place;
         if (place == 0 || (next > 0 && next < place)) continue;
         const auto [reader, read] = first_to_show(one.key, std::max(place, next));
-        const std::string writes = fmt::format("{} precedes {}", proof_.write(one.what), proof_.write(other.what));
-        return fmt::format("{}, as {} {}", writes, proof_.read(reader, read),
-                           next > 0 ? "shows" : "shows by containing the first element but not the second");
+        const Text writes = Text("{} precedes {}", proof_.write(one.what), proof_.write(other.what));
+        return Text("{}, as {} {}", writes, proof_.read(reader, read),
+                    next > 0 ? "shows" : "shows by containing the first element but not the second");
       }
     }
     return "of what was written";
   }
 
   // Explains an rw edge on registers: the writer replaced the version that the reader saw.
-  std::string replaced(uint32_t reader, uint32_t writer) {
-    if (std::string initial = missed(reader, writer); !initial.empty()) return initial;
+  Text replaced(uint32_t reader, uint32_t writer) {
+    if (Text initial = missed(reader, writer); !initial.empty()) return initial;
     for (const auto& [earlier, later] : supposed_) {
       const uint32_t read = read_of(reader, earlier);
       if (read == kNone || steps_.versions[later].writer != writer) continue;
-      const std::string shows = proof_.read(reader, read);
-      return fmt::format("{} misses {}, a later version", shows, proof_.write(later));
+      const Text shows = proof_.read(reader, read);
+      return Text("{} misses {}, a later version", shows, proof_.write(later));
     }
     for (const Step& step : steps_.of(reader)) {
       if (step.write || step.what >= kOdd) continue;
       const uint32_t read = read_of(reader, step.what), same = read_of(writer, step.what);
       for (const Step& write : steps_.of(writer)) {
         if (read == kNone || same == kNone || !write.write || write.key != step.key) continue;
-        const std::string shows = proof_.read(reader, read);
+        const Text shows = proof_.read(reader, read);
         proof_.step(writer, same);
-        return fmt::format("{} misses {} ({} read the same value, and then overwrote it)", shows,
-                           proof_.write(write.what), proof_.letter(writer));
+        return Text("{} misses {} ({} read the same value, and then overwrote it)", shows, proof_.write(write.what),
+                    proof_.letter(writer));
       }
     }
     return "of what was read";
   }
 
   const Steps& steps_;
-  Proof& proof_;
+  Cast& proof_;
   std::vector<std::pair<uint32_t, uint32_t>> supposed_;
 };
 
@@ -322,17 +314,19 @@ class Argument {
   }
 
   Witness witness() {
-    const std::string name = name_of(refutation_.anomaly, refutation_.order);
-    if (sizes_.empty() || sizes_.back().cycles > kMostCycles) return proof_.witness(name, "", without_cases());
+    const Particulars particulars{.key = "", .suffix = suffix_of(refutation_.order)};
+    if (sizes_.empty() || sizes_.back().cycles > kMostCycles)
+      return proof_.witness(refutation_.anomaly, without_cases(), particulars);
     const auto whole = static_cast<uint32_t>(sizes_.size() - 1);
     const Case* last = &refutation_.cases[whole];
     while (last->cycle.empty()) last = &refutation_.cases[last->if_first[last_side(*last)]];
     for (const Hop& hop : last->cycle) proof_.letter(hop.from);
     explain(whole);
     say("No order satisfies all of these constraints");
-    Witness witness = proof_.witness(name, "", text_ + ".");
+    Witness witness = proof_.witness(refutation_.anomaly, text_ + ".", particulars);
     for (const Hop& hop : last->cycle)
-      witness.cycle.push_back({proof_.letter(hop.from), steps_.all[hop.from].source->invoked, word_for(hop.edge)});
+      witness.cycle.push_back(
+          {proof_.letter(hop.from).str(), steps_.all[hop.from].source->invoked, word_for(hop.edge)});
     return witness;
   }
 
@@ -340,16 +334,16 @@ class Argument {
   static constexpr size_t kMostCycles = 8;
   struct Size {
     size_t cycles;
-    AnomalyKind mildest;
+    Anomaly mildest;
     auto operator<=>(const Size&) const = default;
   };
 
   int last_side(const Case& one) const { return sizes_[one.if_first[0]] < sizes_[one.if_first[1]] ? 1 : 0; }
 
   // Adds a sentence. One that an earlier case has said becomes a clause of the sentence before it, in its `brief` form.
-  void say(const std::string& sentence, const std::string& brief = "") {
-    if (said_.insert(sentence).second) {
-      text_ += (text_.empty() ? "" : ". ") + sentence;
+  void say(const Text& sentence, const Text& brief = "") {
+    if (said_.insert(sentence.str()).second) {
+      text_ += (text_.empty() ? "" : ".\n") + sentence;
     } else if (!brief.empty()) {
       text_ += "; " + brief;
     }
@@ -361,16 +355,15 @@ class Argument {
     for (const Chain& chain : one.chains) {
       if (chain.first == chain.last) continue;
       show_members(chain);
-      const std::string first = proof_.write(chain.first);
-      say(fmt::format(
-          "From {} to {} each writer had read the value that it replaced, so no other write can lie between them",
-          first, proof_.write(chain.last)));
+      const Text first = proof_.write(chain.first);
+      say(Text("From {} to {} each writer had read the value that it replaced, so no other write can lie between them",
+               first, proof_.write(chain.last)));
     }
     const int last = last_side(one);
     for (const int side : {1 - last, last}) {
       const uint32_t earlier = one.chains[side].last, later = one.chains[1 - side].first;
-      const std::string first = proof_.write(earlier);
-      const std::string order = fmt::format("{} precedes {}", first, proof_.write(later));
+      const Text first = proof_.write(earlier);
+      const Text order = Text("{} precedes {}", first, proof_.write(later));
       say((side == last ? "That is impossible, which leaves only the other case: " : "Suppose that ") + order,
           (side == last ? "that is impossible, so again " : "suppose again that ") + order);
       reason_.suppose(earlier, later);
@@ -410,11 +403,11 @@ class Argument {
   void explain_cycle(const std::vector<Hop>& hops) {
     for (size_t i = 0; i < hops.size(); ++i) {
       const uint32_t from = hops[i].from, to = hops[(i + 1) % hops.size()].from;
-      const std::string why = reason_.because(from, to, hops[i].edge);
+      const Text why = reason_.because(from, to, hops[i].edge);
       const char* opening = i + 1 == hops.size() ? "Yet " : i == 0 ? "Then " : "";
-      const std::string order = fmt::format("{} is before {}", proof_.letter(from), proof_.letter(to));
-      say(fmt::format("{}{}, because {}", opening, order, why),
-          fmt::format("{}{}, as above", i + 1 == hops.size() ? "yet " : "", order));
+      const Text order = Text("{} is before {}", proof_.letter(from), proof_.letter(to));
+      say(Text("{}{}, because {}", opening, order, why),
+          Text("{}{}, as above", i + 1 == hops.size() ? "yet " : "", order));
     }
   }
 
@@ -432,7 +425,7 @@ class Argument {
 
   // Returns a short explanation for use when the full proof is too long or missing. It names the most suspicious
   // transactions: first those with a stale read, then those that lie on the most cycles.
-  std::string without_cases() {
+  Text without_cases() {
     constexpr size_t kMostNamed = 12;
     const Writers writers(steps_);
     std::vector<uint32_t> all = refutation_.transactions;
@@ -445,9 +438,9 @@ class Argument {
     for (size_t i = 0; i < std::min(all.size(), kMostNamed); ++i) {
       for (uint32_t step = 0; step < steps_.of(all[i]).size(); ++step) proof_.step(all[i], step);
     }
-    return fmt::format(
+    return Text(
         "These transactions{} break {} in every order of their writes{}.",
-        all.size() > kMostNamed ? fmt::format(" and {} more", all.size() - kMostNamed) : "", name_of(refutation_.model),
+        all.size() > kMostNamed ? Text(" and {} more", all.size() - kMostNamed) : "", name_of(refutation_.model),
         sizes_.empty()
             ? ", no matter whether a read of the initial value saw the initial state or a later write of the same value"
             : "; the cases are too many to be listed here");
@@ -455,69 +448,68 @@ class Argument {
 
   const Steps& steps_;
   const Refutation& refutation_;
-  Proof proof_;
+  Cast proof_;
   Reason reason_;
   std::vector<Size> sizes_;  // indexed by case
-  std::string text_;
+  Text text_;
   std::set<std::string> said_;
 };
 
 }  // namespace
 
-Witness prove(const Steps& steps, const Anomaly& anomaly) {
-  Proof proof(steps);
+Witness witness_of(const Steps& steps, const Flaw& anomaly) {
+  Cast proof(steps);
   const uint32_t a = anomaly.transaction;
   const uint32_t key = steps.of(a)[anomaly.step].key;
-  std::string because;
+  Text because;
   switch (anomaly.kind) {
-    case AnomalyKind::kDuplicateElements:
-      because = fmt::format("{} shows {} more than once.", proof.read(a, anomaly.step), proof.write(anomaly.version));
+    case Anomaly::kDuplicateElements:
+      because = Text("{} shows {} more than once.", proof.read(a, anomaly.step), proof.write(anomaly.version));
       break;
-    case AnomalyKind::kSkippedAppend:
+    case Anomaly::kSkippedAppend:
       because = proof.read(a, anomaly.step);
-      because += fmt::format(" shows {}. {} came first, yet the list does not show it before that element.",
-                             proof.write(anomaly.version), proof.write(steps.versions[anomaly.version].previous));
+      because += Text(" shows {}.\n{} came first, yet the list does not show it before that element.",
+                      proof.write(anomaly.version), proof.write(steps.versions[anomaly.version].previous));
       break;
-    case AnomalyKind::kG1a:
-      because = fmt::format("{} shows {}, which failed and so never happened.", proof.read(a, anomaly.step),
-                            proof.write(anomaly.version));
+    case Anomaly::kG1a:
+      because = Text("{} shows {}, which failed and so never happened.", proof.read(a, anomaly.step),
+                     proof.write(anomaly.version));
       break;
-    case AnomalyKind::kDirtyUpdate:
-      because = fmt::format("{} shows {}, which includes what {} appended before it failed.",
-                            proof.read(a, anomaly.step), proof.write(anomaly.version), proof.letter(anomaly.second));
+    case Anomaly::kDirtyUpdate:
+      because = Text("{} shows {}, which includes what {} appended before it failed.", proof.read(a, anomaly.step),
+                     proof.write(anomaly.version), proof.letter(anomaly.second));
       break;
-    case AnomalyKind::kGarbageRead:
-      because = fmt::format("{} shows {}, which nobody had written.", proof.read(a, anomaly.step),
-                            text_of(steps.on_lists ? steps.words(a, anomaly.step)[2].list()[anomaly.version - 1]
-                                                   : steps.words(a, anomaly.step)[2]));
+    case Anomaly::kGarbageRead:
+      because = Text("{} shows {}, which nobody had written.", proof.read(a, anomaly.step),
+                     text_of(steps.on_lists ? steps.words(a, anomaly.step)[2].list()[anomaly.version - 1]
+                                            : steps.words(a, anomaly.step)[2]));
       break;
-    case AnomalyKind::kG1b:
-      because = fmt::format("{} shows {}, but not the later write of {} to the same key.", proof.read(a, anomaly.step),
-                            proof.write(anomaly.version), proof.letter(anomaly.second));
+    case Anomaly::kG1b:
+      because = Text("{} shows {}, but not the later write of {} to the same key.", proof.read(a, anomaly.step),
+                     proof.write(anomaly.version), proof.letter(anomaly.second));
       break;
-    case AnomalyKind::kFutureRead:
+    case Anomaly::kFutureRead:
       for (uint32_t i = 0; i <= anomaly.step; ++i) {
         if (steps.of(a)[i].key == key) proof.step(a, i);
       }
-      because = fmt::format("{} read its own future write: {} came after the read that returned its value.",
-                            proof.letter(a), proof.write(anomaly.version));
+      because = Text("{} read its own future write: {} came after the read that returned its value.", proof.letter(a),
+                     proof.write(anomaly.version));
       break;
-    case AnomalyKind::kIncompatibleOrder: {
+    case Anomaly::kIncompatibleOrder: {
       const Longest& longest = steps.longest[key];
       const auto all = steps.of(longest.reader);
       const auto read = std::find_if(all.begin(), all.end(), [&](const Step& step) {
         return !step.write && step.key == key && step.what == longest.list->size();
       });
-      const std::string one = proof.read(a, anomaly.step);
-      const std::string other = proof.read(longest.reader, static_cast<uint32_t>(read - all.begin()));
-      because = fmt::format("Compare {} with {}{}. In a list that only grows, one read must be a prefix of the other.",
-                            one, other, first_difference(steps.words(a, anomaly.step)[2].list(), *longest.list));
+      const Text one = proof.read(a, anomaly.step);
+      const Text other = proof.read(longest.reader, static_cast<uint32_t>(read - all.begin()));
+      because = Text("Compare {} with {}{}.\nIn a list that only grows, one read must be a prefix of the other.", one,
+                     other, first_difference(steps.words(a, anomaly.step)[2].list(), *longest.list));
       break;
     }
-    case AnomalyKind::kLostUpdate:
-      because = fmt::format(
-          "Both read the same state of key {}, and both wrote it: the later one replaced a write that it "
-          "had not seen.",
+    case Anomaly::kLostUpdate:
+      because = Text(
+          "Both read the same state of key {}, and both wrote it: the later one replaced a write that it had not seen.",
           key_of(steps, key));
       for (const uint32_t each : {a, anomaly.second}) {
         for (uint32_t i = 0; i < steps.of(each).size(); ++i) {
@@ -526,15 +518,15 @@ Witness prove(const Steps& steps, const Anomaly& anomaly) {
       }
       break;
     default:
-      because = fmt::format("{} contradicts what {} itself had read or written before.", proof.read(a, anomaly.step),
-                            proof.letter(a));
+      because = Text("{} contradicts what {} itself had read or written before.", proof.read(a, anomaly.step),
+                     proof.letter(a));
       for (uint32_t i = 0; i < anomaly.step; ++i) {
         if (steps.of(a)[i].key == key) proof.step(a, i);
       }
   }
-  return proof.witness(name_of(anomaly.kind), key_of(steps, key), because);
+  return proof.witness(anomaly.kind, because, {.key = key_of(steps, key)});
 }
 
-Witness prove(const Steps& steps, const Refutation& refutation) { return Argument(steps, refutation).witness(); }
+Witness witness_of(const Steps& steps, const Refutation& refutation) { return Argument(steps, refutation).witness(); }
 
 }  // namespace checkers::transactions

@@ -7,7 +7,7 @@
 
 namespace checkers::transactions {
 
-Witness prove(const Steps& steps, const Anomaly& anomaly);
-Witness prove(const Steps& steps, const Refutation& refutation);
+Witness witness_of(const Steps& steps, const Flaw& anomaly);
+Witness witness_of(const Steps& steps, const Refutation& refutation);
 
 }  // namespace checkers::transactions

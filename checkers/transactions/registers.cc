@@ -9,7 +9,7 @@ namespace {
 
 class RegisterLook {
  public:
-  RegisterLook(const Steps& steps, Graph& graph, std::vector<Anomaly>& found)
+  RegisterLook(const Steps& steps, Graph& graph, std::vector<Flaw>& found)
       : steps_(steps), graph_(graph), found_(found) {}
 
   void look() {
@@ -41,7 +41,7 @@ class RegisterLook {
         seen = {transaction, step.what, step.what};
       } else if (step.what != kUntold) {
         if (seen.holds != kUntold && seen.holds != step.what)
-          found_.push_back({AnomalyKind::kInternal, i, transaction, kNone, kNone, kNone});
+          found_.push_back({Anomaly::kInternal, i, transaction, kNone, kNone, kNone});
         if (seen.holds != step.what) look_at_read(transaction, i, step, seen.written);
         seen.holds = step.what;
       }
@@ -69,7 +69,7 @@ class RegisterLook {
     if (updater == kNone) {
       updater = transaction;
     } else {
-      found_.push_back({AnomalyKind::kLostUpdate, step, transaction, updater, kNone, kNone});
+      found_.push_back({Anomaly::kLostUpdate, step, transaction, updater, kNone, kNone});
     }
   }
 
@@ -79,17 +79,17 @@ class RegisterLook {
     if (version == kInitial) {
       if (!wrote) initial_readers_.emplace_back(read.key, transaction);
     } else if (version == kOdd) {
-      found_.push_back({AnomalyKind::kGarbageRead, step, transaction, kNone, kNone, kNone});
+      found_.push_back({Anomaly::kGarbageRead, step, transaction, kNone, kNone, kNone});
     } else {
       const uint32_t writer = steps_.versions[version].writer;
       if (steps_.all[writer].failed()) {
-        found_.push_back(forbidden_read(steps_, AnomalyKind::kG1a, step, transaction, version));
+        found_.push_back(forbidden_read(steps_, Anomaly::kG1a, step, transaction, version));
       } else if (writer == transaction) {
         if (!wrote || version > written)
-          found_.push_back({AnomalyKind::kFutureRead, step, transaction, kNone, kNone, version});
+          found_.push_back({Anomaly::kFutureRead, step, transaction, kNone, kNone, version});
       } else {
         if (!steps_.versions[version].last)
-          found_.push_back(forbidden_read(steps_, AnomalyKind::kG1b, step, transaction, version));
+          found_.push_back(forbidden_read(steps_, Anomaly::kG1b, step, transaction, version));
         graph_.add(writer, transaction, Edge::kWr);
       }
     }
@@ -97,7 +97,7 @@ class RegisterLook {
 
   const Steps& steps_;
   Graph& graph_;
-  std::vector<Anomaly>& found_;
+  std::vector<Flaw>& found_;
   std::vector<Seen> seen_;          // indexed by key
   std::vector<uint32_t> updaters_;  // per version, the transaction that read the version and then wrote its key
   // Per key, the transaction that read the key's initial state and then wrote the key.
@@ -108,7 +108,7 @@ class RegisterLook {
 
 }  // namespace
 
-void look_at_registers(const Steps& steps, Graph& graph, std::vector<Anomaly>& found) {
+void look_at_registers(const Steps& steps, Graph& graph, std::vector<Flaw>& found) {
   RegisterLook(steps, graph, found).look();
 }
 

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "checkers/explain.h"
-#include "checkers/formats/value_ids.h"
+#include "checkers/formats/syntax/value_ids.h"
 
 namespace checkers::transactions {
 namespace {
@@ -88,6 +88,7 @@ class StepReader {
     if (repeated_ > 0) {
       constexpr size_t kOnPurpose = 10;
       out_.refused = std::move(repeats_);
+      out_.repeats = true;
       out_.few_values = !out_.on_lists && repeated_ >= kOnPurpose && 4 * repeated_ >= out_.versions.size();
       return std::move(out_);
     }
@@ -170,10 +171,10 @@ class StepReader {
     if (known != kNone && !out_.all[transaction].failed()) {
       const Operation& first = *out_.all[out_.versions[known].writer].source;
       if (!first.failed() && repeated_++ == 0) {
-        repeats_ = fmt::format(
-            "{} is written to {} twice, at events {} and {}: each value of a key must be written once, so that a read "
-            "shows which write it saw",
-            excerpt(to_json(value)), excerpt(to_json(*out_.keys[key])), first.invoked, out_.all[transaction].called());
+        repeats_ = Text(
+            "{} is written to {} twice, at {} and {}: each value of a key must be written once, so that a read shows "
+            "which write it saw",
+            value, *out_.keys[key], moment(first.invoked), moment(out_.all[transaction].called()));
       }
       if (first.failed()) failed_tries_.emplace(fresh, known);
       known = kNone;
@@ -331,7 +332,7 @@ class StepReader {
   std::unordered_map<uint32_t, uint32_t> failed_tries_;  // version → an earlier, failed version with the same value
   std::vector<bool> disputed_;  // Per key, true if its reads contradict each other. Empty if no key has such reads.
   size_t repeated_ = 0;         // the number of writes that repeat a value of their key
-  std::string repeats_;         // a description of the first write that repeats a value
+  Text repeats_;                // a description of the first write that repeats a value
 };
 
 }  // namespace

@@ -75,7 +75,8 @@ struct Misplaced {
 };
 
 struct Steps {
-  std::string refused;      // why the history cannot be judged, or empty
+  Text refused;             // why the history cannot be judged, or empty
+  bool repeats = false;     // true if it is refused because a value is written twice
   bool few_values = false;  // true if the history is refused because it reuses a few values many times
   bool on_lists = false;
   std::vector<Transaction> all;    // in order of their calls

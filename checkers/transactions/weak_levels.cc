@@ -13,7 +13,7 @@ uint32_t version_shown(const Steps& steps, const Step& read) {
   return read.what == kInitial ? kNone : read.what;
 }
 
-Refutation refutation_by(AnomalyKind anomaly, const Model& model, std::vector<Case> cases) {
+Refutation refutation_by(Anomaly anomaly, const Model& model, std::vector<Case> cases) {
   std::set<uint32_t> all;
   for (const Case& one : cases) {
     for (const Hop& hop : one.cycle) all.insert(hop.from);
@@ -76,7 +76,7 @@ class FracturedReads {
     const Version& write = steps_.versions[version];
     const uint32_t shown = version_shown(steps_, read);
     if (steps_.on_lists ? write.place == 0 || write.place > read.what : shown == kNone) {
-      found_.push_back(refutation_by(AnomalyKind::kFracturedRead, model_, {fracture(reader, write.writer)}));
+      found_.push_back(refutation_by(Anomaly::kFracturedRead, model_, {fracture(reader, write.writer)}));
     } else if (!steps_.on_lists && shown != version) {
       forced_.emplace(std::pair(write.writer, steps_.versions[shown].writer), Forced{reader, version, shown});
     }
@@ -94,7 +94,7 @@ class FracturedReads {
       cases.push_back(fracture(reader, cycle[i].from));
       cases.push_back({{}, {{missed, missed}, {shown, shown}}, {rest, rest + 1}});
     }
-    found_.push_back(refutation_by(AnomalyKind::kFracturedRead, model_, std::move(cases)));
+    found_.push_back(refutation_by(Anomaly::kFracturedRead, model_, std::move(cases)));
   }
 
   const Steps& steps_;
@@ -127,8 +127,7 @@ std::vector<Refutation> overtaken_updates(const Steps& steps, const Model& model
       if (read.empty() || read.mapped() == longest.list->size()) continue;
       const uint32_t other = steps.versions[steps.shown[longest.first_state + read.mapped() + 1]].writer;
       if (other != transaction)
-        found.push_back(
-            refutation_by(AnomalyKind::kLostUpdate, model, {{{{transaction, Edge::kRw}, {other, Edge::kWw}}}}));
+        found.push_back(refutation_by(Anomaly::kLostUpdate, model, {{{{transaction, Edge::kRw}, {other, Edge::kWw}}}}));
     }
   }
   return found;

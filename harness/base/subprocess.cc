@@ -13,7 +13,7 @@
 #include <set>
 #include <thread>
 
-#include "checkers/common/over_budget.h"
+#include "checkers/findings/stored.h"
 #include "harness/base/process_tree.h"
 #include "harness/base/subreaper.h"
 

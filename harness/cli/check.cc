@@ -8,8 +8,8 @@
 #include <string_view>
 #include <utility>
 
-#include "checkers/formats/jepsen_operation.h"
-#include "checkers/formats/row_places.h"
+#include "checkers/formats/events/jepsen_operation.h"
+#include "checkers/formats/rows/row_places.h"
 #include "checkers/judge/first_values.h"
 #include "checkers/judge/other_readings.h"
 #include "checkers/step_model.h"
@@ -114,10 +114,13 @@ void hide_supplied_invocations(checkers::History& history, checkers::Judgement& 
 // Makes the verdict on a file of rows independent of guesses, and its proofs point into the file.
 void relate_to_file(const Source& source, const checkers::CheckOptions& how, checkers::Judgement& judgement) {
   checkers::confirm_reading(source.rows, source.how, how, judgement);
+  const auto point = [&source](checkers::Text& text) { point_into_file(source.rows, text); };
   for (checkers::Result& result : judgement.results) {
-    if (result.checker != checkers::kReadingResult) result.summary = pointing_into_file(source.rows, result.summary);
-    for (checkers::Witness& witness : result.witnesses)
-      witness.explanation = pointing_into_file(source.rows, witness.explanation);
+    const std::string passage = result.obstacle.why.str();
+    point(result.obstacle.why);
+    if (const size_t at = result.summary.find(passage); at != std::string::npos)
+      result.summary.replace(at, passage.size(), result.obstacle.why.str());
+    for (checkers::Witness& witness : result.witnesses) witness.edit_texts(point);
   }
 }
 

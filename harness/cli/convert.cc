@@ -4,8 +4,8 @@
 #include <fstream>
 #include <iostream>
 
-#include "checkers/formats/exported_run.h"
-#include "checkers/formats/jepsen_operation.h"
+#include "checkers/formats/events/jepsen_operation.h"
+#include "checkers/formats/jepsen/exported_run.h"
 #include "checkers/history_file.h"
 #include "harness/base/duration.h"
 #include "harness/base/signals.h"

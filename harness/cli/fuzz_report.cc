@@ -37,10 +37,7 @@ std::string progress_of_search(const CampaignState& state, const FoundClass* shr
 // `what` is a name from CampaignState::not_tested.
 std::string gap_in_words(const std::string& what, int64_t seeds, int64_t all) {
   const std::string share = fmt::format("{} of {}", with_commas(seeds), seeds_in_words(all));
-  if (const size_t end = what.find(", which never had an effect"); end != std::string::npos)
-    return fmt::format("in {}, the fault {} was injected but had no effect", share, what.substr(0, end));
-  if (what.starts_with("acknowledged writes that nodes may"))
-    return fmt::format("in {}, some writes were not checked for loss, because faults wiped too many nodes", share);
+
   return fmt::format("in {}, this was not tested: {}", share, what);
 }
 

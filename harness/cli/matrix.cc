@@ -162,7 +162,7 @@ tl::expected<Cell, std::string> cell_of(TypedFlags typed, const MatrixFlags& fla
   return cell;
 }
 
-std::string percent(const Tally& tally) {
+std::string percent(const Frequency& tally) {
   if (tally.of == 0) return "";
   if (tally.count == 0) return "0";
   const double share = 100.0 * static_cast<double>(tally.count) / static_cast<double>(tally.of);
@@ -182,8 +182,8 @@ std::string row(const Terminal& terminal, const Variant& mode, const Cell& cell)
   std::string line = "  " + pad(mode.title(), kModeColumns);
   if (!cell.refused.empty()) return line + terminal.paint(Colour::kDim, "  " + cell.refused);
   for (const AnomalyInfo& info : all_anomalies()) {
-    const Tally& tally = cell.counts[info.anomaly];
-    const bool met = tally.count > 0 && info.anomaly != Anomaly::kUnanswered;
+    const Frequency& tally = cell.counts[info.anomaly];
+    const bool met = tally.count > 0 && info.anomaly != Family::kAvailability;
     line += terminal.paint(met ? Colour::kRed : Colour::kNone, pad_left(percent(tally), kAnomalyColumns));
   }
   if (cell.judged == 0) line += "\n" + terminal.paint(Colour::kDim, "    the verdict of every run was unknown");
@@ -203,7 +203,7 @@ checkers::Value to_value(const Variant& mode, const std::string& nemesis, const 
   value.set("nemesis", nemesis);
   value.set("command", fmt::format("{} run {}", program_name(), command_of(arguments)));
   for (const AnomalyInfo& info : all_anomalies()) {
-    const Tally& tally = cell.counts[info.anomaly];
+    const Frequency& tally = cell.counts[info.anomaly];
     if (tally.of == 0) continue;
     checkers::Value counted;
     counted.set("count", tally.count);

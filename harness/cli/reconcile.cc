@@ -5,7 +5,7 @@
 #include <fstream>
 #include <iostream>
 
-#include "checkers/formats/text_input.h"
+#include "checkers/formats/syntax/text_input.h"
 #include "harness/base/duration.h"
 #include "harness/base/shell.h"
 #include "harness/base/signals.h"

@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <iostream>
 
-#include "checkers/formats/json.h"
+#include "checkers/formats/syntax/json.h"
 #include "harness/base/signals.h"
 #include "harness/cli/command.h"
 #include "harness/cli/own_run.h"

@@ -8,7 +8,7 @@
 #include <random>
 
 #include "checkers/explain.h"
-#include "checkers/formats/json.h"
+#include "checkers/formats/syntax/json.h"
 #include "harness/base/signals.h"
 #include "harness/base/system_calls.h"
 #include "harness/report/junit.h"

@@ -84,7 +84,8 @@ checkers::Value real_violation(const Task& task, const std::string& checker) {
 std::optional<FailureClass> chosen(const std::vector<FailureClass>& failures, const std::string& wanted) {
   for (const FailureClass& each : failures) {
     const bool named = wanted.empty() || wanted == each.checker || wanted == each.checker + ":" + each.anomaly ||
-                       wanted == to_folder(each);
+                       wanted == to_folder(each) ||
+                       wanted == each.checker + ":" + checkers::title_of_anomaly(each.anomaly);
     if (named) return each;
   }
   return std::nullopt;
@@ -159,7 +160,7 @@ std::optional<int> shrink_simulated(const Task& task, Terminal& terminal) {
   print_why_long(terminal, smallest, "  ");
   print_schedule(terminal, smallest.schedule);
   terminal.print_line("");
-  if (!result->explanation.empty()) terminal.print_line("  " + wrap(in_lines(result->explanation), 2) + "\n");
+  if (!result->explanation.empty()) terminal.print_line("  " + wrap(result->explanation, 2) + "\n");
   if (!first->protected_paths.empty()) terminal.print_line("  " + wrap(protection_note(first->protected_paths), 2));
   print_files_of_finding(terminal, task.out, "  ");
   terminal.print_line("  again  " + command_to_repeat(task.out));

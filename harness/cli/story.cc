@@ -114,7 +114,9 @@ int story_command(StoryFlags flags) {
   const checkers::History history = unpack(std::move(source->packed));
   checkers::Value results = recorded_results(flags.run);
   if (results.is_null()) results = checkers::to_value(checkers::judge(history));
-  const Background background(history, flags.run, clock_zero(results));
+  Background background(history, flags.run, clock_zero(results));
+  for (const checkers::Value& event : results["run"]["needed_faults"].list())
+    background.needed_faults.push_back(event.integer());
   const bool is_chosen =
       flags.operation || flags.witness.value_or(1) != 1 || !(flags.key + flags.item + flags.checker).empty();
   auto subject = subject_of(flags, results, background.operations);

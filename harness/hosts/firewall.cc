@@ -36,8 +36,7 @@ tl::expected<Firewall, std::string> Firewall::create(std::shared_ptr<Machine> ma
   for (const std::string& program : firewall.options_.programs) {
     const Status hooked = firewall.use(program);
     if (hooked) return firewall;
-    const bool is_missing = hooked.error().starts_with(program) && hooked.error().ends_with("is not installed");
-    if (!is_missing) refused = hooked.error();
+    if (firewall.machine_->run({program, "--version"})) refused = hooked.error();
   }
   return tl::make_unexpected(refused);
 }

@@ -6,7 +6,7 @@
 #include <functional>
 
 #include "checkers/explain.h"
-#include "checkers/formats/json.h"
+#include "checkers/formats/syntax/json.h"
 
 namespace harness::maelstrom {
 namespace {

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <fstream>
 
-#include "checkers/formats/json.h"
+#include "checkers/formats/syntax/json.h"
 #include "harness/base/random.h"
 #include "harness/settings/topology.h"
 #include "node/wire/message.h"

@@ -1,6 +1,6 @@
 #include "harness/maelstrom/disk_service.h"
 
-#include "checkers/formats/json.h"
+#include "checkers/formats/syntax/json.h"
 
 namespace harness::maelstrom {
 

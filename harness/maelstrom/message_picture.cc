@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "checkers/explain.h"
-#include "checkers/formats/json.h"
+#include "checkers/formats/syntax/json.h"
 
 namespace harness::maelstrom {
 namespace {

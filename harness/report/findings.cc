@@ -14,15 +14,16 @@ using checkers::Witness;
 // operations needs some, and what only the replicas or the figures show is furthest from what clients saw.
 int difficulty_of(const Result& result) {
   const Witness& witness = result.witnesses.front();
-  const std::string& anomaly = witness.anomaly;
-  if (anomaly == "crash") return 0;  // it may explain all the rest
+  using enum checkers::Family;
+  const checkers::Family family = witness.family();
+  if (witness.kind() == checkers::Anomaly::kCrash) return 0;  // it may explain all the rest
   if (witness.events.empty()) return 6;
   if (result.checker == "convergence" || result.checker == "holders" || result.checker == "recovery") return 5;
-  if (anomaly.starts_with("lost ")) return 1;
-  for (const std::string_view word : {"stale", "failed", "returned", "twice"}) {
-    if (anomaly.find(word) != std::string::npos) return 2;
-  }
-  return anomaly == "no order" || !witness.cycle.empty() ? 4 : 3;
+  if (family == kLoss) return 1;
+  if (family == kStaleness || family == kFailedWrite || family == kRevival || family == kRepetition ||
+      witness.kind() == checkers::Anomaly::kStaleReplica)
+    return 2;
+  return witness.kind() == checkers::Anomaly::kNoOrder || !witness.cycle.empty() ? 4 : 3;
 }
 
 bool overlap(const Result& a, const Result& b) {
@@ -57,14 +58,6 @@ std::vector<Finding> findings_of(const checkers::Judgement& judgement) {
     }
   }
   return findings;
-}
-
-std::string conclusion_of(const Witness& witness) {
-  const std::string& proof = witness.explanation;
-  size_t end = proof.find(". Let ");  // tried first, because a key or a value may contain a full stop
-  if (end == std::string::npos) end = proof.find(". ");
-  if (end == std::string::npos && proof.ends_with('.')) end = proof.size() - 1;
-  return proof.substr(0, end);
 }
 
 }  // namespace harness

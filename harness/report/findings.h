@@ -18,7 +18,4 @@ struct Finding {
 // Each result that has witnesses is in exactly one finding. Violations come before results that are not invalid.
 std::vector<Finding> findings_of(const checkers::Judgement& judgement);
 
-// The first sentence of a proof, without its full stop.
-std::string conclusion_of(const checkers::Witness& witness);
-
 }  // namespace harness

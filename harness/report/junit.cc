@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <string_view>
 
+#include "checkers/anomaly.h"
 #include "harness/base/printable.h"
 #include "harness/report/wording.h"
 
@@ -42,7 +43,8 @@ std::vector<JunitCase> cases_of(const JunitSuite& suite) {
     JunitCase each{checker == "siblings" ? shown_name(checker, suite.test) : checker, result["verdict"].string(),
                    result["summary"].string()};
     for (const Value& witness : result["witnesses"].list())
-      each.proof += fmt::format("{}: {}\n\n", witness["anomaly"].string(), witness["explanation"].string());
+      each.proof += fmt::format("{}: {}\n\n", checkers::title_of_anomaly(witness["anomaly"].string()),
+                                witness["explanation"].string());
     each.proof += result["advice"].string();
     cases.push_back(std::move(each));
   }

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "checkers/formats/row_places.h"
+#include "checkers/formats/rows/row_places.h"
 #include "checkers/history_file.h"
 #include "harness/base/duration.h"
 #include "harness/report/wording.h"
@@ -55,12 +55,12 @@ void print_proofs(Terminal& terminal, const checkers::Judgement& judgement, cons
     int64_t number = 0;
     for (const checkers::Witness& witness : result.witnesses) {
       terminal.print_line("");
-      terminal.print_line(
-          terminal.paint(Colour::kBold, fmt::format("Proof {} of {} by the {} checker: {}", ++number,
-                                                    with_commas(static_cast<int64_t>(result.witnesses.size())), name,
-                                                    shown_anomaly(witness.anomaly))));
+      terminal.print_line(terminal.paint(
+          Colour::kBold,
+          fmt::format("Proof {} of {} by the {} checker: {}", ++number,
+                      with_commas(static_cast<int64_t>(result.witnesses.size())), name, witness.title())));
       if (!witness.key.empty()) terminal.print_line("     key " + wrap(on_one_line(witness.key), 9, terminal.width()));
-      terminal.print_line("     " + wrap(in_lines(witness.explanation), 5, terminal.width()));
+      terminal.print_line("     " + wrap(witness.proof.str("\n"), 5, terminal.width()));
       print_lines_of(terminal, witness, history, rows);
     }
     if (const int64_t more = result.violations - static_cast<int64_t>(result.witnesses.size());

@@ -1,7 +1,7 @@
 // Output of `harness check --explain`: prints each violation together with the history lines that it refers to.
 #pragma once
 
-#include "checkers/formats/rows.h"
+#include "checkers/formats/rows/rows.h"
 #include "checkers/verdict.h"
 #include "harness/report/terminal.h"
 

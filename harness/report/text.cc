@@ -106,16 +106,12 @@ void print_result(Terminal& terminal, const checkers::Result& result, const std:
                                                                                kTextColumn, terminal.width())));
 }
 
-// Says where a violation is, unless its proof does.
+// The key of a violation, or else its nodes.
 std::string where(const checkers::Witness& witness) {
-  const auto is_unnamed = [&witness](const std::string& name) {
-    return witness.explanation.find(name) == std::string::npos;
-  };
-  const bool is_keyless = witness.anomaly == "duplicate id";  // its workload files all requests under one name
-  if (!witness.key.empty() && !is_keyless && is_unnamed('"' + witness.key + '"'))
-    return " in key " + on_one_line(witness.key);
-  if (!witness.key.empty() || std::ranges::none_of(witness.replicas, is_unnamed)) return "";
-  return fmt::format(" on {}", fmt::join(witness.replicas, ", "));
+  using enum checkers::Anomaly;
+  if (witness.kind() == kDuplicateId || witness.kind() == kAnotherAnswer) return "";  // their key means nothing
+  if (!witness.key.empty()) return " in key " + on_one_line(witness.key);
+  return witness.replicas.empty() ? "" : fmt::format(" on {}", fmt::join(witness.replicas, ", "));
 }
 
 // One line for each checker that saw the same as the leading one. Their proofs are in the report and in results.json.
@@ -123,9 +119,9 @@ void print_others(Terminal& terminal, const Finding& finding, const checkers::Te
   if (!finding.others.empty()) terminal.print_line("\n  On the same keys or operations:");
   for (const checkers::Result* other : finding.others) {
     const checkers::Witness& witness = other->witnesses.front();
-    const std::string line = fmt::format("The {} checker {} too ({}): {}.", shown_name(other->checker, test),
+    const std::string line = fmt::format("The {} checker {} too ({}): {}", shown_name(other->checker, test),
                                          other->verdict == Verdict::kInvalid ? "found a violation" : "saw an anomaly",
-                                         shown_anomaly(witness.anomaly), conclusion_of(witness));
+                                         witness.title(), witness.proof.conclusion.str());
     terminal.print_line("     " + wrap(on_one_line(line), 5, terminal.width()));
   }
 }
@@ -143,10 +139,9 @@ void print_witnesses(Terminal& terminal, const checkers::Result& result, const s
   for (const checkers::Witness& witness : result.witnesses) {
     if (number == kShown) break;
     if (number > 0 && witness.anomaly == result.witnesses.front().anomaly) continue;
-    const std::string anomaly =
-        terminal.paint(invalid ? Colour::kRed : Colour::kYellow, shown_anomaly(witness.anomaly));
+    const std::string anomaly = terminal.paint(invalid ? Colour::kRed : Colour::kYellow, witness.title());
     terminal.print_line(fmt::format("\n  {}. {}", ++number, wrap(anomaly + where(witness), 5, width)));
-    terminal.print_line("     " + wrap(in_lines(witness.explanation), 5, width));
+    terminal.print_line("     " + wrap(witness.proof.str("\n"), 5, width));
   }
   const int64_t more = std::max(result.violations, static_cast<int64_t>(result.witnesses.size())) - number;
   if (more > 0) terminal.print_line(fmt::format("\n  and {} more", with_commas(more)));

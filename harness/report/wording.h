@@ -13,14 +13,6 @@ namespace harness {
 // `quorum-reads` is displayed as `fresh-reads` for a store that declares its guarantees, and may have no quorums.
 std::string shown_name(const std::string& checker, const checkers::TestInfo& test);
 
-// Returns the name to display for an anomaly. Files and flags have fixed names, of which some do not explain
-// themselves.
-std::string shown_anomaly(const std::string& anomaly);
-
-// Lays out a proof of the form "Conclusion. Let A = …, B = …. Argument": each definition and each sentence starts a
-// line.
-std::string in_lines(std::string proof);
-
 // Returns true if the checker found lost writes or resurrected items, but the settings of the run allow them.
 bool has_allowed_loss(const checkers::Result& result);
 

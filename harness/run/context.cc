@@ -6,11 +6,11 @@
 #include <utility>
 #include <vector>
 
-#include "harness/run/acker_kills.h"
-#include "harness/run/crash_points.h"
-#include "harness/run/custom_faults.h"
-#include "harness/run/leader_aim.h"
-#include "harness/run/triggers.h"
+#include "harness/run/faults/acker_kills.h"
+#include "harness/run/faults/crash_points.h"
+#include "harness/run/faults/custom_faults.h"
+#include "harness/run/faults/leader_aim.h"
+#include "harness/run/faults/triggers.h"
 #include "harness/systems/model_program.h"
 
 namespace harness {

@@ -6,15 +6,15 @@
 #include <string>
 #include <vector>
 
-#include "harness/run/clients.h"
+#include "harness/run/base/environment.h"
+#include "harness/run/base/recorder.h"
+#include "harness/run/base/roster.h"
+#include "harness/run/clients/clients.h"
+#include "harness/run/clients/operations.h"
 #include "harness/run/display.h"
-#include "harness/run/environment.h"
-#include "harness/run/faults.h"
-#include "harness/run/operations.h"
+#include "harness/run/faults/faults.h"
 #include "harness/run/plan.h"
-#include "harness/run/recorder.h"
-#include "harness/run/replicas.h"
-#include "harness/run/roster.h"
+#include "harness/run/replicas/replicas.h"
 #include "harness/settings/settings.h"
 #include "harness/systems/system.h"
 #include "nemesis/schedule.h"

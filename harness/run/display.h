@@ -7,8 +7,8 @@
 #include <string>
 
 #include "harness/report/progress.h"
-#include "harness/run/clients.h"
-#include "harness/run/faults.h"
+#include "harness/run/clients/clients.h"
+#include "harness/run/faults/faults.h"
 
 namespace harness {
 

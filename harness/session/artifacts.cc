@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "checkers/formats/exported_run.h"
+#include "checkers/formats/jepsen/exported_run.h"
 #include "harness/session/store.h"
 #include "harness/settings/run_flags.h"
 

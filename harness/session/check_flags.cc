@@ -10,10 +10,10 @@
 #include <fstream>
 #include <iostream>
 
-#include "checkers/formats/edn.h"
-#include "checkers/formats/json.h"
 #include "checkers/formats/read.h"
-#include "checkers/formats/text_input.h"
+#include "checkers/formats/syntax/edn.h"
+#include "checkers/formats/syntax/json.h"
+#include "checkers/formats/syntax/text_input.h"
 #include "checkers/transactions/models.h"
 #include "checkers/verdict.h"
 #include "harness/base/checks.h"
@@ -23,7 +23,7 @@
 #include "harness/base/read_file.h"
 #include "harness/base/shell.h"
 #include "harness/base/signals.h"
-#include "harness/run/node_log.h"
+#include "harness/run/base/node_log.h"
 #include "harness/systems/model_program.h"
 
 namespace harness {

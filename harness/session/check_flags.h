@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "checkers/check_options.h"
-#include "checkers/formats/exported_run.h"
-#include "checkers/formats/rows.h"
+#include "checkers/formats/jepsen/exported_run.h"
+#include "checkers/formats/rows/rows.h"
 #include "checkers/history_file.h"
 #include "checkers/packed_history.h"
 #include "harness/session/run_error.h"

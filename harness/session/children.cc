@@ -10,7 +10,7 @@
 #include <stdexcept>
 #include <utility>
 
-#include "checkers/formats/json.h"
+#include "checkers/formats/syntax/json.h"
 #include "harness/base/command.h"
 #include "harness/base/line_channel.h"
 #include "harness/base/signals.h"

@@ -5,9 +5,9 @@
 
 #include "checkers/cluster/messages.h"
 #include "checkers/common/looks.h"
-#include "checkers/common/over_budget.h"
+#include "checkers/findings/stored.h"
 #include "harness/maelstrom/cluster.h"
-#include "harness/run/recorder.h"
+#include "harness/run/base/recorder.h"
 
 namespace harness {
 namespace {

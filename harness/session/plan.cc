@@ -60,7 +60,11 @@ void print_plan(Terminal& terminal, const RunSettings& settings, const System& s
   facts.insert(facts.end(), {{"hosts", hosts.describe()}, {"clients", clients_text(settings)}});
   if (!settings.verbose) {
     // Leave out the row about the merge function if the run uses the default one.
-    std::erase_if(facts, [](const Fact& fact) { return fact.value == "merged by observed-remove"; });
+    if (c.merge == Merge::kObservedRemove && c.cart_layout != workloads::CartLayout::kSegregated)
+      std::erase_if(facts, [&](const Fact& fact) {
+        return fact.name == fmt::format("{}s", name_of(data_of(settings))) &&
+               (data_of(settings) == DataType::kCart || data_of(settings) == DataType::kSet);
+      });
     return print_facts(terminal, facts);
   }
   facts.insert(facts.end(),

@@ -7,7 +7,7 @@
 
 #include "harness/base/event_loop.h"
 #include "harness/hosts/ssh/ssh_hosts.h"
-#include "harness/run/hosts_thread.h"
+#include "harness/run/base/hosts_thread.h"
 #include "harness/session/run_error.h"
 #include "harness/session/testbed.h"
 #include "harness/settings/settings.h"

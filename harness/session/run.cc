@@ -7,7 +7,6 @@
 #include <memory>
 #include <optional>
 
-#include "checkers/common/conclusions.h"
 #include "harness/base/duration.h"
 #include "harness/base/program.h"
 #include "harness/base/shell.h"
@@ -19,7 +18,7 @@
 #include "harness/report/story/subject.h"
 #include "harness/report/text.h"
 #include "harness/report/wording.h"
-#include "harness/run/node_log.h"
+#include "harness/run/base/node_log.h"
 #include "harness/session/artifacts.h"
 #include "harness/session/plan.h"
 #include "harness/session/possible_faults.h"
@@ -44,8 +43,7 @@ std::string live_note(const Recorder::Live& live, bool stopped_early) {
                                  fmt::join(live.checkers, ", "), with_commas(live.judged),
                                  with_commas(static_cast<int64_t>(live.remembered)));
   if (!live.violation) return note + "no violation.";
-  note += fmt::format("{} found {}: {}", live.failed_checker, live.violation->anomaly,
-                      checkers::with_conclusion(*live.violation).explanation);
+  note += fmt::format("{} found {}: {}", live.failed_checker, live.violation->title(), live.violation->explanation);
   return stopped_early ? note + " The run was stopped early at that point." : note;
 }
 
@@ -253,6 +251,7 @@ Value Run::facts(const checkers::History& history) const {
   value.set("command", command_line(settings(), system_));
   value.set("seed", std::to_string(settings().cluster.seed));  // as text: JSON readers round numbers above 2^53
   value.set("directory", directory_.string());
+  value.set("simulated", settings().sim);
   value.set("hosts", session_->environment().hosts.describe());
   if (const auto& lost = session_->lost(); !lost.empty()) value.set("lost", checkers::List(lost.begin(), lost.end()));
   if (!protected_.empty()) add_protected(value, protected_, session_->testbed().guard().saved_in());

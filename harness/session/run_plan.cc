@@ -4,9 +4,9 @@
 #include <chrono>
 
 #include "checkers/quiet/quiet_writes.h"
-#include "harness/run/member_changes.h"
-#include "harness/run/member_commands.h"
-#include "harness/run/settling.h"
+#include "harness/run/members/member_changes.h"
+#include "harness/run/members/member_commands.h"
+#include "harness/run/phases/settling.h"
 #include "harness/settings/worlds.h"
 
 namespace harness {

@@ -10,7 +10,7 @@
 #include "checkers/judge/doubts.h"
 #include "harness/base/signals.h"
 #include "harness/browser/dashboard/dashboard.h"
-#include "harness/run/node_log.h"
+#include "harness/run/base/node_log.h"
 #include "harness/session/log_times.h"
 #include "harness/session/maelstrom_testbed.h"
 #include "harness/session/plan.h"

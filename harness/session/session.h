@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "checkers/verdict.h"
-#include "harness/run/phases.h"
+#include "harness/run/phases/phases.h"
 #include "harness/session/protection.h"
 #include "harness/session/run_error.h"
 #include "harness/session/testbed.h"

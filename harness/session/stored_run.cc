@@ -5,6 +5,7 @@
 #include <sstream>
 #include <system_error>
 
+#include "checkers/findings/stored.h"
 #include "checkers/history_file.h"
 #include "checkers/verdict.h"
 #include "harness/report/wording.h"
@@ -43,15 +44,7 @@ checkers::TestInfo test_record_of(const fs::path& run) {
 }
 
 std::string allowed_losses_in(const checkers::Value& results, const checkers::TestInfo& test) {
-  checkers::Judgement judgement;
-  for (const checkers::Value& each : results["results"].list()) {
-    const std::string& verdict = each["verdict"].string();
-    if (verdict != "valid" && verdict != "reported") continue;
-    checkers::Result& result = judgement.results.emplace_back();
-    result.verdict = checkers::Verdict::kValid;
-    result.details = each["details"];
-  }
-  return allowed_losses(judgement, test);
+  return allowed_losses(checkers::stored_judgement(results), test);
 }
 
 }  // namespace harness

@@ -15,7 +15,7 @@
 #include "checkers/history.h"
 #include "harness/hosts/guard/file_guard.h"
 #include "harness/maelstrom/said.h"
-#include "harness/run/environment.h"
+#include "harness/run/base/environment.h"
 #include "harness/session/run_error.h"
 
 namespace node {

@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "harness/run/hosts_worker.h"
+#include "harness/run/base/hosts_worker.h"
 
 namespace harness::sim {
 

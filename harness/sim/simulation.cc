@@ -1,7 +1,7 @@
 #include "harness/sim/simulation.h"
 
-#include "checkers/common/over_budget.h"
-#include "harness/run/stalled_changes.h"
+#include "checkers/findings/stored.h"
+#include "harness/run/members/stalled_changes.h"
 
 namespace harness::sim {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "checkers/history.h"
-#include "harness/run/environment.h"
+#include "harness/run/base/environment.h"
 #include "harness/settings/settings.h"
 #include "harness/sim/prompt_worker.h"
 #include "harness/sim/sim_connection.h"

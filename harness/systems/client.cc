@@ -63,13 +63,13 @@ struct Client::Impl {
   }
 
   // Closes the connection, and ends the open request as lost.
-  void lose(std::string_view why) {
+  void lose(std::string_view why, bool garbled = false) {
     disconnect();
     if (!open) return;
     Outcome outcome;
     outcome.loss = written ? Script::Loss::kNoAnswer : Script::Loss::kNotSent;
     outcome.why = fmt::format("{}: {}", where, why);
-    outcome.garbled = written && why.starts_with(kBrokenReply);
+    outcome.garbled = written && garbled;
     finish(std::move(outcome));
   }
   void lose(int error_number) { lose(std::strerror(error_number)); }
@@ -172,7 +172,7 @@ struct Client::Impl {
   void read_replies() {
     while (stage != Stage::kClosed) {
       tl::expected<std::optional<Reply>, std::string> next = reader->next();
-      if (!next) return lose(next.error());
+      if (!next) return lose(next.error(), reader->is_garbled());
       if (!*next) return;
       Reply& reply = **next;
       if (stage == Stage::kGreeting) {

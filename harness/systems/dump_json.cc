@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "checkers/formats/json.h"
+#include "checkers/formats/syntax/json.h"
 
 namespace harness {
 

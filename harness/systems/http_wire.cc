@@ -40,8 +40,14 @@ class HttpReader : public WireReader {
     return last;
   }
   bool has_rest() const override { return true; }
+  bool is_garbled() const override { return garbled_; }
 
  private:
+  std::string garbled(const std::string& why) {
+    garbled_ = true;
+    return "broken reply: " + why;
+  }
+
   Reply reply(size_t length) const {
     Reply reply;
     reply.kind = Reply::Kind::kString;
@@ -56,19 +62,18 @@ class HttpReader : public WireReader {
     constexpr std::string_view kVersion = "HTTP/1.", kEnd = "\r\n\r\n";
     constexpr size_t kStatus = 9;  // the offset of the status, after "HTTP/1.0 "
     constexpr int kNoContent = 204, kNotModified = 304;
-    if (text_.compare(0, kVersion.size(), kVersion, 0, text_.size()) != 0)
-      return fmt::format("{}: the response is not HTTP", kBrokenReply);
+    if (text_.compare(0, kVersion.size(), kVersion, 0, text_.size()) != 0) return garbled("the response is not HTTP");
     const size_t end = text_.find(kEnd);
     if (end == std::string::npos) return "";
     if (std::from_chars(text_.data() + kStatus, text_.data() + end, status_).ec != std::errc()) {
-      return fmt::format("{}: the response has no status code", kBrokenReply);
+      return garbled("the response has no status code");
     }
     if (status_ == kNoContent || status_ == kNotModified) length_ = 0;
     for (size_t line = text_.find("\r\n"); line < end; line = text_.find("\r\n", line + 2)) {
       if (const std::string_view value = value_of("content-length:", line + 2); !value.empty()) {
         size_t length = 0;
         const auto read = std::from_chars(value.data(), value.data() + value.size(), length);
-        if (read.ec != std::errc()) return fmt::format("{}: Content-Length is not a number", kBrokenReply);
+        if (read.ec != std::errc()) return garbled("Content-Length is not a number");
         length_ = length;
       }
       if (const std::string_view value = value_of("location:", line + 2); !value.empty()) location_ = value;
@@ -87,6 +92,7 @@ class HttpReader : public WireReader {
     return std::string_view(text_).substr(begin, text_.find("\r\n", begin) - begin);
   }
 
+  bool garbled_ = false;
   std::string text_;
   size_t body_ = 0;  // the offset of the body; 0 until the head is complete
   int64_t status_ = 0;

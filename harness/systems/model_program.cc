@@ -5,7 +5,7 @@
 #include <set>
 #include <span>
 
-#include "checkers/formats/json.h"
+#include "checkers/formats/syntax/json.h"
 #include "harness/base/line_program.h"
 #include "harness/base/shell.h"
 #include "harness/base/signals.h"

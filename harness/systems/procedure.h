@@ -1,6 +1,6 @@
 // How a store is tested: the steps that follow the faults, and the values that the phases of a run need from the store.
-// The runner (harness/run/phases.cc) carries a procedure out without knowing whose it is. The defaults assume nothing
-// about the store's insides.
+// The runner (harness/run/phases/phases.cc) carries a procedure out without knowing whose it is. The defaults assume
+// nothing about the store's insides.
 #pragma once
 
 #include <chrono>
@@ -12,7 +12,7 @@
 
 namespace harness {
 
-// The steps in which replicas catch up before the final reads (harness/run/settling.cc).
+// The steps in which replicas catch up before the final reads (harness/run/phases/settling.cc).
 enum class SettlingStep {
   kAwaitEqualDumps,         // sound only if dumps also show hints and writes that are under way
   kAwaitReady,              // until every node passes System::ready
@@ -21,7 +21,7 @@ enum class SettlingStep {
   kWaitWholeTime,           // waits for the whole --convergence-limit
 };
 
-// The steps that test whether the store has recovered (harness/run/recovery.cc).
+// The steps that test whether the store has recovered (harness/run/phases/recovery.cc).
 enum class RecoveryStep {
   kReadAll,           // the final reads: every key through every node
   kReadAllPatiently,  // like kReadAll, for a store that may limit its rate or bring keys back late

@@ -102,7 +102,7 @@ void ReplyReader::feed(std::string_view bytes) { redisReaderFeed(reader_.get(), 
 tl::expected<std::optional<Reply>, std::string> ReplyReader::next() {
   void* root = nullptr;
   if (redisReaderGetReply(reader_.get(), &root) != REDIS_OK) {
-    return tl::unexpected(std::string(kBrokenReply) + ": " + reader_->errstr);
+    return tl::unexpected(std::string("broken reply: ") + reader_->errstr);
   }
   if (root == nullptr) return std::nullopt;
   const std::unique_ptr<Reply> owned(static_cast<Reply*>(root));

@@ -11,9 +11,6 @@
 
 namespace harness {
 
-// The beginning of an error of WireReader::next() that is the node's fault, and no limit of the harness.
-inline constexpr std::string_view kBrokenReply = "broken reply";
-
 class WireReader {
  public:
   virtual ~WireReader() = default;
@@ -21,6 +18,8 @@ class WireReader {
   // The next reply, if it has arrived whole. An error means that the protocol was violated, and that the connection can
   // no longer be used.
   virtual tl::expected<std::optional<Reply>, std::string> next() = 0;
+  // After an error: true if it is the node's fault, and no limit of the harness.
+  virtual bool is_garbled() const { return true; }
   // Called when the node has closed the connection. Returns the last reply, if the protocol marks the end of a reply by
   // closing.
   virtual std::optional<Reply> at_end() { return std::nullopt; }

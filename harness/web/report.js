@@ -175,7 +175,7 @@ function findingParts([lead, ...others]) {
   return [
     h("p", { class: "also faint" }, h("strong", {}, nameOf(lead.checker)), `: ${lead.summary}`),
     ...others.map(({ checker, witnesses }) =>
-      closed(`${nameOf(checker)} reports the same keys or operations: ${witnesses[0].anomaly}`, witnesses),
+      closed(`${nameOf(checker)} reports the same keys or operations: ${witnesses[0].title}`, witnesses),
     ),
     card(first),
     more.length > 0 && closed(`${more.length} more from ${nameOf(lead.checker)}`, more),

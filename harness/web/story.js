@@ -9,7 +9,7 @@ import { stepper } from "stepper";
 
 /**
  * @typedef {{ time: number, when: string, kind: string, text: string, node?: string, peer?: string, event?: number,
- *             write?: number, hint?: boolean }} Moment
+ *             holders?: Record<string, "copy" | "hint"> }} Moment
  * @typedef {import("./bands.js").Band} Band
  * @typedef {{ title: string, nodes: string[], homes: { from: number, nodes: string[] }[], bands: Band[], moments: Moment[],
  *             cycle?: import("./cycle.js").Step[], sentence?: string, anomaly?: string, circumstances?: string[],
@@ -85,7 +85,7 @@ export function storyView(story) {
 
 /** Explains the lines and shades that this picture has. @param {Story} story */
 function legend(story) {
-  const looks = new Set(story.moments.map((_, i) => lookAfter(story, i)));
+  const looks = new Set(story.nodes.flatMap((node) => story.moments.map((_, i) => lookAfter(story, i, node))));
   const lines = story.among_clients
     ? [
         ["has", "from request to response"],
@@ -201,21 +201,16 @@ function bands(story, x, y, column, height) {
 }
 
 /**
- * Maps a kind of event to the node's state afterwards. The state says whether the node stores the first write in the
- * diagram ("has"), stores it as a hint ("keeps"), or does not store it ("lacks").
- * @type {Record<string, string>}
- */
-const kHolds = { taken: "has", kept: "keeps", dropped: "lacks", lost: "lacks" };
-
-/**
  * Returns the style of a node's or client's vertical line after event `i`; undefined if that event does not change it.
  * @param {Story} story
  * @param {number} i
+ * @param {string} node
  * @returns {string | undefined}
  */
-function lookAfter({ moments, among_clients }, i) {
-  const { kind, node } = moments[i];
-  if (!among_clients) return kHolds[kind];
+function lookAfter({ moments, among_clients }, i, node) {
+  const { kind, holders } = moments[i];
+  if (kind === "remark" || (among_clients && moments[i].node !== node)) return undefined;
+  if (!among_clients) return { copy: "has", hint: "keeps", none: "lacks" }[holders?.[node] ?? "none"];
   if (kind !== "asked") return kind === "open" ? "keeps" : "lacks";
   const answer = moments.slice(i + 1).find((later) => later.node === node);
   if (!answer) return "keeps";
@@ -238,10 +233,9 @@ function line(story, node, x, middles, height) {
   let state = "lacks";
   /** @param {number} to */
   const piece = (to) => pieces.push(s("line", { x1: x, x2: x, y1: from, y2: to, class: `life ${state}` }));
-  story.moments.forEach((moment, i) => {
-    if (moment.node !== node || (!story.among_clients && moment.write !== 0)) return;
-    const next = lookAfter(story, i);
-    if (next === undefined || (state === "has" && (next === "keeps" || moment.hint) && !story.among_clients)) return;
+  story.moments.forEach((_, i) => {
+    const next = lookAfter(story, i, node);
+    if (next === undefined || next === state) return;
     piece(middles[i]);
     from = middles[i];
     state = next;

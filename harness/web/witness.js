@@ -10,29 +10,9 @@ import { actionText, factsOf, operationOf, outcomes, timeText } from "history";
 /** @typedef {import("./bands.js").Band} Band */
 /** @typedef {import("./timeline.js").Mark} Mark */
 /** @typedef {import("./story.js").Story} Story */
-/** @typedef {{anomaly: string, key: string, events: number[], replicas: string[], explanation: string}} Witness */
-
-/**
- * Splits an explanation of the form "Conclusion. Let A = …, B = …. Then …" into its conclusion, its definitions and its
- * argument. Quoted strings are ignored when splitting, because they are data from the history and may contain anything.
- * A truncated string ends with "…" instead of a closing quote.
- * @param {string} whole
- */
-export function parseExplanation(whole) {
-  const start = whole.search(/(?<=^|\. )Let [A-Z] = /);
-  if (start < 0) return { conclusion: "", letters: [], argument: whole };
-  const text = whole.slice(start);
-  const plain = text.replace(/"(?:[^"\\…]|\\[^…])*(?:"|…)/g, (quoted) => "\u0001".repeat(quoted.length));
-  const begins = [...plain.matchAll(/(?:^Let |, )([A-Z]) = /g)];
-  const last = begins[begins.length - 1];
-  const end = plain.slice(last.index).search(/\. (?=[A-Z\u0001])/);
-  const stop = end < 0 ? text.length : last.index + end;
-  const letters = begins.map((begin, i) => ({
-    letter: begin[1],
-    text: text.slice(begin.index + begin[0].length, i + 1 < begins.length ? begins[i + 1].index : stop),
-  }));
-  return { conclusion: whole.slice(0, start).trim(), letters, argument: text.slice(stop + 2).replace(/^Then /, "") };
-}
+/** @typedef {(string | {kind: string, text: string, event?: number})[]} Text  words and references (checkers/text.h) */
+/** @typedef {{conclusion: Text, definitions: {name: string, event: number | null, text: Text}[], steps: Text[]}} Proof */
+/** @typedef {{title: string, key: string, events: number[], replicas: string[], proof: Proof}} Witness */
 
 /**
  * The operations involved in a violation, each with the letter that the checker's explanation gives it.
@@ -41,16 +21,12 @@ export function parseExplanation(whole) {
  * @returns {Mark[]}
  */
 export function operationsOf(history, witness) {
-  const letters = parseExplanation(witness.explanation).letters.map(({ letter, text }) => ({
-    letter,
-    event: Number(/\((?:process -?\d+, )?events? (\d+)/.exec(text)?.[1]),
-  }));
   return witness.events
     .map((event) => operationOf(history, event))
     .filter((operation) => operation >= 0)
     .map((operation) => {
-      const its = [history.invoked[operation], history.returned[operation]];
-      return { operation, letter: letters.find(({ event }) => its.includes(event))?.letter ?? "" };
+      const named = witness.proof.definitions.find(({ event }) => event === history.invoked[operation]);
+      return { operation, letter: named?.name ?? "" };
     });
 }
 
@@ -82,7 +58,7 @@ export function contradictingOf(history, witness, story) {
  */
 export function witnessCard(run, witness, story, { show, findKey }, leads) {
   const marks = operationsOf(run.history, witness);
-  const { conclusion, letters, argument } = parseExplanation(witness.explanation);
+  const { conclusion, definitions, steps } = witness.proof;
   const card = h("article", { class: "card witness" });
 
   /** @param {string} letter */
@@ -110,15 +86,16 @@ export function witnessCard(run, witness, story, { show, findKey }, leads) {
       },
       letter,
     );
-  const known = new Set(letters.map(({ letter }) => letter));
-  const linked = argument
-    .split(/("(?:[^"\\…]|\\[^…])*(?:"|…)|\b[A-Z]\b)/)
-    .map((part) => (known.has(part) ? link(part) : part));
+  /** @param {Text} text */
+  const linked = (text) => text.map((part) => (typeof part === "string" ? part : part.kind === "name" ? link(part.text) : part.text));
 
-  const heading = h("h3", {}, story?.anomaly ?? witness.anomaly, ...(witness.key === "" ? [] : [" · ", h("code", {}, witness.key)]));
-  const proof = h("p", {}, conclusion !== "" && h("strong", {}, `${conclusion} `), ...linked);
+  const heading = h("h3", {}, story?.anomaly ?? witness.title, ...(witness.key === "" ? [] : [" · ", h("code", {}, witness.key)]));
   const lead = leads ? [] : [h("p", { class: "sentence" }, story?.sentence), ...circumstancesOf(story)];
-  card.append(heading, ...(story === undefined ? [] : [...lead, storyView(story), h("h4", {}, "Proof")]), proof);
+  // The sentence of a story takes the place of the conclusion.
+  card.append(heading, ...(story ? [...lead, storyView(story), h("h4", {}, "Proof")] : [h("p", {}, h("strong", {}, ...linked(conclusion)))]));
+  const letters = definitions.flatMap(({ name, text }) => [h("dt", {}, link(name)), h("dd", { "data-letter": name }, ...linked(text))]);
+  if (letters.length > 0) card.append(h("dl", { class: "letters" }, ...letters));
+  card.append(h("p", { class: "argument" }, ...steps.flatMap((step) => [...linked(step), " "])));
   if (marks.length > 0)
     card.append(
       h(
@@ -127,15 +104,6 @@ export function witnessCard(run, witness, story, { show, findKey }, leads) {
         picture(run, marks, contradictingOf(run.history, witness, story)),
       ),
     );
-  if (letters.length > 0) {
-    card.append(
-      h(
-        "dl",
-        { class: "letters" },
-        ...letters.flatMap(({ letter, text }) => [h("dt", {}, link(letter)), h("dd", { "data-letter": letter }, text)]),
-      ),
-    );
-  }
   card.append(
     h(
       "p",

@@ -93,12 +93,7 @@ Attempt check_fate(const StepContext& context, const std::string& question, cons
     const bool right = (*gone)["node"].string() == answer;
     return {right, right ? "" : fmt::format("{} was not the last node that had the item", answer), "", "", ""};
   }
-  // The row reads "n4 stores process 1's 1 x soap, which overwrites process 0's 1 x bread". A removal adds no item, so
-  // it may show only as "n4's copy is overwritten, and …".
-  const std::string& text = (*gone)["text"].string();
-  const std::string came = text.substr(0, text.find(", ")) + " ";
-  const auto has = [&came](const std::string& words) { return came.find(words) != std::string::npos; };
-  const bool right = answer == "removal" ? has(" removal of ") || has(" is overwritten ") : has(" x " + answer + " ");
+  const bool right = !answer.empty() && (*gone)["replaced_by"] == Value(answer == "removal" ? "" : answer);
   return {right, right ? "" : fmt::format("the item was not overwritten by a write of {}", answer), "", "", ""};
 }
 

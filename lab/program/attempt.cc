@@ -245,7 +245,8 @@ std::string to_sentence(const Cost& cost, const Cost::Count& count, int limit) {
 // Measures the plug-in's cost (costs.h), such as time or bytes, for this step. The step passes if `is_enough` accepts
 // the measurement, which is then stored in Attempt::cost.
 Attempt count_cost(const StepContext& context, const Step& step,
-                   const std::function<bool(const Cost::Count&, plugin::Role)>& is_enough) {
+                   const std::function<bool(const Cost::Count&, plugin::Role)>& is_enough,
+                   std::string_view if_not = "") {
   const Cost& cost = *find_cost(step.cost);
   const ChildResult finished = run_with_limits(
       [&] {
@@ -257,7 +258,8 @@ Attempt count_cost(const StepContext& context, const Step& step,
       },
       context.deadline);
   if (finished.end != End::kVerdict || finished.output.empty()) return without_verdict(finished);
-  if (finished.verdict == Verdict::kInvalid) return not_kept(fmt::format("{}\n{}", cost.scene, finished.output));
+  if (finished.verdict == Verdict::kInvalid)
+    return not_kept(fmt::format("{}\n{}{}", cost.scene, finished.output, if_not));
   Attempt attempt = kept();
   attempt.cost = finished.output;
   return attempt;
@@ -413,17 +415,15 @@ Attempt check_effect(const StepContext& context) {
   const auto step = std::find_if(steps.begin(), steps.end(), [](const Step& each) { return !each.cost.empty(); });
   if (step == steps.end()) return kept();
   const Cost& cost = *find_cost(step->cost);
-  Attempt attempt = count_cost(context, *step, [&](const Cost::Count& count, plugin::Role role) {
+  const auto does_something = [&](const Cost::Count& count, plugin::Role role) {
     if (count && *count <= step->at_most) return true;
     const plugin::Plug empty{role, plugin::make<plugin::Part>};
     const Cost::Count idle = cost.count(&empty);
     return count && idle ? *count <= (*idle + step->at_most) / 2 : count != idle;
-  });
-  if (attempt.why.starts_with(cost.scene)) {
-    attempt.why +=
-        "\nAn empty implementation does about as well. Doing nothing violates no guarantee, but earns no points.";
-  }
-  return attempt;
+  };
+  return count_cost(
+      context, *step, does_something,
+      "\nAn empty implementation does about as well. Doing nothing violates no guarantee, but earns no points.");
 }
 
 }  // namespace harness::lab

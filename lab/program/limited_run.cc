@@ -9,7 +9,7 @@
 #include <cstdio>
 #include <new>
 
-#include "checkers/formats/text_input.h"
+#include "checkers/formats/syntax/text_input.h"
 #include "harness/base/confinement.h"
 #include "harness/base/signals.h"
 #include "harness/base/system_calls.h"

@@ -48,7 +48,7 @@ TEST_F(PlantedTree, MayIncludeWhatStandsBelow) {
   write("node/runtime/server.h", "#include <event2/event.h>\n#include \"node/node.h\"\n");
   write("checkers/history.h", "");
   write("workloads/cart.cc", "#include \"checkers/history.h\"\n");
-  write("harness/run/clients.cc",
+  write("harness/run/clients/clients.cc",
         "#include <hiredis/hiredis.h>\n#include \"node/node.h\"\n#include \"checkers/history.h\"\n");
   EXPECT_THAT(violations(), IsEmpty());
 }
@@ -93,7 +93,7 @@ TEST_F(PlantedTree, MembershipMayNotKnowTheReplicaThatUsesIt) {
 TEST_F(PlantedTree, TheRunnerMayNotKnowTheSimulatorOrAnInterfaceItsStores) {
   write("harness/sim/world.h", "");
   write("harness/systems/dynamo/dynamo.h", "");
-  write("harness/run/phases.cc", "#include \"harness/sim/world.h\"\n");
+  write("harness/run/context.cc", "#include \"harness/sim/world.h\"\n");
   write("harness/systems/system.h", "#include \"harness/systems/dynamo/dynamo.h\"\n");
   write("harness/systems/all.cc", "#include \"harness/systems/dynamo/dynamo.h\"\n");
   EXPECT_THAT(violations(), ElementsAre(HasSubstr("harness/run may not include harness/sim"),

@@ -5,7 +5,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "checkers/formats/edn.h"
+#include "checkers/formats/syntax/edn.h"
 #include "checkers/history_file.h"
 #include "checkers/verdict.h"
 #include "harness/base/duration.h"

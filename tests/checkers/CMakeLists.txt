@@ -18,6 +18,7 @@ add_executable(checkers_test
   formats/rows_test.cc
   from_elsewhere_test.cc
   jepsen_cases_test.cc
+  findings/findings_test.cc
   judge/judge_test.cc
   known_verdicts_test.cc
   linear/brute_force.cc

@@ -88,7 +88,7 @@ std::vector<Brought> transactions() {
        done(0, "txn", "[[:append 1 7]]") + done(0, "txn", "[[:r 1 nil]]", "[[:r 1 [7]]]")},
       {"ListAppendThatLostOne", "invalid", "list-append",
        done(0, "txn", "[[:append 1 7]]") + done(0, "txn", "[[:r 1 nil]]", "[[:r 1 nil]]")},
-      {"ListAppendOfOneElementTwice", "unknown", "twice",
+      {"ListAppendOfOneElementTwice", "unknown", "repeated-value",
        done(0, "txn", "[[:append 1 7]]") + done(0, "txn", "[[:append 1 7]]") +
            done(0, "txn", "[[:r 1 nil]]", "[[:r 1 [7 7]]]")},
       {"ListsBesideRegisters", "unknown", "not a step", done(0, "txn", "[[:append 1 7] [:w 2 8]]")},
@@ -153,7 +153,7 @@ std::vector<Brought> counters_and_sets() {
            done(1, "read", "nil", "3", kFinal)},
       {"PnCounterThatLostOne", "invalid", "",
        done(0, "add", "4") + done(1, "read", "nil", "4") + done(1, "add", "2") + done(0, "read", "nil", "4", kFinal)},
-      {"PnCounterWithoutAFinalAnswer", "unknown", "no final read",
+      {"PnCounterWithoutAFinalAnswer", "unknown", "too-little-evidence",
        done(0, "add", "4") + done(1, "read", "nil", "4") +
            "{:type :invoke, :f :read, :value nil, :final? true, :process 0}\n"},
       {"GrowOnlyCounterThatMissesOne", "invalid", "counter", done(0, "add", "4") + done(1, "read", "nil", "0")},
@@ -205,7 +205,7 @@ std::vector<Brought> banks() {
 // Returns histories that use common operation names, but match none of the supported data types.
 std::vector<Brought> others() {
   return {
-      {"ReentrantLock", "unknown", "--model mutex",
+      {"ReentrantLock", "unknown", "unclear-meaning",
        done(0, "acquire", "nil") + done(0, "acquire", "nil") + done(0, "release", "nil") + done(0, "release", "nil")},
       {"ReentrantLockByName",
        "valid",
@@ -349,6 +349,8 @@ TEST_P(FromElsewhere, IsJudgedByWhatItIs) {
     told += result.checker + ": " + result.promise + ": " + result.summary + "\n";
     for (const Witness& witness : result.witnesses) told += "  " + witness.anomaly + ": " + witness.explanation + "\n";
   }
+  const Value json = to_value(judgement);
+  for (const Value& result : json["results"].list()) told += result["reason"].string() + "\n";
   EXPECT_EQ(to_string(judgement.verdict), brought.verdict) << told;
   EXPECT_NE(told.find(brought.says), std::string::npos) << told;
   EXPECT_EQ(told.find("--initial") != std::string::npos, brought.says.find("--initial") != std::string::npos) << told;

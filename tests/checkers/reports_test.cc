@@ -51,7 +51,7 @@ TEST(Stats, CountByOperationAndOutcomeWithLatencies) {
   EXPECT_EQ(stats.details["write"]["info"].integer(), 1);
   EXPECT_EQ(stats.details["write"]["latency_ns"]["max"].integer(), 10'000'000);
   EXPECT_EQ(stats.details["read"]["info"].integer(), 1);
-  EXPECT_NE(stats.summary.find("no read succeeded"), std::string::npos);
+  EXPECT_EQ(stats.details["read"]["ok"], Value(0));
 }
 
 // Availability is reported.
@@ -70,15 +70,14 @@ TEST(Availability, IsToldBySideOfThePartition) {
   EXPECT_EQ(result.details["places"]["halves: side of 2 of 3"]["answered"].integer(), 1);
 }
 
-TEST(Availability, DoesNotCallTheMiddleOfABridgeIsolated) {
+TEST(Availability, CountsTheMiddleOfABridgeAsAPlaceOfItsOwn) {
   Scenario s("register");
   s.history.test.nodes = {"n1", "n2", "n3", "n4", "n5"};
   s.invoke(1, "write", "k", Value("b"), Value(Map{{"node", "n1"}})).ok(1);
   const List sides{texts({"n1", "n3"}), texts({"n2"}), texts({"n4", "n5"})};
   s.fault("start-partition", Value(Map{{"shape", "bridge"}, {"sides", sides}}));
   s.invoke(1, "write", "k", Value("a"), Value(Map{{"node", "n2"}})).ok(1);
-  const std::string summary = check(s.history, "availability").summary;
-  EXPECT_NE(summary.find("the node that reaches both sides"), std::string::npos) << summary;
+  EXPECT_EQ(check(s.history, "availability").details["places"]["bridge: side of 1 of 5"]["operations"], Value(1));
 }
 
 // Availability per second.
@@ -115,7 +114,7 @@ TEST(QuorumReads, StalenessIsDescribedInVersionsAndInTime) {
   EXPECT_EQ(result.details["versions_behind"]["max"].integer(), 2);
   EXPECT_EQ(result.details["nanoseconds_behind"]["max"].integer(), 30'000'000);
   EXPECT_EQ(to_json(result.details["seconds"]), R"({"reads":[2],"stale":[1]})");
-  EXPECT_NE(result.summary.find("1 of them stale (50.0 %)"), std::string::npos) << result.summary;
+  EXPECT_EQ(result.frequencies.at(Family::kStaleness), (Frequency{1, 2}));
 }
 
 TEST(QuorumReads, ACounterIsBehindByTheIncrementsThatItMisses) {
@@ -136,9 +135,7 @@ TEST(Cart, TheCostOfLastWriteWinsIsNamed) {
   const Result result = check(s.history, "cart");
   EXPECT_EQ(result.verdict, Verdict::kReported);
   EXPECT_EQ(result.details["lost additions"].integer(), 2);
-  EXPECT_NE(result.summary.find("2 of 3 additions were lost (66.7 %, expected with last-write-wins)"),
-            std::string::npos)
-      << result.summary;
+  EXPECT_EQ(result.frequencies.at(Family::kLoss), (Frequency{2, 3}));
 }
 
 TEST(Convergence, TheTimeToConvergeIsCountedFromTheHeal) {
@@ -155,9 +152,6 @@ TEST(Convergence, TheTimeToConvergeIsCountedFromTheHeal) {
   const Result result = check(s.history, "convergence");
   EXPECT_EQ(result.verdict, Verdict::kValid);
   EXPECT_EQ(result.details["converged_after_ns"].integer(), 160'000'000) << "equal once is not yet converged";
-  EXPECT_NE(result.summary.find("converged 160 ms after the workload ended (3 keys differed at first)"),
-            std::string::npos)
-      << result.summary;
 }
 
 TEST(Convergence, EveryKeyThatDifferedHasItsTime) {

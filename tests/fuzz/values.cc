@@ -1,7 +1,7 @@
 // Single values in JSON or EDN. The first byte of the input selects the format.
 #include "checkers/base/utf8.h"
-#include "checkers/formats/edn.h"
-#include "checkers/formats/json.h"
+#include "checkers/formats/syntax/edn.h"
+#include "checkers/formats/syntax/json.h"
 #include "tests/fuzz/history_rules.h"
 
 namespace {

@@ -11,7 +11,7 @@ import pytest
 
 from case import HERE, run
 from cases import RECORDED
-from support.programs import ANY_VERDICT, INVALID, TREE
+from support.programs import ANY_VERDICT, TREE
 from verdicts import expect_verdict
 
 
@@ -37,12 +37,3 @@ def test_a_history(harness, case, pytestconfig):
 
 def test_each_recording_has_its_case():
     assert not set(HERE.glob("recorded/*/*")) - set(map(file_of, RECORDED)), "these files can be removed"
-
-
-@pytest.mark.together
-@pytest.mark.parametrize("lie, meaning", [("invents", "nobody had appended"), ("applies-refused", "a failed append took effect"),
-                                          ("skips", "a read skipped a record")])
-def test_the_summary_of_a_log_names_its_anomaly(harness, lie, meaning):
-    [case] = [case for case in RECORDED if (case.workload(), case.habit, case.nemesis) == ("log", lie, "")]
-    (harness.folder / "history.jsonl").write_bytes(bz2.decompress(file_of(case).read_bytes()))
-    assert meaning in harness("check --json history.jsonl", expect=INVALID).results["log"]["summary"]

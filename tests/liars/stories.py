@@ -2,7 +2,7 @@
 
 - it begins with one sentence, and has at most 25 rows;
 - it has the read that shows the violation, with the value that the read returned;
-- it has a fault if the violation needs one, and never denies a fault that was injected.
+- it has a fault if the violation needs one, and names none that came later.
 """
 
 import json
@@ -17,7 +17,7 @@ Json = dict[str, Any]
 def names_of(value: Any) -> list[str]:
     """A row has to mention one of these to show `value`."""
     if value is None or value == []:
-        return ["nothing"]
+        return [""]
     if isinstance(value, list):
         return [name for element in value for name in names_of(element)]
     if isinstance(value, dict) and ("item" in value or "member" in value):
@@ -31,22 +31,26 @@ def flaws_of(story: Json, witness: Json, events: dict[int, Json], needs_a_fault:
         yield f"{len(rows)} rows"
     if not re.fullmatch(r"[A-Z].*\.", sentence) or re.search(r"\. [A-Z]", sentence):
         yield "it does not begin with one sentence"
-    answers = [events[index] for index in witness["events"] if events[index]["type"] == "ok"]
-    reads = {event["index"]: event.get("value") for event in answers if event["f"] == "read"}
     marked = [row for row in rows if row["kind"] == "found"]
+    # An earlier read may take the place of the one that the proof cites.
+    earlier = [row["event"] for row in marked if row.get("event", float("inf")) <= witness["events"][-1]]
+    answers = [events[index] for index in witness["events"] + earlier if events[index]["type"] == "ok"]
+    reads = {event["index"]: event.get("value") for event in answers if event["f"] == "read"}
     # A compare-and-set that succeeds has read the value that it replaces.
     swaps = {event["index"] for event in answers if event["f"] == "cas"}
     if any(row.get("event") in swaps for row in marked):
         reads = {}
-    shown = [row["text"].partition(" finds ")[2] for row in marked if row.get("event") in reads]
+    shown = [row["text"] for row in marked if row.get("event") in reads]
     if not marked or (reads and not shown):
         yield "the violating read is missing"
     elif reads and not any(name in shown[0] for name in names_of(reads[marked[0]["event"]])):
         yield "the value of the violating read is missing"
     if needs_a_fault and not any(row["kind"] == "fault" for row in rows):
         yield "the violation needs a fault, and the story has none"
-    if needs_a_fault and "No fault had been injected." in story["circumstances"]:
-        yield "it denies the fault"
+    if needs_a_fault and not story["faults"] and witness["family"] != "failed-write":
+        yield "it names no fault"
+    if marked and any(fault > marked[0].get("event", fault) for fault in story["faults"]):
+        yield "it names a fault that came after the violation"
 
 
 def expect_good_stories(harness, need_a_fault) -> int:

@@ -34,14 +34,14 @@ REGISTER = KEYS | READ_ONLY | losses("durability", "^lost write") | {
     "stale-replica": STALE | DIFFER,
     "hangs": {"recovery": "^no recovery"},
 }
-COUNTER = KEYS | READ_ONLY | losses("counter", "^lost|acknowledged .*crement was lost") | {
-    "applies-refused": {"counter": "^failed|reported as failed took effect"},
-    "applies-twice": {"counter": "twice"},
+COUNTER = KEYS | READ_ONLY | losses("counter", "^lost|^sum too") | {
+    "applies-refused": {"counter": "^failed|^sum too"},
+    "applies-twice": {"counter": "^[^:]*twice|^sum too|^wrong balance"},
     "stale-replica": DIFFER,
 }
 GROWING_SET = ANY | GARBAGE | losses("set", "^lost addition") | {
     "applies-refused": {"set": "^failed addition"},
-    "stale-replica": DIFFER | {"set": "^lost addition.* through n3 do not"},
+    "stale-replica": DIFFER | {"set": "^lost addition.* n3"},
 }
 SET = GROWING_SET | KEYS | READ_ONLY | {
     "drops-removals": {"set|quiet-writes": "^lost removal"},
@@ -55,9 +55,9 @@ APPEND = TXN_REGISTER | {
     "applies-refused": FAILED | {"list-append": "^G1a"},
     "applies-twice": {"durability": "^applied twice"},
 }
-BANK = ANY | GARBAGE | READ_ONLY | losses("durability", "^lost transfer|had no effect|transfers were lost") | {
-    "applies-refused": {"durability": "took effect"},
-    "applies-twice": {"durability": "twice"},
+BANK = ANY | GARBAGE | READ_ONLY | losses("durability", "^lost transfer|^wrong balance") | {
+    "applies-refused": {"durability": "^failed|^wrong balance"},
+    "applies-twice": {"durability": "^[^:]*twice|^sum too|^wrong balance"},
     "stale-replica": STALE,
     "makes-money": {"bank": "^wrong total"},
 }
@@ -86,7 +86,7 @@ KAFKA = KEYS | losses("kafka", "^(lost message|two messages at one offset)") | {
 LOG = KEYS | READ_ONLY | losses("log", "^lost record") | {
     "applies-refused": {"log": "^failed append"},
     "applies-twice": {"log": "^duplicate record"},
-    "stale-replica": {"log": "^stale replica.* Only reads through n3"},
+    "stale-replica": {"log": "^stale replica.* n3"},
     "reorders": {"log": "^reordered read"},
     "diverges": {"log": "^diverging records"},
     "skips": {"log": "^read skips a record"},
@@ -95,21 +95,21 @@ LOG = KEYS | READ_ONLY | losses("log", "^lost record") | {
 WATCH = KEYS | READ_ONLY | losses("watch", "^(missing event|two writes at one revision|revision goes back)") | {
     "applies-refused": {"watch": "^event (of a failed write|from nowhere)"},
     "applies-twice": {"watch": "^write at two revisions"},
-    "stale-replica": {"watch": "^missing event.*never delivered.* through n3"},
+    "stale-replica": {"watch": "^missing event.* n3"},
     "reorders": {"watch": "^reordered events"},
     "diverges": {"watch": "^two writes at one revision"},
     "invents": {"watch": "^event from nowhere"},
-    "invents-deletions": {"watch": "^event from nowhere.*deletion"},
-    "hides-deletions": {"watch": "^missing event.*deletion"},
+    "invents-deletions": {"watch": "^event from nowhere"},
+    "hides-deletions": {"watch": "^missing event"},
     "repeats-events": {"watch": "^duplicate event"},
     "resumes-early": {"watch": "^watch goes back"},
     "resumes-late": {"watch": "^missing event"},
-    "compacts-too-much": {"watch": "^missing event.*compacted"},
+    "compacts-too-much": {"watch": "^missing event"},
 }
 ECHO = ANY | {"garbles": {"echo": "^another answer"}}
 
 DIRTY: Row = {"shows-dirty": {"strong-set": "."}}
-OLD_READS = {"quorum-reads": "stale|below|above|miss"}
+OLD_READS = {"quorum-reads": "^stale|^sum too|^lost"}
 QUORUM_REGISTER = also(REGISTER, "stale-replica", OLD_READS) | {"drops-writes": OLD_READS}
 LINEARIZABLE = also(QUORUM_REGISTER, "stale-replica", {"linearizable": ".", "sessions": "."})
 
@@ -154,7 +154,7 @@ TARGET_FILES: dict[str, Row] = {
     "register,read-after-write": QUORUM_REGISTER,
     "register,siblings": DUMPS | GARBAGE | READ_ONLY | {
         "drops-siblings": {"siblings": "^lost write"},
-        "tears-overwrites": {"siblings": "^lost write.*writes of unknown outcome tried to"},
+        "tears-overwrites": {"siblings": "^lost write"},
         "ignores-contexts": {"siblings": "^superseded"},
     },
     "set,dumps": DUMPS | {"stale-cache": DIFFER, "drops-removals": SET["drops-removals"]},

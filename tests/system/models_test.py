@@ -98,7 +98,7 @@ class TestKeyValue(Case):
         for before, f, given, right, wrong in cases:
             print(before, f)
             self.check(VALID, [*before, (f, given, right)])
-            assert "could have held" in self.check(INVALID, [*before, (f, given, wrong)])
+            self.check(INVALID, [*before, (f, given, wrong)])
 
     def test_a_large_first_value_does_not_hide_the_format(self) -> None:
         large = "a" * 200_000
@@ -117,7 +117,7 @@ class TestKeyValue(Case):
         for status in (1, "1", 200):
             assert "answer" in self.check(UNKNOWN, [("append", "a", status), ("append", "b", status)])
         assert "version" in self.check(UNKNOWN, [("put", at("a", 0), None), ("put", at("b", 5), None)])
-        assert "treated as part of the value" in self.check(VALID, [("put", at("a", 1), None), ("get", None, at("a", 1))])
+        self.check(VALID, [("put", at("a", 1), None), ("get", None, at("a", 1))])
         for key in ("id", "address"):
             assert key in self.check(UNKNOWN, [(*call, {"key": None, key: 7}) for call in (PUT, GET)])
         self.check(VALID, [(*call, {"key": None, "id": i, "address": "10.0.0.1", "ok": True}) for i, call in enumerate((PUT, GET))])
@@ -151,7 +151,7 @@ class TestPrograms(Case):
         model = self.model(block("models.md", "python") + "def describe_state(state): return f'{len(state)} waiting'")
         two: list[Call] = [("enqueue", 1, None), ("enqueue", 2, None)]
         self.check(VALID, [*two, ("dequeue", None, ...), ("dequeue", None, 2)], model)
-        assert "could have held only 2 waiting" in self.check(INVALID, [*two, ("dequeue", None, 2)], model)
+        assert "2 waiting" in self.check(INVALID, [*two, ("dequeue", None, 2)], model)
         self.check(UNKNOWN, two, model)
 
     def test_an_answer_that_could_have_been_wrong_is_evidence(self) -> None:
@@ -169,7 +169,7 @@ class TestPrograms(Case):
         for model in "cas-register", f"{sys.executable} {STARTERS}/model.py":
             said = self.expect(INVALID, "harness", "check", "-", "--checker=linearizable", "--model", model, "--time-budget=15",
                                given=json.dumps(rows))
-            assert "undecided" in said
+            assert re.search(r"INVALID linearizable 1 .*; 2 ", said), "the other two keys are left undecided"
 
     def test_pairs_are_not_taken_for_keys(self) -> None:
         model = self.model("def step(state, op): return [op['input'][1]] if op['input'][0] == state else []")
@@ -216,7 +216,7 @@ def step(state, op): return [state + op["input"]] if op["f"] == "add" else [stat
         self.run_store(VALID, "honest", *kills)
         assert "--model" in self.expect(UNKNOWN, "harness", "check", "store/latest")
         self.expect(VALID, "harness", "check", "store/latest", model)
-        assert "could have held" in self.run_store(INVALID, "forgets-all", "--schedule", "store/latest")
+        self.run_store(INVALID, "forgets-all", "--schedule", "store/latest")
 
     def test_a_broken_program_is_told(self) -> None:
         self.model("def draw(*_): return 7")

@@ -19,7 +19,7 @@ TEST(Targets, AStoreThatKeepsItsPromiseIsValidUnderFaults) {
   const Workshop workshop;
   const Ended ended = play(workshop, example_with(workshop, "", ""), "partition");
   EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
-  EXPECT_NE(ended.output.find("are linearizable"), std::string::npos) << ended.output;
+  EXPECT_NE(ended.output.find("✓ valid     linearizable"), std::string::npos) << ended.output;
   EXPECT_TRUE(workshop.processes().empty());
 }
 
@@ -200,7 +200,7 @@ protocol = "redis"
 register = {write = "SETRANGE other:{key} 8000000 {value}"}
 )";
   const Ended ended = workshop.run({"run", "--target", file, "--time-limit", "2s", "--rate", "30", "--json"});
-  EXPECT_NE(ended.output.find("and the limit is 64 MB (memory_mb)"), std::string::npos) << ended.output << ended.errors;
+  EXPECT_NE(ended.output.find("64 MB (memory_mb)"), std::string::npos) << ended.output << ended.errors;
   EXPECT_NE(ended.errors.find("unknown   crashes"), std::string::npos) << ended.errors;
 }
 

@@ -119,7 +119,7 @@ class TestTerminal(InFolder):
             shown = self.harness(f"{command} h.jsonl", code)
             assert not re.search(r"\x1b\[2J|\x1b\[35m|\x1b\]|[\x07\x9b]", shown.raw)
             assert [line for line in shown.lines if re.match(r" {0,4}✓ valid", line)] == []
-        assert "writes a�]0;title��\\n ✓ valid" in self.harness("story h.jsonl").text
+        assert "a�]0;title��\\n ✓" in self.harness("story h.jsonl").text
         assert ElementTree.parse(self.folder / "h.xml").find(".//failure") is not None
 
     def test_a_typing_error_gets_the_nearest_name(self) -> None:

@@ -30,4 +30,4 @@ class TestWorkloads(InFolder):
             with open(self.folder / "store/latest/history.jsonl") as history:
                 assert json.loads(history.readline())["mode"] == mode
         assert (self.folder / "peers").read_text() == "n1,n2,n3\n"
-        assert re.search(r"appends r\d+ through(.|\n)* r\d+\s+is\s+missing", self.harness("story", "store/latest").stdout)
+        assert '"found"' in self.harness("story", "store/latest", "--json").stdout

@@ -52,7 +52,10 @@ before(() =>
 test("says first what went wrong, and shows it", () =>
   open(broken, async (page) => {
     assert.match(await page.locator("h1").innerText(), /^✗ invalid dynamo/);
-    assert.match(await page.locator(".headline").first().innerText(), /was acknowledged at .* a hint for n\d/);
+    assert.match(await page.locator(".headline").first().innerText(), / cart:\d+ .* n\d/);
+    const sentence = await page.locator(".headline").first().innerText();
+    assert.equal((await page.locator("body").innerText()).split(sentence).length, 2, "the sentence is there once");
+    assert.equal(await page.locator(".witness").first().locator(".letters + .argument").count(), 1, "definitions come first");
     const picture = await page.locator(".story .picture").first().boundingBox();
     assert.ok(picture && picture.y + picture.height <= 800, "the picture is on the first screen");
     const witness = page.locator(".witness").first();

@@ -85,7 +85,7 @@ test("the scripts of a stored page run, but cannot read other runs", async () =>
 test("a real report works in that sandbox", async () => {
   const input = '{"f":"put","input":1,"start":1,"end":2}\n{"f":"get","output":1,"start":3,"end":4}\n';
   execFileSync(process.env.HARNESS ?? "harness", ["check", "-", "--report", `${store}/real.html`], { input });
-  await open(new URL("/store/real.html", server.url).href, (page) => page.getByText("are linearizable").first().waitFor());
+  await open(new URL("/store/real.html", server.url).href, (page) => page.getByText("✓ valid").first().waitFor());
 });
 
 test("it is usable in light and dark, wide and narrow", async () => {

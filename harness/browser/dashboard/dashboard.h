@@ -1,9 +1,9 @@
 // Serves the page that shows a running cluster: the ring, each node's view of the others, the nodes' data, and the
 // active faults. The page learns of a change within half a second. While no page is open, the nodes are not polled.
 //
-// Under `harness up`, the page has buttons that inject faults (harness/run/faults.h), and a form to read and write
-// values. During a test run it has neither, so that it cannot disturb the test. Only the schedule may inject faults
-// there, and even a read could trigger read repair.
+// Under `harness up`, the page has buttons that inject faults (harness/run/faults/faults.h), and a form to read and
+// write values. During a test run it has neither, so that it cannot disturb the test. Only the schedule may inject
+// faults there, and even a read could trigger read repair.
 #pragma once
 
 #include <deque>
@@ -16,7 +16,7 @@
 #include "harness/browser/dashboard/watch.h"
 #include "harness/browser/http/server.h"
 #include "harness/report/progress.h"
-#include "harness/run/phases.h"
+#include "harness/run/phases/phases.h"
 
 namespace harness {
 

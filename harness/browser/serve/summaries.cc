@@ -10,7 +10,8 @@
 #include <vector>
 
 #include "checkers/explain.h"
-#include "checkers/formats/json.h"
+#include "checkers/findings/stored.h"
+#include "checkers/formats/syntax/json.h"
 #include "harness/base/duration.h"
 #include "harness/report/story/subject.h"
 #include "harness/report/wording.h"
@@ -52,8 +53,8 @@ std::string mode_of(const Value& test) {
 }
 
 std::string real_or_simulated(const Value& run) {
-  const std::string hosts = text_of(run, "hosts");
-  return hosts.empty() ? "" : hosts.find("virtual time") != std::string::npos ? "simulated" : "real";
+  const std::optional<bool> simulated = checkers::was_simulated(run);
+  return !simulated ? "" : *simulated ? "simulated" : "real";
 }
 
 bool has_report(const fs::path& run) {
@@ -71,7 +72,8 @@ List violations_in(const Value& results, const checkers::TestInfo& test) {
     const List& witnesses = result["witnesses"].list();
     const std::string checker = shown_name(text_of(result, "checker"), test);
     violations.emplace_back(
-        Map{{"name", witnesses.empty() ? checker : checker + ": " + text_of(witnesses[0], "anomaly")},
+        Map{{"name", witnesses.empty() ? checker
+                                       : checker + ": " + checkers::title_of_anomaly(text_of(witnesses[0], "anomaly"))},
             {"explanation", witnesses.empty() ? text_of(result, "summary") : text_of(witnesses[0], "explanation")}});
   }
   return violations;
@@ -82,7 +84,7 @@ std::string exemptions_in(const Value& results) {
   std::map<std::string, int64_t> counts;  // the maximum and not the sum, because two checkers may exempt the same
   for (const Value& result : results["results"].list()) {
     for (const Value& exemption : result["exemptions"].list()) {
-      int64_t& count = counts[text_of(exemption["witness"], "anomaly")];
+      int64_t& count = counts[checkers::title_of_anomaly(text_of(exemption["witness"], "anomaly"))];
       count = std::max(count, exemption["count"].integer());
     }
   }

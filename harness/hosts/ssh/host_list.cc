@@ -8,7 +8,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "checkers/formats/text_input.h"
+#include "checkers/formats/syntax/text_input.h"
 #include "harness/base/system_calls.h"
 
 namespace harness {

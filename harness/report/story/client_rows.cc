@@ -46,7 +46,7 @@ std::string finding_of(const Draft& draft, const Operation& read) {
       missing.push_back(trace.name());
     }
   }
-  std::string found = "finds " + value_read(read, there);
+  std::string found = "finds " + semantics_of(read).shown(read, there);
   if (central != nullptr && draft.contradiction.kind == Contradiction::Kind::kBack)
     return fmt::format("{}; {} is still there", found, item_of(*central));
   if (const auto origin = draft.selection.wrong.find(&read);
@@ -55,7 +55,7 @@ std::string finding_of(const Draft& draft, const Operation& read) {
   if (missing.empty()) return found;
   if (of_register) return fmt::format("{}, not {}", found, all_of(missing));
   const auto is_same_item = [central](const checkers::Value& each) {
-    return central != nullptr && !item_of(*central).empty() && item_in(each) == item_of(*central);
+    return central != nullptr && !item_of(*central).empty() && item_of(each).string() == item_of(*central);
   };
   if (std::ranges::any_of(read.result().list(), is_same_item))
     return fmt::format("{}; it has {} from other additions, but {} is missing", found, item_of(*central),
@@ -65,7 +65,8 @@ std::string finding_of(const Draft& draft, const Operation& read) {
 
 std::string outcome_of(const Draft& draft, const Operation& operation) {
   if (operation.ok())
-    return is_read(operation) ? finding_of(draft, operation) : answer_of(operation, draft.subject.key);
+    return is_read(operation) ? finding_of(draft, operation)
+                              : semantics_of(operation).answer(operation, draft.subject.key);
   if (!operation.failed())
     return is_read(operation) ? "gets no answer" : "gets no definite answer: the operation may still take effect";
   const std::string& why = operation.field("error").string();
@@ -81,7 +82,7 @@ Moment::Kind kind_of_answer(const Draft& draft, const Operation& operation) {
 
 void add_operation(Draft& draft, const Operation& operation) {
   std::string who = fmt::format("process {}", operation.invocation->process);
-  for (const checkers::Dependency& each : draft.subject.cycle) {
+  for (const checkers::Dependency& each : draft.subject.cycle()) {
     if (each.event == operation.invoked) who = fmt::format("{}: {}", each.name, who);
   }
   const auto add = [&](const checkers::Event& event, Moment::Kind kind, const std::string& node, std::string text) {
@@ -91,9 +92,10 @@ void add_operation(Draft& draft, const Operation& operation) {
     row.operation = operation.invoked;
   };
   const std::string& key = operation.key();
-  const std::string request =
-      fmt::format("{} {}{}", who, is_read(operation) ? "reads" + (key.empty() ? "" : " " + key) : request_of(operation),
-                  ways_of(operation));
+  const std::string request = fmt::format(
+      "{} {}{}", who,
+      is_read(operation) ? "reads" + (key.empty() ? "" : " " + key) : semantics_of(operation).request(operation),
+      ways_of(operation));
   // A read takes one row, unless the picture shows each operation from its start to its end.
   const bool one_row = is_read(operation) && !draft.story.among_clients && operation.completion != nullptr;
   if (!one_row)
@@ -104,7 +106,7 @@ void add_operation(Draft& draft, const Operation& operation) {
 }
 
 void add_cycle(Draft& draft) {
-  const std::vector<checkers::Dependency>& cycle = draft.subject.cycle;
+  const std::vector<checkers::Dependency>& cycle = draft.subject.cycle();
   const auto operation_of = [&draft](const checkers::Dependency& of) {
     const auto found = std::ranges::find(draft.selection.chosen, of.event, &Operation::invoked);
     return found == draft.selection.chosen.end() ? nullptr : *found;
@@ -120,7 +122,7 @@ void add_cycle(Draft& draft) {
     const std::string from = column(first);
     draft.add(Moment::Weight::kCarrier, end, Moment::Kind::kBefore, column(next), text).peer = from;
     const Operation* transaction = operation_of(first);
-    draft.story.cycle.push_back({first.name, transaction == nullptr ? "" : steps_of(*transaction), first.edge, reason});
+    draft.story.cycle.push_back({first.name, transaction == nullptr ? "" : name_of(*transaction), first.edge, reason});
   }
 }
 

@@ -25,25 +25,39 @@ Contradiction by_origin(const Operation& read, const Origin& origin) {
   return {Clash::kWentBack, &read, nullptr, origin.newer};
 }
 
-// A register need not show a write if it shows another one that may have come later.
+// A register need not show a write if it shows another one that may have come later. Nor need a set reflect a removal
+// that names no tags, if the member may have been added again.
 bool may_be_replaced(const Operation& write, const Operation& read, const Selection& selection) {
-  return value_written(write) && std::ranges::any_of(selection.writes, [&](const Operation* other) {
-           return other->returned > write.invoked && !other->failed() && Trace(*other).in(read);
+  const bool is_blind_removal = access_of(write) == Access::kRemove && tags_of(write).empty();
+  return (value_written(write) || is_blind_removal) &&
+         std::ranges::any_of(selection.writes, [&](const Operation* other) {
+           return other->returned > write.invoked && other->invoked < read.returned && !other->failed() &&
+                  item_of(*other) == item_of(write) && reflects(read, *other) == true;
          });
 }
 
+// Where concurrent values are kept as siblings, only a write that was based on something can rightly replace a value.
+bool may_be_superseded(const Operation& write, const Operation& read, const Selection& selection) {
+  return std::ranges::any_of(selection.writes, [&](const Operation* other) {
+    const checkers::Value& parents = other->field("parents");
+    return other != &write && !other->failed() && other->returned > write.invoked && other->invoked < read.returned &&
+           (!parents.is_list() || std::ranges::count(parents.list(), *value_written(write)) > 0);
+  });
+}
+
 std::optional<Contradiction> by_writes(const Operation& read, const Subject& subject, const Selection& selection) {
-  const bool known_missing = subject.found.starts_with("lost") || subject.found.starts_with("stale");
   std::optional<Contradiction> missing;
   for (const Operation* write : latest_first(selection.chosen)) {
     const Trace trace(*write);
     if (is_read(*write) || !trace.shows_in(read)) continue;
     const bool shown = trace.in(read), before = write->ok() && write->returned < read.invoked;
-    if (write->failed() && shown && subject.found.find("failed") != std::string::npos)
+    if (write->failed() && shown && subject.is(Family::kFailedWrite))
       return Contradiction{Clash::kFailedSeen, &read, write};
-    if (before && trace.removal() && shown) return Contradiction{Clash::kBack, &read, write};
+    if (before && trace.removal() && shown && !may_be_replaced(*write, read, selection))
+      return Contradiction{Clash::kBack, &read, write};
     if (missing || !before || trace.removal() || shown) continue;
-    if (known_missing || !may_be_replaced(*write, read, selection)) missing = {Clash::kMissing, &read, write};
+    if (subject.misses_a_write() || !may_be_replaced(*write, read, selection))
+      missing = {Clash::kMissing, &read, write};
   }
   return missing;
 }
@@ -72,7 +86,7 @@ std::optional<Contradiction> by_reads(const Operation& read, const std::vector<c
 }  // namespace
 
 Contradiction contradiction_of(const Subject& subject, const Selection& selection) {
-  if (subject.found.empty() || !subject.cycle.empty()) return {};
+  if (!subject.found || !subject.cycle().empty()) return {};
   const std::vector<const Operation*> cited = latest_first(selection.cited);
   for (const Operation* each : cited) {
     const auto origin = selection.wrong.find(each);
@@ -90,10 +104,32 @@ Contradiction contradiction_of(const Subject& subject, const Selection& selectio
   }
   const Operation* read = reads.empty() ? nullptr : reads.front();
   if (!selection.sides.empty()) return {Clash::kDiverged, read, selection.sides.back().write};
-  if (cited.size() == 1 && read == nullptr && subject.found.starts_with("lost"))
-    return cited.front()->f() == "enqueue" ? Contradiction{Clash::kMissing, nullptr, cited.front()} : Contradiction{};
-  if (read == nullptr && !subject.of_replicas && !cited.empty()) read = cited.front();
+  if (cited.size() == 1 && read == nullptr && subject.is(Family::kLoss))
+    return access_of(*cited.front()) == Access::kOffer ? Contradiction{Clash::kMissing, nullptr, cited.front()}
+                                                       : Contradiction{};
+  if (read == nullptr && !subject.of_replicas() && !cited.empty()) read = cited.front();
   return {Clash::kOther, read};
+}
+
+void go_back_to_first_read(Contradiction& clash, Selection& selection, const Subject& subject,
+                           const checkers::Promises& promises) {
+  if (clash.kind == Clash::kSum && selection.first_wrong_sum != nullptr) clash.read = selection.first_wrong_sum;
+  if (clash.read == nullptr || clash.write == nullptr || subject.allowed || subject.of_replicas()) return;
+  const Operation &write = *clash.write, *cited = clash.read;
+  const bool failed = clash.kind == Clash::kFailedSeen;
+  const bool fresh = promises.quorum_reads.status == checkers::Promise::Status::kPromised;
+  if (!failed && (!fresh || (clash.kind != Clash::kMissing && clash.kind != Clash::kBack))) return;
+  const auto may_differ = promises.contexts && value_written(write) ? may_be_superseded : may_be_replaced;
+  for (const Operation* read : latest_first(selection.reads)) {
+    if (read->returned >= cited->returned || read->invoked < write.returned || read->final()) continue;
+    if (!failed && !quorums_overlap(*read, write, promises.replicas)) continue;  // it was allowed to be stale
+    // Before a correct read, a wrong one is another anomaly.
+    if (reflects(*read, write) != failed || (!failed && may_differ(write, *read, selection))) break;
+    clash.read = read;
+  }
+  if (clash.read == cited) return;
+  selection.rivals.insert(clash.read);
+  selection.end = clash.read->end();
 }
 
 }  // namespace harness

@@ -25,4 +25,8 @@ struct Contradiction {
 
 Contradiction contradiction_of(const Subject& subject, const Selection& selection);
 
+// A proof often cites a final read. This replaces it by the earliest read that was already wrong in the same way.
+void go_back_to_first_read(Contradiction& clash, Selection& selection, const Subject& subject,
+                           const checkers::Promises& promises);
+
 }  // namespace harness

@@ -32,10 +32,6 @@ std::vector<Rival> rivals_among(const std::map<std::string, View>& views, const 
 
 }  // namespace
 
-bool is_divergence(const std::string& anomaly) {
-  return anomaly.ends_with(" differ") || anomaly == "stale replica" || anomaly == "update held aside";
-}
-
 std::vector<Rival> rivals_on(const std::vector<std::string>& homes, const KeyLife& life, checkers::Nanos time,
                              const std::vector<const Operation*>& writes) {
   std::map<std::string, const Change*> last, everywhere;

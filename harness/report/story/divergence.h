@@ -15,8 +15,6 @@ struct Rival {
   std::vector<std::string> having, lacking;
 };
 
-bool is_divergence(const std::string& anomaly);
-
 // Both return a few rivals at most. The first compares what `homes` held at `time`, the second what final reads show.
 std::vector<Rival> rivals_on(const std::vector<std::string>& homes, const KeyLife& life, checkers::Nanos time,
                              const std::vector<const checkers::Operation*>& writes);

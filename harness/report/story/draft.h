@@ -20,14 +20,15 @@ struct Draft {
   Moment& add(Moment::Weight weight, checkers::Nanos time, Moment::Kind kind, const std::string& node,
               std::string text);
   checkers::Nanos last_time() const;
-  bool is_violation() const { return !subject.found.empty(); }
+  checkers::Nanos shown_at() const;  // when the violation first showed; no later fault can have a part
+  bool is_violation() const { return subject.found.has_value(); }
 
   const Background& background;
   const checkers::History& history;
   const Subject& subject;
   const Lives* const lives;
   Selection selection;
-  const Contradiction contradiction;
+  Contradiction contradiction;
   Story story;
   Clues clues;
   // Why the contradiction came about, as a clause to follow "because". It comes only from the nodes' logs or messages.

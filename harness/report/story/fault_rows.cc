@@ -32,8 +32,8 @@ void gather_clues(Draft& draft, checkers::Nanos end) {
                                                                    : draft.contradiction.read;
   clues.focus = focus != nullptr ? std::pair(focus->start(), focus->end()) : std::pair(end, end);
   // Only a read of a whole collection shows that an addition is gone.
-  if (!clues.logged && draft.contradiction.kind == Contradiction::Kind::kMissing && write->f() == "add" &&
-      draft.subject.found.starts_with("lost"))
+  if (!clues.logged && draft.contradiction.kind == Contradiction::Kind::kMissing &&
+      access_of(*write) == Access::kInsert && draft.subject.is(Family::kLoss))
     clues.settled = std::min(end, known_as_lost(*write, selection.reads));
 }
 
@@ -57,14 +57,6 @@ void note_circumstances(Draft& draft) {
   const auto uses_lww = [](const Moment& each) { return each.node == "lww-kv"; };
   if (std::ranges::any_of(draft.story.moments, uses_lww))
     notes.emplace_back("The nodes use lww-kv, where last-write-wins keeps only one of two concurrent writes.");
-  const auto is_wrong_clock = [&](const Event* each) {
-    return checkers::effect_of(*each) == checkers::Effect::kClockOff && each->f != "drift-clock" &&
-           each->time <= write.end();
-  };
-  if (value_written(write) && std::ranges::any_of(draft.faults, is_wrong_clock))
-    notes.emplace_back(
-        "The harness had skewed a clock. If the store uses last-write-wins, it may have discarded this write because "
-        "of its timestamp.");
 }
 
 // Any fault of a short schedule may explain why a node's state changed. Slow clocks are left out, because they
@@ -85,20 +77,45 @@ bool add_faults_behind_states(Draft& draft, checkers::Nanos end) {
   return true;
 }
 
+void put_needed_faults_first(Draft& draft, checkers::Nanos end) {
+  for (const Event* fault : draft.background.operations.faults()) {
+    if (!draft.is_violation() || fault->time > end ||
+        std::ranges::count(draft.background.needed_faults, fault->index) == 0)
+      continue;
+    std::erase(draft.faults, fault);
+    draft.faults.insert(draft.faults.begin(), fault);
+    draft.story.needed_faults.push_back(fault->index);
+  }
+}
+
+// Beside those that are needed, the circumstances name the two most relevant faults of different kinds.
+void choose_faults_to_name(Draft& draft) {
+  // A fault explains neither an earlier read, nor why the store had refused a write and applied it.
+  const auto& [kind, read, write, earlier] = draft.contradiction;
+  const Operation* last = kind == Contradiction::Kind::kFailedSeen ? write : read;
+  const Event* first = nullptr;
+  for (const Event* each : std::span(draft.faults).subspan(draft.story.needed_faults.size())) {
+    if (last != nullptr && last->completion != nullptr && each->index > last->completion->index) continue;
+    if (first != nullptr && first->f == each->f && first->value["fault"] == each->value["fault"]) continue;
+    draft.story.faults.push_back(each->index);
+    if (std::exchange(first, each) != nullptr) return;
+  }
+}
+
 }  // namespace
 
 void add_faults(Draft& draft) {
   constexpr size_t kEssentialFaults = 2, kLikelyFaults = 4;
-  // A loss that no read shows, such as that of a queue's element, may have happened until the run ended.
-  const bool unseen = draft.subject.found.starts_with("lost") && draft.contradiction.read == nullptr;
-  const checkers::Nanos end = draft.subject.of_replicas || unseen ? draft.selection.end : draft.last_time();
+  const checkers::Nanos end = draft.shown_at();
   gather_clues(draft, end);
   draft.faults = faults_with_a_part(draft.background, draft.story, draft.clues);
   const bool all_matter = !draft.background.states.empty() && add_faults_behind_states(draft, end);
+  put_needed_faults_first(draft, end);
   if (draft.faults.empty() && draft.is_violation()) {
     if (const Event* last = last_fault_before(draft.background, draft.story, draft.clues)) draft.faults = {last};
     draft.faults_came_before = true;
   }
+  choose_faults_to_name(draft);
   std::set<const Event*> told;
   const auto add = [&](const Event* event, Moment::Weight weight) {
     if (event == nullptr || event->time > end || !told.insert(event).second) return;
@@ -109,7 +126,9 @@ void add_faults(Draft& draft) {
     const auto weight = all_matter          ? Moment::Weight::kCause
                         : i < kLikelyFaults ? Moment::Weight::kCarrier
                                             : Moment::Weight::kContext;
-    add(draft.faults[i], i < kEssentialFaults ? Moment::Weight::kEssential : weight);
+    const bool is_named =
+        i < draft.story.needed_faults.size() || std::ranges::count(draft.story.faults, draft.faults[i]->index) > 0;
+    add(draft.faults[i], is_named || i < kEssentialFaults ? Moment::Weight::kEssential : weight);
     for (const FaultBand& band : draft.background.bands) {  // a fault is shown on all its nodes
       if (band.from != draft.faults[i]) continue;
       draft.story.bands.push_back(band);

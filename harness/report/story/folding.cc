@@ -1,6 +1,4 @@
 // Cuts a story down to its limit of rows, the lightest rows first, and counts what is left out in a last row.
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <map>
 #include <set>
@@ -84,6 +82,17 @@ std::string what_is_left_out(const Draft& draft, const std::vector<Moment>& show
   return parts.empty() ? "" : all_of(parts);
 }
 
+// This comes before rows are folded, so that a node's line in the picture changes also if its row is not shown.
+void note_holders(std::vector<Moment>& rows) {
+  std::set<std::pair<std::string, std::string>> places;
+  for (Moment& row : rows) {
+    if (row.about == 0) places.emplace(row.node, row.hint_for);
+    if (row.about == 0 && (row.kind == Moment::Kind::kDropped || row.kind == Moment::Kind::kLost))
+      places.erase({row.node, row.hint_for});
+    for (const auto& [node, home] : places) row.holders[node] |= home.empty();
+  }
+}
+
 void keep_homes_between(Story& story, checkers::Nanos from, checkers::Nanos to) {
   std::vector<Homes>& homes = story.homes;
   while (homes.size() > 1 && homes.back().from > to) homes.pop_back();
@@ -112,6 +121,7 @@ void choose_columns(Story& story) {
 
 void fold(Draft& draft) {
   Story& story = draft.story;
+  note_holders(story.moments);
   const bool is_slice = draft.is_violation() && !draft.subject.unfolded;
   const bool with_context = !is_slice || story.moments.size() <= kMaxRowsWithContext;
   const std::vector<bool> kept = rows_to_keep(story.moments, (is_slice ? kMaxRows : kMaxUnfoldedRows) - 1,

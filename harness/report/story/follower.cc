@@ -73,13 +73,12 @@ class Follower {
  public:
   Follower(Draft& draft, const Operation& write, const KeyLife& life, int number)
       : draft_(draft),
-        trail_{Trace(write), life},
-        number_(number),
-        heirs_(write, draft.contradiction.write == &write &&
-                              draft.contradiction.kind != Contradiction::Kind::kDiverged &&
-                              draft.contradiction.kind != Contradiction::Kind::kFailedSeen
-                          ? draft.selection.writes
-                          : std::vector<const Operation*>()) {}
+        trail_{Trace(write, draft.selection.cited), life, number},
+        heirs_(trail_.trace, draft.contradiction.write == &write &&
+                                     draft.contradiction.kind != Contradiction::Kind::kDiverged &&
+                                     draft.contradiction.kind != Contradiction::Kind::kFailedSeen
+                                 ? draft.selection.writes
+                                 : std::vector<const Operation*>()) {}
 
   Trail follow() {
     const Operation* read = draft_.contradiction.read;
@@ -112,6 +111,7 @@ class Follower {
     std::string row, clause;
     bool normal = false;  // a node is meant to drop a copy in this way
     std::string peer = {};
+    std::optional<std::string> replaced_by = {};
   };
 
   // How much a loss says about its cause. The sentence names the first replacement that says most.
@@ -151,7 +151,8 @@ class Follower {
     Moment& row =
         draft_.add(afterwards ? Moment::Weight::kContext : weight, change.time, kind, change.node, std::move(text));
     row.peer = peer;
-    row.about = number_;
+    row.about = trail_.number;
+    row.hint_for = change.home;
     return row;
   }
 
@@ -186,14 +187,16 @@ class Follower {
     // The row of the central write already says that this one is replaced or removed.
     const auto& [kind, read, central, seen] = draft_.contradiction;
     if (!is_central() && (kind == Contradiction::Kind::kBack || kind == Contradiction::Kind::kWentBack) &&
-        Trace(*central).readable() && Trace(*central).in(change.record, change.versions)) {
+        Trace(*central, draft_.selection.cited).readable() &&
+        Trace(*central, draft_.selection.cited).in(change.record, change.versions)) {
       if (change.home.empty()) removed_from_.insert(change.node);
       return;
     }
     if (trail_.replacer == nullptr && trail_.winner == nullptr) tell_the_winner(change);
     const Loss loss = change.home.empty() ? loss_of_copy(change, earlier) : loss_of_hint(change);
-    add(change, loss.normal ? Moment::Kind::kDropped : Moment::Kind::kLost, loss.peer, loss.row).of_hint =
-        !change.home.empty();
+    Moment& row = add(change, loss.normal ? Moment::Kind::kDropped : Moment::Kind::kLost, loss.peer, loss.row);
+    row.replaced_by = loss.replaced_by;
+    if (change.cause.kind == node::Cause::Kind::kReap && is_central()) row.weight = Moment::Weight::kCause;
     trail_.copies[{change.node, change.home}].loss = loss.clause;
     trail_.copies[{change.node, change.home}].reaped = change.cause.kind == node::Cause::Kind::kReap;
     if (loss.normal) return;
@@ -227,7 +230,7 @@ class Follower {
       const bool only_stops = band.from->f == "kill" || band.from->f == "cut-power";
       return band.node == restart.node && band.kind == "down" && !only_stops && band.from->time <= restart.time;
     };
-    return draft_.history.test.storage == "lmdb" &&
+    return draft_.background.promises.store.storage == checkers::StoreModel::Storage::kDisk &&
            !checkers::expects(draft_.history.test, checkers::Effect::kDiskLost) &&
            std::ranges::none_of(draft_.background.bands, harms_a_disk);
   }
@@ -287,7 +290,7 @@ class Follower {
     const std::string news = whose(Trace(*rival)) + route_of(change), basis = basis_of(*rival);
     return {fmt::format("{} stores {}, which overwrites {}", node, news, whose(Trace(*held_as_))),
             fmt::format("{} replaced {} with {}", node, it(), basis.empty() ? news : whose(Trace(*rival)) + basis),
-            false, change.cause.peer};
+            false, change.cause.peer, takes_away(*rival) ? "" : item_of(*rival)};
   }
 
   // `change` took the write away, and brought no other one.
@@ -307,14 +310,14 @@ class Follower {
             fmt::format("{}'s copy was overwritten{}, which {}", node, route,
                         trail_.trace.removal() ? "undid the removal"
                                                : "removed " + (is_held_by_an_heir() ? it() : "that write")),
-            false, change.cause.peer};
+            false, change.cause.peer, ""};
   }
 
   // What remains of a register after `change`, as a clause; "" for other data.
   std::string values_left(const Change& change) const {
     if (!trail_.trace.replaceable()) return "";
     std::vector<std::string> values;
-    for (const checkers::Value& version : change.versions) values.push_back(text_of(version["value"]));
+    for (const checkers::Value& version : change.versions) values.push_back(plain_text(version["value"]));
     return values.empty() ? "; no value is left" : "; it now has only " + checkers::excerpt(all_of(values));
   }
 
@@ -327,7 +330,7 @@ class Follower {
       };
       if (std::ranges::none_of(draft_.selection.writes, wrote_it))
         return fmt::format(", whose writer had just read {}, a value that nobody had written to this key",
-                           text_of(parent));
+                           plain_text(parent));
     }
     return parents.is_list() &&
                    std::ranges::count(parents.list(), value_written(*held_as_).value_or(checkers::Value())) == 0
@@ -344,7 +347,7 @@ class Follower {
     std::erase_if(open,
                   [&](const Operation* each) { return each->start() > change.time || each->end() < change.time; });
     const bool is_certain = open.size() == 1 && open[0]->field("coordinator").string() == change.node;
-    return is_certain && (open[0]->f() == "add" || value_written(*open[0])) ? open[0] : nullptr;
+    return is_certain && (access_of(*open[0]) != Access::kRemove) ? open[0] : nullptr;
   }
 
   // The write that `change` brought to the node, or null. `earlier` is the node's state before the change.
@@ -364,7 +367,7 @@ class Follower {
   // If `loss` is the work of last-write-wins, shows where the winning cart came from. That may have been long before,
   // because both carts stay on disk until the next write.
   void tell_the_winner(const Change& loss) {
-    if (draft_.history.test.merge != "last-write-wins" || !draft_.subject.found.starts_with("lost")) return;
+    if (!draft_.background.promises.store.merges_by_time() || !draft_.subject.is(Family::kLoss)) return;
     const Change* birth = trail_.winner = birth_of_winner(trail_.life, trail_.trace.write(), loss);
     if (birth == nullptr) return;
     const auto makes_it = [birth](const Operation* each) {
@@ -393,14 +396,13 @@ class Follower {
   // A hint that the first restart took stays on disk until another one overwrites it.
   void suspect_an_outage(const Change& loss) {
     if (loss.restart) draft_.clues.restarts.emplace_back(loss.node, loss.time);
-    if (loss.restart || loss.home.empty() || draft_.history.test.merge == "last-write-wins") return;
+    if (loss.restart || loss.home.empty() || draft_.background.promises.store.merges_by_time()) return;
     const checkers::Nanos since = trail_.trace.write().start();
     if (was_down_between(loss.node, since, loss.time)) draft_.clues.unsafe.emplace_back(loss.node, since);
   }
 
   Draft& draft_;
   Trail trail_;
-  const int number_;
   Heirs heirs_;
   const Operation* held_as_ = nullptr;              // Copy::holder for the change at hand; for a loss, what was lost
   std::map<Trail::Place, checkers::Nanos> gained_;  // when each place last got the write

@@ -4,7 +4,8 @@ namespace harness {
 
 using checkers::Operation;
 
-Heirs::Heirs(const Operation& write, const std::vector<const Operation*>& candidates) : trace_(write) {
+Heirs::Heirs(const Trace& trace, const std::vector<const Operation*>& candidates) : trace_(trace) {
+  const Operation& write = trace.write();
   if (!write.argument().is_string()) return;
   std::multimap<std::string, std::string> children;
   for (const Operation* each : candidates) {

@@ -14,7 +14,7 @@ namespace harness {
 class Heirs {
  public:
   // `candidates` are writes of the same key.
-  Heirs(const checkers::Operation& write, const std::vector<const checkers::Operation*>& candidates);
+  Heirs(const Trace& trace, const std::vector<const checkers::Operation*>& candidates);
 
   // The write itself if the state after `change` has it, or else an heir that it has, or else null. Call it for the
   // changes in the order of time.

@@ -25,34 +25,64 @@ std::vector<const Operation*> central_writes(const Draft& draft) {
   return writes;
 }
 
-// What the log records about the way of `write` to the node that answered `read`, or "".
-std::string why_not_received(const Messages& log, const Operation& write, const Operation& read) {
+// A reason for the sentence, and the message that it names.
+struct MessageReason {
+  std::string text = {};
+  const Message* message = nullptr;
+};
+
+// The nodes that may have learnt of `write` by `time`. Only the item of a set can be recognised in a message. Any other
+// write may be part of whatever a node sends after it has learnt of it.
+std::set<std::string> may_know(const Messages& log, const Operation& write, const std::vector<const Message*>& carriers,
+                               checkers::Nanos time) {
+  std::map<std::string, checkers::Nanos> since = {{write.node(), write.start()}};
+  std::set<std::string> nodes = {write.node()};
+  for (const Message& each : log) {
+    if (!each.received || *each.received > time) continue;
+    const bool sender_knows =
+        each.passed_on ? each.sent >= write.start() : since.contains(each.from) && since[each.from] <= each.sent;
+    if (!std::ranges::binary_search(carriers, &each) && !(item_of(write).empty() && sender_knows)) continue;
+    if (nodes.insert(each.to).second || *each.received < since[each.to]) since[each.to] = *each.received;
+  }
+  return nodes;
+}
+
+// A message that was lost or late is no reason if the write reached the reader or a majority anyway.
+MessageReason why_not_received(const Background& background, const Operation& write, const Operation& read) {
+  const Messages& log = background.messages;
   const std::string node = read.node();
-  if (node.empty() || node == write.node()) return "";
-  std::vector<const Message*> carriers = messages_about(log, {&write});
-  std::erase_if(carriers, [&](const Message* each) { return each->to != node || each->sent > read.end(); });
-  const auto in_time = [&read](const Message& each) { return each.received && *each.received <= read.start(); };
-  if (std::ranges::any_of(carriers, [&](const Message* each) { return in_time(*each); })) return "";
-  const bool complete = !log.empty() && log.back().sent >= read.start();
-  if (!complete) return "";
-  if (!carriers.empty()) {
-    const Message& first = *carriers.front();
-    return fmt::format("{} to {} {}", name_of_message(first), node,
-                       first.received ? "arrived only at " + checkers::seconds(*first.received) : "never arrived");
+  if (node.empty() || log.back().sent < read.start()) return {};  // the log is incomplete
+  const std::vector<const Message*> carriers = messages_about(log, {&write});
+  const std::set<std::string> knowing = may_know(log, write, carriers, read.end());
+  const auto knows = [&knowing](const std::string& each) { return knowing.contains(each); };
+  if (knows(node) || 2 * std::ranges::count_if(background.nodes, knows) > std::ssize(background.nodes)) return {};
+  for (const Message* each : carriers) {
+    if (each->to != node || each->sent > read.end()) continue;
+    return {fmt::format("{} to {} {}", name_of_message(*each), node,
+                        each->received ? "arrived only at " + checkers::seconds(*each->received) : "never arrived"),
+            each};
   }
   const bool heard = std::ranges::any_of(log, [&](const Message& each) {
     return each.to == node && !each.from_client && each.received >= write.start() && each.received <= read.end();
   });
-  return heard ? "" : fmt::format("{} had received no message from another node since the write", node);
+  return {heard ? "" : fmt::format("{} had received no message from another node since the write", node)};
 }
 
-std::string reason_in_messages(const Draft& draft, const Message* repeated) {
+MessageReason reason_in_messages(const Draft& draft, const std::vector<Delivery>& shown,
+                                 const std::vector<const Message*>& about) {
   const auto& [kind, read, write, earlier] = draft.contradiction;
-  if (read == nullptr || kind == Contradiction::Kind::kFailedSeen) return "";
-  if (write != nullptr) return why_not_received(draft.background.messages, *write, *read);
-  if (repeated == nullptr || draft.subject.found.find("twice") == std::string::npos) return "";
-  return fmt::format("{} received {} twice", repeated->to,
-                     repeated->from_client ? "the client's request" : name_of_message(*repeated));
+  if (read == nullptr || kind == Contradiction::Kind::kFailedSeen) return {};
+  if (write != nullptr) return why_not_received(draft.background, *write, *read);
+  const Message* repeated = nullptr;
+  for (const Delivery& each : shown) {
+    if (each.repeated && std::ranges::binary_search(about, each.message) &&
+        (repeated == nullptr || each.message->to == read->node()))
+      repeated = each.message;
+  }
+  if (repeated == nullptr || !draft.subject.is(Family::kRepetition)) return {};
+  return {fmt::format("{} received {} twice", repeated->to,
+                      repeated->from_client ? "the client's request" : name_of_message(*repeated)),
+          repeated};
 }
 
 void add_message(Draft& draft, const Delivery& delivery, Moment::Weight weight) {
@@ -88,25 +118,23 @@ void add_messages(Draft& draft) {
   draft.other_messages = static_cast<int64_t>(deliveries.left_out);
   // Nodes that gossip send a value again and again. The first time on each link tells all.
   std::set<std::tuple<std::string, std::string, std::string, bool, bool>> told;
-  const Message* repeated = nullptr;
+  const MessageReason reason = reason_in_messages(draft, deliveries.shown, about);
+  draft.reason = reason.text;
+  if (reason.message != nullptr && std::ranges::count(deliveries.shown, reason.message, &Delivery::message) == 0)
+    add_message(draft, {reason.message}, Moment::Weight::kEssential);
   for (const Delivery& each : deliveries.shown) {
     const Message& message = *each.message;
     const bool carries =
         std::ranges::binary_search(about, &message) &&
         told.emplace(message.from, message.to, message.type, message.received.has_value(), each.repeated).second;
-    if (message.passed_on && !carries) {  // another client's request
+    if (message.passed_on && !carries && &message != reason.message) {  // another client's request
       ++draft.other_messages;
       continue;
     }
     const bool odd = !message.received || each.repeated;
-    const bool at_the_reader = draft.contradiction.read != nullptr && message.to == draft.contradiction.read->node();
-    if (carries && each.repeated && (repeated == nullptr || at_the_reader)) repeated = &message;
-    add_message(draft, each,
-                !carries ? Moment::Weight::kContext
-                : odd    ? Moment::Weight::kCause
-                         : Moment::Weight::kCarrier);
+    const auto weight = !carries ? Moment::Weight::kContext : odd ? Moment::Weight::kCause : Moment::Weight::kCarrier;
+    add_message(draft, each, &message == reason.message ? Moment::Weight::kEssential : weight);
   }
-  draft.reason = reason_in_messages(draft, repeated);
 }
 
 }  // namespace harness

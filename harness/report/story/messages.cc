@@ -7,7 +7,7 @@
 #include <set>
 #include <tuple>
 
-#include "checkers/formats/json.h"
+#include "checkers/formats/syntax/json.h"
 #include "harness/report/story/trace.h"
 #include "harness/report/terminal.h"
 
@@ -99,10 +99,9 @@ bool names_value(std::string_view json, std::string_view value) {
 }
 
 bool is_request_for(const Message& message, const Operation& operation) {
-  const bool same_type = message.type == operation.f() || (message.type == "broadcast" && operation.f() == "add");
-  if (!message.from_client || !same_type) return false;
+  if (!message.from_client || !is_requested_as(operation, message.type)) return false;
   const Value& argument = operation.argument();
-  const std::string value = argument.is_int() || argument.is_string() ? text_of(argument) : item_of(operation);
+  const std::string value = argument.is_int() || argument.is_string() ? plain_text(argument) : item_of(operation);
   return value.empty() || names_value(message.fields, value);
 }
 

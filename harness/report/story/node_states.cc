@@ -7,7 +7,7 @@
 #include <map>
 
 #include "checkers/explain.h"
-#include "checkers/formats/json.h"
+#include "checkers/formats/syntax/json.h"
 #include "harness/report/log_growth.h"
 
 namespace harness {

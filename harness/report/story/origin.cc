@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "checkers/common/register_writes.h"
 #include "harness/report/story/trace.h"
 
 namespace harness {
@@ -15,15 +14,10 @@ using checkers::Value;
 
 namespace {
 
-// The pair [old, new] of a compare-and-set; null for any other operation.
-const checkers::List* exchange_of(const Operation& operation) {
-  return is_cas(operation) ? &operation.argument().list() : nullptr;
-}
-
 std::optional<Value> value_found(const Operation& operation) {
   if (!operation.ok()) return {};
-  if (const checkers::List* values = exchange_of(operation)) return values->front();
-  if (operation.f() != "read" || operation.result().is_list() || operation.result().is_map()) return {};
+  if (auto required = value_required(operation)) return required;
+  if (!is_read(operation) || operation.result().is_list() || operation.result().is_map()) return {};
   return operation.result();
 }
 
@@ -48,8 +42,8 @@ std::vector<Value> possible_since(const Operation& shown, const std::vector<cons
     for (const Operation* write : writes) {
       const Value put = *value_written(*write);
       if (write->returned < shown.invoked || contains(values, put)) continue;
-      const checkers::List* exchange = exchange_of(*write);
-      if (exchange == nullptr || contains(values, exchange->front())) values.push_back(put);
+      const std::optional<Value> required = value_required(*write);
+      if (!required || contains(values, *required)) values.push_back(put);
     }
   }
   return values;
@@ -78,7 +72,7 @@ const Operation* last_without(const Value& value, const Operation& found, const 
   return without == shown.end() ? nullptr : *without;
 }
 
-bool is_increment(const Operation& operation) { return operation.f() == "add" && operation.argument().is_int(); }
+bool is_increment(const Operation& operation) { return access_of(operation) == Access::kIncrement; }
 
 // Explains a counter read by comparing it with the possible sums of the increments. An increment that was acknowledged
 // before the read must be included exactly once. Unanswered and concurrent increments are optional.
@@ -107,24 +101,20 @@ Origin sum_behind(const Operation& found, const KeyOperations& all) {
 
 }  // namespace
 
-std::optional<Value> value_written(const Operation& operation) {
-  if (const checkers::List* values = exchange_of(operation)) return values->back();
-  if (operation.f() != "write" || operation.argument().is_list()) return {};
-  return operation.argument();
-}
-
 std::optional<Origin> origin_of(const Operation& found, const KeyOperations& all) {
   const std::optional<Value> value = value_found(found);
   if (!value) return {};
-  const bool counter = std::any_of(all.operations.begin(), all.operations.end(),
-                                   [](const Operation* each) { return is_increment(*each); });
-  if (counter && value->is_int()) return sum_behind(found, all);
+  const auto has = [&all](Access access) {
+    return std::ranges::any_of(all.operations, [access](const Operation* each) { return access_of(*each) == access; });
+  };
+  if (has(Access::kOther) || has(Access::kInsert)) return {};  // those may have made the value, too
+  if (has(Access::kIncrement) && value->is_int()) return sum_behind(found, all);
   const Operation* writer = nullptr;   // the last write of the value
   const Operation* refused = nullptr;  // the last failed write of the value
   for (const Operation* each : all.operations) {
     if (each == &found || each->invoked > found.returned || value_written(*each) != value) continue;
     if (!each->failed()) writer = each;
-    if (each->failed() && each->f() == "write") refused = each;
+    if (each->failed() && !value_required(*each)) refused = each;
   }
   Origin origin;
   if (writer != nullptr) origin.operations.push_back(writer);
@@ -133,16 +123,16 @@ std::optional<Origin> origin_of(const Operation& found, const KeyOperations& all
   const auto process = [](const Operation* operation) { return operation->invocation->process; };
   origin.operations.push_back(origin.newer = last);
   origin.conclusion =
-      fmt::format("Process {} found {} after process {} had {} {}", process(&found), text_of(*value), process(last),
-                  value_written(*last) ? "written" : "found", text_of(*value_shown(*last)));
+      fmt::format("Process {} found {} after process {} had {} {}", process(&found), plain_text(*value), process(last),
+                  value_written(*last) ? "written" : "found", plain_text(*value_shown(*last)));
   if (refused != nullptr && refused->invoked > last->invoked) {
     origin.operations.push_back(origin.refused = refused);
-    origin.conclusion +=
-        fmt::format(". Only process {} wrote {} since then, and that write failed.", process(refused), text_of(*value));
+    origin.conclusion += fmt::format(". Only process {} wrote {} since then, and that write failed.", process(refused),
+                                     plain_text(*value));
   } else if (value->is_null()) {
     origin.conclusion += ".";
   } else {
-    origin.conclusion += fmt::format(", and no later write could have restored {}.", text_of(*value));
+    origin.conclusion += fmt::format(", and no later write could have restored {}.", plain_text(*value));
   }
   return origin;
 }

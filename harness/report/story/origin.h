@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/operations.h"
+#include "harness/report/story/trace.h"
 
 namespace harness {
 
@@ -21,9 +21,6 @@ struct Origin {
   std::string sum;
   int64_t excess = 0;  // how far the counter is above the nearest possible sum; negative if it is below
 };
-
-// The value that a write or a cas puts in a register; empty for other operations.
-std::optional<checkers::Value> value_written(const checkers::Operation& operation);
 
 // Explains the value that the operation `found` saw. `all` are the operations on its key. Returns nothing unless
 // `found` saw exactly one value.

@@ -67,48 +67,6 @@ std::string who_shows(const Operation& write, const std::vector<const Operation*
                      last_seen->node());
 }
 
-std::string fate_of_neighbours(const Operation& lost, const std::vector<const Operation*>& all) {
-  std::set<std::string> returned;
-  int64_t in_doubt = 0;
-  for (const Operation* each : all) {
-    if (each->f() == "enqueue" || each->failed()) continue;
-    in_doubt += !each->ok();
-    returned.insert(text_of(each->result()));
-    for (const checkers::Value& element : each->result().list()) returned.insert(text_of(element));
-  }
-  const Operation *before = nullptr, *after = nullptr;
-  for (const Operation* each : all) {
-    if (each->f() != "enqueue" || !each->ok()) continue;
-    if (each->invoked < lost.invoked) before = each;
-    if (each->invoked > lost.invoked && after == nullptr) after = each;
-  }
-  std::vector<std::string> sentences;
-  for (const Operation* each : {before, after}) {
-    if (each == nullptr) continue;
-    sentences.push_back(
-        fmt::format("The element enqueued just {} it, {}, {}.", each == before ? "before" : "after", name_of(*each),
-                    returned.contains(text_of(each->argument())) ? "was dequeued" : "was never dequeued either"));
-  }
-  if (in_doubt == 0)
-    sentences.emplace_back("No dequeue timed out, so no client can have taken the element without knowing.");
-  return checkers::join(sentences, " ");
-}
-
-std::string delivered_at_revision(const Operation& change, const std::vector<const Operation*>& all) {
-  const checkers::Value& revision = change.result()["revision"];
-  std::set<std::string> delivered;
-  for (const Operation* each : all) {
-    for (const checkers::Value& event : each->result()["events"].list()) {
-      if (const checkers::List& pair = event.list(); pair.size() == 2 && pair[0] == revision)
-        delivered.insert(pair[1].is_null() ? "a deletion" : "the write of " + text_of(pair[1]));
-    }
-  }
-  if (delivered.size() != 1) return "";
-  return fmt::format(
-      "At revision {}, watches delivered only {}, as if the other change had been acknowledged but not applied.",
-      text_of(revision), *delivered.begin());
-}
-
 std::optional<Slip> slip_before(const Operation& last, const checkers::KeyOperations& all) {
   constexpr size_t kMaxIncrements = 8;
   std::vector<const Operation*> reads(all.operations.begin(), all.operations.end());
@@ -143,7 +101,7 @@ std::optional<Slip> slip_before(const Operation& last, const checkers::KeyOperat
   std::set<std::string> fitting;
   for (const Operation* each : all.operations) {
     const bool between = (right == nullptr || each->returned > right->invoked) && each->invoked < wrong->returned;
-    if (each->f() != "add" || !between) continue;
+    if (access_of(*each) != Access::kIncrement || !between) continue;
     slip.increments.push_back(each);
     const int64_t amount = each->argument().integer();
     if (amount == error)

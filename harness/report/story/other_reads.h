@@ -13,13 +13,6 @@ namespace harness {
 // item. `reads` are the answered reads of the key, in order. Returns "" if there is nothing to say.
 std::string who_shows(const checkers::Operation& write, const std::vector<const checkers::Operation*>& reads);
 
-// Says what became of the elements around that of `lost`, an enqueue. `all` are the operations on its queue.
-std::string fate_of_neighbours(const checkers::Operation& lost, const std::vector<const checkers::Operation*>& all);
-
-// Which of two changes with one revision the watches delivered; "" if both or neither.
-std::string delivered_at_revision(const checkers::Operation& change,
-                                  const std::vector<const checkers::Operation*>& all);
-
 // A place where a counter went wrong: a wrong read, the right one before it if there is one, and the increments
 // between.
 struct Slip {

@@ -8,7 +8,6 @@
 #include "harness/report/story/phrases.h"
 #include "harness/report/story/story.h"
 #include "harness/report/terminal.h"
-#include "harness/report/wording.h"
 
 namespace harness {
 
@@ -34,7 +33,7 @@ Sign sign_of(Moment::Kind kind) {
 
 void print_story(Terminal& terminal, const Story& story) {
   constexpr int kIndent = 14;
-  const std::string anomaly = story.anomaly.empty() ? "" : " (" + shown_anomaly(story.anomaly) + ")";
+  const std::string anomaly = story.anomaly.empty() ? "" : " (" + story.anomaly + ")";
   if (!story.sentence.empty()) {
     terminal.print_line(terminal.paint(Colour::kBold, wrap(story.sentence, 0)));
     for (const std::string& each : story.circumstances) terminal.print_line(wrap(each, 0));
@@ -77,9 +76,7 @@ std::string when(const Story& story, const Moment& moment) {
 
 Value to_value(const Story& story) {
   const auto seconds = [](Nanos time) { return std::chrono::duration<double>(time).count(); };
-  const auto list = [](const std::vector<std::string>& strings) {
-    return checkers::List(strings.begin(), strings.end());
-  };
+  const auto list = [](const auto& items) { return checkers::List(items.begin(), items.end()); };
   checkers::List homes, bands, moments, cycle, states;
   for (const Homes& each : story.homes) {
     homes.push_back(checkers::Map{{"from", seconds(each.from)}, {"nodes", list(each.nodes)}});
@@ -101,7 +98,11 @@ Value to_value(const Story& story) {
     if (!moment.peer.empty()) fields.emplace_back("peer", moment.peer);
     if (moment.event >= 0) fields.emplace_back("event", moment.event);
     if (moment.about >= 0) fields.emplace_back("write", moment.about);
-    if (moment.of_hint) fields.emplace_back("hint", true);
+    if (!moment.hint_for.empty() && moment.kind != Moment::Kind::kKept) fields.emplace_back("hint", true);
+    if (moment.replaced_by) fields.emplace_back("replaced_by", *moment.replaced_by);
+    Value holders;
+    for (const auto& [node, is_own] : moment.holders) holders.set(node, is_own ? "copy" : "hint");
+    if (!holders.is_null()) fields.emplace_back("holders", std::move(holders));
     moments.emplace_back(std::move(fields));
   }
   for (const CycleStep& step : story.cycle) {
@@ -113,8 +114,11 @@ Value to_value(const Story& story) {
   Value value;
   value.set("title", story.title);
   if (!story.sentence.empty()) value.set("sentence", story.sentence);
-  if (!story.anomaly.empty()) value.set("anomaly", shown_anomaly(story.anomaly));
+  if (!story.anomaly.empty()) value.set("anomaly", story.anomaly);
   value.set("circumstances", list(story.circumstances));
+  value.set("has_reason", story.has_reason);
+  value.set("faults", list(story.faults));
+  value.set("needed_faults", list(story.needed_faults));
   value.set("nodes", list(story.nodes));
   if (story.among_clients) value.set("among_clients", true);
   value.set("homes", std::move(homes));

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <fstream>
 
-#include "checkers/formats/json.h"
+#include "checkers/formats/syntax/json.h"
 #include "harness/base/read_file.h"
 #include "node/base/hash.h"
 #include "node/change_log.h"

@@ -36,7 +36,8 @@ void add_counts(Draft& draft, const std::vector<const Operation*>& increments) {
     draft.clues.explained = true;
     // The checker could only guess.
     if (draft.is_violation())
-      draft.story.anomaly = write->argument().integer() > 0 ? "increment counted twice" : "decrement counted twice";
+      draft.story.anomaly = checkers::title_of_anomaly(to_string(
+          write->argument().integer() > 0 ? Anomaly::kIncrementCountedTwice : Anomaly::kDecrementCountedTwice));
     const bool retried = write->field("attempts").list().size() > 1;
     if (draft.reason.empty())
       draft.reason =
@@ -89,7 +90,7 @@ void add_replica_changes(Draft& draft) {
     const Trail& trail = trails.emplace_back(follow(draft, *write, *life, static_cast<int>(trails.size())));
     if (write == central) {
       draft.reason = tell_fate(draft, trail);
-    } else if (draft.subject.found == "too few holders") {
+    } else if (draft.subject.is(Anomaly::kTooFewHolders)) {
       note_double_copies(draft, trail);
     } else if (trail.copies.empty() && write->argument().is_int()) {
       if (!write->failed()) uncounted.push_back(write);

@@ -59,19 +59,21 @@ void choose_rivals(Selection& s, const Subject& subject) {
   std::vector<const Operation*> writes;
   s.sides = logged ? rivals_on(homes_at(*s.life, s.end), *s.life, s.end, s.writes) : rivals_in(s.reads, s.writes);
   // The proof's own write is the best example.
-  const auto is_traceable = [](const Operation* each) { return each->f() == "append" || !item_of(*each).empty(); };
-  if (!logged && subject.found == "stale replica" && std::ranges::any_of(s.cited, is_traceable)) return;
+  const auto is_traceable = [](const Operation* each) {
+    return access_of(*each) == Access::kInsert || !item_of(*each).empty();
+  };
+  if (!logged && subject.is(Anomaly::kStaleReplica) && std::ranges::any_of(s.cited, is_traceable)) return;
   for (const auto& [write, having, lacking] : s.sides) {
     writes.push_back(write);
     if (logged) continue;  // the story follows the write through the logs
     s.conclusions.push_back(fmt::format("At the end, {} is visible in reads from {}, but not in reads from {}.",
                                         whose(Trace(*write)), all_of(having), all_of(lacking)));
   }
-  if (subject.found != "stale replica") return choose_instead(s, writes);
+  if (!subject.is(Anomaly::kStaleReplica)) return choose_instead(s, writes);
   s.rivals.insert(writes.begin(), writes.end());  // here the cited write is one of the sides
 }
 
-void choose_counted_twice(Selection& s) {
+bool choose_counted_twice(Selection& s) {
   std::map<const Operation*, int> times;
   for (const Count& each : counts_of(*s.life, s.writes)) ++times[each.write];
   std::vector<const Operation*> twice = s.chosen;
@@ -81,13 +83,20 @@ void choose_counted_twice(Selection& s) {
                                     [&](const Operation* each) { return times[each] > 1 && each->session().empty(); });
   if (twice.empty() && uncited != s.writes.end()) twice.push_back(*uncited);
   choose_instead(s, twice);
+  return !twice.empty();
 }
 
 // The checker can only guess which increment a sum lacks, and the logs know.
 void choose_missed_increment(Selection& s) {
   const auto read = std::find_if(s.cited.rbegin(), s.cited.rend(),
                                  [](const Operation* each) { return is_read(*each) && each->result().is_int(); });
-  if (read != s.cited.rend()) s.missed_increment = increment_missed_by(**read, *s.life, s.writes);
+  if (read == s.cited.rend()) return;
+  // Only an update that would have brought the sum nearer to a right one explains it.
+  const int64_t excess = s.wrong.contains(*read) ? s.wrong.at(*read).excess : 0;
+  std::vector<const Operation*> suspects = s.writes;
+  std::erase_if(suspects,
+                [&](const Operation* each) { return excess != 0 && (each->argument().integer() > 0) == (excess > 0); });
+  s.missed_increment = increment_missed_by(**read, *s.life, suspects);
   if (s.missed_increment != nullptr) choose_instead(s, {s.missed_increment});
 }
 
@@ -104,7 +113,7 @@ void add_writers(Selection& s) {
 
 // Explains the values that reads of a register or counter returned. If the nodes left no change logs, the story also
 // gets the writes that these explanations name.
-void add_origins(Selection& s, const checkers::KeyOperations& of_key) {
+void add_origins(Selection& s, const checkers::KeyOperations& of_key, bool reads_are_fresh) {
   const std::vector<const Operation*> witnesses = s.chosen;
   std::set<std::string> explained;  // the values that were explained already; many reads may return the same one
   for (const Operation* operation : witnesses) {
@@ -116,9 +125,12 @@ void add_origins(Selection& s, const checkers::KeyOperations& of_key) {
       if (std::find(s.chosen.begin(), s.chosen.end(), other) == s.chosen.end()) s.chosen.push_back(other);
     }
     // A long count is cut down to one place where it went wrong.
-    const bool is_long_count = !origin->sum.empty() && origin->operations.empty() && s.wrong.size() == 1;
-    if (const auto slip = is_long_count ? slip_before(*operation, of_key) : std::nullopt) {
-      choose_instead(s, slip->increments);
+    const bool is_first_sum = !origin->sum.empty() && s.wrong.size() == 1;
+    if (const auto slip = is_first_sum && (origin->operations.empty() || reads_are_fresh)
+                              ? slip_before(*operation, of_key)
+                              : std::nullopt) {
+      if (origin->operations.empty()) choose_instead(s, slip->increments);
+      if (reads_are_fresh) s.first_wrong_sum = slip->reads.front();
       s.rivals.insert(slip->reads.begin(), slip->reads.end());
       s.slip = slip->text;
       s.wrong.emplace(slip->reads.front(), origin_of(*slip->reads.front(), of_key).value_or(Origin()));
@@ -144,16 +156,16 @@ void add_cited_of_other_keys(Selection& s, const Subject& subject, const checker
 }
 
 Nanos end_of_story(const Selection& s, const Subject& subject, const checkers::History& history) {
-  if (subject.found == "too few holders" && !s.cited.empty()) return s.cited.front()->end();
+  if (subject.is(Anomaly::kTooFewHolders) && !s.cited.empty()) return s.cited.front()->end();
   // If a proof cites only writes, they contradict each other, unless one of them is missed at the end of the run.
-  const bool among_writes = !subject.found.empty() && !subject.found.starts_with("lost") && !subject.of_replicas;
+  const bool among_writes = subject.found && !subject.is(Family::kLoss) && !subject.of_replicas();
   Nanos end{0};
   for (const Operation* operation : s.chosen) {
     if (is_read(*operation) || (among_writes && s.life == nullptr) || s.of_transactions)
       end = std::max(end, operation->end());
   }
   for (const checkers::Dump& dump : history.dumps) {
-    if (subject.of_replicas && dump.stage == "before-reads") end = dump.time;
+    if (subject.of_replicas() && dump.stage == "before-reads") end = dump.time;
   }
   return end == Nanos{0} && !history.events.empty() ? history.events.back().time : end;
 }
@@ -174,23 +186,25 @@ Selection select_operations(const Background& background, const Subject& subject
   }
   for (const checkers::KeyOperations& of_key : background.operations.by_key()) {
     // Transactions are filed under the empty key, so they are looked up there even if the anomaly names a key.
-    const bool transactions = of_key.key.empty() && of_key.operations.front()->f() == "txn";
+    const bool transactions = of_key.key.empty() && access_of(*of_key.operations.front()) == Access::kTransaction;
     if (of_key.key != subject.key && !(transactions && !subject.events.empty())) continue;
     s.of_transactions = s.of_transactions || transactions;
     choose_cited(s, subject, of_key);
     // A loss that is allowed has no proof that cites a read.
-    if (s.final_read != nullptr && subject.found.starts_with("lost,")) s.chosen.push_back(s.final_read);
+    if (s.final_read != nullptr && subject.allowed) s.chosen.push_back(s.final_read);
     s.cited = s.chosen;
     if (!s.writes.empty()) s.life = life_of(background.history, lives, *s.writes.front());
-    if (!subject.events.empty()) add_origins(s, of_key);
+    if (!subject.events.empty())
+      add_origins(s, of_key, background.promises.quorum_reads.status == checkers::Promise::Status::kPromised);
   }
   add_cited_of_other_keys(s, subject, background.operations);
   s.end = end_of_story(s, subject, background.history);
-  if (is_divergence(subject.found)) choose_rivals(s, subject);
-  if (s.life == nullptr || subject.found.empty()) return s;
-  if (subject.found.starts_with("sum too") || subject.found.find("counted") != std::string::npos)
-    choose_counted_twice(s);
-  if (subject.found.starts_with("stale") || subject.found.starts_with("lost")) choose_missed_increment(s);
+  if (subject.is(Family::kDivergence)) choose_rivals(s, subject);
+  if (s.life == nullptr || !subject.found) return s;
+  const bool too_much =
+      subject.is(Family::kWrongSum) || subject.is(Family::kRepetition) || subject.is(Family::kFailedWrite);
+  const bool counted_twice = too_much && choose_counted_twice(s);
+  if (subject.misses_a_write() || (subject.is(Family::kWrongSum) && !counted_twice)) choose_missed_increment(s);
   add_writers(s);
   return s;
 }

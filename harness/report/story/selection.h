@@ -23,6 +23,7 @@ struct Selection {
   std::vector<std::string> conclusions;              // what the clients' operations alone show
   const Operation* missed_increment = nullptr;       // for a wrong sum: one that the logs show to be missing
   std::string slip;                                  // for a wrong sum without logs: Slip::text
+  const Operation* first_wrong_sum = nullptr;        // the wrong read of that Slip, unless it was allowed to be stale
   const Operation* final_read = nullptr;
   const KeyLife* life = nullptr;  // life_of() the first write
   bool of_transactions = false;
@@ -33,7 +34,5 @@ Selection select_operations(const Background& background, const Subject& subject
 
 // Returns how each node's state for this write's key changed over time. Returns null if the store has no change logs.
 const KeyLife* life_of(const checkers::History& history, const Lives* lives, const checkers::Operation& write);
-
-inline bool is_read(const checkers::Operation& operation) { return operation.f() == "read" || operation.f() == "get"; }
 
 }  // namespace harness

@@ -1,7 +1,7 @@
 // The sentence with which a story begins: what was acknowledged, what was read instead, and why.
 //
-// A reason comes from the nodes' logs or messages. Faults get a sentence of their own, because no record says that a
-// fault was the cause.
+// A reason comes from the nodes' logs or messages. Faults get a sentence of their own, because only a replay
+// without a fault shows that it was needed.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -26,11 +26,6 @@ std::string name_of_key(const std::string& key) {
              : fmt::format("key \"{}\"", key);
 }
 
-// `text` describes `value`. A string with spaces needs quotes to stand out from the sentence.
-std::string set_off(const std::string& text, const checkers::Value& value) {
-  return value.string().find(' ') == std::string::npos ? text : fmt::format("\"{}\"", text);
-}
-
 class Sentence {
  public:
   explicit Sentence(const Draft& draft) : draft_(draft), key_(name_of_key(checkers::excerpt(draft.subject.key))) {}
@@ -40,7 +35,7 @@ class Sentence {
     switch (kind) {
       case Contradiction::Kind::kMissing:
         return fmt::format("{}, but {}", outcome(*write),
-                           read == nullptr ? "no dequeue ever returned it" : misses(*read, *write));
+                           read == nullptr ? "no client ever received it" : misses(*read, *write));
       case Contradiction::Kind::kBack:
         return fmt::format("{}, but {} still returned {}", outcome(*write), a_read(*read), item_of(*write));
       case Contradiction::Kind::kFailedSeen:
@@ -64,33 +59,14 @@ class Sentence {
     return by_the_proof();
   }
 
-  // The two most relevant faults, in the order of time.
-  std::string faults() const {
-    std::vector<const checkers::Event*> faults;
-    // A fault explains neither an earlier read, nor why the store had refused a write and applied it.
-    const auto& [kind, read, write, earlier] = draft_.contradiction;
-    const Operation* last = kind == Contradiction::Kind::kFailedSeen ? write : read;
-    for (const checkers::Event* each : draft_.faults) {
-      if (last != nullptr && last->completion != nullptr && each->index > last->completion->index) continue;
-      if (faults.empty() || (faults.size() == 1 &&
-                             (faults.front()->f != each->f || faults.front()->value["fault"] != each->value["fault"])))
-        faults.push_back(each);
-    }
-    std::ranges::sort(faults, {}, &checkers::Event::index);
+  // `label` and these faults, or "" if there are none.
+  std::string faults(const std::string& label, const std::vector<int64_t>& events) const {
     std::vector<std::string> clauses;
-    clauses.reserve(faults.size());
-    for (const checkers::Event* each : faults)
-      clauses.push_back(past_of_fault(*each, draft_.background.nodes.size()) + at(each->time));
-    if (!clauses.empty()) {
-      const char* label = draft_.faults_came_before ? "The last fault before that, which may be unrelated"
-                          : clauses.size() > 1      ? "Injected faults"
-                                                    : "Injected fault";
-      return fmt::format("{}: {}.", label, checkers::join(clauses, ", and "));
+    for (const checkers::Event* each : draft_.background.operations.faults()) {
+      if (std::ranges::count(events, each->index) > 0)
+        clauses.push_back(past_of_fault(*each, draft_.background.nodes.size()) + at(each->time));
     }
-    // Only the history of a run is known to record all faults.
-    const std::vector<FaultBand>& bands = draft_.background.bands;
-    const bool none = bands.empty() || bands.front().from->time > draft_.last_time();
-    return none && !draft_.history.test.promises.empty() ? "No fault had been injected." : "";
+    return clauses.empty() ? "" : fmt::format("{}: {}.", label, checkers::join(clauses, ", and "));
   }
 
  private:
@@ -99,16 +75,10 @@ class Sentence {
 
   // "the write of 3 to x was acknowledged at 1.200 s"
   std::string outcome(const Operation& write) const {
-    const std::string& f = write.f();
-    const checkers::Value& member = write.argument()["member"];
-    const std::string name = f == "add" && member.is_string() ? checkers::excerpt(to_json(member))
-                                                              : set_off(name_of(write), write.argument());
-    const std::string noun = f == "add" ? "addition" : f == "append" || f == "enqueue" ? f : "write";
-    const std::string it = Trace(write).names_an_action()
-                               ? fmt::format("the {}{}", name, of_key(f == "remove" ? " from " : " in "))
-                               : fmt::format("the {} of {}{}", noun, name, of_key(" to "));
+    const char* preposition = access_of(write) == Access::kRemove ? " from " : takes_away(write) ? " in " : " to ";
+    const std::string it = "the " + semantics_of(write).noun(write) + of_key(preposition);
     if (write.ok())
-      return it + " was acknowledged" + at(write.end()) + (lacks_quorum(write) ? " by " + holders_of(write) : "");
+      return it + " was acknowledged" + at(write.end()) + (lacks_quorum(write) ? " by " + acknowledgers_of(write) : "");
     return write.failed() ? it + " was reported as failed" + at(write.end()) : it + " got no definite answer";
   }
 
@@ -122,21 +92,10 @@ class Sentence {
     return name + node + (read.final() ? "" : at(read.end()));
   }
 
-  std::string records_read(const Operation& read) const {
-    const checkers::List& pairs = read.result().list();
-    const auto offset = [](const checkers::Value& pair) { return pair.list().empty() ? 0 : pair.list()[0].integer(); };
-    for (size_t i = 1; draft_.subject.found == "reordered read" && i < pairs.size(); ++i) {
-      if (offset(pairs[i]) <= offset(pairs[i - 1]))
-        return fmt::format("offset {} after offset {}", offset(pairs[i]), offset(pairs[i - 1]));
-    }
-    return fmt::format("the [offset, record] pair{} {}", pairs.size() == 1 ? "" : "s", value_read(read));
-  }
-
   std::string observed(const Operation& read) const {
-    if (is_read(read) && draft_.history.test.workload == "log" && !read.result().list().empty())
-      return fmt::format("{} returned {}", a_read(read), records_read(read));
-    if (is_read(read)) return fmt::format("{} returned {}", a_read(read), set_off(value_read(read), read.result()));
-    return fmt::format("{} found {} and succeeded", a_read(read), text_of(read.argument().list().front()));
+    if (is_read(read))
+      return fmt::format("{} returned {}", a_read(read), set_off(semantics_of(read).shown(read, {}), read.result()));
+    return fmt::format("{} found {} and succeeded", a_read(read), plain_text(*value_required(read)));
   }
 
   std::string misses(const Operation& read, const Operation& write) const {
@@ -145,9 +104,9 @@ class Sentence {
     const auto other = std::ranges::find_if(
         draft_.selection.writes, [&](const Operation* each) { return is_read(read) && Trace(*each).in(read); });
     if (other == draft_.selection.writes.end() || read.values_read().size() != 1) return observed(read);
-    if (draft_.subject.found == "lost write" && draft_.history.test.has("contexts") &&
+    if (draft_.subject.is(Anomaly::kLostWrite) && draft_.background.promises.contexts &&
         (*other)->returned > write.invoked)
-      return fmt::format("{} did not return it as a sibling of {}", a_read(read), value_read(read));
+      return fmt::format("{} did not return it as a sibling of {}", a_read(read), semantics_of(read).shown(read, {}));
     return observed(read) + ((*other)->returned < write.invoked ? ", an older value" : "");
   }
 
@@ -170,68 +129,10 @@ class Sentence {
                        sum.empty() ? ", without that addition" : " when it should have been " + sum);
   }
 
-  // What a successful operation of the workload `kafka` says about the log in question, or "".
-  std::string on_kafka_log(const Operation& operation) const {
-    const checkers::Value &result = operation.result(), &part = result[draft_.subject.key];
-    if (operation.f() == "send" && result["offset"].is_int())
-      return fmt::format("send of {} got offset {}", name_of(operation), result["offset"].integer());
-    if (operation.f() == "assign" && part.is_int())
-      return fmt::format("assign returned the committed offset {}", part.integer());
-    if (operation.f() != "poll" || !result.is_map()) return "";
-    std::vector<std::string> messages;
-    for (const checkers::Value& pair : part.list())
-      messages.push_back(text_of(pair.list().empty() ? pair : pair.list().back()));
-    return fmt::format("poll of that log returned the messages [{}]", checkers::excerpt(checkers::join(messages)));
-  }
-
-  // A long list is shown only by its end, which may hide the element that a failed transaction appended.
-  std::string failed_element_in(const Operation& reader) const {
-    for (const Operation* writer : draft_.selection.chosen) {
-      for (const checkers::Value& step : writer->argument().list()) {
-        const checkers::List& written = step.list();
-        const auto shows_it = [&written](const checkers::Value& each) {
-          const checkers::List& read = each.list();
-          return read.size() == 3 && read[1] == written[1] && std::ranges::count(read[2].list(), written[2]) > 0;
-        };
-        if (writer->failed() && written.size() == 3 && std::ranges::any_of(reader.result().list(), shows_it))
-          return text_of(written[2]);
-      }
-    }
-    return "";
-  }
-
   // Any operation with its outcome: "process 1's dequeue returned 5".
   std::string did(const Operation& operation) const {
-    if (is_read(operation) && draft_.subject.found == "wrong total") {
-      double total = 0;  // a store may answer with numbers whose sum overflows
-      for (const auto& [account, balance] : operation.result().map()) total += static_cast<double>(balance.integer());
-      if (operation.result().is_map()) return fmt::format("{} returned a total of {}", a_read(operation), total);
-    }
     if (is_read(operation) && operation.ok()) return observed(operation);
-    const int64_t process = operation.invocation->process;
-    const char* ended = operation.ok() ? "succeeded" : operation.failed() ? "failed" : "got no definite answer";
-    if (const std::string text = operation.ok() ? on_kafka_log(operation) : ""; !text.empty())
-      return fmt::format("process {}'s {}", process, text);
-    if (operation.f() == "echo" && !operation.ok()) return fmt::format("process {}'s echo request {}", process, ended);
-    if (operation.f() == "txn") {
-      if (const std::string element = operation.ok() ? failed_element_in(operation) : ""; !element.empty())
-        return "another transaction read a list that contains " + element;
-      return fmt::format("process {}'s transaction {} {}", process, steps_of(operation, draft_.subject.key),
-                         operation.ok() ? "committed" : ended);
-    }
-    const std::string name =
-        operation.f() == "remove" ? item_of(operation) : set_off(name_of(operation), operation.argument());
-    const std::string it = fmt::format(
-        "process {}'s {}{}", process, operation.f(),
-        operation.argument().is_null() || (operation.result().is_map() && item_of(operation).empty()) ? ""
-                                                                                                      : " of " + name);
-    if (const checkers::Value& offset = operation.field("offset"); operation.ok() && offset.is_int())
-      return fmt::format("{} got offset {}", it, offset.integer());
-    if (operation.ok() && !operation.acks().empty())
-      return fmt::format("{} was acknowledged by {}", it, holders_of(operation));
-    return returns_a_value(operation)
-               ? fmt::format("{} returned {}", it, set_off(text_of(operation.result()), operation.result()))
-               : fmt::format("{} {}", it, ended);
+    return semantics_of(operation).deed(operation, draft_.subject.key, draft_.selection.chosen);
   }
 
   // A member of a set that `earlier` returned, that `later` did not, and that nobody removed; or "".
@@ -239,12 +140,12 @@ class Sentence {
     if (!is_read(earlier) || !earlier.ok() || !is_read(later) || !later.ok() || earlier.returned > later.invoked)
       return "";
     std::set<std::string> explained;
-    for (const checkers::Value& each : later.result().list()) explained.insert(item_in(each));
+    for (const checkers::Value& each : later.result().list()) explained.insert(item_of(each).string());
     for (const Operation* write : draft_.selection.writes) {
-      if (write->f() == "remove") explained.insert(item_of(*write));
+      if (access_of(*write) == Access::kRemove) explained.insert(item_of(*write));
     }
     for (const checkers::Value& each : earlier.result().list()) {
-      if (!explained.contains(item_in(each))) return checkers::excerpt(item_in(each));
+      if (!explained.contains(item_of(each).string())) return checkers::excerpt(item_of(each).string());
     }
     return "";
   }
@@ -252,45 +153,45 @@ class Sentence {
   // The checker's conclusion, and the evidence for it.
   std::string by_the_proof() const {
     const Subject& subject = draft_.subject;
-    std::string conclusion = subject.conclusion.empty() ? subject.found : subject.conclusion;
+    const checkers::Proof& proof = subject.found->proof;
+    std::string conclusion = (proof.gist.empty() ? proof.conclusion : proof.gist).str();
+    if (conclusion.ends_with('.')) conclusion.pop_back();
+    if (!proof.gist.empty() || subject.is(Family::kAvailability)) return conclusion;
     std::vector<std::string> evidence;
     constexpr size_t kMaxEdges = 4;
     for (const CycleStep& step : draft_.story.cycle)
       evidence.push_back((evidence.empty() ? "transaction " : "") + step.reason);
     if (evidence.size() > kMaxEdges) evidence = {fmt::format("a cycle of {}", evidence.size())};
-    const Operation* read = draft_.contradiction.read;
-    // These conclusions name their evidence themselves.
-    const bool is_complete = conclusion.starts_with("Process ") || conclusion.starts_with("In the log ") ||
-                             conclusion.starts_with("At the end of the run, no node") ||
-                             subject.found.find("transfer") != std::string::npos ||
-                             conclusion.starts_with("The final balances") ||
-                             conclusion.find(" revision ") != std::string::npos;
-    if (read != nullptr && !is_complete) {
+    if (const Operation* read = draft_.contradiction.read) {
       std::vector<const Operation*> others = draft_.selection.cited;
       std::erase(others, read);
-      const std::string gone = subject.found == "stale read" && others.size() == 1 ? vanished(*others[0], *read) : "";
-      if (!gone.empty()) {
-        return fmt::format("{} returned the element \"{}\"{}, but later {} did not", a_read(*others[0]), gone,
-                           of_key(" of "), a_read(*read));
-      }
-      if (subject.found == "malformed answer")
-        return fmt::format("{} to process {}'s {}", conclusion, read->invocation->process, read->f());
-      if (subject.found == "superseded sibling" && others.size() == 2) {
-        return fmt::format("the write of {}{} replaced the value {}, but {} returned both", name_of(*others[1]),
-                           of_key(" to "), name_of(*others[0]), a_read(*read));
-      }
-      if (lacks_quorum(*read) && subject.found == "too few holders")
-        return fmt::format("{}, which is less than a write quorum", outcome(*read));
+      if (std::string plainer = in_plainer_words(conclusion, *read, others); !plainer.empty()) return plainer;
       if (!others.empty() && draft_.reason.empty()) evidence.push_back(did(*others.back()));
-      evidence.push_back(subject.found == "lost transaction" ? "the final read does not show that write" : did(*read));
-      if (subject.found == "duplicate id" && evidence.size() == 2) {
-        evidence[0] += at(others.back()->end());
-        evidence[1] += at(read->end());
-      }
+      evidence.push_back(subject.is(Anomaly::kLostTransaction) ? "the final read does not show that write"
+                                                               : did(*read));
+      if (subject.is(Anomaly::kDuplicateId) && evidence.size() == 2)
+        evidence = {evidence[0] + at(others.back()->end()), evidence[1] + at(read->end())};
     }
     if (evidence.empty()) return conclusion;
     return fmt::format(fmt::runtime(draft_.reason.empty() ? "{}: {}" : "{} ({})"), conclusion,
                        checkers::join(evidence, ", and "));
+  }
+
+  std::string in_plainer_words(const std::string& conclusion, const Operation& read,
+                               const std::vector<const Operation*>& others) const {
+    const Subject& subject = draft_.subject;
+    const std::string gone = subject.is(Family::kStaleness) && others.size() == 1 ? vanished(*others[0], read) : "";
+    if (!gone.empty())
+      return fmt::format("{} returned the element \"{}\"{}, but later {} did not", a_read(*others[0]), gone,
+                         of_key(" of "), a_read(read));
+    if (subject.is(Anomaly::kMalformedAnswer))
+      return fmt::format("{} to {} {}", conclusion, owner_of(read).str(), read.f());
+    if (subject.is(Anomaly::kSupersededSibling) && others.size() == 2)
+      return fmt::format("the write of {}{} replaced the value {}, but {} returned both", name_of(*others[1]),
+                         of_key(" to "), name_of(*others[0]), a_read(read));
+    return subject.is(Anomaly::kTooFewHolders) && lacks_quorum(read)
+               ? outcome(read) + ", which is less than a write quorum"
+               : "";
   }
 
   const Draft& draft_;
@@ -303,7 +204,20 @@ void add_lead(Draft& draft) {
   const Sentence sentence(draft);
   Story& story = draft.story;
   story.sentence = capital(sentence.what_happened()) + (draft.reason.empty() ? "" : ", because " + draft.reason) + ".";
-  story.circumstances = {draft.selection.slip, sentence.faults(), draft.subject.node_failure};
+  story.has_reason = !draft.reason.empty();
+  const char* label = draft.faults_came_before  ? "The last fault before that, which may be unrelated"
+                      : story.faults.size() > 1 ? "Injected faults that were active"
+                                                : "Injected fault that was active";
+  // Only the history of a run is known to record all faults.
+  const std::vector<FaultBand>& bands = draft.background.bands;
+  const bool none =
+      !draft.history.test.promises.empty() && (bands.empty() || bands.front().from->time > draft.shown_at());
+  story.circumstances = {
+      draft.selection.slip,
+      sentence.faults(story.needed_faults.size() > 1 ? "The run passes without any one of these faults"
+                                                     : "The run passes without this fault",
+                      story.needed_faults),
+      none ? "No fault had been injected." : sentence.faults(label, story.faults), draft.subject.node_failure};
   std::erase(story.circumstances, "");
 }
 

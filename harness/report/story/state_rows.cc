@@ -30,6 +30,7 @@ void weigh_states(Draft& draft) {
   std::vector<Moment>& rows = draft.story.moments;
   const checkers::Nanos healed = draft.history.phase_time("heal").value_or(checkers::Nanos::max());
   for (Moment& row : rows) {
+    if (row.weight == Moment::Weight::kEssential) continue;
     // What nodes say about themselves explains more than the messages between them.
     const bool is_message = row.kind == Moment::Kind::kDelivered || row.kind == Moment::Kind::kUndelivered;
     if (is_message || (row.kind == Moment::Kind::kState && row.time > healed)) row.weight = Moment::Weight::kContext;

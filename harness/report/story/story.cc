@@ -11,7 +11,6 @@
 #include "harness/report/story/draft.h"
 #include "harness/report/story/other_reads.h"
 #include "harness/report/story/trace.h"
-#include "harness/report/wording.h"
 
 namespace harness {
 
@@ -22,7 +21,7 @@ namespace {
 
 std::string title_of(const Subject& subject, const Selection& selection) {
   if (selection.of_transactions) return checkers::count(static_cast<int64_t>(selection.chosen.size()), "transaction");
-  if (subject.key.empty() && !subject.found.empty()) return "this violation";
+  if (subject.key.empty() && subject.found) return "this violation";
   const bool is_word = std::isalpha(static_cast<unsigned char>(subject.key[0])) != 0;
   const std::string key = subject.key.empty() ? "the only key"
                           : is_word           ? subject.key
@@ -33,7 +32,7 @@ std::string title_of(const Subject& subject, const Selection& selection) {
 std::string quorums_of(const Operation& operation) {
   const std::string& mode = operation.field("mode").string();
   if (mode.empty()) return "";
-  if (mode == "lin") return "majority quorums";
+  if (checkers::StoreModel::mode_named(mode) == checkers::StoreModel::Mode::kLin) return "majority quorums";
   return fmt::format("{} quorums, R = {}, W = {}", mode, operation.field("r").integer(),
                      operation.field("w").integer());
 }
@@ -51,7 +50,7 @@ void sort_rows(Draft& draft) {
 void add_finding(Draft& draft) {
   if (!draft.is_violation() || draft.contradiction.read != nullptr) return;
   draft.add(Moment::Weight::kEssential, std::max(draft.selection.end, draft.last_time()), Moment::Kind::kFound, "",
-            "the checker reports: " + shown_anomaly(draft.subject.found));
+            "the checker reports: " + draft.story.anomaly);
 }
 
 // The rival of a missing write to a register is the write whose value was read instead.
@@ -69,15 +68,11 @@ void add_winner(Draft& draft) {
 void add_other_reads(Draft& draft) {
   const auto& [kind, read, write, earlier] = draft.contradiction;
   const Selection& selection = draft.selection;
-  if (selection.life != nullptr) return;
-  std::string text;
-  if (kind == Contradiction::Kind::kMissing || kind == Contradiction::Kind::kBack) {
-    text = write->f() == "enqueue" ? fate_of_neighbours(*write, selection.all) : who_shows(*write, selection.reads);
-  } else if (draft.subject.found == "two writes at one revision" && read != nullptr &&
-             std::ranges::all_of(selection.cited,
-                                 [](const Operation* each) { return each->ok() && each->f() != "watch"; })) {
-    text = delivered_at_revision(*read, selection.all);
-  }
+  if (selection.life != nullptr || !draft.is_violation() || selection.cited.empty()) return;
+  std::string text =
+      semantics_of(*selection.cited.front()).remark(draft.subject.found->kind(), selection.cited, selection.all);
+  if (read != nullptr && (kind == Contradiction::Kind::kMissing || kind == Contradiction::Kind::kBack))
+    text = who_shows(*write, selection.reads);
   if (!text.empty()) draft.story.conclusions.push_back(std::move(text));
 }
 
@@ -99,7 +94,8 @@ Background::Background(const checkers::History& all, const std::filesystem::path
       nodes(nodes_of(all)),
       bands(fault_bands(all)),
       messages(read_messages(run)),
-      states(read_node_states(run, nodes, zero)) {}
+      states(read_node_states(run, nodes, zero)),
+      promises(all.test) {}
 
 Draft::Draft(const Background& its_background, const Subject& its_subject, const Lives* its_lives)
     : background(its_background),
@@ -109,7 +105,9 @@ Draft::Draft(const Background& its_background, const Subject& its_subject, const
       selection(select_operations(background, subject, lives)),
       contradiction(contradiction_of(subject, selection)) {
   story.title = title_of(subject, selection);
-  story.anomaly = subject.found;
+  if (subject.found)
+    story.anomaly = subject.found->title() + (subject.allowed ? ", which the settings of this run allow" : "");
+  go_back_to_first_read(contradiction, selection, subject, background.promises);
   story.among_clients = background.nodes.empty() || selection.of_transactions;
   if (!story.among_clients) story.nodes = background.nodes;
   story.timed = !history.events.empty() && history.events.back().time != Nanos{0};
@@ -129,6 +127,12 @@ Nanos Draft::last_time() const {
   Nanos last{0};
   for (const Moment& moment : story.moments) last = std::max(last, moment.time);
   return last;
+}
+
+Nanos Draft::shown_at() const {
+  if (contradiction.read != nullptr) return contradiction.read->end();
+  // A loss that no read shows may have happened until the run ended.
+  return subject.of_replicas() || subject.is(Family::kLoss) ? selection.end : last_time();
 }
 
 Story tell(const Background& background, const Subject& subject, const Lives* lives) {

@@ -10,11 +10,13 @@
 #include <vector>
 
 #include "checkers/operations.h"
+#include "checkers/promises.h"
 #include "checkers/verdict.h"
 #include "harness/report/fault_bands.h"
 #include "harness/report/story/messages.h"
 #include "harness/report/story/node_states.h"
 #include "harness/report/story/replica_life.h"
+#include "harness/report/story/trace.h"
 
 namespace harness {
 
@@ -24,12 +26,16 @@ struct Subject {
   std::string item = {};  // an item of a cart or set; empty: all items
   // The indices of the history events that the story is about. If empty, it is about all writes and the final reads.
   std::vector<int64_t> events = {};
-  std::string found = {};    // the anomaly that a checker found: "lost addition"
-  bool of_replicas = false;  // the checker found the anomaly by comparing replicas, not in a read
-  std::vector<checkers::Dependency> cycle = {};
-  std::string conclusion = {};    // the first sentence of the checker's proof
-  std::string node_failure = {};  // a sentence on the first crash or failed assertion of the run
-  bool unfolded = false;          // allows kMaxUnfoldedRows for a violation too
+  std::optional<checkers::Witness> found = {};  // by a checker
+  bool allowed = false;                         // `found` is a loss that the run's settings allow, and has no proof
+  std::string node_failure = {};                // a sentence on the first crash or failed assertion of the run
+  bool unfolded = false;                        // allows kMaxUnfoldedRows for a violation too
+
+  bool is(Anomaly anomaly) const { return found && found->kind() == anomaly; }
+  bool is(Family family) const { return found && found->family() == family; }
+  bool misses_a_write() const { return is(Family::kLoss) || is(Family::kStaleness) || is(Anomaly::kStaleReplica); }
+  bool of_replicas() const { return found && !found->replicas.empty(); }  // no single read shows it
+  std::vector<checkers::Dependency> cycle() const { return found ? found->cycle : std::vector<checkers::Dependency>(); }
 };
 
 struct Moment {
@@ -63,10 +69,12 @@ struct Moment {
   std::string node = {};  // the node at which this entry happens; empty: no particular node
   std::string peer = {};  // the node that the write or message came from
   std::string text;
-  int64_t event = -1;    // the index of this entry's event in the history; -1 if it has none
-  int about = -1;        // for a change at a node: the index of the write that it concerns, among the timeline's writes
-  bool of_hint = false;  // the change concerns a hint, not the node's own copy
-  int64_t operation = -1;  // for a request or an answer: the index of the operation's invocation
+  int64_t event = -1;  // the index of this entry's event in the history; -1 if it has none
+  int about = -1;      // for a change at a node: the index of the write that it concerns, among the timeline's writes
+  std::string hint_for = {};                    // if the change concerns a hint: the node that it is meant for
+  std::optional<std::string> replaced_by = {};  // if a copy is overwritten: the item that this added, or ""
+  std::map<std::string, bool> holders = {};     // the nodes that now have the first write; false: only as a hint
+  int64_t operation = -1;                       // for a request or an answer: the index of the operation's invocation
   Weight weight = Weight::kCarrier;
 };
 std::string_view to_string(Moment::Kind kind);
@@ -81,8 +89,10 @@ struct CycleStep {
 
 struct Story {
   std::string title;     // "2 x apples in cart:2"
-  std::string anomaly;   // Subject::found
+  std::string anomaly;   // its title
   std::string sentence;  // what was acknowledged, what was read instead, and why; empty if there is no violation
+  std::vector<int64_t> faults, needed_faults;  // the events of those that the circumstances name
+  bool has_reason = false;  // the sentence says why, which it does only on the evidence of logs or messages
   std::vector<std::string> circumstances;  // sentences that follow it: the faults, a failed assertion
   // The columns of the picture: nodes and services. If `among_clients` is set, the columns are client processes, named
   // by their numbers.
@@ -113,6 +123,8 @@ struct Background {
   const std::vector<FaultBand> bands;
   const Messages messages;
   const std::vector<NodeState> states;
+  const checkers::Promises promises;
+  std::vector<int64_t> needed_faults;  // the events of those without which the run was seen to pass
 };
 
 // Returns the storage keys that hold the data of `key`. There are several if each cart item is stored under its own

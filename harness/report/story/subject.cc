@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <optional>
-#include <sstream>
 
 #include "checkers/explain.h"
-#include "checkers/formats/json.h"
+#include "checkers/findings/stored.h"
+#include "checkers/formats/syntax/json.h"
 #include "harness/base/printable.h"
 #include "harness/base/read_file.h"
 #include "harness/report/findings.h"
@@ -18,28 +18,6 @@ using checkers::Value;
 
 namespace {
 
-// Only the argument of a proof about a log says which offset is wrong. Returns its first sentence, with "process 0's
-// append" in place of each letter.
-std::optional<std::string> particulars_of_log(const std::string& proof) {
-  const size_t argument = proof.find(". In the log \"");
-  if (argument == std::string::npos) return std::nullopt;
-  std::string text;
-  std::istringstream words(proof.substr(argument + 2));
-  for (std::string word; !text.ends_with('.') && words >> word;) {
-    const bool is_quoted = std::ranges::count(text, '"') % 2 == 1;
-    const size_t defined = proof.rfind(" " + word.substr(0, word.find_first_of(",.;'")) + " = process ", argument);
-    if (!is_quoted && defined != std::string::npos) {
-      const size_t begin = proof.find("process ", defined);
-      const std::string name =
-          proof.substr(begin, std::min(proof.find(" of ", begin), proof.find(" (", begin)) - begin);
-      if (word.ends_with("'s")) return std::nullopt;
-      word.replace(0, 1, name);
-    }
-    text += (text.empty() ? "" : " ") + word;
-  }
-  return text.substr(0, text.size() - 1);
-}
-
 // A crash or a failed assertion often names the cause of what clients saw.
 std::string node_failure_in(const checkers::Judgement& judgement) {
   const auto crashes = std::ranges::find(judgement.results, "crashes", &checkers::Result::checker);
@@ -50,13 +28,7 @@ std::string node_failure_in(const checkers::Judgement& judgement) {
 }
 
 Subject subject_of_witness(const checkers::Witness& witness, const checkers::Judgement& judgement) {
-  return {.key = witness.key,
-          .events = witness.events,
-          .found = witness.anomaly,
-          .of_replicas = !witness.replicas.empty(),
-          .cycle = witness.cycle,
-          .conclusion = particulars_of_log(witness.explanation).value_or(conclusion_of(witness)),
-          .node_failure = node_failure_in(judgement)};
+  return {.key = witness.key, .events = witness.events, .found = witness, .node_failure = node_failure_in(judgement)};
 }
 
 // The first fault of each kind, as a list.
@@ -71,37 +43,18 @@ std::string kinds_of_faults(const Background& background) {
   return text;
 }
 
-// Reads back as much of a result in results.json as stories need.
-checkers::Result recorded_result(const Value& value) {
-  checkers::Result result;
-  result.checker = value["checker"].string();
-  result.summary = value["summary"].string();
-  if (value["verdict"].string() == "invalid") result.verdict = checkers::Verdict::kInvalid;
-  for (const Value& each : value["witnesses"].list()) {
-    checkers::Witness& witness = result.witnesses.emplace_back();
-    witness.anomaly = each["anomaly"].string();
-    witness.key = each["key"].string();
-    witness.explanation = each["explanation"].string();
-    for (const Value& event : each["events"].list()) witness.events.push_back(event.integer());
-    for (const Value& node : each["replicas"].list()) witness.replicas.push_back(node.string());
-    for (const Value& step : each["cycle"].list())
-      witness.cycle.push_back({step["name"].string(), step["event"].integer(), step["edge"].string()});
-  }
-  return result;
-}
-
 }  // namespace
 
 std::vector<Subject> subjects_of(const Value& results, const std::string& checker) {
-  checkers::Judgement judgement;
+  checkers::Judgement judgement = checkers::stored_judgement(results);
+  std::erase_if(judgement.results, [&](const auto& each) { return !checker.empty() && each.checker != checker; });
   std::vector<Subject> subjects, allowed;
   for (const Value& result : results["results"].list()) {
     if (!checker.empty() && result["checker"].string() != checker) continue;
-    judgement.results.push_back(recorded_result(result));
     for (const Value& lost : result["details"]["lost"].list()) {
       if (!lost["event"].is_int()) continue;
       allowed.push_back(
-          {lost["key"].string(), "", {lost["event"].integer()}, "lost, which the settings of this run allow"});
+          {lost["key"].string(), "", {lost["event"].integer()}, prove(Anomaly::kLostAddition, {}, ""), true});
     }
   }
   for (Finding& finding : findings_of(judgement)) {
@@ -116,8 +69,7 @@ std::vector<Subject> subjects_of(const Value& results, const std::string& checke
 }
 
 std::optional<Story> story_without_operations(const Background& background, const Value& results) {
-  checkers::Judgement judgement;
-  for (const Value& each : results["results"].list()) judgement.results.push_back(recorded_result(each));
+  const checkers::Judgement judgement = checkers::stored_judgement(results);
   const std::string failure = node_failure_in(judgement);
   for (const checkers::Result& result : judgement.results) {
     if (result.verdict != checkers::Verdict::kInvalid) continue;
@@ -134,7 +86,8 @@ std::optional<Story> story_without_operations(const Background& background, cons
 }
 
 std::vector<WitnessStory> tell_witnesses(const checkers::History& history, const checkers::Judgement& judgement,
-                                         const std::filesystem::path& run, checkers::Nanos zero) {
+                                         const std::filesystem::path& run, checkers::Nanos zero,
+                                         const std::vector<int64_t>& needed_faults) {
   std::set<std::string> witness_keys, keys;
   for (const checkers::Result& result : judgement.results) {
     for (const checkers::Witness& witness : result.witnesses) {
@@ -143,7 +96,8 @@ std::vector<WitnessStory> tell_witnesses(const checkers::History& history, const
   }
   std::vector<WitnessStory> stories;
   if (witness_keys.empty()) return stories;
-  const Background background(history, run, zero);
+  Background background(history, run, zero);
+  background.needed_faults = needed_faults;
   for (const std::string& key : witness_keys) keys.merge(stored_keys(background, key));
   const auto lives = read_lives(run, keys, zero);
   for (const checkers::Result& result : judgement.results) {
@@ -173,7 +127,7 @@ void add_conclusions(checkers::Judgement& judgement, const std::vector<WitnessSt
     for (checkers::Result& result : judgement.results) {
       if (result.checker != each.checker) continue;
       for (const std::string& conclusion : each.story.conclusions) {
-        result.witnesses[each.witness].explanation += " " + conclusion;
+        result.witnesses[each.witness].add_steps(conclusion);
       }
     }
   }

@@ -28,7 +28,8 @@ struct WitnessStory {
 // Returns a story (a step-by-step explanation) for each reported violation that refers to events of the history. `run`
 // is the run's folder. `zero` is the start of the history, on the nodes' clock.
 std::vector<WitnessStory> tell_witnesses(const checkers::History& history, const checkers::Judgement& judgement,
-                                         const std::filesystem::path& run, checkers::Nanos zero);
+                                         const std::filesystem::path& run, checkers::Nanos zero,
+                                         const std::vector<int64_t>& needed_faults = {});
 // The sentence and the circumstances of the verdict's first violation, a line each; "" if that has no story.
 std::string leading_sentence(const checkers::Judgement& judgement, const std::vector<WitnessStory>& stories);
 // Appends each story's conclusions to the checker's explanation of the same violation.

@@ -123,11 +123,12 @@ std::string left_unrepaired(Draft& draft, const Trail& trail) {
 std::string never_stored(Draft& draft, const Trail& trail) {
   const Operation& write = trail.trace.write();
   // A whole cart shows that an item is gone, but not which removal took it.
-  const bool whole_carts = draft.history.test.merge == "union" || draft.history.test.merge == "last-write-wins";
+  const bool whole_carts =
+      draft.background.promises.store.merges_by_union() || draft.background.promises.store.merges_by_time();
   if (!trail.trace.readable() || (trail.trace.removal() && whole_carts)) return "";
   if (!write.ok()) return "no node had stored " + the_write(trail);
   conclude(draft, logs_show(trail) + " was acknowledged, but never stored");
-  draft.clues.clocks = trail.trace.replaceable() || draft.history.test.merge == "last-write-wins";
+  draft.clues.clocks = trail.trace.replaceable() || draft.background.promises.store.merges_by_time();
   note_restarts(draft, trail);
   const bool restarted = !draft.clues.restarts.empty();
   for (const std::string& node : write.acks()) {
@@ -153,12 +154,12 @@ std::string never_stored(Draft& draft, const Trail& trail) {
 // Names last-write-wins if it took an addition away, which neither a restart nor a client can have done.
 std::string dropped_by_the_merge(Draft& draft, const Trail& trail) {
   const Operation& write = trail.trace.write();
-  if (draft.history.test.merge != "last-write-wins" || trail.loss.empty()) return "";
+  if (!draft.background.promises.store.merges_by_time() || trail.loss.empty()) return "";
   if (trail.trace.removal() || item_of(write).empty()) return "";
   const bool maybe_wanted = std::ranges::any_of(draft.selection.writes, [&](const Operation* each) {
     return each != &write && each->returned > write.invoked && item_of(*each) == item_of(write);
   });
-  if (!draft.subject.found.starts_with("lost") && (maybe_wanted || trail.replacer == nullptr)) return "";
+  if (!draft.subject.is(Family::kLoss) && (maybe_wanted || trail.replacer == nullptr)) return "";
   if (trail.replacer == nullptr && !draft.clues.restarts.empty()) return "";
   draft.clues.clocks = true;
   const std::string rival =
@@ -174,7 +175,7 @@ std::string dropped_by_the_merge(Draft& draft, const Trail& trail) {
 const Operation* hidden_by(const Draft& draft, const Trail& trail) {
   const Trace& loser = trail.trace;
   const Operation* read = draft.selection.final_read;
-  if (draft.history.test.merge != "last-write-wins" || read == nullptr || loser.in(*read)) return nullptr;
+  if (!draft.background.promises.store.merges_by_time() || read == nullptr || loser.in(*read)) return nullptr;
   const auto last = std::find_if(trail.life.changes.rbegin(), trail.life.changes.rend(), [&](const Change& change) {
     return change.home.empty() && loser.in(change.record, change.versions);
   });
@@ -219,8 +220,11 @@ std::vector<std::string> remaining_hints(Draft& draft, const Trail& trail) {
       continue;
     }
     draft.clues.unsafe.emplace_back(node, trail.trace.write().start());
-    draft.add(Moment::Weight::kCause, dump->time, Moment::Kind::kLost, node,
-              fmt::format("{} no longer has its hint for {}, which held {}", node, home, trail.trace.name()));
+    Moment& row =
+        draft.add(Moment::Weight::kCause, dump->time, Moment::Kind::kLost, node,
+                  fmt::format("{} no longer has its hint for {}, which held {}", node, home, trail.trace.name()));
+    row.about = trail.number;
+    row.hint_for = home;
     hints.push_back(fmt::format("{} had stored it as a hint for {}, but lost track of that hint", node, home));
   }
   return hints;
@@ -252,6 +256,15 @@ std::string why_absent(const Trail::Copies& copies, const std::vector<std::strin
   return checkers::join(clauses, ", and ");
 }
 
+// True if none of `nodes` ever had the write, and no hint for one of them was lost.
+bool never_reached(const Trail::Copies& copies, const std::vector<std::string>& nodes) {
+  return std::ranges::none_of(copies, [&nodes](const auto& each) {
+    const auto& [node, home] = each.first;
+    return std::ranges::count(nodes, home.empty() ? node : home) > 0 &&
+           (home.empty() || (!each.second.held() && !each.second.loss.empty()));
+  });
+}
+
 // What the replicas that answered the wrong read held when it began.
 std::string state_behind_the_read(Draft& draft, const Trail& trail) {
   const Operation* read = draft.contradiction.read;
@@ -260,7 +273,7 @@ std::string state_behind_the_read(Draft& draft, const Trail& trail) {
   std::erase_if(having, [&](const std::string& node) { return !holds(trail.before_read, node); });
   if (having.empty()) {
     const std::string why = why_absent(trail.before_read, read->acks(), {}, the_write(trail));
-    const bool never_had_it = why == why_absent({}, read->acks(), {}, the_write(trail));
+    const bool never_had_it = never_reached(trail.before_read, read->acks());
     return fmt::format("it read from {}, {}", all_of(read->acks()),
                        never_had_it ? "which had not received " + the_write(trail) : "and " + why);
   }
@@ -302,7 +315,7 @@ std::string tell_fate(Draft& draft, const Trail& trail) {
                                   ? "recorded on no replica of " + key
                                   : fmt::format("recorded on {}, but not on {}{}", all_of(holders),
                                                 trail.stray != nullptr ? "the replica " : "", all_of(without));
-    const bool says_no_more = why == why_absent({}, without, {}, the_write(trail));
+    const bool says_no_more = hints.empty() && never_reached(trail.copies, without);
     const bool is_cited =
         draft.selection.cited.empty() || std::ranges::count(draft.selection.cited, &trail.trace.write()) > 0;
     if (is_cited || trail.replacer == nullptr || draft.story.conclusions.empty())

@@ -22,6 +22,7 @@ struct Trail {
 
   Trace trace;
   const KeyLife& life;
+  int number = 0;           // among the writes of the story
   Copies copies = {};       // at the end of the story
   Copies before_read = {};  // when the wrong read began
   // The loss that matters, as a clause with its time: a replacement by another version, unless a restart came

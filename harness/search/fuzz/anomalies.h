@@ -12,30 +12,24 @@
 
 namespace harness {
 
-enum class Anomaly { kLost, kReturned, kTwice, kStale, kSession, kNoOrder, kUnanswered };
+using checkers::Family, checkers::Frequency;
+
 struct AnomalyInfo {
-  Anomaly anomaly;
+  Family anomaly;
   std::string_view name;
   std::string_view what;
 };
 const std::vector<AnomalyInfo>& all_anomalies();
 
-// How often one anomaly occurred: `count` times in `of` checked cases. `of` is 0 if nothing was checked, or if the
-// workload cannot have this anomaly.
-struct Tally {
-  int64_t count = 0;
-  int64_t of = 0;
-  friend bool operator==(const Tally&, const Tally&) = default;
-};
 class AnomalyCounts {
  public:
-  Tally& operator[](Anomaly anomaly) { return tallies_[static_cast<size_t>(anomaly)]; }
-  const Tally& operator[](Anomaly anomaly) const { return tallies_[static_cast<size_t>(anomaly)]; }
+  Frequency& operator[](Family anomaly) { return tallies_[static_cast<size_t>(anomaly)]; }
+  const Frequency& operator[](Family anomaly) const { return tallies_[static_cast<size_t>(anomaly)]; }
   AnomalyCounts& operator+=(const AnomalyCounts& other);
   friend bool operator==(const AnomalyCounts&, const AnomalyCounts&) = default;
 
  private:
-  std::array<Tally, 7> tallies_{};
+  std::array<Frequency, static_cast<size_t>(Family::kOther)> tallies_{};
 };
 
 // Counts each kind of anomaly in a finished run. `settings` must be the settings of that run.

@@ -376,9 +376,9 @@ tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, c
 
   ShrinkResult result{with_short_header(shrunk), ""};
   const Signals::LastWork last_work;  // an interrupted shrink also leaves a complete run
-  const auto small = play_and_keep(shrunk.settings, system, failure, directory);
+  const auto small = play_and_keep(shrunk.settings, system, failure, directory, !shrunk.unfinished);
   if (small) {
-    result.explanation = first_witness(failure, small->judgement).explanation;
+    result.explanation = first_witness(failure, small->judgement).proof.str("\n");
     if (!directory.empty()) kept = replace_file(directory / "schedule.txt", nemesis::to_text(result.smallest.schedule));
   } else if (Signals::interrupted()) {
     result.smallest.interrupted = result.smallest.unfinished = true;

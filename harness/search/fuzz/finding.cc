@@ -5,7 +5,9 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "checkers/findings/stored.h"
 #include "harness/base/shell.h"
+#include "harness/base/signals.h"
 #include "harness/base/system_calls.h"
 #include "harness/report/page/html_report.h"
 #include "harness/session/artifacts.h"
@@ -37,6 +39,38 @@ tl::expected<void, std::string> write_story(const std::filesystem::path& path, c
   return errno_error("cannot write " + path.string());
 }
 
+std::vector<const checkers::Event*> beginnings_of_faults(const checkers::History& history) {
+  std::set<const checkers::Event*> events;
+  for (const FaultBand& band : fault_bands(history)) events.insert(band.from);
+  return {events.begin(), events.end()};
+}
+
+// Replays the schedule without each of its lines of faults. If the run is then valid, and lacks exactly one fault of
+// `history`, that fault is needed. The shrinker knows only that such a run does not fail in the same way.
+std::vector<int64_t> needed_faults(const RunSettings& settings, const System& system,
+                                   const checkers::History& history) {
+  std::vector<int64_t> needed;
+  for (std::ptrdiff_t line = 0; line < std::ssize(settings.schedule->faults) && !Signals::interrupted(); ++line) {
+    RunSettings without = settings;
+    without.schedule->faults.erase(without.schedule->faults.begin() + line);
+    if (!validate(without, system)) continue;
+    const auto played = play(without, system);
+    if (!played || played->judgement.verdict != checkers::Verdict::kValid) continue;
+    std::vector<const checkers::Event*> missing = beginnings_of_faults(history);
+    for (const checkers::Event* kept : beginnings_of_faults(played->history)) {
+      // A fault that waits for an acknowledgement or a message may come at another time, and hit another node.
+      const auto distance = [kept](const checkers::Event* each) {
+        return std::tuple(each->f != kept->f, each->value["nodes"] != kept->value["nodes"],
+                          abs(each->time - kept->time));
+      };
+      const auto same = std::ranges::min_element(missing, {}, distance);
+      if (same != missing.end() && (*same)->f == kept->f) missing.erase(same);
+    }
+    if (missing.size() == 1) needed.push_back(missing.front()->index);
+  }
+  return needed;
+}
+
 }  // namespace
 
 checkers::Witness first_witness(const FailureClass& failure, const checkers::Judgement& judgement) {
@@ -45,13 +79,14 @@ checkers::Witness first_witness(const FailureClass& failure, const checkers::Jud
     for (const checkers::Witness& witness : result.witnesses) {
       if (witness.anomaly == failure.anomaly) return witness;
     }
-    return {failure.anomaly, "", {}, {}, result.summary};
+    return checkers::with_proof({failure.anomaly, "", {}, {}, result.summary});
   }
   return {};
 }
 
 tl::expected<Played, std::string> play_and_keep(const RunSettings& settings, const System& system,
-                                                const FailureClass& failure, const std::filesystem::path& directory) {
+                                                const FailureClass& failure, const std::filesystem::path& directory,
+                                                bool is_shrunk) {
   std::error_code error;
   if (!directory.empty()) std::filesystem::create_directories(directory, error);
   if (error) return tl::unexpected(fmt::format("cannot create {}: {}", directory.string(), error.message()));
@@ -64,13 +99,16 @@ tl::expected<Played, std::string> play_and_keep(const RunSettings& settings, con
   facts.facts = {{"again", again}, {"store", shown(directory)}};
   if (!played->protected_paths.empty())
     facts.notes.push_back(protection_note(played->protected_paths, played->saved_files));
-  facts.stories = tell_witnesses(played->history, judgement, directory, played->clock_zero);
+  const std::vector<int64_t> needed =
+      is_shrunk ? needed_faults(settings, system, played->history) : std::vector<int64_t>();
+  facts.stories = tell_witnesses(played->history, judgement, directory, played->clock_zero, needed);
   facts.logs = read_log_lines(directory, played->clock_zero);
   auto kept = write_file(directory / "report.html", html_report(played->history, judgement, facts));
   add_conclusions(judgement, facts.stories);
   checkers::Value results = checkers::to_value(judgement);
   checkers::Value run =
       checkers::Map{{"command", again}, {"clock_zero_ns", static_cast<int64_t>(played->clock_zero.count())}};
+  run.set("needed_faults", checkers::List(needed.begin(), needed.end()));
   add_protected(run, played->protected_paths, played->saved_files);
   results.set("run", std::move(run));
   if (kept) kept = write_file(directory / "results.json", pretty_json(results));

@@ -15,7 +15,8 @@ checkers::Witness first_witness(const FailureClass& failure, const checkers::Jud
 // Runs `settings`, and leaves in `directory` the files of a run, explanation.txt, and story.txt if the violation is
 // about operations. Writes nothing if `directory` is empty.
 tl::expected<Played, std::string> play_and_keep(const RunSettings& settings, const System& system,
-                                                const FailureClass& failure, const std::filesystem::path& directory);
+                                                const FailureClass& failure, const std::filesystem::path& directory,
+                                                bool is_shrunk = false);
 
 // Leaves in `directory` the smallest schedule so far, and removes the files of a run, which would not fit it.
 tl::expected<void, std::string> keep_schedule(const nemesis::Schedule& schedule,

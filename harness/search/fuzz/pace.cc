@@ -7,7 +7,7 @@
 #include <set>
 
 #include "checkers/common/effects.h"
-#include "checkers/formats/json.h"
+#include "checkers/formats/syntax/json.h"
 #include "checkers/operations.h"
 #include "harness/search/fuzz/play.h"
 

@@ -66,7 +66,9 @@ void add_classes(std::set<FailureClass>& classes, const std::string& checker,
   for (const std::string& anomaly : anomalies) classes.insert({checker, anomaly});
 }
 
-std::string to_text(const FailureClass& failure) { return failure.checker + ": " + failure.anomaly; }
+std::string to_text(const FailureClass& failure) {
+  return failure.checker + ": " + checkers::title_of_anomaly(failure.anomaly);
+}
 
 std::string to_folder(const FailureClass& failure) {
   std::string name = failure.checker + "-" + failure.anomaly;

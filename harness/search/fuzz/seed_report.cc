@@ -46,8 +46,7 @@ SearchEvidence evidence_of_seed(uint64_t seed, const Played& played, const RunSe
 std::vector<std::string> left_out_of(const checkers::Judgement& judgement) {
   std::set<std::string> kinds;
   for (const checkers::Result& result : judgement.results) {
-    for (const auto& [what, count] : result.left_out)
-      kinds.insert(what.substr(0, std::min({what.find(';'), what.find(" ("), what.find(", such as")})));
+    for (const checkers::Untested& each : result.gaps) kinds.insert(each.group());
   }
   for (const std::string& nemesis : judgement.nemeses_left_out) kinds.insert("nemesis " + nemesis);
   return {kinds.begin(), kinds.end()};

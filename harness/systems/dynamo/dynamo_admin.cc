@@ -4,6 +4,7 @@
 
 #include "harness/systems/dump_json.h"
 #include "harness/systems/dynamo/dynamo_reply.h"
+#include "node/reconfiguration/refusals.h"
 
 namespace harness {
 namespace {
@@ -29,7 +30,7 @@ class DynamoMembership : public Membership {
   bool is_final_refusal(const Reply& reply) const override {
     if (reply.kind != Reply::Kind::kError) return false;
     const auto says = [&reply](const char* what) { return reply.text.find(what) != std::string::npos; };
-    return says("members would be left") || says("no member is named");
+    return says(node::kTooFewMembers) || says(node::kNoSuchMember);
   }
 };
 

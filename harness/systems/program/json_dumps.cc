@@ -1,6 +1,6 @@
 #include "harness/systems/program/json_dumps.h"
 
-#include "checkers/formats/json.h"
+#include "checkers/formats/syntax/json.h"
 #include "checkers/replicas/replicas.h"
 #include "harness/systems/program/json_values.h"
 

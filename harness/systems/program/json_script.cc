@@ -6,7 +6,7 @@
 #include <iterator>
 #include <utility>
 
-#include "checkers/formats/json.h"
+#include "checkers/formats/syntax/json.h"
 #include "harness/systems/attempts.h"
 #include "harness/systems/program/json_values.h"
 #include "workloads/writes.h"

@@ -7,7 +7,7 @@
 #include <map>
 #include <utility>
 
-#include "checkers/formats/json.h"
+#include "checkers/formats/syntax/json.h"
 #include "workloads/common.h"
 
 namespace harness {

@@ -8,7 +8,7 @@
 #include <sstream>
 #include <utility>
 
-#include "checkers/formats/json.h"
+#include "checkers/formats/syntax/json.h"
 #include "harness/systems/definite_errors.h"
 #include "harness/systems/program/redirects.h"
 #include "harness/systems/program/replaced.h"

@@ -9,7 +9,7 @@
 #include <sstream>
 #include <system_error>
 
-#include "checkers/formats/text_input.h"
+#include "checkers/formats/syntax/text_input.h"
 #include "harness/base/nearest.h"
 
 namespace harness {

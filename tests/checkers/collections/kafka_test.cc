@@ -2,7 +2,7 @@
 // checker `messages`.
 #include <gtest/gtest.h>
 
-#include "checkers/formats/json.h"
+#include "checkers/formats/syntax/json.h"
 #include "checkers/verdict.h"
 
 namespace checkers {

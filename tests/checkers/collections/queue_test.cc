@@ -58,7 +58,7 @@ TEST(Queue, IsValidExactlyIfWhatCameOutCanBeMatchedWithWhatWentIn) {
     const Result result = check(history, "queue");
     ASSERT_EQ(result.verdict != Verdict::kInvalid, expected);
     if (result.verdict == Verdict::kValid) {
-      ASSERT_TRUE(result.summary.find("0 had never been enqueued and 0 came out twice") != std::string::npos)
+      ASSERT_TRUE(result.details["unexpected"].list().empty() && result.details["duplicated"].list().empty())
           << result.summary;
     }
     ++(expected ? valid : invalid);

@@ -48,11 +48,19 @@ void let_all_answer(Scenario& s) {
   for (const std::string& node : s.history.test.nodes) s.invoke(8, "read", "other", {}, through(node)).ok(8, List{});
 }
 
-// The first violation; or else the witness of the first exemption; or else the verdict.
+// The first violation; or else the first exemption with its cause; or else the verdict.
 std::string outcome_of(const Scenario& s, const std::string& checker) {
   const Result result = check(s.history, checker);
   if (result.verdict == Verdict::kInvalid || result.exemptions.empty()) return finding_of(s, checker);
-  return result.exemptions.front().witness.explanation;
+  const auto& [count, assumed, witness] = result.exemptions.front();
+  std::string cause = witness.anomaly + (assumed > 0 ? ", assumed" : ", allowed");
+  std::vector<int64_t> moments;  // of the read, the write and a rival
+  for (const Text::Part& part : witness.proof.conclusion.parts) {
+    if (part.kind == Text::Kind::kFault) cause += ", " + s.history.events.at(part.event).f;
+    if (part.kind == Text::Kind::kMoment) moments.push_back(part.event);
+  }
+  if (moments.size() < 3) return cause;
+  return cause + (moments[2] < moments[1] ? ", earlier " : ", later ") + s.history.events.at(moments[2]).f;
 }
 std::string ending_with(Scenario s, const std::set<std::string>& items) {
   return outcome_of(s.final_read(9, "k", "n1", cart_of(items)), "cart");
@@ -90,13 +98,13 @@ std::string cart_after(const Guarantees& guarantees, const std::string& steps, c
 TEST(LastWriteWins, AllowsTheLossOfAnAdditionOnlyIfItHasARival) {
   for (const auto order : {Guarantees::Order::kEventual, kFresh}) {
     const Guarantees store{.order = order, .survives_lost_disks = 1, .merge = "last-write-wins"};
-    EXPECT_WITNESS(cart_after(store, "+a +b", "b"), "the later addition");
-    EXPECT_WITNESS(cart_after(store, "+a +b", "a"), "the earlier addition");
-    EXPECT_WITNESS(cart_after(store, "?a . +b", "a"), "unanswered");
-    EXPECT_WITNESS(cart_after(store, "+a . [ +b ]", "b"), "because of a partition");
-    EXPECT_WITNESS(cart_after(store, "[ +a ] . +b", "b"), "because of a partition") << "nothing read or repaired it";
-    EXPECT_WITNESS(cart_after(store, "+a . x . +b", "b"), "because of lose-disk");
-    EXPECT_WITNESS(cart_after(store, "( ) . +a . +b", "a"), "because of skew-clock") << "a hybrid clock is still ahead";
+    EXPECT_WITNESS(cart_after(store, "+a +b", "b"), "later add");
+    EXPECT_WITNESS(cart_after(store, "+a +b", "a"), "earlier add");
+    EXPECT_WITNESS(cart_after(store, "?a . +b", "a"), "assumed, earlier add");
+    EXPECT_WITNESS(cart_after(store, "+a . [ +b ]", "b"), "start-partition");
+    EXPECT_WITNESS(cart_after(store, "[ +a ] . +b", "b"), "start-partition") << "nothing read or repaired it";
+    EXPECT_WITNESS(cart_after(store, "+a . x . +b", "b"), "lose-disk");
+    EXPECT_WITNESS(cart_after(store, "( ) . +a . +b", "a"), "skew-clock") << "a hybrid clock is still ahead";
     for (const char* steps : {"+a . +b", "+a . !c +b", "+a . [ ] . +b", "( ) . . +a . +b"}) {
       EXPECT_EQ(cart_after(store, steps, "a"), "lost addition") << steps;
       EXPECT_EQ(cart_after(store, steps, "b"), "lost addition") << steps;
@@ -132,11 +140,11 @@ TEST(LastWriteWins, DoesNotExemptAStaleReadOfAStoreThatPromisesFreshOnes) {
 TEST(Merges, BringAnItemBackOnlyIfItsRemovalWasNotQuietOrAStandInMayHaveIt) {
   for (const std::string merge : {"union", "last-write-wins"}) {
     const Guarantees store{.merge = merge}, with_stand_ins{.merge = merge, .copies = 2};
-    EXPECT_WITNESS(cart_after(store, "+a -a", "a"), "the earlier addition");
-    EXPECT_WITNESS(cart_after(store, "+a . -a +b", "ab"), "the later addition");
-    EXPECT_WITNESS(cart_after(store, "+a . -a r", "a"), "written the old version back");
-    EXPECT_WITNESS(cart_after(store, "+a . -a [ ]", "a"), "because of a partition");
-    EXPECT_WITNESS(cart_after(with_stand_ins, "+a . [ ] . -a", "a"), "because of a partition");
+    EXPECT_WITNESS(cart_after(store, "+a -a", "a"), "earlier add");
+    EXPECT_WITNESS(cart_after(store, "+a . -a +b", "ab"), "later add");
+    EXPECT_WITNESS(cart_after(store, "+a . -a r", "a"), "later read");
+    EXPECT_WITNESS(cart_after(store, "+a . -a [ ]", "a"), "start-partition");
+    EXPECT_WITNESS(cart_after(with_stand_ins, "+a . [ ] . -a", "a"), "start-partition");
     EXPECT_EQ(cart_after(store, "+a . [ ] . -a", "a"), "returned item");
     EXPECT_EQ(cart_after(with_stand_ins, "[ ] . +a . -a . r +b", "ab"), "returned item");
   }
@@ -176,12 +184,12 @@ TEST(StaleReads, NeedAReplicaThatCanStillBeBehind) {
         s.wait(ago);
       };
     };
-    EXPECT_WITNESS(outcome(1, [](Scenario&) {}), "(assumed)") << "a cache is a copy";
+    EXPECT_WITNESS(outcome(1, [](Scenario&) {}), "assumed") << "a cache is a copy";
     EXPECT_EQ(outcome(1, [](Scenario& s) { s.wait(seconds(4)); }), "stale read");
-    EXPECT_WITNESS(outcome(3, [](Scenario& s) { s.wait(seconds(2)); }), "(assumed)");
+    EXPECT_WITNESS(outcome(3, [](Scenario& s) { s.wait(seconds(2)); }), "assumed");
     EXPECT_EQ(outcome(3, [](Scenario& s) { s.wait(seconds(4)); }), "stale read");
-    EXPECT_WITNESS(outcome(3, restarted(seconds(2), true)), "because of kill of n2");
-    EXPECT_WITNESS(outcome(3, restarted(seconds(9), false)), "because of kill of n2");
+    EXPECT_WITNESS(outcome(3, restarted(seconds(2), true)), "kill");
+    EXPECT_WITNESS(outcome(3, restarted(seconds(9), false)), "kill");
     EXPECT_EQ(outcome(3, restarted(seconds(4), true)), "stale read");
   }
 }
@@ -195,9 +203,9 @@ TEST(StaleReads, AreNotAllowedForEverByABackupOrByThePauseOfAKilledProcess) {
     return outcome_of(s.wait(ago).invoke(1, "read", "k", {}, through("n1")).ok(1, 0), "quorum-reads");
   };
   EXPECT_EQ(outcome({{"copy-disk", ""}}, seconds(9)), "stale read");
-  EXPECT_WITNESS(outcome({{"copy-disk", ""}}, seconds(1)), "because of copy-disk");
+  EXPECT_WITNESS(outcome({{"copy-disk", ""}}, seconds(1)), "copy-disk");
   EXPECT_EQ(outcome({{"pause", "paused"}, {"kill", "down"}, {"restart", "up"}}, seconds(9)), "stale read");
-  EXPECT_WITNESS(outcome({{"pause", "paused"}, {"restart", "up"}}, seconds(9)), "because of pause");
+  EXPECT_WITNESS(outcome({{"pause", "paused"}, {"restart", "up"}}, seconds(9)), "pause");
 }
 
 TEST(StaleReads, AreUnknownOnABusyMachine) {
@@ -234,8 +242,8 @@ TEST(LostData, APowerCutCountsOnlyIfTheStoreDoesNotSurviveOne) {
     inject(put_in(s, "a"), fault == "tear-disk" ? "kill" : fault, "down", {"n1"});
     return ending_with(put_in(s, "b"), {"b"});
   };
-  EXPECT_WITNESS(outcome("tear-disk", false), "wiped the data of n1 at");
-  EXPECT_WITNESS(outcome("cut-power", false), "wiped the data of n1 at");
+  EXPECT_WITNESS(outcome("tear-disk", false), "unchecked write");
+  EXPECT_WITNESS(outcome("cut-power", false), "unchecked write");
   EXPECT_EQ(outcome("cut-power", true), "lost addition");
   EXPECT_EQ(outcome("kill", false), "lost addition");
 }
@@ -282,7 +290,7 @@ TEST(Removals, MayMissAnAdditionUntilItHasSettled) {
 TEST(LostData, LetsAnEarlierVersionWinOverOneThatAnEmptyQuorumWrote) {
   Scenario s = store_of("cart", 3, {.order = kFresh, .survives_lost_disks = 0, .merge = "last-write-wins"});
   inject(put_in(s, "a"), "lose-disk", "disk-lost", {"n1", "n2"});
-  EXPECT_WITNESS(ending_with(put_in(s, "b"), {"a"}), "because of lose-disk of n1, n2");
+  EXPECT_WITNESS(ending_with(put_in(s, "b"), {"a"}), "lose-disk");
 }
 
 TEST(Recovery, IsNotExcusedByAPowerCutAfterWhichTheStoreServed) {

@@ -45,6 +45,14 @@ Scenario set_after_lost_disks(const Guarantees& guarantees, const std::vector<st
   return s;
 }
 
+std::vector<std::string> names_of_gaps(const Judgement& judgement) {
+  std::vector<std::string> names;
+  for (const Result& result : judgement.results) {
+    for (const auto& [name, count] : result.left_out) names.push_back(name + ": " + std::to_string(count));
+  }
+  return names;
+}
+
 TEST(Guarantees, WrongClocksExcuseOnlyWhereDeclaredAndOnlyByHowWrongTheyWere) {
   const auto finding = [](std::optional<Guarantees> guarantees, int skew) {
     Scenario s = foreign_run("register");
@@ -238,9 +246,8 @@ TEST(Guarantees, LostDisksExcuseOnlyBeyondTheDeclaredNumber) {
   EXPECT_EQ(check(set_after_lost_disks(one, {"n1"}, {"b"}).history, "set").verdict, Verdict::kInvalid);
   const Judgement beyond = judge(set_after_lost_disks(one, {"n1", "n2"}, {"b"}).history, {.only = {"set"}});
   EXPECT_EQ(beyond.verdict, Verdict::kValid);
-  EXPECT_EQ(
-      not_tested(beyond),
-      std::vector<std::string>{"whether 1 write survived, because faults wiped more nodes than the store tolerates"});
+  EXPECT_EQ(names_of_gaps(beyond),
+            std::vector<std::string>{"acknowledged writes that nodes may have lost with their data: 1"});
 }
 
 TEST(Guarantees, AnUndeclaredExcuseNeitherAcquitsNorCondemns) {
@@ -365,10 +372,10 @@ TEST(Faults, ARunIsUnknownUntilOneOfThemHasAnEffect) {
   EXPECT_EQ(finding_of(s, "faults"), "unknown");
   s.fault("pause", Map{{"stopped_processes", 1}}, true);
   EXPECT_EQ(finding_of(s, "faults"), "reported");
-  EXPECT_EQ(not_tested(judge(s.history)),
+  EXPECT_EQ(names_of_gaps(judge(s.history)),
             (std::vector<std::string>{"cut-power, which never had an effect; attempts: 1",
                                       "kill, which never had an effect; attempts: 1",
-                                      "faults that could not be carried out (1 in all)"}));
+                                      "faults that could not be carried out: 1"}));
 }
 
 TEST(Transactions, ThatMeetOnNoKeyBeforeTheEndShowNoIsolation) {
@@ -460,8 +467,7 @@ TEST(AFaultInForce, ExcusesSilenceAndMessagesThatHaveNotArrived) {
 TEST(FinalReads, OfASingleNodeHaveNothingToAgreeWith) {
   Scenario s = declaring("counter", kLinearizableStore);
   s.history.test.nodes = {"n1"};
-  EXPECT_EQ(check(s.final_read(9, "k", "n1", 0).history, "convergence").summary,
-            "nothing to compare: there is only one node");
+  EXPECT_EQ(check(s.final_read(9, "k", "n1", 0).history, "convergence").verdict, Verdict::kReported);
 }
 
 TEST(FinalReads, MayDifferIfTheHarnessWasStarved) {
@@ -482,7 +488,7 @@ TEST(FinalReads, ProveNoRecoveryInARunThatWasCutShort) {
   s.phase("main").invoke(0, "add", "k", 1).ok(0).final_read(9, "k", "n1", 1);
   EXPECT_EQ(finding_of(s, "recovery"), "unknown");
   EXPECT_EQ(finding_of(s.phase("end"), "recovery"), "valid");
-  EXPECT_EQ(not_tested(judge(s.history)).back(), "the final data of nodes that answered no final read (n2, n3)");
+  EXPECT_EQ(names_of_gaps(judge(s.history)).back(), "nodes that answered no final read (n2, n3): 2");
   EXPECT_EQ(finding_of(s.phase("cut-short"), "recovery"), "unknown");
 }
 

@@ -34,8 +34,7 @@ TEST(Recovery, OneNodeIsEnoughForAKey) {
 TEST(Recovery, AKeyIsRefusedOnlyIfEveryNodeWasAskedAfterTheLimit) {
   Scenario s = two_counters();
   EXPECT_EQ(finding_of(s, "recovery"), "unknown") << "nobody asked";
-  EXPECT_TRUE(check(s.history, "recovery")
-                  .summary.ends_with("1 of 2 keys could not be read through any node at the end of the run: \"b\""));
+  EXPECT_EQ(check(s.history, "recovery").details["unanswered"], texts({"b"}));
   EXPECT_EQ(finding_of(refuse(s, "read", "b"), "recovery"), "unknown") << "it still had time";
   EXPECT_EQ(finding_of(refuse(time_is_up(s), "read", "b", {"n1", "n2"}), "recovery"), "unknown") << "n3 might answer";
   EXPECT_EQ(finding_of(refuse(s, "read", "b", {"n3"}), "recovery"), "key is refused");

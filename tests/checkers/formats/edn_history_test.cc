@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <sstream>
 
-#include "checkers/formats/edn.h"
+#include "checkers/formats/syntax/edn.h"
 #include "tests/checkers/formats/reading.h"
 #include "tests/checkers/scenario.h"
 

@@ -1,4 +1,4 @@
-#include "checkers/formats/edn.h"
+#include "checkers/formats/syntax/edn.h"
 
 #include <gtest/gtest.h>
 

@@ -5,7 +5,7 @@
 #include <cerrno>
 #include <sstream>
 
-#include "checkers/formats/text_input.h"
+#include "checkers/formats/syntax/text_input.h"
 #include "tests/checkers/formats/reading.h"
 #include "tests/checkers/scenario.h"
 

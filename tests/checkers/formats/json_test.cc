@@ -1,5 +1,5 @@
 // Compares the JSON reader with nlohmann::json: both must accept the same texts, and read the same values.
-#include "checkers/formats/json.h"
+#include "checkers/formats/syntax/json.h"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>

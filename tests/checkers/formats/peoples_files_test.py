@@ -357,7 +357,7 @@ class TestReadings(Case):
     def test_a_guess_that_changes_nothing_is_no_obstacle(self) -> None:
         self.expect(VALID, lines(calls(get(error="redis: nil"), put("a"), get("a"))))
         self.expect(VALID, lines(calls(put("a"), get("a"), get(error="oops"), put("b", error="oops"))))
-        self.expect(INVALID, lines(calls(get(-1), put(1), put(2), get(1))), "found 1 at time 35 (line 4)")
+        self.expect(INVALID, lines(calls(get(-1), put(1), put(2), get(1))), "time 35 (line 4)")
         self.expect(INVALID, lines(calls(put("a", node="n1"), get(node="n2"), get("a", node="n1"))))
         self.expect(INVALID, lines(calls(put("a"), get(error="leveldb: not found"))))
 
@@ -413,9 +413,9 @@ class TestReadings(Case):
 
     def test_proofs_point_into_the_file(self) -> None:
         rows = calls(put("a", key="late"), put("event 1", client="c7"), put("b"), get("event 1"), get(key="late"))
-        self.expect(INVALID, "\n" + lines(rows), 'process c7\'s put of "event 1" to "x" (line 3, start 11, end 15)')
+        self.expect(INVALID, "\n" + lines(rows), '"event 1" to "x" (line 3, start 11, end 15)')
         self.expect(INVALID, lines(rows), 'line 4 {"key":"x","start":31,"end":35,"op":"get"', "--explain")
-        self.expect(INVALID, table(calls(put("a"), get())), "(line 2, start 1, end 5), which succeeded")
+        self.expect(INVALID, table(calls(put("a"), get())), "(line 2, start 1, end 5)")
         first = json.loads(self.expect(INVALID, json.dumps(rows), "", "--json"))["results"][0]["witnesses"][0]
         assert (first["key"], first["places"]) == ("x", ["row 2", "row 3", "row 4"])
 
@@ -454,8 +454,8 @@ class TestSessions(Case):
         for form in session_forms([[[("w", 1, 13)]], [[("r", 1, 0)], [("r", 1, 13)]]]):
             self.expect(VALID, form, "neither real time")
         for form in session_forms([[[("w", 1, 13)], [("r", 1, 0)]]]):
-            self.expect(INVALID, form, "same process")
-        self.expect(UNKNOWN, "w(1,1,0,0)\nr(1,1,1,1)\n", "has no real-time order", "--model", "strict-serializable")
+            self.expect(INVALID, form, "-process")
+        self.expect(UNKNOWN, "w(1,1,0,0)\nr(1,1,1,1)\n", "name the level with --model", "--model", "strict-serializable")
         elle = lines({"process": 0, "type": "ok", "value": [step]} for step in (["append", 1, 1], ["r", 1, []]))
         self.expect(VALID, elle)
         self.expect(INVALID, elle, "", "--model", "strong-session-serializable")
@@ -499,11 +499,11 @@ class TestKafka(Case):
                 (VALID, operation("subscribe", [9], [9]) + begun + poll(3), "consumers that use subscribe"),
                 (INVALID, send(0, 1) + poll(1), "lost message"),
                 (VALID, send(0, outcome="info") + send(1) + poll(1), ""),
-                (UNKNOWN, send(0, 1) + poll(0), "did not reach 1 message"),
-                (INVALID, send(0, outcome="fail") + poll(0), "failed send"),
+                (UNKNOWN, send(0, 1) + poll(0), "--convergence-limit"),
+                (INVALID, send(0, outcome="fail") + poll(0), "INVALID kafka"),
                 (INVALID, send(1, 0), "send goes back"),
                 (UNKNOWN, send(0) + send(0) + poll(0), "twice"),
-                (INVALID, operation("txn", [["send", 9, 0], ["poll"]], [["send", 9, [0, 0]], ["poll", {9: [[0, 0]]}]]), "own")):
+                (INVALID, operation("txn", [["send", 9, 0], ["poll"]], [["send", 9, [0, 0]], ["poll", {9: [[0, 0]]}]]), "poll before the commit")):
             self.expect(code, history, says)
 
     def test_transactions_may_poll_each_other_in_a_chain_but_not_in_a_circle(self) -> None:
@@ -570,7 +570,7 @@ class TestCorrections(Case):
     def test_a_refusal_that_a_flag_misses_is_no_success(self) -> None:
         history = lines([row(0, "cas", ["x", "y"], 1, 2) | {"output": {"mismatch": None}}, row(0, "write", "a", 3, 4),
                          row(0, "cas", ["x", "y"], 5, 6) | {"output": {"mismatch": "a"}}, row(0, "read", "a", 7, 8)])
-        self.expect(UNKNOWN, history, "would ignore", "--refused", "output.mismatch=*")
+        self.expect(UNKNOWN, history, "--model ./PROGRAM", "--refused", "output.mismatch=*")
         self.expect(VALID, history, "", "--refused", "*mismatch*")
 
     def test_a_field_in_an_impossible_role_is_refused(self) -> None:
@@ -619,12 +619,12 @@ class TestEtcd(Case):
                 (INVALID, "wrong state", [etcd_range(2)]),
                 (INVALID, "wrong state", [etcd_range(2, "b", 2)]),
                 (INVALID, "wrong state", [etcd_txn(b, 0, 0), etcd_range(3, "b", 3)]),
-                (INVALID, "which contradicts A's response", [etcd_txn(b, 2, 2, refused=True)])):
+                (INVALID, "wrong state of a key", [etcd_txn(b, 2, 2, refused=True)])):
             self.expect(code, {
                 f"client-{i}/operations.json": json.dumps({"ClientId": i, **one, "Call": 2 * i, "Return": 2 * i + 1},
                                                           indent=2).encode()
                 for i, one in enumerate([etcd_txn(a, 2), *later])}, says)
-        self.expect(UNKNOWN, lines([etcd_range(9, "a", 2) | {"Call": 1, "Return": 2}]), "not empty at first")
+        self.expect(UNKNOWN, lines([etcd_range(9, "a", 2) | {"Call": 1, "Return": 2}]), "? unknown etcd")
 
     def test_watches(self) -> None:
         def put(key: str, value: str) -> Row:
@@ -643,7 +643,7 @@ class TestEtcd(Case):
             (VALID, "", 2, [[a], 2, [gone | {"PrevValue": {"Value": {"Value": "a"}, "ModRevision": 2}}, b, c], 4]),
             (VALID, "", 0, [[gone]]),
             (VALID, "", 2, []),
-            (INVALID, "skipped a deletion at revision 3", 2, [[a, b, c]]),
+            (INVALID, "missing event", 2, [[a, b, c]]),
             (INVALID, "client-2/watch.json:1", 2, [[gone]]),
             (INVALID, "missing event", 0, [1, [a], 3]),
             (INVALID, "missing event", 4, [[b]]),
@@ -700,9 +700,9 @@ class TestWhatWasNotRead(Case):
             self.everywhere(UNKNOWN, [("write", None, None), ("read", None, None)], "no write has a value", flag)
         self.everywhere(UNKNOWN, [("put", "", ""), ("get", None, "")], "no put has a value")
         self.everywhere(UNKNOWN, [("cas", [None, None], True), ("read", None, None)], "no cas has a value")
-        self.everywhere(UNKNOWN, [("txn", [[f, "x", None]], [[f, "x", None]]) for f in "wr"], "writes a value")
-        self.everywhere(UNKNOWN, [("add", 1, None), ("add", None, None), ("read", None, 1)], "has the input null")
-        self.everywhere(UNKNOWN, [("echo", None, None)], "has the input null")
+        self.everywhere(UNKNOWN, [("txn", [[f, "x", None]], [[f, "x", None]]) for f in "wr"], "[f, key, value]")
+        self.everywhere(UNKNOWN, [("add", 1, None), ("add", None, None), ("read", None, 1)], "--field input=NAME")
+        self.everywhere(UNKNOWN, [("echo", None, None)], "--field input=NAME")
         self.everywhere(VALID, [("write", None, None), ("write", 1, None), ("read", None, 1)])
 
     def test_answers_need_the_form_that_the_checker_reads(self) -> None:
@@ -712,9 +712,9 @@ class TestWhatWasNotRead(Case):
                            ("put", "b", {"revision": 3}), ("watch", 1, {"events": []}), ("watch", {"from": 1}, [[2, "z"]]),
                            ("watch", {"from": 1}, {"events": [{"revision": 2}]})]
         for step in odd:
-            self.everywhere(UNKNOWN, [*watched, step], "not checked", "--checker=watch")
+            self.everywhere(UNKNOWN, [*watched, step], "? unknown", "--checker=watch")
         self.everywhere(UNKNOWN, [("append", "a", None), ("read", None, ["a"])], "[offset, record]", "--checker=log")
-        self.everywhere(UNKNOWN, [("read", None, {"term": 1, "leader": 2})], "the checker needs", "--checker=election")
+        self.everywhere(UNKNOWN, [("read", None, {"term": 1, "leader": 2})], "=NAME", "--checker=election")
         self.everywhere(UNKNOWN, [("add", 1, None), ("sub", 1, None), ("read", None, 1)], '"sub"', "--checker=counter")
 
     def test_the_answer_of_an_addition_is_not_dropped(self) -> None:

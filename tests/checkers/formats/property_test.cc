@@ -5,7 +5,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "checkers/formats/edn.h"
+#include "checkers/formats/syntax/edn.h"
 #include "checkers/history_file.h"
 #include "tests/checkers/draws.h"
 #include "tests/checkers/scenario.h"

@@ -133,7 +133,7 @@ TEST(Judge, QuorumsThatNoRecordTellsAreToldByTheCaller) {
   };
   const Result unknown = judged({});
   EXPECT_EQ(unknown.verdict, Verdict::kReported);
-  EXPECT_NE(unknown.summary.find("2 reads answered, 1 of them stale"), std::string::npos) << unknown.summary;
+  EXPECT_EQ(unknown.frequencies.at(Family::kStaleness), (Frequency{1, 2}));
   EXPECT_NE(unknown.summary.find("--quorums"), std::string::npos) << unknown.summary;
   EXPECT_EQ(judged(Quorums{3, 2, 2}).verdict, Verdict::kInvalid);
   EXPECT_EQ(judged(Quorums{3, 1, 2}).verdict, Verdict::kReported);

@@ -22,7 +22,7 @@ using Verdict = Answer::Verdict;
 // True if brute force confirms that the operations cited by the violation are not linearizable. Brute force also gets
 // all writes of the history, unless the violation says that the cited operations have no linearization of their own.
 bool convicts(const History& history, const Violation& violation) {
-  const bool alone = violation.because.find("No linearization of") != std::string::npos;
+  const bool alone = violation.anomaly == Anomaly::kNoOrder && violation.operations.size() > 1;
   History part = history;
   part.operations.clear();
   for (size_t i = 0; i < history.operations.size(); ++i) {
@@ -45,14 +45,13 @@ void agrees_with_brute_force(const Shape& shape, uint64_t first_seed) {
     const Answer answer = check(history);
     ASSERT_EQ(answer.verdict, expected ? Verdict::kLinearizable : Verdict::kViolated)
         << "seed " << seed << ": " << describe(history)
-        << (answer.violations.empty() ? "" : answer.violations[0].because);
+        << (answer.violations.empty() ? "" : answer.violations[0].because.str());
     ASSERT_EQ(answer.violations.empty(), expected);
     for (const Violation& violation : answer.violations) {
       ASSERT_FALSE(violation.operations.empty());
       ASSERT_LE(violation.operations.size(), 6u);
-      const bool partly = violation.because.find("operations up to then") != std::string::npos;
-      ASSERT_TRUE(partly || convicts(history, violation))
-          << "seed " << seed << ": " << describe(history) << violation.because;
+      ASSERT_TRUE(violation.is_excerpt || convicts(history, violation))
+          << "seed " << seed << ": " << describe(history) << violation.because.str();
     }
   }
   EXPECT_GT(good, cases / 20);
@@ -181,7 +180,7 @@ TEST(Linearizability, SearchAgreesWithZones) {
     RegisterModel model(history.operations, positions, history.initial);
     const SearchAnswer answer = search(model, budget);
     ASSERT_EQ(answer.verdict == SearchAnswer::Verdict::kOrder, !zones.finding.has_value())
-        << "seed " << seed << ": " << describe(history) << (zones.finding ? zones.finding->because : "");
+        << "seed " << seed << ": " << describe(history) << (zones.finding ? zones.finding->because.str() : "");
   }
   EXPECT_GT(compared, cases / 2);
 }

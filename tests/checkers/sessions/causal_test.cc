@@ -170,7 +170,7 @@ TEST(Causal, SLOW_SessionsThatEndedTakeHardlyAnyMemory) {
   how.memory_budget_bytes = size_t{100} << 10;
   const Judgement short_of_memory = judge(s.history, how);
   EXPECT_EQ(short_of_memory.verdict, Verdict::kUnknown);
-  EXPECT_NE(short_of_memory.results[0].summary.find("memory"), std::string::npos);
+  EXPECT_EQ(short_of_memory.results[0].obstacle.kind, Unknown::kBudget);
 }
 
 // Each reported violation must be genuine: its operations have the same key, are in causal order, and are linked by a
@@ -234,9 +234,9 @@ TEST(Causal, FindsNothingInAHistoryThatIsOneAfterAnother) {
 TEST(Causal, SaysWhyItCannotTell) {
   Scenario s("");
   s.history.test = TestInfo{};
-  EXPECT_EQ(check(s.history, "causal").summary, "no read succeeded");
+  EXPECT_EQ(check(s.history, "causal").examined.count, 0);
   s.invoke(1, "write", "x", 1).ok(1).invoke(1, "write", "x", 1).ok(1);
-  EXPECT_NE(check(s.history, "causal").summary.find("written twice"), std::string::npos);
+  EXPECT_EQ(check(s.history, "causal").obstacle.kind, Unknown::kRepeatedValue);
 }
 
 }  // namespace

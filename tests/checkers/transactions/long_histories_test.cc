@@ -97,14 +97,14 @@ TEST(LongHistories, SLOW_AreUnknownIfTheTimeBudgetIsSpent) {
   int hours = 0;
   const Result result = judged_as(s.history, "", false, {.clock = [&] { return std::chrono::hours(++hours); }});
   EXPECT_EQ(result.verdict, Verdict::kUnknown);
-  EXPECT_NE(result.summary.find("time budget"), std::string::npos) << result.summary;
+  EXPECT_NE(result.advice.find("--time-budget"), std::string::npos) << result.summary;
   EXPECT_EQ(judged_as(s.history, "").verdict, Verdict::kValid) << "with enough time";
 }
 
 TEST(LongHistories, SLOW_AreUnknownIfTheMemoryBudgetIsTooSmall) {
   const Result result = judged_as(history_of({}), "snapshot-isolation", false, {.memory_budget_bytes = 1'000});
   EXPECT_EQ(result.verdict, Verdict::kUnknown);
-  EXPECT_NE(result.summary.find("memory budget"), std::string::npos) << result.summary;
+  EXPECT_NE(result.advice.find("--memory-budget"), std::string::npos) << result.summary;
   EXPECT_TRUE(result.details["strongest_that_holds"].list().empty()) << "nothing was established";
 }
 

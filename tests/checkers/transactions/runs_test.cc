@@ -42,7 +42,7 @@ TEST(RunsOfTransactions, AreJudgedUntilTooManyDisksWereLost) {
   EXPECT_EQ(emptied(List{"n1"}).verdict, Verdict::kInvalid) << "two of three still have it";
   const Result excused = emptied(List{"n1", "n2"});
   EXPECT_EQ(excused.verdict, Verdict::kValid);
-  EXPECT_NE(excused.summary.find("when more disks had been lost than"), std::string::npos) << excused.summary;
+  EXPECT_EQ(excused.gaps.at(0).gap, Gap::kOperationsAfterWipe);
 }
 
 TEST(RunsOfTransactions, SayWhichModelWasPromised) {

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "checkers/formats/json.h"
+#include "checkers/formats/syntax/json.h"
 #include "harness/settings/topology.h"
 
 namespace harness::maelstrom {

@@ -60,13 +60,10 @@ TEST(Proofs, EveryCheckerThatRejectsShowsTheLinesThatContradictEachOther) {
     ASSERT_EQ(judgement.verdict, checkers::Verdict::kInvalid);
     const std::string proof = printed(judgement, *history);
     for (const checkers::Witness& witness : judgement.results.at(0).witnesses) {
-      EXPECT_NE(
-          proof.find(" by the " + shown_name(checker, history->test) + " checker: " + shown_anomaly(witness.anomaly)),
-          std::string::npos)
-          << proof;
-      EXPECT_NE(proof.find(witness.explanation.substr(0, std::min<size_t>(40, witness.explanation.find(". ")))),
+      EXPECT_NE(proof.find(" by the " + shown_name(checker, history->test) + " checker: " + witness.title()),
                 std::string::npos)
           << proof;
+      EXPECT_NE(proof.find(witness.proof.conclusion.str().substr(0, 40)), std::string::npos) << proof;
       for (const int64_t index : witness.events) EXPECT_TRUE(shows_event(proof, index)) << index << "\n" << proof;
       // The evidence for a violation must cite operations or replicas.
       EXPECT_FALSE(witness.events.empty() && witness.replicas.empty());
@@ -86,8 +83,7 @@ TEST(Proofs, ALineOfALogIsShownWithItsNode) {
   const std::string proof = printed(
       checkers::judge(history, {.only = {"logs"}, .logs = {{"n2", "fine\nfatal: no\n"}}, .log_patterns = {"fatal"}}),
       history);
-  EXPECT_NE(proof.find("Proof 1 of 1 by the logs checker: unwanted line"), std::string::npos) << proof;
-  EXPECT_NE(proof.find("Line 2 of the log of n2 matches \"fatal\": fatal: no"), std::string::npos) << proof;
+  for (const char* part : {" 2 ", " n2 ", "fatal: no"}) EXPECT_NE(proof.find(part), std::string::npos) << proof;
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 
 #include <sstream>
 
+#include "checkers/findings/stored.h"
 #include "harness/report/wording.h"
 
 namespace harness {
@@ -40,13 +41,8 @@ checkers::Judgement lost_addition() {
   witness.events = {10, 11, 99};
   witness.explanation =
       "Let A = the addition of milk, B = the final read. Then A happened before B, yet B does not show it.";
-  result.witnesses = {witness};
+  result.witnesses = {with_proof(witness)};
   return {Verdict::kInvalid, {result}, {}};
-}
-
-TEST(AProof, HasALineForEachDefinitionAndSentenceButLeavesValuesWhole) {
-  EXPECT_EQ(in_lines(R"(It is lost. Let A = a write of "x. Y, C = z", B = a read. A came first. Yet B missed it.)"),
-            "It is lost.\nLet A = a write of \"x. Y, C = z\",\nB = a read.\nA came first.\nYet B missed it.");
 }
 
 TEST_F(TextTest, AnInvalidVerdictIsToldWithItsEvidenceAndItsProof) {
@@ -61,7 +57,7 @@ TEST_F(TextTest, AnInvalidVerdictIsToldWithItsEvidenceAndItsProof) {
 
 TEST_F(TextTest, NoLineIsWiderThanTheColumns) {
   checkers::Judgement judgement = lost_addition();
-  for (int i = 0; i < 40; ++i) judgement.results[0].witnesses[0].explanation += " And so on, and so forth.";
+  for (int i = 0; i < 40; ++i) judgement.results[0].witnesses[0].add_steps("And so on, and so forth.");
   judgement.results[0].witnesses[0].replicas = std::vector<std::string>(60, "n1");
   std::istringstream lines(printed(judgement, {std::string(300, 'x') + " note"}));
   for (std::string line; std::getline(lines, line);) {
@@ -88,7 +84,7 @@ TEST_F(TextTest, ABriefRowEndsWithAWholeClause) {
 
 TEST_F(TextTest, AnAllowedLossIsTheHeadline) {
   checkers::Judgement judgement = passed("cart", "23 of 567 additions are lost");
-  judgement.results[0].details.set("lost additions", 23);
+  judgement.results[0].frequencies[checkers::Family::kLoss] = {23, 567};
   checkers::TestInfo test;
   test.merge = "last-write-wins";
   const std::string text = printed(judgement, {}, test, Detail::kBrief);

@@ -1,4 +1,4 @@
-#include "harness/run/clients.h"
+#include "harness/run/clients/clients.h"
 
 #include <gtest/gtest.h>
 

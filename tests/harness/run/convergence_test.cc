@@ -1,4 +1,4 @@
-#include "harness/run/convergence.h"
+#include "harness/run/replicas/convergence.h"
 
 #include <gtest/gtest.h>
 

@@ -12,7 +12,7 @@
 
 #include "harness/base/event_loop.h"
 #include "harness/hosts/hosts.h"
-#include "harness/run/recorder.h"
+#include "harness/run/base/recorder.h"
 #include "harness/systems/system.h"
 #include "workloads/workload.h"
 

@@ -1,11 +1,11 @@
-#include "harness/run/faults.h"
+#include "harness/run/faults/faults.h"
 
 #include <gtest/gtest.h>
 
 #include <algorithm>
 
 #include "checkers/verdict.h"
-#include "harness/run/acker_kills.h"
+#include "harness/run/faults/acker_kills.h"
 #include "harness/sim/prompt_worker.h"
 #include "harness/sim/sim_loop.h"
 #include "tests/harness/run/fakes.h"

@@ -1,4 +1,4 @@
-#include "harness/run/node_log.h"
+#include "harness/run/base/node_log.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "harness/run/pacing.h"
+#include "harness/run/clients/pacing.h"
 
 #include <gtest/gtest.h>
 

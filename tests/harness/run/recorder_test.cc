@@ -1,4 +1,4 @@
-#include "harness/run/recorder.h"
+#include "harness/run/base/recorder.h"
 
 #include <gtest/gtest.h>
 

@@ -4,7 +4,7 @@
 
 #include <fstream>
 
-#include "harness/run/clients.h"
+#include "harness/run/clients/clients.h"
 #include "harness/systems/all.h"
 #include "harness/systems/connection.h"
 #include "tests/harness/run/fakes.h"

@@ -1,5 +1,5 @@
 // Unit tests of the client's cache that maps keys to nodes. The cache gets a fake clock and fake connections.
-#include "harness/run/routes.h"
+#include "harness/run/clients/routes.h"
 
 #include <gtest/gtest.h>
 

@@ -4,7 +4,7 @@
 
 #include <fstream>
 
-#include "checkers/formats/json.h"
+#include "checkers/formats/syntax/json.h"
 #include "tests/harness/run/fakes.h"
 
 namespace harness {

@@ -44,23 +44,23 @@ TEST(Anomalies, LastWriteWinsLosesAdditionsUnionBringsItemsBackAndObservedRemove
   const AnomalyCounts united = under_partitions(settings);
   settings.cluster.merge = Merge::kLastWriteWins;
   const AnomalyCounts last = under_partitions(settings);
-  EXPECT_GT(last[Anomaly::kLost].count, 0);
-  EXPECT_GT(united[Anomaly::kReturned].count, 0);
-  EXPECT_EQ(united[Anomaly::kLost].count, 0);
-  EXPECT_EQ(observed[Anomaly::kLost].count, 0);
-  EXPECT_EQ(observed[Anomaly::kReturned].count, 0);
+  EXPECT_GT(last[Family::kLoss].count, 0);
+  EXPECT_GT(united[Family::kRevival].count, 0);
+  EXPECT_EQ(united[Family::kLoss].count, 0);
+  EXPECT_EQ(observed[Family::kLoss].count, 0);
+  EXPECT_EQ(observed[Family::kRevival].count, 0);
   for (const AnomalyCounts& counts : {observed, united, last}) {
-    EXPECT_GT(counts[Anomaly::kLost].of, 100);
-    EXPECT_GT(counts[Anomaly::kReturned].of, 10);
-    EXPECT_EQ(counts[Anomaly::kTwice], Tally{}) << "carts have no such thing";
+    EXPECT_GT(counts[Family::kLoss].of, 100);
+    EXPECT_GT(counts[Family::kRevival].of, 10);
+    EXPECT_EQ(counts[Family::kRepetition], Frequency{}) << "carts have no such thing";
   }
 }
 
 TEST(Anomalies, AnIncrementThatIsCountedAgainWhenItIsRepeatedIsTwice) {
   RunSettings settings = of("counter");
-  EXPECT_EQ(under_partitions(settings)[Anomaly::kTwice].count, 0);
+  EXPECT_EQ(under_partitions(settings)[Family::kRepetition].count, 0);
   settings.cluster.dynamo.bug = "double-increment";
-  EXPECT_GT(under_partitions(settings)[Anomaly::kTwice].count, 0);
+  EXPECT_GT(under_partitions(settings)[Family::kRepetition].count, 0);
 }
 
 TEST(Anomalies, QuorumsThatNeedNotMeetShowStaleReadsAndLeaveKeysWithoutAnOrder) {
@@ -68,14 +68,14 @@ TEST(Anomalies, QuorumsThatNeedNotMeetShowStaleReadsAndLeaveKeysWithoutAnOrder) 
   settings.cluster.plain = true;
   settings.cluster.read_quorum = settings.cluster.write_quorum = 1;
   const AnomalyCounts one = under_partitions(settings);
-  EXPECT_GT(one[Anomaly::kStale].count, 0);
-  EXPECT_GT(one[Anomaly::kNoOrder].count, 0);
+  EXPECT_GT(one[Family::kStaleness].count, 0);
+  EXPECT_GT(one[Family::kOrder].count, 0);
   const AnomalyCounts linear = under_partitions(of("register", Mode::kLin));
-  for (const Anomaly anomaly : {Anomaly::kStale, Anomaly::kSession, Anomaly::kNoOrder}) {
+  for (const Family anomaly : {Family::kStaleness, Family::kSession, Family::kOrder}) {
     EXPECT_EQ(linear[anomaly].count, 0);
     EXPECT_GT(linear[anomaly].of, 0);
   }
-  EXPECT_LT(one[Anomaly::kUnanswered].count, linear[Anomaly::kUnanswered].count) << "what it is paid with";
+  EXPECT_LT(one[Family::kAvailability].count, linear[Family::kAvailability].count) << "what it is paid with";
 }
 
 // Sloppy quorums show stale reads although R+W > N. These stale reads are no violation, and
@@ -89,9 +89,9 @@ TEST(Anomalies, SloppyQuorumsShowStaleReadsAndTheVerdictNamesTheMode) {
   ASSERT_NE(reads, played.judgement.results.end());
   EXPECT_EQ(reads->verdict, checkers::Verdict::kReported);
   EXPECT_NE(reads->promise.find("with sloppy quorums"), std::string::npos) << reads->promise;
-  EXPECT_GT(count_anomalies(played, settings)[Anomaly::kStale].count, 0);
+  EXPECT_GT(count_anomalies(played, settings)[Family::kStaleness].count, 0);
   settings = of("register", Mode::kStrict);
-  EXPECT_EQ(count_anomalies(played_under_partitions(settings, 1), settings)[Anomaly::kStale].count, 0);
+  EXPECT_EQ(count_anomalies(played_under_partitions(settings, 1), settings)[Family::kStaleness].count, 0);
 }
 
 TEST(Anomalies, CountsOfSeveralRunsAddUp) {

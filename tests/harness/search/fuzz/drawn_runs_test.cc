@@ -3,7 +3,7 @@
 
 #include <fstream>
 
-#include "checkers/formats/json.h"
+#include "checkers/formats/syntax/json.h"
 #include "harness/base/shell.h"
 #include "harness/search/fuzz/play.h"
 #include "harness/search/fuzz/strategy.h"

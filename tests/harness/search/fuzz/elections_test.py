@@ -144,5 +144,5 @@ class TestSearches(Case):
     def test_a_crash_is_told_with_the_end_of_the_log(self) -> None:
         (self.folder / "node.sh").write_text(f"head -n 1 | {NODE} lin-kv; read -r line; echo 'out of \033[31mluck' >&2; exit 3")
         said = self.harness((INVALID,), "fuzz", "-w", "lin-kv", "--bin", "sh node.sh", "--runs", 1, "--shrink-time", "0s")
-        assert re.search("exited with code 3.*out of .*luck", said)
+        assert re.search(" 3.*out of .*luck", said)
         assert "\033" not in said

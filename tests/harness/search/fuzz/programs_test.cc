@@ -144,7 +144,7 @@ TEST_F(Programs, SLOW_OneThatCrashesIsFoundWithItsLastWords) {
     return fake::read_file(state.found.front().folder / "explanation.txt");
   };
   const std::string raised = explained("self.total += nonsense");
-  EXPECT_NE(raised.find("exited with code 1"), std::string::npos) << raised;
+  EXPECT_NE(raised.find("Traceback"), std::string::npos) << raised;
   EXPECT_NE(raised.find("NameError: name 'nonsense' is not defined"), std::string::npos) << raised;
   const std::string printed = explained("print(\"add\", 3)");
   EXPECT_NE(printed.find("it wrote \"add 3\" to its standard output"), std::string::npos) << printed;

@@ -3,7 +3,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "checkers/formats/json.h"
+#include "checkers/formats/syntax/json.h"
 #include "harness/base/event_loop.h"
 #include "harness/base/scratch.h"
 #include "harness/systems/program/client_channel.h"

@@ -1,0 +1,145 @@
+// The part of reading a history that all file formats share. The builder turns events, in file order, into a
+// PackedHistory, and rejects sequences of events that no run can have recorded.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <tl/expected.hpp>
+#include <vector>
+
+#include "checkers/formats/syntax/text_input.h"
+#include "checkers/formats/syntax/value_ids.h"
+#include "checkers/history.h"
+#include "checkers/history_file.h"
+#include "checkers/numbering.h"
+#include "checkers/packed_history.h"
+
+namespace checkers {
+
+// Maps keys of any type to the strings that Event::key holds. History::keys keeps the original form of each key.
+class KeyTexts {
+ public:
+  explicit KeyTexts(History& history) : history_(history) {}
+
+  // Returns the key's id. Ids count from 0 without gaps, and equal keys get the same id.
+  uint32_t number(const Value& written);
+  uint32_t find(const Value& written) const { return numbers_.find(written); }  // kNoNumber if the key is new
+  const std::string& text(uint32_t number) const { return *texts_[number]; }
+
+ private:
+  History& history_;
+  ValueIds numbers_;
+  std::vector<const std::string*> texts_;  // the text of each key, by id; the strings are in History::keys
+};
+
+class HistoryBuilder {
+ public:
+  // Whether the events' timestamps come from one clock or from several.
+  // - kOne: times never run backwards, as in the harness's histories.
+  // - kSeveral: times may run backwards, because Jepsen takes timestamps on several threads, or because logs were
+  //   joined. finish() then decides which order counts (line_order.h).
+  enum class Clock { kOne, kSeveral };
+  HistoryBuilder(Clock clock, const Reading& how) : clock_(clock), keyed_(how.keyed), keys_(history) {}
+
+  // Marks an event's index or time as not given in the file.
+  static constexpr int64_t kMissing = std::numeric_limits<int64_t>::min();
+  // The placeholder in Event::process when the file gives a name instead of a number. The name is kept in the event's
+  // field "process".
+  static constexpr int64_t kNamedProcess = -2;
+
+  // Appends an event, and fills in what it lacks. The index defaults to the next index, and the time to the previous
+  // event's time. `f` defaults to that of the process's open operation, or to "txn" if the value is a transaction
+  // (Elle's histories have no `f`).
+  //
+  // Returns an error if the event contradicts earlier ones: a completion without an invocation, a second open operation
+  // of a process, an index that does not grow, or time that runs backwards under Clock::kOne. As an exception, a
+  // history of transactions may have no invocations at all.
+  std::optional<std::string> add(Event&& event, int64_t line);
+
+  void expect_one_clock() { clock_ = Clock::kOne; }
+  // True if `event` would be the first event whose time runs backwards. add() reports a line number only for that
+  // event, so the caller need not compute one for the others.
+  bool steps_back(const Event& event) const {
+    return backwards_ == 0 && events_ > 0 && event.time.count() != kMissing && event.time < last_time_;
+  }
+
+  // The string for Event::key that represents `written`.
+  const std::string& key_of(const Value& written) { return keys_.text(keys_.number(written)); }
+
+  // Notes that the last line of the file was ignored, because that line has no newline and may be cut off.
+  void note_broken_off(int64_t line);
+
+  // Makes finish() split each operation's value into a key and a value. This happens only if the value of every client
+  // operation is a pair [key value] or, for a cas, [key [old new]] or [key old new].
+  //
+  // A history without keys is not split by mistake: its reads are invoked with nil, and its transactions are lists of
+  // lists.
+  void split_keys() { split_at_finish_ = all_pairs_; }
+
+  size_t events() const { return events_; }
+
+  // Call after the last event. Returns the history, or an error.
+  tl::expected<PackedHistory, ReadError> finish();
+
+  History history;  // the history so far; its `events` hold only the events of the nemesis
+
+ private:
+  // An operation that waits for its completion. The operation is packed once the completion arrives.
+  struct Open {
+    EventPair pair;
+    size_t position = 0;
+  };
+
+  std::optional<std::string> supply_invocation(const Event& event);
+  std::optional<std::string> invoke(Event& event);
+  std::optional<std::string> complete(Event& event);
+  std::optional<std::string> split(Event& event);
+  const Event* open_of(int64_t process) const;
+  void number_name(Event& event);
+  void note_names();
+  void split_key(EventPair& pair);
+  void revise();
+  std::string shown_process(int64_t process) const;
+  void note_pair(const Event& event, const Event* invocation);
+
+  Clock clock_;
+  const bool keyed_;
+  KeyTexts keys_;
+  IntegerTable processes_;
+  // Maps each process name to an index n. Until finish() runs, the process is stored under the temporary id
+  // `kNamedProcess - n`.
+  std::map<std::string, int64_t> names_;
+  int64_t highest_process_ = -1;
+  PackedOperations operations_;
+  std::vector<uint32_t> slots_;  // per process: the position of its open operation in open_, or kNoNumber
+  std::vector<Open> open_;
+  std::vector<uint32_t> free_slots_;
+  size_t events_ = 0;
+  int64_t last_index_ = -1;
+  Nanos last_time_{0};
+  int64_t backwards_ = 0, first_backwards_ = 0;
+  Nanos most_backwards_{0};
+  size_t timed_ = 0, untimed_ = 0;  // invocations and answers with and without a time
+  std::string time_field_;          // the other name under which each of the latter has its time so far, or empty
+  bool all_pairs_ = true;           // so far every client operation has a value [key value]
+  bool split_at_finish_ = false;
+  bool completions_alone_ = false;
+};
+
+// Shortens an error or a note by cutting out its middle. Errors and notes quote the file, in which one word may be
+// megabytes long.
+std::string clipped(std::string reason);
+
+// An error at byte `offset` of `text`, which begins at `first_line` of the file.
+ReadError error_in(std::string_view text, size_t offset, std::string reason, int64_t first_line = 1);
+
+// Parses the name of an event type, such as "invoke".
+std::optional<EventType> event_type(std::string_view name);
+
+tl::expected<PackedHistory, ReadError> read_json_lines(TextInput& in, const Reading& how);
+tl::expected<PackedHistory, ReadError> read_edn(TextInput& in, const Reading& how);
+tl::expected<PackedHistory, ReadError> read_log(TextInput& in, const Reading& how);
+bool looks_like_log(std::string_view head);
+
+}  // namespace checkers

@@ -1,0 +1,89 @@
+#include "harness/run/clients/operations.h"
+
+#include <algorithm>
+
+namespace harness {
+
+namespace {
+
+size_t place(int client) { return static_cast<size_t>(client); }
+
+}  // namespace
+
+DrawnOperations::DrawnOperations(workloads::Workload& workload, const Options& options)
+    : workload_(workload), options_(options), pacer_(options.rate, options.clients) {
+  for (int i = 0; i < options_.clients; ++i) {
+    clients_.push_back({workloads::Random(options_.seed + 0x9e3779b97f4a7c15u * static_cast<uint64_t>(i + 1)), {}});
+  }
+}
+
+void DrawnOperations::begin(SteadyClock::time_point start) {
+  start_ = start;
+  for (Client& client : clients_) client.due = start;
+}
+
+std::optional<SteadyClock::time_point> DrawnOperations::due(int number, SteadyClock::time_point now) {
+  Client& client = clients_[place(number)];
+  const bool first_of_all = number == 0 && !client.began;
+  client.began = true;
+  if (first_of_all) return start_;
+  client.due = pacer_.next(client.due, now, client.random);
+  if (client.due > now) {
+    const auto step = options_.time_step;
+    client.due += (step - (client.due - start_) % step) % step;
+  }
+  return client.due;
+}
+
+Operations::Next DrawnOperations::next(int number, int64_t process) {
+  Client& client = clients_[place(number)];
+  return {workload_.next(process, client.random), place(number) % options_.nodes, false};
+}
+
+std::optional<workloads::Operation> DrawnOperations::behind(int number, int64_t process,
+                                                            const workloads::Operation& sent) {
+  if (options_.send_ahead == 0 || !clients_[place(number)].random.chance(options_.send_ahead)) return std::nullopt;
+  workloads::Operation read = workload_.final_read(sent.key);
+  read.final = false;
+  read.ahead = true;
+  read.around = ++pipelined_ % 3 == 0;
+  return workload_.bind(process, std::move(read));
+}
+
+ListedOperations::ListedOperations(workloads::Workload& workload, const std::vector<nemesis::OperationEvent>& lines,
+                                   int clients, std::vector<std::string> nodes)
+    : workload_(workload), nodes_(std::move(nodes)), left_(place(clients)) {
+  for (const nemesis::OperationEvent& line : lines) {
+    left_[static_cast<size_t>(line.client % clients)].push_back(line);
+  }
+}
+
+std::optional<SteadyClock::time_point> ListedOperations::due(int client, SteadyClock::time_point /*now*/) {
+  const auto& left = left_[place(client)];
+  if (left.empty()) return std::nullopt;
+  return start_ + left.front().at;
+}
+
+Operations::Next ListedOperations::next(int client, int64_t process) {
+  auto& left = left_[place(client)];
+  nemesis::OperationEvent line = std::move(left.front());
+  left.pop_front();
+  // Send the operation on its own, even if it is marked as a pipelined read. A pipelined read gets here only if the
+  // operation that it should follow has been removed from the schedule.
+  line.operation.ahead = false;
+  const auto named = std::find(nodes_.begin(), nodes_.end(), line.node);
+  const size_t node =
+      named == nodes_.end() ? place(client) % nodes_.size() : static_cast<size_t>(std::distance(nodes_.begin(), named));
+  return {workload_.bind(process, line.operation), node, named != nodes_.end()};
+}
+
+std::optional<workloads::Operation> ListedOperations::behind(int client, int64_t process,
+                                                             const workloads::Operation& sent) {
+  auto& left = left_[place(client)];
+  if (left.empty() || !left.front().operation.ahead || left.front().operation.key != sent.key) return std::nullopt;
+  const nemesis::OperationEvent line = std::move(left.front());
+  left.pop_front();
+  return workload_.bind(process, line.operation);
+}
+
+}  // namespace harness

@@ -1,0 +1,49 @@
+#include "harness/run/phases/main_phase.h"
+
+#include <fmt/format.h>
+
+#include <optional>
+
+namespace harness {
+
+tl::expected<void, std::string> MainPhase::run() {
+  const Millis time_limit = run_.settings.time_limit;
+  run_.environment.worker.run_and_wait([](Hosts& hosts) { hosts.before_faults(); });
+  run_.recorder.start_clock();
+  run_.recorder.phase("main");
+  const auto start = run_.loop.now();
+  const auto deadline = start + time_limit;
+  run_.clients.start();
+  run_.faults.start();
+  if (run_.watcher.state || run_.settings.live) run_.loop.on_tick([this] { tick(); });
+  run_.display.show("main", time_limit);
+  run_.loop.run_until([this] { return run_.ended() || run_.stopped_early || !run_.workload->failure().empty(); },
+                      deadline);
+  if (run_.loop.now() > deadline && !run_.ended()) run_.faults.catch_up(time_limit);
+  length_ = run_.loop.now() - start;
+  operations_ = run_.clients.counts().done();
+  run_.clients.stop();
+  if (run_.failed) return tl::unexpected(run_.recorder.error());
+  return {};
+}
+
+void MainPhase::tick() {
+  look_for_violation();
+  if (!run_.recorder.error().empty()) run_.failed = true;
+  const auto left = std::chrono::duration_cast<Millis>(run_.settings.time_limit - run_.recorder.now());
+  const std::string& phase = run_.display.phase();
+  run_.display.show(phase, phase == "main" ? std::optional(left) : std::nullopt);
+}
+
+// Reports the first violation that the live checkers find.
+void MainPhase::look_for_violation() {
+  if (!run_.settings.live || violation_reported_) return;
+  const Recorder::Live live = run_.recorder.live();
+  if (!live.violation) return;
+  violation_reported_ = true;
+  run_.stopped_early = run_.settings.fail_fast;
+  run_.display.note(fmt::format("live: {}, {}{}", live.failed_checker, live.violation->title(),
+                                run_.stopped_early ? "; stopping because of --fail-fast" : ""));
+}
+
+}  // namespace harness

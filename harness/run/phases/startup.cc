@@ -1,0 +1,136 @@
+#include "harness/run/phases/startup.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <filesystem>
+#include <optional>
+#include <utility>
+
+#include "harness/base/duration.h"
+#include "harness/run/base/repeated_command.h"
+
+namespace harness {
+namespace {
+
+// If the nodes take longer than this to start, the user is told what the harness waits for.
+constexpr std::chrono::seconds kUsualStart{5};
+// After a start-up command has failed for the last time, the nodes are pinged for this long. The error message can then
+// name the nodes that do not answer.
+constexpr std::chrono::seconds kLastLook{2};
+
+}  // namespace
+
+Startup::Status Startup::run() {
+  const std::vector<Host>& hosts = run_.environment.hosts.hosts();
+  const auto nodes = static_cast<size_t>(run_.settings.nodes);
+  const bool one_by_one = run_.system.traits().starts_one_by_one;
+  for (size_t i = 0; one_by_one && i < nodes; ++i) run_.roster.leave(hosts[i].name);
+  for (size_t i = 0; i < nodes; ++i) {
+    if (auto started = start_node(i); !started) return started;
+    if (!one_by_one) continue;
+    run_.roster.enter(hosts[i].name);
+    if (auto ready = await_ready(); !ready || run_.ended()) return ready;
+  }
+  if (auto made = initialise(); !made || run_.ended()) return made;
+  if (auto ready = await_ready(); !ready || run_.ended()) return ready;
+  done_ = true;
+  return {};
+}
+
+void Startup::fail(std::string why) {
+  if (failure_.empty()) failure_ = std::move(why);
+  run_.failed = true;
+}
+
+Startup::Status Startup::start_node(size_t node) {
+  const std::vector<Host>& hosts = run_.environment.hosts.hosts();
+  const Launch launch = run_.system.launch(run_.settings.cluster, hosts, node);
+  const std::vector<std::string>& beside = launch.storage.empty() ? launch.sidecar : launch.storage;
+  if (!beside.empty()) {
+    if (auto started = start_process(storage_of(hosts[node].name), beside); !started) return started;
+  }
+  return start_process(hosts[node].name, first_command(node));
+}
+
+Startup::Status Startup::start_process(const std::string& name, const std::vector<std::string>& command) {
+  if (run_.settings.verbose) run_.display.note(fmt::format("{}: {}", name, fmt::join(command, " ")));
+  const auto started = run_.environment.hosts.start(name, command);
+  if (!started) return tl::unexpected(fmt::format("{} did not start: {}", name, started.error()));
+  return {};
+}
+
+// Returns the command for a node's first start. With --upgrade-from, the command runs the old program and omits
+// --change-log, which the old program may not know.
+std::vector<std::string> Startup::first_command(size_t node) {
+  const RunSettings& settings = run_.settings;
+  std::vector<Host> hosts = run_.environment.hosts.hosts();
+  std::vector<std::string> command = run_.system.launch(settings.cluster, hosts, node).node;
+  if (settings.upgrade_from.empty()) return command;
+  run_.environment.hosts.prepare_upgrade(hosts[node].name, command);
+  hosts[node].changes.clear();
+  command = run_.system.launch(settings.cluster, hosts, node).node;
+  command.front() = std::filesystem::absolute(settings.upgrade_from).string();
+  return command;
+}
+
+Startup::Status Startup::initialise() {
+  const Launch first = run_.system.launch(run_.settings.cluster, run_.environment.hosts.hosts(), 0);
+  Status made = repeat_until_success(first.initialise, "initialises the cluster");
+  if (!made && !run_.ended()) {  // find out which nodes do not answer, because the failed command does not say
+    run_.silent = run_.replicas.wait_for(Replicas::Need::kAnswering, run_.healed, run_.loop.now() + kLastLook,
+                                         [this] { return run_.ended(); });
+  }
+  return made;
+}
+
+Startup::Status Startup::await_ready() {
+  const std::vector<Host>& hosts = run_.environment.hosts.hosts();
+  for (size_t i = 0; i < hosts.size(); ++i) {
+    if (!run_.roster.has(hosts[i].name)) continue;
+    const std::string purpose = fmt::format("checks whether {} is ready", hosts[i].name);
+    if (auto ready = repeat_until_success(run_.system.launch(run_.settings.cluster, hosts, i).ready, purpose); !ready) {
+      if (failure_.empty()) run_.silent = {hosts[i].name};
+      return ready;
+    }
+  }
+  const std::vector<std::string> silent = ping_until_ready();
+  if (!failure_.empty()) return tl::unexpected(failure_);
+  if (run_.ended() || silent.empty()) return {};
+  run_.silent = silent;
+  return tl::unexpected(fmt::format("{} did not become ready within {}; {}: {}", fmt::join(silent, ", "),
+                                    to_flag(run_.system.traits().starts_within), silent.front(),
+                                    run_.replicas.why_silent(silent.front())));
+}
+
+// Returns the nodes that did not get ready in time.
+std::vector<std::string> Startup::ping_until_ready() {
+  Replicas& replicas = run_.replicas;
+  const auto began = run_.loop.now();
+  bool reported = false;
+  return replicas.wait_for(Replicas::Need::kReady, run_.healed, began + run_.system.traits().starts_within, [&] {
+    if (run_.loop.now() - began > kUsualStart && !std::exchange(reported, true)) {
+      if (const std::vector<std::string> awaited = replicas.awaited(); !awaited.empty()) {
+        run_.display.note(
+            fmt::format("waiting for {}: {}", fmt::join(awaited, ", "), replicas.why_silent(awaited.front())));
+      }
+    }
+    return run_.ended();
+  });
+}
+
+Startup::Status Startup::repeat_until_success(const std::vector<std::string>& argv, const std::string& purpose) {
+  if (argv.empty()) return {};
+  const Millis limit = run_.system.traits().starts_within;
+  std::optional<Status> result;
+  RepeatedCommand command(*run_.environment.io, argv, run_.loop.now() + limit,
+                          [&result](const Status& status) { result = status; });
+  run_.loop.run_until([&] { return result || run_.ended(); });
+  if (!failure_.empty()) return tl::unexpected(failure_);
+  if (run_.ended() || *result) return {};
+  command_failed_ = true;
+  return tl::unexpected(
+      fmt::format("the command that {} did not succeed within {}: {}", purpose, to_flag(limit), result->error()));
+}
+
+}  // namespace harness
