@@ -12,8 +12,10 @@
 #include "harness/base/system_calls.h"
 #include "harness/cli/command.h"
 #include "harness/cli/reconcile_report.h"
+#include "harness/cli/series.h"
 #include "harness/report/check_progress.h"
 #include "harness/search/reconcile/model.h"
+#include "harness/search/reconcile/picture.h"
 #include "harness/search/reconcile/plan.h"
 #include "harness/search/reconcile/replay.h"
 #include "harness/session/run.h"
@@ -40,6 +42,7 @@ struct ReconcileFlags {
   std::string time_limit;
   std::string shrink_time = "10s";
   std::string replay;
+  std::string junit;
   std::string store = "store";
   bool json = false;
 };
@@ -79,6 +82,14 @@ std::string hint_at_flag(const KindReport& report, const ReconcileFlags& flags) 
 
 // Returns a hint if the failure needs a name or a size for which the program may not be meant, or "".
 std::string hint_at_limits(const KindReport& report) {
+  for (const reconcile::TakenStep& taken : report.found.smallest.steps) {
+    if (taken.step.clock > 0)
+      return R"(If your program does not support such times, declare "max_time" or "max_time_span" in its "limits".)";
+    if (taken.step.actor > 0)
+      return R"(If your program does not support such actors, declare "max_actor_number" in its "limits".)";
+    if (report.rules.kind == "text" && taken.step.operation.contains("bytes"))
+      return R"(This history needs a character outside ASCII. Check that "text_unit" says what your indexes count.)";
+  }
   const reconcile::Names plain = reconcile::plain_names(report.rules.limits);
   const auto is_unusual = [&](const reconcile::TakenStep& taken) {
     return taken.step.count > 1 || (!reconcile::is_laws(report.rules.kind) &&
@@ -117,12 +128,29 @@ std::string hint_for(const KindReport& report, const ReconcileFlags& flags) {
   return hint + (hint.empty() || more.empty() ? "" : " ") + more;
 }
 
+// `path` itself, or all JSON files in and below that folder.
+tl::expected<std::set<std::string>, std::string> saved_histories(const std::string& path) {
+  std::error_code error;
+  if (!std::filesystem::is_directory(path, error)) return std::set{path};
+  std::set<std::string> files;
+  for (std::filesystem::recursive_directory_iterator each(path, error), end; !error && each != end;
+       each.increment(error)) {
+    if (each->path().extension() == ".json") files.insert(each->path());
+  }
+  if (error || files.empty()) return tl::unexpected(error ? error.message() : "the folder has no .json file");
+  return files;
+}
+
+constexpr const char* kPureAndLive = "--pure cannot be used with live replicas, which stay in one process";
+
 class ReconcileCommand {
  public:
   explicit ReconcileCommand(const ReconcileFlags& flags) : flags_(flags), terminal_(flags.json ? stderr : stdout) {}
 
   int run() {
-    auto reports = start().and_then([this] { return flags_.replay.empty() ? search_all() : replay_file(); });
+    if (const std::string why = why_not_writable("--junit", flags_.junit); !flags_.junit.empty() && !why.empty())
+      return complain(kBadArguments, why);
+    auto reports = start().and_then([this] { return flags_.replay.empty() ? search_all() : replay_all(); });
     if (!reports) return complain(kBadArguments, defused(reports.error()));
     reconcile::Json results = reconcile::Json::array();
     int exit_code = 0;
@@ -131,7 +159,9 @@ class ReconcileCommand {
       if (exit_code != 1 && report.exit_code() != 0) exit_code = report.exit_code();
     }
     if (flags_.json) std::cout << results.dump(2, ' ', false, reconcile::Json::error_handler_t::replace) << std::endl;
-    return exit_code;
+    if (flags_.junit.empty()) return exit_code;
+    const auto written = write_file(flags_.junit, to_junit(*reports));
+    return written ? exit_code : complain(kHarnessFailed, "--junit: " + written.error());
   }
 
  private:
@@ -184,6 +214,7 @@ class ReconcileCommand {
     const auto plan =
         wishes().and_then([this](const auto& wishes) { return reconcile::make_plan(*reconciler_, wishes); });
     if (!plan) return tl::unexpected(plan.error());
+    if (flags_.pure && plan->searches.at(0).features.live) return tl::unexpected<std::string>(kPureAndLive);
     const auto timed = [](const reconcile::Rules& rules) { return reconcile::has_times(rules.kind); };
     if (flags_.wishes.rising_times && !reconciler_->description_is_late() && !stopped() &&
         std::none_of(plan->searches.begin(), plan->searches.end(), timed))
@@ -225,7 +256,7 @@ class ReconcileCommand {
     if (!report.found.smallest.failure) return report;
     report.hint = hint_for(report, flags_);
     // If the file cannot be saved, the verdict and the exit code stay the same.
-    if (const auto saved = save(report); !saved) complain(0, "the history was not saved: " + saved.error());
+    if (const auto saved = save(report); !saved) complain(0, "the finding was not saved: " + saved.error());
     return report;
   }
 
@@ -243,18 +274,22 @@ class ReconcileCommand {
     while (std::filesystem::exists(directory_ / (name + ".json"), ignored)) name += '-';
     const std::filesystem::path file = directory_ / (name + ".json");
     const reconcile::History history{report.rules, steps_of(report.found.smallest), flags_.reconciler};
-    return write_file(file, to_file(history)).map([&] {
+    return write_file(file, to_file(history)).and_then([&] {
       report.file = file.string();
       std::vector<std::string> words{"fuzz", "reconcile", "--replay", shown(file)};
       if (!flags_.reconciler.empty()) words.insert(words.end(), {"--reconciler", flags_.reconciler});
       if (flags_.pure) words.emplace_back("--pure");
       report.again = program_name() + " " + command_of(words);
+      const std::filesystem::path picture = directory_ / (name + ".svg");
+      return write_file(picture, picture_of(report.rules, report.found.smallest)).map([&] {
+        report.picture = shown(picture);
+      });
     });
   }
 
-  tl::expected<reconcile::History, std::string> read_file() const {
+  tl::expected<reconcile::History, std::string> read_file(const std::string& file) const {
     constexpr size_t kLargestFileMb = 64;
-    std::ifstream in(flags_.replay, std::ios::binary);
+    std::ifstream in(file, std::ios::binary);
     std::string text;
     for (std::array<char, 1 << 16> block; in.read(block.data(), block.size()), in.gcount() > 0;) {
       text.append(block.data(), static_cast<size_t>(in.gcount()));
@@ -268,23 +303,38 @@ class ReconcileCommand {
     const auto known = reconcile::kind_named(kind);
     if (!known) return tl::unexpected(fmt::format("kind \"{}\": {}", kind, known.error()));
     history->rules.local = reconcile::updates_are_local(**known, history->rules.local);
+    if (const std::string why = check_rules(history->rules); !why.empty()) return tl::unexpected(why);
+    if (flags_.pure && history->rules.features.live) return tl::unexpected<std::string>(kPureAndLive);
     // For safety, the reconciler command in the saved history is never run. The user must give it on the command line.
-    if (flags_.reconciler.empty() && !history->reconciler.empty()) {
+    if (flags_.reconciler.empty() &&
+        (!history->reconciler.empty() || history->rules.features != reconcile::Features())) {
       return tl::unexpected("the program must be given on the command line; this failure was found with --reconciler " +
                             shell_quoted(history->reconciler));
     }
     return history;
   }
 
-  Reports replay_file() {
-    const auto history = read_file();
-    if (!history) return tl::unexpected(fmt::format("--replay {}: {}", flags_.replay, history.error()));
-    KindReport report{history->rules, {}, flags_.reconciler, 1};
-    report.found.smallest = replay_exactly(*reconciler_, *history);
-    report.found.histories = stopped() ? 0 : 1;
-    if (stopped()) report.found.smallest.failure.reset();
-    print_replay(terminal_, report);
-    return std::vector{report};
+  Reports replay_all() {
+    const auto files = saved_histories(flags_.replay);
+    if (!files) return tl::unexpected(fmt::format("--replay {}: {}", flags_.replay, files.error()));
+    std::map<std::string, reconcile::History> histories;
+    for (const std::string& file : *files) {
+      auto history = read_file(file);
+      if (!history) return tl::unexpected(fmt::format("--replay {}: {}", file, history.error()));
+      if (std::error_code ignored; std::filesystem::equivalent(file, flags_.junit, ignored))
+        return tl::unexpected(fmt::format("--junit {}: that would overwrite a saved history", flags_.junit));
+      histories.emplace(file, std::move(*history));
+    }
+    std::vector<KindReport> reports;
+    for (const auto& [file, history] : histories) {
+      KindReport& report = reports.emplace_back(KindReport{history.rules, {}, flags_.reconciler, 1});
+      report.replayed = file;
+      if (!stopped()) report.found.smallest = replay_exactly(*reconciler_, history);
+      report.found.histories = stopped() ? 0 : 1;
+      if (stopped()) report.found.smallest.failure.reset();
+      print_replay(terminal_, report, file != flags_.replay);
+    }
+    return reports;
   }
 
   const ReconcileFlags& flags_;
@@ -306,12 +356,15 @@ std::string reconcile_footer() {
   harness fuzz reconcile --kind cart --local --reconciler ./my-set
   harness fuzz reconcile --replay store/latest-reconcile/cart.json \
     --reconciler ./my-set
+  harness fuzz reconcile --replay saved/ --reconciler ./my-set --junit out.xml
+      Replay every history in a folder, as regression tests in CI.
 
 This command generates random histories of updates, merges, deltas and crashes
 on several replicas of one key. After every step, each replica's value must
 match what a model computes from the updates that the replica has seen. The
-smallest failing history is printed and saved. docs/reconcile.md shows how to
-write such a program in about 15 lines.
+smallest failing history is printed, and saved with a picture. The program
+gets a state with each request, or keeps live replicas as an application does.
+docs/reconcile.md shows how to write one in 15 to 30 lines.
 
 Kinds
 )";
@@ -361,7 +414,7 @@ CarryOut add_reconcile(CLI::App& app) {
       app.add_option("--amounts", f.wishes.amounts, "use only these increments, for example 1,-1")
           ->delimiter(',')
           ->type_name("NUMBER,…"),
-      app.add_option("--limits", f.limits, "limits on names and sizes, for example '{\"max_items\":100}'")
+      app.add_option("--limits", f.limits, "limits on names, sizes and times, for example '{\"max_items\":100}'")
           ->type_name("JSON"),
       app.add_flag("--no-removals", f.no_removals, "generate no removals, deletes or disables"),
       app.add_flag("--no-crashes", f.no_crashes, "generate no crashes: replicas keep their state and their ID"),
@@ -372,7 +425,8 @@ CarryOut add_reconcile(CLI::App& app) {
           ->type_name("BYTES")
           ->check(CLI::Range(1, 1 << 20))};
   CLI::Option* replay =
-      app.add_option("--replay", f.replay, "replay a saved history instead of searching")->type_name("FILE");
+      app.add_option("--replay", f.replay, "replay a saved history, or all in a folder, instead of searching")
+          ->type_name("FILE");
   for (CLI::Option* option : of_a_search) {
     option->each([replay](const std::string&) {
       if (replay->count() > 0)
@@ -389,6 +443,7 @@ CarryOut add_reconcile(CLI::App& app) {
       ->type_name("TIME")
       ->capture_default_str();
   app.add_option("--store", f.store, "folder for failing histories")->type_name("DIR")->capture_default_str();
+  add_junit_flag(app, f.junit);
   app.add_flag("--json", f.json, "print the results as JSON; other output goes to stderr");
   return [flags] { return ReconcileCommand(*flags).run(); };
 }

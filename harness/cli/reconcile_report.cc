@@ -9,6 +9,7 @@
 #include "checkers/verdict.h"
 #include "harness/base/duration.h"
 #include "harness/base/line_program.h"
+#include "harness/report/junit.h"
 #include "harness/search/reconcile/laws.h"
 #include "harness/search/reconcile/story.h"
 
@@ -49,7 +50,10 @@ void print_headline(Terminal& terminal, const KindReport& report, const std::str
           4, terminal.columns() - 4)));
 }
 
-void print_story(Terminal& terminal, const reconcile::Outcome& outcome) {
+void print_story(Terminal& terminal, const KindReport& report) {
+  const reconcile::Outcome& outcome = report.found.smallest;
+  // The states of libraries and of documents mean little to a reader, who needs the values to follow the indexes.
+  const bool by_values = report.rules.features.live || reconcile::has_edits(report.rules.kind);
   const auto print_json_text = [&terminal](const char* label, const std::string& json) {
     if (json.empty()) return;
     const std::string line = fmt::format("{:{}}{} {}", "", kStoryIndent + 6, label, defused(json.substr(0, 1000)));
@@ -58,13 +62,14 @@ void print_story(Terminal& terminal, const reconcile::Outcome& outcome) {
   for (const reconcile::TakenStep& taken : reconcile::steps_to_print(outcome)) {
     print_wrapped(terminal, fmt::format("{:<3} {}", std::to_string(taken.step.number) + ".", taken.text), Colour::kNone,
                   4);
-    print_json_text("state", taken.state);
-    print_json_text("delta", taken.delta);
+    print_json_text(by_values ? "shows" : "state", by_values ? taken.shows : taken.state);
+    if (!by_values) print_json_text("delta", taken.delta);
   }
   if (!outcome.failure) return;
   const Failure& failure = *outcome.failure;
   print_wrapped(terminal, failure.text, Colour::kBold, 4);
-  if (outcome.steps.empty() || outcome.steps.back().state != failure.state) print_json_text("state", failure.state);
+  if (!by_values && (outcome.steps.empty() || outcome.steps.back().state != failure.state))
+    print_json_text("state", failure.state);
   if (!failure.law.empty()) {
     print_wrapped(terminal, fmt::format("This violates {}: {}.", failure.law, reconcile::statement_of(failure.law)));
   }
@@ -89,6 +94,10 @@ std::string coverage_text(const reconcile::Rules& rules, const Coverage& covered
                                 with_commas(covered.deltas_out_of_order), with_commas(covered.deltas_repeated)));
   }
   parts.push_back(counted(covered.crashes, "crash", "crashes"));
+  if (covered.reloads > 0) parts.push_back(counted(covered.reloads, "reload"));
+  if (covered.syncs > 0) parts.push_back(counted(covered.syncs, "sync"));
+  if (covered.transactions > 0) parts.push_back(counted(covered.transactions, "transaction"));
+  if (covered.collections > 0) parts.push_back(counted(covered.collections, "garbage collection"));
   parts.push_back("up to " + counted(covered.most_actors, "writer"));
   parts.push_back(fmt::format("up to {} by one writer", counted(covered.most_updates, "update")));
   if (covered.most_items > 0) parts.push_back("up to " + counted(covered.most_items, "item"));
@@ -116,6 +125,8 @@ std::vector<std::string> never_drawn(const reconcile::Rules& rules, const Covera
       {any_order && covered.deltas_out_of_order == 0, "deltas out of order"},
       {any_order && covered.deltas_repeated == 0, "repeated deltas"},
       {covered.crashes == 0, "crashes"},
+      {rules.features.live && covered.reloads == 0, "reloads"},
+      {rules.features.collect && covered.collections == 0, "garbage collection"},
       {timed && covered.equal_times == 0, "equal times of one author"},
       {timed && covered.earlier_times == 0, "clocks that step back"},
       {timed, fmt::format("times outside 1 to {}", covered.latest_time)},
@@ -138,6 +149,18 @@ std::string goes_wrong(const KindReport& report) {
                                                                                     : command);
 }
 
+std::string headline_of(const KindReport& report) {
+  const reconcile::Findings& found = report.found;
+  if (report.exit_code() == 1) return goes_wrong(report);
+  if (!report.replayed.empty())
+    return report.exit_code() == 0 ? "this history passes" : "this history could not be replayed to its end";
+  const std::string tried = fmt::format("{} {} of {}", found.histories, found.histories == 1 ? "history" : "histories",
+                                        counted(report.rules.replicas, "replica"));
+  if (found.histories < report.wanted) return fmt::format("{} after {}; none failed", report.stopped, tried);
+  if (found.coverage.changes == 0) return tried + ", but no update changed the value of any replica";
+  return tried + (reconcile::is_laws(report.rules.kind) ? ", all laws hold" : ", all reads match the reference model");
+}
+
 const char* name_of(Failure::Cause cause) {
   constexpr const char* kNames[] = {"wrong-value", "law", "bad-answer", "timeout", "too-large", "impossible"};
   return kNames[static_cast<size_t>(cause)];
@@ -158,16 +181,8 @@ int KindReport::exit_code() const {
 
 void print_search(Terminal& terminal, const KindReport& report) {
   const reconcile::Findings& found = report.found;
+  print_headline(terminal, report, headline_of(report));
   if (!found.smallest.failure) {
-    const std::string tried =
-        fmt::format("{} {} of {}", found.histories, found.histories == 1 ? "history" : "histories",
-                    counted(report.rules.replicas, "replica"));
-    const char* result =
-        reconcile::is_laws(report.rules.kind) ? "all laws hold" : "all reads match the reference model";
-    print_headline(terminal, report,
-                   found.histories < report.wanted ? fmt::format("{} after {}; none failed", report.stopped, tried)
-                   : found.coverage.changes == 0   ? tried + ", but no update changed the value of any replica"
-                                                   : fmt::format("{}, {}", tried, result));
     print_wrapped(terminal, report.hint);
     if (found.histories == 0) return;
     print_wrapped(terminal, coverage_text(report.rules, found.coverage, terminal.columns() - kStoryIndent),
@@ -176,8 +191,7 @@ void print_search(Terminal& terminal, const KindReport& report) {
       print_wrapped(terminal, fmt::format("not covered by these histories: {}", fmt::join(never, "; ")));
     return;
   }
-  print_headline(terminal, report, goes_wrong(report));
-  print_story(terminal, found.smallest);
+  print_story(terminal, report);
   if (!report.hint.empty()) print_wrapped(terminal, report.hint);
   print_wrapped(
       terminal,
@@ -185,18 +199,28 @@ void print_search(Terminal& terminal, const KindReport& report) {
                   counted(static_cast<int64_t>(found.steps_before_shrinking), "step"),
                   found.shrinking_unfinished ? " Shrinking was stopped early, so a smaller history may fail too." : ""),
       Colour::kDim);
+  if (!report.picture.empty())
+    terminal.print_line(fmt::format("{:{}}picture: {}", "", kStoryIndent, defused(report.picture)));
   // The command is not wrapped, so that it can be pasted.
   if (!report.again.empty())
     terminal.print_line(fmt::format("{:{}}again: {}", "", kStoryIndent, defused(report.again)));
 }
 
-void print_replay(Terminal& terminal, const KindReport& report) {
-  const int code = report.exit_code();
-  print_headline(terminal, report,
-                 code == 0   ? "this history passes"
-                 : code == 1 ? goes_wrong(report)
-                             : "this history could not be replayed to its end");
-  print_story(terminal, report.found.smallest);
+void print_replay(Terminal& terminal, const KindReport& report, bool one_of_many) {
+  print_headline(terminal, report, headline_of(report) + (one_of_many ? " (" + report.replayed + ")" : ""));
+  if (!one_of_many || report.exit_code() != 0) print_story(terminal, report);
+}
+
+std::string to_junit(const std::vector<KindReport>& reports) {
+  constexpr const char* kVerdicts[] = {"valid", "invalid", "unknown"};  // by exit code
+  checkers::List cases;
+  for (const KindReport& report : reports) {
+    cases.emplace_back(checkers::Map{{"checker", report.replayed.empty() ? report.rules.kind : report.replayed},
+                                     {"verdict", kVerdicts[report.exit_code()]},
+                                     {"summary", headline_of(report)},
+                                     {"advice", reconcile::story_of(report.found.smallest) + report.again}});
+  }
+  return junit_xml({{"reconcile", checkers::Map{{"results", std::move(cases)}}}});
 }
 
 Json to_json(const KindReport& report) {
@@ -213,6 +237,7 @@ Json to_json(const KindReport& report) {
             {"out_of_time", !smallest.failure && report.found.histories < report.wanted},
             {"wrong", code == 1 ? Json(reconcile::story_of(smallest)) : Json()},
             {"failure", nullptr},
+            {"replayed", text_or_null(report.replayed)},
             {"never_drawn", never_drawn(report.rules, covered)},
             {"coverage",
              {{"updates", covered.updates},
@@ -227,6 +252,10 @@ Json to_json(const KindReport& report) {
               {"deltas_out_of_order", covered.deltas_out_of_order},
               {"deltas_repeated", covered.deltas_repeated},
               {"crashes", covered.crashes},
+              {"reloads", covered.reloads},
+              {"syncs", covered.syncs},
+              {"transactions", covered.transactions},
+              {"collections", covered.collections},
               {"most_actors", covered.most_actors},
               {"most_updates", covered.most_updates},
               {"most_items", covered.most_items},
@@ -237,6 +266,7 @@ Json to_json(const KindReport& report) {
   for (const reconcile::TakenStep& taken : smallest.steps) {
     Json& step = steps.emplace_back(reconcile::to_json(taken.step));
     step["text"] = taken.text;
+    if (!taken.shows.empty()) step["shows"] = taken.shows;
     if (!taken.state.empty()) step["state"] = Json::parse(taken.state);
     if (!taken.delta.empty()) step["delta"] = Json::parse(taken.delta);
   }
@@ -250,6 +280,7 @@ Json to_json(const KindReport& report) {
                      {"steps", std::move(steps)},
                      {"shrunk", !report.found.shrinking_unfinished},
                      {"hint", text_or_null(report.hint)},
+                     {"picture", text_or_null(report.picture)},
                      {"file", text_or_null(report.file)}};
   return json;
 }

@@ -1,7 +1,6 @@
 // Wraps one type of delta-crdts as a program for `harness fuzz reconcile`: delta_crdts.js TYPE.
 const crdt = require("delta-crdts");
 const { encode, decode } = require("delta-crdts-msgpack-codec");
-const { serve } = require("./protocol.js");
 
 /** @type {Record<string, string>} */
 const KINDS = {
@@ -20,26 +19,25 @@ const KINDS = {
 };
 const type = process.argv[2];
 
-/** @type {import("./protocol.js").Kind<ReturnType<ReturnType<typeof crdt>>>} */
-const kind = {
-  read(replica) {
-    const value = replica.value();
-    return value instanceof Set ? [...value] : value;
-  },
-  update(replica, { op, item, value, time, amount }) {
-    if (op === "increment") return amount > 0 ? replica.inc() : replica.dec();
-    return type === "lwwreg" ? replica.write(time, value) : replica[op](item ?? value);
-  },
-};
+const text = (/** @type {unknown} */ data) => encode(data).toString("base64");
 
-serve({
-  description: { deltas: "any", amounts: [1, -1] },
-  kinds: { [KINDS[type]]: kind },
-  load(parts, actor) {
-    const replica = crdt(type)(actor);
-    for (const part of parts) replica.apply(decode(part));
-    return replica;
-  },
-  save: (replica) => encode(replica.state()),
-  deltaOf: (_, update) => encode(update()),
-});
+/** @type {(replica: any, request: any) => unknown} */
+function update(replica, { op, item, value, time, amount }) {
+  if (op === "increment") return amount > 0 ? replica.inc() : replica.dec();
+  return type === "lwwreg" ? replica.write(time, value) : replica[op](item ?? value);
+}
+
+/** @param {any} request */
+function answer(request) {
+  const { op, state, a, b, delta, actor = "r0" } = request;
+  if (op === "describe") return { kinds: [KINDS[type]], deltas: "any", amounts: [1, -1] };
+  const replica = crdt(type)(actor);
+  for (const part of [state ?? a, b ?? delta]) if (part) replica.apply(decode(Buffer.from(part, "base64")));
+  if (op === "merge" || op === "apply") return { state: text(replica.state()) };
+  if (op !== "read") return { delta: text(update(replica, request)), state: text(replica.state()) };
+  const value = replica.value() ?? null;
+  return { value: value instanceof Set ? [...value] : value };
+}
+
+const lines = require("node:readline").createInterface({ input: process.stdin });
+lines.on("line", (line) => process.stdout.write(JSON.stringify(answer(JSON.parse(line))) + "\n"));

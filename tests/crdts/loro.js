@@ -1,14 +1,25 @@
-// Wraps Loro as a program for `harness fuzz reconcile`.
-const { LoroDoc } = require("loro-crdt");
-const { serve, numberOf, edits } = require("./protocol.js");
+// Wraps Loro 1 as a program for `harness fuzz reconcile`: loro.js [PACKAGE].
+/** @type {typeof import("loro-crdt")} */
+const { LoroDoc } = require(process.argv[2] ?? "loro-crdt");
+const { serve, numberOf, richEdits, richUnits, setInMap } = require("./live.js");
 
-/** @type {(tree: import("loro-crdt").LoroTree) => `${number}@${number}`[]} */
-const nodesOf = (tree) => tree.getNodes().map((node) => node.id);
+/** @typedef {{id: string, meta: {name: string}, children: TreeNode[]}} TreeNode */
 
-/** @type {(node: import("loro-crdt").LoroTreeNode | undefined, id: string) => boolean} */
-const isAtOrBelow = (node, id) => node !== undefined && (node.id === id || isAtOrBelow(node.parent(), id));
+/** The living nodes, after a root that has no id. @type {(doc: any) => TreeNode[]} */
+function nodesOf(doc) {
+  const nodes = [/** @type {TreeNode} */ ({ meta: { name: "root" }, children: doc.getTree("tree").toJSON() })];
+  for (const node of nodes) nodes.push(...node.children);
+  return nodes;
+}
 
-/** @type {Record<string, import("./protocol.js").Kind<LoroDoc>>} */
+/** @type {(container: any, request: any) => void} */
+function edit(container, { op, index, length, text, values = [text] }) {
+  if (op === "insert") for (const [i, value] of values.entries()) container.insert(index + i, value);
+  else if (op === "delete") container.delete(index, length);
+  else container[op]({ start: index, end: index + length }, "bold", true);
+}
+
+/** @type {Record<string, import("./live.js").Kind>} */
 const kinds = {
   counter: {
     read: (doc) => doc.getCounter("counter").value,
@@ -18,51 +29,43 @@ const kinds = {
     read: (doc) => doc.getMap("map").get("value"),
     update: (doc, { value }) => doc.getMap("map").set("value", value),
   },
-  // Each addition is stored in the map under its unique tag. If the item were the key, a removal could win over a
-  // concurrent addition.
-  "add-wins-set": {
-    read: (doc) => [...new Set(doc.getMap("map").values())],
-    update(doc, { op, item, tag }) {
-      const map = doc.getMap("map");
-      if (op === "add") map.set(tag, item);
-      else for (const [key, held] of map.entries()) if (held === item) map.delete(key);
+  "add-wins-set": setInMap,
+  list: { read: (doc) => doc.getList("list").toArray(), update: (doc, request) => edit(doc.getList("list"), request) },
+  text: { read: (doc) => doc.getText("text").toString(), update: (doc, request) => edit(doc.getText("text"), request) },
+  tree: {
+    read: (doc) => Object.fromEntries(nodesOf(doc).map(({ meta, children }) => [meta.name, children.map((c) => c.meta.name)])),
+    update(doc, { op, node, parent }) {
+      const tree = doc.getTree("tree");
+      const ids = Object.fromEntries(nodesOf(doc).map(({ id, meta }) => [meta.name, id]));
+      if (op === "add") tree.createNode(ids[parent]).data.set("name", node);
+      else if (op === "move") tree.move(ids[node], ids[parent]);
+      else tree.delete(ids[node]);
     },
   },
-  "laws:text": {
-    read: (doc) => doc.getText("text").toString(),
-    operations: (doc) => edits(doc.getText("text").length),
-    update: (doc, { operation: [at, deleted, inserted] }) => doc.getText("text").splice(at, deleted, inserted),
-  },
-  "laws:tree": {
-    read: (doc) => doc.getTree("tree").toJSON(),
-    operations(doc) {
-      const tree = doc.getTree("tree");
-      const nodes = nodesOf(tree);
-      const parentsFor = (/** @type {string} */ id) => nodes.filter((to) => !isAtOrBelow(tree.getNodeByID(to), id));
-      const moves = nodes.flatMap((id) => parentsFor(id).map((to) => ["move", id, to]));
-      return [["create"], ...moves, ...nodes.flatMap((id) => [["create", id], ["delete", id]])];
-    },
-    update(doc, { operation: [what, id, parent] }) {
-      const tree = doc.getTree("tree");
-      return what === "create" ? tree.createNode(id) : what === "move" ? tree.move(id, parent) : tree.delete(id);
-    },
+  "laws:rich-text": {
+    read: (doc) => richUnits(doc.getText("text").toDelta()),
+    operations: (doc) => richEdits(doc.getText("text").length, ["x", "ab"]),
+    update: (doc, { operation }) => edit(doc.getText("text"), operation),
   },
 };
 
 serve({
-  description: { deltas: "causal" },
+  description: { deltas: "causal", text_unit: "utf-16", intact_runs: "both" },
   kinds,
-  load(parts, actor) {
+  open(actor, state) {
     const doc = new LoroDoc();
-    for (const part of parts) doc.import(part);
+    if (state) doc.import(state);
     doc.setPeerId(numberOf(actor));
     return doc;
   },
-  save: (doc) => doc.export({ mode: "update" }),
-  deltaOf(doc, update) {
+  save: (doc) => doc.export({ mode: "snapshot" }),
+  transact(doc, change) {
     const from = doc.oplogVersion();
-    update();
+    change(doc);
     return doc.export({ mode: "update", from });
   },
+  merge: (doc, state) => doc.import(state),
+  apply: (doc, delta) => doc.import(delta),
+  sync: (doc, from) => doc.import(from.export({ mode: "update", from: doc.oplogVersion() })),
   free: (doc) => doc.free(),
 });

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <array>
 
+#include "harness/search/reconcile/variations.h"
+
 namespace harness::reconcile {
 
 namespace {
@@ -118,6 +120,22 @@ std::vector<Step> wide_history(const Rules& rules, const Drawing& drawing) {
   return steps;
 }
 
+// A history in which dozens of updates are all concurrent. One replica gathers them, and their authors forget them.
+std::vector<Step> concurrent_history(const Rules& rules, const Drawing& drawing) {
+  using enum Step::Do;
+  constexpr int kStepsAfter = 4;
+  const uint32_t choices = *rc::gen::element<uint32_t>(1, kAnyChoice);
+  std::vector<Step> steps;
+  for (int actors = kMostActors / 2 + 1 + below(kMostActors / 2); actors > 0; --actors) {
+    const int author = 1 + below(rules.replicas - 1);
+    steps.push_back({.what = kUpdate, .replica = author, .other = author, .choice = below(choices)});
+    steps.push_back({.what = rules.merges ? kMerge : kCatchUp, .other = author});
+    steps.push_back({.what = kCrash, .replica = author});
+  }
+  std::ranges::copy(mixed_history(rules, drawing, kStepsAfter), std::back_inserter(steps));
+  return steps;
+}
+
 // Ends the history with two replicas that apply all deltas that they lack.
 std::vector<Step> with_catch_ups(const Rules& rules, std::vector<Step> steps) {
   if (rules.deltas == Deltas::kNone || rules.replicas == 1) return steps;
@@ -189,11 +207,14 @@ Growth some_growth() {
           below(4) == 0, below(2) == 0};
 }
 
+// A limit on the size of a state is meant for a few short names.
+bool is_plain(const Rules& rules, int index) { return rules.state_limit > 0 || index < kPlainHistories; }
+
 std::vector<Step> history_with_index(const Rules& rules, const Drawing& drawing, int index) {
-  // A limit on the size of a state is meant for a few short names.
-  const bool varied = rules.state_limit == 0 && index >= kPlainHistories;
+  const bool varied = !is_plain(rules, index);
   const auto is_turn = [index](int period, int turn) { return index % period == turn; };
   if (drawing.crashes && rules.state_limit == 0 && is_turn(kOneInSoManyIsWide, kOneInSoManyIsWide - 1)) {
+    if (rules.replicas > 1 && index / kOneInSoManyIsWide % 2 == 1) return concurrent_history(rules, drawing);
     return with_catch_ups(rules, wide_history(rules, drawing));
   }
   if (varied && is_turn(kOneInSoManyIsLarge, kOneInSoManyIsLarge - 2)) {
@@ -215,7 +236,8 @@ std::vector<Step> history_with_index(const Rules& rules, const Drawing& drawing,
 
 std::vector<Step> draw_history(const Rules& rules, const Drawing& drawing, int index) {
   const rc::Gen<std::vector<Step>> history = rc::gen::exec([&] { return history_with_index(rules, drawing, index); });
-  return history(rc::Random({drawing.seed, static_cast<uint64_t>(index), 0, 0}), rc::kNominalSize).value();
+  const rc::Random random({drawing.seed, static_cast<uint64_t>(index), 0, 0});
+  return with_variations(history(random, rc::kNominalSize).value(), rules, drawing, index, is_plain(rules, index));
 }
 
 }  // namespace harness::reconcile

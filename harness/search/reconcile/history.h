@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/search/reconcile/features.h"
 #include "harness/search/reconcile/names.h"
 
 namespace harness::reconcile {
@@ -39,6 +40,7 @@ struct Rules {
   // If true, the time of a write is later than all that its author saw. Not saved, since saved steps name their times.
   bool rising_times = false;
   Limits limits = {};
+  Features features = {};
 };
 
 struct Step {
@@ -51,6 +53,9 @@ struct Step {
     kPersist,  // `replica` saves its state, which then survives its next crash
     kCrash,    // `replica` restarts with a new actor id and the state that it last saved
     kRestart,  // `replica` restarts with a new actor id, and keeps its state
+    kReload,   // the live `replica` is saved and loaded again, and keeps its actor id
+    kSync,     // the live `replica` fetches what it lacks from the live `other`
+    kCollect,  // `replica` is told which updates are stable, and may discard what it kept for them
     kCatchUp,  // `replica` applies all deltas that it lacks; a replay records each delta as a step
   };
   Do what = Do::kUpdate;
@@ -71,8 +76,12 @@ struct Step {
   // the operation. A position beyond the last means the last. 0: the series repeats one operation.
   int vary = 0;
   std::shared_ptr<const Names> names = {};  // the names among which `choice` selects; null: the plain names
+  bool joined = false;                      // this edit is in one transaction with that of the step before
+  int64_t clock = 0;  // a timed update counts its ticks from here, unless its author saw a later time
+  int actor = 0;      // with 11, a restart names the new actor r11; with 0, it is named after its replica
 
   bool updates() const { return what == Do::kUpdate || what == Do::kRemove; }
+  bool receives_state() const { return what == Do::kMerge || what == Do::kSync; }
 };
 
 struct History {

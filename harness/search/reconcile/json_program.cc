@@ -40,9 +40,15 @@ tl::expected<json, std::string> ask_json(LineProgram& program, const std::string
   };
   if (is_nested_too_deep(*text))
     return refused(fmt::format("the JSON is nested more than {} levels deep", kDeepestAnswer));
-  json answer = json::parse(*text, nullptr, false);
-  if (!answer.is_object()) return refused("that is not a JSON object");
-  return answer;
+  try {
+    if (json answer = json::parse(*text); answer.is_object()) return answer;
+  } catch (const json::exception& error) {
+    // An answer may look correct, and hold half of a surrogate pair.
+    const std::string what = error.what();  // "[json.exception.NAME] reason"
+    if (text->starts_with('{'))
+      return refused("that is not a JSON object: " + abbreviated(what.substr(what.find("] ") + 2)));
+  }
+  return refused("that is not a JSON object");
 }
 
 }  // namespace harness

@@ -7,6 +7,7 @@ std::string statement_of(const std::string& law) {
   if (law == kCommutativity) return "merge(a, b) must equal merge(b, a)";
   if (law == kAssociativity) return "merge(merge(a, b), c) must equal merge(a, merge(b, c))";
   if (law == kGrowth) return "merging a state with an earlier state of the same replica must change nothing";
+  if (law == kPersistence) return "saving a replica and loading it must not change its value";
   return "replicas that have received the same updates must have the same value";
 }
 

@@ -14,6 +14,7 @@ inline constexpr const char* kCommutativity = "commutativity";
 inline constexpr const char* kAssociativity = "associativity";
 inline constexpr const char* kGrowth = "growth";
 inline constexpr const char* kConvergence = "convergence";
+inline constexpr const char* kPersistence = "persistence";
 
 // The law as a sentence, for example "merge(a, b) must equal merge(b, a)".
 std::string statement_of(const std::string& law);

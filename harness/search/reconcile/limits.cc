@@ -13,16 +13,18 @@ namespace {
 
 constexpr int64_t kMaxExactSum = int64_t{1} << 53;  // a double holds every sum up to this one exactly
 constexpr size_t kMaxMinLength = 1000;
+constexpr size_t kMaxTicks = 4000;  // all updates of a history together move a time by less than this from a clock
 
 struct NumericLimit {
   const char* name;
   size_t Limits::*field;
   size_t least;
 };
-constexpr NumericLimit kNumericLimits[] = {{"max_items", &Limits::max_items, 1},
-                                           {"max_updates", &Limits::max_updates, 1},
-                                           {"min_length", &Limits::min_length, 0},
-                                           {"max_length", &Limits::max_length, 1}};
+constexpr NumericLimit kNumericLimits[] = {
+    {"max_items", &Limits::max_items, 1},       {"max_updates", &Limits::max_updates, 1},
+    {"min_length", &Limits::min_length, 0},     {"max_length", &Limits::max_length, 1},
+    {"max_actors", &Limits::max_actors, 1},     {"max_actor_number", &Limits::max_actor_number, 1},
+    {"max_time", &Limits::max_time, kMaxTicks}, {"max_time_span", &Limits::max_time_span, kMaxTicks}};
 
 bool is_alphabet(const Json& value) {
   if (!value.is_string()) return false;
@@ -50,7 +52,14 @@ std::string set_limit(Limits& limits, const std::string& field, const Json& valu
     value.get_to(limits.reserved);
     return "";
   }
-  return "does not exist; choose from max_items, max_updates, min_length, max_length, alphabet and reserved";
+  if (field == "absent_deletes") {
+    if (!value.is_boolean()) return "must be true or false";
+    value.get_to(limits.absent_deletes);
+    return "";
+  }
+  std::string names;
+  for (const NumericLimit& limit : kNumericLimits) names += fmt::format("{}, ", limit.name);
+  return "does not exist; choose from " + names + "alphabet, reserved and absent_deletes";
 }
 
 }  // namespace
@@ -70,6 +79,11 @@ bool Limits::allows(const std::string& name) const {
   return alphabet.empty() || std::ranges::all_of(characters_of(name), [this](std::string_view character) {
            return alphabet.find(character) != std::string::npos;
          });
+}
+
+bool Limits::allows_clocks(int64_t earliest, int64_t latest) const {
+  return latest <= kMaxClock && static_cast<size_t>(latest) + kMaxTicks <= max_time &&
+         static_cast<size_t>(latest - earliest) + kMaxTicks <= max_time_span;
 }
 
 tl::expected<Limits, std::string> parse_limits(const Json& json) {
@@ -94,10 +108,11 @@ Json to_json(const Limits& limits) {
   }
   if (!limits.alphabet.empty()) json["alphabet"] = limits.alphabet;
   if (!limits.reserved.empty()) json["reserved"] = limits.reserved;
+  if (!limits.absent_deletes) json["absent_deletes"] = false;
   return json;
 }
 
-bool Usage::admit(const Json& operation, const std::string& actor) {
+bool Usage::admit(const Json& operation, const std::string& actor, int64_t clock) {
   const Names names = names_in(operation);
   const auto fit = [this](const std::vector<std::string>& wanted, const std::set<std::string>& used) {
     std::set<std::string> added;
@@ -111,14 +126,18 @@ bool Usage::admit(const Json& operation, const std::string& actor) {
   const auto is_allowed = [this](const std::string& value) { return value == kRepeatedValue || limits_.allows(value); };
   const auto made = updates_.find(actor);
   const int64_t amounts = amounts_ + std::abs(operation.value("amount", int64_t{0}));
+  const int64_t earliest = std::min(earliest_clock_, clock), latest = std::max(latest_clock_, clock);
+  const bool may_update = made == updates_.end() ? actors() < limits_.max_actors : made->second < limits_.max_updates;
   if (!fit(names.items, items_) || !fit(names.keys, keys_) || !std::ranges::all_of(names.values, is_allowed) ||
-      (made != updates_.end() && made->second >= limits_.max_updates) || amounts > kMaxExactSum) {
+      !may_update || !limits_.allows_clocks(earliest, latest) || amounts > kMaxExactSum) {
     return false;
   }
   items_.insert(names.items.begin(), names.items.end());
   keys_.insert(names.keys.begin(), names.keys.end());
   ++updates_[actor];
   amounts_ = amounts;
+  earliest_clock_ = earliest;
+  latest_clock_ = latest;
   return true;
 }
 

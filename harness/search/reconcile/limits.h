@@ -14,6 +14,8 @@
 
 namespace harness::reconcile {
 
+inline constexpr int64_t kMaxClock = int64_t{1} << 52;  // a double holds every time exactly
+
 // A name is an item of a set, a key of a map, or a value of a register.
 struct Limits {
   static constexpr size_t kNone = std::numeric_limits<size_t>::max();
@@ -24,8 +26,14 @@ struct Limits {
   size_t max_length = kNone;
   std::string alphabet = {};               // the characters of names; empty: all
   std::vector<std::string> reserved = {};  // names that must not be used
+  size_t max_actors = kNone;               // the number of actors that make updates in a history
+  size_t max_actor_number = kNone;         // the 11 in r11; it does not apply to the replicas' own numbers
+  size_t max_time = kNone;
+  size_t max_time_span = kNone;  // between the earliest and the latest time of a history
+  bool absent_deletes = true;    // whether an lww-map gets deletes of keys that it does not show
 
   bool allows(const std::string& name) const;
+  bool allows_clocks(int64_t earliest, int64_t latest) const;  // as Step::clock
   bool operator==(const Limits&) const = default;
 };
 
@@ -42,7 +50,7 @@ class Usage {
 
   // Counts an update and returns true, unless the update would exceed a limit. `operation` is one that a model listed.
   // For the operations of `laws`, whose fields mean nothing to the harness, it is an empty object.
-  bool admit(const Json& operation, const std::string& actor);
+  bool admit(const Json& operation, const std::string& actor, int64_t clock);
 
   bool has_used(const std::string& name) const { return items_.contains(name) || keys_.contains(name); }
   size_t items() const { return items_.size(); }
@@ -55,6 +63,7 @@ class Usage {
   std::set<std::string> items_;
   std::set<std::string> keys_;
   std::map<std::string, size_t> updates_;
+  int64_t earliest_clock_ = kMaxClock, latest_clock_ = 0;
   int64_t amounts_ = 0;  // the sum of the absolute amounts of all increments
 };
 

@@ -9,6 +9,8 @@
 #include <map>
 #include <set>
 
+#include "harness/search/reconcile/edit_model.h"
+
 namespace harness::reconcile {
 
 namespace {
@@ -20,8 +22,7 @@ constexpr std::string_view kMapPrefix = "map:";
 constexpr size_t kDeepestMap = 4;
 
 std::optional<Json> sorted_strings(const Json& value) {
-  if (!value.is_array()) return std::nullopt;
-  if (!std::all_of(value.begin(), value.end(), [](const Json& each) { return each.is_string(); })) return std::nullopt;
+  if (!is_list_of_strings(value)) return std::nullopt;
   Json sorted = value;
   std::sort(sorted.begin(), sorted.end());
   return sorted;
@@ -329,7 +330,7 @@ class LastWriteModel : public OneValueModel {
   }
   void complete(Json& operation, const Author& author) const override {
     WritesModel::complete(operation, author);
-    int64_t latest = 0;
+    int64_t latest = author.clock;
     for (const Known& each : author.saw) latest = std::max(latest, each.update->time);
     operation["time"] = std::max<int64_t>(1, latest + operation.value("ticks", 1));
     operation.erase("ticks");
@@ -362,11 +363,16 @@ class LastWriteModel : public OneValueModel {
 // One key of a last-write-wins map. A delete has a time, and competes with the writes like one of them.
 class LastWriteEntryModel : public LastWriteModel {
  public:
-  using LastWriteModel::LastWriteModel;
+  // A test of the state's size removes until nothing is left to remove.
+  explicit LastWriteEntryModel(const Rules& rules)
+      : LastWriteModel(rules), absent_deletes_(rules.limits.absent_deletes && rules.state_limit == 0) {}
   std::vector<Json> removals(const Json& shown, const Names& /*names*/) const override {
-    if (shown.is_null()) return {};
+    if (shown.is_null() && !absent_deletes_) return {};
     return with_other_ticks("delete", std::vector<Json>(1, {{"op", "delete"}}));
   }
+
+ private:
+  const bool absent_deletes_;
 };
 
 // A placeholder for kinds of CRDT without a model. It accepts every value, and the program under test supplies the
@@ -410,6 +416,10 @@ std::string Model::text(const Json& value) const {
   return fmt::format("{{{}}}", fmt::join(names, ", "));
 }
 
+bool is_list_of_strings(const Json& value) {
+  return value.is_array() && std::all_of(value.begin(), value.end(), [](const Json& each) { return each.is_string(); });
+}
+
 std::vector<std::string> names_shown(const Json& shown, const std::vector<std::string>& first) {
   std::set<std::string> rest;
   for (auto each = shown.begin(); each != shown.end(); ++each) {
@@ -449,6 +459,11 @@ const std::vector<KindInfo>& kinds() {
        make<FlagModel, Bias::kAddWins>},
       {"disable-wins-flag", "a flag that is off after a concurrent enable and disable", "value", kNever, true,
        make<FlagModel, Bias::kRemoveWins>},
+      {"list", "inserts and deletes by index; one order agrees with all reads", "value", kNever, false,
+       make_list_model},
+      {"text", "a list of characters, some of them outside the BMP", "value", kNever, false, make_list_model},
+      {"tree", "nodes are added, moved and removed; each has one parent, and there is no cycle", "value", kNever, false,
+       make_tree_model},
       {"laws", "any type: merging is commutative, associative and idempotent", "value", kNever, false, make<NoModel>},
   };
   return all;

@@ -45,6 +45,7 @@ struct Author {
   const Json& answer;             // the answer to the author's last read, or null
   const std::vector<Known>& saw;  // the updates that the replica knew at the author's last read
   size_t number;                  // the index of the new update among the history's updates
+  int64_t clock = 0;              // see Step::clock
 };
 
 // The reference model of one kind of CRDT. Its values are normalised JSON, so they can be compared with ==.
@@ -99,6 +100,8 @@ bool updates_are_local(const KindInfo& kind, std::optional<bool> wanted);
 // "laws". The error lists the kinds that exist.
 tl::expected<const KindInfo*, std::string> kind_named(const std::string& name);
 inline bool is_laws(const std::string& kind) { return kind == "laws" || kind.starts_with("laws:"); }
+inline bool is_sequence(const std::string& kind) { return kind == "list" || kind == "text"; }
+inline bool has_edits(const std::string& kind) { return is_sequence(kind) || kind == "tree"; }  // see edit_model.h
 inline bool has_times(const std::string& kind) {
   return kind == "lww-map" || (!is_laws(kind) && kind.ends_with("lww-register"));
 }
@@ -110,6 +113,7 @@ std::unique_ptr<Model> make_map_model(std::unique_ptr<Model> values, size_t dept
 // The model of a map that has no deletes of its own: `values` lists them, and treats them as updates of their key.
 std::unique_ptr<Model> make_map_of_deletable(std::unique_ptr<Model> values);
 
+bool is_list_of_strings(const Json& value);
 // The elements of a list of strings, or the keys of an object, once each. Those that are in `first` come first.
 std::vector<std::string> names_shown(const Json& shown, const std::vector<std::string>& first);
 

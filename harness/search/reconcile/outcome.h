@@ -24,6 +24,7 @@ struct Failure {
   std::string state = {};  // JSON text of the state that was read, if one was
   Json expected = {};
   Json shown = {};
+  std::vector<int> origins = {};  // State::origins of the state that was read
 };
 
 struct TakenStep {
@@ -32,6 +33,7 @@ struct TakenStep {
   std::string state = {};  // JSON text of the replica's state afterwards; empty: unchanged, or there was no answer
   std::string delta = {};  // of the step's last update
   std::vector<Json> operations = {};  // of all its updates, as the model or the program listed them
+  std::string shows = {};  // the value that the replica showed afterwards, for people; empty: it was not read
 };
 
 // Counts of what happened in the histories that were tried.
@@ -50,6 +52,10 @@ struct Coverage {
   int64_t deltas_out_of_order = 0;
   int64_t deltas_repeated = 0;
   int64_t crashes = 0;
+  int64_t reloads = 0;
+  int64_t syncs = 0;
+  int64_t transactions = 0;
+  int64_t collections = 0;
   int64_t most_actors = 0;   // the most actors that made updates in one history
   int64_t most_updates = 0;  // the most updates by one actor
   int64_t most_items = 0;    // the most different items in one history
@@ -62,6 +68,7 @@ struct Coverage {
 struct Outcome {
   std::vector<TakenStep> steps;  // the steps up to the failure, without those that were not possible
   std::optional<Failure> failure;
+  bool failed_at_end = false;  // every step passed, and the failure is in the checks that follow them
 };
 
 }  // namespace harness::reconcile

@@ -19,6 +19,7 @@ struct Description {
   bool merges = true;
   std::vector<int64_t> amounts;
   Limits limits;
+  Features features;
 };
 
 tl::expected<Description, std::string> parse_description(const Json& json) {
@@ -48,13 +49,17 @@ tl::expected<Description, std::string> parse_description(const Json& json) {
       const auto limits = parse_limits(value);
       if (!limits) return wrong(limits.error());
       description.limits = *limits;
-    } else {
+    } else if (!is_feature(field)) {
       return wrong(fmt::format(
           "\"{}\" is not a valid field. The fields are \"kinds\" (a list of names), \"local\" and \"merge\" (true or "
-          "false), \"deltas\" (\"causal\" or \"any\"), \"amounts\" (a list of integers) and \"limits\" (an object)",
+          "false), \"deltas\" (\"causal\" or \"any\"), \"amounts\" (a list of integers), \"limits\" (an object), "
+          "\"live\", \"sync\", \"transactions\", \"collect\", \"text_unit\" and \"intact_runs\"",
           abbreviated(field)));
     }
   }
+  const auto features = parse_features(json);
+  if (!features) return wrong(features.error());
+  description.features = *features;
   for (const std::string& kind : description.kinds) {
     if (const auto known = kind_named(kind); !known)
       return wrong(fmt::format("kind \"{}\": {}", abbreviated(kind), known.error()));
@@ -71,7 +76,9 @@ tl::expected<Rules, std::string> rules_for(const std::string& kind, const Wishes
               .amounts = wishes.amounts.empty() ? program.amounts : wishes.amounts,
               .state_limit = wishes.state_limit,
               .rising_times = wishes.rising_times,
-              .limits = wishes.limits.value_or(program.limits)};
+              .limits = wishes.limits.value_or(program.limits),
+              .features = program.features};
+  if (const std::string why = check_rules(rules); !why.empty()) return tl::unexpected(why);
   if (const std::string why = check_amounts(rules.amounts); !why.empty()) return tl::unexpected(why);
   if (rules.replicas > 1 && !rules.merges && rules.deltas == Deltas::kNone) {
     return tl::unexpected<std::string>(
@@ -115,7 +122,7 @@ bool has_kind(Reconciler& reconciler, Rules rules) {
            states.model().complete(request, {"r1", additions, Json::object(), {}, 0});
            request["actor"] = "r1";
            request["context"] = nullptr;
-           states.update({}, request, {request, {}, {}});
+           states.update({}, request, {});
          });
 }
 
@@ -132,6 +139,14 @@ std::vector<std::string> wanted_kinds(const Wishes& wishes, const std::vector<st
 }
 
 }  // namespace
+
+std::string check_rules(const Rules& rules) {
+  if (rules.kind == "text" && rules.features.text_unit == Features::TextUnit::kUndeclared)
+    return R"(a program of the kind text must declare what its indexes count: "text_unit" is "code-points", "utf-16" or "utf-8")";
+  if (has_edits(rules.kind) && rules.state_limit > 0) return "--state-limit cannot be used with lists, text or trees";
+  if (rules.features.sync && !rules.merges) return R"("sync" cannot be combined with "merge": false)";
+  return "";
+}
 
 tl::expected<Plan, std::string> make_plan(Reconciler& reconciler, const Wishes& wishes) {
   for (const std::string& kind : wishes.kinds) {

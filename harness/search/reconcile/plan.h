@@ -30,6 +30,9 @@ struct Plan {
   std::vector<std::string> lacking;
 };
 
+// Returns why the rules do not fit together, or "".
+std::string check_rules(const Rules& rules);
+
 // Decides which kinds of CRDT to search. Returns an error if the command line or the program's self-description is
 // invalid.
 tl::expected<Plan, std::string> make_plan(Reconciler& reconciler, const Wishes& wishes);

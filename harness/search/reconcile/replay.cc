@@ -28,27 +28,25 @@ class Replay {
         usage_(rules.limits),
         coverage_(coverage) {
     coverage_.updates.resize(replicas_.size());
-    for (size_t i = 0; i < replicas_.size(); ++i) {
-      replicas_[i].client.reading.value = states_.model().empty();
-      become_new_actor(i);
-    }
   }
 
-  Outcome run(const std::vector<Step>& steps) {
+  Outcome run(std::span<const Step> steps) {
+    bool at_end = false;
     try {
-      states_.check(replicas_[0].state);
-      for (const Step& step : steps) {
-        given_number_ = step.number;
-        if (!take(step) && exact_) {
-          throw Failure{Failure::Cause::kImpossible,
-                        fmt::format("step {} is not possible: {}", step.number, abbreviated(to_json(step).dump()))};
-        }
+      for (int i = 0; i < rules_.replicas; ++i) {
+        at(i).client.reading.value = states_.model().empty();
+        at(i).state = start_actor(i, new_actor(i, 0));
+        states_.check(at(i).state);
       }
-      if (can_merge()) merge_in_many_orders();
+      while (!steps.empty()) steps = steps.subspan(take_next(steps));
+      at_end = true;
+      check_final_states();
       if (rules_.state_limit > 0) check_size_when_cleared();
     } catch (const Failure& failure) {
       outcome_.failure = failure;
+      outcome_.failed_at_end = at_end;
     }
+    if (outcome_.failure || exact_) describe_values();
     return std::move(outcome_);
   }
 
@@ -65,9 +63,11 @@ class Replay {
     int given_number;  // the step's id in the input history, by which other steps refer to it
     int number;        // the step's position in the replayed history
   };
-  // The deltas of one step's updates. They are delivered together and in their order, so a replica knows all or none.
+  // The deltas of one step or transaction. They are delivered together and in their order, so a replica knows all or
+  // none.
   struct StepDeltas {
     size_t first_update;
+    Updates updates = {};
     std::vector<std::string> texts = {};
   };
   struct Replica {
@@ -83,37 +83,96 @@ class Replay {
   bool can_merge() const { return rules_.merges && replicas_.size() > 1; }
   Replica& at(int index) { return replicas_[static_cast<size_t>(index)]; }
 
-  void merge_in_many_orders() {
-    std::vector<State> held;
-    for (const Replica& replica : replicas_) held.push_back(replica.state);
-    check_merging(states_, held);
-    const auto& [a, b] = std::tie(replicas_[0].before_update, replicas_[1].before_update);
-    if (a && b) check_crossing(states_, held[0], *a, held[1], *b);
+  // Libraries keep a delta that came too early, but their live replicas do not pass it on.
+  bool can_send(const State& state) const {
+    return knows_collected(state) && !(rules_.features.live && states_.has_gaps(state.known));
+  }
+  bool knows_collected(const State& state) const { return (collected_ & ~state.known).none(); }
+
+  State save(Replica& replica) {
+    State saved = states_.save(replica.state);
+    if (rules_.features.live && !replica.past.empty()) replica.past.back().what.json = saved.json;
+    return saved;
   }
 
-  void become_new_actor(size_t index) {
-    Replica& replica = replicas_[index];
-    replica.state.name =
-        replica.lives == 0 ? fmt::format("r{}", index + 1) : fmt::format("r{}.{}", index + 1, replica.lives);
-    ++replica.lives;
+  void check_final_states() {
+    std::vector<State> held;
+    for (Replica& replica : replicas_) {
+      State saved = save(replica);
+      if (can_send(saved)) held.push_back(saved);
+      if (!rules_.features.live) continue;
+      saved.name = fmt::format("load(save({}))", saved.name);
+      states_.check_equal(kPersistence, saved, replica.state);
+    }
+    if (!can_merge() || held.size() < 2) return;
+    check_merging(states_, held);
+    const auto& [a, b] = std::tie(replicas_[0].before_update, replicas_[1].before_update);
+    if (!rules_.features.live && a && b && can_send(*a) && can_send(*b))
+      check_crossing(states_, held[0], *a, held[1], *b);
+  }
+
+  void describe_values() {
+    for (const auto& [index, value] : values_) {
+      if (index < outcome_.steps.size()) outcome_.steps[index].shows = abbreviated(states_.model().text(*value));
+    }
+  }
+
+  // Returns the name of the replica's next actor. `number` is as Step::actor.
+  std::string new_actor(int index, int number) {
+    Replica& replica = at(index);
     replica.additions = 0;
     states_.count_actor();
+    if (number > 0) return fmt::format("r{}", number);
+    const int life = replica.lives++;
+    return life == 0 ? fmt::format("r{}", index + 1) : fmt::format("r{}.{}", index + 1, life);
+  }
+
+  State start_actor(int index, const std::string& actor) {
+    return states_.load(at(index).disk, fmt::format("r{}", index + 1), actor);
   }
 
   // Records a step. This happens before the code under test is asked, so that the report shows the step even if no
   // answer comes.
   TakenStep& record(Step step, std::string text) {
     step.number = static_cast<int>(outcome_.steps.size()) + 1;
-    if (step.what != Do::kMerge && (rules_.local || step.operation.is_null())) step.other = step.replica;
+    if (!step.receives_state() && (rules_.local || step.operation.is_null())) step.other = step.replica;
     return outcome_.steps.emplace_back(TakenStep{std::move(step), std::move(text)});
   }
 
   void change(Replica& replica, State state) {
     state.name = replica.state.name;
+    state.origins = {outcome_.steps.back().step.number};
     replica.state = std::move(state);
     outcome_.steps.back().state = replica.state.json;
     replica.past.push_back({replica.state, given_number_, outcome_.steps.back().step.number});
+    values_.emplace_back(outcome_.steps.size() - 1, &states_.read(replica.state).value);
     states_.check(replica.state);
+  }
+
+  // Performs the first step, or the transaction that begins with it. Returns how many steps that were.
+  size_t take_next(std::span<const Step> steps) {
+    const Step& first = steps[0];
+    const auto fits = [&](const Step& step) {
+      return rules_.features.transactions && is_sequence(rules_.kind) && step.updates() && step.count == 1 &&
+             step.replica == first.replica;
+    };
+    size_t count = 1;
+    while (count < steps.size() && fits(first) && fits(steps[count]) && steps[count].joined) ++count;
+    given_number_ = steps[count - 1].number;
+    require(!first.joined, first);
+    if (first.updates() && has_edits(rules_.kind)) {
+      edit(steps.first(count));
+    } else {
+      require(take(first), first);
+    }
+    return count;
+  }
+
+  // A step that is not possible ends an exact replay. Other replays skip or adjust it.
+  void require(bool possible, const Step& step) const {
+    if (possible || !exact_) return;
+    throw Failure{Failure::Cause::kImpossible,
+                  fmt::format("step {} is not possible: {}", step.number, abbreviated(to_json(step).dump()))};
   }
 
   // Performs the step. Returns false if the step is not possible.
@@ -139,12 +198,17 @@ class Replay {
         return true;
       case Do::kPersist:
         record(step, actor + " persists its state");
-        replica.disk = replica.state;
+        replica.disk = save(replica);
         return true;
       case Do::kCrash:
       case Do::kRestart:
-        restart(step);
-        return true;
+        return restart(step);
+      case Do::kReload:
+        return reload(step);
+      case Do::kSync:
+        return sync(step);
+      case Do::kCollect:
+        return collect(step);
     }
     return false;
   }
@@ -158,6 +222,7 @@ class Replay {
     for (const Produced<State>& each : past) {
       if (step.source > 0 && each.given_number <= step.source) late = &each;
     }
+    while (late != &past.back() && late->what.json.empty()) ++late;  // a live replica has saved only some
     return late == &past.back() ? nullptr : late;
   }
 
@@ -166,6 +231,7 @@ class Replay {
     const Produced<State>* late = late_state(step);
     if (!can_merge() || (step.other == step.replica && late == nullptr)) return false;
     const State& sent = late != nullptr ? late->what : at(step.other).state;
+    if (!can_send(sent)) return false;
     record({.what = Do::kMerge,
             .replica = step.replica,
             .other = step.other,
@@ -173,21 +239,68 @@ class Replay {
            fmt::format("{} merges what {} {}", replica.state.name, sent.name,
                        late != nullptr ? fmt::format("held after step {}", late->number) : "holds"));
     ++coverage_.merges;
+    if (late == nullptr) save(at(step.other));
     change(replica, states_.merge(replica.state, sent));
     return true;
   }
 
-  void restart(const Step& step) {
+  bool sync(const Step& step) {
     Replica& replica = at(step.replica);
-    const std::string actor = replica.state.name;
+    const State& sender = at(step.other).state;
+    if (!rules_.features.sync || step.other == step.replica || !can_send(sender)) return false;
+    record({.what = Do::kSync, .replica = step.replica, .other = step.other},
+           fmt::format("{} syncs from {}", replica.state.name, sender.name));
+    ++coverage_.syncs;
+    change(replica, states_.sync(replica.state, sender));
+    return true;
+  }
+
+  bool claim_actor_number(int number) {
+    return number > rules_.replicas && static_cast<size_t>(number) <= rules_.limits.max_actor_number &&
+           actor_numbers_.insert(number).second;
+  }
+
+  bool restart(const Step& step) {
+    Replica& replica = at(step.replica);
     const bool crashes = step.what == Do::kCrash;
-    if (!crashes) replica.disk = replica.state;
-    replica.state = replica.disk;
-    become_new_actor(static_cast<size_t>(step.replica));
+    if ((crashes && !knows_collected(replica.disk)) || (step.actor > 0 && !claim_actor_number(step.actor)))
+      return false;
+    const std::string actor = new_actor(step.replica, step.actor);
     coverage_.crashes += crashes;
     const char* how = crashes ? "crashes, and restarts with its persisted state" : "restarts, and loses nothing";
-    record(step, fmt::format("{} {}; it is now {}", actor, how, replica.state.name));
-    if (crashes) change(replica, replica.state);
+    record(step, fmt::format("{} {}; it is now {}", replica.state.name, how, actor));
+    if (!crashes) replica.disk = save(replica);
+    replica.state = start_actor(step.replica, actor);
+    if (crashes || rules_.features.live) change(replica, replica.state);
+    return true;
+  }
+
+  bool reload(const Step& step) {
+    if (!rules_.features.live) return false;
+    Replica& replica = at(step.replica);
+    record(step, replica.state.name + " is saved and loaded again");
+    ++coverage_.reloads;
+    change(replica, states_.load(save(replica), replica.state.object, replica.state.name));
+    return true;
+  }
+
+  // An update is stable at a replica if all replicas know it, and this one knows all that is concurrent with it.
+  bool collect(const Step& step) {
+    Replica& replica = at(step.replica);
+    Updates stable = states_.seen_by_all_but(replica.state.known);
+    for (const Replica& each : replicas_) {
+      stable &= states_.has_gaps(each.state.known) ? Updates() : each.state.known;
+      if (!rules_.local) stable &= each.client.known;
+    }
+    if (!rules_.features.collect || stable.none()) return false;
+    std::map<std::string, int> counts;
+    for (const Known& each : states_.known(stable)) ++counts[authors_[each.number]];
+    record(step, fmt::format("{} collects garbage; the stable updates are {}", replica.state.name,
+                             abbreviated(Json(counts).dump())));
+    ++coverage_.collections;
+    collected_ |= stable;
+    change(replica, states_.collect(replica.state, counts));
+    return true;
   }
 
   // The operations among which the step chooses. A new removal becomes an update if nothing can be removed.
@@ -229,9 +342,9 @@ class Replay {
     return is_listed ? step.operation : listed[step.choice % listed.size()];
   }
 
-  bool admit(const Json& operation, const std::string& actor) {
+  bool admit(const Json& operation, const std::string& actor, int64_t clock = 0) {
     return !operation.is_null() && states_.updates() < kMostUpdates &&
-           usage_.admit(is_laws(rules_.kind) ? Json::object() : operation, actor);
+           usage_.admit(is_laws(rules_.kind) ? Json::object() : operation, actor, clock);
   }
 
   // An update that is ready to be sent.
@@ -241,12 +354,12 @@ class Replay {
     std::string sentence;
   };
 
-  Prepared prepare(Replica& replica, const View& view, const Json& operation) {
+  Prepared prepare(Replica& replica, const View& view, const Json& operation, int64_t clock) {
     const Model& model = states_.model();
     const std::string& actor = replica.state.name;
     const std::vector<Known> saw = states_.known(view.known);
     Update update{operation, view.known, {}};
-    model.complete(update.operation, {actor, replica.additions, view.reading.answer, saw, states_.updates()});
+    model.complete(update.operation, {actor, replica.additions, view.reading.answer, saw, states_.updates(), clock});
     Json request = is_laws(rules_.kind) ? Json{{"op", "update"}, {"operation", update.operation}} : update.operation;
     request["actor"] = actor;
     if (carries_context()) {
@@ -280,32 +393,33 @@ class Replay {
     const bool own = is_laws(rules_.kind);
     const std::vector<Json> planned =
         own ? std::vector<Json>(1, step.operation) : operations_of(step, listed, rules_.limits, usage_);
-    if (!admit(planned[0], replica.state.name)) return false;
+    if (!admit(planned[0], replica.state.name, step.clock)) return false;
 
     TakenStep& taken = record({.what = step.what,
                                .replica = step.replica,
                                .other = step.other,
                                .choice = step.choice,
-                               .operation = planned[0]},
+                               .operation = planned[0],
+                               .clock = step.clock},
                               "");
-    State& before = replica.before_update.emplace(replica.state);
-    before.name = fmt::format("[the state of {} before step {}]", replica.state.name, taken.step.number);
-    deltas_.push_back({{states_.updates()}, given_number_, taken.step.number});
+    const State& before = begin_updates(replica);
     const std::string remark = remark_on(view);
-    const Prepared first = prepare(replica, view, taken.operations.emplace_back(planned[0]));
+    const Prepared first = prepare(replica, view, taken.operations.emplace_back(planned[0]), step.clock);
     taken.text = first.sentence + remark;
-    State state = send(taken, replica.state, first);
+    add_update(replica.state, first.update);
+    State state = send(replica.state, first.request);
     // The record grows with each update, so that it ends with the one that gets no answer.
     for (size_t i = 1; taken.step.count < step.count; ++i) {
       Json operation = own ? next_own_operation(step, state) : i < planned.size() ? planned[i] : Json();
-      if (!admit(operation, state.name)) break;
+      if (!admit(operation, state.name, step.clock)) break;
       if (rules_.local) view.known = state.known;
       if (rules_.local && carries_context()) view.reading = states_.read(state);
       taken.step.operation = step.operation;
       taken.step.vary = step.vary;
-      Prepared next = prepare(replica, view, taken.operations.emplace_back(std::move(operation)));
+      Prepared next = prepare(replica, view, taken.operations.emplace_back(std::move(operation)), step.clock);
       taken.text = sentence_of_series(first.sentence, next.sentence, ++taken.step.count) + remark;
-      state = send(taken, state, std::move(next));
+      add_update(state, std::move(next.update));
+      state = send(state, next.request);
     }
     change(replica, std::move(state));
     if (step.names && !own) coverage_.awkward_names += !other_than(plain_, names_in(planned[0])).empty();
@@ -313,13 +427,82 @@ class Replay {
     return !exact_ || taken.step.count == step.count;
   }
 
-  State send(TakenStep& taken, const State& state, Prepared prepared) {
-    count(taken, prepared.update.operation, state.name);
-    const size_t number = states_.updates();
-    States::Updated updated = states_.update(state, prepared.request, std::move(prepared.update));
+  // Performs one step on a list, a text or a tree, or the steps of one transaction.
+  void edit(std::span<const Step> steps) {
+    Replica& replica = at(steps[0].replica);
+    const Json& before = states_.read(replica.state).value;
+    Json shown = before, requests = Json::array();
+    for (const Step& step : steps) {
+      const EditModel& model = *states_.edit_model();
+      const Json operation = model.fit(step.operation.is_null() ? model.generate(step, shown) : step.operation, shown);
+      const bool admitted = admit(operation, replica.state.name);
+      require(admitted && operation == step.operation, step);
+      if (!admitted) continue;
+      const bool removes = operation["op"] == "delete" || operation["op"] == "remove";
+      record({.what = removes ? Do::kRemove : Do::kUpdate,
+              .replica = step.replica,
+              .operation = operation,
+              .joined = !requests.empty()},
+             "");
+      if (requests.empty()) begin_updates(replica);
+      add_edits(step, shown, requests);
+    }
+    if (requests.empty()) return;
+    if (outcome_.steps.back().step.joined) {
+      ++coverage_.transactions;
+      requests = Json::array({{{"op", "transaction"}, {"actor", replica.state.name}, {"updates", requests}}});
+    }
+    State state = replica.state;
+    for (const Json& request : requests) state = send(state, request);
+    change(replica, std::move(state));
+    coverage_.could_remove = true;
+    coverage_.changes += states_.read(replica.state).value != before;
+  }
+
+  // Adds the edit of the step that was just recorded, and the rest of its series.
+  void add_edits(const Step& step, Json& shown, Json& requests) {
+    EditModel& model = *states_.edit_model();
+    TakenStep& taken = outcome_.steps.back();
+    const State& state = at(step.replica).state;
+    std::vector<std::string> sentences;
+    Json operation = taken.step.operation;
+    do {
+      const Updates saw = state.known | deltas_.back().what.updates;
+      EditModel::Edit made = model.perform(taken.operations.emplace_back(operation), state.name, saw, shown);
+      add_update(state, {operation, saw, {}});
+      requests.emplace_back(std::move(made.request))["actor"] = state.name;
+      sentences.push_back(std::move(made.sentence));
+      operation = std::ssize(sentences) < step.count ? model.fit(model.successor(operation, step.vary), shown) : Json();
+    } while (admit(operation, state.name));
+    const int count = taken.step.count = static_cast<int>(sentences.size());
+    taken.step.vary = count > 1 && step.vary > 0;
+    taken.text = count > 1 ? sentence_of_series(sentences[0], sentences.back(), count) : sentences[0];
+    if (taken.step.joined) taken.text += ", in the same transaction";
+    require(count == step.count, step);
+  }
+
+  // This function and the next two work on the step that was recorded last. Returns the state before that step.
+  const State& begin_updates(Replica& replica) {
+    deltas_.push_back({{states_.updates()}, given_number_, 0});
+    State& before = replica.before_update.emplace(replica.state);
+    before.name = fmt::format("[the state of {} before step {}]", replica.state.name, outcome_.steps.size());
+    return before;
+  }
+
+  void add_update(const State& state, Update update) {
+    count(outcome_.steps.back(), update.operation, state.name);
+    Updates& added = deltas_.back().what.updates;
+    const size_t number = states_.add(state.known | added, std::move(update));
+    added.set(number);
+    authors_.push_back(state.name);
     coverage_.concurrent_pairs += static_cast<int64_t>(number - states_.causes_of(number).count());
-    taken.delta = updated.delta;
-    deltas_.back().what.texts.push_back(std::move(updated.delta));
+  }
+
+  State send(const State& state, const Json& request) {
+    Produced<StepDeltas>& deltas = deltas_.back();
+    States::Updated updated = states_.update(state, request, deltas.what.updates);
+    deltas.number = outcome_.steps.back().step.number;
+    outcome_.steps.back().delta = deltas.what.texts.emplace_back(std::move(updated.delta));
     return std::move(updated.state);
   }
 
@@ -329,8 +512,8 @@ class Replay {
     if (request.contains("time") && request.contains("value") && step.count == 1)
       compare_with_previous_write(request, after, changed);
     // Check that merging the old state cannot undo the update. This is needed only for CRDTs without a reference model,
-    // because a model would detect the undone update anyway.
-    if (is_laws(rules_.kind) && can_merge()) check_growth(states_, before, after);
+    // because a model would detect the undone update anyway. A live replica would have to be saved at every step.
+    if (is_laws(rules_.kind) && can_merge() && !rules_.features.live) check_growth(states_, before, after);
   }
 
   // A register that always drops its author's second write within a tick still converges, and the model cannot tell it
@@ -377,6 +560,7 @@ class Replay {
     const Updates& known = replica.state.known;
     for (size_t i = 0; i < deltas_.size(); ++i) {
       const size_t update = deltas_[i].what.first_update;
+      if (collected_[update]) continue;
       const bool in_order = (states_.causes_of(update) & ~known).none();
       if (known[update] == repeated && (in_order || rules_.deltas == Deltas::kAny)) indices.push_back(i);
     }
@@ -413,7 +597,7 @@ class Replay {
 
   void apply(int index, const Produced<StepDeltas>& deltas) {
     Replica& replica = at(index);
-    size_t update = deltas.what.first_update;
+    const size_t update = deltas.what.first_update;
     const auto count = static_cast<int64_t>(deltas.what.texts.size());
     const bool repeated = replica.state.known[update];
     coverage_.deltas += count;
@@ -424,7 +608,7 @@ class Replay {
                        count == 1 ? "delta" : fmt::format("{} deltas", count), deltas.number,
                        repeated ? ", which it has already seen" : ""));
     State state = replica.state;
-    for (const std::string& delta : deltas.what.texts) state = states_.apply(state, update++, delta);
+    for (const std::string& delta : deltas.what.texts) state = states_.apply(state, deltas.what.updates, delta);
     change(replica, std::move(state));
   }
 
@@ -446,6 +630,13 @@ class Replay {
       update({.what = Do::kRemove});
       take({.what = Do::kRead});
     }
+    if (rules_.features.collect) {
+      for (int other = 0; other < rules_.replicas; ++other) {
+        for (const Do what : {Do::kMerge, Do::kCatchUp, Do::kRead}) take({.what = what, .replica = other});
+      }
+      take({.what = Do::kCollect});
+    }
+    save(replicas_[0]);
     if (left.json.size() <= rules_.state_limit) return;
     outcome_.steps.resize(length);  // do not save the steps that cleared the data, because every replay adds them again
     throw Failure{.cause = Failure::Cause::kTooLarge,
@@ -464,6 +655,10 @@ class Replay {
   std::vector<Replica> replicas_;
   int given_number_ = 0;                      // the id that the current step has in the input history
   std::vector<Produced<StepDeltas>> deltas_;  // of each step that updated, in their order
+  std::vector<std::string> authors_;          // of each update
+  Updates collected_;  // those that a replica was told are stable; no state that lacks one of them is used again
+  std::set<int> actor_numbers_;                         // each Step::actor so far
+  std::vector<std::pair<size_t, const Json*>> values_;  // what was read after the step with this index
   const Names plain_;
   Usage usage_;
   Outcome outcome_;

@@ -1,6 +1,7 @@
 #include "harness/search/reconcile/shrink.h"
 
 #include <algorithm>
+#include <span>
 #include <tuple>
 
 #include "harness/search/reconcile/model.h"
@@ -16,6 +17,13 @@ constexpr int kShortSeries = 3;       // a series up to this length is easier to
 constexpr size_t kMaxCutsInName = 8;  // the number of places at which cuts of one size are tried
 
 bool is_series(const Step& step) { return step.count > 1; }
+
+// The sum of the numbers in an operation of an EditModel.
+uint64_t sum_of_numbers(const Json& operation) {
+  uint64_t sum = 0;
+  for (const Json& field : operation) sum += field.is_number() ? field.get<uint64_t>() : 0;
+  return sum;
+}
 
 // Histories are compared by these fields, in this order.
 struct Size {
@@ -53,6 +61,8 @@ class Shrinker {
       rename_replicas();
       simplify_names();
       simplify_steps();
+      simplify_clocks();
+      if (has_edits(rules_.kind)) simplify_edits();
       if (!improved_) drop_pairs();
     } while (improved_ && !stopped_);
     return std::move(best_);
@@ -77,6 +87,8 @@ class Shrinker {
       size.updates += step.updates() ? step.count : 0;
       size.series += is_series(step);
       size.choices += (step.updates() ? step.choice : 0) + (step.source > 0) + static_cast<uint64_t>(step.vary);
+      size.choices += static_cast<uint64_t>(step.clock + step.actor + step.joined);
+      if (has_edits(rules_.kind)) size.choices += sum_of_numbers(step.operation);
       size.replicas.insert(size.replicas.end(), {step.replica, step.other});
     }
     const Names awkward = awkward_names_in(outcome);
@@ -240,6 +252,8 @@ class Shrinker {
     for (size_t i = 0; i < length(); ++i) {
       const Step was = best_.steps[i].step;
       if (was.what == Step::Do::kMerge && was.source > 0) attempt([&](auto& steps) { steps[i].source = 0; });
+      if (was.actor > 0 && attempt([&](auto& steps) { steps[i].actor = 0; })) continue;
+      if (was.joined && attempt([&](auto& steps) { steps[i].joined = false; })) continue;
       if (was.operation.is_null()) continue;
       if (was.replica > 0) attempt([&](auto& steps) { steps[i].replica = 0; });
       // Try to simplify the operation of step `i` alone. If that hides the failure, simplify all steps with the same
@@ -254,6 +268,66 @@ class Shrinker {
         if (attempt([&](auto& steps) { std::for_each(steps.begin(), steps.end(), simplify); })) break;
       }
     }
+  }
+
+  // Tries to lower all clocks from some step on to 0, or else to the smallest power of ten that keeps the failure.
+  void simplify_clocks() {
+    for (size_t i = 0; i < length(); ++i) {
+      const int64_t was = best_.steps[i].step.clock;
+      for (int64_t clock = 0; clock < was; clock = std::max<int64_t>(10, clock * 10)) {
+        const auto lower = [&](auto& steps) {
+          for (Step& step : std::span(steps).subspan(i)) step.clock = std::max<int64_t>(0, step.clock - (was - clock));
+        };
+        if (attempt(lower)) break;
+      }
+    }
+  }
+
+  void simplify_edits() {
+    for (size_t i = 0; i < length(); ++i) {
+      if (rules_.kind == "tree" && is_series(best_.steps[i].step))
+        attempt([&](auto& steps) { keep_used_nodes(steps, i); });
+      for (const char* field : {"length", "index", "bytes", "parent", "node"}) {
+        const auto number = [&] {
+          return i < length() && best_.steps[i].step.updates() ? best_.steps[i].step.operation.value(field, 0) : 0;
+        };
+        for (int by = number(); by > 0; by = std::min(by / 2, number())) {
+          if (!attempt([&](auto& steps) { lower_consistently(steps, i, field, by); }))
+            attempt([&](auto& steps) { steps[i].operation[field] = number() - by; });
+        }
+      }
+    }
+  }
+
+  // Replaces a series by the additions of those nodes that later steps name.
+  void keep_used_nodes(std::vector<Step>& steps, size_t index) const {
+    std::set<int> used;
+    for (const Step& step : std::span(steps).subspan(index + 1)) {
+      if (step.updates()) used.insert({step.operation.value("node", 0), step.operation.value("parent", 0)});
+    }
+    const int series = steps[index].number;
+    unroll(steps, index);
+    std::erase_if(steps, [&](const Step& step) {
+      return step.number == series && !used.contains(step.operation.value("node", 0));
+    });
+  }
+
+  // Lowers a number in an edit, and adjusts later edits so that they probably concern the same nodes or elements.
+  static void lower_consistently(std::vector<Step>& steps, size_t index, const std::string& field, int by) {
+    const Json was = steps[index].operation;
+    const int lowered = was[field].get<int>() - by;
+    steps[index].operation[field] = lowered;
+    for (Step& step : std::span(steps).subspan(index + 1)) {
+      if (!step.updates()) continue;
+      Json& later = step.operation;
+      if (field == "length" && later["index"] > was["index"])
+        later["index"] = later["index"].get<int>() + (was["op"] == "insert" ? -by : by);
+      if (field == "index") later["index"] = later["index"].get<int>() - by;
+      for (const char* node : {"node", "parent"}) {
+        if (field == "node" && later.contains(node) && later[node] == was["node"]) later[node] = lowered;
+      }
+    }
+    if (field == "length" && lowered == 0) drop(steps, index, 1);
   }
 
   Reconciler& reconciler_;

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cassert>
 
 #include "harness/search/reconcile/json_program.h"
 #include "harness/search/reconcile/laws.h"
@@ -13,6 +14,9 @@ namespace harness::reconcile {
 namespace {
 
 using Cause = Failure::Cause;
+
+// The live replica, and its actor, into which a saved state is loaded for one request.
+constexpr const char* kScratch = "r0";
 
 Failure bad_answer(const Json& answer, const std::string& request, const std::string& why) {
   return {Cause::kBadAnswer,
@@ -55,10 +59,58 @@ bool States::has_gaps(const Updates& known) const {
   return false;
 }
 
-std::string States::request(const Json& fields, const State& state) const {
-  std::string text = fields.dump();
-  text.pop_back();
-  return fmt::format(R"({},"kind":{},"state":{}}})", text, quoted_kind_, state.json);
+Updates States::seen_by_all_but(const Updates& known) const {
+  Updates seen = ~Updates();
+  for (size_t i = 0; i < updates_.size(); ++i) {
+    if (!known[i]) seen &= uncertain_[i] ? Updates() : causes_[i];
+  }
+  return seen;
+}
+
+// Adds the kind, and the state or its live replica, to the JSON object `fields`.
+std::string States::request(std::string_view fields, const State& state) {
+  fields.remove_suffix(1);
+  if (!rules_.features.live) return fmt::format(R"({},"kind":{},"state":{}}})", fields, quoted_kind_, state.json);
+  const std::string object = state.object.empty() ? load(state, kScratch, kScratch).object : state.object;
+  return fmt::format(R"({},"kind":{},"replica":"{}"}})", fields, quoted_kind_, object);
+}
+
+// Sends a request that changes the state.
+States::Updated States::change(const State& state, const std::string& fields, const Updates& added, bool has_delta) {
+  const bool live = rules_.features.live;
+  const std::string text = request(fields, state);
+  const Json answer = ask(text, live ? nullptr : "state");
+  if (has_delta && !answer.contains("delta")) throw bad_answer(answer, text, "the field \"delta\" is missing");
+  State next{live ? "" : dumped(answer["state"]),
+             state.known | added,
+             state.name,
+             state.origins,
+             state.object,
+             live ? ++moments_ : 0};
+  if (live && state.object.empty()) {  // the next request may replace the scratch replica
+    next.object = kScratch;
+    read(next);
+    save(next);
+    next.object.clear();
+  }
+  return {std::move(next), has_delta ? dumped(answer["delta"]) : ""};
+}
+
+State States::save(State& state) {
+  if (state.json.empty()) state.json = dumped(ask(request(R"({"op":"save"})", state), "state")["state"]);
+  return {state.json, state.known, state.name, state.origins};
+}
+
+State States::load(State saved, const std::string& object, const std::string& actor) {
+  assert(!saved.json.empty());
+  saved.name = actor;
+  if (!rules_.features.live) return saved;
+  State loaded{"", saved.known, actor, saved.origins, object, ++moments_};
+  const std::string fields = saved.json == "null"
+                                 ? fmt::format(R"({{"op":"create","actor":"{}"}})", actor)
+                                 : fmt::format(R"({{"op":"load","actor":"{}","state":{}}})", actor, saved.json);
+  ask(request(fields, loaded), nullptr);
+  return loaded;
 }
 
 // Sends a request and returns the answer. Throws if there is no answer, or if `field` is given and the answer lacks it.
@@ -91,51 +143,64 @@ bool States::ignores_second_write(const Json& write, const Json& other) {
   const auto written = [&](const State& state, const Json& value) {
     Json fields = write;
     fields["value"] = value;
-    return State{dumped(ask(request(fields, state), "state")["state"])};
+    return change(state, fields.dump(), {}).state;
   };
   const auto keeps = [&](const Json& first, const Json& second) {
-    const State state = written({}, first);
-    return read(written(state, second)).value == read(state).value;
+    const State state = written(load({}, kScratch, write["actor"]), first);
+    const Json& before = read(state).value;
+    return read(written(state, second)).value == before;
   };
   return keeps(other, write["value"]) && keeps(write["value"], other);
 }
 
-States::Updated States::update(const State& state, const Json& fields, Update update) {
+size_t States::add(const Updates& known, Update update) {
   const size_t number = updates_.size();
-  Updates causes = state.known;
+  Updates causes = known;
   for (size_t i = 0; i < number; ++i) {
-    if (state.known[i]) causes |= causes_[i];
+    if (known[i]) causes |= causes_[i];
     update.supersedes[i] = update.saw[i] && model_->supersedes(update.operation, updates_[i].operation);
   }
-  uncertain_[number] = has_gaps(state.known) || has_gaps(update.saw) || (update.saw & uncertain_).any();
+  uncertain_[number] = has_gaps(known) || has_gaps(update.saw) || (update.saw & uncertain_).any();
   if (has_times(rules_.kind)) set_times(update);
   causes_.push_back(causes);
   updates_.push_back(std::move(update));
+  return number;
+}
 
-  const std::string text = request(fields, state);
-  const Json answer = ask(text, "state");
-  Updated updated{{dumped(answer["state"]), Updates(state.known).set(number), state.name}, ""};
-  if (rules_.deltas == Deltas::kNone) return updated;
-  if (!answer.contains("delta")) throw bad_answer(answer, text, "the field \"delta\" is missing");
-  updated.delta = dumped(answer["delta"]);
-  return updated;
+States::Updated States::update(const State& state, const Json& fields, const Updates& added) {
+  return change(state, fields.dump(), added, rules_.deltas != Deltas::kNone);
 }
 
 State States::merge(const State& a, const State& b) {
-  const std::string text = fmt::format(R"({{"op":"merge","kind":{},"a":{},"b":{}}})", quoted_kind_, a.json, b.json);
-  auto merged = merges_.find(text);
-  if (merged == merges_.end()) merged = merges_.emplace(text, dumped(ask(text, "state")["state"])).first;
-  return {merged->second, a.known | b.known, fmt::format("merge({}, {})", a.name, b.name)};
+  assert(!b.json.empty());
+  State merged{.known = a.known | b.known, .origins = a.origins};
+  if (rules_.features.live) {
+    merged = change(a, fmt::format(R"({{"op":"merge","state":{}}})", b.json), b.known).state;
+  } else {
+    const std::string text = fmt::format(R"({{"op":"merge","kind":{},"a":{},"b":{}}})", quoted_kind_, a.json, b.json);
+    std::string& cached = merges_[text];
+    if (cached.empty()) cached = dumped(ask(text, "state")["state"]);
+    merged.json = cached;
+  }
+  merged.name = fmt::format("merge({}, {})", a.name, b.name);
+  merged.origins.insert(merged.origins.end(), b.origins.begin(), b.origins.end());
+  return merged;
 }
 
-State States::apply(const State& state, size_t update, const std::string& delta) {
-  const std::string text =
-      fmt::format(R"({{"op":"apply","kind":{},"state":{},"delta":{}}})", quoted_kind_, state.json, delta);
-  return {dumped(ask(text, "state")["state"]), Updates(state.known).set(update), state.name};
+State States::sync(const State& a, const State& b) {
+  return change(a, fmt::format(R"({{"op":"sync","from":"{}"}})", b.object), b.known).state;
+}
+
+State States::apply(const State& state, const Updates& updates, const std::string& delta) {
+  return change(state, fmt::format(R"({{"op":"apply","delta":{}}})", delta), updates).state;
+}
+
+State States::collect(const State& state, const Json& stable) {
+  return change(state, fmt::format(R"({{"op":"collect","stable":{}}})", stable.dump()), {}).state;
 }
 
 std::vector<Json> States::own_operations(const State& state) {
-  const std::string text = request({{"op", "operations"}}, state);
+  const std::string text = request(R"({"op":"operations"})", state);
   const Json answer = ask(text, "operations");
   const Json& listed = answer["operations"];
   if (!listed.is_array() || std::find(listed.begin(), listed.end(), nullptr) != listed.end()) {
@@ -145,14 +210,16 @@ std::vector<Json> States::own_operations(const State& state) {
 }
 
 const Reading& States::read(const State& state) {
-  if (const auto before = readings_.find(state.json); before != readings_.end()) return before->second;
-  const std::string text = request({{"op", "read"}}, state);
+  const std::string moment = state.moment > 0 ? fmt::format("#{}", state.moment) : "";
+  const std::string& key = state.moment > 0 ? moment : state.json;
+  if (const auto before = readings_.find(key); before != readings_.end()) return before->second;
+  const std::string text = request(R"({"op":"read"})", state);
   Json answer = ask(text, nullptr);
   const char* field = answer.contains(kind_.field) ? kind_.field : "value";
   if (!answer.contains(field)) throw bad_answer(answer, text, "the field \"value\" is missing");
   auto value = model_->normalise(answer[field]);
   if (!value) throw bad_answer(answer, text, fmt::format("\"{}\" must be {}", field, model_->shape()));
-  return readings_.emplace(state.json, Reading{std::move(*value), std::move(answer)}).first->second;
+  return readings_.emplace(key, Reading{std::move(*value), std::move(answer)}).first->second;
 }
 
 // Turns "merge(merge(r1, r2), r3)" into "let m1 = merge(r1, r2)" and "then merge(m1, r3)".
@@ -167,18 +234,28 @@ static std::string one_merge_per_line(std::string name) {
   return lines + "then " + name;
 }
 
+std::optional<EditModel::Objection> States::objection_to(const State& state, const Json& shown) {
+  if (EditModel* model = edit_model()) {
+    const std::string when = state.origins.size() == 1 ? fmt::format(" after step {}", state.origins[0]) : "";
+    return model->check(state.known, shown, state.name + when);
+  }
+  const Json expected = model_->expected(known(state.known), shown);
+  if (expected == shown) return std::nullopt;
+  const Contrast texts = contrast_of(rules_, *model_, expected, shown);
+  return EditModel::Objection{fmt::format("must show {}, but it shows {}{}", texts.one, texts.other, texts.remark),
+                              expected};
+}
+
 void States::check_against_model(const State& state) {
   const Reading& reading = read(state);
   if ((state.known & uncertain_).any()) return;
-  const Json expected = model_->expected(known(state.known), reading.value);
-  if (expected != reading.value) {
-    const Contrast texts = contrast_of(rules_, *model_, expected, reading.value);
+  if (const auto objection = objection_to(state, reading.value)) {
     throw Failure{.cause = Cause::kWrongValue,
-                  .text = fmt::format("{} must show {}, but it shows {}{}", one_merge_per_line(state.name), texts.one,
-                                      texts.other, texts.remark),
+                  .text = one_merge_per_line(state.name) + " " + objection->text,
                   .state = state.json,
-                  .expected = expected,
-                  .shown = reading.value};
+                  .expected = objection->expected,
+                  .shown = reading.value,
+                  .origins = state.origins};
   }
   const auto context = reading.answer.find("context");
   if (model_->has_causal_context() && context != reading.answer.end() && context->is_structured() &&
@@ -186,7 +263,8 @@ void States::check_against_model(const State& state) {
     throw Failure{.cause = Cause::kWrongValue,
                   .text = fmt::format("then the context of {} has {} entries, but there were only {} actors",
                                       state.name, context->size(), actors_),
-                  .state = state.json};
+                  .state = state.json,
+                  .origins = state.origins};
   }
 }
 
@@ -208,7 +286,8 @@ void States::check_convergence(const State& state) {
                 .law = kConvergence,
                 .state = state.json,
                 .expected = first.reading->value,
-                .shown = reading.value};
+                .shown = reading.value,
+                .origins = state.origins};
 }
 
 void States::check_equal(const char* law, const State& a, const State& b) {
@@ -229,7 +308,8 @@ void States::check_equal(const char* law, const State& a, const State& b) {
       .law = law,
       .state = a.json,
       .expected = expected,
-      .shown = shown};
+      .shown = shown,
+      .origins = a.origins};
 }
 
 }  // namespace harness::reconcile

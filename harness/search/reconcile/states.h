@@ -9,15 +9,20 @@
 #include <unordered_map>
 #include <vector>
 
-#include "harness/search/reconcile/model.h"
+#include "harness/search/reconcile/edit_model.h"
 #include "harness/search/reconcile/outcome.h"
 
 namespace harness::reconcile {
 
+// A state is a value, which requests leave as it is, unless it has an `object`. Then it stands for what a live replica
+// holds at one moment: once a request has changed that replica, only what was read or saved before is still available.
 struct State {
-  std::string json = "null";
+  std::string json = "null";  // empty: the live replica was not saved at this moment
   Updates known = {};
-  std::string name = {};  // for messages: "r1", "merge(r1, r2)"
+  std::string name = {};           // for messages: "r1", "merge(r1, r2)"
+  std::vector<int> origins = {0};  // the step that produced it, or the steps whose states were merged; 0 is the start
+  std::string object = {};         // the program's name for the live replica
+  size_t moment = 0;               // identifies a state that is read from a live replica; 0: it is read from `json`
 };
 
 struct Reading {
@@ -30,6 +35,7 @@ class States {
   States(Reconciler& reconciler, const Rules& rules);
 
   const Model& model() const { return *model_; }
+  EditModel* edit_model() const { return dynamic_cast<EditModel*>(model_.get()); }  // null for other kinds
   size_t updates() const { return updates_.size(); }
   std::vector<Known> known(const Updates& updates) const;
   // Returns the causal past of `update`: all updates that happened before it, directly or transitively.
@@ -38,16 +44,25 @@ class States {
   // value.
   bool has_gaps(const Updates& known) const;
   void count_actor() { ++actors_; }
+  // The updates that the authors of all updates outside `known` had seen.
+  Updates seen_by_all_but(const Updates& known) const;
 
   struct Updated {
     State state;
     std::string delta;  // JSON text; empty if the rules have no deltas
   };
-  // Sends a new update to the code under test. The update's index is the current value of updates(). `request` has all
-  // fields except "kind" and "state".
-  Updated update(const State& state, const Json& request, Update update);
-  State merge(const State& a, const State& b);
-  State apply(const State& state, size_t update, const std::string& delta);
+  // Records an update at a replica that knows `known`, and returns its number.
+  size_t add(const Updates& known, Update update);
+  // Sends the request for the updates that were `added`. It has all fields except the kind and the state.
+  Updated update(const State& state, const Json& request, const Updates& added);
+  State merge(const State& a, const State& b);  // `b` has its JSON
+  State sync(const State& a, const State& b);   // both are live
+  State apply(const State& state, const Updates& updates, const std::string& delta);
+  State collect(const State& state, const Json& stable);
+  // Fills in the state's JSON, and returns the state as a value.
+  State save(State& state);
+  // Makes `saved` the state of `actor`. A program with live replicas replaces `object` by a new one.
+  State load(State saved, const std::string& object, const std::string& actor);
   std::vector<Json> own_operations(const State& state);  // those that the program lists, for the kind `laws`
 
   const Reading& read(const State& state);
@@ -67,8 +82,10 @@ class States {
   };
 
   Json ask(const std::string& request, const char* field);
-  std::string request(const Json& fields, const State& state) const;
+  std::string request(std::string_view fields, const State& state);
+  Updated change(const State& state, const std::string& fields, const Updates& added, bool has_delta = false);
   void set_times(Update& update);
+  std::optional<EditModel::Objection> objection_to(const State& state, const Json& shown);
   // Call check_against_model() and check_convergence() only for states that lack no causally earlier update (see
   // has_gaps()).
   void check_against_model(const State& state);
@@ -84,8 +101,8 @@ class States {
   // Updates made on a state that lacked earlier updates (has_gaps()); what they supersede is unknown.
   Updates uncertain_;
   size_t actors_ = 0;
-  // Caches the answers of the code under test, keyed by JSON text. That code keeps nothing between requests, so no
-  // request needs to be sent twice.
+  size_t moments_ = 0;
+  // Caches the answers of the code under test, keyed by JSON text or by State::moment.
   std::unordered_map<std::string, Reading> readings_;
   std::unordered_map<std::string, std::string> merges_;
   std::unordered_map<Updates, Seen> seen_;

@@ -67,7 +67,7 @@ std::string sentence_of_series(const std::string& first, const std::string& last
 Contrast contrast_of(const Rules& rules, const Model& model, Json one, Json other) {
   constexpr size_t kMaxBytesInFull = 200;
   const bool is_long = std::max(model.text(one).size(), model.text(other).size()) > kMaxBytesInFull;
-  const size_t common = is_long && !is_laws(rules.kind) ? drop_common(one, other) : 0;
+  const size_t common = is_long && !is_laws(rules.kind) && !is_sequence(rules.kind) ? drop_common(one, other) : 0;
   return {abbreviated(model.text(one)), abbreviated(model.text(other)),
           common == 0 ? "" : fmt::format(", apart from {} {} in both", common, common == 1 ? "entry" : "entries")};
 }

@@ -1,4 +1,4 @@
-add_executable(reconcile_test reconcile_test.cc)
+add_executable(reconcile_test edit_models_test.cc reconcile_test.cc)
 target_link_libraries(reconcile_test PRIVATE harness_reconcile GTest::gtest_main)
 discover_tests(reconcile_test)
 

@@ -185,8 +185,8 @@ TEST(ReconcileFile, WhatIsWrongWithItIsSaid) {
   EXPECT_EQ(parse_history("[]").error(), "this is not a history saved by harness fuzz reconcile");
   EXPECT_TRUE(parse_history("{\"format\":").error().starts_with("parse error at line 1"));
   EXPECT_EQ(parse_history(std::string(100'000, '[')).error(), "the JSON is nested more than 1010 levels deep");
-  EXPECT_EQ(parse_history(R"({"format":"reconcile-history","version":3,"steps":[]})").error(),
-            "the file has format version 3, but this program supports only versions 1 to 2");
+  EXPECT_EQ(parse_history(R"({"format":"reconcile-history","version":4,"steps":[]})").error(),
+            "the file has format version 4, but this program supports only versions 1 to 3");
   EXPECT_EQ(parse_history(
                 file_with(R"({"do":"update","at":1,"operation":1,"count":900},{"do":"update","at":1,"operation":1})"))
                 .error(),
@@ -197,13 +197,16 @@ TEST(ReconcileFile, WhatIsWrongWithItIsSaid) {
             "step 2: \"operation\" is missing");
 }
 
-TEST(ReconcileFile, HasTheFirstVersionUnlessItNeedsTheSecond) {
+TEST(ReconcileFile, HasTheOldestVersionThatCanHoldIt) {
   const auto version_of = [](const History& history) { return Json::parse(to_file(history))["version"]; };
   EXPECT_EQ(version_of({{.kind = "cart"}, {{.operation = 1}}}), 1);
   EXPECT_EQ(version_of({{.kind = "cart"}, {{.operation = 1, .count = 2}}}), 2);
   const History limited{{.kind = "cart", .limits = {.max_items = 7, .alphabet = "xy", .reserved = {"x"}}}, {}};
   EXPECT_EQ(version_of(limited), 2);
   EXPECT_EQ(parse_history(to_file(limited)).value().rules.limits, limited.rules.limits);
+  EXPECT_EQ(version_of({{.kind = "cart", .limits = {.max_actors = 2}}, {}}), 3);
+  EXPECT_EQ(version_of({{.kind = "cart", .features = {.live = true}}, {}}), 3);
+  EXPECT_EQ(version_of({{.kind = "lww-register"}, {{.operation = 1, .clock = 5}}}), 3);
 }
 
 TEST(ReconcileFile, AStepThatIsNotPossibleIsNotReplacedByAnother) {

@@ -1,9 +1,11 @@
 """Runs `harness fuzz reconcile` on the programs of rows.py, and replays what it finds."""
 
 import shlex
+import shutil
 import subprocess
 import sys
 from pathlib import Path
+from xml.etree import ElementTree
 
 import pytest
 
@@ -29,10 +31,11 @@ def command_of(program: str, work: Path) -> list[str]:
         subprocess.run(["go", "build", "-o", words[0], file], check=True)
     if file.suffix == ".js":
         needs_program("node")
-        if file.parent.name == "crdts":
-            needs_program("npm")
-            file = Path(subprocess.check_output([TREE / "tests/setup/npm.sh", "crdts"], text=True).strip()) / name
         words = ["node", str(file)]
+        if name != "counter.js":
+            needs_program("npm")
+            installed = subprocess.check_output([TREE / "tests/setup/npm.sh", "crdts"], text=True).strip()
+            words = ["env", f"NODE_PATH={installed}/node_modules", *words]
     return ["--reconciler", shlex.join(words + arguments)]
 
 
@@ -59,3 +62,36 @@ def test_reconcile(harness, row):
         if row.mended:
             reconcile(row.mended, replay, 0)
             reconcile(row.mended, [*shlex.split(row.flags), "--histories", str(max(100, result["tried"]))], 0)
+
+
+def test_a_folder_of_older_histories_is_replayed_with_a_junit_case_for_each(harness):
+    saved, junit = harness.folder / "saved", harness.folder / "junit.xml"
+    saved.mkdir()
+
+    def replay(program, exit_code):
+        return harness("fuzz reconcile --replay", saved, "--junit", junit, *command_of(program, saved), expect=exit_code)
+
+    assert "no .json file" in replay("careless.py", 254).stderr
+    for file in HERE.glob("saved-*.json"):
+        shutil.copy(file, saved)
+    replay("careless.py", 0)
+    replay("careless.py keeps-4", 1)
+    cases = {Path(case.get("name")).name: case[0] for case in ElementTree.parse(junit).iter("testcase")}
+    assert {name: case.tag for name, case in cases.items()} == {
+        "saved-by-0.4.0.json": "system-out",
+        "saved-as-version-2.json": "failure",
+    }
+    assert "item5 is added" in cases["saved-as-version-2.json"].text
+    (saved / "other.json").write_text("{}")
+    assert "other.json: this is not a history" in replay("careless.py", 254).stderr
+
+
+def test_the_picture_has_each_replica_update_and_merge_and_keeps_markup_as_text(harness):
+    program = command_of('documents.py own-clock-only {"limits":{"alphabet":"<&]>abc"}}', harness.folder)
+    failure = harness("fuzz reconcile --json --kind text --deltas none", *program, expect=1).json[0]["failure"]
+    picture = ElementTree.parse(harness.folder / failure["picture"]).getroot()
+    shapes, steps = [shape.get("class") for shape in picture], [step["do"] for step in failure["steps"]]
+    assert shapes.count("update") == steps.count("update") + steps.count("remove") > 0
+    assert shapes.count("state") == steps.count("merge") > 0
+    assert (shapes.count("lane"), shapes.count("wrong")) == (2, 1)
+    assert "<" in failure["text"] and failure["text"] in picture.itertext()

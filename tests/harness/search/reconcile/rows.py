@@ -47,6 +47,20 @@ def careless(mistake: str, kind: str, most_steps: int, *says: str) -> Row:
     return wrong(f"careless.py {mistake}", f"--kind {kind} --shrink-time 10m", most_steps, *says)
 
 
+def document(variant: str, kind: str, most_steps: int, *says: str) -> Row:
+    return wrong(f"documents.py {variant}", f"--kind {kind} --shrink-time 10m", most_steps, *says)
+
+
+def tombstones(bug: str, kind: str, most_steps: int, *says: str) -> Row:
+    return wrong(f"tombstones.py {bug}", f"--kind {kind} --shrink-time 10m", most_steps, *says)
+
+
+def limited(bug: str, kind: str, limit: str) -> Row:
+    """A faulty program of tombstones() passes as many histories within a limit."""
+    return Row(f"tombstones.py {bug}", f"--kind {kind} --histories 100 --limits '{{{limit}}}'")
+
+
+SMALL = """--histories 120 --limits '{"max_items":30}'"""
 SAVED = shlex.quote(str(Path(__file__).resolve().with_name("saved-by-0.4.0.json")))
 FEW = "--histories 100"
 SET, SETS = "--kind add-wins-set", "--kind map:add-wins-set"
@@ -138,6 +152,42 @@ ROWS = {
     "Limits.NotEmpty": Row('careless.py ignores-empty {"min_length":1}', "--histories 60 --kind map:mv-register"),
     "Limits.Alphabet": Row('careless.py only-digits {"alphabet":"0123456789","min_length":1}', FEW, says=["✓"]),
     "Limits.Flag": Row("careless.py inherits", f"""{FEW} --limits '{{"reserved":["__proto__","constructor"]}}'"""),
+    "Sizes.Right": Row("tombstones.py", FEW, says=["garbage collections"]),
+    "Sizes.Siblings": long(tombstones("ten-siblings", "mv-register", 32, "v11 is written")),
+    "Sizes.SimilarActors": long(tombstones("no-separator", "mv-register", 3, "it is now r11", "max_actor_number")),
+    "Sizes.Gaps": tombstones("tombstones-expire", "lww-map", 3, "with time 1 ", "max_time_span"),
+    "Sizes.Times": tombstones("time-in-32-bits", "lww-map", 2, "max_time"),
+    "Sizes.AbsentKey": tombstones("ignores-absent-keys", "lww-map", 2, "key a is deleted at r2"),
+    "Limits.Actors": limited("ten-siblings", "mv-register", '"max_actors":10'),
+    "Limits.ActorNumber": limited("no-separator", "mv-register", '"max_actor_number":9'),
+    "Limits.TimeSpan": limited("tombstones-expire", "lww-map", '"max_time_span":604799999'),
+    "Limits.Time": limited("time-in-32-bits", "lww-map", '"max_time":4294967295'),
+    "Limits.AbsentKey": limited("ignores-absent-keys", "lww-map", '"absent_deletes":false'),
+    "Garbage.TooEarly": tombstones("collects-everything", "mv-register", 5, 'the stable updates are {"r1":1}'),
+    "Live.Load": quick(document("load-forgets-the-clock", "list", 4, "r1 is saved and loaded again")),
+    "Live.Save": document("save-drops-deletes", "list", 2, "load(save(r1)) must show []"),
+    "Live.Transaction": document("sends-only-the-last-edit", "list", 5, "in the same transaction"),
+    "Live.Sync": document('rga {"sync":true}', "list", 3, "syncs from"),
+    "List.Rga": Row('documents.py rga {"intact_runs":"forward"}', f"{SMALL} --kind list,text", says=["transactions"]),
+    "List.Fractions": Row("documents.py fractions", f"{SMALL} --kind text"),
+    "List.Vanishes": quick(document("delete-hides-what-follows", "list,text", 4, "is missing")),
+    "List.Misplaced": document("own-clock-only", "list,text", 4, "must show"),
+    "List.DeletesAnother": document("replays-indexes", "list,text", 3, "it has received the delete of"),
+    "List.Reorders": document("unstable-ties", "list,text", 6, "no single order agrees"),
+    "List.Interleaves": document('fractions {"intact_runs":"forward"}', "list,text", 2, "which is interleaved"),
+    "List.InterleavesBackward": document('rga {"intact_runs":"both"}', "list,text", 3, "which is interleaved"),
+    "Text.Bytes": document("code-points", "text", 3, 'Check that "text_unit"'),
+    "Text.Surrogates": document('code-points {"text_unit":"utf-16"}', "text", 3, "😀"),
+    "Tree.AnyOrder": Row("documents.py skips-cycles", f"{SMALL} --kind tree --deltas any"),
+    "Tree.Kleppmann": Row("documents.py kleppmann", f"{SMALL} --kind tree"),
+    "Tree.RestoresAncestors": Row("documents.py restores-ancestors", f"{SMALL} --kind tree"),
+    "Tree.RescuesToRoot": Row("documents.py rescues-to-root", f"{SMALL} --kind tree"),
+    "Tree.Cycle": document("cycles-stay", "tree", 5, "that is a cycle"),
+    "Tree.Vanishes": document("cycles-vanish", "tree", 5, "is missing, and no removal explains that"),
+    "Tree.Duplicate": document("concurrent-moves-copy", "tree", 5, "must appear only once"),
+    "Tree.MoveIsUndone": document("move-renews-its-parent", "tree", 6, "must be under"),
+    "Tree.MoveIsIgnored": quick(document("own-clock-only", "tree", 4, "must be under")),
+    "Tree.Orphans": document("children-survive", "tree", 3, "n2 was removed"),
     "Law.Idempotence": wrong("faulty.py idempotence", "--kind laws", 1, "This violates idempotence"),
     "Law.Commutativity": quick(wrong("faulty.py commutativity", "--kind laws", 1, "This violates commutativity")),
     "Law.Associativity": wrong("faulty.py associativity", "--kind laws", 3, "This violates associativity"),
@@ -171,6 +221,9 @@ ROWS = {
     "Refused.RisingTimes": refused("", "--rising-times", "has no effect"),
     "Refused.Limit": refused('careless.py none {"items":3}', "", 'the limit "items" does not exist'),
     "Refused.LimitsFlag": refused("", "--limits 100", "--limits: limits must be an object"),
+    "Refused.NoUnit": refused('documents.py rga {"text_unit":null}', "", "must declare what its indexes count"),
+    "Refused.Feature": refused('documents.py rga {"live":"yes"}', "", '"live" must be one of [false,true]'),
+    "Refused.PureAndLive": refused("documents.py rga", "--pure", "cannot be used with live replicas"),
     "Refused.Amount": refused("", "--amounts 9000000000000000000", "is outside"),
     # github.com/basho/riak_dt, pull requests 54, 78 and 82, issue 99
     "Reported.RiakDt54": long(published("sets", "one-dot-for-an-item", SET, 6)),
@@ -195,9 +248,11 @@ ROWS = {
 # Libraries from npm.
 SOME = "--histories 200"
 LIBRARIES = {
-    "Yjs": Row("yjs.js", SOME),
-    "Automerge": Row("automerge.js", FEW),
-    "Loro": Row("loro.js", SOME),
+    "Yjs": Row("yjs.js", FEW),
+    "Yjs.Starter": Row("yjs_text.js", FEW),
+    "Automerge": Row("automerge.js", f"{FEW} --kind counter,register,add-wins-set,list,text"),
+    "Automerge.DeletedValue": wrong("automerge.js", "--kind map:mv-register --shrink-time 10m", 6, "key a is deleted"),
+    "Loro": Row("loro.js", FEW),
     "DeltaCrdts.ccounter": wrong("delta_crdts.js ccounter", "--deltas none", 2),
     "DeltaCrdts.lexcounter": wrong("delta_crdts.js lexcounter", "--deltas none", 2),
 }
