@@ -12,7 +12,7 @@ namespace {
 // The content security policy. A page may load nothing from outside, whatever the page's data holds, and may talk only
 // to the server that sent the page.
 constexpr std::string_view kPolicy =
-    "default-src 'none'; script-src 'unsafe-inline' data:; style-src 'unsafe-inline'; img-src data:; "
+    "default-src 'none'; script-src 'unsafe-inline' data:; style-src 'unsafe-inline'; img-src data: 'self'; "
     "connect-src data: 'self'";
 
 std::string escaped(std::string_view text) {

@@ -29,6 +29,7 @@ import { address, commandPart, detailsOf } from "run_details";
  * @property {number} [seeds] how many runs had this failure
  * @property {string} [first_seed]
  * @property {string} [command] runs and shrinks the first seed
+ * @property {string} [picture] only for `fuzz reconcile`, whose findings have no folder: a file of the search, or ""
  */
 /**
  * @typedef {object} OfSearch
@@ -106,7 +107,7 @@ function openable(row, folder, hasReport, load) {
 }
 
 /** @param {Entry} search @param {Finding} finding */
-function findingRows({ run, runs = 0 }, { name, folder, report, seeds, first_seed, command = "" }) {
+function findingRows({ run, runs = 0 }, { name, folder, report, seeds, first_seed, picture, command = "" }) {
   const frequency =
     seeds !== undefined &&
     h(
@@ -123,6 +124,10 @@ function findingRows({ run, runs = 0 }, { name, folder, report, seeds, first_see
     h("td", {}, frequency),
     h("td", { colspan: 2, class: "faint" }, first_seed && `first at seed ${first_seed}`, folder === "" && ", not shrunk"),
   );
+  if (picture !== undefined) {
+    const image = () => h("div", { class: "scroll" }, h("img", { src: address(run, picture), alt: `The failing history of ${name}` }));
+    return openable(row, `${run}/${name}`, false, async () => [picture && image(), commandPart("Replay", command)]);
+  }
   if (folder === "") return openable(row, `${run}/${name}`, false, async () => [commandPart("Replay and shrink", command)]);
   return openable(row, `${run}/${folder}`, report, () => detailsOf(page.store, `${run}/${folder}`));
 }

@@ -104,3 +104,18 @@ test("it is usable in light and dark, wide and narrow", async () => {
     }
   }
 });
+
+test("a failure of a CRDT is shown as a picture", async () => {
+  const searched = mkdtempSync(`${tmpdir()}/reconciled-`);
+  const search = ["fuzz", "reconcile", "--kind", "counter", "--reconciler", "cat", "--store", searched];
+  assert.equal(spawnSync(process.env.HARNESS ?? "harness", search).status, 1);
+  const site = await start(["serve", "--store", searched, "--listen", "127.0.0.1:0"]);
+  await open(site.url, async (page) => {
+    await page.locator(".finding", { hasText: "counter" }).getByRole("button").click();
+    await page.getByAltText("The failing history of counter").evaluate((/** @type {HTMLImageElement} */ image) => image.decode());
+    await page.getByText(/--replay .*counter.json --reconciler cat/).waitFor();
+    await accessible(page);
+  });
+  assert.equal(await site.stop(), 0);
+  rmSync(searched, { recursive: true });
+});

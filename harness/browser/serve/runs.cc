@@ -23,6 +23,8 @@ namespace {
 
 constexpr size_t kMaxFiles = 500;
 
+bool holds_searches(const std::string& folder) { return folder == kSearchesFolder || folder == "reconcile"; }
+
 std::string time_of(const std::string& run) { return run.substr(run.find('/') + 1); }
 
 }  // namespace
@@ -32,7 +34,7 @@ std::vector<std::string> Runs::list() const {
   for (const fs::path& kind : subfolders(store_)) {
     const std::string name = kind.filename();
     // Whatever is not a run has a link of its own. Of those, only searches are listed.
-    if (std::error_code ignored; name != kSearchesFolder && fs::is_symlink(store_ / ("latest-" + name), ignored))
+    if (std::error_code ignored; !holds_searches(name) && fs::is_symlink(store_ / ("latest-" + name), ignored))
       continue;
     for (const fs::path& run : subfolders(kind)) runs.push_back(name / run.filename());
   }
@@ -44,8 +46,11 @@ std::vector<std::string> Runs::list() const {
 
 Value Runs::about(const std::string& run) {
   if (const auto known = ended_.find(run); known != ended_.end()) return known->second;
-  const bool is_search = fs::path(run).parent_path() == kSearchesFolder;
-  Value summary = is_search ? summary_of_search(store_ / run) : summary_of_run(store_ / run);
+  const std::string folder = fs::path(run).parent_path();
+  const bool is_search = holds_searches(folder);
+  Value summary = !is_search                  ? summary_of_run(store_ / run)
+                  : folder == kSearchesFolder ? summary_of_search(store_ / run)
+                                              : summary_of_reconciliation(store_ / run);
   summary.set("run", run);
   // A search is read anew each time, because it is invalid before its findings are shrunk.
   if (!is_search && !summary["verdict"].is_null()) ended_[run] = summary;

@@ -3,8 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <fstream>
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <system_error>
 #include <vector>
@@ -12,6 +14,7 @@
 #include "checkers/explain.h"
 #include "checkers/formats/json.h"
 #include "harness/base/duration.h"
+#include "harness/base/shell.h"
 #include "harness/report/story/subject.h"
 #include "harness/report/wording.h"
 #include "harness/search/fuzz/merge.h"
@@ -175,6 +178,34 @@ Value summary_of_search(const fs::path& folder) {
              {"problem", search->verdict == "unknown" && state.error.empty() ? state.why_unknown : state.error},
              {"command", fuzz_command_line(task.arguments, task.first_seed, std::max<int64_t>(1, finished.size()))},
              {"findings", findings_of(folder, *search)}};
+}
+
+Value summary_of_reconciliation(const fs::path& folder) {
+  std::set<fs::path> files;
+  std::error_code error, ignored;
+  for (fs::directory_iterator entry(folder, error), end; !error && entry != end; entry.increment(error)) {
+    if (entry->path().extension() == ".json" && fs::is_regular_file(entry->symlink_status(ignored)))
+      files.insert(entry->path());
+  }
+  List findings;
+  std::string program;
+  for (const fs::path& file : files) {
+    std::string text;
+    std::getline(std::ifstream(file), text, '\0');
+    const Value history = checkers::parse_json(text).value_or(Value());
+    if (!history["kind"].is_string()) continue;
+    program = text_of(history, "reconciler");
+    std::vector<std::string> words{"harness", "fuzz", "reconcile", "--replay", file};
+    if (!program.empty()) words.insert(words.end(), {"--reconciler", program});
+    const std::string picture = file.stem().string() + ".svg";
+    findings.emplace_back(Map{{"name", history["kind"]},
+                              {"picture", fs::exists(folder / picture, ignored) ? picture : ""},
+                              {"command", command_of(words)}});
+  }
+  return Map{{"workload", "reconcile"},
+             {"system", program.empty() ? "dynamo" : program},
+             {"verdict", findings.empty() ? Value() : Value("invalid")},
+             {"findings", std::move(findings)}};
 }
 
 Value details_of_run(const fs::path& folder) {

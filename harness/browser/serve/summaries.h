@@ -13,6 +13,9 @@ checkers::Value summary_of_run(const std::filesystem::path& folder);
 // `folder` is that of `harness fuzz`, or of `harness fuzz merge`, which has findings but no search.json.
 checkers::Value summary_of_search(const std::filesystem::path& folder);
 
+// `folder` is that of `harness fuzz reconcile`, which makes one only if something fails.
+checkers::Value summary_of_reconciliation(const std::filesystem::path& folder);
+
 // What is shown only when the reader opens a run: its violations, what was allowed or not tested, and its command.
 checkers::Value details_of_run(const std::filesystem::path& folder);
 
