@@ -1,5 +1,6 @@
 """Runs `harness fuzz reconcile` on the programs of rows.py, and replays what it finds."""
 
+import runpy
 import shlex
 import shutil
 import subprocess
@@ -95,3 +96,14 @@ def test_the_picture_has_each_replica_update_and_merge_and_keeps_markup_as_text(
     assert shapes.count("state") == steps.count("merge") > 0
     assert (shapes.count("lane"), shapes.count("wrong")) == (2, 1)
     assert "<" in failure["text"] and failure["text"] in picture.itertext()
+
+
+@pytest.mark.long("soak")
+@pytest.mark.parametrize("name", ["yjs-248", "yjs-297", "automerge-151", "automerge-258", "automerge-579", "loro-635"])
+def test_a_published_bug_is_found_and_its_fix_passes_the_same_history(harness, name):
+    needs_program("npm")
+    benchmark = runpy.run_path(str(TREE / "tests/crdts/published/bugs.py"))
+    bug = benchmark["BUGS"][name]
+    broken, fixed = (benchmark["command_for"](name, version) for version in (bug.broken, bug.fixed))
+    found = harness(f"fuzz reconcile --json --shrink-time 0s {bug.flags} --reconciler", broken, expect=1).json[0]
+    harness("fuzz reconcile --replay", found["failure"]["file"], "--reconciler", fixed, expect=0)
