@@ -82,7 +82,12 @@ std::string hint_at_flag(const KindReport& report, const ReconcileFlags& flags) 
 
 // Returns a hint if the failure needs a name or a size for which the program may not be meant, or "".
 std::string hint_at_limits(const KindReport& report) {
-  for (const reconcile::TakenStep& taken : report.found.smallest.steps) {
+  const reconcile::Outcome& smallest = report.found.smallest;
+  if (report.rules.kind == "lww-map" && !smallest.steps.empty() &&
+      smallest.steps[0].step.what == reconcile::Step::Do::kRemove &&
+      smallest.failure->cause == reconcile::Failure::Cause::kBadAnswer)
+    return R"(If your program cannot delete a key that it does not show, add "absent_deletes":false to its "limits".)";
+  for (const reconcile::TakenStep& taken : smallest.steps) {
     if (taken.step.clock > 0)
       return R"(If your program does not support such times, declare "max_time" or "max_time_span" in its "limits".)";
     if (taken.step.actor > 0)
