@@ -96,4 +96,5 @@ def test_an_invalid_row_begins_with_the_bad_news(snapshot):
 def test_histories_without_violations(snapshot, folder):
     for history in sorted(TREE.glob("tests/checkers/histories/good/*")):
         shutil.copy(history, folder)
-        snapshot.show(f"check {history.name}", (0, 2))
+        checkers = json.loads(history.read_text().partition("\n")[0]).get("verdicts", [])
+        snapshot.show(" --checker ".join([f"check {history.name}", *checkers]), (0, 2))

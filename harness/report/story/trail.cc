@@ -302,11 +302,12 @@ std::string tell_fate(Draft& draft, const Trail& trail) {
   std::ranges::set_difference(homes, holders, std::back_inserter(without));
   const std::string it = whose(trail.trace), &key = draft.subject.key;
   std::string at_the_read = state_behind_the_read(draft, trail);
+  const bool is_central = &trail.trace.write() == draft.contradiction.write;  // then the sentence has the reason
   if (holders.empty() && hints.empty() && !trail.loss.empty()) {
-    conclude(draft,
-             fmt::format("{} was gone from every node by {}. {}", logs_show(trail), checkers::seconds(trail.last_loss),
-                         trail.copies.size() == 1 ? capital(trail.loss) : "For example, " + trail.loss));
-    if (&trail.trace.write() == draft.contradiction.write) draft.clues.gone = trail.last_loss;
+    const std::string how = trail.copies.size() == 1 ? capital(trail.loss) : "For example, " + trail.loss;
+    conclude(draft, fmt::format("{} was gone from every node by {}{}", logs_show(trail),
+                                checkers::seconds(trail.last_loss), is_central ? "" : ". " + how));
+    if (is_central) draft.clues.gone = trail.last_loss;
     return trail.loss + (trail.copies.size() == 1 ? "" : ", and no other node kept it either");
   }
   if (!without.empty()) {
@@ -315,7 +316,8 @@ std::string tell_fate(Draft& draft, const Trail& trail) {
                                   ? "recorded on no replica of " + key
                                   : fmt::format("recorded on {}, but not on {}{}", all_of(holders),
                                                 trail.stray != nullptr ? "the replica " : "", all_of(without));
-    const bool says_no_more = hints.empty() && never_reached(trail.copies, without);
+    const bool says_no_more = (is_central && at_the_read.empty() && trail.stray == nullptr) ||
+                              (hints.empty() && never_reached(trail.copies, without));
     const bool is_cited =
         draft.selection.cited.empty() || std::ranges::count(draft.selection.cited, &trail.trace.write()) > 0;
     if (is_cited || trail.replacer == nullptr || draft.story.conclusions.empty())
