@@ -7,9 +7,6 @@ endif()
 set(common_headers algorithm array charconv chrono cmath deque filesystem fstream functional map memory mutex optional set
   span sstream string thread unordered_map unordered_set variant vector fmt/format.h fmt/ranges.h tl/expected.hpp)
 set(test_headers ${common_headers} gmock/gmock.h gtest/gtest.h nlohmann/json.hpp)
-if(DYNAMOCS_TESTS)
-  find_package(GTest REQUIRED)
-endif()
 
 # The last flag such as -O2 that the target is compiled with.
 function(optimisation_of target result)

@@ -6,7 +6,7 @@
 root=${BASH_SOURCE[0]%/cmake/setup.sh}
 program=${self:?must be set} # the name used in messages, such as bin/harness
 program=${program#"$root"/}
-release=$root/build/release
+release=$root/build/release environment=$root/build/environment
 
 # iptables and ip are in /usr/sbin, which an ordinary user's PATH lacks on Debian.
 export PATH=$PATH:/usr/sbin:/sbin
@@ -18,6 +18,15 @@ say() { printf '%s: %s\n' "$program" "$*" >&2; }
 die() {
   say "$@"
   exit 255
+}
+
+# Runs a command, and shows its output only if it fails.
+quietly() {
+  local log status=0
+  log=$(mktemp)
+  "$@" >"$log" 2>&1 || { status=$? && cat "$log" >&2; }
+  rm -f "$log"
+  return "$status"
 }
 
 [[ $OSTYPE == linux* ]] || die "this needs Linux. With Docker: docker compose run --rm dynamocs (see docs/laptops.md)"
@@ -51,11 +60,36 @@ missing_packages() {
   done
 }
 
+has_environment() { [[ -e $environment/.created ]]; }
+
+enter_environment() {
+  has_environment || return 0
+  export PATH=$environment/bin:$PATH CMAKE_PREFIX_PATH=$environment
+}
+enter_environment
+
+# Gets the compiler and the libraries from conda-forge. Fails if the given stages need more, or no conda is installed.
+create_environment() {
+  local conda create=(env create --yes --quiet --prefix "$environment" --file "$root/cmake/environment.yml")
+  [[ " $* " != *" test "* && $HOSTTYPE == x86_64 ]] || return
+  if ! conda=$(type -P micromamba || type -P mamba || type -P conda); then
+    say "without root, install micromamba, mamba or conda, and try again. This script then runs: conda ${create[*]}"
+    return 1
+  fi
+  say "installing a compiler and the libraries from conda-forge (2 GB) into $environment"
+  rm -rf "$environment" "$release/CMakeCache.txt" "$release/build.ninja" # of an earlier attempt, or another compiler
+  quietly "$conda" "${create[@]}" || die "this failed: $conda ${create[*]}"
+  touch "$environment/.created"
+  enter_environment
+}
+
 # Installs the missing packages of the given stages. If none is missing, needs neither a network nor root.
 install_packages() {
   local missing install as_root=()
+  ! has_environment || [[ " $* " == *" test "* ]] || return 0
   if [[ -z $(type -P dpkg-query) ]]; then
-    say "this is not a Debian system; cmake will tell if something of cmake/debian-packages.txt is missing"
+    [[ -e $release/build.ninja ]] || create_environment "$@" ||
+      say "this is not a Debian system; cmake will tell if something of cmake/debian-packages.txt is missing"
     return
   fi
   mapfile -t missing < <(missing_packages "$@")
@@ -67,6 +101,7 @@ install_packages() {
   if [[ $(id -u) != 0 ]]; then
     # Without a terminal sudo could not ask for a password.
     if [[ -z $(type -P sudo) ]] || ! { [[ -t 0 ]] || sudo -n true 2>/dev/null; }; then
+      ! create_environment "$@" || return 0
       die "neither root nor able to use sudo; run this as root, then try again: apt-get install ${missing[*]}"
     fi
     as_root=(sudo)
@@ -74,14 +109,13 @@ install_packages() {
   as_root+=("$root/cmake/without_services.sh")
   say "installing them now, without starting or enabling any service: ${install[*]}"
   # Refreshes the package lists only if they are absent (a new machine) or name versions that are gone.
-  {
-    { apt-get install --simulate "${missing[@]}" >/dev/null 2>&1 && "${as_root[@]}" "${install[@]}"; } ||
-      { "${as_root[@]}" apt-get update && "${as_root[@]}" "${install[@]}"; }
-  } >&2 || die "apt-get failed; to see why: ${install[*]}"
+  { apt-get install --simulate "${missing[@]}" >/dev/null 2>&1 && quietly "${as_root[@]}" "${install[@]}"; } ||
+    { quietly "${as_root[@]}" apt-get update && quietly "${as_root[@]}" "${install[@]}"; } ||
+    die "apt-get failed; to see why: ${install[*]}"
 }
 
 # clang builds the tree sooner than g++. CMake reads CXX only the first time.
-usual_compiler() { type -P clang++-19 || type -P clang++; }
+usual_compiler() { type -P "$environment/bin/clang++" || type -P clang++-19 || type -P clang++; }
 
 # build_preset PRESET TARGET…: builds in build/PRESET.
 build_preset() (
@@ -128,6 +162,20 @@ release_is_writable() {
   [[ -w $directory ]]
 }
 
+# The first build takes minutes, so this says beforehand what would stop a run with partitions afterwards.
+warn_of_obstacles() {
+  local tool without='Until then, run with --sim.' switch=kernel.apparmor_restrict_unprivileged_userns
+  for tool in ip iptables; do
+    [[ $(type -P "$tool") ]] || say "partitions between real nodes need the program $tool, which root must install. $without"
+  done
+  [[ $(id -u) != 0 && $(type -P unshare) ]] || return 0
+  if grep -qsx 1 "/proc/sys/${switch/.//}"; then
+    say "partitions between real nodes need user namespaces; root can allow them by: sysctl $switch=0. $without"
+  elif ! unshare --user --map-root-user --net true 2>/dev/null; then
+    say "partitions between real nodes need user namespaces, which are forbidden here (see docs/laptops.md). $without"
+  fi
+}
+
 # Installs, configures and builds the given targets in build/release; one caller at a time, the others wait. The first
 # target is harness, programs or all.
 build_release() {
@@ -147,6 +195,7 @@ build_release() {
       programs) install_packages run lab ;;
       all) install_packages run lab test ;;
     esac 9>&-
+    [[ -x $release/bin/harness ]] || warn_of_obstacles
     # The stamp is made before the build, so that a file that changes during the build counts as newer.
     touch "$stamp.new"
     say "building $* in $release$([[ -e $stamp ]] || echo ' (the first time this takes some minutes)')"
@@ -154,9 +203,10 @@ build_release() {
     [[ -w ${HOME:-} ]] || export CCACHE_DISABLE=1
     remove_stale_precompiled
     one_job_per_processor
-    { configure "$@" && cmake --build "$release" --target "$@"; } 9>&- >&2 || die "the build failed, see above"
+    { quietly configure "$@" && cmake --build "$release" --target "$@"; } 9>&- >&2 || die "the build failed, see above"
     mv "$stamp.new" "$stamp"
   ) 9>"$release/.lock"
+  enter_environment
 }
 
 # counted FOLDER COMMAND…: runs a command that takes the arguments of ctest, keeps its results in FOLDER, and sums them up.

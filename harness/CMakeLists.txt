@@ -16,7 +16,6 @@ target_link_libraries(harness_lib
 add_library(harness_search STATIC)
 target_link_libraries(harness_search PUBLIC harness_lib PRIVATE nlohmann_json::nlohmann_json fmt::fmt)
 
-find_package(rapidcheck REQUIRED CONFIG)
 add_library(harness_reconcile STATIC)
 target_link_libraries(harness_reconcile PUBLIC harness_base node_core nlohmann_json::nlohmann_json PRIVATE rapidcheck fmt::fmt)
 

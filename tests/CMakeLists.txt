@@ -1,5 +1,3 @@
-find_package(GTest REQUIRED)
-find_package(rapidcheck REQUIRED CONFIG)
 include(GoogleTest)
 
 # discover_tests(PROGRAM [PROPERTY VALUE]…): registers the tests of a program. SLOW_ or LONG_ in a test's name gives its tier.

@@ -1,6 +1,5 @@
 #include "harness/faults/disk.h"
 
-#include <fuse_lowlevel.h>
 #include <signal.h>
 #include <sys/socket.h>
 
@@ -55,7 +54,7 @@ void Disk::attach_sync_calls(Fd listener) {
 
 void Disk::detach(const Mount& mount) {
   held_.remove_if([&mount](const HeldSync& sync) {
-    if (sync.mount == &mount) fuse_reply_err(sync.request, EIO);
+    if (sync.mount == &mount) answer_sync(sync.request, EIO);
     return sync.mount == &mount;
   });
   std::erase_if(mounts_, [&mount](const auto& other) { return other.get() == &mount; });
@@ -141,7 +140,7 @@ void Disk::finish(fuse_req* request, ino_t inode, Unsynced::Number before) {
   } else {
     ++disturbed_;
   }
-  fuse_reply_err(request, behaviour_.sync_error);
+  answer_sync(request, behaviour_.sync_error);
 }
 
 // Replies to a delayed fsync if its delay is over, and returns whether it replied.
@@ -150,10 +149,9 @@ void Disk::finish(fuse_req* request, ino_t inode, Unsynced::Number before) {
 // pending SIGKILL (the fsync fails) or SIGSTOP (it succeeds). Other signals are ignored, because a real disk never
 // answers with EINTR.
 bool Disk::try_to_finish(const HeldSync& sync) {
-  const bool interrupted = fuse_req_interrupted(sync.request) != 0;
-  const pid_t thread = fuse_req_ctx(sync.request)->pid;
+  const auto [thread, interrupted] = caller_of(sync.request);
   if (interrupted && is_pending(SIGKILL, thread)) {
-    fuse_reply_err(sync.request, EINTR);
+    answer_sync(sync.request, EINTR);
     return true;
   }
   const bool due = has_waited(sync.since) || (interrupted && is_pending(SIGSTOP, thread));

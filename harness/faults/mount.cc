@@ -387,4 +387,8 @@ tl::expected<std::unique_ptr<Mount>, std::string> Mount::create(Disk& disk, cons
   return mount;
 }
 
+SyncCaller caller_of(fuse_req* request) { return {fuse_req_ctx(request)->pid, fuse_req_interrupted(request) != 0}; }
+
+void answer_sync(fuse_req* request, int error) { fuse_reply_err(request, error); }
+
 }  // namespace harness::faults

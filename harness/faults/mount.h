@@ -10,6 +10,8 @@
 
 #include "harness/base/system_calls.h"
 
+struct fuse_req;
+
 namespace harness::faults {
 
 class Disk;
@@ -28,5 +30,13 @@ class Mount {
   // Answers requests that are waiting. False when the mount is gone.
   virtual bool serve() = 0;
 };
+
+// For a request that Disk::sync() has received.
+struct SyncCaller {
+  pid_t thread = 0;
+  bool interrupted = false;
+};
+SyncCaller caller_of(fuse_req* request);
+void answer_sync(fuse_req* request, int error);
 
 }  // namespace harness::faults

@@ -1,6 +1,7 @@
 #include "harness/maelstrom/cluster.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <fstream>

@@ -1,6 +1,7 @@
 #include "harness/sim/redis_host.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <array>
 #include <utility>

@@ -25,6 +25,10 @@
 #include "harness/vtime/call_table.h"
 #include "harness/vtime/launch.h"
 
+#ifndef MADV_DONTNEED_LOCKED  // glibc has it since 2.36
+#define MADV_DONTNEED_LOCKED 24
+#endif
+
 namespace harness::vtime {
 namespace {
 

@@ -1,8 +1,9 @@
 # Pages for the browser. Their scripts and styles are compiled into the program, so that they need neither files nor a
 # network.
-set(dygraphs /usr/share/javascript/dygraphs/dygraph.min.js) # Debian's libjs-dygraphs
-if(NOT EXISTS ${dygraphs})
-  message(FATAL_ERROR "${dygraphs} is missing: install libjs-dygraphs")
+set(dygraphs ${DYGRAPHS})
+if(NOT DYGRAPHS) # charts.js then says what is missing
+  set(dygraphs ${CMAKE_CURRENT_BINARY_DIR}/dygraph.min.js)
+  file(CONFIGURE OUTPUT ${dygraphs} CONTENT "// This harness was built without dygraphs.\n")
 endif()
 file(GLOB assets CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.js ${CMAKE_CURRENT_SOURCE_DIR}/*.css)
 list(APPEND assets ${dygraphs})

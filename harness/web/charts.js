@@ -165,6 +165,10 @@ export function charts(history, view, bands, polls, dumps, results, contradictin
    * @param {HTMLElement} legend
    */
   function draw({ labels, colours = NEUTRAL, rows, options, window: always }, place, legend) {
+    if (window.Dygraph === undefined) {
+      place.textContent = "There is no chart, because this harness was built without the library dygraphs.";
+      return;
+    }
     const style = getComputedStyle(element);
     const colour = (/** @type {string} */ name) => style.getPropertyValue(name);
     const rowsNow = () => (Array.isArray(rows) ? rows : rows(view.from, view.to));

@@ -46,6 +46,10 @@ set(name Setup.TheReadmesFirstCommandWorksOnDebian13)
 add_test(NAME ${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/debian_test.sh trixie ${CMAKE_SOURCE_DIR})
 set_tests_properties(${name} PROPERTIES LABELS "long;systems" TIMEOUT 3600 SKIP_RETURN_CODE 77 PROCESSORS 2)
 
+set(name Setup.AnOrdinaryUserBuildsWithConda)
+add_test(NAME ${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/without_root_test.sh ${CMAKE_SOURCE_DIR})
+set_tests_properties(${name} PROPERTIES LABELS "long;systems" TIMEOUT 3600 SKIP_RETURN_CODE 77 PROCESSORS 2)
+
 set(name Setup.ThePackagesWorkOnANewDebian)
 add_test(NAME ${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/packages_test.sh ${CMAKE_SOURCE_DIR})
 set_tests_properties(${name} PROPERTIES LABELS "long;packages" TIMEOUT 3600 SKIP_RETURN_CODE 77 PROCESSORS 2 COST 1000)

@@ -140,12 +140,12 @@ TheLabsCompilerIsInstalledWithTheLab() {
 
 ClangIsUsedUnlessCxxNamesAnotherCompiler() {
   fake clang++-19 </dev/null
-  echo 'printenv CXX | sed "s/^/compiler /"' >>"$fakes/cmake"
+  echo "printenv CXX | sed 's/^/compiler /' >>'$calls'" >>"$fakes/cmake"
   run env -u CXX "$tree/bin/harness"
-  expect_err "compiler $fakes/clang++-19"
+  expect_call "compiler $fakes/clang++-19"
   rm -r "$tree/build"
   run env CXX=g++ "$tree/bin/harness"
-  expect_err "compiler g++"
+  expect_call "compiler g++"
 }
 
 AfterAnEditAnOlderLabIsNotRun() {
@@ -184,7 +184,6 @@ OnlyTheProgramWritesOnStandardOutput() {
   echo cmake >"$machine/missing"
   run "$tree/bin/harness" --json
   expect_out "program --json"
-  expect_err "apt-get talks"
   expect_err "cmake talks"
 }
 
@@ -346,11 +345,37 @@ AnOrdinaryUserInstallsWithSudo() {
 
 WithoutRootAndSudoTheCommandIsTold() {
   printf '%s\n' iptables cmake >"$machine/missing"
-  FAKE_UID=1000 FAKE_SUDO=denied run "$tree/bin/harness"
+  FAKE_UID=1000 FAKE_SUDO=denied PATH=$fakes:/usr/bin:/bin run "$tree/bin/harness"
   expect_status 255
   expect_out ""
   expect_err "run this as root, then try again: apt-get install cmake iptables"
   expect_no_call "apt-get"
+}
+
+WhatAptPrintsIsShownOnlyIfItFails() {
+  echo iptables >"$machine/missing"
+  [[ $("$tree/bin/harness" 2>&1) != *"apt-get talks"* ]] || fail "the output of apt-get was shown"
+  echo g++ >"$machine/missing"
+  fake apt-get <<<'echo "apt-get talks" && exit 100'
+  run "$tree/bin/harness" lab
+  expect_status 255
+  expect_err "apt-get talks"
+}
+
+WithoutRootTheLibrariesComeFromCondaOnce() {
+  echo cmake >"$machine/missing"
+  fake micromamba <<'FAKE'
+mkdir -p "$6/bin"
+FAKE
+  fake unshare <<<'exit 1'
+  FAKE_UID=1000 FAKE_SUDO=denied run env HOSTTYPE=x86_64 "$tree/bin/harness"
+  expect_call "micromamba env create --yes --quiet --prefix $tree/build/environment --file $tree/cmake/environment.yml"
+  expect_err "partitions between real nodes need user namespaces"
+  expect_out "program"
+  : >"$calls"
+  FAKE_UID=1000 FAKE_SUDO=denied run "$tree/bin/harness" lab
+  expect_out "program lab"
+  expect_no_call "micromamba"
 }
 
 AMacIsSentToDocker() {

@@ -1,6 +1,7 @@
 #include "harness/report/story/other_reads.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>

@@ -1,6 +1,7 @@
 #include "harness/systems/dynamo/dynamo_script.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>

@@ -1,0 +1,27 @@
+# The compiler and the libraries for any x86-64 Linux with glibc 2.34 or later, without root. bin/harness creates this environment
+# in build/environment if it cannot install Debian's packages (docs/install.md).
+channels:
+  - conda-forge
+  - nodefaults
+dependencies:
+  - clangxx
+  - lld
+  - gxx # builds the lab's exercises in C++
+  - sysroot_linux-64=2.34
+  - cmake
+  - ninja
+  - pkg-config
+  - cli11
+  - cpp-expected
+  - fmt
+  - jemalloc
+  - libevent
+  - libhiredis
+  - libseccomp
+  - lmdb
+  - nlohmann_json
+  - rapidcheck
+  - tomlplusplus
+  - xxhash
+  - python # for the examples and the lab
+  - unzip
