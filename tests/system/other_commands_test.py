@@ -32,6 +32,11 @@ def test_placement_tells_a_ring_from_a_remainder(harness, work, code):
     ("bugs --seeds 1 --bug count-copies", "holders 1 of 1"),
     ("formats --operations 1000", r"edn, \[key value\] 2,000"),
     ("node --start 100 --rounds 1", r"start with 100 keys in LMDB \d"),
+    ("ring --seeds 1", r"5, all from the start 0\.\d"),
+    ("transactions --operations 100", r"list-append 100 \d"),
+    ("files --operations 5000", r"registers 50,000 .* valid"),
+    ("sim --bug double-increment --rounds 1", r"double-increment counter: .* → \d"),
+    ("maelstrom --rounds 1 --time-limit 200ms", r"messages a second [1-9]"),
     ("fuzz --seeds 2", "1.00 ×"),
 ])
 def test_a_benchmark_prints_its_table(harness, words, shows):
