@@ -122,7 +122,7 @@ class StepReader {
     }
   }
 
-  bool refuse(std::string why) {
+  bool refuse(Text why) {
     out_.refused = std::move(why);
     return false;
   }

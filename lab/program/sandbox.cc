@@ -22,6 +22,10 @@
 #include "harness/base/privileges.h"
 #include "harness/base/subprocess.h"
 
+#ifndef MOUNT_ATTR_RDONLY  // glibc has it since 2.36, and then clashes with this header
+#include <linux/mount.h>
+#endif
+
 namespace harness::lab {
 
 namespace fs = std::filesystem;
