@@ -125,7 +125,7 @@ class BankEnd {
         count(judged(), "transfer"), Value(List(expected_.begin(), expected_.end())), others);
   }
 
-  // Adds to the witness every cause that would give exactly the balances `shown`. If there is just one such cause, the
+  // Adds to `text` every cause that would give exactly the balances `shown`. If there is just one such cause, the
   // anomaly is named after it.
   Witness prove_with_causes(const Operation& read, const Balances& shown, Text text) const {
     constexpr size_t kMostTried = 256;

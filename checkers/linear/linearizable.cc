@@ -31,7 +31,7 @@ std::string end_of_text(const std::string& text) {
   return fmt::format("…{} ({} bytes)", to_json(Value(text.substr(from))), text.size());
 }
 
-// Returns a sentence such as `Process 7's read found 4 at event 73, when "x" could have held only 1 or 2. `, or "".
+// Returns a sentence such as `Process 7's read found 4 at event 73, when "x" could have held only 1 or 2.`, or "".
 Text wrong_answer_of(const linear::Violation& violation, const Translation& translation, const CheckerInput& input) {
   constexpr size_t kMostValues = 8;
   const std::string& model = input.data_type.name;

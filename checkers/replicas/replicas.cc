@@ -8,6 +8,7 @@
 
 #include "checkers/datatypes/entries.h"
 #include "checkers/operations.h"
+#include "checkers/store_model.h"
 #include "checkers/verdict.h"
 
 namespace checkers {

@@ -44,7 +44,7 @@ class Sessions {
 };
 
 // Returns a text that explains why the read returned something older than the write that it missed. The text calls the
-// read R and the missed write W.
+// read B and the missed write A.
 Text Sessions::why_older(const SessionFlaw& flaw) const {
   const SessionStep& read = history_.steps[flaw.read];
   if (read.write == kInitialWrite) return "{B} returned the initial state, as if nothing had been written";
