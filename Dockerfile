@@ -1,4 +1,4 @@
-# The programs, the lab and its four languages, for x86-64 or arm64. compose.yaml starts it: see docs/laptops.md.
+# The programs, the lab and its four languages, for x86-64 or arm64. compose.yaml starts it: see docs/start/platforms.md.
 FROM debian:12
 WORKDIR /opt/dynamocs
 

@@ -3,13 +3,13 @@
 #   vagrant up                               makes it, and runs the README's commands (again: vagrant provision)
 #   vagrant ssh                              then: cd dynamocs, bin/harness --help
 #
-# or a control machine and five nodes on a private network (docs/hosts.md):
+# or a control machine and five nodes on a private network (docs/guides/hosts.md):
 #
 #   vagrant up n1 n2 n3 n4 n5                makes the nodes
 #   vagrant up control                       makes the control machine, and runs the README's first command on the nodes
 #   vagrant ssh control                      then: cd dynamocs, bin/harness run --hosts ~/hosts …
 #
-# DYNAMOCS_BOX names another box, and DYNAMOCS_BOX_URL where it comes from (docs/laptops.md).
+# DYNAMOCS_BOX names another box, and DYNAMOCS_BOX_URL where it comes from (docs/start/platforms.md).
 require "fileutils"
 
 CONTROL_ADDRESS = "192.168.56.10"

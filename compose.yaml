@@ -1,4 +1,4 @@
-# `docker compose run --rm dynamocs` opens a shell that has `harness` and this folder: see docs/laptops.md.
+# `docker compose run --rm dynamocs` opens a shell that has `harness` and this folder: see docs/start/platforms.md.
 services:
   dynamocs:
     build: .

@@ -1,4 +1,5 @@
-// The history of a run, which is all that the checkers see. These structs mirror the file format in docs/files.md.
+// The history of a run, which is all that the checkers see. These structs mirror the file format in
+// docs/reference/files.md.
 //
 // During a run, the harness appends to a History and writes that History to a file. `harness check` reads such a file
 // back.
@@ -57,8 +58,8 @@ struct Promise {
 // An entry in TestInfo::capabilities which says that the run has no final reads.
 inline constexpr std::string_view kNoFinalReads = "no-final-reads";
 
-// An entry in TestInfo::capabilities which says that the run ends with a quiet round (docs/checkers.md), and the name
-// of the phase in which it does.
+// An entry in TestInfo::capabilities which says that the run ends with a quiet round (docs/reference/checkers.md), and
+// the name of the phase in which it does.
 inline constexpr std::string_view kQuietRound = "quiet-round";
 
 // True for the invocations that a schedule lists. Final reads and the quiet round are part of every run instead.
@@ -92,8 +93,9 @@ struct TestInfo {
   std::string
       // Empty, or "non-expanding": each request goes to only R or W of the key's replicas, chosen at random.
       experiment;
-  std::vector<std::string> capabilities;  // what the store supports, such as dump, siblings, contexts (docs/files.md)
-  std::string bug;                        // the name of the bug that was deliberately enabled, or empty
+  std::vector<std::string>
+      capabilities;  // what the store supports, such as dump, siblings, contexts (docs/reference/files.md)
+  std::string bug;   // the name of the bug that was deliberately enabled, or empty
   std::optional<double> require_availability;
   Nanos convergence_limit = std::chrono::seconds(30);
   std::vector<Promise> promises;

@@ -1,5 +1,5 @@
-// Reads and writes histories. history_formats() lists the formats; docs/files.md and docs/jepsen-formats.md describe
-// them.
+// Reads and writes histories. history_formats() lists the formats; docs/reference/files.md and
+// docs/reference/jepsen-formats.md describe them.
 #pragma once
 
 #include <functional>

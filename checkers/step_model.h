@@ -1,5 +1,5 @@
 // A model for the checker `linearizable` that is given by its functions: init, step, and the optional ones of
-// docs/models.md. Calls come in batches, because the model may be another program.
+// docs/guides/models.md. Calls come in batches, because the model may be another program.
 //
 //   call("step", {{0, {"f": "add", "input": 2, …}}, {5, {"f": "read", "output": 4, …}}})  returns  {[2], []}
 #pragma once

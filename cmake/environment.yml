@@ -1,5 +1,5 @@
 # The compiler and the libraries for any x86-64 Linux with glibc 2.34 or later, without root. bin/harness creates this environment
-# in build/environment if it cannot install Debian's packages (docs/install.md).
+# in build/environment if it cannot install Debian's packages (docs/start/install.md).
 channels:
   - conda-forge
   - nodefaults

@@ -1,4 +1,4 @@
-# Installs the public headers of the checkers (those that docs/write-a-checker.md names) and every header that they
+# Installs the public headers of the checkers (those that docs/inside/write-a-checker.md names) and every header that they
 # include. Expects the variables `source` (the repository) and `headers` (the destination).
 cmake_minimum_required(VERSION 3.25)
 set(open checkers/explain.h checkers/headway.h checkers/history_file.h checkers/operations.h checkers/subject.h

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# release.sh FOLDER: builds the programs, and leaves the Debian packages and the tarball in FOLDER (docs/install.md).
+# release.sh FOLDER: builds the programs, and leaves the Debian packages and the tarball in FOLDER (docs/start/install.md).
 set -euo pipefail
 self=$(readlink -f "${BASH_SOURCE[0]}")
 # shellcheck source=cmake/setup.sh

@@ -29,7 +29,7 @@ quietly() {
   return "$status"
 }
 
-[[ $OSTYPE == linux* ]] || die "this needs Linux. With Docker: docker compose run --rm dynamocs (see docs/laptops.md)"
+[[ $OSTYPE == linux* ]] || die "this needs Linux. With Docker: docker compose run --rm dynamocs (see docs/start/platforms.md)"
 
 # The time of a target's stamp is the start of its last successful build.
 stamp_of() { printf '%s/.%s-built' "$release" "$1"; }
@@ -172,7 +172,7 @@ warn_of_obstacles() {
   if grep -qsx 1 "/proc/sys/${switch/.//}"; then
     say "partitions between real nodes need user namespaces; root can allow them by: sysctl $switch=0. $without"
   elif ! unshare --user --map-root-user --net true 2>/dev/null; then
-    say "partitions between real nodes need user namespaces, which are forbidden here (see docs/laptops.md). $without"
+    say "partitions between real nodes need user namespaces, which are forbidden here (see docs/start/platforms.md). $without"
   fi
 }
 

@@ -39,7 +39,7 @@ inline constexpr std::string_view kAnyType = "*";
 // Whether a schedule can name this type of messages: it has letters, digits and any of _-.:/ only.
 bool is_message_type(std::string_view type);
 
-// Makes a fault wait for a message between nodes (docs/faults.md).
+// Makes a fault wait for a message between nodes (docs/reference/faults.md).
 struct Trigger {
   std::string type;                   // or kAnyType
   Millis unseen{0};                   // for so long, its link must have carried no message of that type

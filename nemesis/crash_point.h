@@ -1,5 +1,5 @@
 // A system call at which a kill or a power cut takes effect, as in `kill n1 after 3rd sync wal/*.log`
-// (docs/simulated-stores.md).
+// (docs/guides/simulated-stores.md).
 #pragma once
 
 #include <optional>

@@ -1,6 +1,6 @@
 // A schedule says when each operation is sent and when each fault strikes. It holds no results: which tags a removal
 // names, or which values a write supersedes, is decided when it is executed. So any subset of its lines is again a
-// schedule. docs/files.md lists every kind of line. An example:
+// schedule. docs/reference/files.md lists every kind of line. An example:
 //
 //   # workload=cart nodes=5 … seed=7           the header: settings, as command-line flags would give them
 //   # version=1                                the version of this format

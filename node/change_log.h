@@ -6,7 +6,7 @@
 // injected faults cannot damage them.
 //
 // The log is a sequence of entries, each prefixed with its length as a varint. A length of 0 or a truncated entry ends
-// it. docs/files.md lists the format's version.
+// it. docs/reference/files.md lists the format's version.
 #pragma once
 
 #include <cstdint>

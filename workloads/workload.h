@@ -1,7 +1,7 @@
 // A workload generates the clients' operations, and names the keys to read at the end. It knows nothing of stores or
 // networks: harness/systems/ turns an Operation into requests, and replies into outcomes.
 //
-// A new workload is a class, and a row for the table in all.cc (docs/extending.md):
+// A new workload is a class, and a row for the table in all.cc (docs/inside/extending.md):
 //
 //   class Tickets : public Workload {
 //     Operation next(int64_t, Random&) override {
@@ -32,7 +32,8 @@
 
 namespace workloads {
 
-// One logical operation, before it is sent. `f` and `value` have the form that the history uses (docs/files.md).
+// One logical operation, before it is sent. `f` and `value` have the form that the history uses
+// (docs/reference/files.md).
 struct Operation {
   // The data type of the operation's key.
   enum class Kind {
@@ -169,7 +170,7 @@ struct Shape {
   friend bool operator==(const Shape&, const Shape&) = default;
 };
 
-// Calls the function `draw` of the user's program (docs/models.md).
+// Calls the function `draw` of the user's program (docs/guides/models.md).
 using Draw = std::function<tl::expected<checkers::Value, std::string>(const checkers::List& arguments)>;
 
 // The settings that a run passes to its workload.

@@ -1,4 +1,4 @@
-// The checker `watch`: keys that clients write, delete and watch (docs/checkers.md).
+// The checker `watch`: keys that clients write, delete and watch (docs/reference/checkers.md).
 #pragma once
 
 #include <string_view>

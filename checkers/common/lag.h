@@ -1,5 +1,5 @@
 // Says whether a replica can have been behind a write, and why. It uses only the store's declared time to settle and
-// the recorded faults, never what reads returned (docs/checkers.md, Exemptions).
+// the recorded faults, never what reads returned (docs/reference/checkers.md, Exemptions).
 #pragma once
 
 #include <optional>

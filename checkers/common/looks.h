@@ -1,4 +1,4 @@
-// Nemesis records that are observations of the nodes, not faults (docs/files.md).
+// Nemesis records that are observations of the nodes, not faults (docs/reference/files.md).
 #pragma once
 
 #include <string_view>

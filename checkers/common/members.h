@@ -1,5 +1,5 @@
 // The members of the cluster at the end of a run: the initial nodes and those that joined, without those that left or
-// were removed (docs/files.md, Faults).
+// were removed (docs/reference/files.md, Faults).
 #pragma once
 
 #include <string>

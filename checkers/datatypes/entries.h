@@ -1,5 +1,5 @@
 // Lets checkers treat carts and sets alike: a set is a cart without quantities, whose items are called members. An
-// "entry" is one item in a read's result, in an operation's argument, or in a replica's dump (docs/files.md).
+// "entry" is one item in a read's result, in an operation's argument, or in a replica's dump (docs/reference/files.md).
 #pragma once
 
 #include <string_view>

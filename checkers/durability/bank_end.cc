@@ -12,7 +12,7 @@
 namespace checkers {
 namespace {
 
-// The harness's bank workload has accounts 1 to 8, each with an opening balance of 100 (docs/targets.md).
+// The harness's bank workload has accounts 1 to 8, each with an opening balance of 100 (docs/guides/targets.md).
 constexpr size_t kBankAccounts = 8;
 constexpr int64_t kOpeningBalance = 100;
 constexpr int64_t kLargestSum = int64_t{1} << 40;  // larger balances are rejected, so that sums cannot overflow

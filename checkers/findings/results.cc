@@ -1,4 +1,4 @@
-// Writes and reads results.json (docs/files.md).
+// Writes and reads results.json (docs/reference/files.md).
 #include <algorithm>
 
 #include "checkers/findings/stored.h"

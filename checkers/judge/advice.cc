@@ -20,7 +20,8 @@ void add_advice(const CheckerInput& input, Result& result) {
     return result.doubt("record a history in which no value is written to the same key twice");
   if (result.refused && !input.options.model.empty())
     return result.doubt(
-        "choose another model, or describe these operations in your own with --model ./PROGRAM (docs/models.md)");
+        "choose another model, or describe these operations in your own with --model ./PROGRAM "
+        "(docs/guides/models.md)");
   if (result.refused || result.obstacle.kind == kOtherData)
     return result.doubt(
         "tell the harness the history's data type with --model, or choose another checker with --checker (see harness "

@@ -2,7 +2,7 @@
 //
 //   {.info = {"echo", "each answer is what was sent"}, .workloads = {"echo"}, .check = check_echo},
 //
-// docs/write-a-checker.md builds a whole one.
+// docs/inside/write-a-checker.md builds a whole one.
 #pragma once
 
 #include <algorithm>

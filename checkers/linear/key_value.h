@@ -1,4 +1,4 @@
-// The built-in model for key-value histories that are more than plain reads and writes (docs/models.md).
+// The built-in model for key-value histories that are more than plain reads and writes (docs/guides/models.md).
 #pragma once
 
 #include "checkers/linear/step_check.h"

@@ -1,4 +1,4 @@
-// Understands one operation of a key-value store, in the forms that docs/models.md lists.
+// Understands one operation of a key-value store, in the forms that docs/guides/models.md lists.
 #pragma once
 
 #include <optional>

@@ -15,7 +15,7 @@
 namespace checkers {
 namespace {
 
-// A routing table as one node reported it (docs/files.md).
+// A routing table as one node reported it (docs/reference/files.md).
 struct TableReport {
   const Event* event = nullptr;
   std::string node;

@@ -1,4 +1,4 @@
-// Notices the renames and hard links of a node that fail only because of the harness's mounts (docs/targets.md).
+// Notices the renames and hard links of a node that fail only because of the harness's mounts (docs/guides/targets.md).
 //
 // The kernel moves no file from one mount to another, and {data} is a mount of its own. A copy is no substitute, since
 // it is neither atomic nor the same file. So the call fails, and the run's violations do not count against the store.

@@ -46,12 +46,12 @@ constexpr const char* kCheckExamples = R"(Examples
   harness check history.edn --checker linearizable --model cas-register \
     --initial 0
   harness check history.jsonl --model snapshot-isolation
-      Check transactions (docs/transactions.md).
+      Check transactions (docs/guides/transactions.md).
   harness check history.jsonl --model ./model.py
-      Check linearizability against your own model (docs/models.md).
+      Check linearizability against your own model (docs/guides/models.md).
   harness check ops.csv --field key=Account --absent 'redis: nil'
       Check a CSV history whose keys are in the column Account, and in which
-      'redis: nil' means not found (docs/reading-histories.md).
+      'redis: nil' means not found (docs/reference/reading-histories.md).
   zcat big.jsonl.gz | harness check - --time-budget 5m
 
 Models for single keys: register, cas-register, multi-register, list-append,
@@ -59,10 +59,10 @@ mutex, reentrant-mutex, kv, queue, stack.
 
 Models for transactions: strict-serializable, serializable, snapshot-isolation,
 repeatable-read, consistent-view, causal, read-committed, read-uncommitted.
-docs/transactions.md lists their strong- and strong-session- variants, and
+docs/guides/transactions.md lists their strong- and strong-session- variants, and
 Elle's other names.
 
-docs/jepsen-formats.md describes the file formats. A line that cannot be parsed
+docs/reference/jepsen-formats.md describes the file formats. A line that cannot be parsed
 stops the check with FILE:LINE:COLUMN: REASON and exit code 254. Ctrl-C stops a
 long check and prints the results so far.
 )";

@@ -148,7 +148,7 @@ std::string manual_page(const CLI::App& program, const std::string& version) {
   if (!sections.empty()) page += ".SH COMMANDS\n" + sections;
   page += ".SH NOTES\n" + paragraphs(program.get_footer());
   return page + ".SH FILES\nFiles that this page names by their path in the source tree, such as " +
-         roff("docs/commands.md, are installed under share/doc/dynamocs/.\n");
+         roff("docs/reference/commands.md, are installed under share/doc/dynamocs/.\n");
 }
 
 }  // namespace harness

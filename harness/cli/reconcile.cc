@@ -102,7 +102,7 @@ std::string hint_at_limits(const KindReport& report) {
   };
   if (std::ranges::none_of(report.found.smallest.steps, is_unusual)) return "";
   return "If your program does not support the item names or the number of updates in this history, declare its "
-         "\"limits\" (docs/reconcile.md).";
+         "\"limits\" (docs/guides/reconcile.md).";
 }
 
 // Returns a hint if the program may be correct by other rules than those of its kind, or "". Types differ in what they
@@ -369,7 +369,7 @@ on several replicas of one key. After every step, each replica's value must
 match what a model computes from the updates that the replica has seen. The
 smallest failing history is printed, and saved with a picture. The program
 gets a state with each request, or keeps live replicas as an application does.
-docs/reconcile.md shows how to write one in 15 to 30 lines.
+docs/guides/reconcile.md shows how to write one in 15 to 30 lines.
 
 Kinds
 )";

@@ -1,4 +1,4 @@
-// What `harness fuzz reconcile` prints: for people, and with --json for programs (docs/files.md).
+// What `harness fuzz reconcile` prints: for people, and with --json for programs (docs/reference/files.md).
 #pragma once
 
 #include <string>

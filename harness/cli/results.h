@@ -1,4 +1,4 @@
-// The output of --json, described in docs/files.md. With that flag, text for people goes to standard error.
+// The output of --json, described in docs/reference/files.md. With that flag, text for people goes to standard error.
 #pragma once
 
 #include <iostream>

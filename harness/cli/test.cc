@@ -31,7 +31,7 @@ constexpr const char* kTestExamples = R"(Examples
       Simulate twenty tests on virtual time; each can be repeated exactly.
 
 Each test prints the equivalent harness run command, which has more options.
-docs/maelstrom.md lists the differences from Maelstrom.
+docs/guides/maelstrom.md lists the differences from Maelstrom.
 )";
 
 bool means_the_same(const RunFlag& flag) {
@@ -119,7 +119,7 @@ void add_test_flags(CLI::App& app, TestFlags& f) {
   add("--bin", f.bin, "FILE", "the node's executable, or a command such as \"python3 node.py\"")->required();
   add("ARGUMENTS", f.arguments, "", "arguments for the program of --bin; put them after -- if they begin with a dash")
       ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);
-  add("-w,--workload", f.workload, "NAME", "the workload; see docs/maelstrom.md (default lin-kv)");
+  add("-w,--workload", f.workload, "NAME", "the workload; see docs/guides/maelstrom.md (default lin-kv)");
   add("--node-count", f.node_count, "COUNT", "number of nodes (default 5)")->check(from_one_to(kMaxNodes));
   add("-n,--node,--nodes", f.nodes, "LIST", "the names of the nodes, or their number")
       ->delimiter(',')

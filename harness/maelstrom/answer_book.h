@@ -22,7 +22,7 @@ class AnswerBook {
 
   // Says how many answers were malformed, and describes the first. Empty if there were none.
   std::string malformed() const;
-  // The fields of a record for the checker `answers` (docs/files.md); null if nothing was odd.
+  // The fields of a record for the checker `answers` (docs/reference/files.md); null if nothing was odd.
   checkers::Value fields() const;
 
  private:

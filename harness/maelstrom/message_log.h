@@ -1,4 +1,4 @@
-// messages.jsonl of a run (docs/files.md): each message when a node sends it, and when a node receives it.
+// messages.jsonl of a run (docs/reference/files.md): each message when a node sends it, and when a node receives it.
 #pragma once
 
 #include <chrono>

@@ -1,5 +1,5 @@
 // The hosts of a run in which unmodified servers, their clients and the commands of their target file all live on
-// virtual time (docs/simulated-stores.md).
+// virtual time (docs/guides/simulated-stores.md).
 //
 //   world.h     the loop, and the trace
 //   sandbox.h   the namespaces

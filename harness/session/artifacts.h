@@ -13,7 +13,7 @@
 namespace harness {
 
 // Returns a schedule that lists the operations and faults of a finished run, with their times. The schedule holds no
-// results, so any subset of its lines is also a valid schedule (docs/files.md).
+// results, so any subset of its lines is also a valid schedule (docs/reference/files.md).
 nemesis::Schedule executed_schedule(const RunSettings& settings, const checkers::History& history,
                                     const std::vector<nemesis::FaultEvent>& executed);
 

@@ -284,7 +284,8 @@ std::vector<std::string> Run::notes() const {
   if (std::string move = session_->failed_moves().note(); !move.empty()) notes.push_back(std::move(move));
   if (session_->testbed().over_budget()) {
     notes.emplace_back(
-        "The simulator stopped this run early, at its limit of events or memory (docs/fuzzing.md). Nothing later was "
+        "The simulator stopped this run early, at its limit of events or memory (docs/guides/fuzzing.md). Nothing "
+        "later was "
         "tested.");
   }
   if (std::string why = session_->testbed().malformed_answer(); !why.empty()) notes.push_back(std::move(why));

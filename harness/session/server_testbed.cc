@@ -50,7 +50,7 @@ class ServerTestbed : public Testbed {
   }
   std::string advice_for_failed_start() const override {
     return "\nIf the node starts without --sim, it may need something that the simulator lacks: see the simulator's "
-           "messages (marked WORLD) in nodes/timeline.txt (docs/simulated-stores.md)";
+           "messages (marked WORLD) in nodes/timeline.txt (docs/guides/simulated-stores.md)";
   }
   const FileGuard& guard() const override { return hosts_.guard(); }
   std::vector<ProtectedPath> protected_paths() const override { return hosts_.protected_paths(); }

@@ -147,7 +147,7 @@ std::vector<RunFlag> node_count_flags() {
       {.name = "hosts",
        .argument = "FILE",
        .group = kClusterFlags,
-       .help = "run the nodes on other machines, over ssh; FILE has one host per line (docs/hosts.md)",
+       .help = "run the nodes on other machines, over ssh; FILE has one host per line (docs/guides/hosts.md)",
        .read = read_hosts},
       nodes_flag()};
   std::vector<FlagRow<SshSettings>> ssh = {

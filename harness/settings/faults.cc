@@ -169,7 +169,7 @@ std::vector<RunFlag> fault_flags() {
                  &RunSettings::custom),
       rows::text({"disk-rules", "NAME", kLoadFlags,
                   "how much unsynced data survives a power loss: strict (least), linux or mild (most); see "
-                  "docs/faults.md (default linux)"},
+                  "docs/reference/faults.md (default linux)"},
                  &RunSettings::disk_rules),
   };
 }

@@ -29,7 +29,7 @@ struct WorldSettings {
   friend bool operator==(const WorldSettings&, const WorldSettings&) = default;
 };
 
-// Settings for nodes that speak Maelstrom's protocol (docs/maelstrom.md).
+// Settings for nodes that speak Maelstrom's protocol (docs/guides/maelstrom.md).
 struct ProgramSettings {
   int first_node = 1;         // 1 if the names of the nodes begin at n1, 0 if they begin at n0
   std::string topology;       // one of maelstrom::kTopologies; empty means "total" (a full mesh)

@@ -1,5 +1,5 @@
-// Limits the work of a simulated run (docs/fuzzing.md, "The budget of a run"). Nodes in a livelock would keep virtual
-// time from advancing, or fill the memory. The budget ends such a run, and reports it as a failure.
+// Limits the work of a simulated run (docs/guides/fuzzing.md, "The budget of a run"). Nodes in a livelock would keep
+// virtual time from advancing, or fill the memory. The budget ends such a run, and reports it as a failure.
 //
 // The limit works like a leaky bucket:
 //   - Each event adds to the bucket.

@@ -1,4 +1,4 @@
-// The rules by which the simulated network loses or holds back messages of one type (docs/faults.md).
+// The rules by which the simulated network loses or holds back messages of one type (docs/reference/faults.md).
 #pragma once
 
 #include <algorithm>

@@ -19,8 +19,8 @@ struct SystemInfo {
 };
 const std::vector<SystemInfo>& all_systems();
 
-// Creates the store `name`, which is one of all_systems() or the path of a target file (docs/targets.md). `node_binary`
-// is the path of dynamo-node. Fails if the store is unknown or a program is missing.
+// Creates the store `name`, which is one of all_systems() or the path of a target file (docs/guides/targets.md).
+// `node_binary` is the path of dynamo-node. Fails if the store is unknown or a program is missing.
 tl::expected<std::unique_ptr<System>, std::string> make_system(std::string_view name,
                                                                const std::filesystem::path& node_binary);
 

@@ -28,7 +28,7 @@ enum class Capability {
   kStandardStreams,  // the nodes talk on standard input and output, and the harness carries their messages
 };
 
-// The names in histories (docs/files.md).
+// The names in histories (docs/reference/files.md).
 inline std::vector<std::string> enum_names(Capability) {
   return {"dump",           "siblings",     "contexts",  "sloppy",   "operation-ids",   "request-ids",
           "ordered-writes", "cas",          "restart",   "acks",     "repair",          "membership",

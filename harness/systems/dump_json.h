@@ -1,4 +1,4 @@
-// Parses the reply to DEBUG DUMP, which lists a replica's data as JSON objects (docs/files.md).
+// Parses the reply to DEBUG DUMP, which lists a replica's data as JSON objects (docs/reference/files.md).
 #pragma once
 
 #include <string>

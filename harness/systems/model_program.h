@@ -1,4 +1,4 @@
-// Models and workloads that are programs of the user's (docs/models.md).
+// Models and workloads that are programs of the user's (docs/guides/models.md).
 #pragma once
 
 #include <memory>

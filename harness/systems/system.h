@@ -10,7 +10,7 @@
 //     std::unique_ptr<Script> script(const workloads::Operation& op) const override { return redis_script(op); }
 //   };
 //
-// all.cc lists the stores. Most need no C++, only a target file (docs/targets.md).
+// all.cc lists the stores. Most need no C++, only a target file (docs/guides/targets.md).
 #pragma once
 
 #include <chrono>

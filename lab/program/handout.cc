@@ -17,7 +17,7 @@ namespace {
 
 constexpr const char* kForTeachers[] = {"solutions", "teacher.md", "Containerfile"};
 // The pages of docs/ that students get. The exercises need no others.
-constexpr const char* kManuals[] = {"files.md", "fuzzing.md"};
+constexpr const char* kManuals[] = {"reference/files.md", "guides/fuzzing.md"};
 
 constexpr const char* kTopReadme = R"(# The Dynamo lab
 

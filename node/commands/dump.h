@@ -1,4 +1,5 @@
-// Dumps a node's records and hints as JSON lines, for people and checkers (docs/files.md). A dump changes nothing.
+// Dumps a node's records and hints as JSON lines, for people and checkers (docs/reference/files.md). A dump changes
+// nothing.
 #pragma once
 
 #include <string>

@@ -40,8 +40,8 @@ class Storage {
   virtual std::string describe() const = 0;
 };
 
-// The version of the storage format (docs/files.md). The version is stored beside the items. Data without a stored
-// version counts as version 1.
+// The version of the storage format (docs/reference/files.md). The version is stored beside the items. Data without a
+// stored version counts as version 1.
 inline constexpr int kStorageVersion = 1;
 // Fails if `found` is not a version number, or is newer than this program supports.
 tl::expected<void, std::string> check_storage_version(std::string_view found);

@@ -54,7 +54,7 @@ constexpr std::array kSeveralItems = {"MGET",        "MSET",        "MSETNX",   
                                       "COPY",        "SUNION",      "SINTER",     "SDIFF",  "SMOVE",
                                       "SUNIONSTORE", "SINTERSTORE", "SDIFFSTORE", "BITOP",  "SINTERCARD"};
 
-constexpr int64_t kSnapshotVersion = 1;  // version of the record format in RESTORE (docs/files.md)
+constexpr int64_t kSnapshotVersion = 1;  // version of the record format in RESTORE (docs/reference/files.md)
 constexpr int64_t kMaxQuantity = 1'000'000'000'000;
 constexpr size_t kMaxItemBytes = 1000;
 

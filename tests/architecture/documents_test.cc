@@ -33,7 +33,7 @@ std::set<std::string> all_suites(const fs::path& root) {
 
 TEST(Documents, PaperNamesOnlyFilesAndTestsThatExist) {
   const fs::path root = SOURCE_ROOT;
-  std::istringstream lines(text_of(root / "docs/paper.md"));
+  std::istringstream lines(text_of(root / "docs/inside/paper.md"));
   const std::set<std::string> suites = all_suites(root);
   const std::regex quoted("`([^`]+)`");
   const std::regex path(R"((?:node|harness|tests|nemesis|workloads|checkers|lab|bin)/[\w./-]+)"), suite(R"([A-Z]\w+)");

@@ -2,8 +2,8 @@
 // Porcupine wrapped in a few lines of Go.
 //
 // It is called as PROGRAM MODEL FILE. MODEL is `register` or `cas-register`. FILE has one history of reads, writes and
-// cas operations as JSON lines (docs/files.md), and each line names its key. All keys start at 0. An operation without
-// a completion has an unknown outcome.
+// cas operations as JSON lines (docs/reference/files.md), and each line names its key. All keys start at 0. An
+// operation without a completion has an unknown outcome.
 //
 // The program must print one line, `VERDICT SECONDS`, on standard output. VERDICT is valid, invalid or unknown. SECONDS
 // is the time of the check, not counting reading the file. The program is killed after a minute.

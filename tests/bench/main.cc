@@ -54,9 +54,9 @@ CarryOut add_bench(CLI::App& app) {
 
   CLI::App* judge = add("checkers", "how fast histories are judged, beside Porcupine", bench_checkers);
   judge
-      ->add_option(
-          "--porcupine", f.porcupine,
-          "a program that runs Porcupine on the same histories (docs/performance.md; default: recorded figures)")
+      ->add_option("--porcupine", f.porcupine,
+                   "a program that runs Porcupine on the same histories (docs/reference/performance.md; default: "
+                   "recorded figures)")
       ->type_name("PROGRAM");
 
   add("transactions", "how fast histories of transactions are judged, valid ones and such with an anomaly",

@@ -17,7 +17,7 @@ Events = list[dict[str, Any]]
 ROOT = Path(__file__).resolve().parents[2]
 HARNESS = ROOT / "build/release/bin/harness"
 parser = argparse.ArgumentParser(description=__doc__)
-parser.add_argument("--porcupine", metavar="PROGRAM", help="as for bin/bench checkers (docs/performance.md)")
+parser.add_argument("--porcupine", metavar="PROGRAM", help="as for bin/bench checkers (docs/reference/performance.md)")
 parser.add_argument("--only", choices=["registers", "containers", "million"], help="one of the three tables")
 parser.add_argument("--limit", type=int, default=20, metavar="SECONDS", help="for each check of a container (default 20)")
 flags = parser.parse_args()

@@ -1,5 +1,5 @@
 """How soon the default search finds published bugs of real databases, and how small it makes them. Each store has its
-general target file. docs/findings.md describes the bugs, and says how to install the old versions."""
+general target file. docs/reference/findings.md describes the bugs, and says how to install the old versions."""
 
 import argparse
 import os

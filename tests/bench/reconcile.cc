@@ -1,4 +1,4 @@
-// `harness bench reconcile`: measures how many histories per second the example reconcilers of docs/reconcile.md
+// `harness bench reconcile`: measures how many histories per second the example reconcilers of docs/guides/reconcile.md
 // handle.
 #include <fmt/format.h>
 

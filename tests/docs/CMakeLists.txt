@@ -16,7 +16,7 @@ function(take_out document first file)
   file(GENERATE OUTPUT ${file} CONTENT "${text}")
 endfunction()
 
-set(guide ${CMAKE_SOURCE_DIR}/docs/write-a-checker.md)
+set(guide ${CMAKE_SOURCE_DIR}/docs/inside/write-a-checker.md)
 set(out ${CMAKE_CURRENT_BINARY_DIR})
 take_out(${guide} "checkers/growing_ids.cc" ${out}/growing_ids.cc)
 take_out(${guide} "tests/checkers/growing_ids_test.cc" ${out}/growing_ids_test.cc)
@@ -32,8 +32,8 @@ add_executable(docs_judge ${out}/judge.cc)
 target_link_libraries(docs_judge PRIVATE checkers)
 add_dependencies(docs_test docs_judge)
 
-# A harness with the fault and the workload of docs/extending.md in its tables.
-set(guide ${CMAKE_SOURCE_DIR}/docs/extending.md)
+# A harness with the fault and the workload of docs/inside/extending.md in its tables.
+set(guide ${CMAKE_SOURCE_DIR}/docs/inside/extending.md)
 take_out(${guide} "nemesis/faults/loose_cable.cc" ${out}/loose_cable.cc)
 take_out(${guide} "workloads/likes.cc" ${out}/likes.cc)
 

@@ -1,4 +1,4 @@
-"""Generates the tables of docs/commands.md from the program's own --help-all, so that the two cannot disagree.
+"""Generates the tables of docs/reference/commands.md from the program's own --help-all, so that the two cannot disagree.
 
 In the page each table stands between `<!-- harness COMMAND --help -->` and `<!-- end -->`. Other text is left alone.
 `pytest tests/docs/commands_test.py --renew` rewrites the tables.
@@ -15,7 +15,7 @@ from support.programs import HARNESS, PROGRAMS, TREE
 
 pytestmark = pytest.mark.together
 
-PAGE = TREE / "docs/commands.md"
+PAGE = TREE / "docs/reference/commands.md"
 COLUMN = 26  # where descriptions begin in a help text
 EXIT_CODES = "exit codes of harness --help"
 

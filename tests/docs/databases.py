@@ -9,12 +9,12 @@ import pytest
 
 from support.programs import ANY_VERDICT, TREE, needs_program
 
-FINDINGS = (TREE / "docs/findings.md").read_text("utf-8")
+FINDINGS = (TREE / "docs/reference/findings.md").read_text("utf-8")
 MAX_SEEDS = 15  # on a busy machine some anomalies show in only one run of four
 
 
 def path_with(name):
-    """Returns a PATH that begins with the programs of build/conda/NAME, which it installs as docs/findings.md says."""
+    """Returns a PATH that begins with the programs of build/conda/NAME, which it installs as docs/reference/findings.md says."""
     folder = TREE / "build/conda" / name
     with open(TREE / "build/conda.lock", "w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)

@@ -1,4 +1,4 @@
-"""Runs the commands of docs/findings.md, and checks what the comment above each claims.
+"""Runs the commands of docs/reference/findings.md, and checks what the comment above each claims.
 
 A command is a finding, which must show an anomaly, or a control, which must be valid.
 """

@@ -1,6 +1,6 @@
 """Runs each target file of docs/examples that has safe settings, under a fault that it must survive.
 
-Every run must be valid: a store must not be blamed for the way we set it up (docs/targets.md, "Real databases").
+Every run must be valid: a store must not be blamed for the way we set it up (docs/guides/targets.md, "Real databases").
 """
 
 import subprocess

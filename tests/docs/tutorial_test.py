@@ -1,4 +1,4 @@
-"""Follows docs/tutorial.md in an empty folder.
+"""Follows docs/start/tutorial.md in an empty folder.
 
 A block of Python is saved as kv.py, and a diff changes one of its lines. A block that begins with `$ ` has a command,
 its exit code in a comment unless that is 0, and its output, in which `…` stands for any text.
@@ -24,7 +24,7 @@ def run(block: str, folder: Path) -> None:
 
 @pytest.mark.slow
 def test_the_tutorial_prints_what_it_shows(folder):
-    page, store, commands = (TREE / "docs/tutorial.md").read_text("utf-8"), folder / "kv.py", 0
+    page, store, commands = (TREE / "docs/start/tutorial.md").read_text("utf-8"), folder / "kv.py", 0
     for language, block in re.findall(r"^```(\w+)\n(.*?)^```", page, re.MULTILINE | re.DOTALL):
         if language == "python":
             store.write_text(block)

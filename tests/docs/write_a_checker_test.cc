@@ -1,5 +1,5 @@
-// Tests the claims that docs/write-a-checker.md makes about its example code. The page has some tests of its own; these
-// are the additional ones.
+// Tests the claims that docs/inside/write-a-checker.md makes about its example code. The page has some tests of its
+// own; these are the additional ones.
 #include <gtest/gtest.h>
 #include <sys/wait.h>
 

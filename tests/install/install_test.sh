@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Tests what `cmake --install` installs, and builds the code of docs/install.md unchanged.
+# Tests what `cmake --install` installs, and builds the code of docs/start/install.md unchanged.
 #
 #   install_test.sh --list              prints the names of the tests
 #   install_test.sh NAME TREE BUILD     runs one test, with the sources in TREE and their build in BUILD
@@ -15,14 +15,14 @@ FillsAnEmptyFolder() {
   cmake --install "$build" --prefix "$installed" >/dev/null
   local file
   for file in bin/{harness,harness-agent,harness-faults,harness-lab,harness-bench,dynamo-node} share/man/man1/{harness,dynamo-node}.1 \
-    share/doc/dynamocs/docs/install.md share/dynamocs/targets/etcd/{etcd.toml,client.py} \
+    share/doc/dynamocs/docs/start/install.md share/dynamocs/targets/etcd/{etcd.toml,client.py} \
     share/bash-completion/completions/harness share/zsh/site-functions/_harness; do
     [[ -s $installed/$file ]] || fail "not installed: $file"
   done
-  # Every header that docs/write-a-checker.md names must be installed.
+  # Every header that docs/inside/write-a-checker.md names must be installed.
   while read -r file; do
     [[ -e $installed/include/dynamocs/$file ]] || fail "not installed: $file"
-  done < <(grep -oE 'checkers/[a-z_]+\.h' "$tree/docs/write-a-checker.md" | sort -u)
+  done < <(grep -oE 'checkers/[a-z_]+\.h' "$tree/docs/inside/write-a-checker.md" | sort -u)
 }
 
 # Runs the README's first command while the sources and the build are hidden.
@@ -44,7 +44,7 @@ TheHarnessRunsWithoutTheSources() {
   ! grep -F "$tree" "$scratch/out" || fail "it speaks of the sources"
 }
 
-# Runs the script of the step in docs/test-suites.md as GitHub does, with mocks of gh and sudo, and then uses the harness
+# Runs the script of the step in docs/guides/test-suites.md as GitHub does, with mocks of gh and sudo, and then uses the harness
 # as a later step would.
 TheStepForGitHubActionsInstallsTheTarball() {
   [[ $(type -P patchelf) ]] || cannot "there is no patchelf"
@@ -62,7 +62,7 @@ MOCK
 echo "$*" >>"$TMPDIR/as_root"
 MOCK
   chmod +x mocks/*
-  sed -n '/^  run: |$/,/^[^ ]/s/^    //p' "$tree/docs/test-suites.md" >step.sh
+  sed -n '/^  run: |$/,/^[^ ]/s/^    //p' "$tree/docs/guides/test-suites.md" >step.sh
   PATH=$scratch/mocks:$PATH TMPDIR=$scratch GITHUB_PATH=$scratch/path bash -e step.sh || fail "the step fails"
 
   local harness library package status=0 histories=$tree/tests/checkers/histories
@@ -77,13 +77,13 @@ MOCK
   done < <(ldd "$harness" | grep -E '=> (/usr)?/lib' | grep -vE 'lib(c|m|pthread|dl|rt|gcc_s|stdc\+\+)\.so')
 }
 
-# code FIRST: the block of docs/install.md whose first line begins with FIRST.
+# code FIRST: the block of docs/start/install.md whose first line begins with FIRST.
 code() {
   awk -v first="$1" '/^```/ {inside = 0} inside == 1 {inside = index($0, first) == 1 ? 2 : 0} inside == 2
-                     /^```[a-z]/ {inside = 1}' "$tree/docs/install.md"
+                     /^```[a-z]/ {inside = 1}' "$tree/docs/start/install.md"
 }
 
-# judges PROJECT CMAKE_ARGUMENT…: builds the program of docs/install.md, and runs it on some histories.
+# judges PROJECT CMAKE_ARGUMENT…: builds the program of docs/start/install.md, and runs it on some histories.
 judges() {
   local project=$1 status=0 histories=$tree/tests/checkers/histories
   code '// verdict.cc' >"$project/verdict.cc"

@@ -1,5 +1,5 @@
 """A test store for every data type. It is correct unless a deliberate bug (a "lie") is selected. Its requests and
-answers follow the protocol for client programs (docs/targets.md).
+answers follow the protocol for client programs (docs/guides/targets.md).
 
 Most runs are in real time, so a bug must leave evidence however the operations and faults interleave."""
 

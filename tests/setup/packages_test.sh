@@ -29,7 +29,7 @@ fi
 in_debian "$user" "apt-get install --yes --no-install-recommends /packages/dynamocs_*.deb
   cd /tmp; harness run --workload cart --nemesis partition --time-limit 5s"
 
-# Builds the program of docs/install.md against the packaged library.
+# Builds the program of docs/start/install.md against the packaged library.
 mkdir -p "$user/dynamocs/tests/checkers"
 cp -r "$tree/docs" "$user/dynamocs/"
 cp -r "$tree/tests/install" "$user/dynamocs/tests/"

@@ -148,7 +148,7 @@ class TestPrograms(Case):
             self.check(code, [("lock", None, 1, {"mode": "exclusive"}), ("lock", None, 1, {"mode": mode})], model)
 
     def test_the_queue_of_the_manual(self) -> None:
-        model = self.model(block("models.md", "python") + "def describe_state(state): return f'{len(state)} waiting'")
+        model = self.model(block("guides/models.md", "python") + "def describe_state(state): return f'{len(state)} waiting'")
         two: list[Call] = [("enqueue", 1, None), ("enqueue", 2, None)]
         self.check(VALID, [*two, ("dequeue", None, ...), ("dequeue", None, 2)], model)
         assert "2 waiting" in self.check(INVALID, [*two, ("dequeue", None, 2)], model)
@@ -241,16 +241,16 @@ class TestOtherTools(Case):
     def test_recorders(self) -> None:
         jars = ":".join(f"/usr/share/java/{name}.jar" for name in ("gson", "junit4"))
         sources = {
-            "test_it.py": block("test-suites.md", "python") + """
+            "test_it.py": block("guides/test-suites.md", "python") + """
 def test_it():
     h = History(); h.record("put", "x", "a", lambda: None); h.record("get", "x", None, lambda: "SHOWN"); h.check()""",
             "it_test.go": 'package it\nimport ("bytes"; "encoding/json"; "os"; "os/exec"; "sync"; "testing"; "time")\n'
-            + block("test-suites.md", "go") + """func TestIt(t *testing.T) {
+            + block("guides/test-suites.md", "go") + """func TestIt(t *testing.T) {
                 var h History; h.Record("put", "x", "a", func() (any, error) { return nil, os.ErrDeadlineExceeded })
                 h.Record("get", "x", nil, func() (any, error) { return "a", nil })
                 h.Record("get", "x", nil, func() (any, error) { return "SHOWN", nil }); h.Check(t) }""",
             "It.java": "import java.util.*; import java.util.concurrent.*; import com.google.gson.Gson;"
-            + block("test-suites.md", "java") + """public class It { @org.junit.Test public void it() throws Exception {
+            + block("guides/test-suites.md", "java") + """public class It { @org.junit.Test public void it() throws Exception {
                 var h = new History(); h.record("put", "x", "a", () -> null); h.record("get", "x", null, () -> "SHOWN");
                 h.check(); } }""",
         }

@@ -1,4 +1,4 @@
-// Tests of third-party stores, whose client programs are written in other languages (docs/targets.md).
+// Tests of third-party stores, whose client programs are written in other languages (docs/guides/targets.md).
 #include <gtest/gtest.h>
 
 #include <fstream>
@@ -33,7 +33,7 @@ TEST(Targets, SLOW_OneThatAnswersFromACacheIsFound) {
 TEST(Targets, SLOW_TheFirstStoreOfANewcomerIsFoundOut) {
   const Workshop workshop;
   const std::string file = example_with(workshop, "", "", "first-store/store");
-  std::ifstream page(std::string(EXAMPLES) + "/../targets.md"),
+  std::ifstream page(std::string(EXAMPLES) + "/../guides/targets.md"),
       store(std::string(EXAMPLES) + "/first-store/store.toml");
   const std::string guide(std::istreambuf_iterator<char>(page), {}), shown(std::istreambuf_iterator<char>(store), {});
   EXPECT_NE(guide.find("```toml\n" + shown + "```"), std::string::npos) << "the guide shows another target file";

@@ -39,8 +39,8 @@ Event supplied_invocation(const Event& completion);
 bool is_supplied(const Event& event);
 
 // Converts an operation of a run to the form that Jepsen's checkers, Knossos and Elle expect (the table is in
-// docs/jepsen-formats.md). `workload` is TestInfo::workload. If `workload` is empty, only the steps of transactions
-// change.
+// docs/reference/jepsen-formats.md). `workload` is TestInfo::workload. If `workload` is empty, only the steps of
+// transactions change.
 Event in_jepsen_form(Event event, std::string_view workload);
 // The inverse of in_jepsen_form(). An operation that is already in the harness's form, as in older exports, is returned
 // unchanged.

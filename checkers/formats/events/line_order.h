@@ -1,4 +1,5 @@
-// Decides what counts where the times of a history disagree with the order of its lines (docs/jepsen-formats.md).
+// Decides what counts where the times of a history disagree with the order of its lines
+// (docs/reference/jepsen-formats.md).
 #pragma once
 
 #include "checkers/history_file.h"

@@ -1,4 +1,4 @@
-// Exports a run as history.edn and test.edn, and imports the run again (docs/jepsen-formats.md).
+// Exports a run as history.edn and test.edn, and imports the run again (docs/reference/jepsen-formats.md).
 //
 // history.edn has the operations in Jepsen's form. The field :test of its first line holds the settings, the phases and
 // the nodes' exits. test.edn holds the same data, plus the dumps and polls, which are too large to pass to Jepsen's

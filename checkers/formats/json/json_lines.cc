@@ -1,5 +1,5 @@
-// Reads JSON histories: history.jsonl with one object per line (docs/files.md), and the same objects in an array, or
-// spread over several lines as `jq .` prints them.
+// Reads JSON histories: history.jsonl with one object per line (docs/reference/files.md), and the same objects in an
+// array, or spread over several lines as `jq .` prints them.
 //
 // Nearly all objects are operations, which are parsed straight into an Event. The few other records become a Value
 // first. With one object per line and threads from the caller, pieces of the file are parsed in parallel. The results

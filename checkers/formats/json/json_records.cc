@@ -9,7 +9,7 @@
 namespace checkers {
 namespace {
 
-constexpr int64_t kHistoryVersion = 1;  // the newest format version (docs/files.md)
+constexpr int64_t kHistoryVersion = 1;  // the newest format version (docs/reference/files.md)
 
 // Reads the fields of one record. If several fields have the wrong type, only the error for the first such field is
 // kept.

@@ -1,4 +1,4 @@
-// A reading of a file of rows: which field is what, and what its words mean (docs/reading-histories.md).
+// A reading of a file of rows: which field is what, and what its words mean (docs/reference/reading-histories.md).
 //
 // Flags fill in a part of it, and the rest is guessed from the file. Where a guess could be wrong, a ReadingDoubt has
 // the flags for the other choice, and judge/other_readings.h tries them.

@@ -1,5 +1,5 @@
 // Histories in JSON or CSV with a row for each operation, or for each call and each return
-// (docs/reading-histories.md). The text becomes a RowTable, and a reading turns that into a history.
+// (docs/reference/reading-histories.md). The text becomes a RowTable, and a reading turns that into a history.
 #pragma once
 
 #include <memory>

@@ -1,4 +1,4 @@
-"""A client program for any store that keeps concurrent writes of a key side by side (docs/replicas.md).
+"""A client program for any store that keeps concurrent writes of a key side by side (docs/guides/replicas.md).
 
 The store loads and saves values with a context. Carts and counters are built on that, as Dynamo's applications do it:
 read the siblings, merge them, change the result, and write it back.

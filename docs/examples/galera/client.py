@@ -1,4 +1,4 @@
-"""A client for transactions in MariaDB. Reads one operation per line, and prints one outcome per line (docs/targets.md)."""
+"""A client for transactions in MariaDB. Reads one operation per line, and prints one outcome per line (docs/guides/targets.md)."""
 
 import argparse
 import json

@@ -1,5 +1,5 @@
 """A client for transactions in MongoDB. Reads one operation per line, and prints one outcome per line
-(docs/targets.md)."""
+(docs/guides/targets.md)."""
 
 import argparse
 import json

@@ -1,7 +1,7 @@
 """A client for logs in a stream of NATS JetStream: an append publishes to a subject, a read gets all its messages.
 A watched key is a subject too: an empty message deletes it, and a watch is a consumer that the server pushes to.
 
-Reads one operation per line, and prints one outcome per line (docs/targets.md).
+Reads one operation per line, and prints one outcome per line (docs/guides/targets.md).
 """
 
 import argparse

@@ -1,6 +1,6 @@
 """A client for registers in a stream of NATS JetStream: a write publishes to a subject, a read gets its last message.
 
-Reads one operation per line, and prints one outcome per line (docs/targets.md).
+Reads one operation per line, and prints one outcome per line (docs/guides/targets.md).
 
     --timeout SECONDS        for a request
     --direct                 any replica may answer a read, not only the leader

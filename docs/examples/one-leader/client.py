@@ -1,5 +1,5 @@
 """The client of the store one-leader. Reads one operation per line, and prints one outcome per line
-(docs/targets.md)."""
+(docs/guides/targets.md)."""
 
 import argparse
 import json

@@ -1,6 +1,6 @@
 """A client for transactions and transfers in PostgreSQL.
 
-Reads one operation per line, and prints one outcome per line (docs/targets.md).
+Reads one operation per line, and prints one outcome per line (docs/guides/targets.md).
 """
 
 import argparse

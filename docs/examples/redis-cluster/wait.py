@@ -1,6 +1,6 @@
 """A client for sets in Redis that counts a write as acknowledged only when replicas have it, too.
 
-Reads one operation per line, and prints one outcome per line (docs/targets.md).
+Reads one operation per line, and prints one outcome per line (docs/guides/targets.md).
 """
 
 import argparse

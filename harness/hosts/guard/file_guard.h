@@ -1,4 +1,4 @@
-// Keeps the programs of a store from damaging this machine's files (docs/targets.md).
+// Keeps the programs of a store from damaging this machine's files (docs/guides/targets.md).
 //
 // Nodes, sidecars, clients and commands share a copy-on-write view of the machine (view.h), so each sees what the
 // others write. Nothing is undone afterwards, and so nothing depends on the harness surviving: the machine's files are

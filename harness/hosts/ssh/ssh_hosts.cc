@@ -40,7 +40,7 @@ Status log_in(const SshOptions& options, size_t index, SshSite& made) {
   const auto clocks = machine->measure_clocks();
   if (!clocks) return tl::unexpected(clocks.error());
   made.clock_ahead = std::chrono::round<std::chrono::milliseconds>(clocks->wall);
-  std::ofstream(options.logs / (host.name + ".clock")) << clocks->steady.count() << '\n';  // docs/files.md
+  std::ofstream(options.logs / (host.name + ".clock")) << clocks->steady.count() << '\n';  // docs/reference/files.md
   const std::filesystem::path folder = machine->folder();
   host.ip = named.address.empty() ? made.facts.address : named.address;
   host.port = kSshNodePort;

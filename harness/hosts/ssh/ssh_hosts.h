@@ -1,5 +1,5 @@
-// Hosts that are reached by ssh, one for each node (docs/hosts.md). Their nodes are named n1, n2, … in the order of the
-// list, so that a schedule can be replayed on any hosts.
+// Hosts that are reached by ssh, one for each node (docs/guides/hosts.md). Their nodes are named n1, n2, … in the order
+// of the list, so that a schedule can be replayed on any hosts.
 #pragma once
 
 #include <filesystem>

@@ -17,7 +17,8 @@ namespace {
 constexpr std::chrono::milliseconds kFirstPause{50};
 constexpr std::chrono::milliseconds kLongestPause{1'000};
 
-constexpr size_t kMostKeysNamed = 1'000;  // the most keys listed in the record of one round of dumps (docs/files.md)
+constexpr size_t kMostKeysNamed =
+    1'000;  // the most keys listed in the record of one round of dumps (docs/reference/files.md)
 
 bool same_record(const Record& a, const Record& b) {
   return a.key == b.key && a.home == b.home && a.context == b.context && a.versions == b.versions;

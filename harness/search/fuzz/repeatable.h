@@ -30,7 +30,8 @@ std::string first_difference(const RunSettings& settings, const System& system,
 // Advice for the author of a nondeterministic program.
 inline constexpr const char* kHowToRepeat =
     "On virtual time a program is deterministic unless it reads something that changes on the real machine, such as "
-    "a file, the list of files in the working directory, or /proc/uptime (docs/maelstrom.md, docs/simulated-stores.md)";
+    "a file, the list of files in the working directory, or /proc/uptime (docs/guides/maelstrom.md, "
+    "docs/guides/simulated-stores.md)";
 
 // Returns a warning if this machine cannot put a program's own timers on virtual time, and otherwise "".
 std::string supervision_warning();

@@ -1,5 +1,5 @@
 // search.json: which seeds one `harness fuzz` has searched, and which of them failed. `harness fuzz merge` joins such
-// files. docs/files.md describes the format.
+// files. docs/reference/files.md describes the format.
 #pragma once
 
 #include <cstdint>

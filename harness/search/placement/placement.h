@@ -17,8 +17,8 @@ using Names = std::vector<std::string>;
 // Returns, for each key, the members that store it. The error says what the program under test did wrong.
 using Placement = std::function<tl::expected<std::vector<Names>, std::string>(const Names& members, const Names& keys)>;
 
-// A Placement that asks a program (docs/fuzzing.md). The program runs until the last copy of the returned Placement is
-// destroyed.
+// A Placement that asks a program (docs/guides/fuzzing.md). The program runs until the last copy of the returned
+// Placement is destroyed.
 tl::expected<Placement, std::string> make_program_placement(
     const Names& argv, std::chrono::milliseconds timeout = std::chrono::seconds(10));
 

@@ -1,4 +1,4 @@
-// The optional parts of the protocol, which a program declares in its answer to "describe" (docs/reconcile.md).
+// The optional parts of the protocol, which a program declares in its answer to "describe" (docs/guides/reconcile.md).
 #pragma once
 
 #include <string>

@@ -90,7 +90,7 @@ struct History {
   std::string reconciler = {};  // the command under test, for information only; empty: the node's own code
 };
 
-// The format is in docs/files.md. The error says what is wrong, and in which step.
+// The format is in docs/reference/files.md. The error says what is wrong, and in which step.
 Json to_json(const Step& step);
 std::string to_file(const History& history);
 tl::expected<History, std::string> parse_history(const std::string& text);

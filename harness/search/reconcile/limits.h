@@ -1,5 +1,5 @@
-// The limits that a program declares on its input (docs/reconcile.md), and the accounts that keep a history within
-// them.
+// The limits that a program declares on its input (docs/guides/reconcile.md), and the accounts that keep a history
+// within them.
 #pragma once
 
 #include <cstdint>

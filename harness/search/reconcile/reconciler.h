@@ -1,6 +1,6 @@
 // The interface to the CRDT under test: the code that updates, merges and reads the state of one key. It answers the
-// requests of docs/reconcile.md. It is implemented by the node's own code, or by any program that reads and writes
-// lines of JSON.
+// requests of docs/guides/reconcile.md. It is implemented by the node's own code, or by any program that reads and
+// writes lines of JSON.
 #pragma once
 
 #include <chrono>

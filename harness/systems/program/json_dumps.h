@@ -1,5 +1,5 @@
 // The operation `dump` of a client program: all keys that one node holds, each with the value that a read of this
-// replica alone would answer (docs/replicas.md).
+// replica alone would answer (docs/guides/replicas.md).
 #pragma once
 
 #include "harness/systems/dumps.h"

@@ -1,5 +1,5 @@
 // The script that runs an operation through a client program. It sends one line of JSON, and reads one line of JSON in
-// reply (docs/targets.md).
+// reply (docs/guides/targets.md).
 #pragma once
 
 #include <memory>

@@ -1,5 +1,5 @@
-// Converts the values in a client program's answers (docs/targets.md) to the form that histories have (docs/files.md).
-// An error says what was expected.
+// Converts the values in a client program's answers (docs/guides/targets.md) to the form that histories have
+// (docs/reference/files.md). An error says what was expected.
 #pragma once
 
 #include "harness/systems/reply.h"

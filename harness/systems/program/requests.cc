@@ -119,8 +119,8 @@ Value error_line(bool definite, std::string why) {
   return Map{{"type", "info"}, {"error", std::move(why)}};
 }
 
-// Translates the store's successful answer `found` into the JSON answer format of client programs (docs/targets.md).
-// For a read, `path` locates the value within `found`.
+// Translates the store's successful answer `found` into the JSON answer format of client programs
+// (docs/guides/targets.md). For a read, `path` locates the value within `found`.
 Value success_line(DataType data, std::string_view f, const Value& found, const std::string& path) {
   if (f == "read") return Map{{"type", "ok"}, {"value", in_words_of(data, found_at(found, path))}};
   if (f == "cas" && (found == Value(0) || found == Value(false))) return error_line(true, "the key has another value");
@@ -133,7 +133,8 @@ bool breaks_off(const std::string& text) {
   return text.find_first_of("\"[{") == 0 && (times('"') % 2 == 1 || times('[') + times('{') > times(']') + times('}'));
 }
 
-// Translates the store's answer to the operation `f` into the JSON answer format of client programs (docs/targets.md).
+// Translates the store's answer to the operation `f` into the JSON answer format of client programs
+// (docs/guides/targets.md).
 Value answer_line(const Requests& requests, DataType data, std::string_view f, const Reply& answer) {
   constexpr size_t kShown = 200;
   const std::string& path = requests.data.at(data).value;

@@ -1,5 +1,5 @@
 // Stores that speak HTTP or Redis' protocol need no client program. Their target file gives the requests as templates,
-// and says where the value is in an answer (docs/targets.md).
+// and says where the value is in an answer (docs/guides/targets.md).
 #pragma once
 
 #include <map>

@@ -1,5 +1,5 @@
-// A store of the user's own, described by a target file (docs/targets.md): how the store's nodes are started, which
-// program speaks to the nodes, and which consistency the store guarantees.
+// A store of the user's own, described by a target file (docs/guides/targets.md): how the store's nodes are started,
+// which program speaks to the nodes, and which consistency the store guarantees.
 #pragma once
 
 #include <filesystem>

@@ -1,4 +1,4 @@
-// Compares the checker `siblings` with the rules in docs/checkers.md, write by write and read by read.
+// Compares the checker `siblings` with the rules in docs/reference/checkers.md, write by write and read by read.
 #include "checkers/operations.h"
 #include "tests/checkers/cases.h"
 #include "tests/checkers/random_siblings.h"

@@ -1,4 +1,4 @@
-// Each fault records its measured effect (docs/files.md, Faults).
+// Each fault records its measured effect (docs/reference/files.md, Faults).
 #include <gtest/gtest.h>
 
 #include "harness/hosts/kind.h"

@@ -13,6 +13,6 @@ set_tests_properties(FuzzMerge.JoinsRangesAndNamesWhatIsMissing PROPERTIES LABEL
 foreach(recipe parallel ssh slurm)
   set(test "FuzzMerge.RecipeFindsAPlantedBug.${recipe}")
   add_test(NAME ${test} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/recipes_test.sh $<TARGET_FILE:harness>
-    ${CMAKE_SOURCE_DIR}/docs/fuzzing.md ${recipe})
+    ${CMAKE_SOURCE_DIR}/docs/guides/fuzzing.md ${recipe})
   set_tests_properties(${test} PROPERTIES LABELS "long;hosts" SKIP_RETURN_CODE 77 TIMEOUT 900)
 endforeach()

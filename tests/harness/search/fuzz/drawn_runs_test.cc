@@ -34,7 +34,7 @@ tl::expected<Played, std::string> replay_of(const RunSettings& drawn, const Play
   });
 }
 
-// The types that docs/maelstrom.md promises.
+// The types that docs/guides/maelstrom.md promises.
 void expect_legal_requests(const std::filesystem::path& messages, const std::string& workload) {
   std::ifstream file(messages);
   int requests = 0;

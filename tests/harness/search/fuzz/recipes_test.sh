@@ -1,5 +1,5 @@
 #!/bin/bash
-# Runs a recipe of docs/fuzzing.md unchanged, and expects `merge` to report a planted bug with a shrunk schedule.
+# Runs a recipe of docs/guides/fuzzing.md unchanged, and expects `merge` to report a planted bug with a shrunk schedule.
 # Usage: recipes_test.sh HARNESS PAGE parallel|ssh|slurm
 #
 # The test runs in network, mount and PID namespaces of its own. So the test's servers cannot be reached from outside,

@@ -1,4 +1,4 @@
-// Tests how requests are built from templates, and how answers are interpreted (docs/targets.md).
+// Tests how requests are built from templates, and how answers are interpreted (docs/guides/targets.md).
 #include "harness/systems/program/requests.h"
 
 #include <gtest/gtest.h>
