@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # vagrant_control.sh ADDRESS…: prepares the control machine of the Vagrant cluster. Afterwards ssh knows the nodes at
-# these addresses as n1, n2, …, and logs in as $NODE_USER with $PRIVATE_KEY. The file ~/hosts lists them.
+# these addresses as n1, n2, …, and logs in as $NODE_USER (or vagrant) with $PRIVATE_KEY. The file ~/hosts lists them.
 set -euo pipefail
 umask 077
 
@@ -20,7 +20,7 @@ for address; do
   cat >>~/.ssh/cluster_config <<CONFIG
 Host $name
   HostName $address
-  User ${NODE_USER:?}
+  User ${NODE_USER:-vagrant}
   IdentityFile ~/.ssh/cluster_key
   UserKnownHostsFile ~/.ssh/cluster_known_hosts
 CONFIG

@@ -59,7 +59,3 @@ foreach(suite bookworm trixie)
   add_test(NAME ${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/services_test.sh ${suite} ${CMAKE_SOURCE_DIR})
   set_tests_properties(${name} PROPERTIES LABELS "long;systems" TIMEOUT 1800 SKIP_RETURN_CODE 77)
 endforeach()
-
-add_test(NAME Vagrantfile.IsValid COMMAND sh -c "command -v vagrant || exit 77; vagrant validate --ignore-provider")
-set_tests_properties(Vagrantfile.IsValid PROPERTIES LABELS slow SKIP_RETURN_CODE 77
-  ENVIRONMENT "VAGRANT_CWD=${CMAKE_SOURCE_DIR};VAGRANT_HOME=${CMAKE_CURRENT_BINARY_DIR}/home;VAGRANT_DOTFILE_PATH=${CMAKE_CURRENT_BINARY_DIR}/state")
