@@ -25,8 +25,8 @@ class Membership {
   // The request that takes `node` out of the cluster. `what` is "leave" or "remove". There is no request for joining,
   // because a new node asks to join by itself.
   virtual Request change_request(std::string_view what, const std::string& node) const = 0;
-  // True if the reply refuses a membership change for good, so that a retry is pointless.
-  virtual bool is_final_refusal(const Reply& reply) const = 0;
+  // True if the node has considered the change and refuses it, as opposed to being busy or running out of time.
+  virtual bool is_refusal(const Reply& reply) const = 0;
 };
 
 }  // namespace harness

@@ -1,7 +1,6 @@
 #include "node/reconfiguration/change.h"
 
 #include <algorithm>
-#include "node/reconfiguration/refusals.h"
 
 namespace node {
 
@@ -33,8 +32,8 @@ std::string too_few(const RoutingTable& table, const std::string& name, const ch
   const size_t left = table.count_after() - 1;
   const int replicas = table.quorums().n;
   if (left >= static_cast<size_t>(replicas)) return "";
-  return "without " + name + " " + std::to_string(left) + kTooFewMembers +
-         ", fewer than N=" + std::to_string(replicas) + ": let another node " + what;
+  return "without " + name + " " + std::to_string(left) +
+         " members would be left, fewer than N=" + std::to_string(replicas) + ": let another node " + what;
 }
 
 // Changes a member's address. No slots move, so this is allowed while another membership change is in progress.
@@ -55,7 +54,7 @@ Step to_join(const RoutingTable& table, const Change& change) {
   // Ignore a stale join request: the node joined with this same disk before, and later left the cluster.
   if (known != nullptr && change.disk != Actor{} && known->disk == change.disk) return {};
   const Member* dead = table.find(change.replaces);
-  if (!change.replaces.empty() && dead == nullptr) return refusal(kNoSuchMember + change.replaces);
+  if (!change.replaces.empty() && dead == nullptr) return refusal("no member is named " + change.replaces);
   for (const Member& member : table.members) {
     const bool gone = !member.before() && !member.after();
     if (!gone && member.address == change.address && member.name != change.replaces) {
@@ -88,7 +87,7 @@ Step to_join(const RoutingTable& table, const Change& change) {
 
 Step to_leave(const RoutingTable& table, const Change& change) {
   const Member* member = table.find(change.name);
-  if (member == nullptr) return refusal(kNoSuchMember + change.name);
+  if (member == nullptr) return refusal("no member is named " + change.name);
   if (member->state == State::kJoining) return {Step::Kind::kWait, "", {}};
   if (!member->after()) return {};
   if (std::string why = too_few(table, change.name, "join first"); !why.empty()) return refusal(std::move(why));
@@ -100,7 +99,7 @@ Step to_leave(const RoutingTable& table, const Change& change) {
 
 Step to_remove(const RoutingTable& table, const Change& change) {
   const Member* member = table.find(change.name);
-  if (member == nullptr) return refusal(kNoSuchMember + change.name);
+  if (member == nullptr) return refusal("no member is named " + change.name);
   RoutingTable next = table;
   Member& gone = *find_in(next, change.name);
   switch (member->state) {

@@ -16,7 +16,8 @@ MemberChanges::MemberChanges(RunContext& run)
     : faults_(run.faults),
       hosts_(run.environment.worker),
       roster_(run.roster),
-      members_(run.loop, run.environment.connector, run.system, run.environment.hosts.hosts(), run.roster),
+      members_(run.loop, run.environment.connector, run.system, run.environment.hosts.hosts(), run.roster,
+               run.settings.cluster.replicas),
       tables_(run.loop, run.environment.connector, run.system, run.environment.hosts.hosts(), run.recorder,
               [this](const std::string& node) { return changing(node); }) {
   const std::vector<Host>& hosts = run.environment.hosts.hosts();

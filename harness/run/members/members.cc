@@ -13,8 +13,8 @@ constexpr std::chrono::milliseconds kTimeout{1'000};
 }  // namespace
 
 Members::Members(Loop& loop, Connector& connector, const System& system, const std::vector<Host>& hosts,
-                 const Roster& roster)
-    : loop_(loop), connector_(connector), system_(system), hosts_(hosts), roster_(roster) {}
+                 const Roster& roster, int replicas)
+    : loop_(loop), connector_(connector), system_(system), hosts_(hosts), roster_(roster), replicas_(replicas) {}
 
 Members::~Members() {
   for (auto& errand : errands_) {
@@ -72,6 +72,13 @@ bool Members::most_agree(const Errand& errand) const {
   return agreed > all / 2;
 }
 
+int64_t Members::staying_members(const Reply& status) const {
+  return std::ranges::count_if(hosts_, [&](const Host& host) {
+    const std::string state = system_.traits().membership->state_of(status, host.name);
+    return state == "member" || state == "joining";
+  });
+}
+
 void Members::told(Errand& errand, const std::string& by, const Connection::Outcome& outcome) {
   errand.again.arm(kInterval);
   if (!outcome.answered) return;
@@ -92,11 +99,13 @@ void Members::told(Errand& errand, const std::string& by, const Connection::Outc
   const bool half_way = errand.state == "leaving" || errand.state == "joining";
   const bool must_be_told = errand.state == "member" || (errand.wanted == Wanted::kRemoved && half_way);
   if (joins || !must_be_told) return;
+  // Other refusals, such as that the node still seems to be up, must pass by themselves.
+  const bool is_needed = errand.state == "member" && staying_members(outcome.reply) <= replicas_;
   errand.again.disarm();
   errand.connection->send(
       system_.traits().membership->change_request(errand.wanted == Wanted::kLeft ? "leave" : "remove", errand.node),
-      kTimeout, [this, &errand](const Connection::Outcome& answer) {
-        const bool refused = answer.answered && system_.traits().membership->is_final_refusal(answer.reply);
+      kTimeout, [this, &errand, is_needed](const Connection::Outcome& answer) {
+        const bool refused = is_needed && answer.answered && system_.traits().membership->is_refusal(answer.reply);
         // A refused removal is tried again: it becomes possible once another node has joined.
         if (refused && errand.wanted == Wanted::kRemoved) errand.refusal = answer.reply.text;
         if (refused && errand.wanted != Wanted::kRemoved) return finish(errand, answer.reply.text);

@@ -23,7 +23,8 @@ class Members {
   // state in which the node was stuck.
   using Done = std::function<void(const std::string& error)>;
 
-  Members(Loop& loop, Connector& connector, const System& system, const std::vector<Host>& hosts, const Roster& roster);
+  Members(Loop& loop, Connector& connector, const System& system, const std::vector<Host>& hosts, const Roster& roster,
+          int replicas);
   ~Members();
 
   void see_to(Wanted wanted, const std::string& node, Done done);
@@ -56,6 +57,7 @@ class Members {
   void step(Errand& errand);
   void told(Errand& errand, const std::string& by, const Connection::Outcome& outcome);
   bool most_agree(const Errand& errand) const;
+  int64_t staying_members(const Reply& status) const;
   void finish(Errand& errand, const std::string& error);
 
   Loop& loop_;
@@ -63,6 +65,7 @@ class Members {
   const System& system_;
   const std::vector<Host>& hosts_;
   const Roster& roster_;
+  const int replicas_;  // N: the cluster refuses to become smaller
   std::list<std::unique_ptr<Errand>> errands_;
   SteadyClock::time_point limit_ = SteadyClock::time_point::max();
   std::vector<std::string> stalled_;

@@ -2,9 +2,9 @@
 
 #include <cstdlib>
 
+#include "harness/systems/definite_errors.h"
 #include "harness/systems/dump_json.h"
 #include "harness/systems/dynamo/dynamo_reply.h"
-#include "node/reconfiguration/refusals.h"
 
 namespace harness {
 namespace {
@@ -27,10 +27,8 @@ class DynamoMembership : public Membership {
     return {"ADMIN", what == "leave" ? "LEAVE" : "REMOVE", node};
   }
 
-  bool is_final_refusal(const Reply& reply) const override {
-    if (reply.kind != Reply::Kind::kError) return false;
-    const auto says = [&reply](const char* what) { return reply.text.find(what) != std::string::npos; };
-    return says(node::kTooFewMembers) || says(node::kNoSuchMember);
+  bool is_refusal(const Reply& reply) const override {
+    return reply.kind == Reply::Kind::kError && names_redis_error({"ERR"}, reply.text);
   }
 };
 
