@@ -33,18 +33,18 @@ struct MessageReason {
 
 // The nodes that may have learnt of `write` by `time`. Only the item of a set can be recognised in a message. Any other
 // write may be part of whatever a node sends after it has learnt of it.
-std::set<std::string> may_know(const Messages& log, const Operation& write, const std::vector<const Message*>& carriers,
-                               checkers::Nanos time) {
+std::map<std::string, checkers::Nanos> may_know(const Messages& log, const Operation& write,
+                                                const std::vector<const Message*>& carriers, checkers::Nanos time) {
   std::map<std::string, checkers::Nanos> since = {{write.node(), write.start()}};
-  std::set<std::string> nodes = {write.node()};
+
   for (const Message& each : log) {
     if (!each.received || *each.received > time) continue;
     const bool sender_knows =
         each.passed_on ? each.sent >= write.start() : since.contains(each.from) && since[each.from] <= each.sent;
     if (!std::ranges::binary_search(carriers, &each) && !(item_of(write).empty() && sender_knows)) continue;
-    if (nodes.insert(each.to).second || *each.received < since[each.to]) since[each.to] = *each.received;
+    if (!since.contains(each.to) || *each.received < since[each.to]) since[each.to] = *each.received;
   }
-  return nodes;
+  return since;
 }
 
 // A message that was lost or late is no reason if the write reached the reader or a majority anyway.
@@ -53,7 +53,7 @@ MessageReason why_not_received(const Background& background, const Operation& wr
   const std::string node = read.node();
   if (node.empty() || log.back().sent < read.start()) return {};  // the log is incomplete
   const std::vector<const Message*> carriers = messages_about(log, {&write});
-  const std::set<std::string> knowing = may_know(log, write, carriers, read.end());
+  const auto knowing = may_know(log, write, carriers, read.end());
   const auto knows = [&knowing](const std::string& each) { return knowing.contains(each); };
   if (knows(node) || 2 * std::ranges::count_if(background.nodes, knows) > std::ssize(background.nodes)) return {};
   for (const Message* each : carriers) {

@@ -68,8 +68,7 @@ std::string who_shows(const Operation& write, const std::vector<const Operation*
                      last_seen->node());
 }
 
-std::optional<Slip> slip_before(const Operation& last, const checkers::KeyOperations& all) {
-  constexpr size_t kMaxIncrements = 8;
+TurningPoint turning_point_before(const Operation& last, const checkers::KeyOperations& all) {
   std::vector<const Operation*> reads(all.operations.begin(), all.operations.end());
   std::erase_if(reads,
                 [](const Operation* each) { return !is_read(*each) || !each->ok() || !each->result().is_int(); });
@@ -90,8 +89,13 @@ std::optional<Slip> slip_before(const Operation& last, const checkers::KeyOperat
       end = middle;
     }
   }
-  const Operation *right = end == 0 ? nullptr : reads[end - 1], *wrong = reads[end];
-  const int64_t error = error_of(wrong);
+  return {end == 0 ? nullptr : reads[end - 1], reads[end], error_of(reads[end])};
+}
+
+std::optional<Slip> slip_before(const Operation& last, const checkers::KeyOperations& all) {
+  constexpr size_t kMaxIncrements = 8;
+  const auto [right, wrong, error] = turning_point_before(last, all);
+  if (wrong == nullptr) return {};
   Slip slip{{wrong}, {}, "The value was "};
   if (right != nullptr) {
     slip.reads.push_back(right);

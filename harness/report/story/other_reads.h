@@ -13,6 +13,14 @@ namespace harness {
 // item. `reads` are the answered reads of the key, in order. Returns "" if there is nothing to say.
 std::string who_shows(const checkers::Operation& write, const std::vector<const checkers::Operation*>& reads);
 
+// Two successive reads of a counter, no later than the wrong sum `last`, between which the sum became wrong.
+struct TurningPoint {
+  const checkers::Operation* right = nullptr;  // null if the very first read is wrong
+  const checkers::Operation* wrong = nullptr;
+  int64_t error = 0;
+};
+TurningPoint turning_point_before(const checkers::Operation& last, const checkers::KeyOperations& all);
+
 // A place where a counter went wrong: a wrong read, the right one before it if there is one, and the increments
 // between.
 struct Slip {

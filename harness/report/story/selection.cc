@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <map>
 
+#include <iterator>
+#include <utility>
 #include "harness/report/story/counts.h"
 #include "harness/report/story/divergence.h"
 #include "harness/report/story/origin.h"
@@ -75,7 +77,7 @@ void choose_rivals(Selection& s, const Subject& subject) {
 
 bool choose_counted_twice(Selection& s) {
   std::map<const Operation*, int> times;
-  for (const Count& each : counts_of(*s.life, s.writes)) ++times[each.write];
+  for (const Count& each : counts_of(*s.life, s.writes)) times[each.write] += each.change->time <= s.end;
   std::vector<const Operation*> twice = s.chosen;
   std::erase_if(twice, [&](const Operation* each) { return times[each] < 2; });
   // The checker can only guess which increment without identity it was.
@@ -100,6 +102,36 @@ void choose_missed_increment(Selection& s) {
   if (s.missed_increment != nullptr) choose_instead(s, {s.missed_increment});
 }
 
+// Returns true if the logs show which increments made the cited sum wrong.
+bool choose_increments(Selection& s, const Subject& subject) {
+  const bool too_much =
+      subject.is(Family::kWrongSum) || subject.is(Family::kRepetition) || subject.is(Family::kFailedWrite);
+  const bool counted_twice = too_much && choose_counted_twice(s);
+  if (subject.misses_a_write() || (subject.is(Family::kWrongSum) && !counted_twice)) choose_missed_increment(s);
+  return counted_twice || s.missed_increment != nullptr;
+}
+
+void note_first_wrong_sum(Selection& s, const Operation& cited, const checkers::KeyOperations& of_key) {
+  const TurningPoint turn = turning_point_before(cited, of_key);
+  if (turn.error == 0 || turn.wrong->final() || turn.wrong == &cited) return;
+  s.first_wrong_sum = turn.wrong;
+  s.wrong.emplace(turn.wrong, origin_of(*turn.wrong, of_key).value_or(Origin()));
+}
+
+// Tells the story of the first wrong sum instead of the cited one, provided that the logs explain it.
+bool start_at_first_wrong_sum(Selection& s, const Subject& subject) {
+  const Operation* first = std::exchange(s.first_wrong_sum, nullptr);
+  if (first == nullptr || subject.allowed || subject.of_replicas()) return false;
+  Selection earlier = s;
+  earlier.chosen = earlier.cited = {first};
+  std::ranges::copy_if(s.chosen, std::inserter(earlier.chosen, earlier.chosen.begin()),
+                       [](const Operation* each) { return !is_read(*each); });
+  earlier.end = first->end();
+  if (!choose_increments(earlier, subject)) return false;
+  s = std::move(earlier);
+  return true;
+}
+
 // If only reads of a register are cited, adds the writes of what they found.
 void add_writers(Selection& s) {
   const std::vector<const Operation*> reads = s.chosen;
@@ -120,7 +152,10 @@ void add_origins(Selection& s, const checkers::KeyOperations& of_key, bool reads
     const std::optional<Origin> origin = origin_of(*operation, of_key);
     if (!origin) continue;
     if (!origin->conclusion.empty()) s.wrong.emplace(operation, *origin);
-    if (s.life != nullptr) continue;
+    if (s.life != nullptr) {
+      if (reads_are_fresh && !origin->sum.empty() && s.wrong.size() == 1) note_first_wrong_sum(s, *operation, of_key);
+      continue;
+    }
     for (const Operation* other : origin->operations) {
       if (std::find(s.chosen.begin(), s.chosen.end(), other) == s.chosen.end()) s.chosen.push_back(other);
     }
@@ -201,10 +236,7 @@ Selection select_operations(const Background& background, const Subject& subject
   s.end = end_of_story(s, subject, background.history);
   if (subject.is(Family::kDivergence)) choose_rivals(s, subject);
   if (s.life == nullptr || !subject.found) return s;
-  const bool too_much =
-      subject.is(Family::kWrongSum) || subject.is(Family::kRepetition) || subject.is(Family::kFailedWrite);
-  const bool counted_twice = too_much && choose_counted_twice(s);
-  if (subject.misses_a_write() || (subject.is(Family::kWrongSum) && !counted_twice)) choose_missed_increment(s);
+  if (!start_at_first_wrong_sum(s, subject)) choose_increments(s, subject);
   add_writers(s);
   return s;
 }

@@ -49,6 +49,7 @@ std::vector<const checkers::Event*> beginnings_of_faults(const checkers::History
 // `history`, that fault is needed. The shrinker knows only that such a run does not fail in the same way.
 std::vector<int64_t> needed_faults(const RunSettings& settings, const System& system,
                                    const checkers::History& history) {
+  const std::vector<const checkers::Event*> all = beginnings_of_faults(history);
   std::vector<int64_t> needed;
   for (std::ptrdiff_t line = 0; line < std::ssize(settings.schedule->faults) && !Signals::interrupted(); ++line) {
     RunSettings without = settings;
@@ -56,7 +57,7 @@ std::vector<int64_t> needed_faults(const RunSettings& settings, const System& sy
     if (!validate(without, system)) continue;
     const auto played = play(without, system);
     if (!played || played->judgement.verdict != checkers::Verdict::kValid) continue;
-    std::vector<const checkers::Event*> missing = beginnings_of_faults(history);
+    std::vector<const checkers::Event*> missing = all;
     for (const checkers::Event* kept : beginnings_of_faults(played->history)) {
       // A fault that waits for an acknowledgement or a message may come at another time, and hit another node.
       const auto distance = [kept](const checkers::Event* each) {
