@@ -80,13 +80,17 @@ std::string hint_at_flag(const KindReport& report, const ReconcileFlags& flags) 
   return "";
 }
 
+// The protocol allows a program to rely on the rule that only what it shows is removed.
+bool rejects_absent_deletes(const KindReport& report) {
+  const reconcile::Outcome& smallest = report.found.smallest;
+  return report.rules.kind == "lww-map" && report.rules.limits.absent_deletes && !smallest.steps.empty() &&
+         smallest.steps[0].step.what == reconcile::Step::Do::kRemove && smallest.failure &&
+         smallest.failure->cause == reconcile::Failure::Cause::kBadAnswer;
+}
+
 // Returns a hint if the failure needs a name or a size for which the program may not be meant, or "".
 std::string hint_at_limits(const KindReport& report) {
   const reconcile::Outcome& smallest = report.found.smallest;
-  if (report.rules.kind == "lww-map" && !smallest.steps.empty() &&
-      smallest.steps[0].step.what == reconcile::Step::Do::kRemove &&
-      smallest.failure->cause == reconcile::Failure::Cause::kBadAnswer)
-    return R"(If your program cannot delete a key that it does not show, add "absent_deletes":false to its "limits".)";
   for (const reconcile::TakenStep& taken : smallest.steps) {
     if (taken.step.clock > 0)
       return R"(If your program does not support such times, declare "max_time" or "max_time_span" in its "limits".)";
@@ -259,6 +263,11 @@ class ReconcileCommand {
           flags_.timeout);
     }
     if (!report.found.smallest.failure) return report;
+    if (rejects_absent_deletes(report)) {
+      terminal_.print_line("  - lww-map: deletes of absent keys are not tested, because the program fails on them");
+      report.rules.limits.absent_deletes = false;
+      return search(report.rules);
+    }
     report.hint = hint_for(report, flags_);
     // If the file cannot be saved, the verdict and the exit code stay the same.
     if (const auto saved = save(report); !saved) complain(0, "the finding was not saved: " + saved.error());

@@ -163,6 +163,7 @@ ROWS = {
     "Limits.TimeSpan": limited("tombstones-expire", "lww-map", '"max_time_span":604799999'),
     "Limits.Time": limited("time-in-32-bits", "lww-map", '"max_time":4294967295'),
     "Limits.AbsentKey": limited("ignores-absent-keys", "lww-map", '"absent_deletes":false'),
+    "Limits.RejectsAbsentKey": Row("tombstones.py rejects-absent-keys", f"{FEW} --kind lww-map", says=["are not tested"]),
     "Garbage.SmallStates": Row("tombstones.py", "--kind mv-register --state-limit 300 --histories 3"),
     "Garbage.TooEarly": tombstones("collects-everything", "mv-register", 5, 'the stable updates are {"r1":1}'),
     "Live.Load": quick(document("load-forgets-the-clock", "list", 4, "r1 is saved and loaded again")),

@@ -43,6 +43,8 @@ def answer(request):
         for dot, record in others.items():
             records[dot] = max(record, records.get(dot, record), key=lambda r: len(r["replaces"]))
         counts |= {actor: max(count, counts.get(actor, 0)) for actor, count in other_counts.items()}
+    elif BUG == "rejects-absent-keys" and op == "delete" and request["path"][0] not in value_of(kind, records):
+        raise KeyError(request["path"])
     elif not (BUG == "ignores-absent-keys" and op == "delete" and request["path"][0] not in value_of(kind, records)):
         actor = request["actor"]
         counts[actor] = counts.get(actor, 0) + 1
