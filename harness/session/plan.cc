@@ -20,7 +20,7 @@ std::string title_of(const RunSettings& settings) {
 std::string cluster_text(const RunSettings& settings, const System& system) {
   return fmt::format("{} {} of {}, {}", settings.nodes, settings.nodes == 1 ? "node" : "nodes",
                      settings.cluster.program.empty() ? std::string(system.name()) : "your program",
-                     system.describe(settings.cluster, data_of(settings)).front().second);
+                     system.describe(settings.cluster, data_of(settings)).front().text);
 }
 
 std::string rate_text(const RunSettings& settings) {
@@ -55,18 +55,12 @@ void print_plan(Terminal& terminal, const RunSettings& settings, const System& s
   terminal.print_line("");
   terminal.print_line(terminal.paint(Colour::kBold, title_of(settings)) + fmt::format(", seed {}", c.seed));
   std::vector<Fact> facts;
-  for (const auto& [label, text] : system.describe(c, data_of(settings))) facts.push_back({label, text});
+  for (const auto& [label, text, is_detail] : system.describe(c, data_of(settings))) {
+    if (settings.verbose || !is_detail) facts.push_back({label, text});
+  }
   facts.front() = {"cluster", cluster_text(settings, system)};
   facts.insert(facts.end(), {{"hosts", hosts.describe()}, {"clients", clients_text(settings)}});
-  if (!settings.verbose) {
-    // Leave out the row about the merge function if the run uses the default one.
-    if (c.merge == Merge::kObservedRemove && c.cart_layout != workloads::CartLayout::kSegregated)
-      std::erase_if(facts, [&](const Fact& fact) {
-        return fact.name == fmt::format("{}s", name_of(data_of(settings))) &&
-               (data_of(settings) == DataType::kCart || data_of(settings) == DataType::kSet);
-      });
-    return print_facts(terminal, facts);
-  }
+  if (!settings.verbose) return print_facts(terminal, facts);
   facts.insert(facts.end(),
                {{"look inside", system.traits().serves_outside ? ports_text(hosts) : ""}, {"store", shown(directory)}});
   print_facts(terminal, facts);

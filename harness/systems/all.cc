@@ -51,7 +51,7 @@ const std::vector<SystemInfo>& all_systems() {
       {"dynamo", "the built-in Dynamo (dynamo-node): carts, counters, registers and sets"},
       {"maelstrom",
        "a program that speaks Maelstrom's protocol, with --bin: echo, unique-ids, broadcast, g-set, g-counter, "
-       "pn-counter, lin-kv, txn-list-append, txn-rw-register"},
+       "pn-counter, kafka, lin-kv, txn-list-append, txn-rw-register"},
       {"redis", "one redis-server, which must be linearizable: register, counter and set"},
   };
   return kAll;

@@ -178,7 +178,11 @@ class System {
                                                        const std::string& kill_targets) const;
   // describe() returns the settings for reports, as pairs of label and text. The first text completes the phrase "5
   // nodes of NAME, …". By default that text names the store's consistency guarantees.
-  using Description = std::vector<std::pair<std::string, std::string>>;
+  struct Setting {
+    std::string label, text;
+    bool is_detail = false;  // shown only with --verbose
+  };
+  using Description = std::vector<Setting>;
   virtual Description describe(const ClusterSettings& settings, DataType data) const;
   // Adds the store's own settings to the first record of the history.
   virtual void record(const ClusterSettings& settings, checkers::TestInfo& test) const;

@@ -176,9 +176,10 @@ class Dynamo : public System {
     const std::string layout =
         settings.cart_layout == workloads::CartLayout::kSegregated ? ", a key for each item" : "";
     if (has_items(data))
-      lines.emplace_back(fmt::format("{}s", name_of(data)), "merged by " + to_string(settings.merge) + layout);
+      lines.push_back({fmt::format("{}s", name_of(data)), "merged by " + to_string(settings.merge) + layout,
+                       settings.merge == Merge::kObservedRemove && layout.empty()});
     if (const std::string& bug = settings.dynamo.bug; !bug.empty())
-      lines.emplace_back("bug", bug + ", planted on purpose");
+      lines.push_back({"bug", bug + ", planted on purpose"});
     return lines;
   }
 

@@ -208,8 +208,7 @@ class ProgramTarget : public System {
 
   Description describe(const ClusterSettings& settings, DataType data) const override {
     Description description = System::describe(settings, data);
-    if (settings.declares_merge && has_items(data))
-      description.front().second += ", merge: " + to_string(settings.merge);
+    if (settings.declares_merge && has_items(data)) description.front().text += ", merge: " + to_string(settings.merge);
     return description;
   }
 
