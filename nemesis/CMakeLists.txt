@@ -2,7 +2,8 @@ add_library(nemesis STATIC
   action.cc
   all.cc
   crash_point.cc
-  schedule.cc)
+  schedule.cc
+  track.cc)
 cold_sources(nemesis
   conditions.cc
   schedule_builder.cc
@@ -28,8 +29,7 @@ cold_sources(nemesis
   nemesis.cc
   partitions.cc
   rounds.cc
-  takeovers.cc
-  track.cc)
+  takeovers.cc)
 target_link_libraries(nemesis PUBLIC workloads PRIVATE fmt::fmt)
 # all.cc holds the table of nemeses. It is an object file of its own, so that a program can link a different table.
 set_source_files_properties(all.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

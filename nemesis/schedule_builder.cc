@@ -31,7 +31,6 @@ void ScheduleBuilder::add(const std::vector<Strike>& strikes, Id start, Id end, 
   if (kills) append(deaths_);
   if (kills || start == Id::kPause) append(absences_);
   if (kills && (wipes(start) || kills_lose_disks())) append(losses_);
-  std::sort(losses_.begin(), losses_.end(), [](const Strike& a, const Strike& b) { return a.span.from < b.span.from; });
 }
 
 void ScheduleBuilder::add_crashes(const std::vector<Strike>& strikes, Id crash) {

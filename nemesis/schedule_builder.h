@@ -61,7 +61,7 @@ class ScheduleBuilder {
 
   std::vector<FaultEvent> faults_;
   std::vector<Strike> deaths_;
-  std::vector<Strike> losses_;  // lost disks, sorted by time
+  std::vector<Strike> losses_;  // lost disks
   std::vector<Strike> absences_;
   std::vector<Span> reserved_;
   size_t sites_used_ = 0;

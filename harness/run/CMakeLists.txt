@@ -2,7 +2,6 @@ target_sources(harness_lib PRIVATE
   base/hosts_thread.cc
   base/node_log.cc
   base/recorder.cc
-  base/repeated_command.cc
   clients/clients.cc
   clients/final_reads.cc
   clients/operations.cc
@@ -11,25 +10,27 @@ target_sources(harness_lib PRIVATE
   context.cc
   display.cc
   faults/acker_kills.cc
+  faults/faults.cc
+  faults/triggers.cc
+  members/tables.cc
+  phases/main_phase.cc
+  phases/phases.cc
+  phases/settling.cc
+  replicas/catching_up.cc
+  replicas/convergence.cc
+  replicas/replicas.cc)
+cold_sources(harness_lib
+  base/repeated_command.cc
   faults/crash_points.cc
   faults/custom_faults.cc
-  faults/faults.cc
   faults/leader_aim.cc
   faults/leader_search.cc
-  faults/triggers.cc
   members/member_changes.cc
   members/member_commands.cc
   members/members.cc
   members/stalled_changes.cc
-  members/tables.cc
-  phases/main_phase.cc
   phases/node_exits.cc
-  phases/phases.cc
   phases/probe.cc
   phases/recovery.cc
-  phases/settling.cc
   phases/startup.cc
-  phases/write_probe.cc
-  replicas/catching_up.cc
-  replicas/convergence.cc
-  replicas/replicas.cc)
+  phases/write_probe.cc)

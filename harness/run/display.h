@@ -18,6 +18,7 @@ struct RunWatcher {
   std::function<void(const std::string&)> note;       // a message for the user
   std::function<void(const std::string&)> fault;      // a fault, in words, as it begins
   std::function<bool()> interrupted;                  // polled; true ends the run early
+  std::function<bool()> load_must_end = {};           // polled with `state`; true ends only the main phase early
 };
 
 class Display {

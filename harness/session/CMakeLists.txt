@@ -2,20 +2,21 @@ target_sources(harness_lib PRIVATE
   artifacts.cc
   log_times.cc
   maelstrom_testbed.cc
-  run_plan.cc
-  server_testbed.cc
   session.cc
   simulated_testbed.cc
   workers.cc)
 cold_sources(harness_lib
   check_flags.cc
   children.cc
+  memory_guard.cc
   plan.cc
-  report_facts.cc
-  run.cc
-  store.cc
-  stored_run.cc
   possible_faults.cc
   program_output.cc
   protection.cc
-  real_testbed.cc)
+  real_testbed.cc
+  report_facts.cc
+  run.cc
+  run_plan.cc
+  server_testbed.cc
+  store.cc
+  stored_run.cc)

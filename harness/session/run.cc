@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 
+#include <functional>
 #include "harness/base/duration.h"
 #include "harness/base/program.h"
 #include "harness/base/shell.h"
@@ -20,6 +21,7 @@
 #include "harness/report/wording.h"
 #include "harness/run/base/node_log.h"
 #include "harness/session/artifacts.h"
+#include "harness/session/memory_guard.h"
 #include "harness/session/plan.h"
 #include "harness/session/possible_faults.h"
 #include "harness/session/program_output.h"
@@ -69,6 +71,9 @@ class Run {
 
   const RunSettings& settings() const { return session_->settings(); }
   Phases& phases() const { return session_->phases(); }
+  Millis load_length() const {
+    return memory_.has_ended_load() ? std::chrono::ceil<Millis>(phases().main_length()) : settings().time_limit;
+  }
   std::string trace_hash() const {
     const std::optional<uint64_t> hash = session_->testbed().trace_hash();
     return hash ? fmt::format("{:016x}", *hash) : "";
@@ -79,6 +84,7 @@ class Run {
   const Detail detail_;
   SteadyClock::time_point began_;
   Progress progress_;
+  MemoryGuard memory_;
   std::filesystem::path directory_;
   std::unique_ptr<Session> session_;
   std::optional<ProgramOutput> program_output_;
@@ -143,6 +149,7 @@ Phases::Watcher Run::watcher() {
     if (program_output_) program_output_->print_new_logs();
     progress_.update(state);
   };
+  watcher.load_must_end = [this] { return memory_.load_must_end(); };
   watcher.note = [this](const std::string& text) { progress_.note(text); };
   watcher.fault = [this](const std::string& text) {
     if (detail_ == Detail::kBrief) return;  // the progress line shows the faults in force
@@ -170,9 +177,13 @@ checkers::Judgement Run::judge(const checkers::History& history) {
   if (dashboard) dashboard->show_now(state);
   progress_.clear();
   CheckProgress progress(terminal_);
-  return session_->judge(history, 0, {.progress = [&progress](std::string_view what, size_t done, size_t of) {
-                           progress.update(what, done, of);
-                         }});
+  checkers::CheckOptions how{.progress = std::bind_front(&CheckProgress::update, &progress)};
+  how.memory_budget_bytes = std::min(how.memory_budget_bytes, static_cast<size_t>(memory_state().left / 2));
+  checkers::Judgement judgement = session_->judge(history, 0, std::move(how));
+  // A replay is meant to show what its whole schedule does.
+  if (settings().schedule && memory_.has_ended_load() && judgement.verdict == Verdict::kValid)
+    judgement.verdict = Verdict::kUnknown;
+  return judgement;
 }
 
 tl::expected<RunResult, RunError> Run::conclude(const Fallback& fallback) {
@@ -183,8 +194,10 @@ tl::expected<RunResult, RunError> Run::conclude(const Fallback& fallback) {
   // Flush messages.jsonl before the report reads it.
   const std::string messages = program_output_ ? program_output_->finish() : "";
   // The exports do not depend on the verdict, so another thread writes them meanwhile.
-  auto exported =
-      std::async([&] { return write_exports(directory_, settings(), *history, phases().faults().executed()); });
+  auto exported = std::async([&, executed = settings()]() mutable {
+    executed.time_limit = load_length();
+    return write_exports(directory_, executed, *history, phases().faults().executed());
+  });
   checkers::Judgement judgement = judge(*history);
   if (fallback.objection && !session_->testbed().over_budget()) {
     const std::string why = fallback.objection(*session_->testbed().said(), judgement.verdict);
@@ -258,6 +271,7 @@ Value Run::facts(const checkers::History& history) const {
   if (const std::string& why = session_->testbed().guard().why_unavailable(); !why.empty())
     value.set("unprotected", why);
   value.set("complete", session_->is_complete());
+  if (memory_.has_ended_load()) value.set("load_ended_by", "memory");
   value.set("interrupted_by", Signals::name().empty() ? Value() : Value(Signals::name()));
   value.set("set_up_ms", Milliseconds(first_sent - began_).count());  // from the start of the process
   value.set("first_operation_ns", checkers::Nanos(first_sent.time_since_epoch()).count());
@@ -279,14 +293,14 @@ std::vector<std::string> Run::notes() const {
     notes.push_back(
         fmt::format("Interrupted by {}: the run did not finish, so its verdict cannot be valid.", Signals::name()));
   }
+  if (memory_.has_ended_load()) notes.push_back(memory_.note(load_length()));
   for (const std::string& lost : session_->lost()) notes.push_back("The verdict is unknown, because " + lost);
   if (!protected_.empty()) notes.push_back(protection_note(protected_, session_->testbed().guard().saved_in()));
   if (std::string move = session_->failed_moves().note(); !move.empty()) notes.push_back(std::move(move));
   if (session_->testbed().over_budget()) {
     notes.emplace_back(
         "The simulator stopped this run early, at its limit of events or memory (docs/guides/fuzzing.md). Nothing "
-        "later was "
-        "tested.");
+        "later was tested.");
   }
   if (std::string why = session_->testbed().malformed_answer(); !why.empty()) notes.push_back(std::move(why));
   if (settings().live) notes.push_back(live_note(session_->recorder().live(), phases().stopped_early()));

@@ -17,8 +17,9 @@ tl::expected<void, std::string> MainPhase::run() {
   run_.faults.start();
   if (run_.watcher.state || run_.settings.live) run_.loop.on_tick([this] { tick(); });
   run_.display.show("main", time_limit);
-  run_.loop.run_until([this] { return run_.ended() || run_.stopped_early || !run_.workload->failure().empty(); },
-                      deadline);
+  run_.loop.run_until(
+      [this] { return run_.ended() || run_.stopped_early || load_ended_ || !run_.workload->failure().empty(); },
+      deadline);
   if (run_.loop.now() > deadline && !run_.ended()) run_.faults.catch_up(time_limit);
   length_ = run_.loop.now() - start;
   operations_ = run_.clients.counts().done();
@@ -32,6 +33,7 @@ void MainPhase::tick() {
   if (!run_.recorder.error().empty()) run_.failed = true;
   const auto left = std::chrono::duration_cast<Millis>(run_.settings.time_limit - run_.recorder.now());
   const std::string& phase = run_.display.phase();
+  if (phase == "main" && run_.watcher.load_must_end) load_ended_ = run_.watcher.load_must_end();
   run_.display.show(phase, phase == "main" ? std::optional(left) : std::nullopt);
 }
 

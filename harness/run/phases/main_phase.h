@@ -28,6 +28,7 @@ class MainPhase {
   std::chrono::nanoseconds length_{0};
   int64_t operations_ = 0;
   bool violation_reported_ = false;
+  bool load_ended_ = false;
 };
 
 }  // namespace harness

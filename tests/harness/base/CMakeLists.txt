@@ -1,4 +1,4 @@
-add_executable(base_test command_test.cc confinement_test.cc line_channel_test.cc nearest_test.cc scratch_test.cc
+add_executable(base_test command_test.cc confinement_test.cc line_channel_test.cc memory_test.cc nearest_test.cc scratch_test.cc
   subprocess_test.cc typed_text_test.cc)
 target_link_libraries(base_test PRIVATE harness_base fmt::fmt GTest::gtest_main)
 discover_tests(base_test TIMEOUT 120)
