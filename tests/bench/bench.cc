@@ -114,8 +114,8 @@ int bench_run(const BenchFlags& flags) {
   Row foreign{"operations/s: one redis-server, recorded", "", {}, "", {}, {}};
   Row set{"redis-benchmark SET/s: one redis-server", "", {}, "", {}, {}};
   Row get{"redis-benchmark GET/s: one redis-server", "", {}, "", {}, {}};
-  for (int round = 1; round <= kRuns; ++round) {
-    progress.print_line(fmt::format("round {} of {}", round, kRuns));
+  for (int round = 1; round <= flags.rounds.value_or(kRuns); ++round) {
+    progress.print_line(fmt::format("round {} of {}", round, flags.rounds.value_or(kRuns)));
     const std::string seed = std::to_string(round);
     auto quick = measure(scratch, {"--workload", "register", "--time-limit", "500ms", "--seed", seed});
     auto fast = measure(scratch, {"--workload", "counter", "--storage", "memory", "--rate", "0", "--concurrency", "10n",
@@ -133,8 +133,8 @@ int bench_run(const BenchFlags& flags) {
     set.values.push_back((*rates)[0]);
     get.values.push_back((*rates)[1]);
   }
-  terminal.print_line(fmt::format("Medians of {}, on {} processors with a load average of {:.1f} before\n", kRuns,
-                                  std::thread::hardware_concurrency(), load));
+  terminal.print_line(fmt::format("Medians of {}, on {} processors with a load average of {:.1f} before\n",
+                                  flags.rounds.value_or(kRuns), std::thread::hardware_concurrency(), load));
   for (const Row& row : {set_up, cluster, foreign, set, get}) print_row(terminal, row);
   return 0;
 }

@@ -21,9 +21,15 @@ CarryOut add_bench(CLI::App& app) {
     all.emplace_back(command, measure);
     return command;
   };
+  const auto add_rounds = [&f](CLI::App* command, const std::string& usually) {
+    command->add_option("--rounds", f.rounds, "rounds, of which the median counts (default " + usually + ")")
+        ->type_name("COUNT")
+        ->check(CLI::Range(1, 1000));
+  };
 
   CLI::App* run = add("run", "time to the first operation, and operations a second beside redis-benchmark", bench_run);
   run->add_option("--time-limit", f.time_limit, "length of each measured run (default 5s)")->type_name("TIME");
+  add_rounds(run, "5");
 
   CLI::App* bugs = add("bugs", "which seeds catch which planted bug", bench_bugs);
   bugs->add_option("--seeds", f.seeds, "seeds to try for each bug (default 5)")
@@ -67,9 +73,7 @@ CarryOut add_bench(CLI::App& app) {
       ->check(CLI::Range(int64_t{100}, int64_t{100'000'000}));
 
   CLI::App* node = add("node", "what three nodes cost, beside one redis-server", bench_node);
-  node->add_option("--rounds", f.rounds, "rounds, of which the median counts (default 3)")
-      ->type_name("COUNT")
-      ->check(CLI::Range(1, 100));
+  add_rounds(node, "3");
   auto* overload = node->add_flag("--overload", f.overload, "three times the load that they can do, for 30 s");
   node->add_option("--time-limit", f.time_limit, "length of the overload (default 30s)")
       ->type_name("TIME")
@@ -94,9 +98,7 @@ CarryOut add_bench(CLI::App& app) {
       ->type_name("PROGRAM")
       ->check(CLI::ExistingFile.description(""))
       ->excludes(only);
-  sim->add_option("--rounds", f.rounds, "rounds, of which the median counts (default 5; with --beside 9)")
-      ->type_name("COUNT")
-      ->check(CLI::Range(1, 100));
+  add_rounds(sim, "5; with --beside 9");
 
   add("fuzz", "seeds a second that a search runs with one worker and with two", bench_fuzz)
       ->add_option("--seeds", f.seeds, "seeds in each search (default 300)")
@@ -118,30 +120,22 @@ CarryOut add_bench(CLI::App& app) {
       add("maelstrom", "messages a second that are carried for nodes that speak Maelstrom's protocol", bench_maelstrom);
   maelstrom->add_option("--bin", f.program, "the node, for the workload lin-kv (default: the example in C++)")
       ->type_name("PROGRAM");
-  maelstrom->add_option("--rounds", f.rounds, "rounds, of which the median counts (default 3)")
-      ->type_name("COUNT")
-      ->check(CLI::Range(1, 100));
+  add_rounds(maelstrom, "3");
   maelstrom->add_option("--time-limit", f.time_limit, "length of each run (default 5s)")->type_name("TIME");
 
-  add("virtual-time", "how fast programs with timers of their own run under --sim, in four languages",
-      bench_virtual_time)
-      ->add_option("--rounds", f.rounds, "rounds, of which the median counts (default 3)")
-      ->type_name("COUNT")
-      ->check(CLI::Range(1, 100));
+  add_rounds(add("virtual-time", "how fast programs with timers of their own run under --sim, in four languages",
+                 bench_virtual_time),
+             "3");
 
-  add("reconcile", "histories a second that fuzz reconcile tries, for a program in each of four languages",
-      bench_reconcile)
-      ->add_option("--rounds", f.rounds, "rounds, of which the median counts (default 3)")
-      ->type_name("COUNT")
-      ->check(CLI::Range(1, 100));
+  add_rounds(add("reconcile", "histories a second that fuzz reconcile tries, for a program in each of four languages",
+                 bench_reconcile),
+             "3");
 
   CLI::App* hosts = add("hosts", "how long a cut, a heal and a pause take on other machines", bench_hosts);
   hosts->add_option("--hosts", f.hosts, "one host on each line (bin/bench makes five on this machine, as root)")
       ->type_name("FILE");
   hosts->add_option("--ssh-config", f.ssh_config, "ssh reads this instead of ~/.ssh/config")->type_name("FILE");
-  hosts->add_option("--rounds", f.rounds, "rounds, of which the median counts (default 21)")
-      ->type_name("COUNT")
-      ->check(CLI::Range(1, 1000));
+  add_rounds(hosts, "21");
 
   add("scale", "what gossip and a change of members cost as clusters grow", bench_scale);
 

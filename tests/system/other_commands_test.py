@@ -41,3 +41,18 @@ def test_placement_tells_a_ring_from_a_remainder(harness, work, code):
 ])
 def test_a_benchmark_prints_its_table(harness, words, shows):
     assert re.search(shows, harness(f"bench {words}", expect=(0, 1)).text)  # 1 means that a goal was missed
+
+
+@pytest.mark.slow
+@pytest.mark.together("larger benchmarks")
+@pytest.mark.parametrize("words, shows", [
+    ("run --rounds 1 --time-limit 200ms", r"five nodes in memory, recorded [1-9]"),
+    ("checkers", r"58 verdicts right.* as a history, 100 keys [\d.s ]+ valid"),
+    ("sla --nemesis pause --time-limit 1s --rate 50", r"pause .*\d"),
+    ("virtual-time --rounds 1", r"Python \d"),
+    ("reconcile --rounds 1", r"Python \d"),
+    ("scale", r"a node joins 248 \d"),
+    ("report", r"1,000,000 .* MB"),
+])
+def test_a_larger_benchmark_prints_its_table(harness, words, shows):
+    assert re.search(shows, harness(f"bench {words}").text)

@@ -99,6 +99,11 @@ def test_a_short_run_is_cut_and_leaves_nothing(lab: Lab) -> None:
         assert (lab.latest / "nodes" / name).stat().st_size > 0, name
 
 
+@on_hosts(3, tier=pytest.mark.slow)
+def test_the_benchmark_times_the_faults(lab: Lab) -> None:
+    assert re.search(r"pause\D+[\d.]+ [mu]?s", lab.call(0, "bench", "hosts", "--rounds", 1, *lab.flags()))
+
+
 @on_hosts(5)
 def test_carts_are_valid_under_partitions_kills_and_pauses(lab: Lab) -> None:
     lab.run(0, "--workload cart --nemesis partition,kill,pause --time-limit 12s --rate 100 --seed 1")
