@@ -59,12 +59,12 @@ mutex, reentrant-mutex, kv, queue, stack.
 
 Models for transactions: strict-serializable, serializable, snapshot-isolation,
 repeatable-read, consistent-view, causal, read-committed, read-uncommitted.
-docs/guides/transactions.md lists their strong- and strong-session- variants, and
-Elle's other names.
+docs/guides/transactions.md lists their strong- and strong-session- variants,
+and Elle's other names.
 
-docs/reference/jepsen-formats.md describes the file formats. A line that cannot be parsed
-stops the check with FILE:LINE:COLUMN: REASON and exit code 254. Ctrl-C stops a
-long check and prints the results so far.
+docs/reference/jepsen-formats.md describes the file formats. A line that cannot
+be parsed stops the check with FILE:LINE:COLUMN: REASON and exit code 254.
+Ctrl-C stops a long check and prints the results so far.
 )";
 
 std::string extent_of(const Source& source) {

@@ -25,7 +25,7 @@ constexpr const char* kConvertExamples = R"(Examples
       Export the operations of a run for Jepsen, Knossos or Elle.
   harness convert jepsen.log --to jsonl --output history.jsonl
   harness convert ops.csv --format csv --field key=Account
-      Convert a history in your own format (docs/reference/reading-histories.md).
+      Convert your own format (docs/reference/reading-histories.md).
 )";
 
 struct ConvertFlags : SourceFlags {

@@ -95,8 +95,8 @@ CarryOut add_placement(CLI::App& app) {
 Each cluster starts with three members and grows by one at a time. The program
 is asked which three members store each key. Every node must get the same
 answer, and when a node joins, almost all copies that move must move to it. The
-smallest cluster that breaks a rule is printed. docs/guides/fuzzing.md explains how to
-write such a program.
+smallest cluster that breaks a rule is printed. docs/guides/fuzzing.md
+explains how to write such a program.
 )");
   app.add_option("--program", flags->program, "the program to test; it reads and writes JSON lines")
       ->type_name("PROGRAM")

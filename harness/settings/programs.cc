@@ -27,8 +27,8 @@ FlagRow<ProgramSettings> milliseconds_of(FlagRow<ProgramSettings> flag, Millis P
 std::vector<FlagRow<ProgramSettings>> program_rows() {
   return {
       rows::choice({"as-maelstrom", "", kProgramFlags,
-                    "test a node as Maelstrom does: ignore extra fields in replies, use Maelstrom's ratio of reads to "
-                    "writes, and end every workload with final reads (docs/guides/maelstrom.md)"},
+                    "test a node as Maelstrom does: reject extra fields in replies, use Maelstrom's ratio of reads to "
+                    "writes, and make final reads only where it does (docs/guides/maelstrom.md)"},
                    &ProgramSettings::as_maelstrom, true),
       rows::number({"first-node", "NUMBER", kProgramFlags,
                     "number of the first node: 0 for n0, n1, … or 1 for n1, n2, … (default 1)"},
