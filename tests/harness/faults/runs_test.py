@@ -464,4 +464,4 @@ class TestWholeClusters(Run):
             lines = re.sub(r" sim\b", "", (self.latest / "schedule.txt").read_text())
             self.expect(VALID, second, lines)
             assert sorted([(fault["f"], (fault.get("value") or {}).get("nodes")) for fault in self.faults()]) == sorted(struck)
-            assert ("simulated" in (self.latest / "results.json").read_text()) == (second == "--sim")
+            assert json.loads((self.latest / "results.json").read_text())["run"]["simulated"] == (second == "--sim")
