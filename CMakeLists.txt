@@ -19,13 +19,16 @@ add_subdirectory(nemesis)
 add_subdirectory(harness)
 add_subdirectory(lab/program)
 add_subdirectory(tests/bench)
-link_first(node_core node_runtime history_formats checkers workloads nemesis harness_base harness_world harness_systems
-  harness_vtime harness_servers harness_lib harness_search harness_reconcile harness_bench)
-inline_sparingly(workloads nemesis harness_base harness_vtime harness_servers harness_systems harness_lib harness_search harness_reconcile
-  harness-faults)
-if(NOT DYNAMOCS_BUILD_SOONER) # the node runs 3 % faster, and takes half as long again to compile
-  inline_eagerly(node_core node_runtime harness_world)
-endif()
+
+set(hot checkers history_formats node_core node_runtime harness_world)
+set(warm workloads nemesis harness_base harness_vtime harness_servers harness_systems harness_lib harness_search harness_reconcile)
+compile_as(hot ${hot} harness_bench)
+compile_as(warm ${warm} harness-faults)
+foreach(library ${hot} ${warm} harness_bench)
+  link_first(${library})
+endforeach()
+link_first(harness_cli ${hot}) # or the warm libraries, which use the hot ones, would precede them
+inline_eagerly(node_core node_runtime history_formats harness_world)
 
 if(DYNAMOCS_SANITIZE)
   target_sources(dynamo-node PRIVATE ${CMAKE_SOURCE_DIR}/cmake/node_sanitizer_defaults.cc)
@@ -41,4 +44,5 @@ elseif(DYNAMOCS_FUZZ)
   add_subdirectory(tests/fuzz)
 endif()
 
+include(Edited)
 include(Precompiled)

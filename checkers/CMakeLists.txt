@@ -3,88 +3,42 @@ add_subdirectory(formats)
 
 add_library(checkers STATIC
   all.cc
-  cluster/answers.cc
-  cluster/availability.cc
-  collections/bank.cc
-  cluster/clock_skew.cc
   collections/cart.cc
   collections/cart_history.cc
   collections/growing_set.cc
-  collections/merges.cc
-  quiet/contents.cc
-  quiet/quiet_writes.cc
-  collections/queue.cc
-  collections/removed_members.cc
   collections/set_full.cc
-  collections/unique_ids.cc
-  replicas/convergence.cc
-  replicas/convergence_times.cc
-  replicas/final_reads.cc
+  common/data_type.cc
+  common/effects.cc
+  common/operations.cc
+  common/sweep.cc
   counter/counter.cc
-  counter/counter_blame.cc
   counter/counter_final.cc
   counter/counter_history.cc
   counter/counter_interval.cc
   counter/counter_pairs.cc
-  cluster/crashes.cc
-  cluster/disk_exits.cc
-  cluster/election.cc
-  collections/echo.cc
-  common/earlier_names.cc
-  common/disturbances.cc
-  common/effects.cc
-  common/exemptions.cc
-  common/explain.cc
-  common/lag.cc
   datatypes/types.cc
-  judge/judge.cc
+  judge/shapes.cc
   linear/budget.cc
   linear/container_check.cc
   linear/container_model.cc
-  linear/container_proofs.cc
   linear/containers.cc
   linear/fields.cc
-  linear/likely_orders.cc
-  linear/key_value.cc
-  linear/key_value_call.cc
-  linear/step_check.cc
-  linear/step_table.cc
-  linear/table_model.cc
-  linear/could_have_held.cc
-  linear/finding.cc
   linear/first_value.cc
   linear/from_operations.cc
+  linear/key_value.cc
+  linear/key_value_call.cc
+  linear/likely_orders.cc
   linear/linearizability.cc
   linear/linearizable.cc
   linear/list_append.cc
   linear/log_register.cc
   linear/model.cc
   linear/search.cc
-  linear/search_finding.cc
+  linear/step_check.cc
+  linear/step_table.cc
+  linear/table_model.cc
   linear/zones.cc
-  live/cart.cc
-  live/context_reads.cc
-  live/counter.cc
-  live/linearizable.cc
-  live/live.cc
-  live/register.cc
-  live/sessions.cc
-  live/siblings.cc
-  cluster/logs.cc
-  common/lost_disks.cc
-  common/members.cc
-  common/operations.cc
-  judge/promises.cc
-  quorum/quorum_cart.cc
-  quorum/quorum_counter.cc
-  quorum/quorum_reads.cc
-  quorum/quorum_register.cc
-  reads/delta.cc
-  reads/register_reads.cc
-  reads/regular.cc
-  reads/staleness.cc
   registers/register_history.cc
-  replicas/replicas.cc
   sessions/causal.cc
   sessions/causal_order.cc
   sessions/causal_past.cc
@@ -92,12 +46,6 @@ add_library(checkers STATIC
   sessions/session_history.cc
   sessions/sessions.cc
   sessions/write_order.cc
-  registers/siblings.cc
-  cluster/stats.cc
-  common/data_type.cc
-  common/clocks.cc
-  common/sweep.cc
-  transactions/account.cc
   transactions/causality.cc
   transactions/chains.cc
   transactions/check.cc
@@ -106,39 +54,92 @@ add_library(checkers STATIC
   transactions/decision.cc
   transactions/graph.cc
   transactions/lists.cc
-  transactions/models.cc
   transactions/order.cc
   transactions/order_search.cc
   transactions/ordering.cc
   transactions/points.cc
-  transactions/proofs.cc
   transactions/pruning.cc
   transactions/registers.cc
   transactions/steps.cc
-  transactions/weak_levels.cc
-  replicas/holders.cc
-  replicas/routing.cc
-  judge/advice.cc
-  judge/coverage.cc
-  judge/doubts.cc
-  judge/shapes.cc
-  durability/bank_end.cc
-  durability/durability.cc
-  durability/key_ends.cc
-  durability/list_end.cc
-  durability/register_end.cc
+  transactions/weak_levels.cc)
+warm_sources(checkers
+  cluster/answers.cc
+  cluster/availability.cc
+  cluster/clock_skew.cc
+  cluster/crashes.cc
+  cluster/disk_exits.cc
+  cluster/election.cc
   cluster/fault_effects.cc
-  durability/recovery.cc
+  cluster/logs.cc
+  cluster/messages.cc
+  cluster/stats.cc
+  collections/bank.cc
+  collections/echo.cc
   collections/etcd.cc
-  collections/watch.cc
-  collections/watch_feed.cc
   collections/kafka.cc
   collections/kafka_logs.cc
   collections/log.cc
   collections/log_offsets.cc
-  cluster/messages.cc
+  collections/merges.cc
+  collections/queue.cc
+  collections/removed_members.cc
+  collections/unique_ids.cc
+  collections/watch.cc
+  collections/watch_feed.cc
+  common/clocks.cc
+  common/disturbances.cc
+  common/earlier_names.cc
+  common/exemptions.cc
+  common/explain.cc
+  common/lag.cc
+  common/lost_disks.cc
+  common/members.cc
+  counter/counter_blame.cc
+  durability/bank_end.cc
+  durability/durability.cc
+  durability/key_ends.cc
+  durability/list_end.cc
+  durability/recovery.cc
+  durability/register_end.cc
+  judge/advice.cc
+  judge/coverage.cc
+  judge/doubts.cc
+  judge/first_values.cc
+  judge/judge.cc
   judge/other_readings.cc
-  judge/first_values.cc)
+  judge/promises.cc
+  linear/container_proofs.cc
+  linear/could_have_held.cc
+  linear/finding.cc
+  linear/search_finding.cc
+  live/cart.cc
+  live/context_reads.cc
+  live/counter.cc
+  live/linearizable.cc
+  live/live.cc
+  live/register.cc
+  live/sessions.cc
+  live/siblings.cc
+  quiet/contents.cc
+  quiet/quiet_writes.cc
+  quorum/quorum_cart.cc
+  quorum/quorum_counter.cc
+  quorum/quorum_reads.cc
+  quorum/quorum_register.cc
+  reads/delta.cc
+  reads/register_reads.cc
+  reads/regular.cc
+  reads/staleness.cc
+  registers/siblings.cc
+  replicas/convergence.cc
+  replicas/convergence_times.cc
+  replicas/final_reads.cc
+  replicas/holders.cc
+  replicas/replicas.cc
+  replicas/routing.cc
+  transactions/account.cc
+  transactions/models.cc
+  transactions/proofs.cc)
 cold_sources(checkers findings/anomaly.cc findings/proof.cc findings/results.cc findings/stored.cc findings/text.cc
   findings/verdict.cc datatypes/semantics.cc)
 target_link_libraries(checkers PUBLIC history_formats)

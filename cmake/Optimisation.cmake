@@ -1,59 +1,70 @@
-# Spends the compiler's time where the programs spend theirs.
-option(DYNAMOCS_BUILD_SOONER "Leave cold code unoptimised; the presets do, but not that of packages" OFF)
+# Spends the compiler's time where the programs spend theirs. Code has one of three temperatures:
+#
+#   hot   the default: the inner loops that profiles of `bin/bench checkers`, `formats` and `sim` show
+#   warm  runs for each operation, but mostly waits for hot code or the kernel; clang needs 0.6 of the time for it
+#   cold  runs once per command or per run, like flags, set-up and wording; clang needs 0.45 of the time for it
+option(DYNAMOCS_BUILD_SOONER "Optimise only hot code fully; the presets do, but not that of packages" OFF)
 
-# For hot code made of tiny functions, which both compilers inline too little by default. With more
-# inlining g++ warns of impossible overflows inside fmt and the standard library, so those warnings are turned off.
-function(inline_eagerly)
-  if(CMAKE_BUILD_TYPE STREQUAL Release)
-    set_property(TARGET ${ARGN} APPEND PROPERTY COMPILE_OPTIONS -O3
-      "$<$<CXX_COMPILER_ID:Clang>:SHELL:-mllvm -inline-threshold=800>"
-      "$<$<CXX_COMPILER_ID:GNU>:--param=inline-unit-growth=200;-Wno-stringop-overflow;-Wno-array-bounds>")
-  endif()
-endfunction()
-
-# For code that mostly waits for the node, the checkers or the kernel. clang takes a fifth less time if it does not copy the
-# standard library's strings and containers into every caller. The checkers would run a tenth slower.
-function(inline_sparingly)
-  if(DYNAMOCS_BUILD_SOONER AND CMAKE_BUILD_TYPE STREQUAL Release AND CMAKE_CXX_COMPILER_ID STREQUAL Clang)
-    set_property(TARGET ${ARGN} APPEND PROPERTY COMPILE_OPTIONS
-      "SHELL:-mllvm -inline-threshold=50 -mllvm -inlinehint-threshold=75")
-  endif()
-endfunction()
-
-# For cold code, which runs once per command or per run: flags, settings, set-up. It compiles in half the time.
-# clang's -Og takes nearly as long as its -O2.
+# Flags for code that need not be fast. clang's -Og takes nearly as long as its -O2.
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
   set(LIGHT_OPTIMISATION $<$<CONFIG:Release>:-Og>)
 else()
   set(LIGHT_OPTIMISATION -O0)
 endif()
-function(optimise_lightly target)
-  if(DYNAMOCS_BUILD_SOONER)
-    target_compile_options(${target} PRIVATE ${LIGHT_OPTIMISATION})
+
+if(DYNAMOCS_BUILD_SOONER)
+  set(cold_flags ${LIGHT_OPTIMISATION})
+  if(CMAKE_CXX_COMPILER_ID STREQUAL Clang AND CMAKE_BUILD_TYPE STREQUAL Release)
+    # Most of the optimiser's time goes into the copies of strings and containers that it inlines into every caller.
+    set(hot_flags -fno-unroll-loops -fno-slp-vectorize "SHELL:-mllvm -inline-threshold=100 -mllvm -inlinehint-threshold=100")
+    set(warm_flags -O1 "SHELL:-mllvm -inline-threshold=50 -mllvm -inlinehint-threshold=50 -mllvm -fast-isel")
   endif()
+endif()
+
+# compile_as(hot|warm|cold TARGET…)
+function(compile_as temperature)
+  set_property(TARGET ${ARGN} APPEND PROPERTY COMPILE_OPTIONS ${${temperature}_flags})
 endfunction()
 
-# cold_sources(LIBRARY FILE…): like target_sources(), for the cold files of a library whose other files are hot.
+# cold_sources(LIBRARY FILE…), warm_sources(LIBRARY FILE…): like target_sources(), for files that are cooler than the others.
 function(cold_sources library)
-  set(cold ${library}_cold)
-  if(NOT TARGET ${cold})
-    add_library(${cold} OBJECT)
-    optimise_lightly(${cold})
-    target_compile_definitions(${cold} PRIVATE $<TARGET_PROPERTY:${library},COMPILE_DEFINITIONS>)
-    target_include_directories(${cold} PRIVATE $<TARGET_PROPERTY:${library},INCLUDE_DIRECTORIES>)
-    target_sources(${library} PRIVATE $<TARGET_OBJECTS:${cold}>)
+  add_cooler_part(${library} cold ${ARGN})
+endfunction()
+function(warm_sources library)
+  add_cooler_part(${library} warm ${ARGN})
+endfunction()
+function(add_cooler_part library temperature)
+  set(part ${library}_${temperature})
+  if(NOT TARGET ${part})
+    add_library(${part} OBJECT)
+    compile_as(${temperature} ${part})
+    target_compile_definitions(${part} PRIVATE $<TARGET_PROPERTY:${library},COMPILE_DEFINITIONS>)
+    target_include_directories(${part} PRIVATE $<TARGET_PROPERTY:${library},INCLUDE_DIRECTORIES>)
+    target_sources(${library} PRIVATE $<TARGET_OBJECTS:${part}>)
   endif()
-  target_sources(${cold} PRIVATE ${ARGN})
+  target_sources(${part} PRIVATE ${ARGN})
 endfunction()
 
-# link_first(LIBRARY…): marks libraries as hot. Where hot and cold files use the same template, the linker keeps the first
-# copy that it meets. So every program that uses such a library gets its hot files as link options, which precede even
-# the program's own files. all.cc is left out, because a program may bring its own table instead.
-function(link_first)
-  if(NOT DYNAMOCS_BUILD_SOONER)
-    return()
+# link_first(LIBRARY [PART…]): where several files use the same template, the linker keeps the first copy that it meets. So
+# every program that uses LIBRARY gets the files of these parts as link options, which precede even the program's own files.
+# The default is the library's optimised files. all.cc is left out, because a program may bring its own table instead.
+function(link_first library)
+  if(NOT ARGN)
+    set(ARGN ${library} ${library}_warm)
   endif()
-  foreach(library IN LISTS ARGN)
-    target_link_options(${library} INTERFACE "$<BUILD_INTERFACE:$<FILTER:$<TARGET_OBJECTS:${library}>,EXCLUDE,/all.cc>>")
+  foreach(part IN LISTS ARGN)
+    if(DYNAMOCS_BUILD_SOONER AND TARGET ${part})
+      target_link_options(${library} INTERFACE "$<BUILD_INTERFACE:$<FILTER:$<TARGET_OBJECTS:${part}>,EXCLUDE,/all.cc>>")
+    endif()
   endforeach()
+endfunction()
+
+# For packages: code made of tiny functions gains a few per cent, and takes half as long again to compile. With more inlining
+# g++ warns of impossible overflows inside fmt and the standard library, so those warnings are turned off.
+function(inline_eagerly)
+  if(CMAKE_BUILD_TYPE STREQUAL Release AND NOT DYNAMOCS_BUILD_SOONER)
+    set_property(TARGET ${ARGN} APPEND PROPERTY COMPILE_OPTIONS -O3
+      "$<$<CXX_COMPILER_ID:Clang>:SHELL:-mllvm -inline-threshold=800>"
+      "$<$<CXX_COMPILER_ID:GNU>:--param=inline-unit-growth=200;-Wno-stringop-overflow;-Wno-array-bounds>")
+  endif()
 endfunction()

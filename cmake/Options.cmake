@@ -7,9 +7,12 @@ option(DYNAMOCS_FUZZ "libFuzzer targets (clang only)" OFF)
 if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE RelWithDebInfo CACHE STRING "" FORCE)
 endif()
+foreach(type RELEASE RELWITHDEBINFO MINSIZEREL) # a failed assertion is better than a wrong verdict
+  string(REPLACE " -DNDEBUG" "" CMAKE_CXX_FLAGS_${type} "${CMAKE_CXX_FLAGS_${type}}")
+endforeach()
 if(NOT DEFINED CMAKE_UNITY_BUILD) # as in the presets: it saves more than half of the time
   set(CMAKE_UNITY_BUILD ON)
-  set(CMAKE_UNITY_BUILD_BATCH_SIZE 70)
+  set(CMAKE_UNITY_BUILD_BATCH_SIZE 100)
 endif()
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)

@@ -7,6 +7,7 @@ root=${BASH_SOURCE[0]%/cmake/setup.sh}
 program=${self:?must be set} # the name used in messages, such as bin/harness
 program=${program#"$root"/}
 release=$root/build/release environment=$root/build/environment
+sources=(node checkers workloads nemesis harness lab/program tests/bench)
 
 # iptables and ip are in /usr/sbin, which an ordinary user's PATH lacks on Debian.
 export PATH=$PATH:/usr/sbin:/sbin
@@ -41,8 +42,8 @@ up_to_date() {
   stamp=$(stamp_of "$1")
   [[ -x $release/bin/harness && -x $release/bin/dynamo-node && -e $stamp ]] || return 1
   [[ ! $root/.git/logs/HEAD -nt $stamp ]] || return 1 # the programs know their commit
-  newer=$(cd "$root" && find node checkers workloads nemesis harness lab/program tests/bench cmake CMakeLists.txt CMakePresets.json \
-    -newer "$stamp" -print -quit) && [[ -z $newer ]]
+  newer=$(cd "$root" && find "${sources[@]}" cmake CMakeLists.txt CMakePresets.json -newer "$stamp" -print -quit) &&
+    [[ -z $newer ]]
 }
 
 # Names of the packages of the given stages (run, ci) that are not installed.
@@ -135,7 +136,7 @@ configure() {
   [[ $1 == all ]] && tests=ON || tests=$had
   if [[ -e $cache ]] && ! grep -qxF "CMAKE_HOME_DIRECTORY:INTERNAL=$root" "$cache"; then
     cmake --preset release -D "DYNAMOCS_TESTS=$tests" --fresh # cmake refuses the cache of a tree that was moved
-  elif [[ $tests != "$had" || ! $release/build.ninja -nt CMakePresets.json ]]; then
+  elif [[ $tests != "$had" || ! $release/build.ninja -nt CMakePresets.json || $release/edited.txt -nt $release/build.ninja ]]; then
     cmake --preset release -D "DYNAMOCS_TESTS=$tests"
   fi # otherwise ninja configures again by itself when it has to
 }
@@ -151,6 +152,16 @@ remove_stale_precompiled() (
     [[ -z $(find "${headers[@]}" -maxdepth 0 -cnewer "$precompiled" 2>&1) ]] || rm "$precompiled"
   done
 )
+
+# Adds the sources that have changed since the last build to the list of cmake/Edited.cmake. Many changes at once come from
+# git rather than from an editor. Whole batches compile those sooner, so the list then begins anew.
+note_edited_sources() {
+  local list=$release/edited.txt edited all=''
+  [[ -e $release/.ninja_log && -e $list ]] || return 0
+  mapfile -t edited < <(cd "$root" && find "${sources[@]}" -name '*.cc' -newer "$release/.ninja_log")
+  ((${#edited[@]} > 8)) || all=$(printf '%s\n' "${edited[@]}" | LC_ALL=C sort -u - "$list" | sed '/^$/d')
+  [[ $all == "$(<"$list")" ]] || printf '%s' "$all" >"$list" # each write makes CMake run again
+}
 
 # ninja would start two jobs more. Those slow down the longest file, which is then left to finish alone.
 one_job_per_processor() { export CMAKE_BUILD_PARALLEL_LEVEL=${CMAKE_BUILD_PARALLEL_LEVEL:-$(nproc)}; }
@@ -202,6 +213,7 @@ build_release() {
     # ccache needs a writable home directory, but the build should work without one.
     [[ -w ${HOME:-} ]] || export CCACHE_DISABLE=1
     remove_stale_precompiled
+    note_edited_sources
     one_job_per_processor
     { quietly configure "$@" && cmake --build "$release" --target "$@"; } 9>&- >&2 || die "the build failed, see above"
     mv "$stamp.new" "$stamp"

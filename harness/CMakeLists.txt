@@ -22,7 +22,7 @@ target_link_libraries(harness_reconcile PUBLIC harness_base node_core nlohmann_j
 # The command line is a library, so that the lab, the benchmarks and tests can build a harness with more in it.
 add_library(harness_cli STATIC)
 target_link_libraries(harness_cli PUBLIC harness_search harness_reconcile CLI11::CLI11 fmt::fmt)
-optimise_lightly(harness_cli)
+compile_as(cold harness_cli)
 
 # The folders, in the order of their layers. Each lists its own sources.
 foreach(folder base vtime faults web plugin hosts systems settings report run sim servers maelstrom browser session search cli)
@@ -38,4 +38,4 @@ function(add_harness name)
 endfunction()
 
 add_harness(harness main.cc)
-optimise_lightly(harness)
+compile_as(cold harness)

@@ -7,17 +7,26 @@ add_library(history_formats STATIC
   ../base/utf8.cc
   ../base/value.cc
   events/history_builder.cc
-  events/intervals.cc
   events/jepsen_operation.cc
-  events/line_order.cc
   jepsen/edn_history.cc
   jepsen/edn_operation.cc
-  jepsen/exported_run.cc
   jepsen/log.cc
   json/json_lines.cc
   json/json_operation.cc
   json/json_records.cc
   read.cc
+  syntax/edn_read.cc
+  syntax/edn_write.cc
+  syntax/json.cc
+  syntax/log_words.cc
+  syntax/repeats.cc
+  syntax/text_input.cc
+  syntax/value_ids.cc
+  write.cc)
+warm_sources(history_formats
+  events/intervals.cc
+  events/line_order.cc
+  jepsen/exported_run.cc
   rows/csv.cc
   rows/edn_rows.cc
   rows/json_rows.cc
@@ -31,14 +40,5 @@ add_library(history_formats STATIC
   rows/row_times.cc
   rows/row_values.cc
   rows/rows.cc
-  sessions.cc
-  syntax/edn_read.cc
-  syntax/edn_write.cc
-  syntax/json.cc
-  syntax/log_words.cc
-  syntax/repeats.cc
-  syntax/text_input.cc
-  syntax/value_ids.cc
-  write.cc)
+  sessions.cc)
 target_link_libraries(history_formats PUBLIC fmt::fmt)
-inline_eagerly(history_formats)

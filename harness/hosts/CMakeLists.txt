@@ -28,5 +28,5 @@ add_library(harness_hosts STATIC
   real_hosts.cc
   guard/mounts.cc)
 target_link_libraries(harness_hosts PUBLIC harness_base nemesis fmt::fmt Threads::Threads)
-optimise_lightly(harness_hosts)
+compile_as(cold harness_hosts)
 add_subdirectory(ssh)

@@ -3,22 +3,12 @@ target_sources(harness_lib PRIVATE
   page/columns.cc
   page/html_report.cc
   page/node_logs.cc
-  story/causes.cc
-  story/contradiction.cc
   story/counts.cc
-  story/divergence.cc
-  story/folding.cc
-  story/follower.cc
-  story/heirs.cc
-  story/message_rows.cc
   story/messages.cc
   story/node_states.cc
   story/origin.cc
-  story/other_reads.cc
   story/replica_life.cc
-  story/replica_rows.cc
   story/selection.cc
-  story/story.cc
   story/subject.cc
   story/trace.cc
   story/trail.cc)
@@ -29,12 +19,22 @@ cold_sources(harness_lib
   operations_table.cc
   progress.cc
   proofs.cc
+  story/causes.cc
   story/client_rows.cc
+  story/contradiction.cc
+  story/divergence.cc
   story/fault_rows.cc
+  story/folding.cc
+  story/follower.cc
+  story/heirs.cc
+  story/message_rows.cc
+  story/other_reads.cc
   story/output.cc
   story/phrases.cc
+  story/replica_rows.cc
   story/sentence.cc
   story/state_rows.cc
+  story/story.cc
   terminal.cc
   text.cc
   wording.cc)

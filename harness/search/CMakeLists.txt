@@ -7,20 +7,16 @@ target_sources(harness_search PRIVATE
   explore/tiny_world.cc
   fuzz/anomalies.cc
   fuzz/combinations.cc
-  shrink/legal.cc
-  shrink/shrink.cc
-  shrink/removal.cc
-  shrink/simplify.cc
-  shrink/trial.cc)
+  shrink/legal.cc)
 cold_sources(harness_search
   fuzz/built_in_strategy.cc
   fuzz/campaign.cc
+  fuzz/crash_sites.cc
   fuzz/evidence.cc
   fuzz/finding.cc
   fuzz/focus.cc
   fuzz/maelstrom_strategy.cc
   fuzz/merge.cc
-  fuzz/crash_sites.cc
   fuzz/pace.cc
   fuzz/repeat.cc
   fuzz/search_file.cc
@@ -28,7 +24,11 @@ cold_sources(harness_search
   fuzz/seed_set.cc
   fuzz/server_strategy.cc
   fuzz/strategy.cc
-  fuzz/swarm.cc)
+  fuzz/swarm.cc
+  shrink/removal.cc
+  shrink/shrink.cc
+  shrink/simplify.cc
+  shrink/trial.cc)
 target_sources(harness_reconcile PRIVATE
   placement/program_placement.cc
   placement/search.cc

@@ -15,4 +15,4 @@ add_harness(harness-lab
   submission.cc
   work.cc)
 target_link_libraries(harness-lab PRIVATE PkgConfig::tomlplusplus)
-optimise_lightly(harness-lab)
+compile_as(cold harness-lab)

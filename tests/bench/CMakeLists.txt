@@ -30,7 +30,7 @@ target_link_libraries(harness_bench PUBLIC harness_search harness_reconcile PRIV
 
 add_harness(harness-bench main.cc)
 target_link_libraries(harness-bench PRIVATE harness_bench)
-optimise_lightly(harness-bench)
+compile_as(cold harness-bench)
 
 # Nodes for Maelstrom with known bugs, on which search.py measures `harness fuzz`.
 add_executable(buggy-node nodes/kafka.cc nodes/main.cc nodes/node.cc nodes/raft.cc nodes/transactor.cc)

@@ -30,5 +30,15 @@ case ${1:-} in
     build_preset gcc programs
     makes_the_same_runs gcc
     ;;
-  *) say "usage: $program Sanitizers|Threads|Fuzzers|Gcc" && exit 254 ;;
+  NewestGcc) # as an ordinary CMake project, with the newest g++, fmt and CMake of conda-forge, and glibc 2.34
+    needs micromamba
+    tools=$root/build/newest-tools
+    rm -rf "$tools" build/newest
+    micromamba env create --yes --quiet --prefix "$tools" --file cmake/environment.yml
+    export PATH=$tools/bin:$PATH CMAKE_PREFIX_PATH=$tools CXX=g++
+    cmake -B build/newest -G Ninja -D DYNAMOCS_TESTS=OFF -D CMAKE_CXX_FLAGS_RELWITHDEBINFO=-O0
+    cmake --build build/newest --parallel "$(nproc)"
+    makes_the_same_runs newest
+    ;;
+  *) say "usage: $program Sanitizers|Threads|Fuzzers|Gcc|NewestGcc" && exit 254 ;;
 esac

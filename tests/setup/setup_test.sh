@@ -105,6 +105,21 @@ TheFirstCallConfiguresBuildsAndRunsTheProgram() {
   expect_out "program run --workload cart"
 }
 
+AnEditedSourceLeavesItsBatchUntilManyChangeAtOnce() {
+  local list=$tree/build/release/edited.txt number
+  build_once
+  touch "$list" "$tree/build/release/.ninja_log"
+  edit node/ring.cc
+  build_once
+  [[ $(<"$list") == node/ring.cc ]] || fail "the list has: $(<"$list")"
+  touch -d '-1 hour' "$list"
+  build_once
+  [[ $list -ot $tree/CMakeLists.txt ]] || fail "a second edit rewrote the list, so CMake would run again"
+  for number in {1..9}; do edit "node/$number.cc"; done
+  build_once
+  [[ ! -s $list ]] || fail "the list still has: $(<"$list")"
+}
+
 TheLabIsBuiltWhenItIsFirstUsed() {
   build_once
   run "$tree/bin/harness" fuzz
