@@ -1,7 +1,7 @@
 # Spends the compiler's time where the programs spend theirs. Code has one of three temperatures:
 #
 #   hot   the default: the inner loops that profiles of `bin/bench checkers`, `formats` and `sim` show
-#   warm  runs for each operation, but mostly waits for hot code or the kernel; clang needs 0.6 of the time for it
+#   warm  runs for each operation, but mostly waits for hot code or the kernel; clang needs 0.7 of the time for it
 #   cold  runs once per command or per run, like flags, set-up and wording; clang needs 0.45 of the time for it
 option(DYNAMOCS_BUILD_SOONER "Optimise only hot code fully; the presets do, but not that of packages" OFF)
 
@@ -17,7 +17,7 @@ if(DYNAMOCS_BUILD_SOONER)
   if(CMAKE_CXX_COMPILER_ID STREQUAL Clang AND CMAKE_BUILD_TYPE STREQUAL Release)
     # Most of the optimiser's time goes into the copies of strings and containers that it inlines into every caller.
     set(hot_flags -fno-unroll-loops -fno-slp-vectorize "SHELL:-mllvm -inline-threshold=100 -mllvm -inlinehint-threshold=100")
-    set(warm_flags -O1 "SHELL:-mllvm -inline-threshold=50 -mllvm -inlinehint-threshold=50 -mllvm -fast-isel")
+    set(warm_flags -O1 "SHELL:-mllvm -inline-threshold=50 -mllvm -inlinehint-threshold=50") # -fast-isel would miscompile
   endif()
 endif()
 

@@ -39,14 +39,14 @@ void keep_last_final_reads(const History& history, std::vector<Operation>& opera
 }  // namespace
 
 Op op_named(std::string_view f) {
-  static constexpr std::string_view kNames[] = {
+  static constexpr std::string_view kOpNames[] = {
       "read",   "write",    "cas",       "add",   "remove",  "append",  "txn",    "get",    "put",
       "delete", "enqueue",  "dequeue",   "drain", "acquire", "release", "lock",   "unlock", "generate",
       "echo",   "transfer", "broadcast", "watch", "send",    "poll",    "assign", "commit"};
-  static_assert(std::size(kNames) == static_cast<size_t>(Op::kOther));
+  static_assert(std::size(kOpNames) == static_cast<size_t>(Op::kOther));
   size_t number = 0;
-  while (number < std::size(kNames) &&
-         (f.size() != kNames[number].size() || f[0] != kNames[number][0] || f != kNames[number]))
+  while (number < std::size(kOpNames) &&
+         (f.size() != kOpNames[number].size() || f[0] != kOpNames[number][0] || f != kOpNames[number]))
     ++number;
   return static_cast<Op>(number);
 }
