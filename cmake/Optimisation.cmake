@@ -1,6 +1,6 @@
 # Spends the compiler's time where the programs spend theirs. Code has one of three temperatures:
 #
-#   hot   the default: the inner loops that profiles of `bin/bench checkers`, `formats` and `sim` show
+#   hot   the inner loops that profiles of `bin/bench checkers`, `formats` and `sim` show
 #   warm  runs for each operation, but mostly waits for hot code or the kernel; clang needs 0.7 of the time for it
 #   cold  runs once per command or per run, like flags, set-up and wording; clang needs 0.45 of the time for it
 option(DYNAMOCS_BUILD_SOONER "Optimise only hot code fully; the presets do, but not that of packages" OFF)
