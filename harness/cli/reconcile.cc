@@ -83,7 +83,7 @@ std::string hint_at_flag(const KindReport& report, const ReconcileFlags& flags) 
 // The protocol allows a program to rely on the rule that only what it shows is removed.
 bool rejects_absent_deletes(const KindReport& report) {
   const reconcile::Outcome& smallest = report.found.smallest;
-  return report.rules.kind == "lww-map" && report.rules.limits.absent_deletes && !smallest.steps.empty() &&
+  return report.rules.kind == "lww-map" && report.rules.limits.absent_deletes && smallest.steps.size() == 1 &&
          smallest.steps[0].step.what == reconcile::Step::Do::kRemove && smallest.failure &&
          smallest.failure->cause == reconcile::Failure::Cause::kBadAnswer;
 }

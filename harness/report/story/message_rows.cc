@@ -36,7 +36,6 @@ struct MessageReason {
 std::map<std::string, checkers::Nanos> may_know(const Messages& log, const Operation& write,
                                                 const std::vector<const Message*>& carriers, checkers::Nanos time) {
   std::map<std::string, checkers::Nanos> since = {{write.node(), write.start()}};
-
   for (const Message& each : log) {
     if (!each.received || *each.received > time) continue;
     const bool sender_knows =
