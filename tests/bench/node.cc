@@ -1,6 +1,6 @@
 // Measures the overhead of the nodes, by comparing three nodes with one redis-server in the same run. The ratios matter
 // more than the absolute figures, which depend on the machine and its other load. The output is recorded in
-// docs/reference/performance.md.
+// node/performance.md.
 #include <fmt/format.h>
 
 #include <thread>

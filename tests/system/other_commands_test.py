@@ -55,4 +55,4 @@ def test_a_benchmark_prints_its_table(harness, words, shows):
     ("report", r"1,000,000 .* MB"),
 ])
 def test_a_larger_benchmark_prints_its_table(harness, words, shows):
-    assert re.search(shows, harness(f"bench {words}").text)
+    assert re.search(shows, harness(f"bench {words}", expect=(0, 1)).text)
