@@ -1,4 +1,4 @@
-"""Real databases behave as docs/guides/targets.md says under "What runs show". findings_test.py has the rows that are missing here."""
+"""Real databases behave as docs/guides/targets.md says under "What runs show". findings_test.py has the other rows."""
 
 import json
 

@@ -7,7 +7,8 @@ import pytest
 
 from support.programs import TREE, listed
 
-PAGES = {"nemeses": ["reference/faults.md"], "workloads": ["guides/targets.md", "guides/maelstrom.md"], "checkers": ["reference/checkers.md"]}
+PAGES = {"nemeses": ["reference/faults.md"], "workloads": ["guides/targets.md", "guides/maelstrom.md"],
+         "checkers": ["reference/checkers.md"]}
 
 
 def names_in_tables(page: Path) -> set[str]:

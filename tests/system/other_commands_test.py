@@ -48,7 +48,7 @@ def test_a_benchmark_prints_its_table(harness, words, shows):
 @pytest.mark.parametrize("words, shows", [
     ("run --rounds 1 --time-limit 200ms", r"five nodes in memory, recorded [1-9]"),
     ("checkers", r"58 verdicts right.* as a history, 100 keys [\d.s ]+ valid"),
-    ("sla --nemesis pause --time-limit 1s --rate 50", r"pause .*\d"),
+    ("sla --nemesis none --time-limit 500ms --rate 50", r"none strict [1-9]"),
     ("virtual-time --rounds 1", r"Python \d"),
     ("reconcile --rounds 1", r"Python \d"),
     ("scale", r"a node joins 248 \d"),
