@@ -35,14 +35,14 @@ class Lab(Cluster):
                                 stdout=subprocess.PIPE, stderr=subprocess.STDOUT, env={**os.environ, "COLUMNS": "500"})
 
     @staticmethod
-    def finish(harness: subprocess.Popen[str], code: int) -> str:
+    def finish(harness: subprocess.Popen[str], code: int | tuple[int, ...]) -> str:
         """Checks the exit code, and returns the output with each run of white space replaced by one space."""
         output = harness.communicate()[0]
         print(output, flush=True)
         expect_exit(harness.returncode, code)
         return " ".join(output.split())
 
-    def call(self, code: int, *words: object) -> str:
+    def call(self, code: int | tuple[int, ...], *words: object) -> str:
         output = self.finish(self.start(*words), code)
         assert not self.leftovers(), self.leftovers()  # the harness exits only after the hosts have cleaned up
         return output
@@ -101,7 +101,8 @@ def test_a_short_run_is_cut_and_leaves_nothing(lab: Lab) -> None:
 
 @on_hosts(3, tier=pytest.mark.slow)
 def test_the_benchmark_times_the_faults(lab: Lab) -> None:
-    assert re.search(r"pause\D+[\d.]+ [mu]?s", lab.call(0, "bench", "hosts", "--rounds", 1, *lab.flags()))
+    # The exit code is 1 if the machine is too slow for the goal.
+    assert re.search(r"pause\D+[\d.]+ [mu]?s", lab.call((0, 1), "bench", "hosts", "--rounds", 1, *lab.flags()))
 
 
 @on_hosts(5)
