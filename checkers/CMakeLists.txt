@@ -64,6 +64,7 @@ add_library(checkers STATIC
   transactions/weak_levels.cc)
 warm_sources(checkers
   cluster/answers.cc
+  cluster/assertions.cc
   cluster/availability.cc
   cluster/clock_skew.cc
   cluster/crashes.cc

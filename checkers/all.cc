@@ -1,6 +1,7 @@
 // The table of all checkers.
 #include <iterator>
 
+#include "checkers/cluster/assertions.h"
 #include "checkers/cluster/checks.h"
 #include "checkers/cluster/election.h"
 #include "checkers/cluster/fault_effects.h"
@@ -158,6 +159,9 @@ const std::vector<Checker>& table_of_checkers() {
        .check = check_answers,
        .has_material = has_odd_answers},
       {{"crashes", "no node exits unexpectedly or reports a memory error"}, {}, check_crashes},
+      {.info = {"assertions", "none of the store's own assertions, log patterns and integrity checks fails"},
+       .check = check_assertions,
+       .has_material = has_assertions},
       {.info = {"logs", "no line of a node's log matches a pattern given with --log-pattern"},
        .check = check_logs,
        .data_types = {kAny},

@@ -173,8 +173,10 @@ struct NodeExit {
   std::string node;
   int code = 0;
   int signal = 0;
-  bool expected = false;  // whether the harness itself killed the node
-  std::string report;     // the sanitizer report or failed assertion in the node's log, if any
+  bool expected = false;       // whether the harness itself killed the node
+  std::string report;          // the sanitizer report or failed assertion in the node's log, if any
+  std::string message = {};    // in one line: what it printed last, and the function in which it failed
+  bool runtime_error = false;  // its language's runtime has reported a null pointer, or a similar bug
 
   // A `report` with this prefix means that the node broke a rule of the simulator, not that the node exited.
   static constexpr const char* kBrokenRule = "A rule is broken: ";

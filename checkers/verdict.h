@@ -64,6 +64,7 @@ struct Witness {
   std::string explanation;             // the proof as one paragraph
   std::vector<Dependency> cycle = {};  // empty unless the anomaly is a dependency cycle
   Proof proof = {};                    // if a checker supplies only `explanation`, judge() derives it from that
+  std::string signature = {};  // tells apart bugs with the same anomaly, and is the same in every run; may be empty
 
   Anomaly kind() const { return anomaly_named(anomaly); }
   Family family() const { return family_of(kind()); }

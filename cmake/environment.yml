@@ -15,6 +15,7 @@ dependencies:
   - cpp-expected
   - fmt
   - jemalloc
+  - libboost-headers
   - libevent
   - libhiredis
   - libseccomp

@@ -25,6 +25,7 @@ cold_sources(nemesis
   faults/partition.cc
   faults/pause.cc
   faults/power_loss.cc
+  faults/terminate.cc
   faults/upgrade.cc
   nemesis.cc
   partitions.cc

@@ -158,6 +158,8 @@ std::vector<Action> make_actions() {
       {.id = Id::kEvictStorage, .name = "evict-storage", .operands = Operands::kNodes},
       {.id = Id::kUpgrade, .name = "upgrade", .operands = Operands::kNodes},
       takes_down(Id::kKill, "kill", Effect::kDown),
+      takes_down(Id::kTerminate, "terminate", Effect::kDown),
+      {.id = Id::kKillAtStart, .name = "kill-at-start", .operands = Operands::kNodes, .by_runner = true},
       takes_down(Id::kUnplug, "unplug", Effect::kDown),
       takes_down(Id::kLoseDisk, "lose-disk", Effect::kDiskLost),
       {.id = Id::kCopyDisk, .name = "copy-disk", .operands = Operands::kNodes},

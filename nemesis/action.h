@@ -91,6 +91,8 @@ struct FaultEvent {
     kEvictStorage,  // Redis drops its largest table, once
     kUpgrade,       // the node runs the new program from its next start on
     kKill,          // SIGKILL to all named nodes at once; they keep their disks
+    kTerminate,     // SIGTERM, and SIGKILL when the store's time to stop is over
+    kKillAtStart,   // kills a node at a system call of its very first start, and restarts it at once
     kUnplug,        // the node's host loses power, so Redis never sees the node's connection close
     kLoseDisk,      // kills nodes and storage servers, and wipes their disks
     kCopyDisk,      // backs up the disks, in the state that a kill would leave

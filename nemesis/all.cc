@@ -31,6 +31,7 @@ Nemesis cut_clients();
 Nemesis strobe_clock();
 Nemesis custom();
 Nemesis messages();
+Nemesis terminate();
 }  // namespace faults
 
 const std::vector<Nemesis>& all_nemeses() {
@@ -62,6 +63,7 @@ const std::vector<Nemesis>& all_nemeses() {
       faults::strobe_clock(),
       faults::custom(),
       faults::messages(),
+      faults::terminate(),
   };
   return all;
 }

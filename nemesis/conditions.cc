@@ -113,6 +113,22 @@ std::set<std::string> broken_conditions(const Settings& settings, const std::vec
   return broken;
 }
 
+bool leaves_disk_error(const std::vector<FaultEvent>& faults) {
+  std::set<std::string> failing, affected;
+  for (const FaultEvent& fault : faults) {
+    for (const std::string& node : fault.nodes) {
+      if (fault.action == Id::kFillDisk || fault.action == Id::kFailDisk) failing.insert(node);
+      if (fault.action == Id::kGoodDisk) failing.erase(node);
+      // Any node may have been the leader.
+      if (kills(fault.action) && !fault.point)
+        std::erase_if(affected,
+                      [&](const auto& each) { return each == node || (each == kLeader && fault.nodes.size() > 1); });
+    }
+    affected.insert(failing.begin(), failing.end());
+  }
+  return !affected.empty();
+}
+
 bool needs_calm(Id action) { return action == Id::kBeginCustom || action == Id::kOldDisk; }
 
 bool lasts_longer(const std::vector<FaultEvent>& faults, const std::vector<FaultEvent>& original, Millis end) {

@@ -30,4 +30,7 @@ bool needs_calm(FaultEvent::Action action);
 // True if at some time before `end` a fault is in force under `faults` that is not in force under `original`.
 bool lasts_longer(const std::vector<FaultEvent>& faults, const std::vector<FaultEvent>& original, Millis end);
 
+// Whether some node is not killed after its last disk error. A correct store may refuse to work until then.
+bool leaves_disk_error(const std::vector<FaultEvent>& faults);
+
 }  // namespace nemesis

@@ -63,6 +63,11 @@ std::string to_words(const CrashPoint& point) {
                      kCallWords[static_cast<int>(point.call)].name, point.file.empty() ? "" : " " + point.file);
 }
 
+std::string CrashSite::name() const {
+  constexpr const char* kStages[] = {"", " during recovery", " during the first start"};
+  return to_words({point.is_after, point.call, point.file}) + kStages[static_cast<int>(stage)];
+}
+
 std::string describe(const CrashPoint& point, const std::string& node) {
   const CallWords& words = kCallWords[static_cast<int>(point.call)];
   const std::string object = point.call == CrashPoint::Call::kAnswer ? "a client"

@@ -23,8 +23,13 @@ struct CrashPoint {
 
 // A kind of point that a search has seen, and may choose. Its `nth` is the highest that is worth trying.
 struct CrashSite {
+  enum class Stage { kRunning, kRecovery, kFirstStart };
   CrashPoint point;
   std::string maintenance = {};  // the operation that leads there; empty if the clients' load does
+  Stage stage = Stage::kRunning;
+
+  std::string name() const;  // "after sync log during recovery"
+  friend auto operator<=>(const CrashSite&, const CrashSite&) = default;
 };
 
 // Takes `before|after [NTH] CALL [FILE]` from the end of the words of a line, if it is there.

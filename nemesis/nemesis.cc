@@ -62,6 +62,7 @@ tl::expected<Schedule, std::string> draw_with_rest(Settings settings, Millis res
         settings.time_limit.count(), nemesis->name, settings.interval.count(),
         before == 0 ? "" : ": its faults must not overlap those of other nemeses, or the repairs after them"));
   }
+  builder.add_first_and_last_crash();
   Schedule schedule;
   schedule.faults = builder.faults();
   std::stable_sort(schedule.faults.begin(), schedule.faults.end(),

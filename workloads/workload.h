@@ -76,6 +76,7 @@ struct Operation {
   bool around = false;  // such a read that is also sent twice before that operation; those replies are dropped
   bool final = false;
   bool quiet = false;  // part of the quiet round
+  int padding = 0;     // the store gets each string with so many more bytes than the history shows
 };
 
 // A random number generator (splitmix64). All random choices of a run come from one seed.

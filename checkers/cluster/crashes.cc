@@ -3,8 +3,10 @@
 
 #include <algorithm>
 
+#include <sstream>
 #include "checkers/cluster/checks.h"
 #include "checkers/cluster/disk_exits.h"
+#include "checkers/cluster/signatures.h"
 #include "checkers/common/members.h"
 #include "checkers/explain.h"
 #include "checkers/findings/stored.h"
@@ -25,13 +27,46 @@ bool breaks_rule(const NodeExit& exit) {
 
 Anomaly anomaly_of(const NodeExit& exit) {
   if (passed_budget(exit)) return Anomaly::kOverBudget;
+  if (cause_of_exit(exit).kind == ExitCause::kEndlessLoop) return Anomaly::kEndlessLoop;
   return exit.report.empty() ? Anomaly::kCrash : Anomaly::kErrorReport;
+}
+
+// Leaves out what differs between two crashes by one bug: folders, and words with digits, such as times and addresses.
+std::string stable_words(const std::string& message) {
+  const auto is_of_word = [](unsigned char c) { return std::isalnum(c) != 0 || c == '_' || c > 127; };
+  const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
+  std::vector<std::string> kept;
+  std::istringstream tokens(message);
+  for (std::string token; tokens >> token;) {
+    token.erase(0, token.rfind('/') + 1);
+    std::string rest;
+    for (auto at = token.begin(); at != token.end();) {
+      const auto end = std::max(at + 1, std::find_if_not(at, token.end(), is_of_word));
+      if (std::none_of(at, end, is_digit)) rest.append(at, end);
+      at = end;
+    }
+    if (rest == token || std::ranges::any_of(rest, is_of_word)) kept.push_back(rest);
+  }
+  std::erase(kept, "");
+  return excerpt(join(kept, " "));
+}
+
+std::string signature_of(const NodeExit& exit) {
+  if (cause_of_exit(exit).kind != ExitCause::kProcess) return "";
+  std::vector<std::string> parts = {exit.expected      ? ""
+                                    : exit.signal != 0 ? fmt::format("signal {}", exit.signal)
+                                                       : fmt::format("exit code {}", exit.code),
+                                    stable_words(exit.message)};
+  std::erase(parts, "");
+  return join(parts, ": ");
 }
 
 Text explained(const NodeExit& exit) {
   const std::string what = cause_of_exit(exit).detail;
   if (passed_budget(exit)) return Text("The simulation was stopped for exceeding its budget of {}.", what);
   if (breaks_rule(exit)) return Text("An internal assertion failed: {}.", what);
+  if (anomaly_of(exit) == Anomaly::kEndlessLoop)
+    return Text("Node {} hung after a restart: at {} it {}.", exit.node, seconds(exit.time), what);
   const Text how =
       exit.signal != 0 ? Text("was killed by signal {}", exit.signal) : Text("exited with code {}", exit.code);
   if (exit.expected && !exit.report.empty())
@@ -39,7 +74,9 @@ Text explained(const NodeExit& exit) {
                 seconds(exit.time), exit.report);
   return Text("Node {} {} at {}, {}.{}", exit.node, how, seconds(exit.time),
               exit.expected ? "when the harness stopped it" : "although the harness had not killed it",
-              exit.report.empty() ? "" : Text("\nIts log says: {}", what));
+              !exit.report.empty()   ? Text("\nIts log says: {}", what)
+              : exit.message.empty() ? ""
+                                     : Text("\nIt ended with: {}", exit.message));
 }
 
 }  // namespace
@@ -47,7 +84,7 @@ Text explained(const NodeExit& exit) {
 Result check_crashes(const CheckerInput& input) {
   const History& history = input.history;
   Result result = result_of("crashes", input.promises.crashes.text);
-  Findings findings;
+  std::vector<Witness> witnesses;
   int64_t killed = 0, failed_disks = 0;
   const NodeExit* over_limit = nullptr;  // the first node that the harness ended for exceeding a limit
   for (const NodeExit& exit : history.exits) {
@@ -61,24 +98,24 @@ Result check_crashes(const CheckerInput& input) {
     failed_disks += (!exit.expected && disk) || (excused && !exit.report.empty());
     const bool crashed = !exit.expected && !disk;
     if (excused || (!crashed && exit.report.empty())) continue;
-    findings.add([&] {
-      return prove(anomaly_of(exit), {}, explained(exit) + (breaks_rule(exit) ? differing_epochs(input) : ""),
-                   {.replicas = {exit.node}});
-    });
+    witnesses.push_back(prove(anomaly_of(exit), {},
+                              explained(exit) + (breaks_rule(exit) ? differing_epochs(input) : ""),
+                              {.replicas = {exit.node}}));
+    witnesses.back().signature = signature_of(exit);
   }
   const auto nodes = static_cast<int64_t>(members_ever(history).size());
   result.evidence = {{"nodes watched", nodes}, {"kills by the harness", killed}};
   if (failed_disks > 0) result.evidence.push_back({"exits for a failing disk", failed_disks});
   result.conclude({"nodes", nodes});
   result.leave_out(Gap::kDiskExits, failed_disks);
-  findings.move_into(result);
-  result.summary = findings.count() > 0 ? fmt::format("a node exited unexpectedly or reported an error ({})",
-                                                      count(findings.count(), "time"))
-                   : nodes > 1          ? fmt::format("none of {} nodes crashed", nodes)
-                   : nodes == 1         ? "the node did not crash"
-                                        : "no node was monitored for crashes";
+  add_by_signature(std::move(witnesses), result);
+  result.summary = result.violations > 0 ? fmt::format("a node exited unexpectedly or reported an error ({})",
+                                                       count(result.violations, "time"))
+                   : nodes > 1           ? fmt::format("none of {} nodes crashed", nodes)
+                   : nodes == 1          ? "the node did not crash"
+                                         : "no node was monitored for crashes";
   if (const int64_t broken = std::ranges::count_if(history.exits, breaks_rule);
-      broken > 0 && broken == findings.count())
+      broken > 0 && broken == result.violations)
     result.summary = count(broken, "assertion") + " about the nodes' internal state failed";
   // The harness killed a node for exceeding a resource limit. The limit may be too low even for a correct store, so the
   // verdict is unknown, not invalid.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include <csignal>
 #include "checkers/common/effects.h"
 
 namespace checkers {
@@ -10,6 +11,21 @@ namespace {
 
 // The longest time from a failed disk write until the node's process has ended and the harness has noticed that.
 constexpr Nanos kTimeToEnd = std::chrono::seconds(5);
+
+// SIGBUS is not among these, because Linux reports the disk errors of a mapped file by it.
+bool is_bug_on_any_disk(const NodeExit& exit) {
+  const int signal = exit.signal != 0 ? exit.signal : exit.code - 128;  // a shell passes it on as an exit code
+  return !exit.report.empty() || exit.runtime_error || signal == SIGSEGV || signal == SIGILL || signal == SIGFPE;
+}
+
+// Whether the process that exits was started after this time.
+bool began_after(Nanos time, const NodeExit& exit, const History& history) {
+  for (const NodeExit& earlier : history.exits) {
+    if (&earlier == &exit) break;
+    if (earlier.node == exit.node && earlier.time >= time) return true;
+  }
+  return false;
+}
 
 bool names_node(const Event& fault, const std::string& node) {
   const List& nodes = fault.value["nodes"].list();
@@ -39,9 +55,11 @@ bool is_explained_by_disk(const NodeExit& exit, const CheckerInput& input) {
       failing = true;
       commanded += done ? -1 : 1;
     }
-    if (fault->f == "good-disk" && done && commanded <= 0 && fault->time + kTimeToEnd < exit.time) failing = false;
+    if (fault->f == "good-disk" && done && commanded <= 0 &&
+        (fault->time + kTimeToEnd < exit.time || began_after(fault->time, exit, input.history)))
+      failing = false;
   }
-  return failing && exit.report.empty();  // a failed assertion is a bug even if the disk was failing
+  return failing && !is_bug_on_any_disk(exit);
 }
 
 }  // namespace checkers

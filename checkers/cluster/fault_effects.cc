@@ -192,6 +192,10 @@ Result check_fault_effects(const CheckerInput& input) {
   result.leave_out(Gap::kFailedFaults, std::ssize(effects.not_begun));
   result.summary = summary_of_effects(effects);
   for (const Event* record : input.operations.faults()) {
+    if (record->f == kSkippedRecord && record->value["required"].boolean())
+      result.doubt(Unknown::kSetUp,
+                   "the store did not reach a crash point of the schedule: correct that line, or try nearby ones with "
+                   "harness fuzz recheck");
     if (!is_failed_change(input.history.test, *record)) continue;
     result.summary +=
         fmt::format("; a {} failed, so the membership changes that were waiting for it were cancelled", record->f);
@@ -209,6 +213,7 @@ Result check_fault_effects(const CheckerInput& input) {
   result.details.set("unmeasured", effects.unmeasured);
   result.details.set("without_effect", static_cast<int64_t>(effects.idle.size()));
   result.details.set("none_had_any", effects.effective() == 0);
+  result.details.set("took_effect", List(effects.struck.begin(), effects.struck.end()));
   result.details.set("idle", std::move(idle));
   for (const auto& [measure, total] : effects.totals) {
     result.evidence.push_back({std::string(measure->words), total});

@@ -1,42 +1,15 @@
 // The checker `logs`. It finds lines in the nodes' logs that match a forbidden pattern. Checkers open no files, so the
 // caller supplies the logs and the patterns in the struct CheckOptions.
 #include <fmt/format.h>
-#include <regex.h>
 
 #include <memory>
 
 #include "checkers/cluster/checks.h"
+#include "checkers/cluster/line_pattern.h"
 #include "checkers/explain.h"
 #include "checkers/input.h"
 
 namespace checkers {
-namespace {
-
-// A POSIX extended regular expression, applied to one line.
-class CompiledPattern {
- public:
-  explicit CompiledPattern(const std::string& text) {
-    const int code = ::regcomp(&compiled_, text.c_str(), REG_EXTENDED | REG_NOSUB);
-    if (code == 0) return;
-    char why[200];
-    ::regerror(code, &compiled_, why, sizeof why);
-    error = why;
-  }
-  ~CompiledPattern() {
-    if (error.empty()) ::regfree(&compiled_);
-  }
-  CompiledPattern(const CompiledPattern&) = delete;
-  CompiledPattern& operator=(const CompiledPattern&) = delete;
-
-  bool matches(const std::string& line) const { return ::regexec(&compiled_, line.c_str(), 0, nullptr, 0) == 0; }
-
-  std::string error;  // why the pattern does not compile, or empty
-
- private:
-  regex_t compiled_{};
-};
-
-}  // namespace
 
 std::string pattern_error(const std::string& pattern) { return CompiledPattern(pattern).error; }
 

@@ -11,13 +11,14 @@ inline constexpr std::string_view kProbeRecord = "probe";          // whether a 
 inline constexpr std::string_view kWriteProbeRecord = "write-probe";
 // The record that holds a fault's measured effect, such as a count of evictions, if no other record ends that fault.
 inline constexpr std::string_view kMeasurementRecord = "measurement";
-inline constexpr std::string_view kMessagesRecord = "messages";  // how many messages Maelstrom's nodes have sent
-inline constexpr std::string_view kSkippedRecord = "skipped";    // a fault that could not be carried out
+inline constexpr std::string_view kMessagesRecord = "messages";    // how many messages Maelstrom's nodes have sent
+inline constexpr std::string_view kSkippedRecord = "skipped";      // a fault that could not be carried out
+inline constexpr std::string_view kAssertionRecord = "assertion";  // see cluster/assertions.h
 
 // True if a nemesis record with this `f` is an observation of the nodes, not a fault.
 constexpr bool is_look(std::string_view f) {
   return f == kTableRecord || f == kProbeRecord || f == kWriteProbeRecord || f == kMeasurementRecord ||
-         f == kMessagesRecord || f == kSkippedRecord;
+         f == kMessagesRecord || f == kSkippedRecord || f == kAssertionRecord;
 }
 
 }  // namespace checkers

@@ -55,6 +55,7 @@ Value to_value(const Witness& witness) {
   out.set("replicas", List(witness.replicas.begin(), witness.replicas.end()));
   out.set("explanation", witness.explanation);
   out.set("proof", to_value(witness.proof));
+  if (!witness.signature.empty()) out.set("signature", witness.signature);
   List cycle;
   for (const auto& [name, event, edge] : witness.cycle)
     cycle.push_back(Map{{"name", name}, {"event", event}, {"edge", edge}});
@@ -68,6 +69,7 @@ Witness stored_witness(const Value& value) {
   for (const Value& node : value["replicas"].list()) witness.replicas.push_back(node.string());
   for (const Value& step : value["cycle"].list())
     witness.cycle.push_back({step["name"].string(), step["event"].integer(), step["edge"].string()});
+  witness.signature = value["signature"].string();
   const Value& proof = value["proof"];
   witness.proof = {stored_text(proof["conclusion"]), stored_text(proof["gist"]), {}, {}};
   for (const Value& each : proof["definitions"].list())

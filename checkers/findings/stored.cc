@@ -37,6 +37,7 @@ ExitCause cause_of_exit(const NodeExit& exit) {
   const std::pair<ExitCause::Kind, std::string> prefixes[] = {
       {ExitCause::kRunBudget, std::string(NodeExit::kBrokenRule).append(kOverBudget)},
       {ExitCause::kBrokenRule, NodeExit::kBrokenRule},
+      {ExitCause::kEndlessLoop, std::string(kLooping)},
       {ExitCause::kNodeLimit, std::string(kPassedLimit)}};
   for (const auto& [kind, prefix] : prefixes) {
     if (exit.report.starts_with(prefix)) return {kind, exit.report.substr(prefix.size())};

@@ -12,14 +12,16 @@ std::optional<bool> was_simulated(const Value& run);  // by the field "run" of a
 
 // Prefixes of NodeExit::report, which are part of the format. kOverBudget follows NodeExit::kBrokenRule.
 inline constexpr std::string_view kOverBudget = "the run passed its budget of ",
-                                  kPassedLimit = "The harness ended this node: ";
+                                  kPassedLimit = "The harness ended this node: ",
+                                  kLooping = "The harness ended this node for looping: ";
 
 struct ExitCause {
   enum Kind {
-    kProcess,     // the process ended or was stopped; `detail` is the error in its log, if any
-    kBrokenRule,  // it goes on, but has violated an invariant
-    kRunBudget,   // the simulation used up its events or its memory
-    kNodeLimit,   // the harness ended it for exceeding a limit
+    kProcess,      // the process ended or was stopped; `detail` is the error in its log, if any
+    kBrokenRule,   // it goes on, but has violated an invariant
+    kRunBudget,    // the simulation used up its events or its memory
+    kNodeLimit,    // the harness ended it for exceeding a limit
+    kEndlessLoop,  // the harness ended it, because it never waited after a restart
   } kind;
   std::string detail;
 };

@@ -219,6 +219,8 @@ std::string to_line(const NodeExit& exit) {
   append_name(out, "expected");
   out += exit.expected ? "true" : "false";
   append_field(out, "report", std::string_view(exit.report));
+  if (!exit.message.empty()) append_field(out, "message", std::string_view(exit.message));
+  if (exit.runtime_error) out += R"(,"runtime_error":true)";
   out += "}\n";
   return out;
 }

@@ -7,6 +7,7 @@ target_sources(harness_cli PRIVATE
   exports.cc
   fuzz.cc
   fuzz_merge.cc
+  fuzz_recheck.cc
   fuzz_report.cc
   grammar.cc
   help.cc

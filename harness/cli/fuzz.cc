@@ -19,6 +19,7 @@
 #include "harness/cli/fuzz_report.h"
 #include "harness/cli/own_run.h"
 #include "harness/cli/results.h"
+#include "harness/cli/series.h"
 #include "harness/cli/slips.h"
 #include "harness/cli/test.h"
 #include "harness/report/terminal.h"
@@ -55,6 +56,7 @@ struct FuzzFlags {
   bool first_only = false;
   std::string shrink_time;  // empty: SearchStrategy::shrink_time()
   std::string store = "store";
+  std::string known, junit;
   bool json = false;
   TypedFlags of_runs;   // the flags of `harness run` that apply to every seed
   TestFlags challenge;  // the values of kChallengeFlags
@@ -181,7 +183,10 @@ tl::expected<CampaignSettings, std::string> campaign_of(const FuzzFlags& flags, 
   CampaignSettings settings;
   SwarmFrame& frame = settings.frame;
   frame.target = flags.target;
-  if (flags.workload != "all") frame.workload = flags.workload;
+  if (flags.workload.find(',') != std::string::npos) frame.workloads = comma_list(flags.workload);
+  if (!frame.workloads.empty() && !flags.program.empty())
+    return tl::unexpected(std::string("a search with --bin takes only one workload"));
+  if (flags.workload != "all") frame.workload = frame.workloads.empty() ? flags.workload : frame.workloads.front();
   if (!flags.nemesis.empty() && flags.nemesis != "all") frame.nemeses = comma_list(flags.nemesis);
   frame.bug = flags.bug;
   frame.plugin_file = flags.plugin_file;
@@ -207,6 +212,11 @@ tl::expected<CampaignSettings, std::string> campaign_of(const FuzzFlags& flags, 
   settings.jobs = flags.jobs > 0 ? flags.jobs : static_cast<int>(std::max(1u, std::thread::hardware_concurrency()));
   settings.first_seed = flags.seed;
   settings.first_only = settings.first_class_only = flags.first_only;
+  for (const std::string& workload : frame.workloads) {
+    SwarmFrame alone = frame;
+    alone.workload = workload;
+    if (auto fits = complete_frame(alone, flags, strategy); !fits) return tl::unexpected(fits.error());
+  }
   if (auto completed = complete_frame(frame, flags, strategy); !completed) return tl::unexpected(completed.error());
   return settings;
 }
@@ -218,8 +228,9 @@ void add_seed_flags(CLI::App& app, FuzzFlags& f) {
                  "the store to test: a target file or a name from harness list systems (default dynamo)")
       ->type_name("SYSTEM");
   app.add_option("--bin", f.program, "test this Maelstrom node: a program and its arguments")->type_name("PROGRAM");
-  app.add_option("-w,--workload", f.workload, "what the clients do; see harness list workloads")
-      ->type_name("NAME")
+  app.add_option("-w,--workload", f.workload,
+                 "what the clients do, separated by commas; each seed uses one of them (see harness list workloads)")
+      ->type_name("LIST")
       ->capture_default_str();
   add_nemesis_flag(app, "faults, separated by commas, or all; each seed uses some of them",
                    [&f](const std::string& list) { f.nemesis = list; })
@@ -277,8 +288,8 @@ tl::expected<FuzzSetup, std::string> setup_of(const FuzzFlags& flags) {
 
 void print_pace(Terminal& terminal, const Pace& pace) {
   if (const size_t sites = pace.crash_sites.size(); sites > 0) {
-    terminal.print_line(fmt::format("  a run without faults showed {} {} of crash points; every second seed tries some",
-                                    sites, sites == 1 ? "kind" : "kinds"));
+    terminal.print_line(fmt::format("  a first run showed {} {} of crash points; every second seed tries some", sites,
+                                    sites == 1 ? "kind" : "kinds"));
   }
   if (pace.start + pace.election == Millis(0)) return;
   std::vector<std::string> parts;
@@ -324,6 +335,10 @@ void print_speed(Terminal& terminal, const CampaignState& state, const CampaignS
 
 void print_remarks(Terminal& terminal, const CampaignState& state, const CampaignSettings& settings,
                    const SearchStrategy& strategy) {
+  for (const std::string& line : settings.known.lines) {
+    const auto fits = [&line](const FoundClass& each) { return KnownFindings::matches(line, each.failure); };
+    if (std::ranges::none_of(state.known, fits)) terminal.print_line("  known, but not seen  " + defused(line));
+  }
   if (!state.difference.empty()) return;
   for (const FoundClass& found : state.found) {
     const std::vector<std::string> lines = strategy.remarks(found, settings);
@@ -335,6 +350,11 @@ int fuzz_command(const FuzzFlags& flags) {
   auto setup = setup_of(flags);
   if (!setup) return complain(kBadArguments, setup.error());
   CampaignSettings& settings = setup->settings;
+  const auto known = KnownFindings::read(flags.known);
+  if (!known) return complain(kBadArguments, known.error());
+  settings.known = *known;
+  if (const std::string why = flags.junit.empty() ? "" : why_not_writable("--junit", flags.junit); !why.empty())
+    return complain(kBadArguments, why);
   if (auto created = create_search_directory(flags.store, settings); !created)
     return complain(kBadArguments, created.error());
   const std::filesystem::path file = settings.directory / kSearchFileName;
@@ -361,6 +381,7 @@ int fuzz_command(const FuzzFlags& flags) {
   const checkers::Verdict verdict = verdict_of_search(state, !state.interrupted && state.error.empty());
   if (auto saved = write_search_file(file, task, searched, std::string(checkers::to_string(verdict))); !saved)
     complain(0, saved.error());
+  if (!write_junit(flags.junit, "fuzz", junit_cases(state, verdict, task.arguments))) return kHarnessFailed;
   if (!state.error.empty()) return complain(state.refused ? kBadArguments : kHarnessFailed, state.error);
   if (flags.json) print_results(to_value(state, settings.first_seed, verdict));
   if (!state.found.empty()) return checkers::exit_code(verdict);
@@ -373,7 +394,7 @@ int fuzz_command(const FuzzFlags& flags) {
   } else if (const std::string why = why_search_is_unknown(state); !why.empty()) {
     complain(checkers::exit_code(verdict), why);
   } else {
-    terminal.print_line("  no failure");
+    terminal.print_line(all_clear(state));
   }
   return checkers::exit_code(verdict);
 }
@@ -396,6 +417,24 @@ tl::expected<void, std::string> create_search_directory(const std::string& store
   const SwarmFrame& frame = settings.frame;
   mark_as_own(*directory, {{"bin", command_of(frame.program)}, {"target", frame.target}, {"mend", frame.plugin_file}});
   return {};
+}
+
+void add_known_flag(CLI::App& app, std::string& file) {
+  app.add_option(
+         "--known", file,
+         "a file with the names of known findings, one per line; they are counted, but do not change the exit code")
+      ->type_name("FILE");
+}
+
+CarryOut with_own_flags_only(const CLI::App& app, CarryOut carry_out) {
+  return [&app, carry_out = std::move(carry_out)] {
+    for (const CLI::Option* option : app.get_parent()->get_options()) {
+      if (option->count() > 0)
+        return complain(kBadArguments,
+                        fmt::format("{} must come after the word \"{}\"", option->get_name(), app.get_name()));
+    }
+    return carry_out();
+  };
 }
 
 CarryOut add_fuzz(CLI::App& app) {
@@ -433,14 +472,19 @@ the results with harness fuzz merge.
                  "time to shrink each kind of failure; 0s turns shrinking off (default 30s, or 3m with a target file)")
       ->type_name("TIME");
   app.add_option("--store", f.store, "the name of the results folder")->type_name("DIR")->capture_default_str();
+  add_known_flag(app, f.known);
+  add_junit_flag(app, f.junit);
   app.add_flag("--sim")->description("has no effect: a search is always simulated");
   app.add_flag("--json", f.json, "print the results as JSON; other output goes to stderr");
   CLI::App* reconcile = app.add_subcommand("reconcile", "test a CRDT or a merge function");
   CLI::App* placement =
       app.add_subcommand("placement", "test your own function that assigns keys to nodes, such as a hash ring");
   CLI::App* merge = app.add_subcommand("merge", "combine searches that ran on several machines");
-  const std::vector<std::pair<const CLI::App*, CarryOut>> subcommands = {
-      {reconcile, add_reconcile(*reconcile)}, {placement, add_placement(*placement)}, {merge, add_fuzz_merge(*merge)}};
+  CLI::App* recheck = app.add_subcommand("recheck", "run old findings against a new build");
+  const std::vector<std::pair<const CLI::App*, CarryOut>> subcommands = {{reconcile, add_reconcile(*reconcile)},
+                                                                         {placement, add_placement(*placement)},
+                                                                         {merge, add_fuzz_merge(*merge)},
+                                                                         {recheck, add_fuzz_recheck(*recheck)}};
   return [flags, subcommands] {
     for (const auto& [subcommand, carry_out] : subcommands) {
       if (subcommand->parsed()) return carry_out();

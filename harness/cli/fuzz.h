@@ -1,4 +1,4 @@
-// Declarations shared by `harness fuzz` and its subcommand `harness fuzz merge`.
+// Declarations shared by `harness fuzz` and its subcommands `merge` and `recheck`.
 #pragma once
 
 #include <memory>
@@ -24,6 +24,11 @@ tl::expected<FuzzSetup, std::string> fuzz_setup_of(const std::vector<std::string
 // Creates the folder for the findings in the results folder `store`, and puts it into `settings`.
 tl::expected<void, std::string> create_search_directory(const std::string& store, CampaignSettings& settings);
 
+void add_known_flag(CLI::App& app, std::string& file);
+// Makes a subcommand refuse flags that stand before its name, which it would ignore.
+CarryOut with_own_flags_only(const CLI::App& app, CarryOut carry_out);
+
 CarryOut add_fuzz_merge(CLI::App& app);
+CarryOut add_fuzz_recheck(CLI::App& app);
 
 }  // namespace harness

@@ -169,7 +169,7 @@ int merge_command(const MergeFlags& flags) {
   if (const std::string why = why_search_is_unknown(state); !why.empty())
     return complain(checkers::exit_code(verdict), why);
   terminal.print_line(verdict == checkers::Verdict::kValid
-                          ? "  no failure"
+                          ? all_clear(state)
                           : "  no failure so far; the search is incomplete: " + how_to_complete(*merged));
   return checkers::exit_code(verdict);
 }
@@ -215,13 +215,7 @@ Exit codes
       ->type_name("TIME");
   app.add_option("--store", f.store, "folder for the shrunk failures")->type_name("DIR")->capture_default_str();
   app.add_flag("--json", f.json, "print the results as JSON; other output goes to stderr");
-  return [flags, &app] {
-    for (const CLI::Option* option : app.get_parent()->get_options()) {
-      if (option->count() == 0) continue;
-      return complain(kBadArguments, fmt::format("{} must come after the word \"merge\"", option->get_name()));
-    }
-    return merge_command(*flags);
-  };
+  return with_own_flags_only(app, [flags] { return merge_command(*flags); });
 }
 
 }  // namespace harness

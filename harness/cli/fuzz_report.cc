@@ -8,6 +8,7 @@
 
 #include "harness/base/duration.h"
 #include "harness/base/loop.h"
+#include "harness/base/read_file.h"
 #include "harness/base/shell.h"
 #include "harness/cli/print_schedule.h"
 #include "harness/cli/results.h"
@@ -47,12 +48,8 @@ void print_class(Terminal& terminal, const FoundClass& found, const CampaignStat
   terminal.print_line("  " + terminal.paint(Colour::kRed, "✗ " + to_text(found.failure)) +
                       fmt::format("   found in {} of {}, first in seed {}", with_commas(found.seeds.size()),
                                   seeds_in_words(state.seeds), found.first_seed));
-  const auto first_crash =
-      std::ranges::find(state.found, "crashes", [](const FoundClass& each) { return each.failure.checker; });
-  if (first_crash != state.found.end() && &*first_crash == &found) {
-    std::istringstream lines(state.crash);
-    for (std::string line; std::getline(lines, line);) terminal.print_line("    " + wrap(defused(line), 6));
-  }
+  std::istringstream lines(found.crash);
+  for (std::string line; std::getline(lines, line);) terminal.print_line("    " + wrap(defused(line), 6));
   if (found.smallest) {
     terminal.print_line(fmt::format("    the schedule was shrunk from {} lines to {} (it took {} runs and {})",
                                     found.smallest->lines_before, found.smallest->lines_after, found.smallest->runs,
@@ -138,10 +135,27 @@ void print_combinations(Terminal& terminal, std::map<std::string, int64_t> reach
   }
 }
 
+void print_coverage(Terminal& terminal, const SearchCoverage& coverage) {
+  constexpr size_t kMaxRows = 25;
+  if (coverage.empty()) return;
+  const auto goals = rarest_first(coverage);
+  terminal.print_line("\n  Coverage: in how many seeds each of these was reached, the rarest first");
+  for (const auto& [goal, seeds] : std::span(goals).first(std::min(kMaxRows, goals.size()))) {
+    terminal.print_line(fmt::format(
+        "  {}  {}", seeds == 0 ? terminal.paint(Colour::kYellow, "  never") : fmt::format("{:>7}", with_commas(seeds)),
+        wrap(on_one_line(goal), 11, terminal.width())));
+  }
+  if (goals.size() > kMaxRows)
+    terminal.print_line(
+        fmt::format("           and {} more, which --json and harness serve list", goals.size() - kMaxRows));
+}
+
 checkers::Value class_to_value(const FoundClass& found) {
   checkers::Value value;
   value.set("checker", found.failure.checker);
   value.set("anomaly", found.failure.anomaly);
+  value.set("name", to_text(found.failure));
+  value.set("signature", found.failure.signature);
   value.set("seeds", found.seeds.size());
   value.set("first_seed", std::to_string(found.first_seed));
   value.set("found_after", found.found_after);
@@ -203,7 +217,17 @@ void print_findings(Terminal& terminal, const CampaignState& state, const std::v
   for (const auto& [path, seeds] : state.protected_from_change) paths.push_back({path, false});
   if (!paths.empty()) terminal.print_line("  " + wrap(protection_note(paths), 2, terminal.width()));
   if (state.found.empty() && !state.reached.empty()) print_combinations(terminal, state.reached);
+  if (state.seeds > 0 && !state.stopped_at_first) print_coverage(terminal, state.coverage);
   print_untested(terminal, state, arguments);
+  if (!state.aborted_seeds.empty()) {
+    terminal.print_line(fmt::format(
+        "\n  {}  {} ended with an error\n    {}\n    again  {}", terminal.paint(Colour::kYellow, "no verdict"),
+        seeds_in_words(state.aborted_seeds.size()), wrap(defused(state.why_aborted), 4, terminal.width()),
+        fuzz_command_line(arguments, state.aborted_seeds.ranges().begin()->first, 1)));
+  }
+  if (!state.known.empty()) terminal.print_line("");
+  for (const FoundClass& known : state.known)
+    terminal.print_line(fmt::format("  known, in {}  {}", seeds_in_words(known.seeds.size()), to_text(known.failure)));
   for (const FoundClass& found : state.found) print_class(terminal, found, state, arguments);
   if (state.difference.empty()) return;
   terminal.print_line("");
@@ -213,6 +237,8 @@ void print_findings(Terminal& terminal, const CampaignState& state, const std::v
 }
 
 std::string why_search_is_unknown(const CampaignState& state) {
+  if (!state.aborted_seeds.empty())
+    return fmt::format("unknown: {} ended with an error", seeds_in_words(state.aborted_seeds.size()));
   std::vector<std::string> never;
   for (const auto& [guarantee, evidence] : state.evidence) {
     if (evidence.is_never_tested()) never.push_back(name_of_guarantee(guarantee));
@@ -222,6 +248,32 @@ std::string why_search_is_unknown(const CampaignState& state) {
   if (state.seeds == 0 || state.unknown_seeds.size() < state.seeds) return "";
   return fmt::format("unknown: in every seed, some checker had nothing to check ({}). {}", state.why_unknown,
                      kHowToGetEvidence);
+}
+
+std::string all_clear(const CampaignState& state) { return state.known.empty() ? "  no failure" : "  no new failure"; }
+
+std::vector<JunitCase> junit_cases(const CampaignState& state, checkers::Verdict verdict,
+                                   const std::vector<std::string>& arguments) {
+  std::vector<JunitCase> cases = {{"search", verdict == checkers::Verdict::kUnknown ? "unknown" : "valid",
+                                   seeds_in_words(state.seeds), state.error + why_search_is_unknown(state)}};
+  for (const FoundClass& found : state.found) {
+    const std::string schedule = found.smallest ? nemesis::to_text(found.smallest->schedule) : "";
+    const std::string explanation =
+        found.folder.empty() ? found.crash : read_file(found.folder / "explanation.txt").value_or("");
+    cases.push_back(
+        {to_text(found.failure), "invalid", "found in " + seeds_in_words(found.seeds.size()),
+         fmt::format("{}\n{}\nagain: {}", explanation, schedule, fuzz_command_line(arguments, found.first_seed, 1))});
+  }
+  for (const FoundClass& known : state.known)
+    cases.push_back({to_text(known.failure), "reported", "known; found in " + seeds_in_words(known.seeds.size())});
+  return cases;
+}
+
+bool write_junit(const std::string& file, const std::string& suite, const std::vector<JunitCase>& cases) {
+  if (file.empty()) return true;
+  const auto written = write_file(file, junit_xml({{.name = suite, .results = {}, .cases = cases}}));
+  if (!written) complain(kHarnessFailed, "--junit: " + written.error());
+  return written.has_value();
 }
 
 checkers::Verdict verdict_of_search(const CampaignState& state, bool complete) {
@@ -246,6 +298,12 @@ checkers::Value to_value(const CampaignState& state, uint64_t first_seed, checke
   checkers::List found;
   for (const FoundClass& each : state.found) found.push_back(class_to_value(each));
   value.set("found", std::move(found));
+  checkers::List known;
+  for (const FoundClass& each : state.known) known.push_back(class_to_value(each));
+  value.set("known", std::move(known));
+  value.set("aborted_seeds", state.aborted_seeds.size());
+  value.set("coverage", coverage_to_value(state.coverage));
+  if (!state.why_aborted.empty()) value.set("why_aborted", state.why_aborted);
   if (!state.reached.empty()) value.set("reached", checkers::Map(state.reached.begin(), state.reached.end()));
   if (!state.difference.empty()) value.set("not_repeatable", state.difference);
   return value;

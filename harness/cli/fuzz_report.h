@@ -8,6 +8,7 @@
 
 #include "checkers/value.h"
 #include "checkers/verdict.h"
+#include "harness/report/junit.h"
 #include "harness/report/terminal.h"
 #include "harness/search/fuzz/campaign.h"
 
@@ -38,6 +39,13 @@ checkers::Verdict verdict_of_search(const CampaignState& state, bool complete);
 // Returns the result of a search as JSON, for --json.
 checkers::Value to_value(const CampaignState& state, uint64_t first_seed, checkers::Verdict verdict);
 
+// A case for the search, and one for each of its findings.
+std::vector<JunitCase> junit_cases(const CampaignState& state, checkers::Verdict verdict,
+                                   const std::vector<std::string>& arguments);
+// Does nothing if `file` is empty. Prints its error, and then returns false.
+bool write_junit(const std::string& file, const std::string& suite, const std::vector<JunitCase>& cases);
+
+std::string all_clear(const CampaignState& state);       // the last line of a valid search
 std::string simulated_time(const CampaignState& state);  // "2.5 h simulated"
 
 }  // namespace harness

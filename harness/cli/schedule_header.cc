@@ -45,8 +45,9 @@ std::string why_not_in_header(const Flag& flag) {
 std::string commands_of_target(const std::string& name) {
   const auto file = read_target_file(target_file_of(name));
   if (!file) return "";  // the run says what is wrong with it
-  std::vector commands = {file->environment, file->node,     file->sidecar, file->initialise, file->ready, file->leader,
-                          file->client,      file->workload, file->model,   file->newcomer,   file->join,  file->leave};
+  std::vector commands = {file->environment, file->node,   file->sidecar,  file->initialise, file->ready,
+                          file->leader,      file->client, file->workload, file->model,      file->newcomer,
+                          file->join,        file->leave,  file->old_node, file->integrity};
   for (const auto& [fault_name, fault] : file->faults)
     commands.insert(commands.end(), {fault.begin, fault.end, fault.restart_with});
   std::string lines;

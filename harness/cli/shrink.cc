@@ -9,6 +9,7 @@
 #include <map>
 #include <set>
 
+#include "checkers/findings/stored.h"
 #include "checkers/history_file.h"
 #include "checkers/verdict.h"
 #include "harness/base/duration.h"
@@ -84,7 +85,7 @@ checkers::Value real_violation(const Task& task, const std::string& checker) {
 std::optional<FailureClass> chosen(const std::vector<FailureClass>& failures, const std::string& wanted) {
   for (const FailureClass& each : failures) {
     const bool named = wanted.empty() || wanted == each.checker || wanted == each.checker + ":" + each.anomaly ||
-                       wanted == to_folder(each) ||
+                       wanted == to_folder(each) || wanted == to_text(each) ||
                        wanted == each.checker + ":" + checkers::title_of_anomaly(each.anomaly);
     if (named) return each;
   }
@@ -94,7 +95,8 @@ std::optional<FailureClass> chosen(const std::vector<FailureClass>& failures, co
 int nothing_to_shrink(const std::vector<FailureClass>& failures, const std::string& wanted, const std::string& where,
                       const std::string& advice) {
   std::vector<std::string> classes;
-  for (const FailureClass& each : failures) classes.push_back(to_folder(each));
+  for (const FailureClass& each : failures)
+    classes.push_back(each.signature.empty() ? to_folder(each) : shell_quoted(to_text(each)));
   return complain(checkers::exit_code(checkers::Verdict::kUnknown),
                   classes.empty()
                       ? fmt::format("the run does not fail {}, so there is nothing to shrink. {}", where, advice)
@@ -111,6 +113,7 @@ checkers::Value to_value(const FailureClass& failure, const Smallest& smallest, 
   checkers::Value value;
   value.set("checker", failure.checker);
   value.set("anomaly", failure.anomaly);
+  value.set("name", to_text(failure));
   value.set("smallest", to_value(smallest));
   value.set("folder", folder.string());
   return value;
@@ -126,6 +129,10 @@ std::optional<int> shrink_simulated(const Task& task, Terminal& terminal) {
   if (was_real && task.flags.failure.empty())
     std::erase_if(first->failures,
                   [&](const FailureClass& each) { return real_violation(task, each.checker).is_null(); });
+  // The run of a finding may have other failures too.
+  const std::string recorded = recorded_results(task.run)["run"]["finding"].string();
+  std::ranges::stable_partition(first->failures,
+                                [&recorded](const FailureClass& each) { return to_text(each) == recorded; });
   const std::optional<FailureClass> failure = chosen(first->failures, task.flags.failure);
   if (!failure && was_real) return {};
   if (!failure)
@@ -192,7 +199,7 @@ class RealRuns {
     TypedFlags flags = as_typed(all_flags(settings));
     flags.insert({{"schedule", file}, {"store", folder_ / "store"}, {"json", ""}});
     const ChildResult run = run_command_in_child(flags, /*captured=*/true);
-    if (run.end == ChildResult::End::kVerdict) return classes_in(run.results);
+    if (run.end == ChildResult::End::kVerdict) return classes_of(checkers::stored_judgement(run.results));
     const auto written = write_file(folder_ / "errors", run.errors);
     problem_ = written
                    ? fmt::format("a run ended with exit code {}; see {}", run.exit_code, (folder_ / "errors").string())
@@ -203,18 +210,6 @@ class RealRuns {
   const std::string& problem() const { return problem_; }
 
  private:
-  static std::vector<FailureClass> classes_in(const checkers::Value& results) {
-    std::set<FailureClass> classes;
-    for (const checkers::Value& result : results["results"].list()) {
-      if (result["verdict"].string() != "invalid") continue;
-      std::vector<std::string> anomalies;
-      for (const checkers::Value& witness : result["witnesses"].list())
-        anomalies.push_back(witness["anomaly"].string());
-      add_classes(classes, result["checker"].string(), anomalies);
-    }
-    return {classes.begin(), classes.end()};
-  }
-
   const fs::path folder_;
   std::string problem_;
 };
@@ -330,7 +325,9 @@ bool ran_on_real_nodes(const checkers::Value& results) {
   return !results["run"]["hosts"].is_null() && results["run"]["trace_hash"].is_null();
 }
 
-bool was_simulated(const checkers::Value& results) { return results["run"].is_map() && !ran_on_real_nodes(results); }
+bool ran_in_simulation(const checkers::Value& results) {
+  return results["run"].is_map() && !ran_on_real_nodes(results);
+}
 
 checkers::Value results_of_real_failure(const fs::path& run) {
   const checkers::Value results = recorded_results(run);
@@ -376,7 +373,7 @@ int shrink_command(const ShrinkFlags& flags) {
   const auto simulated = settings_of(*run_flags, **system);
   using enum ShrinkFlags::World;
   if (!simulated && flags.world == kSimulated) return complain(kBadArguments, simulated.error());
-  const bool worth_trying = strategy->simulates_real_failures() || was_simulated(recorded_results(run));
+  const bool worth_trying = strategy->simulates_real_failures() || ran_in_simulation(recorded_results(run));
   if (simulated && (flags.world == kUsual ? worth_trying : flags.world == kSimulated)) {
     if (const auto code = shrink_simulated({flags, *strategy, *simulated, *time, out, run, results}, terminal))
       return *code;

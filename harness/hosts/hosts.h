@@ -36,6 +36,7 @@ struct Host {
   std::string storage_ip;
   uint16_t storage_port = 0;
   std::filesystem::path storage_log;  // on the harness's machine
+  std::filesystem::path assertions;   // the folder for assertion_variable(), as programs see it; may be empty
 };
 
 // Returns the process name of a host's storage server, such as "n1-storage". The node's process has the host's name,
@@ -65,13 +66,15 @@ class Hosts : public nemesis::FaultTarget {
   virtual void prepare_upgrade(const std::string& /*host*/, const std::vector<std::string>& /*argv*/) {}
   // Call it when the cluster is ready, before the first fault. What nodes have written until then counts as synced.
   virtual void before_faults() {}
+  // Only hosts that can do the action `terminate` need this.
+  virtual bool is_running(const std::string& /*process*/) const { return false; }
   // The processes that have ended since the last call. Simulated hosts report ends by a callback instead.
   virtual std::vector<ProcessEnd> reap() { return {}; }
   // The node that sends most at present, if these hosts can see that; else "".
   virtual std::string busiest() const { return ""; }
   // Sets the function that is called when a node sends another a message, if these hosts can see that. Null ends it.
   virtual void watch(const std::function<void(const SentMessage&)>& /*watcher*/) {}
-  // The same for the crash points that nodes reach after before_faults(). If the function returns true, that node makes
+  // The same for the crash points that nodes reach. If the function returns true, that node makes
   // no further system call.
   using CallWatcher = std::function<bool(const std::string& node, const nemesis::CrashPoint&)>;
   virtual void watch_calls(const CallWatcher& /*watcher*/) {}

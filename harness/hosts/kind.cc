@@ -12,6 +12,8 @@ namespace {
 std::string why_not_simulated(nemesis::FaultEvent::Action action) {
   using Id = nemesis::FaultEvent::Action;
   switch (action) {
+    case Id::kTerminate:
+      return "only real nodes and the stores of target files can be sent SIGTERM";
     case Id::kUpgrade:
       return "simulated nodes do not run as separate programs";
     case Id::kNarrowLinks:

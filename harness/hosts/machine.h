@@ -27,6 +27,8 @@ struct ProcessEnd {
   // True if the harness lost contact with the machine, or one of its own helper programs there died. Such an end is not
   // a failure of the store under test.
   bool lost = false;
+  std::string function = {};  // in which it made a bad memory access or the like, if the hosts can see that
+  int64_t log_size = -1;      // at its end, if the hosts know that; a new process may have added to the log since
 };
 
 class Machine {

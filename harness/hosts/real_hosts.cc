@@ -125,6 +125,11 @@ Machine::Result<uint64_t> RealHosts::pause(const std::string& process) {
   return site_of(process).machine->signal(process, Machine::Signal::kPause);
 }
 
+Machine::Result<uint64_t> RealHosts::terminate(const std::string& process) {
+  paused_.erase(process);
+  return site_of(process).machine->signal(process, Machine::Signal::kTerminate);
+}
+
 Status RealHosts::resume(const std::string& process) {
   paused_.erase(process);
   return site_of(process).machine->signal(process, Machine::Signal::kResume).map([](uint64_t) {});

@@ -55,6 +55,7 @@ class RealHosts : public Hosts {
   Status start(const std::string& process, const std::vector<std::string>& argv) override;
   void prepare_upgrade(const std::string& host, const std::vector<std::string>& argv) override;
   void before_faults() override;
+  bool is_running(const std::string& process) const override { return pid(process) != 0; }
   std::vector<ProcessEnd> reap() override;
   Status cut_power() override;
   void stop_all(std::chrono::milliseconds grace) override;
@@ -76,6 +77,7 @@ class RealHosts : public Hosts {
   Machine::Result<uint64_t> kill(const std::vector<std::string>& processes);
   Machine::Result<uint64_t> pause(const std::string& process);
   Status resume(const std::string& process);
+  Machine::Result<uint64_t> terminate(const std::string& process);  // sends SIGTERM, and does not wait
   bool is_paused(const std::string& process) const { return paused_.contains(process); }
   // Starts a process again with its last command, unless it is running. For a node, the storage server is restarted
   // first.

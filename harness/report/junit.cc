@@ -15,11 +15,6 @@ using checkers::Value;
 
 namespace {
 
-struct JunitCase {
-  std::string name, verdict, summary;
-  std::string proof = {};
-};
-
 // XML allows no control characters, and neither U+FFFE nor U+FFFF.
 std::string xml_text(std::string_view raw) {
   std::string text = defused(raw), out;
@@ -35,6 +30,7 @@ std::string xml_text(std::string_view raw) {
 }
 
 std::vector<JunitCase> cases_of(const JunitSuite& suite) {
+  if (!suite.cases.empty()) return suite.cases;
   if (suite.results.is_null()) return {{"run", "unknown", suite.error}};
   std::vector<JunitCase> cases;
   for (const Value& result : suite.results["results"].list()) {

@@ -9,11 +9,17 @@
 
 namespace harness {
 
+struct JunitCase {
+  std::string name, verdict, summary;
+  std::string proof = {};
+};
+
 struct JunitSuite {
   std::string name;         // "cart-partition"
   checkers::Value results;  // as in results.json; null if the run gave no verdict
   checkers::TestInfo test = {};
-  std::string error = {};  // why there was no verdict
+  std::string error = {};             // why there was no verdict
+  std::vector<JunitCase> cases = {};  // in place of `results`, for anything but a run
 };
 
 // Returns the JUnit XML. An invalid result becomes <failure>, and an unknown result <error>. A result that does not

@@ -20,15 +20,19 @@ target_sources(harness_lib PRIVATE
   replicas/convergence.cc
   replicas/replicas.cc)
 cold_sources(harness_lib
+  base/last_words.cc
   base/repeated_command.cc
   faults/crash_points.cc
   faults/custom_faults.cc
+  faults/first_start.cc
   faults/leader_aim.cc
   faults/leader_search.cc
+  faults/terminations.cc
   members/member_changes.cc
   members/member_commands.cc
   members/members.cc
   members/stalled_changes.cc
+  phases/integrity.cc
   phases/node_exits.cc
   phases/probe.cc
   phases/recovery.cc

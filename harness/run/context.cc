@@ -9,7 +9,9 @@
 #include "harness/run/faults/acker_kills.h"
 #include "harness/run/faults/crash_points.h"
 #include "harness/run/faults/custom_faults.h"
+#include "harness/run/faults/first_start.h"
 #include "harness/run/faults/leader_aim.h"
+#include "harness/run/faults/terminations.h"
 #include "harness/run/faults/triggers.h"
 #include "harness/systems/model_program.h"
 
@@ -50,16 +52,23 @@ void add_fault_handlers(RunContext& run) {
     custom_commands[hosts[i].name] = run.system.launch(run.settings.cluster, hosts, i).faults;
   if (std::ranges::any_of(faults.scheduled(), [](const auto& fault) { return fault.trigger.has_value(); }))
     faults.add(std::make_unique<Triggers>(faults, run.loop, run.environment.hosts));
+  const bool is_replay = run.settings.schedule.has_value();
+  const auto at_start =
+      std::ranges::find(faults.scheduled(), nemesis::FaultEvent::Action::kKillAtStart, &nemesis::FaultEvent::action);
+  if (at_start != faults.scheduled().end())
+    faults.add(std::make_unique<FirstStartCrash>(faults, run.loop, run.environment.hosts, *at_start, is_replay,
+                                                 run.killed_at_start));
   faults.add(std::make_unique<LeaderAim>(faults, run.environment, run.system, run.settings.cluster));
   if (std::ranges::any_of(faults.scheduled(), [](const auto& fault) { return fault.point.has_value(); })) {
     constexpr std::chrono::milliseconds kLead{10};  // by which the clock of a program may be ahead of the world
     faults.add(std::make_unique<CrashPoints>(faults, run.loop, run.environment.hosts,
-                                             kLead + run.settings.world.longest_latency));
+                                             kLead + run.settings.world.longest_latency, is_replay));
   }
   faults.add(std::make_unique<CustomFaults>(faults, run.environment, run.settings.cluster.faults.custom,
                                             std::move(custom_commands), run.system.traits().starts_within));
   faults.add(run.plan.member_handler(run));
   faults.add(std::make_unique<AckerKills>(faults));
+  faults.add(std::make_unique<Terminations>(faults, run.environment, run.system.traits().stops_within));
 }
 
 }  // namespace

@@ -61,7 +61,8 @@ struct RunContext {
   SteadyClock::time_point healed{};  // when the last fault ended; zero until then
   std::vector<std::string> silent;   // the nodes that the latest wait gave up on
   bool failed = false;               // the history cannot be written, or a node did not start
-  bool stopped_early = false;        // --fail-fast has stopped the run at a violation
+  bool stopped_early = false;  // at a violation: by --fail-fast, or because a node did not survive `kill-at-start`
+  bool killed_at_start = false;
 };
 
 }  // namespace harness

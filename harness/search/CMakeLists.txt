@@ -11,13 +11,16 @@ target_sources(harness_search PRIVATE
 cold_sources(harness_search
   fuzz/built_in_strategy.cc
   fuzz/campaign.cc
+  fuzz/coverage.cc
   fuzz/crash_sites.cc
   fuzz/evidence.cc
   fuzz/finding.cc
   fuzz/focus.cc
+  fuzz/known.cc
   fuzz/maelstrom_strategy.cc
   fuzz/merge.cc
   fuzz/pace.cc
+  fuzz/recheck.cc
   fuzz/repeat.cc
   fuzz/search_file.cc
   fuzz/seed_report.cc

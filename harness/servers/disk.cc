@@ -151,6 +151,14 @@ bool Disk::disturbs_by(Condition fault) {
   return condition_ == fault;
 }
 
+// Linux cuts a write at the end of a block. Any record may come to lie there, unless its size divides that of a block.
+off_t Disk::last_room(off_t offset, off_t length) const {
+  constexpr off_t kBlock = 4096;
+  if (disturbed_ > 0 || world_.draw({identity_, kBlock}) % 2 == 0) return 0;
+  if (offset % kBlock + length > kBlock) return kBlock - offset % kBlock;
+  return kBlock % length == 0 && offset % length == 0 ? 0 : length / 2;
+}
+
 // The times of faults are those of real hosts.
 Duration Disk::next_sync_time() {
   if (disturbs_by(Condition::kSlowDisk)) return std::chrono::milliseconds(100);

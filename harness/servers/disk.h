@@ -41,6 +41,9 @@ class Disk {
   Condition condition() const { return condition_; }
   uint64_t set(Condition condition);  // returns how many calls were disturbed since the last change
   bool disturbs_by(Condition fault);
+  bool has_errors() const { return condition_ == Condition::kFillDisk || condition_ == Condition::kFailDisk; }
+  // How many bytes of a write that makes a file grow still fit on the full disk. Only the first one may get any.
+  off_t last_room(off_t offset, off_t length) const;
   Duration next_sync_time();
 
   void note_mapping(const faults::SharedFile& file, bool writable);

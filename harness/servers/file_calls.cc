@@ -48,19 +48,47 @@ Handled on_any_write(Kernel& kernel, const Call& call, int argument, off_t offse
   return written <= 0 ? Outcome::kAnswered : begin_sync(kernel, call, {.files = {(*synced)->inode}, .result = written});
 }
 
-template <int kSize, int kOffset>
+// The write that fills a disk may store a part of its bytes.
+Handled write_part(Disk& disk, const Call& call, off_t offset, vtime::Buffer bytes) {
+  if (disk.condition() != Condition::kFillDisk) return {};
+  const Fd descriptor = call.descriptor(0);
+  const faults::SharedFile file = disk.file_of(descriptor);
+  const int mode = ::fcntl(descriptor.get(), F_GETFL);
+  if (!file || bytes.size == 0 || !is_writable(descriptor) || (mode & (O_DSYNC | O_DIRECT)) != 0) return {};
+  const off_t end = size_of(file);
+  if ((mode & O_APPEND) == 0 && (offset < 0 ? ::lseek(descriptor.get(), 0, SEEK_CUR) : offset) != end) return {};
+  const off_t room = disk.last_room(end, static_cast<off_t>(std::min<size_t>(bytes.size, INT_MAX)));
+  if (room == 0) return {};
+  disk.disturbs_by(Condition::kFillDisk);
+  touch(disk, call, file->inode);
+  disk.before_change(file, end, room);
+  call.run_instead(offset < 0 ? SYS_write : SYS_pwrite64,
+                   {call.tracee.argument(0), bytes.begin, static_cast<uint64_t>(room), static_cast<uint64_t>(offset)});
+  return Outcome::kAnswered;
+}
+
+template <int kOffset>
 Handled on_write(Kernel& kernel, const Call& call) {
-  return on_any_write(kernel, call, 0, static_cast<off_t>(argument_or(call, kOffset, ~0ul)),
-                      call.tracee.argument(kSize));
+  const auto offset = static_cast<off_t>(argument_or(call, kOffset, ~0ul));
+  const vtime::Buffer bytes{call.tracee.argument(1), call.tracee.argument(2)};
+  if (const Handled cut = write_part(*kernel.disk, call, offset, bytes)) return cut;
+  return on_any_write(kernel, call, 0, offset, bytes.size);
 }
 
 template <int kOffset, int kFlags>
 Handled on_writev(Kernel& kernel, const Call& call) {
+  const auto offset = static_cast<off_t>(argument_or(call, kOffset, ~0ul));
+  const uint64_t flags = argument_or(call, kFlags, 0);
+  const auto parts = vtime::buffers_in(call.tracee, {call.tracee.argument(1), call.tracee.argument(2)});
+  if (const Handled cut = parts.empty() || flags != 0 ? Handled() : write_part(*kernel.disk, call, offset, parts[0]))
+    return cut;
   uint64_t size = 0;
-  for (const vtime::Buffer& part : vtime::buffers_in(call.tracee, {call.tracee.argument(1), call.tracee.argument(2)}))
-    size += part.size;
-  return on_any_write(kernel, call, 0, static_cast<off_t>(argument_or(call, kOffset, ~0ul)), size,
-                      argument_or(call, kFlags, 0));
+  for (const vtime::Buffer& part : parts) size += part.size;
+  return on_any_write(kernel, call, 0, offset, size, flags);
+}
+
+Handled on_send_to_file(Kernel& kernel, const Call& call) {
+  return on_any_write(kernel, call, 0, -1, call.tracee.argument(3));
 }
 
 Handled on_copy(Kernel& kernel, const Call& call) {
@@ -268,9 +296,9 @@ constexpr KernelHandler kFileHandlers[] = {
     {SYS_fstat, on_stat<0, kNone, 1>},
     {SYS_newfstatat, on_stat<0, 1, 2, 3>},
     {SYS_statx, on_stat<0, 1, 4, 2>},
-    {SYS_write, on_write<2, kNone>},
-    {SYS_pwrite64, on_write<2, 3>},
-    {SYS_sendfile, on_write<3, kNone>},
+    {SYS_write, on_write<kNone>},
+    {SYS_pwrite64, on_write<3>},
+    {SYS_sendfile, on_send_to_file},
     {SYS_writev, on_writev<kNone, kNone>},
     {SYS_pwritev, on_writev<3, kNone>},
     {SYS_pwritev2, on_writev<3, 5>},

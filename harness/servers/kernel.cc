@@ -64,14 +64,10 @@ Handled on_timer_create(Kernel& kernel, const Call& call) {
 template <int kSignal>
 Handled on_signal(Kernel& kernel, const Call& call) {
   if (call.tracee.int_argument(0) <= 0) return on_other_signal<kSignal>(kernel, call);  // to a group
-  const auto found = kernel.signal_descriptors.find(call.scheduler.real_id(call.tracee.int_argument(0)));
-  const int signal = call.tracee.int_argument(kSignal);
-  if (found == kernel.signal_descriptors.end() || (found->second.signals & bit_or_nothing(signal)) == 0) return {};
-  signalfd_siginfo info{};
-  info.ssi_signo = static_cast<uint32_t>(signal);
-  info.ssi_pid = static_cast<uint32_t>(call.scheduler.shown_id(call.process.id));
-  if (::send(found->second.far.get(), &info, sizeof info, MSG_NOSIGNAL) < 0 && errno != EAGAIN) return {};
-  return call.answer(0);
+  const bool written =
+      kernel.write_to_signalfd(call.scheduler.real_id(call.tracee.int_argument(0)), call.tracee.int_argument(kSignal),
+                               call.scheduler.shown_id(call.process.id));
+  return written ? Handled(call.answer(0)) : Handled();
 }
 
 // Go's monitor thread naps for 20 µs whenever anything happens, which would be most of the calls of a Go program.
@@ -136,6 +132,15 @@ std::vector<CallRule> rules_for(const std::vector<KernelHandler>& handlers) {
   return rules;
 }
 
+// At a node's first start, a shell script and its tools often create the database. They need not survive a crash.
+bool is_installing(const Call& call) {
+  std::error_code ignored;
+  const auto program =
+      std::filesystem::read_symlink("/proc/" + std::to_string(call.process.id) + "/exe", ignored).filename();
+  return &call.process != &call.scheduler.processes().front() || program == "bash" || program == "dash" ||
+         program == "busybox";
+}
+
 Handled dispatch(Kernel& kernel, const Call& call) {
   static const auto kOfClients = handlers_for(false), kOfNodes = handlers_for(true);
   if (is_syncing(kernel, call)) return continue_sync(kernel, call);
@@ -157,8 +162,9 @@ const std::vector<CallRule>& Kernel::rules() const {
 
 Handled Kernel::handle(const Call& call) {
   ++calls;
-  const bool is_watched = !is_at_crash_point && watcher != nullptr && *watcher && disk->logs();
+  const bool is_watched = !is_at_crash_point && watcher != nullptr && *watcher;
   auto point = is_watched ? point_before(*this, call) : std::nullopt;
+  if (point && !disk->logs() && is_installing(call)) point.reset();
   if (point && !is_syncing(*this, call)) is_at_crash_point = (*watcher)(user->name, *point);
   if (is_at_crash_point) return call.repeat_after({});  // it waits for good
   const Handled handled = dispatch(*this, call);
@@ -167,6 +173,15 @@ Handled Kernel::handle(const Call& call) {
     is_at_crash_point = (*watcher)(user->name, *point);
   }
   return handled;
+}
+
+bool Kernel::write_to_signalfd(pid_t process, int signal, pid_t sender) {
+  const auto found = signal_descriptors.find(process);
+  if (found == signal_descriptors.end() || (found->second.signals & bit_or_nothing(signal)) == 0) return false;
+  signalfd_siginfo info{};
+  info.ssi_signo = static_cast<uint32_t>(signal);
+  info.ssi_pid = static_cast<uint32_t>(sender);
+  return ::send(found->second.far.get(), &info, sizeof info, MSG_NOSIGNAL) >= 0 || errno == EAGAIN;
 }
 
 Outcome Kernel::refuse(const std::string& what) {

@@ -45,6 +45,10 @@ struct Kernel : vtime::Extension {
   const std::vector<CallRule>& rules() const override;
   Handled handle(const vtime::Call& call) override;
   void note_denial(const std::string& what) override { withhold(what); }
+  void note_crash(const std::string& function) override { crashed_in = function; }
+  std::chrono::seconds max_busy_time() const override { return recovery_time.value_or(std::chrono::seconds(20)); }
+  // Returns false unless the process takes this signal from a signalfd.
+  bool write_to_signalfd(pid_t process, int signal, pid_t sender);
   std::chrono::milliseconds send_timeout(const Fd& descriptor) override {
     const Socket* socket = tcp.find(inode_of_socket(descriptor));
     return std::chrono::milliseconds(socket == nullptr ? 0 : socket->option(SOL_SOCKET, SO_SNDTIMEO));
@@ -59,6 +63,8 @@ struct Kernel : vtime::Extension {
   std::function<void(const seccomp_notif&)> note_move = [](const seccomp_notif&) {};  // before a rename or a link
   const Hosts::CallWatcher* watcher = nullptr;  // only a node has one, and it may be empty
   bool is_at_crash_point = false;
+  std::string crashed_in;
+  std::optional<std::chrono::seconds> recovery_time;  // only a node that was restarted has one
 
   World& world;
   const Sandbox& sandbox;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include <csignal>
 #include "harness/base/processor_time.h"
 
 namespace harness::servers {
@@ -49,7 +50,7 @@ Subprocess::End Program::kill() {
   killed_ = killed_ || (!has_ended() && started_->supervisor->is_alive());
   reap();
   Subprocess::End end = started_->program.kill();
-  end.killed = killed_;
+  end.killed = (killed_ && endless_loop_.empty()) || (terminated_ && (end.signal == 0 || end.signal == SIGTERM));
   wake_neighbours();
   return end;
 }
@@ -63,6 +64,13 @@ bool Program::set_paused(bool paused) {
   wake();
   if (paused_ && !paused && !has_ended()) started_->supervisor->continue_after_stop();
   return std::exchange(paused_, paused) != paused && !has_ended();
+}
+
+void Program::terminate() {
+  terminated_ = true;
+  set_paused(false);
+  started_->supervisor->signal_all(SIGTERM,
+                                   [this](pid_t process) { return kernel_.write_to_signalfd(process, SIGTERM, 0); });
 }
 
 void Program::wake_by(Instant time) {
@@ -83,13 +91,17 @@ void Program::take_turn() {
                                 [this] { return std::exchange(kernel_.user->has_sent, false); });
   if (!rest.refusal.empty()) {
     const std::string thread = started_->supervisor->describe_last_thread();
-    return world.refuse(kernel_.user->name + " " + (kernel_.refusal.empty() ? rest.refusal : kernel_.refusal) +
-                        (thread.empty() ? "" : " (" + thread + ")"));
+    const std::string why =
+        (kernel_.refusal.empty() ? rest.refusal : kernel_.refusal) + (thread.empty() ? "" : " (" + thread + ")");
+    // Its first start has shown that it can run here. But it may rightly repeat a call until its disk works again.
+    if (!rest.is_busy || !kernel_.recovery_time || kernel_.disk->has_errors())
+      return world.refuse(kernel_.user->name + " " + why);
+    endless_loop_ = why;
   }
   kernel_.user->busy_until = clock_.when(rest.reached);
   if (kernel_.is_at_crash_point) kernel_.aio_contexts.clear();
   if (kernel_.calls != calls) wake_neighbours();
-  if (!started_->supervisor->is_alive()) {
+  if (rest.is_busy || !started_->supervisor->is_alive()) {
     kill();
     if (on_end) on_end();
   } else if (rest.until && *rest.until < monotonic + 2 * World::kLongestWait) {

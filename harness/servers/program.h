@@ -27,6 +27,11 @@ class Program : public Io::Program {
   void wake() override { wake_by(kernel_.world.time()); }
   std::vector<std::string> describe_threads() { return started_->supervisor->describe_threads(); }
   bool set_paused(bool paused);  // returns whether that was a change
+  void terminate();              // sends SIGTERM; an exit then counts as `killed`
+  const std::string& crashed_in() const { return kernel_.crashed_in; }
+  const std::string& endless_loop() const {
+    return endless_loop_;
+  }  // "is still busy after …", if it was ended for that
 
   std::string account;           // to which its processor time is charged when it ends
   std::function<void()> on_end;  // called if it ends by itself
@@ -43,7 +48,8 @@ class Program : public Io::Program {
   std::optional<vtime::Supervisor::Started> started_;
   Timer timer_;
   Instant due_ = Instant::max();
-  bool paused_ = false, killed_ = false;
+  bool paused_ = false, killed_ = false, terminated_ = false;
+  std::string endless_loop_;
 };
 
 }  // namespace harness::servers

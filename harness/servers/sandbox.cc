@@ -194,6 +194,10 @@ std::filesystem::path Sandbox::disk_of(size_t host, const std::string& name) con
   return fmt::format("/proc/self/fd/{}/{}", (guard_ ? guard_.view().of_nodes[host].above : folder_).get(), name);
 }
 
+std::filesystem::path Sandbox::own_path(const std::string& name) const {
+  return fmt::format("/proc/self/fd/{}/{}", folder_.get(), name);
+}
+
 Fd Sandbox::far_end_of(const Fd& socket) const {
   int type = SOCK_STREAM;
   socklen_t size = sizeof type;

@@ -36,6 +36,7 @@ class Sandbox {
   // The harness's path to a host's folder. It leads through the host's own mount, since no file can be renamed from one
   // mount to another.
   std::filesystem::path disk_of(size_t host, const std::string& name) const;
+  std::filesystem::path own_path(const std::string& name) const;  // by which the harness reaches kFolder/NAME
   // Connects a new Unix socket, whoever has made it, and returns the far end, which never blocks.
   Fd far_end_of(const Fd& socket) const;
 

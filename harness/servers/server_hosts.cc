@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "checkers/cluster/fault_effects.h"
+#include "checkers/findings/stored.h"
 #include "nemesis/schedule.h"
 
 namespace harness::servers {
@@ -25,6 +26,7 @@ ServerHosts::ServerHosts(World& world, Sandbox sandbox, Setup setup)
       harness_(std::make_shared<SocketUser>(SocketUser{"harness", Network::kClients})),
       timeline_(setup_.logs / "timeline.txt") {
   allow_descriptors(65'536);
+  ::mkdir(assertions().c_str(), 0755);
   for (const std::string& name : setup_.names) {
     machines_.push_back({Network::kFirstNode + static_cast<uint32_t>(hosts_.size()),
                          std::make_unique<Disk>(world, sandbox_.disk_of(hosts_.size(), name), setup_.disk_rules)});
@@ -33,6 +35,7 @@ ServerHosts::ServerHosts(World& world, Sandbox sandbox, Setup setup)
     host.name = name;
     host.ip = Sandbox::ip_of(hosts_.size() - 1);
     host.port = 7000;
+    host.assertions = std::filesystem::path(Sandbox::kFolder) / kAssertionsFolder;
     host.directory = std::filesystem::path(Sandbox::kFolder) / name / Disk::kData;
     host.log = setup_.logs / (name + ".log");
     host.storage_log = setup_.logs / (storage_of(name) + ".log");
@@ -61,6 +64,7 @@ std::unique_ptr<servers::Program> ServerHosts::make_program(const std::string& n
       examine_move(call, host.directory.parent_path(), setup_.logs / (host.name + kRefusedMoves));
     };
     if (name == hosts_[*kernel.host].name) kernel.watcher = &call_watcher_;
+    if (processes_.at(name).program) kernel.recovery_time = setup_.recovery_time;
   }
   return std::make_unique<servers::Program>(std::move(kernel), machine.clock, programs_);
 }
@@ -88,9 +92,15 @@ Hosts::Status ServerHosts::start(const std::string& name, const std::vector<std:
   process.program->on_end = [this, name] { report_end(name); };
   const Fd nothing = open_to_read("/dev/null");
   const int output = process.output.writer.get();
-  return process.program->start(
-      argv, {.input = nothing.get(), .output = output, .errors = output, .search_path = true, .limits = setup_.limits},
-      seed_for(name));
+  const std::string variable = assertion_variable(hosts_.front().assertions, name, starts_[name]);
+  return process.program->start(argv,
+                                {.input = nothing.get(),
+                                 .output = output,
+                                 .errors = output,
+                                 .environment = {variable},
+                                 .search_path = true,
+                                 .limits = setup_.limits},
+                                seed_for(name));
 }
 
 Hosts::Status ServerHosts::open_log(const std::string& name) {
@@ -170,8 +180,12 @@ void ServerHosts::report_end(const std::string& name) {
     world_.refuse(fmt::format("{} ended after it had asked for {}, which the simulated world does not provide", name,
                               last->what));
   }
-  const std::string why = end.used_mb > 0 ? end.exceeded_limit() : program.why_not_executed();
-  world_.post([this, ended = ProcessEnd{name, end.code, end.signal, end.killed, why}] { setup_.on_exit(ended); });
+  const std::string why = end.used_mb > 0                  ? end.exceeded_limit()
+                          : program.endless_loop().empty() ? program.why_not_executed()
+                                                           : std::string(checkers::kLooping) + program.endless_loop();
+  const off_t logged = ::lseek(processes_.at(name).log.get(), 0, SEEK_CUR);
+  world_.post([this, ended = ProcessEnd{name, end.code, end.signal, end.killed, why, false, program.crashed_in(),
+                                        logged}] { setup_.on_exit(ended); });
 }
 
 uint64_t ServerHosts::kill(const std::string& name) {
@@ -268,7 +282,12 @@ Hosts::Status ServerHosts::apply_to_node(const nemesis::FaultEvent& event, const
       return {};
     case Action::kRestart:
       return restart(storage_of(node)).and_then([&] { return restart(node); });
-    case Action::kUpgrade:  // prepare_upgrade() has done it
+    case Action::kUpgrade:
+      if (!process.upgraded_argv.empty()) processes_.at(node).argv = process.upgraded_argv;
+      return {};
+    case Action::kTerminate:
+      count(checkers::kKilledProcesses, process.runs());
+      if (process.runs()) process.program->terminate();
       return {};
     case Action::kCutClients:
       network_.without_clients.insert(machine.ip);
@@ -297,7 +316,9 @@ Hosts::Status ServerHosts::apply_to_node(const nemesis::FaultEvent& event, const
 
 Hosts::Status ServerHosts::restart(const std::string& name) {
   const Process& process = processes_.at(name);
-  return process.runs() || process.argv.empty() ? Status() : start(name, process.argv);
+  const bool would_loop =
+      process.program && !process.program->endless_loop().empty();  // it takes long to see that again
+  return process.runs() || process.argv.empty() || would_loop ? Status() : start(name, process.argv);
 }
 
 }  // namespace harness::servers

@@ -17,6 +17,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/assertion_files.h"
 #include "harness/base/subprocess.h"
 #include "harness/hosts/hosts.h"
 #include "harness/hosts/kind.h"
@@ -30,14 +31,14 @@ class ServerHosts : public Hosts, public Io {
     std::vector<std::string> names;
     std::filesystem::path logs;
     faults::DiskRules disk_rules = faults::DiskRules::kLinux;
-    ProcessLimits limits = {};  // of each node
+    ProcessLimits limits = {};               // of each node
+    std::chrono::seconds recovery_time{30};  // a restarted node that computes for longer is in an endless loop
     std::function<void(const ProcessEnd&)> on_exit;
   };
   ServerHosts(World& world, Sandbox sandbox, Setup setup);
   ~ServerHosts() override;
   std::function<void(const std::string& name)> on_output = [](const std::string&) {};  // after each write to a log
 
-  // harness serve recognises a simulated run by the words "virtual time".
   std::string describe() const override {
     return "simulated: the store's own binaries run on virtual time, with a simulated network and disks";
   }
@@ -46,9 +47,10 @@ class ServerHosts : public Hosts, public Io {
   nemesis::Applied apply(const nemesis::FaultEvent& event) override;
   Status start(const std::string& name, const std::vector<std::string>& argv) override;
   void prepare_upgrade(const std::string& host, const std::vector<std::string>& argv) override {
-    processes_.at(host).argv = argv;
+    processes_.at(host).upgraded_argv = argv;
   }
   void before_faults() override;
+  bool is_running(const std::string& process) const override { return processes_.at(process).runs(); }
   void watch_calls(const CallWatcher& watcher) override { call_watcher_ = watcher; }
   Status cut_power() override;
   void stop_all(std::chrono::milliseconds /*grace*/) override { (void)cut_power(); }
@@ -70,6 +72,7 @@ class ServerHosts : public Hosts, public Io {
   // A program that cannot do without something shows that within this time.
   static constexpr std::chrono::seconds kTimeToStumble{1};
 
+  std::filesystem::path assertions() const { return sandbox_.own_path(kAssertionsFolder); }  // as the harness sees it
   const FileGuard& guard() const { return sandbox_.guard(); }
   std::vector<ProtectedPath> protected_paths() const;  // those of the guard, and those on the disks
 
@@ -83,7 +86,7 @@ class ServerHosts : public Hosts, public Io {
   // A node or a sidecar.
   struct Process {
     Machine* machine = nullptr;
-    std::vector<std::string> argv;
+    std::vector<std::string> argv, upgraded_argv;
     Fd log;
     PipeEnds output;
     std::unique_ptr<Watch> readable;

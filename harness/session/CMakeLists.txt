@@ -19,4 +19,5 @@ cold_sources(harness_lib
   run_plan.cc
   server_testbed.cc
   store.cc
+  store_assertions.cc
   stored_run.cc)

@@ -4,6 +4,7 @@
 #include <cassert>
 #include <utility>
 
+#include "harness/base/assertion_files.h"
 #include "harness/base/program.h"
 #include "harness/hosts/local/local_hosts.h"
 #include "harness/hosts/real_fault.h"
@@ -44,6 +45,13 @@ std::vector<std::filesystem::path> files_to_ship(const RunSettings& settings) {
 
 }  // namespace
 
+// Returns "" if it cannot. The hosts then fail to create their folders too, and say why.
+std::filesystem::path create_assertions_folder(const std::filesystem::path& nodes) {
+  std::error_code ignored;
+  std::filesystem::create_directories(nodes / kAssertionsFolder, ignored);
+  return std::filesystem::canonical(nodes / kAssertionsFolder, ignored);
+}
+
 SshOptions ssh_options(const RunSettings& settings, const std::filesystem::path& logs) {
   SshOptions options{.settings = settings.ssh,
                      .logs = logs,
@@ -63,11 +71,15 @@ tl::expected<std::unique_ptr<RealTestbed>, RunError> RealTestbed::create(
     const std::optional<GuardPlan>& plan, OnExit on_exit, const std::function<void(const std::string&)>& note) {
   tl::expected<std::unique_ptr<RealHosts>, std::string> hosts;
   const FileGuard* guard = nullptr;
+  std::filesystem::path assertions;
   if (settings.ssh.hosts.empty()) {
+    if (!system.traits().folder.empty()) assertions = create_assertions_folder(directory);
+    std::optional<GuardPlan> with_outputs = plan;
+    if (with_outputs && !assertions.empty()) with_outputs->outputs = {assertions};
     auto local = LocalHosts::create({.count = settings.nodes + settings.cluster.spares,
                                      .directory = directory,
                                      .limits = settings.cluster.limits,
-                                     .guard = plan});
+                                     .guard = with_outputs});
     if (local) guard = &(*local)->guard();
     hosts = std::move(local);
   } else {
@@ -79,6 +91,7 @@ tl::expected<std::unique_ptr<RealTestbed>, RunError> RealTestbed::create(
     return tl::unexpected(RunError{settings.ssh.hosts.empty() ? kHarnessFailed : kBadArguments, hosts.error()});
   if (!settings.disk_rules.empty()) (*hosts)->set_disk_rules(settings.disk_rules);
   auto testbed = std::make_unique<RealTestbed>(std::move(*hosts), settings, system, std::move(on_exit));
+  testbed->assertions_ = assertions;
   if (guard != nullptr) {
     testbed->guard_ = guard;
     testbed->loop_.start_programs_in(guard->view().of_clients.get());

@@ -36,6 +36,7 @@ class ServerTestbed : public Testbed {
         connector_(system.connector(hosts_, hosts_.hosts(), settings.cluster)),
         worker_(hosts_, world_) {
     add_logs_of(hosts_);
+    assertions_ = hosts_.assertions();
     hosts_.on_output = [this](const std::string& name) { on_output(name); };
     world_.tracer = std::bind_front(&ServerTestbed::note, this);
   }
@@ -91,6 +92,7 @@ tl::expected<std::unique_ptr<Testbed>, RunError> make_server_testbed(const RunSe
       .logs = scratch ? scratch->path() : directory,
       .disk_rules = faults::kDiskRulesByName.at(settings.disk_rules.empty() ? "linux" : settings.disk_rules),
       .limits = settings.cluster.limits,
+      .recovery_time = std::chrono::ceil<std::chrono::seconds>(system.traits().starts_within),
       .on_exit = std::move(on_exit)};
   std::error_code ignored;  // a folder that is missing is noticed when its files are opened
   std::filesystem::create_directory(setup.logs, ignored);

@@ -20,6 +20,7 @@
 #include "harness/session/run_plan.h"
 #include "harness/session/server_testbed.h"
 #include "harness/session/simulated_testbed.h"
+#include "harness/session/store_assertions.h"
 #include "harness/session/workers.h"
 #include "harness/settings/worlds.h"
 #include "harness/systems/model_program.h"
@@ -166,6 +167,8 @@ Session::Status Session::start_nodes() {
 }
 
 Session::Status Session::run_phases() {
+  if (!system_.traits().folder.empty())
+    assertions_ = std::make_unique<StoreAssertions>(environment_->loop, *recorder_, *testbed_, system_.traits());
   if (auto done = phases_->main_phase(); !done) return tl::unexpected(failure(done.error()));
   phases_->heal();
   if (std::string why = phases_->workload_failure(); !why.empty() && !Signals::interrupted())
@@ -190,6 +193,7 @@ tl::expected<checkers::History, RunError> Session::finish() {
   if (log_times_) log_times_->finish();
   for (checkers::NodeExit& broken : testbed_->broken_rules()) recorder_->add(std::move(broken));
   record_late_crash_reports();
+  if (assertions_) assertions_->finish();
   for (checkers::Event& event : testbed_->closing_events()) recorder_->add(std::move(event));
   if (phases_->ended() && !complete_) recorder_->phase(std::string(checkers::kCutShort));
   if (!failed_moves_.note().empty()) recorder_->phase(std::string(checkers::kFailedMove));
@@ -219,7 +223,6 @@ checkers::Judgement Session::judge(const checkers::History& history, size_t thre
 }
 
 void Session::node_ended(const ProcessEnd& end) {
-  constexpr size_t kLogTailLines = 15;
   if (end.lost) {
     note_(end.why);
     if (!finished_) lost_.push_back(end.why);
@@ -231,29 +234,36 @@ void Session::node_ended(const ProcessEnd& end) {
   }
   if (!end.expected) failed_moves_.node_has_crashed(end.host);
   if (!end.expected && first_crashed_.empty()) first_crashed_ = end.host;
-  std::optional<std::string> report = end.expected ? std::nullopt : testbed_->last_words(end.host);
-  if (const auto log = testbed_->logs().find(end.host); !report && log != testbed_->logs().end()) {
-    const bool failed_to_start = !phases_->started() && !end.expected;
-    std::string found;
-    if (failed_to_start || !reported_.contains(end.host))
-      found = failed_to_start ? log_tail(log->second, kLogTailLines)
-                              : crash_report(log->second, system_.traits().log_findings);
-    if (!found.empty()) report = std::move(found);
-  }
-  if (report) reported_.insert(end.host);
-  phases_->node_ended(end, report.value_or(""));
+  phases_->node_ended(end, last_words_of(end));
+}
+
+// Looks only at what the process has logged since it last ended.
+LastWords Session::last_words_of(const ProcessEnd& end) {
+  constexpr size_t kShownLines = 15, kLinesOfStacks = 5'000;
+  const auto known = testbed_->logs().find(end.host);
+  const std::filesystem::path log = known == testbed_->logs().end() ? "" : known->second;
+  const std::streamoff size = end.log_size >= 0 || log.empty()
+                                  ? end.log_size
+                                  : std::max<std::streamoff>(0, std::ifstream(log, std::ios::ate).tellg());
+  std::streamoff from = std::exchange(log_read_[end.host], size);
+  if (from > size) from = 0;  // it has emptied its log
+  if (const auto output = end.expected ? std::nullopt : testbed_->last_words(end.host))
+    return {*output, words_at_the_end(*output, end).message};
+  if (log.empty()) return {};
+  if (!phases_->started() && !phases_->killed_at_start() && !end.expected) return {log_tail(log, kShownLines)};
+  std::string report = crash_report(log, system_.traits().log_findings, from, size);
+  return end.expected || !report.empty() ? words_of_report(std::move(report))
+                                         : words_at_the_end(log_tail(log, kLinesOfStacks, from), end);
 }
 
 // Records crash reports that appear late: a sanitizer may report an error and let the process live on, or report an
 // error while the node shuts down.
 void Session::record_late_crash_reports() {
   for (const auto& [node, log] : testbed_->logs()) {
-    if (reported_.contains(node)) continue;
-    checkers::NodeExit exit;
-    exit.node = node;
-    exit.expected = true;
-    exit.report = crash_report(log, system_.traits().log_findings);
-    if (!exit.report.empty()) recorder_->add(std::move(exit));
+    const LastWords words = last_words_of({.host = node, .expected = true});
+    if (!words.report.empty())
+      recorder_->add(
+          checkers::NodeExit{.node = node, .expected = true, .report = words.report, .message = words.message});
   }
 }
 

@@ -24,6 +24,7 @@ namespace harness {
 class Dashboard;
 class EventLoop;
 class LogTimes;
+class StoreAssertions;
 
 class Session {
  public:
@@ -78,6 +79,7 @@ class Session {
   Phases::Watcher extend(Phases::Watcher watcher);
   RunError failure(std::string message) const;
   void node_ended(const ProcessEnd& end);
+  LastWords last_words_of(const ProcessEnd& end);
   void record_late_crash_reports();
 
   RunSettings settings_;
@@ -90,6 +92,7 @@ class Session {
   std::optional<Environment> environment_;
   std::unique_ptr<LogTimes> log_times_;  // null unless the run is stored
   std::unique_ptr<Recorder> recorder_;
+  std::unique_ptr<StoreAssertions> assertions_;  // null unless the store has a target file
   std::unique_ptr<Phases> phases_;
   std::unique_ptr<Dashboard> dashboard_;
 
@@ -98,7 +101,7 @@ class Session {
   std::string first_crashed_;
   std::vector<std::string> lost_;
   FailedMoves failed_moves_;
-  std::set<std::string> reported_;  // nodes whose crash report is in the history
+  std::map<std::string, std::streamoff> log_read_;  // by process: the size of its log when it last ended
 };
 
 }  // namespace harness

@@ -37,6 +37,8 @@ class Testbed {
   virtual Environment environment() = 0;
   // Returns the path of each process's log file, keyed by the process's name as given in ProcessEnd.
   const std::map<std::string, std::filesystem::path>& logs() const { return logs_; }
+  // The folder of harness/base/assertion_files.h, or "".
+  const std::filesystem::path& assertions() const { return assertions_; }
   // A simulated testbed calls this as soon as a process may have written to its log, before virtual time goes on.
   std::function<void(const std::string& process)> on_output = [](const std::string&) {};
   // Why a node crashed, if the testbed knows more than its log says.
@@ -98,6 +100,7 @@ class Testbed {
   }
 
   std::map<std::string, std::filesystem::path> logs_;
+  std::filesystem::path assertions_;
   std::ofstream trace_;
   FileGuard no_guard_;
 };

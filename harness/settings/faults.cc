@@ -36,9 +36,11 @@ Checked check_needs(const nemesis::Nemesis& nemesis, const RunSettings& s, const
     if (const Checked possible = check_feature(Feature::kWrongClocks, s, system); !possible)
       return tl::unexpected(fmt::format("nemesis {} {}", nemesis.name, possible.error()));
   }
-  if (nemesis.needs_old_program && s.upgrade_from.empty()) {
-    return tl::unexpected(fmt::format(
-        "nemesis {} needs --upgrade-from PROGRAM, the version that the nodes run before the upgrade", nemesis.name));
+  if (nemesis.needs_old_program && s.upgrade_from.empty() && !system.traits().has_old_version) {
+    return tl::unexpected(
+        fmt::format("nemesis {} needs --upgrade-from PROGRAM, the version that the nodes run before the upgrade, or "
+                    "[upgrade] in a target file",
+                    nemesis.name));
   }
   const std::string why = nemesis::why_impossible(nemesis, world_of(s, system).hosts.why_not);
   if (!why.empty() && !s.schedule) {  // with a schedule, check_schedule() checks each line instead
@@ -195,7 +197,8 @@ Checked check_schedule(const RunSettings& s, const System& system) {
   const HostsKind& hosts = world_of(s, system).hosts;
   for (const nemesis::FaultEvent& fault : s.schedule->faults) {
     if (const std::string why = hosts.why_not(fault.action); !why.empty()) return refuse(fault, ": " + why);
-    if (fault.action == nemesis::FaultEvent::Action::kUpgrade && s.upgrade_from.empty())
+    if (fault.action == nemesis::FaultEvent::Action::kUpgrade && s.upgrade_from.empty() &&
+        !system.traits().has_old_version)
       return refuse(fault, " needs --upgrade-from PROGRAM");
     if (nemesis::changes_members(fault.action) &&
         !(system.can(Capability::kMembership) && s.cluster.rules->can_change_members(fault))) {
@@ -295,6 +298,8 @@ nemesis::Settings nemesis_settings(const RunSettings& settings) {
   out.message_types = settings.message_types;
   out.in_rounds = settings.in_rounds;
   out.crash_sites = settings.crash_sites;
+  out.first_start_crash = settings.first_start_crash;
+  out.ends_with_restart = settings.ends_with_restart;
   out.takeover = settings.takeover;
   if (!out.fault_length && out.aim == nemesis::kLeader && settings.cluster.faults.elects_within > Millis(0)) {
     out.fault_length = std::max(nemesis::outlasting(settings.cluster.faults.elects_within), out.interval / 2);

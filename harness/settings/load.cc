@@ -82,6 +82,15 @@ Checked check_cart_layout(const RunSettings& s) {
       fmt::format("--cart-layout {} has no effect: the workload is {}", to_string(s.cluster.cart_layout), s.workload));
 }
 
+Checked check_padding(const RunSettings& s, const System& system) {
+  constexpr DataType kOfStrings[] = {DataType::kRegister, DataType::kSet, DataType::kLog, DataType::kQueue};
+  if (s.cluster.value_padding != 0 &&
+      (system.traits().folder.empty() || std::ranges::count(kOfStrings, data_of(s)) == 0))
+    return tl::unexpected(
+        std::string("--value-padding needs a target file, and a workload of registers, sets, logs or queues"));
+  return check_range("value-padding", s.cluster.value_padding, 0, 1 << 20);
+}
+
 Checked check_rate(double rate) {
   if (std::isnan(rate)) return tl::unexpected(std::string("rate nan is not a number"));
   if (rate < 0) return tl::unexpected(fmt::format("rate must be at least 0, not {}", rate));
@@ -116,6 +125,13 @@ std::vector<RunFlag> load_flags() {
       rows::number({"keys", "COUNT", kLoadFlags, "number of keys in use at a time (default: two per client)"},
                    &RunSettings::keys),
   };
+  rows::append(
+      table,
+      std::vector{rows::number(
+          {"value-padding", "BYTES", kLoadFlags,
+           "for a target file: make the strings in registers, sets, logs and queues this much longer (default 0)"},
+          &ClusterSettings::value_padding)},
+      &RunSettings::cluster);
   rows::append(table, shape_flags(), &RunSettings::shape);
   table.push_back(rows::one_of({"coordination", "WHO", kLoadFlags,
                                 "server: each client sticks to one node, which coordinates its requests; client: each "
@@ -127,8 +143,8 @@ std::vector<RunFlag> load_flags() {
 Checked check_load(const RunSettings& s, const System& system) {
   return first_error({check_cart_layout(s), check_time("time-limit", s.time_limit, Millis(100), std::chrono::hours(24)),
                       check_range("concurrency", s.concurrency, 1, kMaxConcurrency),
-                      check_range("send-ahead", s.send_ahead, 0, 100), check_rate(s.rate), check_shape(s),
-                      check_retries(s, system), check_coordination(s, system)});
+                      check_range("send-ahead", s.send_ahead, 0, 100), check_rate(s.rate), check_padding(s, system),
+                      check_shape(s), check_retries(s, system), check_coordination(s, system)});
 }
 
 tl::expected<int, std::string> parse_concurrency(const std::string& text, int nodes) {

@@ -78,13 +78,15 @@ struct RunSettings {
   std::vector<std::string> message_types;       // the same
   std::vector<nemesis::TakeoverStep> takeover;  // the same
   std::vector<nemesis::CrashSite> crash_sites;  // the same
-  std::string upgrade_from;                     // the old version that nodes run until upgraded, or empty
-  Millis convergence_limit{30'000};             // the time that replicas get to converge after the last fault
-  Millis time_budget{60'000};                   // the time limit for expensive checkers, such as linearizability
-  std::optional<double> require_availability;   // least share (0 to 1) of operations that must be answered
-  std::filesystem::path store = "store";        // runs are kept in store/<workload>-<nemesis>/<time>/
-  bool sim = false;                             // run in the simulated world, on virtual time
-  WorldSettings world;                          // the latencies of a simulated run
+  std::optional<nemesis::CrashPoint> first_start_crash;  // the same
+  bool ends_with_restart = false;                        // the same
+  std::string upgrade_from;                              // the old version that nodes run until upgraded, or empty
+  Millis convergence_limit{30'000};                      // the time that replicas get to converge after the last fault
+  Millis time_budget{60'000};                  // the time limit for expensive checkers, such as linearizability
+  std::optional<double> require_availability;  // least share (0 to 1) of operations that must be answered
+  std::filesystem::path store = "store";       // runs are kept in store/<workload>-<nemesis>/<time>/
+  bool sim = false;                            // run in the simulated world, on virtual time
+  WorldSettings world;                         // the latencies of a simulated run
   SshSettings ssh;
   ProgramSettings programs;
   std::optional<nemesis::Schedule> schedule;  // if set, replayed instead of random operations and faults

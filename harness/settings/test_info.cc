@@ -33,7 +33,7 @@ std::vector<std::string> effects_of(const RunSettings& s) {
   using nemesis::Nemesis;
   const auto drawn = [&s](bool Nemesis::*kind) { return nemesis::any_of(s.nemeses, kind); };
   const RunConditions run = conditions_of(s);
-  bool kills = drawn(&Nemesis::kills);
+  bool kills = drawn(&Nemesis::kills) || (s.ends_with_restart && !s.schedule);
   bool wipes = drawn(&Nemesis::loses_disks) ||
                (drawn(&Nemesis::changes_members) && nemesis_settings(s).removes_members) ||
                drawn(&Nemesis::needs_storage_server) || (run.power_cuts && !s.cluster.declared.survives_power_loss);

@@ -35,7 +35,7 @@ WorldKind real_time_world(TestbedKind testbed, const HostsKind& hosts, Lacks lac
 WorldKind virtual_time_world(TestbedKind testbed, const HostsKind& hosts, Lacks lacks) {
   lacks.insert(
       {{Feature::kUpgrade,
-        "--upgrade-from cannot be combined with --sim: simulated nodes cannot switch to another program"},
+        "--upgrade-from cannot be combined with --sim: name the old version under [upgrade] in a target file"},
        {Feature::kLiveCheckers, "--live and --fail-fast need a real run: a simulated run is checked only at its end"},
        {Feature::kDashboard, "--dashboard cannot be combined with --sim: there are no real nodes to watch"},
        {Feature::kKeepRunning, "--keep-running cannot be combined with --sim: a simulated cluster ends with its run"},

@@ -9,7 +9,6 @@ add_library(harness_systems STATIC
   dynamo/dynamo_ring.cc
   dynamo/dynamo_routing.cc
   dynamo/dynamo_script.cc
-  http_wire.cc
   model_program.cc
   program/maelstrom.cc
   program/client_channel.cc
@@ -31,6 +30,7 @@ cold_sources(harness_systems
   dynamo/bugs.cc
   dynamo/dynamo_inspector.cc
   dynamo/settings.cc
+  http_wire.cc
   program/json_dumps.cc
   program/program_target.cc
   program/target_file.cc

@@ -24,7 +24,7 @@ struct Client::Impl {
     address.sin_family = AF_INET;
     address.sin_port = htons(port);
     address_is_valid = ::inet_pton(AF_INET, ip.c_str(), &address.sin_addr) == 1;
-    for (const Request& request : greeting_requests) wire.append(greeting, request);
+    for (const Request& request : greeting_requests) wire.append(greeting, request, where);
   }
 
   // --- the request ---
@@ -35,7 +35,7 @@ struct Client::Impl {
     written = false;
     timeout_of_request = timeout;
     request_bytes.clear();
-    wire.append(request_bytes, request);
+    wire.append(request_bytes, request, where);
     deadline.arm(timeout);
 
     inside_send = true;
@@ -199,7 +199,7 @@ struct Client::Impl {
   }
 
   Io& io;
-  const Wire& wire;
+  const Wire wire;
   std::string where;
   sockaddr_in address{};
   bool address_is_valid = false;

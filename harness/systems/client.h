@@ -31,7 +31,7 @@ class Client : public Connection {
 // Makes TCP connections that share one event loop.
 class SocketConnector : public Connector {
  public:
-  explicit SocketConnector(Io& io, const Wire& wire = resp_wire()) : io_(io), wire_(wire) {}
+  explicit SocketConnector(Io& io, Wire wire = resp_wire()) : io_(io), wire_(std::move(wire)) {}
   std::unique_ptr<Connection> connect(const Host& host, const std::vector<Request>& greeting,
                                       uint64_t /*client*/) override {
     return std::make_unique<Client>(io_, host.ip, host.port, greeting, wire_);
@@ -39,7 +39,7 @@ class SocketConnector : public Connector {
 
  private:
   Io& io_;
-  const Wire& wire_;
+  const Wire wire_;
 };
 
 }  // namespace harness

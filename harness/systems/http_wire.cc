@@ -1,111 +1,94 @@
-// A minimal HTTP/1.0 client. Every server understands HTTP/1.0. Each connection carries one request, so a late answer
-// cannot be mistaken for the answer to the next request.
+// An HTTP/1.1 client, with the parser of Boost.Beast. Each connection carries one request, so a late answer cannot be
+// mistaken for the answer to the next request.
 #include <fmt/format.h>
-#include <strings.h>
 
-#include <charconv>
+#include <boost/beast/http/parser.hpp>
+#include <boost/beast/http/string_body.hpp>
 
 #include "harness/systems/wire.h"
 
 namespace harness {
 namespace {
 
-constexpr size_t kLongestAnswer = 64u << 20;
+namespace beast = boost::beast;
 
-void append_http(std::string& out, const Request& request) {
+void append_http(const std::map<std::string, std::string>& own, std::string& out, const Request& request,
+                 const std::string& address) {
   const std::string& body = request.at(2);
-  out += fmt::format("{} {} HTTP/1.0\r\nAccept: application/json\r\n", request[0], request[1]);
-  // Content-Length is sent only with a body, because some servers refuse a GET that has this header.
-  if (!body.empty()) out += fmt::format("Content-Type: application/json\r\nContent-Length: {}\r\n", body.size());
+  std::map<std::string, std::string, beast::iless> headers(own.begin(), own.end());
+  headers.insert({{"Host", address}, {"Accept", "application/json"}, {"Connection", "close"}});
+  if (!body.empty()) headers.emplace("Content-Type", "application/json");
+  out += fmt::format("{} {} HTTP/1.1\r\n", request[0], request[1]);
+  for (const auto& [name, value] : headers) out += fmt::format("{}: {}\r\n", name, value);
+  // Some servers refuse a GET that has a length, and some a PUT that has none.
+  if (!body.empty() || request[0] == "PUT" || request[0] == "POST")
+    out += fmt::format("Content-Length: {}\r\n", body.size());
   out += "\r\n" + body;
 }
 
 class HttpReader : public WireReader {
  public:
-  void feed(std::string_view bytes) override { text_.append(bytes); }
+  HttpReader() { expect_response(); }
+
+  void feed(std::string_view bytes) override {
+    unread_.append(bytes);
+    // Small servers omit the space after the status, which the parser insists on.
+    constexpr size_t kAfterStatus = std::string_view("HTTP/1.1 200").size();
+    if (!parser_->is_header_done() && unread_.starts_with(kVersion) && unread_.find('\r') == kAfterStatus)
+      unread_.insert(kAfterStatus, " ");
+  }
 
   tl::expected<std::optional<Reply>, std::string> next() override {
-    if (text_.size() > kLongestAnswer) return tl::unexpected(std::string("the response is longer than 64 MiB"));
-    if (body_ == 0) {
-      if (std::string error = read_head(); !error.empty()) return tl::unexpected(error);
-      if (body_ == 0) return std::nullopt;
+    constexpr unsigned kFirstFinalStatus = 200;
+    if (!parser_->got_some() && !kVersion.starts_with(unread_.substr(0, kVersion.size())))
+      return tl::unexpected(std::string("broken reply: the response is not HTTP"));
+    while (!unread_.empty() && !parser_->is_done()) {
+      beast::error_code error;
+      unread_.erase(0, parser_->put(boost::asio::buffer(unread_), error));
+      if (error == beast::http::error::need_more) break;
+      is_too_long_ = error == beast::http::error::body_limit || error == beast::http::error::header_limit;
+      if (is_too_long_)
+        return tl::unexpected(std::string("the response is longer than 64 MiB, or its head longer than 60 KiB"));
+      if (error) return tl::unexpected("broken reply: " + error.message());
+      if (parser_->is_done() && parser_->get().result_int() < kFirstFinalStatus) expect_response();
     }
-    if (!length_ || text_.size() - body_ < *length_) return std::nullopt;
-    return reply(*length_);
+    return parser_->is_done() ? std::optional(reply()) : std::nullopt;
   }
+
   std::optional<Reply> at_end() override {
-    if (body_ == 0 || length_) return std::nullopt;
-    Reply last = reply(text_.size() - body_);
-    last.ends_with_connection = true;
-    return last;
+    return parser_->is_header_done() && parser_->need_eof() ? std::optional(reply()) : std::nullopt;
   }
+
   bool has_rest() const override { return true; }
-  bool is_garbled() const override { return garbled_; }
+  bool is_garbled() const override { return !is_too_long_; }
 
  private:
-  std::string garbled(const std::string& why) {
-    garbled_ = true;
-    return "broken reply: " + why;
+  static constexpr std::string_view kVersion = "HTTP/1.";
+
+  void expect_response() {
+    parser_.emplace();
+    parser_->body_limit(uint64_t{64} << 20);
+    parser_->header_limit(60 << 10);
   }
 
-  Reply reply(size_t length) const {
-    Reply reply;
-    reply.kind = Reply::Kind::kString;
-    reply.integer = status_;
-    reply.text = text_.substr(body_, length);
-    if (!location_.empty()) reply.elements.emplace_back().text = location_;
+  Reply reply() const {
+    const auto& response = parser_->get();
+    Reply reply{Reply::Kind::kString, response.body(), response.result_int(), {}, !parser_->is_done()};
+    if (const auto location = response[beast::http::field::location]; !location.empty())
+      reply.elements.emplace_back().text.assign(location.data(), location.size());
     return reply;
   }
 
-  // Parses the head once it is complete. Returns an error, or "".
-  std::string read_head() {
-    constexpr std::string_view kVersion = "HTTP/1.", kEnd = "\r\n\r\n";
-    constexpr size_t kStatus = 9;  // the offset of the status, after "HTTP/1.0 "
-    constexpr int kNoContent = 204, kNotModified = 304;
-    if (text_.compare(0, kVersion.size(), kVersion, 0, text_.size()) != 0) return garbled("the response is not HTTP");
-    const size_t end = text_.find(kEnd);
-    if (end == std::string::npos) return "";
-    if (std::from_chars(text_.data() + kStatus, text_.data() + end, status_).ec != std::errc()) {
-      return garbled("the response has no status code");
-    }
-    if (status_ == kNoContent || status_ == kNotModified) length_ = 0;
-    for (size_t line = text_.find("\r\n"); line < end; line = text_.find("\r\n", line + 2)) {
-      if (const std::string_view value = value_of("content-length:", line + 2); !value.empty()) {
-        size_t length = 0;
-        const auto read = std::from_chars(value.data(), value.data() + value.size(), length);
-        if (read.ec != std::errc()) return garbled("Content-Length is not a number");
-        length_ = length;
-      }
-      if (const std::string_view value = value_of("location:", line + 2); !value.empty()) location_ = value;
-      if (!value_of("transfer-encoding:", line + 2).empty()) {
-        return "the response uses chunked encoding, which HTTP/1.0 does not support";
-      }
-    }
-    body_ = end + kEnd.size();
-    return "";
-  }
-
-  // The value of the header that begins at offset `line`, if that header is called `name`.
-  std::string_view value_of(std::string_view name, size_t line) const {
-    if (strncasecmp(text_.data() + line, name.data(), name.size()) != 0) return {};
-    const size_t begin = text_.find_first_not_of(' ', line + name.size());
-    return std::string_view(text_).substr(begin, text_.find("\r\n", begin) - begin);
-  }
-
-  bool garbled_ = false;
-  std::string text_;
-  size_t body_ = 0;  // the offset of the body; 0 until the head is complete
-  int64_t status_ = 0;
-  std::optional<size_t> length_;
-  std::string location_;
+  std::optional<beast::http::response_parser<beast::http::string_body>> parser_;
+  std::string unread_;
+  bool is_too_long_ = false;
 };
 
 }  // namespace
 
-const Wire& http_wire() {
-  static const Wire wire = {append_http,
-                            []() -> std::unique_ptr<WireReader> { return std::make_unique<HttpReader>(); }};
-  return wire;
+Wire http_wire(const std::map<std::string, std::string>& headers) {
+  return {std::bind_front(append_http, headers),
+          []() -> std::unique_ptr<WireReader> { return std::make_unique<HttpReader>(); }};
 }
 
 }  // namespace harness

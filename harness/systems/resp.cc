@@ -112,8 +112,9 @@ tl::expected<std::optional<Reply>, std::string> ReplyReader::next() {
 bool ReplyReader::has_rest() const { return reader_->pos < reader_->len; }
 
 const Wire& resp_wire() {
-  static const Wire wire = {append_request,
-                            []() -> std::unique_ptr<WireReader> { return std::make_unique<ReplyReader>(); }};
+  static const Wire wire = {
+      [](std::string& out, const Request& request, const std::string&) { append_request(out, request); },
+      []() -> std::unique_ptr<WireReader> { return std::make_unique<ReplyReader>(); }};
   return wire;
 }
 

@@ -83,6 +83,14 @@ struct Traits {
   std::vector<std::filesystem::path> may_change = {};  // what nodes may remove and overwrite besides their data
   // The commands that draw and judge the operations of the workload `custom`.
   std::vector<std::string> workload_program = {}, model_program = {};
+  std::vector<std::string> never_logged = {}, sometimes_logged = {};  // regular expressions for lines of logs
+  enum class Integrity {
+    kNone,
+    kStopped,
+    kRunning
+  } integrity = Integrity::kNone;  // the nodes during Launch::integrity
+  bool has_old_version = false;    // see Launch::old_node
+  int max_value_bytes = 0;         // the longest string that the store accepts; 0 if that is unknown
 
   // The optional interfaces of a store. The objects must outlive the System.
   const Dumps* dumps = nullptr;
@@ -114,6 +122,8 @@ struct Launch {
   Words is_leader = {};  // succeeds if the node is the leader
   // Each is repeated until it succeeds, which means that the node has joined the cluster, or left it.
   Words join = {}, leave = {};
+  Words old_node = {};                                // replaces `node` until the action `upgrade`
+  Words integrity = {};                               // succeeds if the node's data is intact
   std::map<std::string, CustomCommands> faults = {};  // the commands of each custom fault, keyed by its name
 };
 

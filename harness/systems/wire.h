@@ -7,6 +7,8 @@
 #include <string_view>
 #include <tl/expected.hpp>
 
+#include <functional>
+#include <map>
 #include "harness/systems/system.h"
 
 namespace harness {
@@ -29,13 +31,15 @@ class WireReader {
 };
 
 struct Wire {
-  void (*append)(std::string& out, const Request& request);
+  // `address` is the node's IP:PORT.
+  std::function<void(std::string& out, const Request& request, const std::string& address)> append;
   std::unique_ptr<WireReader> (*reader)();
 };
 
 const Wire& resp_wire();
 // The Wire for HTTP. A request is {method, path, body}, and each request gets its own connection. A reply has its
 // status in `integer`, and its body in `text`. If there is a header Location, it is the reply's only element.
-const Wire& http_wire();
+// `headers` are sent with each request, and replace the usual ones of the same names.
+Wire http_wire(const std::map<std::string, std::string>& headers = {});
 
 }  // namespace harness

@@ -20,6 +20,7 @@
 #include "harness/vtime/injection.h"
 #include "harness/vtime/launch.h"
 #include "harness/vtime/spin.h"
+#include "harness/vtime/symbols.h"
 #include "harness/vtime/thread_state.h"
 #include "harness/vtime/transfers.h"
 #include "harness/vtime/watchdog.h"
@@ -44,7 +45,6 @@ constexpr uint64_t kRunsPerCheck = 64;
 constexpr uint64_t kMostStopsWithoutRest = 250'000;
 // Servers make databases, or load thousands of classes, before they first wait.
 constexpr uint64_t kServersMostStops = 2'500'000;
-constexpr std::chrono::seconds kServersTimeout{20};
 // How often the supervisor checks on a thread that runs without reaching a ptrace stop. kTickForFullPipes replaces
 // kTick once a write has blocked on a full pipe.
 constexpr Nanos kTick = 10ms, kTickForFullPipes = 250us;
@@ -109,7 +109,8 @@ class PtraceSupervisor final : public Supervisor {
         first_(first),
         extension_(extension),
         clock_error_(static_cast<int64_t>(sim::draw(seed, {1}) % 100'000)),
-        watchdog_(extension == nullptr ? Watchdog::kTimeout : kServersTimeout) {
+        watchdog_(extension == nullptr ? Watchdog::kTimeout
+                                       : std::max(Watchdog::kTimeout, extension->max_busy_time())) {
     if (extension != nullptr && sim::draw(seed, {2}) % 2 == 0) scheduler_.shuffle_threads(sim::draw(seed, {3}));
     ::sched_getaffinity(0, sizeof processors_, &processors_);
     scheduler_.add_thread(first, scheduler_.add_process(first, nullptr));
@@ -128,6 +129,15 @@ class PtraceSupervisor final : public Supervisor {
 
   bool has_ticker() const { return static_cast<bool>(ticker_); }
   void continue_after_stop() override { scheduler_.continue_after_stop(); }
+  void signal_all(int signal, const std::function<bool(pid_t)>& deliver_otherwise) override {
+    siginfo_t info{};  // kill(2) would show our id, which differs between runs
+    info.si_signo = signal;
+    info.si_code = SI_QUEUE;
+    for (const Process& process : scheduler_.processes()) {
+      if (!deliver_otherwise(process.id)) ::syscall(SYS_rt_sigqueueinfo, process.id, signal, &info);
+    }
+    scheduler_.note_signal();
+  }
   bool is_alive() override { return scheduler_.find_process(first_) != nullptr; }
 
   std::string describe_last_thread() override {
@@ -153,10 +163,9 @@ class PtraceSupervisor final : public Supervisor {
     exchange_ = &exchange_bytes;
     watchdog_.pay_for_time(clocks.monotonic - std::exchange(last_run_, clocks.monotonic));
     const Nanos until = run_threads(now);
-    if (++runs_ % kRunsPerCheck == 0 && refusal_.empty())
-      refusal_ = watchdog_.check_processor_time(scheduler_.processes());
+    if (++runs_ % kRunsPerCheck == 0 && refusal_.empty()) check_processor_time();
     return {until == kNever || !refusal_.empty() ? std::nullopt : std::optional(until - uptime), refusal_,
-            scheduler_.now - uptime};
+            scheduler_.now - uptime, is_busy_};
   }
 
  private:
@@ -178,6 +187,20 @@ class PtraceSupervisor final : public Supervisor {
     return scheduler_.next_deadline();
   }
 
+  void check_processor_time() {
+    refusal_ = watchdog_.check_processor_time(scheduler_.processes());
+    is_busy_ = !refusal_.empty();
+  }
+
+  void note_if_fatal(const Thread& thread, const siginfo_t& info) {
+    constexpr uint64_t kOfProcessor =
+        signal_bit(SIGSEGV) | signal_bit(SIGBUS) | signal_bit(SIGILL) | signal_bit(SIGFPE);
+    const uint64_t signal = signal_bit(info.si_signo) & kOfProcessor;
+    if (extension_ != nullptr && signal != 0 && info.si_code > 0 &&
+        (signal_state_of(thread.tracee.id()).caught & signal) == 0)
+      extension_->note_crash(function_at(thread.tracee.id(), thread.tracee.registers.rip));
+  }
+
   Outcome refuse(std::string why) {
     refusal_ = std::move(why);
     return Outcome::kLeft;
@@ -194,6 +217,7 @@ class PtraceSupervisor final : public Supervisor {
       if (const uint64_t most = extension_ == nullptr ? kMostStopsWithoutRest : kServersMostStops;
           ++stops_without_rest_ > most) {
         refuse("is still busy after " + std::to_string(most) + " system calls without a rest");
+        is_busy_ = true;
         return;
       }
       if (thread.exits && thread.tracee.id() == thread.process->id) return end_first_thread(thread);
@@ -255,7 +279,7 @@ class PtraceSupervisor final : public Supervisor {
   bool look_at(Thread& thread) {
     const std::optional<long> call = sleeping_call_of(thread.tracee.id());
     if (!call) {
-      refusal_ = watchdog_.check_processor_time(scheduler_.processes());
+      check_processor_time();
     } else if (*call == SYS_select || *call == SYS_pselect6) {
       refuse_call(*call);  // poll() has reported a hang-up for which select() does not wake
     } else if (!is_writing_call(*call)) {
@@ -291,6 +315,7 @@ class PtraceSupervisor final : public Supervisor {
         if (WSTOPSIG(status) == SIGSEGV && answer_rdtsc(thread.tracee)) return Outcome::kAnswered;
         signal_to_deliver_ = WSTOPSIG(status);
         if (siginfo_t info{}; ::ptrace(PTRACE_GETSIGINFO, thread.tracee.id(), 0L, &info) == 0) {
+          note_if_fatal(thread, info);
           info = Call{scheduler_, thread}.with_shown_sender(info);
           ::ptrace(PTRACE_SETSIGINFO, thread.tracee.id(), 0L, &info);
         }
@@ -415,6 +440,7 @@ class PtraceSupervisor final : public Supervisor {
   pid_t last_thread_ = 0;
   uint64_t stops_without_rest_ = 0;
   std::string refusal_;
+  bool is_busy_ = false;
 };
 
 // Tests whether this machine allows supervising, by running /bin/true. Returns the error, or "" on success.

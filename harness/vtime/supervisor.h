@@ -46,6 +46,8 @@ class Extension {
   virtual const std::vector<CallRule>& rules() const = 0;
   virtual std::optional<Outcome> handle(const Call& call) = 0;  // nothing leaves the call to calls.h
   virtual void note_denial(const std::string& what) = 0;
+  virtual void note_crash(const std::string& function) = 0;  // a signal from the processor is about to end a process
+  virtual std::chrono::seconds max_busy_time() const = 0;    // see watchdog.h
   virtual std::chrono::milliseconds send_timeout(const Fd& descriptor) = 0;  // 0 if it has none
 };
 
@@ -69,6 +71,7 @@ class Supervisor {
     std::optional<std::chrono::nanoseconds> until;
     std::string refusal;  // why the program cannot continue on virtual time, such as "is no 64-bit program"
     std::chrono::nanoseconds reached{0};  // its monotonic clock, which may be some milliseconds ahead
+    bool is_busy = false;                 // the reason for the refusal is that it never waits
   };
   // Runs the program until each of its threads waits for input, or for a time more than 1 ms ahead.
   // `exchange` must write to and read from the program's pipes without blocking, and return whether any bytes moved.
@@ -76,6 +79,9 @@ class Supervisor {
 
   // Call it when a pause is over. As after SIGSTOP and SIGCONT, threads that wait in epoll_wait(2) get EINTR.
   virtual void continue_after_stop() = 0;
+
+  // Sends a signal to each process, unless `deliver_otherwise` returns true for its id.
+  virtual void signal_all(int signal, const std::function<bool(pid_t)>& deliver_otherwise) = 0;
 
   // Describe threads for people, as in `thread 2 ("raft") of etcd, last call futex`. The first is for the thread that
   // ran last, and is empty if that has ended.

@@ -49,7 +49,8 @@ SignalState signal_state_of(pid_t thread) {
   const auto set = [&status](std::string_view name) { return std::strtoull(status_field(status, name), nullptr, 16); };
   return {.pending = set("\nSigPnd:") | set("\nShdPnd:"),
           .blocked = set("\nSigBlk:"),
-          .without_effect = set("\nSigIgn:") | (kIgnoredByDefault & ~set("\nSigCgt:"))};
+          .without_effect = set("\nSigIgn:") | (kIgnoredByDefault & ~set("\nSigCgt:")),
+          .caught = set("\nSigCgt:")};
 }
 
 std::optional<long> sleeping_call_of(pid_t thread) {

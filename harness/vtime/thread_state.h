@@ -17,6 +17,7 @@ struct SignalState {
   uint64_t pending = 0;  // the signals pending for the thread or its process
   uint64_t blocked = 0;
   uint64_t without_effect = 0;  // the signals that are ignored, by choice or by default
+  uint64_t caught = 0;
 };
 SignalState signal_state_of(pid_t thread);
 

@@ -47,6 +47,15 @@ export function commandPart(title, command) {
   return part(title, h("div", { class: "command" }, text, button));
 }
 
+/** In how many seeds of a search each thing happened. @param {string} title @param {{ name: string, seeds: number }[]} [counts] */
+export function countsPart(title, counts = []) {
+  const rows = counts.flatMap(({ name, seeds }) => [
+    h("span", { class: seeds === 0 ? "unsure" : "faint" }, seeds === 0 ? "never" : `${withCommas(seeds)} seed${seeds > 1 ? "s" : ""}`),
+    h("span", {}, name),
+  ]);
+  return counts.length > 0 && part(title, h("div", { class: "counts" }, ...rows));
+}
+
 /** @param {string} title @param {string[]} lines */
 function listPart(title, lines) {
   return lines.length > 0 && part(title, ...lines.map((line) => h("p", {}, line)));

@@ -1,6 +1,6 @@
 // The page that lists the saved runs and searches, newest first. The address #FOLDER opens one of them, or a finding.
 import { data, h, withCommas } from "dom";
-import { address, commandPart, detailsOf } from "run_details";
+import { address, commandPart, countsPart, detailsOf } from "run_details";
 
 /**
  * @typedef {object} Run
@@ -38,6 +38,8 @@ import { address, commandPart, detailsOf } from "run_details";
  * @property {boolean} [ended]
  * @property {number} [runs]
  * @property {string} [took]
+ * @property {{ name: string, seeds: number }[]} [known]
+ * @property {{ name: string, seeds: number }[]} [coverage]
  * @property {string} [command]
  */
 /** @typedef {Pick<Run, "run" | "verdict"> & Partial<Run & OfSearch>} Entry a run, or a search if it has `findings` */
@@ -59,7 +61,7 @@ const STATES = {
 const HEADS = ["Verdict", "What broke", "Test", "Store", "Size", "Started (UTC)", "Open"];
 
 /** @param {Entry} entry */
-function stateOf({ verdict, losses, exempted, ended }) {
+function stateOf({ verdict, losses, exempted, ended, known = [] }) {
   if (verdict === null) return ended ? "finished" : "unfinished";
   if (verdict === "valid" && (losses || exempted)) return "valid, with losses";
   return Object.hasOwn(STATES, verdict) ? verdict : "unknown";
@@ -135,7 +137,8 @@ function findingRows({ run, runs = 0 }, { name, folder, report, seeds, first_see
 /** @param {Entry} entry */
 function outcomeCell({ findings, problem, broke = [], losses, exempted, ended }) {
   if (findings) {
-    const found = findings.length > 0 ? counted(findings.length, "finding") : ended ? "no failure" : "no failure so far";
+    const none = known.length > 0 ? "no new failure" : "no failure";
+    const found = findings.length > 0 ? counted(findings.length, "finding") : ended ? none : `${none} so far`;
     return cell(h("span", { class: findings.length === 0 && "faint" }, found), [problem]);
   }
   if (broke.length > 0) return cell(h("span", { class: "bad" }, broke[0]), broke.slice(1));
@@ -159,7 +162,12 @@ function rowsOf(entry) {
     cell(time, [date], "short"),
   );
   if (!findings) return h("tbody", {}, ...openable(row, run, entry.report === true, () => detailsOf(page.store, run)));
-  const own = command ? openable(row, run, false, async () => [commandPart("Repeat this search", command)]) : [row];
+  const panel = async () => [
+    commandPart("Repeat this search", command ?? ""),
+    countsPart("Known findings", entry.known),
+    countsPart("Coverage, the rarest first", entry.coverage),
+  ];
+  const own = command ? openable(row, run, false, panel) : [row];
   return h("tbody", {}, ...own, ...findings.flatMap((finding) => findingRows(entry, finding)));
 }
 

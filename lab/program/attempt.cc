@@ -166,6 +166,7 @@ Attempt search(const StepContext& context, const Step& step, bool first_try = tr
     return not_kept(fmt::format("the program is not deterministic: {}. {}.", difference, kHowToRepeat));
   }
   if (!results["found"].list().empty()) return shrink_and_explain(context, step, results);
+  if (results["why_aborted"].is_string()) return not_kept(results["why_aborted"].string().substr(0, 2 * kQuoted));
   if (results.is_map() && results["seeds"].integer() < std::stoll(runs)) {
     return out_of_time(fmt::format(" after {} of {} runs, of which none failed", results["seeds"].integer(), runs));
   }

@@ -1,5 +1,6 @@
 #include <iterator>
 
+#include <algorithm>
 #include "nemesis/schedule_builder.h"
 
 namespace nemesis::faults {
@@ -7,6 +8,14 @@ namespace {
 
 using workloads::Random;
 using Id = FaultEvent::Action;
+
+// Maintenance creates and replaces files, so it has error paths of its own.
+void add_routine_maintenance(ScheduleBuilder& builder, const Strike& strike, Random& random) {
+  const std::vector<CustomFault>& all = builder.settings.custom_faults;
+  if (all.empty() || std::ranges::count(builder.settings.nemeses, "custom") == 0) return;
+  if (const CustomFault& chosen = all[random.below(all.size())]; chosen.is_routine)
+    builder.add_maintenance(strike, chosen.name);
+}
 
 // Schedules disk faults, but not while a node that lost its disk is recovering its data. Failing syncs and torn writes
 // take a node down, and the recovery may need that node.
@@ -22,6 +31,7 @@ void draw_disks(ScheduleBuilder& builder) {
     if (living.empty()) continue;
     const Nodes nodes = aimed(settings, living, one_or_minority(settings.nodes.size(), random), random);
     builder.add(event_of(span->from, kind, nodes));
+    if (kind == Id::kFailDisk) add_routine_maintenance(builder, {*span, nodes}, random);
     // A torn write happens only in a crash, so kill the nodes halfway through the fault.
     if (kind == Id::kTearDisk) builder.add(event_of((span->from + span->to) / 2, Id::kKill, nodes));
     builder.add(event_of(span->to, Id::kGoodDisk, nodes));
@@ -41,6 +51,7 @@ void draw_full_disks(ScheduleBuilder& builder) {
     if (living.empty()) continue;
     const Nodes nodes = aimed(settings, living, one_or_minority(settings.nodes.size(), random), random);
     builder.add(event_of(span->from, Id::kFillDisk, nodes));
+    add_routine_maintenance(builder, {*span, nodes}, random);
     builder.add(event_of(span->to, Id::kGoodDisk, nodes));
     builder.add(event_of(span->to, Id::kRestart, nodes));
   }

@@ -31,7 +31,7 @@ void draw_upgrades(ScheduleBuilder& builder) {
 
 Nemesis upgrade() {
   return {.name = "upgrade",
-          .what = "performs a rolling upgrade under load, one node at a time (needs --upgrade-from)",
+          .what = "performs a rolling upgrade under load, one node at a time (needs --upgrade-from or [upgrade])",
           .draw = draw_upgrades,
           .actions = {Id::kUpgrade, Id::kKill},
           .kills = true,

@@ -204,6 +204,7 @@ NEMESES = {
     **dict.fromkeys(("narrow-links", "reset-connections"), FILES),
     **dict.fromkeys(("disk", "full-disk", "power-loss", "damaged-files", "lose-disk", "old-disk", "custom"), FILES),
     "membership": ",members",
+    "terminate": NO_ROW,  # see tests/harness/search/fuzz/nightly_test.py
     "messages": "^maelstrom",
     **dict.fromkeys(("change-at-ack", "kill-ackers", "kill-storage", "bad-storage", "upgrade"), NO_ROW),
 }

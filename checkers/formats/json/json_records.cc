@@ -220,6 +220,8 @@ NodeExit read_exit(Fields& fields) {
   fields.optional_int("signal", exit.signal);
   fields.optional_bool("expected", exit.expected);
   fields.optional_text("report", exit.report);
+  fields.optional_text("message", exit.message);
+  fields.optional_bool("runtime_error", exit.runtime_error);
   return exit;
 }
 

@@ -109,7 +109,7 @@ List findings_of(const fs::path& folder, const SearchFile& search) {
   std::ranges::stable_sort(classes, std::greater(), [](const FoundClass& each) { return each.seeds.size(); });
   List findings;
   for (const FoundClass& found : classes) {
-    const std::string name = to_folder(found.failure);
+    const std::string name = folder_name(search.state.found, found);
     std::error_code ignored;
     findings.emplace_back(Map{{"name", to_text(found.failure)},
                               {"folder", fs::is_directory(folder / name, ignored) ? name : ""},
@@ -166,6 +166,9 @@ Value summary_of_search(const fs::path& folder) {
   // The file counts the seeds up to the first gap, and a seed that failed may lie beyond it.
   SeedSet finished = seeds_from(task.first_seed, state.consecutive_seeds);
   for (const FoundClass& found : state.found) finished.add(found.seeds);
+  List known;
+  for (const FoundClass& each : state.known)
+    known.push_back(Map{{"name", to_text(each.failure)}, {"seeds", each.seeds.size()}});
   return Map{{"workload", value_after(task, "--workload", "all")},
              {"nemesis", value_after(task, "--nemesis", "all")},
              {"seed", std::to_string(task.first_seed)},
@@ -177,8 +180,12 @@ Value summary_of_search(const fs::path& folder) {
              {"ended", !search->verdict.empty() || (task.runs > 0 && state.consecutive_seeds == task.runs)},
              {"runs", finished.size()},
              {"took", to_text(state.search_time)},
-             {"problem", search->verdict == "unknown" && state.error.empty() ? state.why_unknown : state.error},
+             {"problem", search->verdict == "unknown" && state.error.empty()
+                             ? (state.why_aborted.empty() ? state.why_unknown : state.why_aborted)
+                             : state.error},
              {"command", fuzz_command_line(task.arguments, task.first_seed, std::max<int64_t>(1, finished.size()))},
+             {"coverage", coverage_to_value(state.coverage)},
+             {"known", known},
              {"findings", findings_of(folder, *search)}};
 }
 

@@ -11,6 +11,7 @@
 #include <filesystem>
 #include <stdexcept>
 
+#include "harness/base/assertion_files.h"
 #include "harness/base/command.h"
 #include "harness/hosts/agent/network.h"
 #include "harness/hosts/agent/processes.h"
@@ -168,6 +169,9 @@ class Agent {
     if (name == request[1] || name == storage_of(request[1])) {
       options.mount_namespace = place.mount_namespace;
       options.before_exec = [&] { return place.before_exec(*argv); };
+      const std::filesystem::path assertions = std::filesystem::path(setup_.folder) / kAssertionsFolder;
+      if (::access(assertions.c_str(), W_OK) == 0)
+        options.environment = {assertion_variable(assertions, name, ++starts_)};
     }
     return processes_.start(name, *argv, fmt::format("{}/{}.log", setup_.folder, name), std::move(options));
   }
@@ -189,6 +193,7 @@ class Agent {
   const Channel& channel_;
   const AgentSetup& setup_;
   NamedProcesses processes_;
+  uint64_t starts_ = 0;
   std::vector<Fd> listeners_;
 };
 

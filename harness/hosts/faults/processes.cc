@@ -34,6 +34,9 @@ class ProcessFaults : public RealFault {
       case Action::kPause:
         return hosts_.pause(process).map(
             [&measured](uint64_t count) { measured[std::string(checkers::kStoppedProcesses)] += count; });
+      case Action::kTerminate:
+        return hosts_.terminate(process).map(
+            [&measured](uint64_t count) { measured[std::string(checkers::kKilledProcesses)] += count; });
       case Action::kResume:
         return hosts_.resume(process);
       case Action::kUpgrade:
@@ -50,7 +53,7 @@ class ProcessFaults : public RealFault {
 
 RealFaultInfo process_faults() {
   using Action = RealFault::Action;
-  return {{Action::kPause, Action::kResume, Action::kKill, Action::kRestart, Action::kKillStorage,
+  return {{Action::kPause, Action::kResume, Action::kKill, Action::kTerminate, Action::kRestart, Action::kKillStorage,
            Action::kRestartStorage, Action::kUpgrade},
           make_real_fault<ProcessFaults>};
 }

@@ -20,6 +20,7 @@ struct GuardPlan {
   Paths silent = {};              // mounts that do not answer: whoever looks at one, or below it, may wait for ever
   // Returns the folder that keeps the run's results, and creates it if necessary. Null if there is none.
   std::function<std::filesystem::path()> run_folder = nullptr;
+  Paths outputs = {};  // folders in `results` that programs write and the harness reads
 
   bool is_silent(const std::filesystem::path& path) const;
 

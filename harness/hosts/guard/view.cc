@@ -70,6 +70,7 @@ class ViewBuilder {
     for (const fs::path& path : plan_.may_change) done = done.and_then([&] { return pass(path); });
     if (std::ranges::any_of(plan_.may_change, [&](const fs::path& path) { return is_within(plan_.results, path); }))
       done = done.and_then([&] { return cover(plan_.results); });
+    for (const fs::path& path : plan_.outputs) done = done.and_then([&] { return pass(path); });
     for (const fs::path& path : of_nodes) done = done.and_then([&] { return pass(path); });
     // No connection reaches a socket through an overlay.
     for (const fs::path& path : plan_.sockets) done = done.and_then([&] { return pass_read_only(path); });

@@ -8,6 +8,7 @@
 
 #include <iterator>
 
+#include "harness/base/assertion_files.h"
 #include "harness/base/privileges.h"
 #include "harness/base/subprocess.h"
 #include "harness/hosts/agent/agent_machine.h"
@@ -55,6 +56,7 @@ tl::expected<std::vector<Host>, std::string> prepare_hosts(const LocalHosts::Opt
     Host host;
     host.name = fmt::format("n{}", i);
     host.directory = root / host.name;
+    host.assertions = root / kAssertionsFolder;
     host.log = root / (host.name + ".log");
     host.changes = root / (host.name + ".changes");
     host.storage_log = root / (storage_of(host.name) + ".log");

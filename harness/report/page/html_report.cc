@@ -8,6 +8,7 @@
 #include <set>
 #include <unordered_set>
 
+#include "checkers/cluster/assertions.h"
 #include "harness/report/fault_bands.h"
 #include "harness/report/findings.h"
 #include "harness/report/page/columns.h"
@@ -46,6 +47,10 @@ Value moments_of(const History& history, const Axis& axis) {
   for (const checkers::Phase& phase : history.phases) moments.emplace(axis.at(phase.time), phase.name);
   for (const checkers::NodeExit& exit : history.exits) {
     if (!exit.expected) moments.emplace(axis.at(exit.time), exit.node + " crashed");
+  }
+  for (const checkers::Event& event : history.events) {
+    if (const std::string failure = checkers::failed_assertion_in(event); !failure.empty())
+      moments.emplace(axis.at(event.time), failure);
   }
   List list;
   for (const auto& [time, name] : moments) list.emplace_back(Map{{"time", time}, {"name", name}});

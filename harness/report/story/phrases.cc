@@ -99,6 +99,7 @@ struct FaultPhrases {
 constexpr FaultPhrases<std::string_view> kByName[] = {
     {"cut-power", "power cut at {who}: what was not synced to disk may be lost", "{who} lost power"},
     {"unplug", "the host of {who} is unplugged", "the host of {who} was unplugged"},
+    {"terminate", "SIGTERM shuts {who} down", "SIGTERM shut {who} down"},
     {"old-disk", "the data on {who} is replaced by an old backup", "the data on {who} was restored from an old backup"},
     {"flip-bit", "a bit is flipped in a file after killing {who}", "a bit was flipped in a file of {who}"},
     {"truncate-file", "a file is truncated after killing {who}", "a file of {who} was truncated"},

@@ -6,6 +6,7 @@
 #include <cctype>
 #include <set>
 
+#include "checkers/cluster/assertions.h"
 #include "checkers/explain.h"
 #include "harness/base/printable.h"
 #include "harness/report/story/draft.h"
@@ -85,6 +86,14 @@ void tidy(Story& story) {
   std::erase_if(story.conclusions, [&](const std::string& each) { return !said.insert(each).second; });
 }
 
+void add_failed_assertions(Draft& draft) {
+  for (const checkers::Event* record : draft.background.operations.faults()) {
+    const std::string failure = checkers::failed_assertion_in(*record);
+    if (!failure.empty() && record->time <= draft.shown_at())
+      draft.add(Moment::Weight::kCause, record->time, Moment::Kind::kFault, "", failure);
+  }
+}
+
 }  // namespace
 
 Background::Background(const checkers::History& all, const std::filesystem::path& run, Nanos zero)
@@ -147,6 +156,7 @@ Story tell(const Background& background, const Subject& subject, const Lives* li
   }
   if (!draft.story.among_clients) add_messages(draft);
   add_faults(draft);
+  add_failed_assertions(draft);
   if (!draft.story.among_clients) add_states(draft);
   sort_rows(draft);
   add_cycle(draft);

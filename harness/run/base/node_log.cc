@@ -61,22 +61,25 @@ bool has_last_words(const std::string& line, const std::string& before) {
 
 }  // namespace
 
-std::string crash_report(const std::filesystem::path& log, const std::vector<std::string>& findings) {
+std::string crash_report(const std::filesystem::path& log, const std::vector<std::string>& findings,
+                         std::streamoff from, std::streamoff to) {
   std::ifstream in(log);
+  in.seekg(from);
   std::string line, before;
   const auto is_in_line = [&line](const std::string& text) { return line.find(text) != std::string::npos; };
   while (read_plain_line(in, line) && !has_last_words(line, before) &&
          std::none_of(findings.begin(), findings.end(), is_in_line)) {
     before.swap(line);
   }
-  if (!in) return "";
+  if (!in || in.rdbuf()->pubseekoff(0, std::ios::cur) - std::ssize(line) > to) return "";
   std::string report = line;
   for (int i = 1; i < kReportLines && read_plain_line(in, line); ++i) report += "\n" + line;
   return report;
 }
 
-std::string log_tail(const std::filesystem::path& log, size_t lines) {
+std::string log_tail(const std::filesystem::path& log, size_t lines, std::streamoff from) {
   std::ifstream in(log);
+  in.seekg(from);
   std::deque<std::string> last;
   for (std::string line; read_plain_line(in, line);) {
     last.push_back(line);

@@ -12,11 +12,12 @@ namespace harness {
 
 // Returns the crash report in a log, or "" if there is no report or no log. A report is the message of a sanitizer, a
 // failed assertion or an uncaught exception, plus some following lines. A line that contains one of `findings` (error
-// texts listed in the target file) also starts a report.
-std::string crash_report(const std::filesystem::path& log, const std::vector<std::string>& findings = {});
+// texts listed in the target file) also starts a report. It must begin between the offsets `from` and `to`.
+std::string crash_report(const std::filesystem::path& log, const std::vector<std::string>& findings = {},
+                         std::streamoff from = 0, std::streamoff to = INT64_MAX);
 
 // Returns the last `lines` lines of the log. Used to explain why a node did not start.
-std::string log_tail(const std::filesystem::path& log, size_t lines);
+std::string log_tail(const std::filesystem::path& log, size_t lines, std::streamoff from = 0);
 
 // Returns the last lines of those logs in `folder` that may explain why `nodes` failed. These are the logs of the
 // nodes, of their sidecar processes and of the client programs. If there are many nodes, only the first few are shown.

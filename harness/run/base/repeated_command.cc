@@ -19,12 +19,17 @@ RepeatedCommand::RepeatedCommand(Io& io, std::vector<std::string> argv, SteadyCl
   timer_.arm({});
 }
 
+void RepeatedCommand::start_over() {
+  if (attempt_ && !attempt_->has_ended()) (void)end_attempt();
+}
+
 void RepeatedCommand::look() {
   constexpr std::chrono::milliseconds kLookAgain{10}, kLongestPause{250};
   if (argv_.empty()) return std::exchange(done_, nullptr)({});
   if (attempt_ && attempt_->has_ended()) {
+    last_end_ = attempt_->kill();
     const auto ended = end_attempt();
-    if (ended) return std::exchange(done_, nullptr)({});
+    if (ended || !repeats_) return std::exchange(done_, nullptr)(ended);
     error_ = ended.error();
     pause_ = std::min(2 * pause_, kLongestPause);
     return timer_.arm(pause_);

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include <optional>
 #include "harness/base/io.h"
 
 namespace harness {
@@ -18,6 +19,9 @@ class RepeatedCommand {
   // An empty command succeeds. Ctrl-C counts as the deadline.
   RepeatedCommand(Io& io, std::vector<std::string> argv, SteadyClock::time_point deadline, Done done);
   void set_deadline(SteadyClock::time_point deadline) { deadline_ = deadline; }
+  void start_over();  // abandons the attempt that is under way
+  void do_not_repeat() { repeats_ = false; }
+  const std::optional<Subprocess::End>& last_end() const { return last_end_; }  // of an attempt that was not abandoned
 
  private:
   void look();
@@ -32,6 +36,8 @@ class RepeatedCommand {
   Timer timer_;
   std::chrono::milliseconds pause_{10};  // between attempts; it grows
   std::string output_, error_;
+  bool repeats_ = true;
+  std::optional<Subprocess::End> last_end_;
   PipeEnds pipe_;  // with its writing end, so that it reports no hang-up
   std::unique_ptr<Io::Watch> readable_;
   std::unique_ptr<Io::Program> attempt_;

@@ -213,6 +213,7 @@ void Clients::begin(Worker& worker, workloads::Operation operation, size_t node,
   recorder_.add(std::move(event));
 
   OpenOperation& open = worker.open.emplace();
+  operation.padding = options_.cluster.value_padding;
   open.script = system_.script(operation);
   open.operation = std::move(operation);
   open.began = loop_.now();

@@ -13,7 +13,8 @@ namespace harness {
 class CrashPoints : public FaultHandler {
  public:
   // `hosts` must be simulated. A node stands still at its point for `delivery`, so that what it has sent arrives.
-  CrashPoints(Faults& faults, Loop& loop, Hosts& hosts, SteadyClock::duration delivery);
+  // If the points `are_required`, a run that misses one cannot be valid.
+  CrashPoints(Faults& faults, Loop& loop, Hosts& hosts, SteadyClock::duration delivery, bool are_required);
   ~CrashPoints() override { hosts_.watch_calls(nullptr); }
 
   bool take(const nemesis::FaultEvent& fault) override;
@@ -22,6 +23,7 @@ class CrashPoints : public FaultHandler {
  private:
   struct Crash {
     nemesis::FaultEvent fault;
+    nemesis::CrashSite::Stage stage;
     std::map<std::string, int> calls = {};  // those that matched, by node
     std::string reached = {};               // in words
   };
@@ -31,6 +33,7 @@ class CrashPoints : public FaultHandler {
   Faults& faults_;
   Hosts& hosts_;
   const SteadyClock::duration delivery_;
+  const bool are_required_;
   std::list<Crash> waiting_, reached_;
   Timer delivered_;
 };

@@ -34,6 +34,13 @@ bool CustomFaults::take(const nemesis::FaultEvent& fault) {
   return true;
 }
 
+// A host without power closes no connection, so the command would wait for its answer for ever.
+void CustomFaults::applied(const nemesis::FaultEvent& fault) {
+  if (command_ && fault.action == nemesis::FaultEvent::Action::kCutPower &&
+      std::ranges::count(fault.nodes, node_of_command_) > 0)
+    command_->start_over();
+}
+
 void CustomFaults::carry_out(nemesis::FaultEvent::Action action, const std::string& name, const std::string& node) {
   const bool begins = action == nemesis::FaultEvent::Action::kBeginCustom;
   const bool changes = begins ? begun_.emplace(name, node).second : begun_.erase({name, node}) > 0;
@@ -46,6 +53,7 @@ void CustomFaults::carry_out(nemesis::FaultEvent::Action action, const std::stri
   ++running_;
   const CustomCommands& commands = commands_.at(node).at(name);
   const auto start = [this, event, &argv = begins ? commands.begin : commands.end] {
+    node_of_command_ = event.nodes.front();
     command_.emplace(*environment_.io, argv, environment_.loop.now() + limit_,
                      std::bind_front(&CustomFaults::finish, this, event));
   };

@@ -31,6 +31,7 @@ class CustomFaults : public FaultHandler {
         limit_(limit) {}
 
   bool take(const nemesis::FaultEvent& fault) override;
+  void applied(const nemesis::FaultEvent& fault) override;
   void stop() override {}
   bool idle() const override { return running_ == 0; }
 
@@ -46,6 +47,7 @@ class CustomFaults : public FaultHandler {
   std::set<std::pair<std::string, std::string>> begun_;  // the faults in force, as pairs of fault name and node
   int running_ = 0;
   std::optional<RepeatedCommand> command_;
+  std::string node_of_command_;
 };
 
 }  // namespace harness

@@ -154,6 +154,7 @@ void Faults::apply(const FaultEvent& fault, const Value& more) {
                  Value all = more;
                  if (*applied) add_measurements(all, **applied);
                  record_end(fault, all, *applied ? "" : applied->error());
+                 for (const auto& handler : handlers_) handler->applied(fault);
                });
   });
 }
@@ -162,7 +163,7 @@ void Faults::in_turn(Turn wanted, Loop::Call action) {
   const bool overtakes =
       wanted == Turn::kNone && turn_ == Turn::kInterruptible &&
       std::ranges::all_of(waiting_, [](const auto& each) { return each.first == Turn::kInterruptible; });
-  if (turn_ == Turn::kNone || overtakes) return action();
+  if (!is_held_ && (turn_ == Turn::kNone || overtakes)) return action();
   waiting_.emplace_back(wanted, std::move(action));
 }
 
@@ -175,6 +176,22 @@ void Faults::take_turn(Loop::Call action, Turn turn) {
 
 void Faults::end_turn() {
   turn_ = Turn::kNone;
+  call_waiting();
+}
+
+void Faults::hold_others(Loop::Call action) {
+  in_turn(Turn::kNone, [this, action = std::move(action)] {
+    is_held_ = true;
+    action();
+  });
+}
+
+void Faults::release_others() {
+  is_held_ = false;
+  call_waiting();
+}
+
+void Faults::call_waiting() {
   for (auto& [turn, action] : std::exchange(waiting_, {})) in_turn(turn, std::move(action));
 }
 
@@ -194,11 +211,13 @@ void Faults::record_end(const FaultEvent& fault, const Value& more, const std::s
   if (!error.empty()) report_failure(fault, error);
 }
 
-void Faults::report_failure(const FaultEvent& fault, const std::string& why) {
+void Faults::report_failure(const FaultEvent& fault, const std::string& why, bool is_required) {
   failures_.push_back(fmt::format("{}: {}", to_text(fault), why));
   note_(failures_.back());
   if (nemesis::changes_members(fault.action)) return;  // the store was asked, and may still make the change
-  recorder_.add(nemesis_record(checkers::kSkippedRecord, checkers::Map{{"action", to_text(fault)}, {"why", why}}));
+  Value skipped = checkers::Map{{"action", to_text(fault)}, {"why", why}};
+  if (is_required) skipped.set("required", true);
+  recorder_.add(nemesis_record(checkers::kSkippedRecord, std::move(skipped)));
 }
 
 void Faults::count_kills(const FaultEvent& fault, int change) {

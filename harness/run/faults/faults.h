@@ -30,6 +30,7 @@ class FaultHandler {
   // Called for every fault event before it is applied to the hosts. Returns true if this handler deals with the event
   // itself.
   virtual bool take(const nemesis::FaultEvent& fault) = 0;
+  virtual void applied(const nemesis::FaultEvent& /*fault*/) {}  // the hosts have carried it out
   // Called when `nodes` have just acknowledged a write. `event` is the index of the acknowledgement in the history.
   virtual void acknowledged(const checkers::List& /*nodes*/, int64_t /*event*/) {}
   // A handler may watch the nodes from the start of the main phase until stop_watching(), which may be called twice.
@@ -92,6 +93,10 @@ class Faults {
   enum class Turn { kNone, kInterruptible, kExclusive };
   void take_turn(Loop::Call action, Turn turn);
   void end_turn();
+  // For a fault of the hosts that takes its time. It interrupts a turn as they do, and all later actions wait until it
+  // releases them.
+  void hold_others(Loop::Call action);
+  void release_others();
 
   // Faults that could not be carried out, and why.
   const std::vector<std::string>& failures() const { return failures_; }
@@ -102,12 +107,14 @@ class Faults {
   void announce(const nemesis::FaultEvent& fault) const;
   void record_begin(const nemesis::FaultEvent& fault, const checkers::Value& more);
   void record_end(const nemesis::FaultEvent& fault, const checkers::Value& more, const std::string& error);
-  void report_failure(const nemesis::FaultEvent& fault, const std::string& why);  // to failures() and the history
-  void remember(const nemesis::FaultEvent& fault);                                // updates the set of active faults
-  bool is_away(const std::string& node) const;  // dead, paused, or without its storage
+  // Adds to failures() and the history. Without a fault that `is_required`, the run cannot be valid.
+  void report_failure(const nemesis::FaultEvent& fault, const std::string& why, bool is_required = false);
+  void remember(const nemesis::FaultEvent& fault);  // updates the set of active faults
+  bool is_away(const std::string& node) const;      // dead, paused, or without its storage
 
  private:
   void next();
+  void call_waiting();
   void in_turn(Turn wanted, Loop::Call action);
   void count_kills(const nemesis::FaultEvent& fault, int change);
   void record_late_measurements();
@@ -122,6 +129,7 @@ class Faults {
   size_t next_ = 0;
   SteadyClock::time_point start_;
   Turn turn_ = Turn::kNone;
+  bool is_held_ = false;
   std::deque<std::pair<Turn, Loop::Call>> waiting_;  // for their turn
   int open_ = 0;                                     // calls to the hosts that have not returned
   struct InForce {

@@ -9,7 +9,7 @@
 
 namespace harness {
 
-void NodeExits::record(const ProcessEnd& end, std::string report) {
+void NodeExits::record(const ProcessEnd& end, LastWords words) {
   checkers::NodeExit exit;
   exit.node = end.host;
   exit.code = end.code;
@@ -18,11 +18,27 @@ void NodeExits::record(const ProcessEnd& end, std::string report) {
   // as a crash.
   const bool shut_down = end.signal == 0 || end.signal == SIGTERM || end.signal == SIGINT || end.signal == SIGKILL;
   exit.expected = end.expected || stopping_ || (shut_down && run_.faults.may_exit(end.host));
-  exit.report = std::move(report);
+  exit.report = std::move(words.report);
+  exit.message = std::move(words.message);
+  exit.runtime_error = words.runtime_error;
   if (!end.why.empty()) exit.report = end.why;
   if (stopping_ && exit.report.empty()) return;  // an ordinary shutdown
   if (!exit.expected) crashed(end, exit.report);
-  run_.recorder.add(std::move(exit));
+  if (startup_.done() || !run_.killed_at_start) return run_.recorder.add(std::move(exit));
+  if (!exit.expected && !crash_at_start_) crash_at_start_ = std::move(exit);
+}
+
+bool NodeExits::take_crash_at_start() {
+  if (!crash_at_start_) return false;
+  startup_.give_up();
+  run_.stopped_early = true;
+  return true;
+}
+
+void NodeExits::record_crash_at_start() {
+  if (!crash_at_start_) return;
+  run_.faults.catch_up({});
+  run_.recorder.add(*crash_at_start_);
 }
 
 void NodeExits::crashed(const ProcessEnd& end, const std::string& report) {

@@ -4,6 +4,8 @@
 #include <map>
 #include <string>
 
+#include <optional>
+#include "harness/run/base/last_words.h"
 #include "harness/run/context.h"
 #include "harness/run/phases/startup.h"
 
@@ -13,9 +15,13 @@ class NodeExits {
  public:
   NodeExits(RunContext& run, Startup& startup) : run_(run), startup_(startup) {}
 
-  void record(const ProcessEnd& end, std::string report);  // `report` is the node's crash report, or empty
-  void expect_all() { stopping_ = true; }                  // the harness is about to stop the nodes
-  int late_restarts() const { return late_restarts_; }     // how many crashes after the heal led to a restart
+  void record(const ProcessEnd& end, LastWords words);
+  // A node that exits after `kill-at-start` is a finding, and no error of the set-up. If one has, the run goes on just
+  // far enough to record it, and this returns true.
+  bool take_crash_at_start();
+  void record_crash_at_start();
+  void expect_all() { stopping_ = true; }               // the harness is about to stop the nodes
+  int late_restarts() const { return late_restarts_; }  // how many crashes after the heal led to a restart
 
  private:
   void crashed(const ProcessEnd& end, const std::string& report);
@@ -23,6 +29,7 @@ class NodeExits {
   RunContext& run_;
   Startup& startup_;
   bool stopping_ = false;
+  std::optional<checkers::NodeExit> crash_at_start_;
   std::map<std::string, int> late_crashes_;  // by node
   int late_restarts_ = 0;
 };

@@ -1,14 +1,22 @@
 #include "harness/run/phases/phases.h"
 
 #include "harness/run/phases/aftermath.h"
+#include "harness/run/phases/integrity.h"
 #include "harness/run/phases/recovery.h"
 #include "harness/run/phases/settling.h"
 
 namespace harness {
 
-Phases::Status Phases::start_nodes() { return startup_.run(); }
+Phases::Status Phases::start_nodes() {
+  const Status started = startup_.run();
+  return exits_.take_crash_at_start() ? Status() : started;
+}
 
-Phases::Status Phases::main_phase() { return main_.run(); }
+Phases::Status Phases::main_phase() {
+  Status done = main_.run();
+  exits_.record_crash_at_start();
+  return done;
+}
 
 // Undoes every fault, and waits for the remaining operations to finish or time out.
 void Phases::heal() {
@@ -39,6 +47,7 @@ void Phases::settle_and_test_recovery() {
     }
   }
   run_.faults.stop_watching();
+  if (!ended() && !stopped_early()) check_integrity(run_);
 }
 
 }  // namespace harness

@@ -33,15 +33,16 @@ class Phases {
   void heal();
   void settle_and_test_recovery();
 
-  // Records that a node's process ended. `report` is its crash report, or empty.
-  void node_ended(const ProcessEnd& end, std::string report) { exits_.record(end, std::move(report)); }
+  // Records that a node's process ended.
+  void node_ended(const ProcessEnd& end, LastWords words) { exits_.record(end, std::move(words)); }
+  bool killed_at_start() const { return run_.killed_at_start; }
   // Marks the start of the shutdown. Node exits after this call are expected.
   void stopping() { exits_.expect_all(); }
   void show(const std::string& phase) { run_.display.show(phase); }
 
   // True if the run was interrupted or has failed. The remaining phases then do nothing.
   bool ended() const { return run_.ended(); }
-  // True if --fail-fast stopped the run at a violation. The phases after the heal then do nothing.
+  // True if the run was stopped at a violation. The phases after the heal then do nothing.
   bool stopped_early() const { return run_.stopped_early; }
   std::string workload_failure() const { return run_.workload->failure(); }
   bool started() const { return startup_.done(); }  // true once the nodes have started and answered

@@ -43,6 +43,11 @@ void Startup::fail(std::string why) {
   run_.failed = true;
 }
 
+void Startup::give_up() {
+  run_.failed = false;
+  done_ = true;
+}
+
 Startup::Status Startup::start_node(size_t node) {
   const std::vector<Host>& hosts = run_.environment.hosts.hosts();
   const Launch launch = run_.system.launch(run_.settings.cluster, hosts, node);
@@ -66,8 +71,12 @@ std::vector<std::string> Startup::first_command(size_t node) {
   const RunSettings& settings = run_.settings;
   std::vector<Host> hosts = run_.environment.hosts.hosts();
   std::vector<std::string> command = run_.system.launch(settings.cluster, hosts, node).node;
-  if (settings.upgrade_from.empty()) return command;
+  const bool upgrades = std::ranges::count(run_.faults.scheduled(), nemesis::FaultEvent::Action::kUpgrade,
+                                           &nemesis::FaultEvent::action) > 0 ||
+                        nemesis::any_of(settings.nemeses, &nemesis::Nemesis::needs_old_program);
+  if (settings.upgrade_from.empty() && !upgrades) return command;
   run_.environment.hosts.prepare_upgrade(hosts[node].name, command);
+  if (settings.upgrade_from.empty()) return run_.system.launch(settings.cluster, hosts, node).old_node;
   hosts[node].changes.clear();
   command = run_.system.launch(settings.cluster, hosts, node).node;
   command.front() = std::filesystem::absolute(settings.upgrade_from).string();

@@ -19,6 +19,7 @@ class Startup {
   Status run();
   // Makes run() return this error. Only the first one counts, because it may have caused the later ones.
   void fail(std::string why);
+  void give_up();  // lets the run go on after that error
 
   bool done() const { return done_; }
   bool command_failed() const { return command_failed_; }  // a command such as [ready] of a target file timed out

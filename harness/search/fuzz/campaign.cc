@@ -10,6 +10,7 @@
 
 #include "harness/base/signals.h"
 #include "harness/search/fuzz/finding.h"
+#include "harness/search/fuzz/repeatable.h"
 #include "harness/search/fuzz/seed_report.h"
 #include "harness/session/artifacts.h"
 #include "harness/session/children.h"
@@ -35,7 +36,7 @@ int search_seeds(const CampaignSettings& settings, const SearchStrategy& strateg
     report(to_value(SeedReport{seed, SeedReport::Stage::kBegun}));
     const SeedReport ended = run_seed(settings.frame, strategy, seed, seed == settings.first_seed, seen);
     report(to_value(ended));
-    if (ended.stage != SeedReport::Stage::kDone) break;
+    if (ended.stage == SeedReport::Stage::kInterrupted) break;
   }
   return 0;
 }
@@ -47,6 +48,7 @@ class SeedSearch {
       : settings_(settings), strategy_(strategy), progress_(progress) {}
 
   CampaignState run() {
+    for (const std::string& goal : strategy_.goals(settings_.frame)) state_.coverage[goal] = 0;
     for (int i = 0; i < settings_.jobs; ++i) start_job(settings_.first_seed + static_cast<uint64_t>(i));
     while (children_.any_running() && !must_stop()) {
       for (const Children::Event& event : children_.poll(kPollInterval)) handle(event);
@@ -56,6 +58,12 @@ class SeedSearch {
       if (Clock::now() - saved_ >= kSaveInterval) save();
     }
     children_.kill_all();
+    if (cannot_run(1)) {
+      CampaignState failed;
+      failed.error = state_.why_aborted;
+      failed.refused = is_refused_;
+      state_ = failed;
+    }
     save();
     return std::move(state_);
   }
@@ -73,7 +81,12 @@ class SeedSearch {
     return state_.found.front().first_seed - settings_.first_seed > static_cast<uint64_t>(state_.consecutive_seeds);
   }
 
+  // If only some seeds end with an error, the others are still worth running.
+  bool cannot_run(int64_t tries) const { return state_.seeds >= tries && state_.aborted_seeds.size() == state_.seeds; }
+
   bool must_stop() const {
+    constexpr int64_t kTries = 3;
+    if (cannot_run(kTries) && state_.consecutive_seeds >= kTries) return true;
     const bool late = settings_.time.count() > 0 && Clock::now() - began_ >= settings_.time;
     const bool confirming = std::ranges::any_of(jobs_, [](const Job& job) { return !job.earlier_crash.empty(); });
     return (late && !confirming) || Signals::interrupted() || state_.interrupted || !state_.error.empty();
@@ -100,18 +113,27 @@ class SeedSearch {
     if (report.stage == kInterrupted) {
       state_.interrupted = true;
     } else if (report.stage == kFailed || report.stage == kRefused) {
-      state_.refused = report.stage == kRefused;
-      state_.error = fmt::format("seed {}: {}", report.seed, report.error);
+      seed_aborted(report);
     } else if (report.stage == kDone) {
       if (!job.earlier_crash.empty()) return lose_worker(job.earlier_crash, job.seed);
       seed_done(report);
     }
   }
 
+  void seed_aborted(const SeedReport& report) {
+    count_seed(report.seed, false);
+    state_.aborted_seeds.add(report.seed);
+    if (state_.aborted_seeds.ranges().begin()->first != report.seed) return;
+    is_refused_ = report.stage == SeedReport::Stage::kRefused;
+    state_.why_aborted = fmt::format("seed {}: {}", report.seed, report.error);
+  }
+
   void seed_done(const SeedReport& report) {
     const uint64_t seed = report.seed;
-    count_seed(seed, !report.failures.empty());
-    for (size_t rank = 0; rank < report.failures.size(); ++rank) count_failure(report.failures[rank], seed, rank, "");
+    count_seed(seed, !std::ranges::all_of(report.failures, std::bind_front(&KnownFindings::has, &settings_.known)));
+    for (size_t rank = 0; rank < report.failures.size(); ++rank)
+      count_failure(report.failures[rank], seed, rank, "", report.crashes.empty() ? "" : report.crashes[rank]);
+    for (const auto& [goal, seeds] : report.coverage) state_.coverage[goal] += seeds;
     state_.virtual_time += report.virtual_time;
     for (const auto& [account, time] : report.processor_times) {
       state_.processor_times[account].used += time.used;
@@ -127,8 +149,7 @@ class SeedSearch {
     }
     if (!report.difference.empty() && state_.difference.empty())
       state_.difference = fmt::format("seed {}: {}", seed, report.difference);
-    if (!report.crash.empty() && (state_.crash.empty() || seed < crashed_seed_))
-      std::tie(state_.crash, crashed_seed_) = std::tie(report.crash, seed);
+
     for (const std::string& each : report.not_tested) ++state_.not_tested[each];
     for (const std::string& each : report.reached) ++state_.reached[each];
     for (const std::string& path : report.protected_from_removal) ++state_.protected_from_removal[path];
@@ -166,10 +187,11 @@ class SeedSearch {
     if (first == 0) state_.consecutive_seeds = static_cast<int64_t>(last + 1);
   }
 
-  void count_failure(const FailureClass& failure, uint64_t seed, size_t rank, const std::string& problem) {
-    FoundClass found{failure, {}, seed, rank, state_.seeds, std::nullopt, problem, {}};
+  void count_failure(const FailureClass& failure, uint64_t seed, size_t rank, const std::string& problem,
+                     const std::string& crash = "") {
+    FoundClass found{failure, {}, seed, rank, state_.seeds, std::nullopt, problem, {}, crash};
     found.seeds.add(seed);
-    add_found(state_.found, found);
+    add_found(settings_.known.has(failure) ? state_.known : state_.found, found);
   }
 
   const CampaignSettings& settings_;
@@ -178,11 +200,21 @@ class SeedSearch {
   const Clock::time_point began_ = Clock::now();
   Clock::time_point saved_ = began_;
   Children children_;
-  std::vector<Job> jobs_;      // the job of each worker process, indexed by the worker's id
-  SeedSet finished_;           // the finished seeds, stored as offsets from the first seed
-  uint64_t crashed_seed_ = 0;  // the one that state_.crash tells of
+  std::vector<Job> jobs_;    // the job of each worker process, indexed by the worker's id
+  SeedSet finished_;         // the finished seeds, stored as offsets from the first seed
+  bool is_refused_ = false;  // state_.why_aborted says that the nodes cannot be simulated
   CampaignState state_;
 };
+
+std::optional<Millis> time_of_failure(const checkers::Witness& witness, const checkers::History& history) {
+  const auto crash = std::ranges::find_if(history.exits, [&](const checkers::NodeExit& each) {
+    return !each.expected && witness.replicas == std::vector{each.node};
+  });
+  if (witness.family() == checkers::Family::kNodeFailure && crash != history.exits.end())
+    return std::chrono::ceil<Millis>(crash->time);
+  if (witness.events.empty()) return std::nullopt;
+  return std::chrono::ceil<Millis>(history.events.at(static_cast<size_t>(std::ranges::max(witness.events))).time);
+}
 
 checkers::Value report_of(const Smallest& smallest, bool interrupted) {
   return checkers::Map{{"lines_before", static_cast<int64_t>(smallest.lines_before)},
@@ -231,14 +263,11 @@ void keep_unshrunk(const FoundClass& found, const CampaignSettings& settings, co
 // Shrinking runs in a child process, because a candidate schedule may crash the process that runs it.
 void shrink_class(FoundClass& found, const CampaignSettings& settings, const SearchStrategy& strategy, bool repeatable,
                   const std::function<void()>& show_progress) {
-  if (!settings.directory.empty()) found.folder = settings.directory / to_folder(found.failure);
   Children children;
   children.start([&](const Report& report) {
-    if (repeatable) {
-      shrink_and_report(found, settings, strategy, report);
-    } else {
+    if (repeatable) shrink_and_report(found, settings, strategy, report);
+    if (std::error_code ignored; !std::filesystem::exists(found.folder, ignored) && !Signals::interrupted())
       keep_unshrunk(found, settings, strategy);
-    }
     return 0;
   });
   for (bool last = false; children.any_running() && !last;) {
@@ -293,15 +322,24 @@ void add_found(std::vector<FoundClass>& all, const FoundClass& found) {
     all.push_back(found);
   } else {
     known->seeds.add(found.seeds);
-    if (before(found, *known)) std::tie(known->first_seed, known->rank) = std::tie(found.first_seed, found.rank);
+    if (before(found, *known))
+      std::tie(known->first_seed, known->rank, known->crash) = std::tie(found.first_seed, found.rank, found.crash);
   }
   std::stable_sort(all.begin(), all.end(), before);
+}
+
+std::string folder_name(const std::vector<FoundClass>& all, const FoundClass& found) {
+  const std::string name = to_folder(found.failure);
+  const auto earlier = std::count_if(all.begin(), std::ranges::find(all, found.failure, &FoundClass::failure),
+                                     [&name](const FoundClass& each) { return to_folder(each.failure) == name; });
+  return earlier == 0 ? name : fmt::format("{}-{}", name, earlier + 1);
 }
 
 CampaignState run_campaign(const CampaignSettings& settings, const SearchStrategy& strategy,
                            const CampaignProgress& progress) {
   CampaignState state = SeedSearch(settings, strategy, progress).run();
   if (settings.first_class_only && !state.found.empty()) state.found.resize(1);
+  state.stopped_at_first = settings.first_only && !state.found.empty();
   shrink_found(state, settings, strategy, progress);
   return state;
 }
@@ -311,6 +349,7 @@ void shrink_found(CampaignState& state, const CampaignSettings& settings, const 
   const bool wanted = settings.shrink_time.count() > 0 && !state.interrupted;
   for (FoundClass& found : state.found) {
     if (!wanted || !found.problem.empty() || Signals::interrupted()) continue;
+    if (!settings.directory.empty()) found.folder = settings.directory / folder_name(state.found, found);
     shrink_class(found, settings, strategy, state.difference.empty(), [&] {
       if (progress) progress(state, &found);
     });
@@ -325,6 +364,12 @@ tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, c
   const System& system = strategy.system();
   auto first = play(failing, system);
   if (!first) return tl::unexpected(first.error().message);
+  if (std::ranges::count(first->failures, failure) == 0 && !first->said.empty()) {
+    const std::string difference =
+        first_difference(failing, system, first->said, after_real_time(std::chrono::hours(1)));
+    if (!difference.empty())
+      return tl::unexpected("the program behaves differently when a run is repeated: " + difference);
+  }
   if (first->failures.empty())
     return tl::unexpected(std::string("the run does not fail, so there is nothing to shrink"));
   const auto fails = [&](const Played& played) {
@@ -337,6 +382,8 @@ tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, c
   ShrinkOptions options = strategy.shrink_options(failing);
   options.most_time = most_time;
   options.suspect = witness.key;
+  options.failed_at = time_of_failure(witness, first->history);
+  options.is_outage = is_outage(failure);
   options.actual_faults = at_their_actual_times(original.faults, first->history);
   options.proof = lines_of_events(witness.events, first->history, original);
   RunSettings settings = failing;
@@ -354,9 +401,8 @@ tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, c
     const auto played = play(candidate, system, {.only = failure.checker});
     return played && fails(*played);
   };
-  if (!still_fails(settings)) {
-    return tl::unexpected(std::string("the failure did not recur when the run's schedule was replayed"));
-  }
+  const std::string no_replay = "the failure did not recur when the run's schedule was replayed";
+  if (!options.runs_are_slow && !still_fails(settings)) return tl::unexpected(no_replay);
   const auto with_short_header = [&system](const Shrunk& shrunk) {
     Smallest smallest{shrunk, *shrunk.settings.schedule};
     smallest.schedule.header = header_of(telling_flags(shrunk.settings, system));
@@ -377,6 +423,7 @@ tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, c
   ShrinkResult result{with_short_header(shrunk), ""};
   const Signals::LastWork last_work;  // an interrupted shrink also leaves a complete run
   const auto small = play_and_keep(shrunk.settings, system, failure, directory, !shrunk.unfinished);
+  if (small && options.runs_are_slow && !fails(*small)) return tl::unexpected(no_replay);
   if (small) {
     result.explanation = first_witness(failure, small->judgement).proof.str("\n");
     if (!directory.empty()) kept = replace_file(directory / "schedule.txt", nemesis::to_text(result.smallest.schedule));

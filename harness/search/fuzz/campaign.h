@@ -13,7 +13,9 @@
 #include <vector>
 
 #include "harness/base/processor_time.h"
+#include "harness/search/fuzz/coverage.h"
 #include "harness/search/fuzz/evidence.h"
+#include "harness/search/fuzz/known.h"
 #include "harness/search/fuzz/play.h"
 #include "harness/search/fuzz/seed_set.h"
 #include "harness/search/fuzz/strategy.h"
@@ -36,10 +38,13 @@ struct FoundClass {
   std::optional<Smallest> smallest;
   std::string problem;  // why the failure could not be shrunk, or no further; or empty
   std::filesystem::path folder;
+  std::string crash = {};  // how a node of a user's program ended in `first_seed`, with the end of its log
 };
 
 // Adds `found` to `all`. If `all` has that class already, the two are joined.
 void add_found(std::vector<FoundClass>& all, const FoundClass& found);
+// The name of the folder for an element of `all`. Further classes with the same anomaly are numbered.
+std::string folder_name(const std::vector<FoundClass>& all, const FoundClass& found);
 
 struct CampaignState {
   int64_t seeds = 0;  // how many seeds have finished
@@ -58,17 +63,22 @@ struct CampaignState {
   std::chrono::nanoseconds search_time{0};
   ProcessorTimes processor_times;  // empty unless the store is a database
   std::vector<FoundClass> found;   // sorted by first seed, then by rank
+  std::vector<FoundClass> known;   // these are only counted
+  SearchCoverage coverage;
+  SeedSet aborted_seeds;    // those that ended with an error instead of a verdict
+  std::string why_aborted;  // for the lowest of them
   // Describes how two runs of the same seed differed; empty if none did. Failures of a nondeterministic program cannot
   // be shrunk.
   std::string difference;
-  std::string crash;     // how a node of a user's program ended in the lowest such seed, with the end of its log
   std::string error;     // a failure of the harness itself, or empty
   bool refused = false;  // the error is that the nodes cannot be simulated
   bool interrupted = false;
+  bool stopped_at_first = false;  // by CampaignSettings::first_only
 };
 
 struct CampaignSettings {
   SwarmFrame frame;
+  KnownFindings known;
   uint64_t first_seed = 1;
   int64_t runs = 0;                               // how many seeds to try; 0: no limit
   std::chrono::milliseconds time{0};              // how long to search; 0: no limit

@@ -16,6 +16,7 @@ struct SeenCall {
   checkers::Nanos time;
   std::string node;
   nemesis::CrashPoint point;
+  nemesis::CrashSite::Stage stage;
 };
 
 // The operation that the node was asked for at that time, or "". Stores finish some of the work after their answer.
@@ -31,15 +32,15 @@ std::string maintenance_at(const SeenCall& call, const std::vector<const checker
   return name;
 }
 
-// By operation and kind of point: how often the node that reached it most often did so.
-std::map<std::pair<std::string, nemesis::CrashPoint>, int> count_calls(const std::vector<SeenCall>& calls,
-                                                                       const Played& played) {
+// For each site: how often the node that reached it most often did so.
+std::map<nemesis::CrashSite, int> count_calls(const std::vector<SeenCall>& calls, const Played& played) {
   const checkers::Operations operations(played.history);
-  std::map<std::pair<std::string, nemesis::CrashPoint>, int> most;
+  std::map<nemesis::CrashSite, int> most;
   std::map<std::string, decltype(most)> by_node;
   for (SeenCall call : calls) {
     call.point.file = nemesis::pattern_of_file(call.point.file);
-    const std::pair site(maintenance_at(call, operations.faults()), call.point);
+    const bool runs = call.stage == nemesis::CrashSite::Stage::kRunning;
+    const nemesis::CrashSite site{call.point, runs ? maintenance_at(call, operations.faults()) : "", call.stage};
     most[site] = std::max(most[site], ++by_node[call.node][site]);
   }
   return most;
@@ -55,22 +56,43 @@ std::vector<nemesis::CrashSite> learn_crash_sites(RunSettings settings, const Sy
   settings.convergence_limit = std::min(settings.convergence_limit, Millis(1'000));
   settings.rate = 10;
   settings.concurrency = 3;
+  const Millis restart = settings.time_limit - Millis(1);
+  auto faults = nemesis::draw_schedule(nemesis_settings(settings)).value_or(nemesis::Schedule()).faults;
+  if (settings.cluster.survives_kill())
+    faults.push_back(nemesis::event_of(restart, nemesis::FaultEvent::Action::kKill, {"n1"}));
   std::vector<SeenCall> calls;
-  const auto note = [&](checkers::Nanos time, const std::string& node, const nemesis::CrashPoint& point) {
-    if (time < settings.time_limit) calls.push_back({time, node, point});
+  using enum nemesis::CrashSite::Stage;
+  std::map<std::string, int> answers;  // by node; the first one ends its start
+  bool has_recovered = false;
+  const auto note = [&](std::optional<checkers::Nanos> time, const std::string& node,
+                        const nemesis::CrashPoint& point) {
+    const bool is_answer = point.call == nemesis::CrashPoint::Call::kAnswer;
+    answers[node] += is_answer ? 1 : 0;
+    if (!time) {
+      if (answers[node] == 0) calls.push_back({{}, node, point, kFirstStart});
+    } else if (*time < restart) {
+      calls.push_back({*time, node, point, kRunning});
+    } else if (node == "n1" && settings.cluster.survives_kill()) {
+      has_recovered = has_recovered || is_answer;
+      if (!has_recovered) calls.push_back({*time, node, point, kRecovery});
+    }
   };
-  const auto played = play(settings, system, {.only = "stats", .on_call = note});
+  const auto played = play(settings, system, {.only = "stats", .on_call = note, .faults = faults});
   if (!played) return {};
 
   std::vector<nemesis::CrashSite> sites;
   for (const auto& [site, count] : count_calls(calls, *played)) {
-    auto [maintenance, point] = site;
+    auto [point, maintenance, stage] = site;
     // Nobody has learnt anything before an answer, and a crash after a write is one before the next call.
     const bool is_answer = point.call == nemesis::CrashPoint::Call::kAnswer;
     if (is_answer ? !point.is_after : point.is_after && point.call == nemesis::CrashPoint::Call::kWrite) continue;
     // Under load alone, a line should not have to wait for more than half a second.
-    point.nth = maintenance.empty() ? std::max(1, static_cast<int>(count * Millis(500) / settings.time_limit)) : count;
-    sites.push_back({point, maintenance});
+    point.nth = maintenance.empty() && stage == kRunning
+                    ? std::max(1, static_cast<int>(count * Millis(500) / settings.time_limit))
+                    : count;
+    // After a kill, the files are the same as before the next call, whether or not they were synced.
+    if (stage != kFirstStart || (!point.is_after && point.call != nemesis::CrashPoint::Call::kSync))
+      sites.push_back({point, maintenance, stage});
   }
   return sites;
 }

@@ -1,4 +1,4 @@
-// Learns from one run without faults at which kinds of system calls a database can be made to crash.
+// Learns from one run with maintenance and a restart at which kinds of system calls a database can be made to crash.
 #pragma once
 
 #include <vector>

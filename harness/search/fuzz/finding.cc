@@ -78,7 +78,7 @@ checkers::Witness first_witness(const FailureClass& failure, const checkers::Jud
   for (const checkers::Result& result : judgement.results) {
     if (result.checker != failure.checker) continue;
     for (const checkers::Witness& witness : result.witnesses) {
-      if (witness.anomaly == failure.anomaly) return witness;
+      if (witness.anomaly == failure.anomaly && witness.signature == failure.signature) return witness;
     }
     return checkers::with_proof({failure.anomaly, "", {}, {}, result.summary});
   }
@@ -109,6 +109,7 @@ tl::expected<Played, std::string> play_and_keep(const RunSettings& settings, con
   checkers::Value results = checkers::to_value(judgement);
   checkers::Value run =
       checkers::Map{{"command", again}, {"clock_zero_ns", static_cast<int64_t>(played->clock_zero.count())}};
+  run.set("finding", to_text(failure));
   run.set("needed_faults", checkers::List(needed.begin(), needed.end()));
   add_protected(run, played->protected_paths, played->saved_files);
   results.set("run", std::move(run));

@@ -78,6 +78,9 @@ void add_evidence(SearchEvidence& sum, const SearchEvidence& evidence, const See
 
 void add_state(CampaignState& sum, const CampaignState& state) {
   for (const FoundClass& found : state.found) add_found(sum.found, found);
+  for (const FoundClass& known : state.known) add_found(sum.known, known);
+  sum.aborted_seeds.add(state.aborted_seeds);
+  if (sum.why_aborted.empty()) sum.why_aborted = state.why_aborted;
   sum.unknown_seeds.add(state.unknown_seeds);
   if (sum.why_unknown.empty()) sum.why_unknown = state.why_unknown;
   if (sum.difference.empty()) sum.difference = state.difference;
@@ -120,7 +123,7 @@ tl::expected<MergedSearches, std::string> merge_searches(const std::vector<Searc
     if (auto same = check_same_runs(searches.front(), search); !same) return tl::unexpected(same.error());
     const SeedSet seeds = seeds_from(search.task.first_seed, search.state.consecutive_seeds);
     const int64_t fresh = seeds.without(merged.searched).size();  // seeds that ran twice count once
-    for (const auto counts : {&CampaignState::not_tested, &CampaignState::reached,
+    for (const auto counts : {&CampaignState::not_tested, &CampaignState::reached, &CampaignState::coverage,
                               &CampaignState::protected_from_removal, &CampaignState::protected_from_change}) {
       for (const auto& [what, count] : search.state.*counts) {
         int64_t& sum = (state.*counts)[what];

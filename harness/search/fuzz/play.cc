@@ -6,6 +6,7 @@
 #include <fstream>
 
 #include "checkers/history_file.h"
+#include "harness/base/printable.h"
 #include "harness/base/signals.h"
 #include "harness/session/possible_faults.h"
 #include "harness/session/program_output.h"
@@ -31,22 +32,7 @@ bool keep_memory() {
 //      the anomalies that clients saw
 int distance_from_cause(const FailureClass& failure, bool programs) {
   if (failure.checker == "crashes") return programs ? 0 : 3;
-  return failure.checker == "availability" || failure.checker == "recovery" || failure.checker == "convergence" ? 2 : 1;
-}
-
-std::vector<FailureClass> classes_of(const checkers::Judgement& judgement, bool programs) {
-  std::set<FailureClass> classes;
-  for (const checkers::Result& result : judgement.results) {
-    if (result.verdict != checkers::Verdict::kInvalid) continue;
-    std::vector<std::string> anomalies;
-    for (const checkers::Witness& witness : result.witnesses) anomalies.push_back(witness.anomaly);
-    add_classes(classes, result.checker, anomalies);
-  }
-  std::vector<FailureClass> all(classes.begin(), classes.end());
-  std::stable_sort(all.begin(), all.end(), [programs](const FailureClass& a, const FailureClass& b) {
-    return distance_from_cause(a, programs) < distance_from_cause(b, programs);
-  });
-  return all;
+  return is_outage(failure) ? 2 : 1;
 }
 
 void watch_background(Session& session, BackgroundWork& background) {
@@ -60,14 +46,35 @@ void watch_background(Session& session, BackgroundWork& background) {
 
 }  // namespace
 
-void add_classes(std::set<FailureClass>& classes, const std::string& checker,
-                 const std::vector<std::string>& anomalies) {
-  if (anomalies.empty()) classes.insert({checker, "violation"});
-  for (const std::string& anomaly : anomalies) classes.insert({checker, anomaly});
+std::vector<FailureClass> classes_of(const checkers::Judgement& judgement, bool of_programs) {
+  std::set<FailureClass> classes;
+  for (const checkers::Result& result : judgement.results) {
+    if (result.verdict != checkers::Verdict::kInvalid) continue;
+    if (result.witnesses.empty()) classes.insert({result.checker, "violation"});
+    for (const checkers::Witness& witness : result.witnesses)
+      classes.insert({result.checker, witness.anomaly, witness.signature});
+  }
+  std::vector<FailureClass> all(classes.begin(), classes.end());
+  std::ranges::stable_sort(all, {},
+                           [of_programs](const FailureClass& each) { return distance_from_cause(each, of_programs); });
+  return all;
+}
+
+bool is_outage(const FailureClass& failure) {
+  return failure.checker == "availability" || failure.checker == "recovery" || failure.checker == "convergence";
+}
+
+std::vector<FailureClass> without_consequences(const Played& played) {
+  std::vector<FailureClass> failures = played.failures;
+  const bool has_crashed = std::ranges::count(failures, "crashes", &FailureClass::checker) > 0 &&
+                           !std::ranges::all_of(played.history.exits, &checkers::NodeExit::expected);
+  if (has_crashed) std::erase_if(failures, is_outage);
+  return failures;
 }
 
 std::string to_text(const FailureClass& failure) {
-  return failure.checker + ": " + checkers::title_of_anomaly(failure.anomaly);
+  return failure.checker + ": " + checkers::title_of_anomaly(failure.anomaly) +
+         (failure.signature.empty() ? "" : ": " + on_one_line(failure.signature));
 }
 
 std::string to_folder(const FailureClass& failure) {
@@ -83,6 +90,7 @@ tl::expected<Played, RunError> play(const RunSettings& settings, const System& s
   [[maybe_unused]] static const bool kKept = keep_memory();
   auto schedule = schedule_of(settings);
   if (!schedule) return tl::unexpected(RunError{kBadArguments, schedule.error()});
+  if (options.faults) schedule->faults = *options.faults;
   Played played;
   const std::vector<maelstrom::Said>* said = nullptr;  // stays null if the nodes are the built-in store
   const auto enough = [&] { return said != nullptr && options.enough && options.enough(*said); };
@@ -104,19 +112,20 @@ tl::expected<Played, RunError> play(const RunSettings& settings, const System& s
   const auto failed = [&](std::string why) {
     return tl::unexpected(RunError{kHarnessFailed, std::move(why), !session.testbed().refusal().empty()});
   };
-  if (auto done = session.start_nodes(); !done) return failed(done.error().message);
-  if (options.only.empty()) watch_background(session, played.background);
   if (options.on_call) {
     session.environment().hosts.watch_calls([&](const std::string& node, const nemesis::CrashPoint& point) {
-      options.on_call(session.recorder().now(), node, point);
+      options.on_call(session.phases().started() ? std::optional(session.recorder().now()) : std::nullopt, node, point);
       return false;
     });
   }
+  if (auto done = session.start_nodes(); !done) return failed(done.error().message);
+  if (options.only.empty()) watch_background(session, played.background);
   if (auto done = session.run_phases(); !done) return failed(done.error().message);
   if (programs != nullptr && options.at_the_end) options.at_the_end(*programs);
   const Testbed& testbed = session.testbed();
   if (!testbed.refusal().empty()) return failed(std::string(testbed.refusal()));
-  if (Signals::interrupted() || enough() || (!session.is_complete() && !testbed.over_budget()))
+  if (Signals::interrupted() || enough() ||
+      (!session.is_complete() && !session.phases().stopped_early() && !testbed.over_budget()))
     return failed("interrupted");
   auto history = session.finish();
   if (!history) return tl::unexpected(history.error());

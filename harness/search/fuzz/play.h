@@ -27,17 +27,18 @@ namespace maelstrom {
 class Cluster;
 }
 
-// A kind of failure: the checker that reported it, and the anomaly that the checker named. Two runs that fail in the
-// same class are taken to show the same bug.
+// A kind of failure: the checker that reported it, the anomaly, and for a crash or an assertion which one it was. Two
+// runs that fail in the same class are taken to show the same bug.
 struct FailureClass {
   std::string checker;
   std::string anomaly;
+  std::string signature = {};  // Witness::signature
   friend auto operator<=>(const FailureClass&, const FailureClass&) = default;
 };
-// Adds the failure classes of a checker whose verdict is invalid: one class per anomaly, or the class "violation" if
-// the checker named no anomaly.
-void add_classes(std::set<FailureClass>& classes, const std::string& checker,
-                 const std::vector<std::string>& anomalies);
+// Each class once; the one that best explains the bug is first. A checker that names no anomaly gives the class
+// "violation". `of_programs` is false for the built-in store.
+std::vector<FailureClass> classes_of(const checkers::Judgement& judgement, bool of_programs = true);
+bool is_outage(const FailureClass& failure);         // the store does not answer, or does not converge
 std::string to_text(const FailureClass& failure);    // "cart: lost addition"
 std::string to_folder(const FailureClass& failure);  // "cart-lost-addition"
 
@@ -57,6 +58,9 @@ struct Played {
   std::filesystem::path saved_files;  // FileGuard::saved_in(), if there are protected paths
 };
 
+// The failures of a run, but no outage if a crash may explain it.
+std::vector<FailureClass> without_consequences(const Played& played);
+
 struct PlayOptions {
   std::string only = {};                 // run only the checker of this name; empty: run all applicable checkers
   std::filesystem::path directory = {};  // the folder for the history, logs and messages; empty: keep nothing
@@ -64,8 +68,10 @@ struct PlayOptions {
   std::function<bool(const std::vector<maelstrom::Said>&)> enough = nullptr;
   // Called at the end of the run, if the nodes are external programs. The programs are still running then.
   std::function<void(maelstrom::Cluster&)> at_the_end = nullptr;
-  // Called at each crash point that a simulated database passes, with the time of the history.
-  std::function<void(checkers::Nanos, const std::string& node, const nemesis::CrashPoint&)> on_call = nullptr;
+  // Called at each crash point that a simulated database passes, with the time of the history once that has begun.
+  std::function<void(std::optional<checkers::Nanos>, const std::string& node, const nemesis::CrashPoint&)> on_call =
+      nullptr;
+  std::optional<std::vector<nemesis::FaultEvent>> faults = {};  // in place of those that the nemeses would generate
 };
 
 // Executes and checks one simulated run. `settings` must be valid settings for a simulation. A run that exceeds its

@@ -73,6 +73,7 @@ SearchTask task_in(const SearchJson& json) {
 FoundClass class_in(const SearchJson& json) {
   FoundClass found;
   found.failure = {text_field(json, "checker"), text_field(json, "anomaly")};
+  if (json.contains("signature")) found.failure.signature = text_field(json, "signature");
   found.seeds = seeds_field(json, "seeds");
   if (found.seeds.empty()) throw BadField("\"seeds\" of a failure must not be empty");
   found.first_seed = found.seeds.ranges().begin()->first;
@@ -109,7 +110,26 @@ CampaignState state_in(const SearchJson& json) {
   for (const SearchJson& found : field_of(json, "found", &SearchJson::is_array, "a list")) {
     state.found.push_back(class_in(found));
   }
+  if (!json.contains("coverage")) return state;  // an older file
+  state.coverage = optional_counts(json, "coverage");
+  state.aborted_seeds = seeds_field(json, "aborted_seeds");
+  state.why_aborted = text_field(json, "why_aborted");
+  for (const SearchJson& known : field_of(json, "known", &SearchJson::is_array, "a list"))
+    state.known.push_back(class_in(known));
   return state;
+}
+
+SearchJson classes_to_json(const std::vector<FoundClass>& classes) {
+  SearchJson list = SearchJson::array();
+  for (const FoundClass& each : classes) {
+    list.push_back({{"checker", each.failure.checker},
+                    {"anomaly", each.failure.anomaly},
+                    {"signature", each.failure.signature},
+                    {"seeds", to_text(each.seeds)},
+                    {"rank", each.rank},
+                    {"problem", each.problem}});
+  }
+  return list;
 }
 
 SearchFile search_in(const SearchJson& json, const std::filesystem::path& path) {
@@ -133,14 +153,6 @@ SearchFile search_in(const SearchJson& json, const std::filesystem::path& path) 
 
 tl::expected<void, std::string> write_search_file(const std::filesystem::path& path, const SearchTask& task,
                                                   const CampaignState& state, const std::string& verdict) {
-  SearchJson found = SearchJson::array();
-  for (const FoundClass& each : state.found) {
-    found.push_back({{"checker", each.failure.checker},
-                     {"anomaly", each.failure.anomaly},
-                     {"seeds", to_text(each.seeds)},
-                     {"rank", each.rank},
-                     {"problem", each.problem}});
-  }
   SearchJson guarantees = SearchJson::array();
   for (const auto& [guarantee, evidence] : state.evidence) {
     guarantees.push_back({{"workload", guarantee.workload},
@@ -159,7 +171,11 @@ tl::expected<void, std::string> write_search_file(const std::filesystem::path& p
                            {"finished", state.consecutive_seeds},
                            {"nanoseconds", state.search_time.count()},
                            {"simulated_nanoseconds", state.virtual_time.count()},
-                           {"found", found},
+                           {"found", classes_to_json(state.found)},
+                           {"known", classes_to_json(state.known)},
+                           {"coverage", state.coverage},
+                           {"aborted_seeds", to_text(state.aborted_seeds)},
+                           {"why_aborted", state.why_aborted},
                            {"unknown_seeds", to_text(state.unknown_seeds)},
                            {"why_unknown", state.why_unknown},
                            {"guarantees", guarantees},

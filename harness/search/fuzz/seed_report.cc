@@ -58,13 +58,12 @@ std::string without_tabs(std::string text) {
   return text;
 }
 
-constexpr std::pair<const char*, std::string SeedReport::*> kTextsOfSeed[] = {{"error", &SeedReport::error},
-                                                                              {"why_unknown", &SeedReport::why_unknown},
-                                                                              {"difference", &SeedReport::difference},
-                                                                              {"crash", &SeedReport::crash}};
+constexpr std::pair<const char*, std::string SeedReport::*> kTextsOfSeed[] = {
+    {"error", &SeedReport::error}, {"why_unknown", &SeedReport::why_unknown}, {"difference", &SeedReport::difference}};
 constexpr std::pair<const char*, std::vector<std::string> SeedReport::*> kListsOfSeed[] = {
     {"not_tested", &SeedReport::not_tested},
     {"reached", &SeedReport::reached},
+    {"crashes", &SeedReport::crashes},
     {"removal", &SeedReport::protected_from_removal},
     {"change", &SeedReport::protected_from_change}};
 
@@ -80,7 +79,9 @@ SeedReport run_seed(const SwarmFrame& frame, const SearchStrategy& strategy, uin
   SeedReport report{.seed = seed, .stage = kDone, .processor_times = take_processor_times()};
   const size_t classes = seen.size();
   if (played) seen.insert(played->failures.begin(), played->failures.end());
-  if (played && !played->said.empty() && (is_first || seen.size() > classes))
+  const bool is_new =
+      seen.size() > classes && !strategy.shrink_options(settings).runs_are_slow;  // else shrinking repeats it
+  if (played && !played->said.empty() && (is_first || is_new))
     report.difference = first_difference(settings, system, played->said, after_real_time(std::chrono::hours(1)));
   if (Signals::interrupted()) return {seed, kInterrupted};
   if (!played) return {seed, played.error().needs_real_time ? kRefused : kFailed, played.error().message};
@@ -100,8 +101,8 @@ checkers::Value to_value(const SeedReport& report) {
   checkers::List failures, evidence, times;
   for (const auto& [account, time] : report.processor_times)
     times.push_back(checkers::List{account, time.used.count(), time.starts});
-  for (const auto& [checker, anomaly] : report.failures)
-    failures.push_back(checkers::Map{{"checker", checker}, {"anomaly", anomaly}});
+  for (const auto& [checker, anomaly, signature] : report.failures)
+    failures.push_back(checkers::Map{{"checker", checker}, {"anomaly", anomaly}, {"signature", signature}});
   for (const auto& [guarantee, each] : report.evidence) {
     evidence.push_back(checkers::Map{{"workload", guarantee.workload},
                                      {"checker", guarantee.checker},
@@ -114,6 +115,7 @@ checkers::Value to_value(const SeedReport& report) {
       checkers::Map{{"seed", std::to_string(report.seed)}, {"stage", static_cast<int>(report.stage)},
                     {"failures", std::move(failures)},     {"nanoseconds", report.virtual_time.count()},
                     {"times", std::move(times)},           {"evidence", std::move(evidence)}};
+  value.set("coverage", checkers::Map(report.coverage.begin(), report.coverage.end()));
   for (const auto& [name, text] : kTextsOfSeed) value.set(name, without_tabs(report.*text));
   for (const auto& [name, list] : kListsOfSeed)
     value.set(name, checkers::List((report.*list).begin(), (report.*list).end()));
@@ -123,7 +125,7 @@ checkers::Value to_value(const SeedReport& report) {
 SeedReport seed_report_in(const checkers::Value& value) {
   SeedReport report{std::stoull(value["seed"].string()), static_cast<SeedReport::Stage>(value["stage"].integer())};
   for (const checkers::Value& each : value["failures"].list())
-    report.failures.push_back({each["checker"].string(), each["anomaly"].string()});
+    report.failures.push_back({each["checker"].string(), each["anomaly"].string(), each["signature"].string()});
   report.virtual_time = std::chrono::nanoseconds(value["nanoseconds"].integer());
   for (const checkers::Value& each : value["times"].list()) {
     const checkers::List& parts = each.list();
@@ -134,6 +136,7 @@ SeedReport seed_report_in(const checkers::Value& value) {
     evidence = {each["tested"].integer(), {}, each["promise"].string(), each["why"].string()};
     if (each["untested"].boolean()) evidence.untested.add(report.seed);
   }
+  for (const auto& [goal, seeds] : value["coverage"].map()) report.coverage[goal] = seeds.integer();
   for (const auto& [name, text] : kTextsOfSeed) report.*text = value[name].string();
   for (const auto& [name, list] : kListsOfSeed) {
     for (const checkers::Value& each : value[name].list()) (report.*list).push_back(each.string());

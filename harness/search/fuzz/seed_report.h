@@ -9,6 +9,7 @@
 
 #include "checkers/value.h"
 #include "harness/base/processor_time.h"
+#include "harness/search/fuzz/coverage.h"
 #include "harness/search/fuzz/evidence.h"
 #include "harness/search/fuzz/play.h"
 #include "harness/search/fuzz/swarm.h"
@@ -32,11 +33,12 @@ struct SeedReport {
   std::chrono::nanoseconds virtual_time{0};
   ProcessorTimes processor_times = {};
   SearchEvidence evidence = {};
-  std::string why_unknown = {};              // empty unless the run gave too little evidence to check some guarantee
-  std::string difference = {};               // how a second run of the seed differed from the first
-  std::string crash = {};                    // how a node of a user's program ended by itself, with the end of its log
-  std::vector<std::string> not_tested = {};  // what the checkers left out
-  std::vector<std::string> reached = {};     // combinations (combinations.h)
+  std::string why_unknown = {};           // empty unless the run gave too little evidence to check some guarantee
+  std::string difference = {};            // how a second run of the seed differed from the first
+  std::vector<std::string> crashes = {};  // for each of `failures`: how a user's program ended, or ""
+  SearchCoverage coverage = {};
+  std::vector<std::string> not_tested = {};                                          // what the checkers left out
+  std::vector<std::string> reached = {};                                             // combinations (combinations.h)
   std::vector<std::string> protected_from_removal = {}, protected_from_change = {};  // session/protection.h
 };
 

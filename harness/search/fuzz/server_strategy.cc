@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <span>
 
+#include "harness/base/comma_list.h"
+#include "harness/search/fuzz/coverage.h"
 #include "harness/search/fuzz/crash_sites.h"
 #include "harness/search/fuzz/strategy.h"
 #include "harness/settings/survivable.h"
@@ -16,13 +18,30 @@ namespace {
 
 using nemesis::between;
 using workloads::Random;
+using SiteStage = nemesis::CrashSite::Stage;
 
-void leave_out_unsurvivable(std::span<const Likely> usual, RunSettings& s) {
-  for (const Likely& each : usual) {
-    if (!destroys_too_much(*nemesis::find_nemesis(each.nemesis), s)) continue;
-    std::erase(s.nemeses, each.nemesis);
-    s.nemeses_left_out.push_back(fmt::format("{} ({})", each.nemesis, kNotSurvived));
+constexpr Likely kServerNemeses[] = {{"partition", 55},  {"pause", 25},     {"power-loss", 20},
+                                     {"kill", 15},       {"terminate", 15}, {"full-disk", 20},
+                                     {"disk", 10},       {"slow-links", 8}, {"reset-connections", 8},
+                                     {"membership", 20}, {"upgrade", 25}};
+
+bool uses(const RunSettings& s, std::string_view nemesis) { return std::ranges::count(s.nemeses, nemesis) > 0; }
+
+// The usual nemeses, as far as they are possible. Those that the store does not survive are noted in `s`.
+std::vector<Likely> usual_nemeses(RunSettings& s, const System& system) {
+  std::vector<Likely> possible;
+  for (const Likely& each : kServerNemeses) {
+    RunSettings alone = s;
+    alone.nemeses = {each.nemesis};
+    alone.cluster.spares = spares_needed(alone);
+    if (!validate(alone, system) || !nemesis::what_does_not_fit(nemesis_settings(alone)).empty()) continue;
+    if (destroys_too_much(*nemesis::find_nemesis(each.nemesis), s)) {
+      s.nemeses_left_out.push_back(fmt::format("{} ({})", each.nemesis, kNotSurvived));
+    } else {
+      possible.push_back(each);
+    }
   }
+  return possible;
 }
 
 // A request may take many messages and syncs, and all of them have to fit into the store's own timeout.
@@ -54,73 +73,97 @@ std::vector<nemesis::CrashSite> sites_of_turn(std::vector<nemesis::CrashSite> si
 
 // In every second seed, nodes crash at system calls.
 void aim_at_calls(const SwarmFrame& frame, RunSettings& s, Random& random) {
-  if (s.cluster.seed % 2 != 0 || frame.pace.crash_sites.empty()) return;
-  s.crash_sites = sites_of_turn(frame.pace.crash_sites, s.cluster.seed / 2);
+  if (s.cluster.seed % 2 != 0 || (frame.nemeses.empty() && !s.cluster.survives_kill())) return;
+  std::vector<nemesis::CrashSite> first, later;
+  for (const nemesis::CrashSite& site : frame.pace.crash_sites)
+    (site.stage == SiteStage::kFirstStart ? first : later).push_back(site);
+  if (!first.empty() && random.chance(30)) {
+    const nemesis::CrashPoint& point = one_of(first, random).point;
+    s.first_start_crash.emplace(point).nth = between(1, point.nth, random);
+  }
+  if (later.empty()) return;
+  s.crash_sites = sites_of_turn(later, s.cluster.seed / 2);
   const bool may_cut = allows(frame, "power-loss") && s.cluster.declared.survives_power_loss;
   const std::string crash = !allows(frame, "kill") || (may_cut && random.chance(70)) ? "power-loss" : "kill";
-  if (std::ranges::count(s.nemeses, crash) == 0) s.nemeses.push_back(crash);
+  // Other faults keep the nodes from reaching the calls.
+  if (frame.nemeses.empty()) std::erase_if(s.nemeses, [&random](const std::string&) { return random.chance(50); });
+  if (!uses(s, crash)) s.nemeses.push_back(crash);
 }
 
-// The store's settings stay as the file has them, and faults outlast its elections.
+// Faults outlast the store's elections, and so does the rest between them, in which writes can be acknowledged.
+void choose_faults(const SwarmFrame& frame, const System& system, RunSettings& s, Random& random) {
+  s.nemeses = named_or(frame.nemeses.empty() ? usual_nemeses(s, system) : std::vector<Likely>(), frame, random);
+  aim_at_calls(frame, s, random);
+  if (const std::string routine = maintenance_of(frame, s);
+      frame.nemeses.empty() && !routine.empty() && random.chance(45)) {
+    s.nemeses.emplace_back("custom");
+    s.custom = routine;
+  }
+  // Bugs of isolation need no fault. For other workloads, such settings are invalid, and are chosen again.
+  if (s.nemeses.empty() && frame.nemeses.empty() && is_transactional(data_of(s))) s.nemeses = {"none"};
+  const Millis unit = std::max(Millis(500), nemesis::outlasting(s.cluster.faults.elects_within));
+  const bool at_points = !s.crash_sites.empty();  // a point takes time to reach, and there are many to try
+  s.fault_length = unit * between(at_points ? 2 : 1, 4, random) / 2;
+  s.nemesis_interval = *s.fault_length + unit;
+  int rounds =
+      between(2, 3, random) * (changes_members(s) ? 2 : 1) + (at_points ? 2 : 0);  // nodes join before any leave
+  if (uses(s, "upgrade")) rounds = std::max(rounds, 2 * s.nodes);
+  s.time_limit = frame.time_limit.value_or(uses(s, "none") ? Millis(4'000) : s.nemesis_interval * rounds);
+  if (system.traits().has_leader && nemesis::any_of(s.nemeses, &nemesis::Nemesis::takes_aim) && random.chance(60))
+    s.aim = nemesis::kLeader;
+  // After a disk error, a store may refuse to work until it is restarted.
+  s.ends_with_restart = uses(s, "full-disk") || uses(s, "disk");
+}
+
+// Each trait of the load is switched on by itself.
+void choose_load(const SwarmFrame& frame, const System& system, RunSettings& s, Random& random) {
+  const bool is_fixed = s.workload == "custom" || data_of(s) == DataType::kBank;
+  const int least_keys = workloads::find_workload(s.workload)->least_keys;
+  int operations = between(80, 240, random);
+  s.concurrency = between(3, 6, random);
+  if (!is_fixed) s.keys = std::max(least_keys, between(1, 3, random));
+  if (random.chance(30)) s.world.longest_latency = slowest_step(s);
+  if (random.chance(30)) s.world.longest_sync = slowest_step(s);
+  // Volume fills blocks and segments, and leads to snapshots. Only a restart reads them.
+  if (random.chance(s.crash_sites.empty() ? 25 : 10) || (frame.nemeses.empty() && uses(s, "none"))) {
+    operations = between(1'000, 4'000, random);
+    s.concurrency = 10;
+    s.world = {};
+    s.ends_with_restart |= allows(frame, "kill") && s.cluster.survives_kill() && !uses(s, "none");
+  }
+  // Short lives of keys mix inserts with updates, and short transactions commit despite contention.
+  if (!is_fixed && random.chance(has_transactions(s) ? 60 : 15)) {
+    s.keys = std::max(least_keys, between(2, 5, random));
+    s.shape.key_life = between(6, 12, random);
+    if (has_transactions(s)) s.shape.txn_length = between(2, 3, random);
+  }
+  // A node that was paused still answers what waits in its sockets, if some clients have the patience.
+  if (uses(s, "pause") && s.nodes > 1 && random.chance(50)) {
+    s.cluster.request_timeout = std::max(s.cluster.request_timeout, 2 * s.nemesis_interval);
+    s.concurrency = 8 * s.nodes;
+    if (!is_fixed) s.keys = least_keys;
+  }
+  // Large values. A read of a set or a log returns many of them.
+  constexpr int kLongestValue = 32;
+  if (const int room = system.traits().max_value_bytes - kLongestValue; room > 0 && random.chance(25)) {
+    const int bytes_in_all = (data_of(s) == DataType::kRegister ? 16 : 1) << 20;
+    s.cluster.value_padding = between(1, std::min(room, bytes_in_all / operations), random);
+  }
+  spread_over_the_run(operations, s);
+}
+
+// The store's own settings stay as its file has them.
 RunSettings draw_for_servers(const SwarmFrame& frame, const System& system, uint64_t seed, Random& random) {
-  constexpr Likely kUsual[] = {{"partition", 60},  {"kill", 25},       {"pause", 25},
-                               {"power-loss", 30}, {"slow-links", 10}, {"reset-connections", 10}};
   const std::string workload = frame.workload.empty() ? one_of(system.traits().data, random) : frame.workload;
   TypedFlags typed = {{"sim", ""}, {"workload", workload}};
   if (frame.flags.contains("nodes")) typed["nodes"] = frame.flags.at("nodes");  // the quorums follow from it
   RunSettings s = settings_of(typed, system).value_or(simulated_run(system, workload));
   s.cluster.seed = seed;
   s.require_availability = frame.require_availability;
-  s.nemeses = named_or(kUsual, frame, random);
-  aim_at_calls(frame, s, random);
-  if (frame.nemeses.empty()) {
-    leave_out_unsurvivable(kUsual, s);
-    if (const std::string routine = maintenance_of(frame, s); !routine.empty() && random.chance(40)) {
-      s.nemeses.emplace_back("custom");
-      s.custom = routine;
-    }
-  }
-  const Millis unit = std::max(Millis(500), nemesis::outlasting(s.cluster.faults.elects_within));
-  // A point takes time to reach, and there are many to try.
-  const bool at_points = !s.crash_sites.empty();
-  s.fault_length = unit * between(at_points ? 2 : 1, 4, random) / 2;
-  s.nemesis_interval = *s.fault_length + unit;
-  const int rounds = between(2, 3, random) * (changes_members(s) ? 2 : 1);  // nodes have to join before any can leave
-  s.time_limit = frame.time_limit.value_or(s.nemesis_interval * (at_points ? rounds + 3 : rounds));
-  if (system.traits().has_leader && random.chance(50)) s.aim = nemesis::kLeader;
-  spread_over_the_run(between(30, 120, random), s);
-  s.concurrency = between(3, 6, random);
-  if (workload != "custom") s.keys = std::max(workloads::find_workload(workload)->least_keys, between(1, 3, random));
-  if (random.chance(30)) s.world.longest_latency = slowest_step(s);
-  if (random.chance(30)) s.world.longest_sync = slowest_step(s);
+  choose_faults(frame, system, s, random);
+  choose_load(frame, system, s, random);
   if (!frame.target.empty()) s.target = frame.target;
   return s;
-}
-
-// Bugs of isolation need no fault, but many short transactions at once. Short-lived keys mix inserts with updates.
-void draw_contention(RunSettings& s, Random& random) {
-  s.nemeses = {"none"};
-  s.custom.clear();
-  s.aim.clear();
-  s.time_limit = std::chrono::seconds(4);
-  spread_over_the_run(1500, s);
-  s.concurrency = 10;
-  s.keys = between(2, 5, random);
-  s.shape.txn_length = between(2, 3, random);
-  s.shape.key_life = between(6, 12, random);
-}
-
-// A leader that was paused and replaced may still answer what waits in its sockets. So clients outwait the pause, and
-// there are enough of them that some ask only after the election.
-void draw_waiting_clients(RunSettings& s) {
-  s.nemeses = {"pause"};
-  s.custom.clear();
-  s.aim = nemesis::kLeader;
-  s.cluster.request_timeout = std::max(s.cluster.request_timeout, 2 * s.nemesis_interval);
-  s.time_limit = 5 * s.nemesis_interval;
-  s.concurrency = 8 * s.nodes;
-  s.keys = workloads::find_workload(s.workload)->least_keys;
-  spread_over_the_run(15 * s.concurrency, s);
 }
 
 class ServerStrategy : public SearchStrategy {
@@ -142,20 +185,25 @@ class ServerStrategy : public SearchStrategy {
     if (!calm || !(allows(frame, "kill") || allows(frame, "power-loss"))) return {};
     calm->cluster.seed = 1;
     calm->custom = maintenance_of(frame, *calm);
-    return {.crash_sites = learn_crash_sites(*calm, system_)};
+    std::vector<nemesis::CrashSite> sites = learn_crash_sites(*calm, system_);
+    if (!allows(frame, "kill"))
+      std::erase_if(sites, [](const auto& site) { return site.stage == SiteStage::kFirstStart; });
+    return {.crash_sites = sites};
+  }
+
+  std::vector<std::string> goals(const SwarmFrame& frame) const override {
+    RunSettings s = sample(frame, {{"sim", ""}}).value_or(simulated_run(system_));
+    std::vector<std::string> all;
+    for (const Likely& each : usual_nemeses(s, system_)) {
+      if (allows(frame, each.nemesis)) all.push_back(goal_of(nemesis::find_nemesis(each.nemesis)->actions.front()));
+    }
+    for (const nemesis::CrashSite& site : frame.pace.crash_sites) all.push_back(goal_of(site));
+    for (const std::string& name : comma_list(maintenance_of(frame, s))) all.push_back(goal_of_custom(name));
+    return all;
   }
 
   RunSettings candidate(const SwarmFrame& frame, uint64_t seed, Random& random) const override {
     return draw_for_servers(frame, system_, seed, random);
-  }
-
-  void vary(RunSettings& s, const SwarmFrame& frame, Random& random) const override {
-    if (!frame.nemeses.empty() || frame.time_limit || s.workload == "custom") return;
-    RunSettings varied = s;
-    if (s.cluster.seed % 4 == 3 && is_transactional(data_of(s))) draw_contention(varied, random);
-    if (s.cluster.seed % 8 == 5 && system_.traits().has_leader) draw_waiting_clients(varied);
-    (void)read_flags(frame.flags, varied);
-    if (is_possible(varied, system_)) s = std::move(varied);
   }
 
   // The store states its guarantees for its own number of nodes, and for its own time to settle.

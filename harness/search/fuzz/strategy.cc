@@ -24,10 +24,10 @@ bool SearchStrategy::lacks_evidence(const checkers::Result& result, const RunSet
 }
 
 void SearchStrategy::observe(const Played& played, SeedReport& report) const {
-  for (const FailureClass& failure : played.failures) {
-    if (failure.checker == "crashes" && report.crash.empty())
-      report.crash = first_witness(failure, played.judgement).explanation;
-  }
+  report.failures = without_consequences(played);
+  for (const FailureClass& failure : report.failures)
+    report.crashes.push_back(failure.checker == "crashes" ? first_witness(failure, played.judgement).explanation : "");
+  report.coverage = coverage_of(played);
 }
 
 ShrinkOptions SearchStrategy::shrink_options(const RunSettings& /*failing*/) const {

@@ -36,6 +36,8 @@ class SearchStrategy {
   virtual std::string warning() const { return ""; }
   // The value for SwarmFrame::pace.
   virtual Pace pace(const SwarmFrame& /*frame*/) const { return {}; }
+  // What the seeds should reach (coverage.h), as far as that is known before they run.
+  virtual std::vector<std::string> goals(const SwarmFrame& /*frame*/) const { return {}; }
 
   // ---- Generating a run: the two steps of draw_swarm()
 

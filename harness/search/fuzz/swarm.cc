@@ -146,6 +146,12 @@ bool can_draw_swarm(const SwarmFrame& frame, const SearchStrategy& strategy) {
 }
 
 RunSettings draw_swarm(const SwarmFrame& frame, const SearchStrategy& strategy, uint64_t seed) {
+  if (!frame.workloads.empty()) {
+    SwarmFrame of_seed = frame;
+    Random own = nemesis::random_of("workload", seed);
+    of_seed.workload = one_of(std::exchange(of_seed.workloads, {}), own);
+    return draw_swarm(of_seed, strategy, seed);
+  }
   Random random(seed * 0x9e3779b97f4a7c15u + 1);
   while (true) {
     RunSettings s = draw_candidate(strategy, frame, seed, random);

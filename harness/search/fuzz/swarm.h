@@ -44,6 +44,7 @@ struct SwarmFrame {
   std::optional<double> require_availability;  // the minimum share of operations answered in each run
   TypedFlags flags;                            // further flags of `harness run` for every seed, already validated
   Pace pace;
+  std::vector<std::string> workloads;  // if not empty, each seed has one of these as `workload`
 };
 
 // The lower bound for the randomly picked nemesis interval, which is the mean time between two faults of one kind.

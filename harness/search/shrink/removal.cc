@@ -38,7 +38,27 @@ void Removal::make_short() {
   if (trial_.lines().size() >= lines_of(*shortened.schedule)) trial_.go_back_to(shortened);
 }
 
+// If only a final read shows the failure, the cause is probably the fault around the last cited operation.
+void Removal::cut_after_failure() {
+  const ShrinkOptions& options = trial_.options();
+  RunSettings settings = trial_.settings();
+  Millis end = options.failed_at.value_or(settings.time_limit);
+  if (end > settings.time_limit && !options.proof.empty()) {
+    const auto ends_it = [&options](const FaultEvent& each) {
+      return each.at > options.proof.back().at && only_ends_a_fault(each.action);
+    };
+    const auto next = std::ranges::find_if(settings.schedule->faults, ends_it);
+    if (next != settings.schedule->faults.end()) end = next->at;
+  }
+  settings.time_limit =
+      std::min<Millis>(settings.time_limit, std::chrono::ceil<std::chrono::seconds>(end + Millis(100)));
+  Lines lines = trial_.lines();
+  if (std::erase_if(lines, [end](const Line& line) { return at(line) > end; }) > 0)
+    trial_.attempt(std::move(settings), std::move(lines));
+}
+
 void Removal::shorten_with_few_runs() {
+  cut_after_failure();
   keep_few_faults();
   if (!keep_proof(0) && !keep_proof(2)) keep_proof(trial_.lines().size());
   if (const std::vector<std::string> keys = likely_keys(); !keys.empty()) trial_.attempt(with_only_key(keys.front()));
@@ -62,12 +82,13 @@ void Removal::keep_few_faults() {
   }
   Schedule actual = *trial_.settings().schedule;
   if (!trial_.options().actual_faults.empty() && !has_performance_limits(trial_.settings()))
-    actual.faults = trial_.options().actual_faults;
+    std::copy_n(trial_.options().actual_faults.begin(), actual.faults.size(), actual.faults.begin());
   for (FaultEvent& fault : actual.faults) fault.at = std::min(fault.at, trial_.settings().time_limit);
   const auto is_of_other_key = [this](const OperationEvent& each) {
     return each.operation.key != trial_.options().suspect;
   };
   if (!std::ranges::all_of(actual.operations, is_of_other_key)) std::erase_if(actual.operations, is_of_other_key);
+  if (kinds.empty()) return;
   for (const Action kind : kinds) {
     if (trial_.attempt(with_only({kind}, actual))) return;
   }

@@ -18,6 +18,7 @@ class Removal {
   void shorten_with_few_runs();
   void shorten_with_many_runs();
   void keep_few_faults();
+  void cut_after_failure();
   bool keep_proof(size_t earlier);
   void keep_one_key();
   void leave_out(const std::function<bool(const Line&)>& unwanted);

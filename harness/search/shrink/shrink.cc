@@ -48,6 +48,11 @@ Shrunk shrink(const RunSettings& failing, const StillFails& still_fails, const S
   trial.try_short_wait();
   do {
     removal.make_short();
+    if (options.runs_are_slow) {
+      simplify_lines(trial);
+      simplify_at_once(trial);
+      continue;
+    }
     size_t before = 0;
     do {  // a simplification may make more lines unnecessary
       before = weight_of(trial.settings());

@@ -44,6 +44,8 @@ struct ShrinkOptions {
   int min_nodes = 1;           // the store's guarantees do not hold for fewer nodes
   bool runs_are_slow = false;  // there is time for about a hundred runs, and a shorter run costs less
   std::vector<nemesis::FaultEvent> actual_faults = {};  // see at_their_actual_times()
+  std::optional<Millis> failed_at = {};                 // when the failure showed, which may be after the main phase
+  bool is_outage = false;                               // the failure is that the store does not work
 };
 
 // The command of a custom fault is repeated until it succeeds, so it may have waited for the end of other faults. Moves

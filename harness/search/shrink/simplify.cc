@@ -29,22 +29,22 @@ void fewer_drawn_times(Trial& trial) {
   }
 }
 
-// Tries to remove the nemeses that have no line left. They affect only the title, and which guarantees are checked.
+// Removes a nemesis if it has no line left. It then affects only the title, and which guarantees are checked.
+void drop_if_idle(size_t index, RunSettings& s) {
+  const std::vector<Action>& actions = nemesis::find_nemesis(s.nemeses[index])->actions;
+  const auto is_its = [&](const FaultEvent& fault) { return std::ranges::count(actions, fault.action) > 0; };
+  if (std::ranges::any_of(s.schedule->faults, is_its)) return;
+  s.nemeses.erase(s.nemeses.begin() + static_cast<std::ptrdiff_t>(index));
+  if (s.nemeses.empty())
+    s.nemeses = {std::ranges::count(s.schedule->faults, Action::kBeginCustom, &FaultEvent::action) > 0 ? "custom"
+                                                                                                       : "none"};
+  if (std::ranges::count(s.nemeses, "custom") == 0) s.custom.clear();
+  s.kill_targets.clear();
+  s.partition_shape.clear();
+}
+
 void fewer_nemeses(Trial& trial) {
-  for (size_t i = trial.settings().nemeses.size(); i-- > 0;) {
-    const std::vector<Action>& actions = nemesis::find_nemesis(trial.settings().nemeses[i])->actions;
-    const auto is_its = [&](const FaultEvent& fault) { return std::ranges::count(actions, fault.action) > 0; };
-    if (std::ranges::any_of(trial.settings().schedule->faults, is_its)) continue;
-    trial.try_settings([&](RunSettings& s) {
-      s.nemeses.erase(s.nemeses.begin() + static_cast<std::ptrdiff_t>(i));
-      if (s.nemeses.empty())
-        s.nemeses = {std::ranges::count(s.schedule->faults, Action::kBeginCustom, &FaultEvent::action) > 0 ? "custom"
-                                                                                                           : "none"};
-      if (std::ranges::count(s.nemeses, "custom") == 0) s.custom.clear();
-      s.kill_targets.clear();
-      s.partition_shape.clear();
-    });
-  }
+  for (size_t i = trial.settings().nemeses.size(); i-- > 0;) trial.try_settings(std::bind_front(drop_if_idle, i));
 }
 
 void drop_node(FaultEvent& fault, const std::string& node) {
@@ -77,18 +77,17 @@ void fewer_nodes(Trial& trial) {
   }
 }
 
-void fewer_clients(Trial& trial) {
+// Tries these settings and lines with as few clients as they need.
+bool fewer_clients(Trial& trial, RunSettings settings, Lines lines) {
   std::map<int, int> numbers;
-  Lines lines = trial.lines();
   for (Line& line : lines) {
     auto* operation = std::get_if<OperationEvent>(&line);
     if (operation == nullptr) continue;
     const int client = operation->client % trial.settings().concurrency;
     operation->client = numbers.try_emplace(client, static_cast<int>(numbers.size())).first->second;
   }
-  RunSettings settings = trial.settings();
   settings.concurrency = std::max<int>(1, static_cast<int>(numbers.size()));
-  trial.attempt(std::move(settings), std::move(lines));
+  return trial.attempt(std::move(settings), std::move(lines));
 }
 
 bool replace(Trial& trial, size_t i, Line line) {
@@ -103,10 +102,10 @@ bool replace(Trial& trial, size_t i, Line line) {
 // Otherwise tries the first matching call, which needs the fewest operations.
 void simplify_crash_point(Trial& trial, size_t i) {
   const auto* found = std::get_if<FaultEvent>(&trial.lines()[i]);
-  if (found == nullptr || !found->point) return;
+  if (found == nullptr || !found->point || found->action == Action::kKillAtStart) return;
   FaultEvent earlier = *found, timed = *found;
   timed.point.reset();
-  for (size_t next = i; next < std::min(trial.lines().size(), i + kFew); ++next) {
+  for (size_t next = i; next < std::min(trial.lines().size(), i + 2); ++next) {
     if (next > i) timed.at = std::min(at(trial.lines()[next]) + Millis(100), trial.settings().time_limit);
     Lines lines = trial.lines();
     lines[i] = timed;
@@ -123,7 +122,7 @@ void simplify_fault(Trial& trial, size_t i, FaultEvent fault) {
     fewer.nodes.erase(fewer.nodes.begin() + static_cast<std::ptrdiff_t>(n));
     if (replace(trial, i, fewer)) fault = fewer;
   }
-  if (fault.action != Action::kPartition) return;
+  if (fault.action != Action::kPartition || trial.options().runs_are_slow) return;
   for (size_t n = fault.cuts.size(); n-- > 0 && fault.cuts.size() > 1;) {
     FaultEvent fewer = fault;
     fewer.cuts.erase(fewer.cuts.begin() + static_cast<std::ptrdiff_t>(n));
@@ -199,7 +198,7 @@ void simplify_settings(Trial& trial) {
   trial.try_settings([&](RunSettings& s) { s.cluster.request_timeout = usual_cluster.request_timeout; });
   trial.try_settings([&](RunSettings& s) { s.world = usual.world; });
   fewer_nodes(trial);
-  fewer_clients(trial);
+  fewer_clients(trial, trial.settings(), trial.lines());
   fewer_drawn_times(trial);
 }
 
@@ -209,11 +208,23 @@ void simplify_lines(Trial& trial) {
     simplify_crash_point(trial, i);
     if (const auto* fault = std::get_if<FaultEvent>(&trial.lines()[i])) {
       simplify_fault(trial, i, *fault);
-    } else {
+    } else if (!trial.options().runs_are_slow) {
       simplify_operation(trial, i, std::get<OperationEvent>(trial.lines()[i]));
     }
   }
-  round_times(trial);
+  if (!trial.options().runs_are_slow) round_times(trial);
+}
+
+void simplify_at_once(Trial& trial) {
+  RunSettings settings = trial.settings();
+  for (size_t i = settings.nemeses.size(); i-- > 0;) drop_if_idle(i, settings);
+  RunSettings plainest = settings;
+  plainest.world = trial.options().usual.world;
+  plainest.cluster.value_padding = 0;
+  Lines rounded = trial.lines();
+  for (Line& line : rounded) std::visit([](auto& event) { event.at -= event.at % Millis(100); }, line);
+  if (!fewer_clients(trial, plainest, rounded)) trial.attempt(settings, trial.lines());
+  fewer_nodes(trial);
 }
 
 }  // namespace harness::shrinking

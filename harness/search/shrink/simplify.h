@@ -9,5 +9,7 @@ namespace harness::shrinking {
 void drop_performance_limits(Trial& trial);
 void simplify_settings(Trial& trial);
 void simplify_lines(Trial& trial);
+// In place of simplify_settings() if runs are slow: tries its likeliest steps together.
+void simplify_at_once(Trial& trial);
 
 }  // namespace harness::shrinking

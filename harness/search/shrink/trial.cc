@@ -6,6 +6,7 @@
 #include "harness/base/signals.h"
 #include "harness/search/shrink/legal.h"
 #include "harness/settings/run_flags.h"
+#include "nemesis/conditions.h"
 
 namespace harness::shrinking {
 namespace {
@@ -113,6 +114,10 @@ bool Trial::attempt(RunSettings settings, Lines lines) {
   // The same number of spare hosts as `harness run --schedule` would use.
   settings.cluster.spares = spares_needed(settings);
   if (!why_illegal(settings, original_, options_.min_nodes).empty()) return false;
+  if (options_.is_outage && nemesis::leaves_disk_error(settings.schedule->faults) &&
+      !nemesis::leaves_disk_error(original_.schedule->faults))
+    return false;
+  if (options_.runs_are_slow && !options_.proof.empty() && settings.schedule->operations.empty()) return false;
   const bool is_new = tried_.insert(text_of(as_it_is_tried(settings))).second;
   if (!is_new || !fails(settings)) return false;
   settings_ = std::move(settings);

@@ -39,6 +39,29 @@ bool claims_success(std::string line) {
          line.find("\"type\"") == line.rfind("\"type\"");
 }
 
+// The same letters follow each value, so a value that is cut or damaged shows with them in the history.
+std::string padding_of(const Operation& operation) {
+  if (operation.padding == 0) return "";
+  std::string letters = "_";
+  for (workloads::Random random(1); std::ssize(letters) < operation.padding;)
+    letters += static_cast<char>('a' + random.below(26));
+  return letters;
+}
+
+Value padded(const Value& value, const std::string& padding) {
+  if (value.is_string()) return value.string() + padding;
+  List elements;
+  for (const Value& each : value.list()) elements.push_back(padded(each, padding));
+  return value.is_list() ? Value(std::move(elements)) : value;
+}
+
+Value unpadded(const Value& value, const std::string& padding) {
+  if (value.string().ends_with(padding)) return value.string().substr(0, value.string().size() - padding.size());
+  List elements;
+  for (const Value& each : value.list()) elements.push_back(unpadded(each, padding));
+  return value.is_list() ? Value(std::move(elements)) : value;
+}
+
 class JsonScript : public RetryingScript {
  public:
   // `context` is set for a register with siblings. A write sends it, unless it is null; a read replaces it.
@@ -54,7 +77,7 @@ class JsonScript : public RetryingScript {
     if (!operation_.key.empty()) line.set("key", operation_.key);
     if (operation_.f == "txn") line.set("on", operation_.kind == Kind::kAppend ? "lists" : "registers");
     const Value& value = operation_.kind == Kind::kSet ? operation_.value["member"] : operation_.value;
-    if (!value.is_null()) line.set("value", value);
+    if (!value.is_null()) line.set("value", padding_.empty() ? value : padded(value, padding_));
     if (!context().is_null()) line.set("context", context());
     if (operation_.retried) line.set("request_id", fmt::format("{}.{}", operation_.session, operation_.seq));
     return {to_json(line)};
@@ -88,7 +111,7 @@ class JsonScript : public RetryingScript {
       return completion;
     }
     if (context_) context_ = answer["context"];
-    Parsed<Completion> done = succeeded(answer["value"]);
+    Parsed<Completion> done = succeeded(padding_.empty() ? answer["value"] : unpadded(answer["value"], padding_));
     if (done) return std::move(*done);
     return malformed_answer(operation_.value, done.error(), to_json(answer["value"]));
   }
@@ -109,6 +132,7 @@ class JsonScript : public RetryingScript {
   void describe_failure(Completion& failed) const override { failed.value = operation_.value; }
 
   const Operation operation_;
+  const std::string padding_ = padding_of(operation_);
   std::optional<Value> context_;
   std::string redirect_;  // the node to which the last answer redirected the client, if any
 };

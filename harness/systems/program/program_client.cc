@@ -9,6 +9,7 @@
 #include <optional>
 #include <utility>
 
+#include "harness/base/assertion_files.h"
 #include "harness/systems/program/client_channel.h"
 #include "harness/systems/program/json_script.h"
 
@@ -23,7 +24,8 @@ class ProgramConnector::Process {
  public:
   // Set `waits` if the client program pings nodes that may still be starting. The program is then not killed at once
   // for answering late.
-  Process(Io& io, const std::vector<std::string>& command, bool waits) : command_(command), waits_(waits), io_(io) {}
+  Process(Io& io, const std::vector<std::string>& command, uint64_t& starts, bool waits)
+      : command_(command), starts_(starts), waits_(waits), io_(io) {}
   ~Process() { end(); }
 
   void send(const Host& host, const Request& request, std::chrono::milliseconds timeout, Connection::Done done) {
@@ -74,8 +76,10 @@ class ProgramConnector::Process {
     channel_ = std::move(*channel);
     log_ = host.log.parent_path() / "clients.log";
     const Fd errors = open_to_append(log_.c_str());
-    auto program = io_.start(
-        command_, {.input = theirs.get(), .output = theirs.get(), .errors = errors.get(), .search_path = true});
+    Subprocess::Options options{
+        .input = theirs.get(), .output = theirs.get(), .errors = errors.get(), .search_path = true};
+    if (!host.assertions.empty()) options.environment = {assertion_variable(host.assertions, "client", ++starts_)};
+    auto program = io_.start(command_, options);
     if (!program) return "client program: " + program.error();
     program_ = std::move(*program);
     started_ = io_.loop().now();
@@ -174,6 +178,7 @@ class ProgramConnector::Process {
   }
 
   const std::vector<std::string>& command_;
+  uint64_t& starts_;
   const bool waits_;
   Io& io_;
   std::unique_ptr<Io::Program> program_;
@@ -253,14 +258,14 @@ std::unique_ptr<Connection> ProgramConnector::connect(const Host& host, const st
 std::shared_ptr<ProgramConnector::Process> ProgramConnector::idle_process(const std::string& node) {
   std::vector<std::shared_ptr<Process>>& all = own_processes_[node];
   const auto idle = std::ranges::find_if(all, &Process::is_idle);
-  return idle != all.end() ? *idle : all.emplace_back(std::make_shared<Process>(io_, command_, true));
+  return idle != all.end() ? *idle : all.emplace_back(std::make_shared<Process>(io_, command_, starts_, true));
 }
 
 void ProgramConnector::expect(uint64_t client, const Host& host) { process_of(client)->prepare(host); }
 
 std::shared_ptr<ProgramConnector::Process>& ProgramConnector::process_of(uint64_t client) {
   std::shared_ptr<Process>& process = processes_[client];
-  if (!process) process = std::make_shared<Process>(io_, command_, false);
+  if (!process) process = std::make_shared<Process>(io_, command_, starts_, false);
   return process;
 }
 

@@ -30,6 +30,7 @@ class ProgramConnector : public Connector {
 
   Io& io_;
   const std::vector<std::string> command_;
+  uint64_t starts_ = 0;  // of all its programs
   // The process of each client, which serves all of that client's connections.
   std::map<uint64_t, std::shared_ptr<Process>> processes_;
   // The harness itself (client 0) queries nodes in parallel, so it has processes for each node.

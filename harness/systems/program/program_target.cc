@@ -121,6 +121,13 @@ Traits traits_of(const TargetFile& target) {
                 .settles_within = seconds(target.settle_seconds)};
   traits.has_leader = !target.leader.empty() || !target.leader_request.empty();
   traits.log_findings = target.log_findings;
+  traits.never_logged = target.never_logged;
+  traits.sometimes_logged = target.sometimes_logged;
+  if (!target.integrity.empty())
+    traits.integrity =
+        target.node_during_integrity == "stopped" ? Traits::Integrity::kStopped : Traits::Integrity::kRunning;
+  traits.has_old_version = !target.old_node.empty();
+  traits.max_value_bytes = target.max_value_bytes;
   traits.folder = target.file.parent_path();
   traits.may_change = target.may_change;
   traits.workload_program = target.workload;
@@ -161,7 +168,9 @@ class ProgramTarget : public System {
                   .initialise = filled(target_.initialise),
                   .is_leader = filled(target_.leader),
                   .join = filled(target_.join),
-                  .leave = filled(target_.leave)};
+                  .leave = filled(target_.leave),
+                  .old_node = on_host(filled(target_.old_node), filled(target_.environment)),
+                  .integrity = on_host(filled(target_.integrity), filled(target_.environment))};
     for (const auto& [name, fault] : target_.faults) {
       Words restart = filled(fault.restart_with);
       if (!restart.empty()) restart.insert(restart.begin(), launch.node.begin(), launch.node.end());
@@ -174,7 +183,8 @@ class ProgramTarget : public System {
                                        const ClusterSettings& settings) const override {
     const Protocol protocol = target_.requests.protocol;
     if (protocol != Protocol::kNone)
-      return std::make_unique<SocketConnector>(io, protocol == Protocol::kHttp ? http_wire() : resp_wire());
+      return std::make_unique<SocketConnector>(
+          io, protocol == Protocol::kHttp ? http_wire(target_.requests.headers) : resp_wire());
     return std::make_unique<ProgramConnector>(io,
                                               *fill_in(target_.client, client_placeholders(target_, settings, hosts)));
   }
@@ -256,6 +266,8 @@ tl::expected<std::unique_ptr<System>, std::string> make_program_target(const std
                                                           {"members.start", &target->newcomer},
                                                           {"members.join", &target->join},
                                                           {"members.leave", &target->leave},
+                                                          {"upgrade.from", &target->old_node},
+                                                          {"integrity.command", &target->integrity},
                                                           {"client.command", &target->client},
                                                           {"workload.command", &target->workload},
                                                           {"model.command", &target->model}};

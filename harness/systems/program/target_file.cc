@@ -7,6 +7,8 @@
 #include <cctype>
 #include <optional>
 
+#include <strings.h>
+#include "checkers/check_options.h"
 #include "checkers/transactions/models.h"
 #include "harness/base/command.h"
 #include "harness/systems/definite_errors.h"
@@ -86,6 +88,34 @@ std::string read_leader(Fields& fields, TargetFile& target) {
              : "[leader] command is missing: give a command that succeeds only for the leader, or a request";
 }
 
+std::string read_upgrade(Fields& fields, TargetFile& target) {
+  read_words(fields, "from", target.old_node, target);
+  if (std::string error = fields.error(); !error.empty()) return error;
+  return target.old_node.empty() ? "[upgrade] from is missing: give the command that starts a node of the old version"
+                                 : "";
+}
+
+std::string read_integrity(Fields& fields, TargetFile& target) {
+  read_words(fields, "command", target.integrity, target);
+  fields.one_of("node", {"stopped", "running"}, target.node_during_integrity);
+  if (std::string error = fields.error(); !error.empty()) return error;
+  return target.integrity.empty()
+             ? "[integrity] command is missing: give a command that succeeds if a node's data is intact"
+             : "";
+}
+
+std::string read_log_patterns(Fields& fields, TargetFile& target) {
+  for (const auto& [name, patterns] :
+       {std::pair("never", &target.never_logged), {"sometimes", &target.sometimes_logged}}) {
+    fields.words(name, *patterns);
+    for (const std::string& pattern : *patterns) {
+      const std::string why = pattern.empty() ? "it would match every line" : checkers::pattern_error(pattern);
+      if (!why.empty()) fields.refuse(name, fmt::format("\"{}\" is not a usable regular expression: {}", pattern, why));
+    }
+  }
+  return fields.error();
+}
+
 std::string read_members(Fields& fields, TargetFile& target) {
   read_words(fields, "start", target.newcomer, target);
   read_words(fields, "join", target.join, target);
@@ -129,6 +159,23 @@ std::string read_faults(Fields& faults, TargetFile& target) {
     if (std::string error = read_fault(std::string(key.str()), *fault, target); !error.empty()) return error;
   }
   return faults.error();
+}
+
+std::string read_headers(Fields& client, Requests& requests) {
+  const toml::table* section = client.section("headers");
+  if (section == nullptr) return "";
+  if (requests.protocol != Requests::Protocol::kHttp) client.refuse("headers", "this field applies only to HTTP");
+  Fields fields(*section, "client.headers.");
+  for (const auto& [key, value] : *section) {
+    const std::string name(key.str());
+    fields.text(key.str(), requests.headers[name]);
+    if (!is_plain_name(name) || requests.headers[name].find_first_of("\r\n") != std::string::npos)
+      fields.refuse(name, "a header needs a name of letters, digits, - and _, and a value of one line");
+    for (const char* own : {"Content-Length", "Transfer-Encoding", "Connection"}) {
+      if (::strcasecmp(own, name.c_str()) == 0) fields.refuse(name, "this header is up to the harness");
+    }
+  }
+  return fields.error();
 }
 
 std::string read_environment(Fields& fields, TargetFile& target) {
@@ -218,6 +265,7 @@ std::string read_client(Fields& client, TargetFile& target) {
   client.seconds("timeout_seconds", std::chrono::milliseconds(10), std::chrono::seconds(60),
                  target.settings.request_timeout);
   read_definite_errors(client, target.requests);
+  if (std::string error = read_headers(client, target.requests); !error.empty()) return error;
   client.boolean("dumps", target.dumps);
   if (!protocol.empty() && (target.dumps || target.siblings))
     client.refuse("protocol", "dumps and siblings need a client program: set command instead of protocol");
@@ -363,6 +411,9 @@ constexpr std::pair<std::string_view, std::string (*)(Fields&, TargetFile&)> kSe
     {"client", read_client},
     {"leader", read_leader},
     {"members", read_members},
+    {"upgrade", read_upgrade},
+    {"integrity", read_integrity},
+    {"log", read_log_patterns},
     {"fault", read_faults},
     {"environment", read_environment}};
 
@@ -417,6 +468,7 @@ std::string read(const toml::table& table, TargetFile& target) {
   top.one_of("start", {"together", "one-by-one"}, start);
   top.number("start_seconds", 1, 3600, target.start_seconds);
   top.number("stop_seconds", 0, 3600, target.stop_seconds);
+  top.number("max_value_bytes", 0, 1 << 30, target.max_value_bytes);
   top.number("memory_mb", 0, kMostMemoryMb, target.settings.limits.memory_mb);
   top.words("log_findings", target.log_findings);
   if (std::count(target.log_findings.begin(), target.log_findings.end(), "") > 0)
@@ -425,7 +477,7 @@ std::string read(const toml::table& table, TargetFile& target) {
   top.text("user", target.user);
   if (top.has("user")) target.lines["user"] = top.line_of("user");
   for (const std::string_view section : {"needs", "node", "sidecar", "initialise", "ready", "client", "leader", "fault",
-                                         "environment", "workload", "model", "members"})
+                                         "environment", "workload", "model", "members", "upgrade", "integrity", "log"})
     top.may_have(section);
   if (std::string error = top.error(); !error.empty()) return error;  // further errors would only be consequences
   for (const auto& [name, read_section] : kSections) {

@@ -38,10 +38,11 @@ struct TargetFile {
   int repair_seconds = 0;                         // replicas whose dumps still differ then get this much longer
   // The defaults of a run, and the guarantees that all workloads share. Their order is in `promises`.
   ClusterSettings settings = ClusterSettings::declaring({});
-  bool siblings = false;    // a register keeps concurrent writes side by side
-  bool dumps = false;       // the client program answers `dump`
-  int start_seconds = 30;   // the time that nodes have to get ready
-  int stop_seconds = 2;     // from SIGTERM to SIGKILL
+  bool siblings = false;   // a register keeps concurrent writes side by side
+  bool dumps = false;      // the client program answers `dump`
+  int start_seconds = 30;  // the time that nodes have to get ready
+  int stop_seconds = 2;    // from SIGTERM to SIGKILL
+  int max_value_bytes = 0;
   bool one_by_one = false;  // each node starts when the one before it is ready
   std::string user;         // the user that nodes appear to run as; empty: our own
   // Command lines, with placeholders. `node` is always required. `client` is required unless the file has request
@@ -54,6 +55,10 @@ struct TargetFile {
   std::vector<std::string> newcomer;     // replaces `node` for a node that joins
   std::vector<std::string> join, leave;  // each succeeds once the node has done that
   std::vector<std::string> client;
+  std::vector<std::string> old_node;   // the version before a rolling upgrade
+  std::vector<std::string> integrity;  // succeeds if a node's data is intact
+  std::string node_during_integrity = "stopped";
+  std::vector<std::string> never_logged, sometimes_logged;
   std::string leader_request, leader_answer;      // in place of `leader`: only the leader's answer contains the second
   std::vector<std::string> workload, model;       // they draw and judge the operations of the workload `custom`
   std::map<std::string, TargetFault> faults;      // the file's own faults, keyed by name

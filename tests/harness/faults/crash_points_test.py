@@ -126,7 +126,7 @@ class TestSearches(Compacting):
                          self.harness(0, "story", found["folder"]))
         assert not re.search("fault (begin|end)|(begin|end): n1", self.harness(0, "story", found["folder"]))
         self.store_with("none")
-        self.harness(VALID, "run", "--sim", "--schedule", found["folder"])
+        self.harness((VALID, UNKNOWN), "run", "--sim", "--schedule", found["folder"])  # it may never make that call
 
     def test_the_correct_store_passes(self) -> None:
         self.store_with("none")

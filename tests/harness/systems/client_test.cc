@@ -46,7 +46,7 @@ class ClientTest : public testing::Test {
     ScriptedServer server(loop_.base(), {answer}, false);
     Client c(loop_, "127.0.0.1", server.port(), {}, http_wire());
     const Client::Outcome outcome = ask(c, {"PUT", "/k", "7"});
-    EXPECT_NE(server.received().find("PUT /k HTTP/1.0\r\n"), std::string::npos) << server.received();
+    EXPECT_NE(server.received().find("PUT /k HTTP/1.1\r\n"), std::string::npos) << server.received();
     EXPECT_NE(server.received().find("Content-Length: 1\r\n\r\n7"), std::string::npos) << server.received();
     return outcome;
   }
@@ -275,7 +275,10 @@ TEST_F(ClientTest, TheCallbackMaySendTheNextRequestOrDestroyTheClient) {
 
 TEST_F(ClientTest, AnAnswerOverHttpEndsWhereItSaysOrWithTheConnection) {
   for (const char* answer :
-       {"HTTP/1.0 201 Created\r\n\r\nbody", "HTTP/1.1 201 Created\r\ncontent-LENGTH: 4\r\n\r\nbody+"}) {
+       {"HTTP/1.0 201 Created\r\n\r\nbody", "HTTP/1.1 201 Created\r\ncontent-LENGTH: 4\r\n\r\nbody+",
+        "HTTP/1.1 201\r\n\r\nbody", "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 201 Created\r\n\r\nbody",
+        "HTTP/1.1 201 Created\r\nTransfer-Encoding: chunked\r\n\r\n1\r\nb\r\n3;x=y\r\nody\r\n0\r\nTrailer: "
+        "1\r\n\r\n"}) {
     const Client::Outcome outcome = ask_over_http(answer);
     ASSERT_TRUE(outcome.answered) << outcome.why;
     EXPECT_EQ(outcome.reply.integer, 201);
@@ -285,7 +288,7 @@ TEST_F(ClientTest, AnAnswerOverHttpEndsWhereItSaysOrWithTheConnection) {
 
 TEST_F(ClientTest, AnAnswerThatIsBrokenOffOrNoHttpTellsNothing) {
   for (const char* answer : {"HTTP/1.0 200", "HTTP/1.0 200 OK\r\nContent-Length: 5\r\n\r\nbody", "+OK\r\n",
-                             "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n4\r\nbody\r\n0\r\n\r\n"}) {
+                             "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n4\r\nbody\r\n"}) {
     const Client::Outcome outcome = ask_over_http(answer);
     EXPECT_FALSE(outcome.answered) << answer;
     EXPECT_EQ(outcome.loss, Loss::kNoAnswer) << answer;

@@ -1,0 +1,37 @@
+// The checker `assertions`, for what a store says about itself: its assertions, lines in its log, and its integrity
+// check.
+#pragma once
+
+#include <string>
+
+#include "checkers/history.h"
+
+namespace checkers {
+
+struct CheckerInput;
+struct Result;
+
+// The value of a record kAssertionRecord (docs/reference/files.md).
+struct Assertion {
+  enum class State {
+    kAwaited,  // it should be reached in some run, but not in each
+    kReached,
+    kFailed,
+    kUndecided,  // it could not be evaluated
+  };
+  std::string name;
+  State state = State::kAwaited;
+  std::string process = {};  // a node, a sidecar, or "client"
+  std::string details = {};
+
+  Value to_value() const;
+  static Assertion in(const Value& value);
+};
+
+// "n1 fails the assertion …" if the event says so, and otherwise "".
+std::string failed_assertion_in(const Event& event);
+
+bool has_assertions(const CheckerInput& input);
+Result check_assertions(const CheckerInput& input);
+
+}  // namespace checkers

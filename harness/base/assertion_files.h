@@ -1,0 +1,17 @@
+// Where programs that use an Antithesis SDK write their assertions (harness/session/store_assertions.h).
+#pragma once
+
+#include <filesystem>
+#include <string>
+
+namespace harness {
+
+inline constexpr char kAssertionsFolder[] = "assertions";  // beside the logs of real nodes
+
+// An SDK empties its file when it starts, so each start of a process needs another `number`.
+inline std::string assertion_variable(const std::filesystem::path& folder, const std::string& process,
+                                      uint64_t number) {
+  return "ANTITHESIS_SDK_LOCAL_OUTPUT=" + (folder / process).string() + "." + std::to_string(number);
+}
+
+}  // namespace harness

@@ -1,0 +1,100 @@
+#include "harness/run/base/last_words.h"
+
+#include <fnmatch.h>
+
+#include <algorithm>
+#include <csignal>
+#include <span>
+#include <sstream>
+
+#include "checkers/formats/syntax/json.h"
+#include "harness/base/printable.h"
+
+namespace harness {
+namespace {
+
+using OutputLines = std::vector<std::string>;
+
+// These are patterns of fnmatch(3) for whole lines.
+constexpr const char* kRustPanic = "thread '*' *panicked at *:";  // the message has a line of its own
+// Lines of a stack that are not indented may follow these.
+constexpr const char* kPanics[] = {"panic: *", "fatal error: *", "SIGSEGV: *", "thread '*' *panicked at *",
+                                   "Exception in thread *"};
+constexpr const char* kAfterMessage[] = {"", "[ \t}]*", "Node.js v*", "Aborted*", "*: line *: * Aborted *"};
+constexpr const char* kRuntimeErrors[] = {"panic: runtime error: *",
+                                          "SIGSEGV: *",
+                                          "Exception in thread * java.lang.NullPointerException*",
+                                          "TypeError: Cannot * of undefined*",
+                                          "TypeError: Cannot * of null*",
+                                          "*Error: 'NoneType' object *"};
+constexpr const char* kFramesOfRuntime[] = {"", "panic", "runtime.*", "*log.*", "go.uber.org/zap*", "__*"};
+
+bool fits_any(const std::string& line, std::span<const char* const> patterns) {
+  return std::ranges::any_of(patterns, [&line](const char* each) { return ::fnmatch(each, line.c_str(), 0) == 0; });
+}
+
+OutputLines output_lines(const std::string& text) {
+  OutputLines lines;
+  std::istringstream in(text);
+  for (std::string line; std::getline(in, line);) lines.push_back(line);
+  return lines;
+}
+
+// The function that this line of a stack names, or "".
+std::string function_in(const OutputLines& lines, size_t i) {
+  std::string first, second, third, fourth;
+  std::istringstream(lines[i]) >> first >> second >> third >> fourth;
+  if (first == "at") return second.substr(0, second.find('('));                            // Java, Node.js
+  if (first.starts_with('#') && third == "in") return fourth.substr(0, fourth.find('('));  // sanitizers
+  const bool is_go = lines[i].ends_with(')') && i + 1 < lines.size() && lines[i + 1].starts_with('\t');
+  return is_go ? lines[i].substr(0, lines[i].rfind('(')) : "";
+}
+
+std::string top_frame(const OutputLines& lines, size_t message) {
+  for (size_t i = message; i-- > 0 && lines[i].starts_with("  ");) {  // Python's stack comes first
+    if (const size_t in = lines[i].rfind(", in "); lines[i].starts_with("  File ") && in != std::string::npos)
+      return lines[i].substr(in + 5);
+  }
+  for (size_t i = message + 1; i < lines.size(); ++i) {
+    if (std::string function = function_in(lines, i); !fits_any(function, kFramesOfRuntime)) return function;
+  }
+  return "";
+}
+
+LastWords words_in_line(const OutputLines& lines, size_t i) {
+  constexpr size_t kMaxLength = 400;
+  std::string message = lines[i];
+  if (fits_any(message, {&kRustPanic, 1}) && i + 1 < lines.size()) message += " " + lines[i + 1];
+  const checkers::Value fields = checkers::parse_json(message).value_or(checkers::Value());
+  for (const char* name : {"msg", "message"}) {
+    if (fields[name].is_string()) message = fields[name].string();
+  }
+  const std::string frame = top_frame(lines, i).substr(0, kMaxLength);
+  return {"", on_one_line(message.substr(0, kMaxLength) + (frame.empty() ? "" : ", in " + frame)),
+          fits_any(lines[i], kRuntimeErrors)};
+}
+
+}  // namespace
+
+LastWords words_of_report(std::string report) {
+  if (report.empty()) return {};
+  LastWords words = words_in_line(output_lines(report), 0);
+  words.report = std::move(report);
+  return words;
+}
+
+LastWords words_at_the_end(const std::string& output, const ProcessEnd& end) {
+  // What a process has printed before such a signal is not about it.
+  if (end.signal != 0 && end.signal != SIGABRT)
+    return {"", end.function.empty() ? "" : on_one_line("a fault in " + end.function)};
+  const OutputLines lines = output_lines(output);
+  for (size_t i = lines.size(); i-- > 0;) {
+    if (fits_any(lines[i], kPanics)) return words_in_line(lines, i);
+  }
+  for (size_t i = lines.size(); i-- > 0;) {
+    if (!fits_any(lines[i], kAfterMessage)) return words_in_line(lines, i);
+  }
+  return {};
+}
+
+}  // namespace harness

@@ -1,0 +1,20 @@
+// Finds out from a process's output why it has ended.
+#pragma once
+
+#include <string>
+
+#include "harness/hosts/machine.h"
+
+namespace harness {
+
+// The fields are those of checkers::NodeExit.
+struct LastWords {
+  std::string report = {};
+  std::string message = {};
+  bool runtime_error = false;
+};
+
+LastWords words_of_report(std::string report);                                 // one that crash_report() has found
+LastWords words_at_the_end(const std::string& output, const ProcessEnd& end);  // sets no `report`
+
+}  // namespace harness

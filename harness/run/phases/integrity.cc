@@ -1,0 +1,53 @@
+#include "harness/run/phases/integrity.h"
+
+#include "checkers/cluster/assertions.h"
+#include "checkers/common/looks.h"
+#include "harness/run/base/repeated_command.h"
+#include "harness/run/faults/terminations.h"
+
+namespace harness {
+namespace {
+
+void shut_all_down(RunContext& run) {
+  std::vector<std::string> nodes;
+  for (const Host& host : run.environment.hosts.hosts()) nodes.push_back(host.name);
+  bool done = false;
+  Shutdown shutdown(run.environment, nodes, run.system.traits().stops_within,
+                    [&done](const nemesis::Applied&) { done = true; });
+  run.loop.run_until([&done] { return done; });
+}
+
+checkers::Assertion integrity_of(RunContext& run, const std::string& node, const std::vector<std::string>& argv) {
+  using enum checkers::Assertion::State;
+  constexpr char kName[] = "the integrity check passes";
+  constexpr int kNotExecutable = 126, kNotFound = 127;
+  constexpr size_t kMaxOutput = 2'000;
+  std::optional<Hosts::Status> result;
+  RepeatedCommand command(*run.environment.io, argv, run.loop.now() + run.system.traits().starts_within,
+                          [&result](const Hosts::Status& status) { result = status; });
+  command.do_not_repeat();
+  run.loop.run_until([&result] { return result.has_value(); });
+  if (*result) return {kName, kReached, node};
+  const auto& end = command.last_end();
+  return {kName, end && end->code != kNotExecutable && end->code != kNotFound ? kFailed : kUndecided, node,
+          result->error().substr(0, kMaxOutput)};
+}
+
+}  // namespace
+
+void check_integrity(RunContext& run) {
+  const Traits::Integrity when = run.system.traits().integrity;
+  if (when == Traits::Integrity::kNone) return;
+  if (when == Traits::Integrity::kStopped && (run.settings.keep_running || !run.settings.ssh.hosts.empty()))
+    return run.display.note("[integrity] is left out: it needs stopped nodes on this machine");
+  run.display.show("integrity check");
+  if (when == Traits::Integrity::kStopped) shut_all_down(run);
+  const std::vector<Host>& hosts = run.environment.hosts.hosts();
+  for (size_t i = 0; i < hosts.size() && !run.ended(); ++i) {
+    if (!run.roster.has(hosts[i].name)) continue;
+    const auto outcome = integrity_of(run, hosts[i].name, run.system.launch(run.settings.cluster, hosts, i).integrity);
+    run.recorder.add(nemesis_record(checkers::kAssertionRecord, outcome.to_value()));
+  }
+}
+
+}  // namespace harness
