@@ -5,6 +5,9 @@
 #include <algorithm>
 #include <cctype>
 
+#include <iterator>
+#include <sstream>
+#include "checkers/explain.h"
 #include "harness/report/terminal.h"
 #include "harness/systems/program/replaced.h"
 
@@ -72,6 +75,15 @@ std::string remark_on(const Grade& grade) {
   return fmt::format("undecided points: {}{}{}", grade.undecided(), grade.problem.empty() ? "" : "; ", grade.problem);
 }
 
+std::string short_remark_on(const Grade& grade) {
+  if (const std::string remark = remark_on(grade); !remark.empty()) return remark.substr(0, remark.find('\n'));
+  if (grade.steps.empty() || std::ranges::any_of(grade.steps, [](const StepGrade& step) { return step.attempt.kept; }))
+    return "";
+  const Attempt& first = grade.steps.front().attempt;
+  std::istringstream words(first.schedule.empty() && !first.story.empty() ? first.story : first.why);
+  return "step 1: " + checkers::join({std::istream_iterator<std::string>(words), {}}, " ");
+}
+
 Value to_value(const Grade& grade, const Exercise& exercise, const std::string& visibility) {
   Value value = Map{{"submission", grade.name}, {"score", grade.earned()}, {"max_score", exercise.points()}};
   if (!grade.student.empty()) value.set("student", grade.student);
@@ -97,7 +109,8 @@ Value to_autograder_results(const Grade& check, const Grade& grade, const Exerci
   for (Value& test : tests_of(grade, visibility)) tests.push_back(std::move(test));
   if (const std::string remark = remark_on(grade); !remark.empty())
     tests.push_back(test_without_points("All steps were run", false, remark, visibility));
-  if (!grade.student.empty()) tests.push_back(test_without_points("Assigned to", true, grade.student, "visible"));
+  if (exercise.personal() && !grade.student.empty())
+    tests.push_back(test_without_points("Assigned to", true, grade.student, "visible"));
   for (const std::string& warning : warnings) tests.push_back(test_without_points("Warning", true, warning, "hidden"));
   const std::string usual = fmt::format(
       "These checks are the same as in `harness lab check` and carry no points. The grade, out of {} points, comes "
@@ -121,9 +134,8 @@ std::string to_csv(const std::vector<Grade>& grades, const Exercise& exercise, u
       const StepGrade graded = step < grade.steps.size() ? grade.steps[step] : StepGrade();
       csv += graded.attempt.undecided ? "," : fmt::format(",{}", graded.earned());
     }
-    constexpr int kLongestProblem = 200;
-    const std::string remark = remark_on(grade);
-    const std::string problem = clip(remark.substr(0, remark.find('\n')), kLongestProblem);
+    constexpr int kLongestProblem = 300;
+    const std::string problem = clip(short_remark_on(grade), kLongestProblem);
     csv += fmt::format(",{},{}\r\n", seed, text_cell(problem));
   }
   // Excel reads a file as UTF-8 only if it begins with a byte order mark.

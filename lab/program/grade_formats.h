@@ -11,6 +11,8 @@ namespace harness::lab {
 
 // Says how many points are undecided, and then Grade::problem. Empty if there is nothing to say.
 std::string remark_on(const Grade& grade);
+// For a table of marks: the first line of that, or else why no step was passed.
+std::string short_remark_on(const Grade& grade);
 
 // A grade in the format of Gradescope's results.json. `visibility` says when students see the tests.
 checkers::Value to_value(const Grade& grade, const Exercise& exercise, const std::string& visibility);

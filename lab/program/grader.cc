@@ -10,6 +10,7 @@
 #include <optional>
 #include <set>
 
+#include <span>
 #include "harness/base/confinement.h"
 #include "harness/base/duration.h"
 #include "harness/base/scratch.h"
@@ -56,6 +57,9 @@ class Grader {
   Grader(const Exercise& exercise, const std::vector<fs::path>& submissions, const GradeSettings& settings,
          const GradeProgress& progress)
       : exercise_(exercise),
+        steps_(settings.only_step == 0
+                   ? std::span(exercise.steps)
+                   : std::span(exercise.steps).subspan(static_cast<size_t>(settings.only_step - 1), 1)),
         settings_(settings),
         progress_(progress),
         jobs_(submissions.size() == 1 ? settings.jobs : 1),
@@ -103,7 +107,7 @@ class Grader {
   // step gets only a share of the remaining time, so that a hang leaves time for the later steps.
   Deadline deadline_of(const Step& step, Deadline began) const {
     const Deadline now = std::chrono::steady_clock::now(), end = began + settings_.time - kTimeToAnswer;
-    const auto steps_left = settings_.practice ? 1 : &exercise_.steps.back() - &step + 1;
+    const auto steps_left = settings_.practice ? 1 : &steps_.back() - &step + 1;
     return now + (end - now) * 2 / (steps_left + 1);
   }
 
@@ -115,6 +119,7 @@ class Grader {
     fs::create_directory(room);
     fs::permissions(room, fs::perms::owner_all);
     const std::string header = text_of(exercise_.folder / "start/c++" / kPartHeader);
+    const std::vector<Starter> starters = starters_of(exercise_);
     Limits limits{settings_.time};
     limits.processes *= static_cast<uint64_t>(jobs_);  // each parallel job runs a cluster of its own
     cgroups_.enter(std::to_string(number), gibibytes() << 30);
@@ -125,10 +130,9 @@ class Grader {
       return replaced(text, sandbox->copy.string(), original.string());
     };
 
-    const auto work = open_submission(sandbox->copy, exercise_.number);
+    const auto work = open_submission(sandbox->copy, exercise_.number, starters);
     if (!work) return report("problem", as_handed_in(work.error()));
-    report("work", Map{{"prediction", read_answer(work->folder / Work::kPrediction)},
-                       {"student", exercise_.personal() ? work->student : ""}});
+    report("work", Map{{"prediction", read_answer(work->folder / Work::kPrediction)}, {"student", work->student}});
     std::error_code ignored;  // an error is noticed later, when the work is built
     fs::current_path(work->folder, ignored);
     if (!header.empty()) {  // overwrite the student's copy of the plug-in API header with the original
@@ -149,7 +153,7 @@ class Grader {
     const std::string counted_later = "This step counts only after the earlier steps pass.";
     std::optional<Attempt> not_counted;  // the result of cost steps, once a step was not kept
     std::optional<Attempt> effect;
-    for (const Step& step : exercise_.steps) {
+    for (const Step& step : steps_) {
       context.deadline = deadline_of(step, began);
       Attempt attempt = !not_counted || step.cost.empty() ? lab::attempt(context, step) : *not_counted;
       if (attempt.kept && step.cost.empty()) {
@@ -171,7 +175,7 @@ class Grader {
     if (cgroups_.ran_out(std::to_string(event.child))) {
       return fmt::format("the submission's processes used more than {} GiB of memory in total", gibibytes());
     }
-    if (!grade.problem.empty() || grade.steps.size() == exercise_.steps.size()) return grade.problem;
+    if (!grade.problem.empty() || grade.steps.size() == steps_.size()) return grade.problem;
     if (settings_.practice && !grade.steps.empty() && !grade.steps.back().attempt.kept) return "";
     if (event.ended->signal == SIGALRM)
       return fmt::format("the submission did not finish within {}", to_flag(settings_.time));
@@ -181,7 +185,7 @@ class Grader {
   }
 
   void add_step(Grade& grade, Attempt attempt) {
-    const Step& step = exercise_.steps[grade.steps.size()];
+    const Step& step = steps_[grade.steps.size()];
     grade.steps.push_back({step.promise, step.points, std::move(attempt)});
     progress_(grade, &grade.steps.back());
   }
@@ -190,7 +194,7 @@ class Grader {
   void add_late_steps(Grade& grade) {
     const std::string why = fmt::format("It ran out of time: the limit for the build and all steps together is {}.",
                                         to_flag(settings_.time));
-    while (grade.steps.size() < exercise_.steps.size()) {
+    while (grade.steps.size() < steps_.size()) {
       add_step(grade, undecided(why));
       if (settings_.practice) return;
     }
@@ -211,11 +215,12 @@ class Grader {
       grade.prediction = work["prediction"].string();
       grade.student = work["student"].string();
     }
-    if (value["step"].is_map() && grade.steps.size() < exercise_.steps.size())
+    if (value["step"].is_map() && grade.steps.size() < steps_.size())
       add_step(grade, attempt_from_value(value["step"]));
   }
 
   const Exercise& exercise_;
+  const std::span<const Step> steps_;  // those to test
   const GradeSettings& settings_;
   const GradeProgress& progress_;
   const int jobs_;                     // processes for each submission

@@ -22,7 +22,7 @@ struct StepGrade {
 struct Grade {
   std::string name;     // the name of the folder or archive; the whole path if two submissions share a name
   std::string problem;  // why not all steps could be tested, for example a compiler error
-  std::string student;  // the student's name in lab.toml, if the exercise gives each student a different task
+  std::string student;  // the student's name in lab.toml
   std::string prediction;
   std::vector<StepGrade> steps;  // the steps that were tried, or ran out of time
   int earned() const;
@@ -37,6 +37,7 @@ struct GradeSettings {
   int jobs = 1;                       // processors to be used
   std::chrono::milliseconds time{0};  // wall time for each submission
   Harness harness;
+  int only_step = 0;  // counted from 1; 0: all steps
 };
 
 // Called after each step of a submission, and with a null `step` when the submission is finished.

@@ -53,6 +53,8 @@ struct LabFlags {
   std::string work;
   std::vector<std::string> submissions;
   std::string time = to_flag(kUsualLabTime);
+  std::string check_time = to_flag(kCheckTime);
+  int step = 0;  // 0: all
   int hint = 1;
   uint64_t seed = lab::kPublicSeed;
   std::optional<uint64_t> hidden_seed;
@@ -245,17 +247,28 @@ tl::expected<Work, std::string> find_work(const LabFlags& flags) {
   return lab::read_work(exercise->name());
 }
 
+tl::expected<std::chrono::milliseconds, std::string> time_allowed(const std::string& typed) {
+  auto time = parse_duration(typed);
+  if (time && time->count() > 0) return time;
+  return tl::unexpected("--time: " + (time ? "the value must be greater than 0" : time.error()));
+}
+
 int check_work(LabFlags flags) {
   const auto work = find_work(flags);
   if (!work) return complain(kBadArguments, work.error());
   flags.work = work->folder;
   const auto exercise = find_exercise(flags);
   if (!exercise) return complain(kBadArguments, exercise.error());
+  const auto time = time_allowed(flags.check_time);
+  if (!time) return complain(kBadArguments, time.error());
+  if (flags.step > std::ssize(exercise->steps))
+    return complain(kBadArguments, fmt::format("--step {}: exercise {} has {} steps", flags.step, exercise->number,
+                                               exercise->steps.size()));
   const Signals signals;
   Terminal terminal(stdout);
   if (exercise->kind == "node" && !supervision_warning().empty()) print_text(terminal, supervision_warning());
   const auto grades =
-      lab::grade(*exercise, {work->folder}, {flags.seed, true, processors(flags), kCheckTime, this_harness()},
+      lab::grade(*exercise, {work->folder}, {flags.seed, true, processors(flags), *time, this_harness(), flags.step},
                  [&terminal](const Grade&, const StepGrade* step) {
                    if (step != nullptr) print_step(terminal, *step);
                  });
@@ -273,10 +286,12 @@ int check_work(LabFlags flags) {
     terminal.print_line("\n  prediction.txt has no answer yet; any answer earns a point, right or wrong");
   if (!exercise->essay.empty() && lab::read_answer(work->folder / exercise->essay).empty())
     terminal.print_line(fmt::format("\n  {} is not written yet; your teacher reads it", exercise->essay));
-  if (last.kept) terminal.print_line("\n  All promises kept. Each was tested in only a few runs; grading uses more.");
+  if (last.kept && flags.step == 0)
+    terminal.print_line("\n  All promises kept. Each was tested in only a few runs; grading uses more.");
   if (last.undecided)
     terminal.print_line(fmt::format(
-        "\n  This check was inconclusive; it did not fail. To give it more time, run: {} lab grade", program_name()));
+        "\n  This check was inconclusive; it did not fail. To give it more time, run: {} lab check --time 5m",
+        program_name()));
   return last.kept ? 0 : last.undecided ? 2 : 1;
 }
 
@@ -294,8 +309,7 @@ std::string line_of(const Grade& grade, const Exercise& exercise) {
   std::string steps = fmt::format(" {}/1", grade.prediction.empty() ? 0 : 1);
   for (const StepGrade& each : grade.steps) steps += " " + points_of(each);
   if (grade.steps.empty()) steps.clear();
-  if (const std::string remark = lab::remark_on(grade); !remark.empty())
-    steps += " " + clip(remark.substr(0, remark.find('\n')), 70);
+  if (const std::string remark = lab::short_remark_on(grade); !remark.empty()) steps += " " + clip(remark, 70);
   return defused(fmt::format("{:<24} {:>3}/{}  {}", grade.name, grade.earned(), exercise.points(), steps));
 }
 
@@ -333,9 +347,8 @@ int grade_works(LabFlags flags) {
   if (!exercise) return complain(kBadArguments, exercise.error());
   const auto submissions = find_submissions(flags);
   if (!submissions) return complain(kBadArguments, submissions.error());
-  const auto time = parse_duration(flags.time);
-  if (!time || time->count() == 0)
-    return complain(kBadArguments, "--time: " + (time ? "the value must be greater than 0" : time.error()));
+  const auto time = time_allowed(flags.time);
+  if (!time) return complain(kBadArguments, time.error());
   const Signals signals;
   Terminal terminal(flags.json || flags.csv ? stderr : stdout);
   warn(flags.seed, lab::sandbox_warnings());
@@ -348,7 +361,7 @@ int grade_works(LabFlags flags) {
       });
   if (!grades) return complain(kHarnessFailed, grades.error());
   if (Signals::interrupted()) return complain(kHarnessFailed, "interrupted");
-  print_twins(terminal, *grades);
+  if (exercise->personal()) print_twins(terminal, *grades);
   if (grades->size() == 1) {
     for (const StepGrade& step : grades->front().steps) {
       print_step(terminal, step);
@@ -482,12 +495,18 @@ CarryOut add_lab(CLI::App& app) {
                         [](const LabFlags& typed) { return check_work(typed); });
   number(check);
   check->add_option("--work", f.work, "your folder (default: the working directory)")->type_name("DIR");
+  check->add_option("--step", f.step, "test only the promise with this number, counted from 1")
+      ->type_name("NUMBER")
+      ->check(CLI::Range(1, 99));
+  check->add_option("--time", f.check_time, "the wall time allowed")->type_name("TIME")->capture_default_str();
   add_jobs(check);
 
   CLI::App* grade = add("grade", "grade solutions, with points for each guarantee that they keep",
                         [](const LabFlags& typed) { return grade_works(typed); });
   number(grade);
-  grade->add_option("SUBMISSION", f.submissions, "one folder or archive per student (default: the working directory)")
+  grade
+      ->add_option("SUBMISSION", f.submissions,
+                   "one folder, archive or source file per student (default: the working directory)")
       ->type_name("");
   grade->add_option("--seed", f.seed, "the first seed; use the same one for all students, and keep it secret")
       ->type_name("NUMBER")

@@ -34,6 +34,25 @@ std::vector<fs::path> files_in(const fs::path& folder, bool (*wanted)(const fs::
   return files;
 }
 
+std::vector<fs::path> sources_in(const fs::path& folder) {
+  return files_in(folder, [](const fs::path& file) {
+    constexpr std::string_view kExtensions[] = {".py", ".js", ".go", ".cc"};
+    return !file.filename().native().starts_with('.') && std::ranges::count(kExtensions, file.extension().native()) > 0;
+  });
+}
+
+std::optional<Work> work_of_lone_source(const fs::path& folder, const std::vector<Starter>& starters) {
+  const std::vector<fs::path> sources = sources_in(folder);
+  for (auto [name, work] : starters) {
+    if (sources.size() != 1 || sources[0].extension() != name.extension()) continue;
+    work.folder = sources[0].parent_path();
+    std::error_code ignored;  // the build or the first step then misses the file
+    fs::rename(sources[0], work.folder / name, ignored);
+    return work;
+  }
+  return std::nullopt;
+}
+
 std::vector<fs::path> descriptions_in(const fs::path& folder) {
   return files_in(folder, [](const fs::path& file) { return file.filename() == Work::kFile; });
 }
@@ -48,7 +67,19 @@ std::string unpack(const fs::path& archive) {
 
 }  // namespace
 
-tl::expected<Work, std::string> open_submission(const fs::path& folder, int exercise) {
+std::vector<Starter> starters_of(const Exercise& exercise) {
+  std::vector<Starter> starters;
+  for (const std::string& language : exercise.languages()) {
+    const fs::path folder = exercise.folder / "start" / language;
+    const std::vector<fs::path> sources = sources_in(folder);
+    if (const auto work = read_work(folder); work && sources.size() == 1)
+      starters.push_back({sources[0].filename(), *work});
+  }
+  return starters;
+}
+
+tl::expected<Work, std::string> open_submission(const fs::path& folder, int exercise,
+                                                const std::vector<Starter>& starters) {
   std::string why;  // the first problem found; reported only if no work is found
   std::vector<fs::path> descriptions = descriptions_in(folder);
   if (descriptions.empty()) {
@@ -57,6 +88,7 @@ tl::expected<Work, std::string> open_submission(const fs::path& folder, int exer
     }
     descriptions = descriptions_in(folder);
   }
+  if (const auto lone = descriptions.empty() ? work_of_lone_source(folder, starters) : std::nullopt) return *lone;
   std::vector<Work> works;
   std::vector<std::string> places;
   for (const fs::path& description : descriptions) {
