@@ -19,7 +19,8 @@ Witness witness_of_assertion(const Assertion& assertion, Nanos time) {
   const Text details = assertion.details.empty() ? Text() : Text("\nDetails: {}", assertion.details);
   Witness witness = prove(
       Anomaly::kFailedAssertion, {},
-      Text("The assertion \"{}\" failed on {} at {}.{}", assertion.name, assertion.process, seconds(time), details));
+      Text("The assertion \"{}\" failed on {} at {}.{}", assertion.name, assertion.process, seconds(time), details),
+      {.replicas = {assertion.process}});
   witness.signature = assertion.name;
   return witness;
 }

@@ -59,10 +59,7 @@ std::string missed_faults(const checkers::Judgement& judgement) {
 std::string missing_evidence(const checkers::Judgement& judgement, const std::vector<FailureClass>& old) {
   for (const checkers::Result& result : judgement.results) {
     const bool matters = old.empty() || result.checker == old.front().checker;
-    if (matters && result.verdict == checkers::Verdict::kUnknown && result.examined.count == 0)
-      return result.checker + ": " + result.summary;
-    if (matters && result.obstacle.kind != checkers::Unknown::kTooLittleEvidence)
-      return result.checker + ": " + result.summary;
+    if (matters && result.verdict == checkers::Verdict::kUnknown) return result.checker + ": " + result.summary;
   }
   return "";
 }
