@@ -375,7 +375,7 @@ int fuzz_command(const FuzzFlags& flags) {
   const CampaignState state = run_campaign(settings, strategy, progress_on(terminal));
   terminal.clear_status();
 
-  print_speed(terminal, state, settings);
+  if (state.seeds > 0 || state.error.empty()) print_speed(terminal, state, settings);
   print_findings(terminal, state, task.arguments);
   print_remarks(terminal, state, settings, strategy);
   const checkers::Verdict verdict = verdict_of_search(state, !state.interrupted && state.error.empty());

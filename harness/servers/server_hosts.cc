@@ -176,7 +176,8 @@ void ServerHosts::report_end(const std::string& name) {
   const Subprocess::End end = program.kill();
   copy_to_logs(name);
   const auto last = std::ranges::find(denials_.rbegin(), denials_.rend(), name, &Denial::process);
-  if (!end.killed && last != denials_.rend() && world_.time() < *main_began_ + last->time + kTimeToStumble) {
+  const bool has_other_reason = end.killed || (end.signal == 0 && processes_.at(name).machine->disk->has_errors());
+  if (!has_other_reason && last != denials_.rend() && world_.time() < *main_began_ + last->time + kTimeToStumble) {
     world_.refuse(fmt::format("{} ended after it had asked for {}, which the simulated world does not provide", name,
                               last->what));
   }

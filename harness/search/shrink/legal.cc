@@ -61,7 +61,11 @@ std::string why_illegal(const RunSettings& candidate, const RunSettings& origina
   const bool limited = has_performance_limits(candidate);
   if (limited && !has_same_pace(candidate, original)) return "the same performance from a different cluster";
   if (limited && !keeps_enough_operations(candidate, original)) return "the same performance for other operations";
-  if ((limited || std::ranges::any_of(faults, nemesis::needs_calm, &nemesis::FaultEvent::action)) &&
+  const auto needs_calm = [&all = original.cluster.faults.custom](const nemesis::FaultEvent& fault) {
+    const auto custom = std::ranges::find(all, fault.custom, &nemesis::CustomFault::name);
+    return nemesis::needs_calm(fault.action) && (custom == all.end() || !custom->is_routine);
+  };
+  if ((limited || std::ranges::any_of(faults, needs_calm)) &&
       nemesis::lasts_longer(faults, before, candidate.time_limit))
     return "a longer fault";
 

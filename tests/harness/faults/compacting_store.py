@@ -13,7 +13,9 @@ os.chdir(folder)
 
 def append(name: str, pairs: dict[str, str], mode: int = os.O_APPEND) -> None:
     file = os.open(name, os.O_WRONLY | os.O_CREAT | mode)
-    os.write(file, "".join(f"\n{key} {value} ." for key, value in pairs.items()).encode())
+    rest = "".join(f"\n{key} {value} ." for key, value in pairs.items()).encode()
+    while rest:
+        rest = rest[os.write(file, rest):]
     os.fsync(file)
     os.close(file)
 

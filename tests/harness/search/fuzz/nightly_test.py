@@ -273,3 +273,8 @@ def test_an_http_service_gets_its_headers_and_may_answer_in_chunks(harness, fold
             client.register = { read = "GET /{key}", write = "PUT /{key}/{value}" }
             client.headers.""" + header)
         harness("run --sim --seed 1 --target service.toml --time-limit 1s --rate 50", expect=code)
+
+
+def test_an_exit_on_a_failing_disk_is_not_blamed_on_the_simulator(store):
+    store(script='[ ! -f $3/log ] || cat /proc/vmstat; exec ./server "$@"')
+    store.replay(f"{ADD}; @0.2s kill n1; @0.3s fail-disk n1; @0.3s restart n1", VALID)
