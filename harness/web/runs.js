@@ -61,7 +61,7 @@ const STATES = {
 const HEADS = ["Verdict", "What broke", "Test", "Store", "Size", "Started (UTC)", "Open"];
 
 /** @param {Entry} entry */
-function stateOf({ verdict, losses, exempted, ended, known = [] }) {
+function stateOf({ verdict, losses, exempted, ended }) {
   if (verdict === null) return ended ? "finished" : "unfinished";
   if (verdict === "valid" && (losses || exempted)) return "valid, with losses";
   return Object.hasOwn(STATES, verdict) ? verdict : "unknown";
@@ -135,7 +135,7 @@ function findingRows({ run, runs = 0 }, { name, folder, report, seeds, first_see
 }
 
 /** @param {Entry} entry */
-function outcomeCell({ findings, problem, broke = [], losses, exempted, ended }) {
+function outcomeCell({ findings, problem, broke = [], losses, exempted, ended, known = [] }) {
   if (findings) {
     const none = known.length > 0 ? "no new failure" : "no failure";
     const found = findings.length > 0 ? counted(findings.length, "finding") : ended ? none : `${none} so far`;

@@ -10,4 +10,4 @@ add_executable(workloads_test
   transactions_test.cc
   workload_test.cc)
 target_link_libraries(workloads_test PRIVATE workloads GTest::gtest_main)
-discover_tests(workloads_test TIMEOUT 60)
+discover_tests(workloads_test TIMEOUT 300) # with sanitizers, one of them takes 20 s of processor time

@@ -82,8 +82,9 @@ Rechecked recheck(const OldFinding& old, const System& system, int tries, const 
     std::vector<FailureClass> failures = without_consequences(*played);
     std::erase_if(failures, [&](const FailureClass& each) { return known.has(each) && !is_old(each); });
     if (!failures.empty()) {
-      const FailureClass& failure = *std::ranges::min_element(
-          failures, {}, [&](const FailureClass& each) { return std::pair(known.has(each), !is_old(each)); });
+      const FailureClass& failure = *std::ranges::min_element(failures, {}, [&](const FailureClass& each) {
+        return std::pair(known.has(each), std::ranges::find(old.failures, each));
+      });
       if (known.has(failure)) return {kKnown, number + 1, to_text(failure)};
       (void)play_and_keep(settings, system, failure, directory);  // the outcome stands without its files
       return {is_old(failure) ? kStillFails : kFailsOtherwise, number + 1, to_text(failure)};

@@ -23,7 +23,7 @@ struct Rechecked {
 
 struct OldFinding {
   RunSettings settings;                // with a schedule
-  std::vector<FailureClass> failures;  // empty if they were not recorded
+  std::vector<FailureClass> failures;  // its own is first; empty if they were not recorded
 };
 
 // The first try is the schedule itself, and the others have nearby seeds, times and crash points. A failing run is kept

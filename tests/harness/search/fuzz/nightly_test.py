@@ -84,7 +84,8 @@ def test_a_correct_store_passes_and_its_coverage_begins_with_what_was_missed(sto
 
 
 def test_two_crashes_are_two_findings_and_shrinking_keeps_each(store):
-    found = store("dies-of-torn-log dies-of-marker").harness("fuzz --target mystore.toml --runs 30 --shrink-time 5s --json", expect=INVALID).json["found"]
+    store("dies-of-torn-log dies-of-marker")
+    found = store.harness("fuzz --target mystore.toml --runs 30 --shrink-time 5s --json", expect=INVALID).json["found"]
     assert names(found) == {TORN, MARKER}
     for each in found:
         assert each["smallest"]["lines_after"] < each["smallest"]["lines_before"]
@@ -105,10 +106,12 @@ def test_a_known_crash_is_counted_and_hides_no_other(store, folder):
 @pytest.mark.together
 @pytest.mark.parametrize("output, signature, is_bug_on_a_full_disk", [
     ("panic: runtime error: nil pointer\n[signal SIGSEGV pc=0x4a]\n\ngoroutine 7 [running]:\npanic({0x1})\n\t/go/panic.go:8\n"
-     "a.io/x/db.(*Tx).Put(0x0)\n\t/src/tx.go:12 +0x1\nmain.main()\n\t/src/main.go:3", "panic: runtime error: nil pointer, in db.(*Tx).Put", True),
+     "a.io/x/db.(*Tx).Put(0x0)\n\t/src/tx.go:12 +0x1\nmain.main()\n\t/src/main.go:3",
+     "panic: runtime error: nil pointer, in db.(*Tx).Put", True),
     ('Exception in thread "main" java.lang.NullPointerException\n\tat a.Log.roll(Log.java:7)',
      'Exception in thread "main" java.lang.NullPointerException, in a.Log.roll', True),
-    ('Traceback:\n  File "a.py", line 3, in save\n    f.write(x)\nOSError: [Errno 28] full', "OSError: [Errno full, in save", False),
+    ('Traceback:\n  File "a.py", line 3, in save\n    f.write(x)\nOSError: [Errno 28] full',
+     "OSError: [Errno full, in save", False),
     ("Error: full\n    at save (/a/b.js:1:2) {\n  code: 1\n}\n\nNode.js v20.1.0", "Error: full, in save", False),
     ("thread 'main' panicked at src/a.rs:2:5:\nno room\nnote: run with", "thread 'main' panicked at a.rs::: no room", False),
     ('starting\n{"level":"fatal","ts":17.5,"msg":"cannot save"}', "cannot save", False),
@@ -116,7 +119,8 @@ def test_a_known_crash_is_counted_and_hides_no_other(store, folder):
 ], ids=["go", "java", "python", "node", "rust", "json", "plain"])
 def test_a_crash_is_named_by_its_last_words(store, folder, output, signature, is_bug_on_a_full_disk):
     (folder / "output").write_text(output + "\n")
-    store(script='if [ -f $3/log ] && rmdir $3/once 2>&-; then cat output; exit 2; fi; [ -f $3/log ] || mkdir $3/once; exec ./server "$@"')
+    store(script='if [ -f $3/log ] && rmdir $3/once 2>&-; then cat output; exit 2; fi\n'
+                 '[ -f $3/log ] || mkdir $3/once; exec ./server "$@"')
     restart = f"{ADD}; @0.3s kill n1; @0.4s restart n1"
     assert signatures(store.replay(restart, INVALID)) == {f"exit code 2: {signature}"}
     store.replay(f"{restart}; @0.2s fill-disk n1", INVALID if is_bug_on_a_full_disk else VALID)
@@ -129,7 +133,8 @@ def test_a_segmentation_fault_on_a_full_disk_is_a_crash(store):
 
 
 def test_an_endless_loop_in_recovery_is_a_finding(store):
-    run = store(script='[ ! -f $3/log ] || printf torn >>$3/log; exec ./server "$@" loops-at-torn-log').replay(f"{ADD}; @1s kill n1", INVALID)
+    store(script='[ ! -f $3/log ] || printf torn >>$3/log; exec ./server "$@" loops-at-torn-log')
+    run = store.replay(f"{ADD}; @1s kill n1", INVALID)
     assert [each["anomaly"] for each in run.results["crashes"]["witnesses"]] == ["endless loop"]
 
 
@@ -167,7 +172,8 @@ def test_an_upgrade_must_read_the_old_files(store, world):
 def test_maintenance_goes_on_after_a_power_cut(store, folder):
     (folder / "compact.sh").write_text("exec 3<>/dev/tcp/$1/$2 && echo '*1 $7 COMPACT' >&3 && read -r <&3")
     store(more='[fault.compact]\nbegin = ["bash", "compact.sh", "{ip}", "{port}"]\nroutine = true')
-    twice = [f"@{at}s cut-power n1 before rename new; @{at}s begin compact n1; @{at}s end compact n1; @{at}9s restart n1" for at in (.2, 1.8)]
+    twice = [f"@{at}s cut-power n1 before rename new; @{at}s begin compact n1; @{at}s end compact n1; @{at}9s restart n1"
+             for at in (.2, 1.8)]
     assert store.replay("; ".join([ADD, *twice]), VALID).results["faults"]["details"]["killed_processes"] == 2
 
 
@@ -204,7 +210,8 @@ def test_the_job_of_the_manual_follows_a_bug_through_its_life(store, folder):
 
 def test_a_search_takes_a_list_of_workloads(harness, folder):
     harness("fuzz --workload cart,counter --runs 12")
-    assert {each["workload"] for each in json.loads((folder / "store/latest-fuzz/search.json").read_text())["guarantees"]} == {"cart", "counter"}
+    search = json.loads((folder / "store/latest-fuzz/search.json").read_text())
+    assert {each["workload"] for each in search["guarantees"]} == {"cart", "counter"}
     harness("fuzz --workload cart,nothing", expect=BAD_INPUT)
 
 
@@ -223,7 +230,8 @@ def test_the_assertions_of_each_start_count(store, folder, world):
     reached = store.replay(ADD, VALID, world).results["assertions"]["details"]["reached"]
     assert reached == {"declared": False, "not yet": False, "holds": True, "visited": True}
     assert signatures(store.replay(f"{ADD}; @1s kill n1; @1s restart n1", INVALID, world), "assertions") == {"holds", "dead code"}
-    times = [each["time"] for each in store.harness.history() if each.get("f") == "assertion" and each["value"]["state"] == "failed"]
+    times = [each["time"] for each in store.harness.history()
+             if each.get("f") == "assertion" and each["value"]["state"] == "failed"]
     assert min(times) >= 1e9 and (not world or max(times) < 1.1e9)
     assert store.harness("check store/latest --json", expect=INVALID).violated == {"assertions"}
 
@@ -231,14 +239,16 @@ def test_the_assertions_of_each_start_count(store, folder, world):
 @WORLDS
 def test_a_client_program_has_assertions_too(store, folder, world):
     (folder / "line").write_text(sdk_line("sorted", "always"))
-    (folder / "client.sh").write_text("""cat line >"$ANTITHESIS_SDK_LOCAL_OUTPUT"; while read -r _; do echo '{"type":"ok"}'; done""")
+    (folder / "client.sh").write_text("""cat line >"$ANTITHESIS_SDK_LOCAL_OUTPUT"
+        while read -r _; do echo '{"type":"ok"}'; done""")
     target = store().folder / "mystore.toml"
     target.write_text(target.read_text().replace('protocol = "redis"', 'command = ["sh", "client.sh"]'))
     assert signatures(store.replay(ADD, INVALID, world), "assertions") == {"sorted"}
 
 
 def test_a_forbidden_log_line_has_its_row_in_the_story(store):
-    store("loses-at-sigterm", more='[log]\nnever = ["^short by [0-9]+$"]', script='[ ! -f $3/log ] || echo short by 4; exec ./server "$@"')
+    store("loses-at-sigterm", more='[log]\nnever = ["^short by [0-9]+$"]',
+          script='[ ! -f $3/log ] || echo short by 4; exec ./server "$@"')
     store.replay(ADD, VALID)
     assert "assertions" in store.replay(f"{ADD}; @1s terminate n1; @1.2s restart n1", INVALID).violated
     assert re.search(r"1\.2\d\d.*n1 fails the assertion", store.harness("story").stdout)
@@ -246,9 +256,11 @@ def test_a_forbidden_log_line_has_its_row_in_the_story(store):
 
 
 @WORLDS
-@pytest.mark.parametrize("flaw, program, code", [("", "grep", VALID), ("loses-at-sigterm", "grep", INVALID), ("", "missing", UNKNOWN)])
+@pytest.mark.parametrize("flaw, program, code",
+                         [("", "grep", VALID), ("loses-at-sigterm", "grep", INVALID), ("", "missing", UNKNOWN)])
 def test_the_integrity_check_sees_the_data_of_a_stopped_node(store, world, flaw, program, code):
-    store(flaw, more=f"""[integrity]\ncommand = ["sh", "-c", "[ $(grep -c . {{data}}/log) = $(wc -l <{{data}}/log) ] && {program} a {{data}}/log"]""")
+    whole_lines = "[ $(grep -c . {data}/log) = $(wc -l <{data}/log) ]"
+    store(flaw, more=f'[integrity]\ncommand = ["sh", "-c", "{whole_lines} && {program} a {{data}}/log"]')
     assert store.replay(ADD, code, world).violated <= {"assertions"}
 
 
