@@ -37,7 +37,12 @@ std::string stable_words(const std::string& message) {
   const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
   std::vector<std::string> kept;
   std::istringstream tokens(message);
+  bool has_time = false;
   for (std::string token; tokens >> token;) {
+    // Before the time of day, a log line has only its date, its process and the like.
+    const bool is_time =
+        std::ranges::count(token, ':') == 2 && token.find_first_not_of("0123456789:.,") == std::string::npos;
+    if (is_time && !std::exchange(has_time, true) && !tokens.eof()) kept.clear();
     token.erase(0, token.rfind('/') + 1);
     std::string rest;
     for (auto at = token.begin(); at != token.end();) {

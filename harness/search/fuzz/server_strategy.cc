@@ -118,6 +118,7 @@ void choose_faults(const SwarmFrame& frame, const System& system, RunSettings& s
 // Each trait of the load is switched on by itself.
 void choose_load(const SwarmFrame& frame, const System& system, RunSettings& s, Random& random) {
   const bool is_fixed = s.workload == "custom" || data_of(s) == DataType::kBank;
+  const bool is_only_load = frame.nemeses.empty() && uses(s, "none");
   const int least_keys = workloads::find_workload(s.workload)->least_keys;
   int operations = between(80, 240, random);
   s.concurrency = between(3, 6, random);
@@ -125,22 +126,26 @@ void choose_load(const SwarmFrame& frame, const System& system, RunSettings& s, 
   if (random.chance(30)) s.world.longest_latency = slowest_step(s);
   if (random.chance(30)) s.world.longest_sync = slowest_step(s);
   // Volume fills blocks and segments, and leads to snapshots. Only a restart reads them.
-  if (random.chance(s.crash_sites.empty() ? 25 : 10) || (frame.nemeses.empty() && uses(s, "none"))) {
+  const bool is_late = s.cluster.seed % 20 >= 10;  // what a small seed can find is much cheaper to shrink
+  if ((random.chance(s.crash_sites.empty() ? 50 : 20) && is_late) || is_only_load) {
     operations = between(1'000, 4'000, random);
     s.concurrency = 10;
     s.world = {};
     s.ends_with_restart |= allows(frame, "kill") && s.cluster.survives_kill() && !uses(s, "none");
   }
   // Short lives of keys mix inserts with updates, and short transactions commit despite contention.
-  if (!is_fixed && random.chance(has_transactions(s) ? 60 : 15)) {
+  if (!is_fixed && (random.chance(has_transactions(s) ? 60 : 15) || is_only_load)) {
     s.keys = std::max(least_keys, between(2, 5, random));
     s.shape.key_life = between(6, 12, random);
     if (has_transactions(s)) s.shape.txn_length = between(2, 3, random);
   }
   // A node that was paused still answers what waits in its sockets, if some clients have the patience.
-  if (uses(s, "pause") && s.nodes > 1 && random.chance(50)) {
+  if (uses(s, "pause") && s.nodes > 1 && random.chance(75)) {
+    if (system.traits().has_leader) s.aim = nemesis::kLeader;
     s.cluster.request_timeout = std::max(s.cluster.request_timeout, 2 * s.nemesis_interval);
     s.concurrency = 8 * s.nodes;
+    operations = 3 * s.concurrency *
+                 std::max(1, static_cast<int>(s.time_limit / s.nemesis_interval));  // more would tie all up at once
     if (!is_fixed) s.keys = least_keys;
   }
   // Large values. A read of a set or a log returns many of them.

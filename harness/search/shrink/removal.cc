@@ -58,6 +58,7 @@ void Removal::cut_after_failure() {
 }
 
 void Removal::shorten_with_few_runs() {
+  keep_proof(0);  // the cheapest run to try
   cut_after_failure();
   keep_few_faults();
   if (!keep_proof(0) && !keep_proof(2)) keep_proof(trial_.lines().size());

@@ -115,7 +115,7 @@ def test_a_known_crash_is_counted_and_hides_no_other(store, folder):
     ("Error: full\n    at save (/a/b.js:1:2) {\n  code: 1\n}\n\nNode.js v20.1.0", "Error: full, in save", False),
     ("thread 'main' panicked at src/a.rs:2:5:\nno room\nnote: run with", "thread 'main' panicked at a.rs::: no room", False),
     ('starting\n{"level":"fatal","ts":17.5,"msg":"cannot save"}', "cannot save", False),
-    ("2026-01-02 10:11:12.5 [77] cannot write /tmp/xyz/wal at 0x7f", "cannot write wal at", False),
+    ("7:M 2 Jan 2026 10:11:12.5 [77] cannot write /tmp/xyz/wal at 0x7f", "cannot write wal at", False),
 ], ids=["go", "java", "python", "node", "rust", "json", "plain"])
 def test_a_crash_is_named_by_its_last_words(store, folder, output, signature, is_bug_on_a_full_disk):
     (folder / "output").write_text(output + "\n")
