@@ -18,7 +18,8 @@ class Store(NamedTuple):
 
 STORES = (
     Store("etcd/etcd --nodes 1", {"etcd 14370": "lost|linearizable"}, "etcd-3.4.16", fixed_in_debian=True),
-    Store("etcd/etcd", {"etcd 19179": "watch: missing", "etcd 17780": "watch: (revision|two writes)", "etcd 20418": "stale read"}),
+    Store("etcd/etcd", {"etcd 19179": "watch: missing", "etcd 17780": "watch: (revision|two writes)", "etcd 20418": "stale read",
+                        "etcd 18810": "crash"}),
     Store("nats/nats", {"NATS 7564": "lost write"}),
     Store("mongodb/mongodb", {"MongoDB rollback": "lost trans"}, "mongodb-4.2.6"),
     Store("postgresql/serializable", {"PostgreSQL write skew": "G2"}, "postgresql-12.3", fixed_in_debian=True),
