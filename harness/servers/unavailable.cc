@@ -9,5 +9,6 @@ const std::vector<CallRule>& Kernel::rules() const {
 }
 
 Handled Kernel::handle(const vtime::Call& /*call*/) { return {}; }
+bool Kernel::write_to_signalfd(pid_t /*process*/, int /*signal*/, pid_t /*sender*/) { return false; }
 
 }  // namespace harness::servers
