@@ -4,6 +4,7 @@ add_harness(harness-lab
   attempt.cc
   bundle.cc
   cgroups.cc
+  code.cc
   costs.cc
   exercise.cc
   grade_formats.cc
@@ -12,6 +13,7 @@ add_harness(harness-lab
   limited_run.cc
   main.cc
   sandbox.cc
+  stages.cc
   submission.cc
   work.cc)
 target_link_libraries(harness-lab PRIVATE PkgConfig::tomlplusplus)

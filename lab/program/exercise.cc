@@ -42,6 +42,9 @@ std::string read(const toml::table& table, Exercise& exercise) {
   if (exercise.kind == "plugin") fields.one_of("role", kRoles, exercise.role);
   if (exercise.kind == "answers") fields.text("schedule", exercise.schedule);
   fields.text("essay", exercise.essay);
+  fields.text("source", exercise.source);
+  if (exercise.source.find('/') != std::string::npos)
+    fields.refuse("source", "must be the name of an exercise's folder in this lab");
   fields.words("hints", exercise.hints);
   fields.section("solutions");  // only the project's tests read this section
   std::vector<std::string> costs;
@@ -80,11 +83,23 @@ int Exercise::points() const {
   return all;
 }
 
+bool Exercise::derived() const {
+  std::error_code ignored;
+  return !source.empty() && !fs::exists(folder / "start", ignored);
+}
+
+fs::path Exercise::starters_folder() const {
+  return derived() ? folder.parent_path() / source / "solutions" : folder / "start";
+}
+
 std::vector<std::string> Exercise::languages() const {
+  // The other entries of a source's solutions/ are not for students.
+  constexpr std::string_view kDerived[] = {"c++", "go", "javascript", "python"};
   std::vector<std::string> names;
   std::error_code ignored;
-  for (const auto& entry : fs::directory_iterator(folder / "start", ignored)) {
-    names.push_back(entry.path().filename().string());
+  for (const auto& entry : fs::directory_iterator(starters_folder(), ignored)) {
+    const std::string name = entry.path().filename();
+    if (!derived() || std::ranges::count(kDerived, name) > 0) names.push_back(name);
   }
   std::sort(names.begin(), names.end());
   return names;

@@ -42,6 +42,8 @@ struct Exercise {
   // Of the run that the questions are about, with a choice at each {a|b} (answers.h); may be empty.
   std::string schedule;
   std::string essay;  // a file of the work folder that the teacher reads; may be empty
+  // The NN-name of the exercise from whose solutions the starters are derived (stages.h); may be empty.
+  std::string source;
   std::vector<Step> steps;
 
   std::string name() const { return folder.filename().string(); }
@@ -49,6 +51,9 @@ struct Exercise {
   bool personal() const { return kind == "answers" || kind == "schedules"; }
   int points() const;                          // the points of all steps, plus one for prediction.txt
   std::vector<std::string> languages() const;  // the languages that have a skeleton
+  // True if the starters come from `source`. A folder start/, as an export has, overrides it.
+  bool derived() const;
+  std::filesystem::path starters_folder() const;  // start/, or the source's solutions/
 };
 
 // Finds the folder with the exercises. Uses `given` if it is not empty. Otherwise tries the working directory, its

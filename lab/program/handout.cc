@@ -8,6 +8,7 @@
 #include "harness/systems/all.h"
 #include "harness/systems/program/replaced.h"
 #include "lab/program/bundle.h"
+#include "lab/program/code.h"
 
 namespace harness::lab {
 
@@ -111,6 +112,11 @@ tl::expected<void, std::string> export_lab(const fs::path& lab, const fs::path& 
   }
   Bundle bundle;
   if (auto added = add_for_students(bundle, "lab", lab); !added) return added;
+  const auto exercises = read_exercises(lab);
+  if (!exercises) return tl::unexpected(exercises.error());
+  for (const Exercise& exercise : *exercises) {
+    if (auto added = add_derived_starters(bundle, exercise); !added) return added;
+  }
   std::erase_if(bundle, [](const auto& file) { return file.first.starts_with("lab/program/"); });  // our own sources
   for (const char* manual : kManuals) {  // a teacher's own lab may come without these manuals
     (void)add_file(bundle, fs::path("docs") / manual, lab / "../docs" / manual);
@@ -136,6 +142,7 @@ tl::expected<void, std::string> write_autograder(const Exercise& exercise, const
       {"seed", fmt::format("{}\n", settings.seed)},
   };
   return add_for_students(bundle, fs::path("lab") / exercise.name(), exercise.folder)
+      .and_then([&] { return add_derived_starters(bundle, exercise); })
       .and_then([&] { return add_this_program(bundle); })
       .map([&] { bundle.erase("program/harness-bench"); })
       .and_then([&] { return write_zip(bundle, zip); });

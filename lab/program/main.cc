@@ -61,6 +61,7 @@ struct LabFlags {
   std::string seed_file;
   std::string visibility = "after_published";
   int jobs = 0;
+  bool solution = false;
   bool json = false;
   bool csv = false;
 };
@@ -130,7 +131,8 @@ int start_exercise(const LabFlags& flags) {
   const std::vector<std::string> languages = exercise->languages();
   const std::string language = languages.size() == 1 ? languages.front() : flags.language;
   const std::string student = flags.student.empty() ? usual_student() : flags.student;
-  const auto work = lab::start_work(*exercise, language, student, flags.to);
+  const lab::Code code = flags.solution ? lab::Code::kSolution : lab::Code::kStarter;
+  const auto work = lab::start_work(*exercise, language, code, student, flags.to);
   if (!work) return complain(kBadArguments, work.error());
   Terminal terminal(stdout);
   terminal.print_line(fmt::format("  {}  start with README.md and prediction.txt in that folder; then run",
@@ -489,6 +491,7 @@ CarryOut add_lab(CLI::App& app) {
       ->capture_default_str();
   start->add_option("--student", f.student, "the student's name (default: the user's name; for root, a random one)")
       ->type_name("NAME");
+  start->add_flag("--solution", f.solution, "for teachers: write the reference solution instead of the skeleton");
   start->add_option("--to", f.to, "where to create the new folder")->type_name("DIR")->capture_default_str();
 
   CLI::App* check = add("check", "test your solution, and show the first guarantee that it violates",

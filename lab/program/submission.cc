@@ -34,12 +34,7 @@ std::vector<fs::path> files_in(const fs::path& folder, bool (*wanted)(const fs::
   return files;
 }
 
-std::vector<fs::path> sources_in(const fs::path& folder) {
-  return files_in(folder, [](const fs::path& file) {
-    constexpr std::string_view kExtensions[] = {".py", ".js", ".go", ".cc"};
-    return !file.filename().native().starts_with('.') && std::ranges::count(kExtensions, file.extension().native()) > 0;
-  });
-}
+std::vector<fs::path> sources_in(const fs::path& folder) { return files_in(folder, is_source_file); }
 
 std::optional<Work> work_of_lone_source(const fs::path& folder, const std::vector<Starter>& starters) {
   const std::vector<fs::path> sources = sources_in(folder);
@@ -70,10 +65,12 @@ std::string unpack(const fs::path& archive) {
 std::vector<Starter> starters_of(const Exercise& exercise) {
   std::vector<Starter> starters;
   for (const std::string& language : exercise.languages()) {
-    const fs::path folder = exercise.folder / "start" / language;
+    const fs::path folder = exercise.starters_folder() / language;
     const std::vector<fs::path> sources = sources_in(folder);
-    if (const auto work = read_work(folder); work && sources.size() == 1)
-      starters.push_back({sources[0].filename(), *work});
+    auto work = read_work(folder);
+    if (!work || sources.size() != 1) continue;
+    work->exercise = exercise.number;  // a source has the number of its last stage
+    starters.push_back({sources[0].filename(), *work});
   }
   return starters;
 }

@@ -1,9 +1,7 @@
 #include "lab/program/work.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
-#include <algorithm>
 #include <fstream>
 #include <sstream>
 
@@ -59,13 +57,11 @@ tl::expected<Work, std::string> read_work(const fs::path& folder) {
   return work;
 }
 
-tl::expected<fs::path, std::string> start_work(const Exercise& exercise, const std::string& language,
+tl::expected<fs::path, std::string> start_work(const Exercise& exercise, const std::string& language, Code code,
                                                const std::string& student, const fs::path& folder) {
-  const std::vector<std::string> languages = exercise.languages();
-  if (std::find(languages.begin(), languages.end(), language) == languages.end()) {
-    return tl::unexpected(fmt::format("--language {}: exercise {} can be done in {}", language, exercise.number,
-                                      fmt::join(languages, ", ")));
-  }
+  if (code == Code::kSolution && exercise.personal())
+    return tl::unexpected(
+        fmt::format("--solution: in exercise {}, each student has a different task", exercise.number));
   fs::path to = (folder / exercise.name()).lexically_normal();
   std::error_code error;
   if (fs::exists(to, error)) {
@@ -73,12 +69,10 @@ tl::expected<fs::path, std::string> start_work(const Exercise& exercise, const s
         fmt::format("{} already exists: continue there, or choose another folder with --to", to.string()));
   }
   fs::create_directories(to, error);
-  if (!error) fs::copy(exercise.folder / "start" / language, to, fs::copy_options::recursive, error);
   if (!error) fs::copy(exercise.folder / "README.md", to, error);
-  if (error) {
-    const std::error_code first = error;
+  if (const auto copied = error ? failed(to, error) : write_code(exercise, language, code, to); !copied) {
     fs::remove_all(to, error);
-    return failed(to, first);
+    return tl::unexpected(copied.error());
   }
   std::ofstream work(to / Work::kFile, std::ios::app);
   work << "lab = " << checkers::to_json(exercise.folder.parent_path().string()) << '\n';

@@ -5,6 +5,7 @@
 #include <string>
 #include <tl/expected.hpp>
 
+#include "lab/program/code.h"
 #include "lab/program/exercise.h"
 
 namespace harness::lab {
@@ -24,10 +25,10 @@ struct Work {
 // The error says that lab.toml is missing, or which of its lines is wrong.
 tl::expected<Work, std::string> read_work(const std::filesystem::path& folder);
 
-// Creates the work folder `folder`/NN-name with the starter code, the instructions and prediction.txt. Returns an error
-// if that folder exists, or if the exercise has no starter code in `language`.
+// Creates the work folder `folder`/NN-name with the code, the instructions and prediction.txt. Returns an error
+// if that folder exists, or if the exercise has no such code in `language`.
 tl::expected<std::filesystem::path, std::string> start_work(const Exercise& exercise, const std::string& language,
-                                                            const std::string& student,
+                                                            Code code, const std::string& student,
                                                             const std::filesystem::path& folder);
 
 // The lines of a file that are neither empty nor comments, joined into one; "" if it has none, or is missing.

@@ -1,10 +1,8 @@
 """Grades the lab's own solutions and skeletons. The file solutions/points.toml of each exercise says what they must get."""
 
-import shutil
-
 import pytest
 
-from grading import EXERCISES, grade, table_of, with_few_runs
+from grading import EXERCISES, grade, languages_of, solution, starter, table_of, with_few_runs
 
 SLOW, LONG = pytest.mark.slow, pytest.mark.long("lab")
 
@@ -18,10 +16,6 @@ def solutions_of(exercise):
     return [name for name in expected(exercise) if name not in ("skeleton-shows", "hard-seeds")]
 
 
-def skeletons_of(exercise):
-    return sorted(start.name for start in (exercise / "start").iterdir())
-
-
 def each(works_of):
     """CI grades each exercise in the language of its reference. The first exercise costs so little that it is quick."""
     for number, exercise in EXERCISES.items():
@@ -31,7 +25,7 @@ def each(works_of):
 
 
 def submit(exercise, name, folder):
-    work = shutil.copytree(exercise / "solutions" / name, folder / "work")
+    work = solution(exercise, name, folder / "work")
     (work / "prediction.txt").write_text("yes\n")
     return work
 
@@ -51,8 +45,8 @@ def test_the_reference_passes_every_random_run(harness, folder, exercise):
         assert grade(harness, exercise, work, seed)["score"] == expected(exercise)[name]
 
 
-@pytest.mark.parametrize("exercise, name", each(skeletons_of))
+@pytest.mark.parametrize("exercise, name", each(languages_of))
 def test_a_skeleton_runs_and_gets_no_points(harness, folder, exercise, name):
-    result = grade(harness, with_few_runs(exercise, folder), shutil.copytree(exercise / "start" / name, folder / "work"))
+    result = grade(harness, with_few_runs(exercise, folder), starter(exercise, name, folder / "work"))
     assert result["score"] == 0
     assert expected(exercise)["skeleton-shows"] in " ".join(result["tests"][1]["output"].split())

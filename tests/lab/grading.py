@@ -2,16 +2,51 @@
 
 import re
 import shutil
+import tempfile
 import tomllib
+from pathlib import Path
 
-from support.programs import TREE
+from support.programs import TREE, Harness
 
 EXERCISES = {int(file.parent.name[:2]): file.parent for file in sorted(TREE.glob("lab/*/exercise.toml"))}
+LANGUAGES = ("c++", "go", "javascript", "python")
 HIDDEN_SEED = 90417
 
 
 def table_of(file):
     return tomllib.loads(file.read_text())
+
+
+def source_of(exercise):
+    """The folder from which the exercise derives its code, or None."""
+    name = table_of(exercise / "exercise.toml").get("source")
+    return name and exercise.parent / name / "solutions"
+
+
+def languages_of(exercise):
+    if source := source_of(exercise):
+        return [language for language in LANGUAGES if (source / language).exists()]
+    return sorted(start.name for start in (exercise / "start").iterdir())
+
+
+def derived(exercise, flags, work):
+    with tempfile.TemporaryDirectory() as scratch:
+        Harness(Path(scratch))(f"lab start {int(exercise.name[:2])} {flags} --student anna --lab", exercise.parent)
+        return shutil.copytree(Path(scratch, exercise.name), work, ignore=shutil.ignore_patterns("README.md", "prediction.txt"))
+
+
+def starter(exercise, language, work):
+    """Writes the starter's code and lab.toml into the new folder `work`, and returns that folder."""
+    if source_of(exercise):
+        return derived(exercise, f"--language {language}", work)
+    return shutil.copytree(exercise / "start" / language, work)
+
+
+def solution(exercise, name, work):
+    """Like starter(). `name` is a language, or another folder of the exercise's solutions/."""
+    if source_of(exercise) and name in LANGUAGES:
+        return derived(exercise, f"--language {name} --solution", work)
+    return shutil.copytree(exercise / "solutions" / name, work)
 
 
 def grade(harness, exercise, work, seed=1):
@@ -24,6 +59,8 @@ def grade(harness, exercise, work, seed=1):
 def changed_copy(exercise, folder, description):
     copy = shutil.copytree(exercise, folder / "lab" / exercise.name)
     (copy / "exercise.toml").write_text(description)
+    if source := source_of(exercise):
+        shutil.copytree(source, copy.parent / source.relative_to(exercise.parent), dirs_exist_ok=True)
     return copy
 
 

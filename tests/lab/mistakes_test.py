@@ -4,19 +4,16 @@ Each mistake of solutions/mistakes.toml is put into the reference solution by it
 text (`shows`). That step must then fail, with that text in its output.
 """
 
-import shutil
-
 import pytest
 
-from grading import EXERCISES, HIDDEN_SEED, ending_with_step, grade, table_of
+from grading import EXERCISES, HIDDEN_SEED, ending_with_step, grade, languages_of, solution, table_of
 
 MISTAKES = {exercise: table_of(exercise / "solutions/mistakes.toml")["mistake"] for exercise in EXERCISES.values()}
 
 
 def make_work(exercise, mistake, work):
     """Copies the reference solution and applies the mistake's replacements. Each one replaces only the first match."""
-    references = [exercise / "solutions" / language for language in ("python", "c++", "text")]
-    shutil.copytree(next(each for each in references if each.exists()), work)
+    solution(exercise, next(each for each in ("python", "c++", "text") if each in languages_of(exercise)), work)
     for old, new in mistake["change"]:
         files = [file for file in work.iterdir() if file.suffix != ".h" and old in file.read_text()]
         assert len(files) == 1, f"{exercise.name}, {mistake['what']}: {len(files)} files of the reference have {old!r}"

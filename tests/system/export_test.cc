@@ -66,7 +66,7 @@ Recipe recipe_of(Kind kind) {
       return {"../../tests/liars/watch.toml", ":f :watch", "watch", json::parse(R"({"from":1,"until":0})"),
               json::parse(R"({"events":[[1,"ghost"]]})")};
     case Kind::kElection:
-      return {"maelstrom/../../../lab/15-elect-a-leader/solutions/python/node.py", ":term 1", "read", nullptr,
+      return {"maelstrom/../../../lab/17-back-from-the-disk/solutions/python/node.py", ":term 1", "read", nullptr,
               json::parse(R"({"term":1,"leader":"ghost"})")};
     case Kind::kKafka:
       return {"maelstrom/kafka.py", ":f :poll", "poll", json::parse(R"({"0":0})"), json::parse(R"({"0":[[0,-1]]})")};

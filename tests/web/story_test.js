@@ -49,7 +49,8 @@ test("shows who kept what, and the faults around it", async () => {
 });
 
 test("steps through the states that nodes have reported", async () => {
-  const node = join(process.env.SOURCES ?? "", "lab/15-elect-a-leader/start/python/node.py");
+  harness(`lab start 15 --lab ${join(process.env.SOURCES ?? "", "lab")}`);
+  const node = join(folder, "15-elect-a-leader/node.py");
   harness(`run --sim --seed 1 --bin ${node} --workload election --nodes 3 --rate 2 --time-limit 5s --nemesis none`);
   harness("story --html states.html");
   await open(join(folder, "states.html"), async (page) => {

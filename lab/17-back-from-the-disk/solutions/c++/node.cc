@@ -1,12 +1,12 @@
-// A node of Raft (Ongaro and Ousterhout, 2014) that survives restarts.
-#include <algorithm>
+// A node of Raft (Ongaro and Ousterhout, 2014).
+#include <algorithm>  // [16]
 #include <cstdlib>
 #include <functional>
 #include <iostream>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <random>
-#include <set>
+#include <set>  // [15]
 #include <stdexcept>
 #include <string>
 #include <utility>
@@ -16,12 +16,14 @@ using nlohmann::json;
 
 constexpr int kElectionMs = 2000;  // an election timeout is between this and twice this
 constexpr int kHeartbeatMs = 500;
-constexpr int kNotAvailable = 11, kNoSuchKey = 20, kAnotherValue = 22;  // codes of errors
+constexpr int kNotAvailable = 11, kNoSuchKey = 20, kAnotherValue = 22;  // codes of errors  // [15]
 
 // One member of the cluster. The names are those of the paper's figure 2.
 class Node {
  public:
   // ---- Elections
+  // [before 15] // This part is yours.
+  // [before 16] // This part works. You will add to it.  // [15]
 
   // The first message: who am I, and who are the others?
   void init(const json& message) {
@@ -31,34 +33,44 @@ class Node {
     }
     const char* seed = std::getenv("SEED");
     random_.seed(std::hash<std::string>{}((seed ? seed : "") + name_));
+    // [before 17] reply(message, {{"type", "init_ok"}});
+    // [before 17] reset_election_timer();
+    // [17] begin
     ask("disk", {{"type", "read"}, {"key", "raft"}}, [this, message](const json& answer) { recover(message, answer); });
+    // [17] end
   }
 
   // A client asks who leads.
   void status(const json& message) { reply(message, {{"type", "status_ok"}, {"term", term_}, {"leader", leader_}}); }
 
   // What the story of a failure shows of this node.
+  // [before 16] json state() const { return {{"term", term_}, {"role", role_}, {"voted_for", voted_for_}}; }
+  // [16] begin
   json state() const {
     json log = json::array();
     for (const json& entry : log_) log.push_back(entry["term"]);
     return {{"term", term_}, {"role", role_}, {"voted_for", voted_for_}, {"log", log}, {"commit", commit_index_}};
   }
+  // [16] end
 
   // Every message that is not an answer to `ask` comes here, and goes to the method of its type.
   void receive(const json& message) {
     const std::string type = message["body"]["type"];
-    if (stored_.is_null() && type != "init") return;
-    if (const int term = message["body"].value("term", 0); term > term_) enter_term(term);
+    if (stored_.is_null() && type != "init") return;                                        // [17]
+    if (const int term = message["body"].value("term", 0); term > term_) enter_term(term);  // [15]
     if (type == "init") return init(message);
     if (type == "status") return status(message);
+    // [15] begin
     if (type == "request_vote") return request_vote(message);
     if (type == "vote") return vote(message);
     if (type == "read" || type == "write" || type == "cas") return propose(message);
     if (type == "append_entries") return append_entries(message);
     if (type == "appended") return appended(message);
+    // [15] end
     throw std::runtime_error("no method for " + message.dump());
   }
 
+  // [15] begin
   // Becomes a follower who has neither voted nor heard of a leader.
   void enter_term(int term) {
     if (role_ == "leader") reset_election_timer();
@@ -66,33 +78,48 @@ class Node {
     role_ = "follower";
     voted_for_ = leader_ = nullptr;
   }
+  // [15] end
 
-  // Starts an election after a random time, unless this is called again before.
+  // [before 15] // Sets a timer. Those that were set before still go off, too.
+  // Starts an election after a random time, unless this is called again before.  // [15]
   void reset_election_timer() {
+    // [before 15] sleep(kElectionMs + random_() % kElectionMs, [this] { start_election(); });
+    // [15] begin
     const int timer = ++timers_;
     sleep(kElectionMs + random_() % kElectionMs, [this, timer] {
       if (timer == timers_ && role_ != "leader") start_election();
     });
+    // [15] end
   }
 
-  // Enters the next term as a candidate.
+  // [before 15] // Takes power without asking anybody.
+  // Enters the next term as a candidate.  // [15]
   void start_election() {
+    // [before 15] ++term_;
+    // [before 15] role_ = "leader";
+    // [before 15] leader_ = name_;
+    // [15] begin
     enter_term(term_ + 1);
     role_ = "candidate";
     voted_for_ = name_;
     votes_ = {name_};
     reset_election_timer();
+    // [before 16] for (const std::string& other : others_) send(other, {{"type", "request_vote"}, {"term", term_}});
+    // [16] begin
     for (const std::string& other : others_) {
       send(other, {{"type", "request_vote"}, {"term", term_}, {"last_entry", last_entry()}});
     }
+    // [16] end
+    // [15] end
   }
 
+  // [15] begin
   // A candidate asks for this node's vote.
   void request_vote(const json& message) {
     const json& body = message["body"];
     const json& candidate = message["src"];
-    const bool granted = body["term"] == term_ && (voted_for_.is_null() || voted_for_ == candidate) &&
-                         body["last_entry"].get<std::pair<int, int>>() >= last_entry();
+    bool granted = body["term"] == term_ && (voted_for_.is_null() || voted_for_ == candidate);
+    granted = granted && body["last_entry"].get<std::pair<int, int>>() >= last_entry();  // [16]
     if (granted) {
       voted_for_ = candidate;
       reset_election_timer();
@@ -108,10 +135,12 @@ class Node {
     if (is_majority(votes_.size())) {
       role_ = "leader";
       leader_ = name_;
+      // [16] begin
       for (const std::string& other : others_) {
         next_index_[other] = std::ssize(log_) + 1;
         match_index_[other] = 0;
       }
+      // [16] end
       heartbeat(term_);
     }
   }
@@ -127,24 +156,32 @@ class Node {
   }
 
   // ---- The log
+  // [before 16] // This part is yours.
 
-  // A client's read, write or cas. It is answered when its entry is committed.
+  // [before 16] // A client's read, write or cas. The leader carries it out, and tells nobody.
+  // A client's read, write or cas. It is answered when its entry is committed.  // [16]
   void propose(const json& message) {
     if (role_ != "leader") {
       return reply(message, {{"type", "error"}, {"code", kNotAvailable}, {"text", "not the leader"}});
     }
-    log_.push_back({{"term", term_}, {"request", message}});
-    for (const std::string& other : others_) replicate(other);
+    // [before 16] reply(message, execute(message["body"]));
+    log_.push_back({{"term", term_}, {"request", message}});    // [16]
+    for (const std::string& other : others_) replicate(other);  // [16]
   }
 
+  // [16] begin
   // The term of the entry with this index; 0 before the first.
   int term_at(int index) const { return index > 0 ? log_[index - 1]["term"].get<int>() : 0; }
 
   // The term and index of the last entry. The log for which this is greater is more up to date.
   std::pair<int, int> last_entry() const { return {term_at(log_.size()), log_.size()}; }
+  // [16] end
 
-  // Sends a follower the entries that it may lack.
+  // [before 16] // Tells a follower that this node leads.
+  // Sends a follower the entries that it may lack.  // [16]
   void replicate(const std::string& follower) {
+    // [before 16] send(follower, {{"type", "append_entries"}, {"term", term_}});
+    // [16] begin
     const int previous = next_index_[follower] - 1;
     send(follower, {{"type", "append_entries"},
                     {"term", term_},
@@ -152,9 +189,11 @@ class Node {
                     {"previous_term", term_at(previous)},
                     {"entries", std::vector<json>(log_.begin() + previous, log_.end())},
                     {"commit_index", commit_index_}});
+    // [16] end
   }
 
-  // A leader's heartbeat, perhaps with entries.
+  // [before 16] // A leader's heartbeat.
+  // A leader's heartbeat, perhaps with entries.  // [16]
   void append_entries(const json& message) {
     const json& body = message["body"];
     const std::string leader = message["src"];
@@ -164,6 +203,8 @@ class Node {
       leader_ = leader;
       reset_election_timer();
     }
+    // [before 16] send(leader, {{"type", "appended"}, {"term", term_}});
+    // [16] begin
     int index = body["previous_index"];
     if (!is_current || index > std::ssize(log_) || body["previous_term"] != term_at(index)) {
       return send(leader, {{"type", "appended"}, {"term", term_}, {"success", false}, {"index", commit_index_}});
@@ -175,8 +216,12 @@ class Node {
     }
     commit(std::min(index, body["commit_index"].get<int>()));
     send(leader, {{"type", "appended"}, {"term", term_}, {"success", true}, {"index", index}});
+    // [16] end
   }
 
+  // [before 16] // The answer to append_entries. So far only its term matters, which `receive` has looked at.
+  // [before 16] void appended(const json& message) {}
+  // [16] begin
   // The answer to append_entries. The follower's log equals the leader's up to `index`.
   void appended(const json& message) {
     const json& body = message["body"];
@@ -206,6 +251,7 @@ class Node {
       if (request["dest"].get<std::string>() == name_) reply(request, answer);
     }
   }
+  // [16] end
 
   // The state machine: carries out a request, and returns the answer.
   json execute(const json& request) {
@@ -222,7 +268,9 @@ class Node {
     values_[key] = request["to"];
     return {{"type", "cas_ok"}};
   }
+  // [15] end
 
+  // [17] begin
   // ---- The disk
 
   // What must survive a restart.
@@ -253,14 +301,21 @@ class Node {
     storing_ = true;
     ask("disk", {{"type", "write"}, {"key", "raft"}, {"value", state}}, release);
   }
+  // [17] end
 
   // ---- Lines of JSON
+  // [before 16] // This part is done.
 
-  // To a node or a client, as soon as the present state is on the disk.
-  void send(const std::string& dest, const json& body) { outbox_.emplace_back(dest, body); }
+  // [before 17] // To a node, a client or a service. Nobody says whether it arrives.
+  // To a node or a client, as soon as the present state is on the disk.  // [17]
+  void send(const std::string& dest, const json& body) {
+    // [17] begin
+    outbox_.emplace_back(dest, body);
+  }
 
   // Sends at once. Nobody says whether it arrives.
   void transmit(const std::string& dest, const json& body) {
+    // [17] end
     std::cout << json{{"src", name_}, {"dest", dest}, {"body", body}} << std::endl;
   }
 
@@ -274,7 +329,8 @@ class Node {
   void ask(const std::string& dest, json body, std::function<void(const json&)> then) {
     waiting_[++asked_] = std::move(then);
     body["msg_id"] = asked_;
-    transmit(dest, body);
+    // [before 17] send(dest, body);
+    transmit(dest, body);  // [17]
   }
 
   // Returns at once, and calls `then` after that time.
@@ -293,7 +349,7 @@ class Node {
       } else if (const auto then = waiting_.extract(body["in_reply_to"].get<int>())) {
         then.mapped()(body);
       }
-      flush();
+      flush();  // [17]
       if (const std::string current = state().dump(); current != reported) {
         std::cerr << "state " + current + "\n";
         reported = current;
@@ -308,18 +364,24 @@ class Node {
   json voted_for_;  // a name, or null
   std::string role_ = "follower";
   json leader_;  // of this term, if it is known; otherwise null
+  // [15] begin
   std::set<std::string> votes_;
   int timers_ = 0;  // counts the election timers; only the last one is valid
 
+  // [16] begin
   std::vector<json> log_;  // the entry with index i is log_[i - 1]
   int commit_index_ = 0;
   std::map<std::string, int> next_index_;
   std::map<std::string, int> match_index_;
+  // [16] end
   std::map<json, json> values_;  // the state machine
+  // [15] end
 
+  // [17] begin
   json stored_;  // what the disk holds; null until it has been read
   bool storing_ = false;
   std::vector<std::pair<std::string, json>> outbox_;
+  // [17] end
 
   std::mt19937 random_;
   int asked_ = 0;

@@ -1,4 +1,4 @@
-// A node of Raft (Ongaro and Ousterhout, 2014) that survives restarts.
+// A node of Raft (Ongaro and Ousterhout, 2014).
 package main
 
 import (
@@ -15,12 +15,15 @@ const (
 	heartbeatMs = 500
 )
 
-const notAvailable, noSuchKey, anotherValue = 11, 20, 22 // codes of errors
+const notAvailable, noSuchKey, anotherValue = 11, 20, 22 // codes of errors // [15]
 
+// [16] begin
 type entry struct {
 	Term    int     `json:"term"`
 	Request message `json:"request"`
 }
+
+// [16] end
 
 // One member of the cluster. The names are those of the paper's figure 2.
 type node struct {
@@ -30,18 +33,26 @@ type node struct {
 	votedFor any // a name, or nil
 	role     string
 	leader   any // of this term, if it is known; otherwise nil
-	votes    map[string]bool
-	timers   int // counts the election timers; only the last one is valid
 
+	// [15] begin
+	votes  map[string]bool
+	timers int // counts the election timers; only the last one is valid
+
+	// [16] begin
 	log         []entry // the entry with index i is log[i-1]
 	commitIndex int
 	nextIndex   map[string]int
 	matchIndex  map[string]int
-	values      map[any]any // the state machine
+	// [16] end
 
+	values map[any]any // the state machine
+	// [15] end
+
+	// [17] begin
 	stored  string // what the disk holds, as JSON; empty until it has been read
 	storing bool
 	outbox  []message
+	// [17] end
 
 	random  *rand.Rand
 	asked   int
@@ -49,10 +60,15 @@ type node struct {
 }
 
 func newNode() *node {
-	return &node{role: "follower", log: []entry{}, values: map[any]any{}, waiting: map[int]func(body){}}
+	n := &node{role: "follower", waiting: map[int]func(body){}}
+	n.values = map[any]any{} // [15]
+	n.log = []entry{}        // [16]
+	return n
 }
 
 // ---- Elections
+// [before 15] // This part is yours.
+// [before 16] // This part works. You will add to it. // [15]
 
 // The first message: who am I, and who are the others?
 func (n *node) init(m message) {
@@ -64,7 +80,9 @@ func (n *node) init(m message) {
 	}
 	seed := crc32.ChecksumIEEE([]byte(os.Getenv("SEED") + n.name))
 	n.random = rand.New(rand.NewSource(int64(seed)))
-	n.ask("disk", body{"type": "read", "key": "raft"}, func(answer body) { n.recover(m, answer) })
+	// [before 17] n.reply(m, body{"type": "init_ok"})
+	// [before 17] n.resetElectionTimer()
+	n.ask("disk", body{"type": "read", "key": "raft"}, func(answer body) { n.recover(m, answer) }) // [17]
 }
 
 // A client asks who leads.
@@ -74,26 +92,34 @@ func (n *node) status(m message) {
 
 // What the story of a failure shows of this node.
 func (n *node) state() body {
+	// [before 16] return body{"term": n.term, "role": n.role, "voted_for": n.votedFor}
+	// [16] begin
 	log := []int{}
 	for _, e := range n.log {
 		log = append(log, e.Term)
 	}
 	return body{"term": n.term, "role": n.role, "voted_for": n.votedFor, "log": log, "commit": n.commitIndex}
+	// [16] end
 }
 
 // Every message that is not an answer to `ask` comes here, and goes to the method of its type.
 func (n *node) receive(m message) {
+	// [17] begin
 	if n.stored == "" && m.Body["type"] != "init" {
 		return
 	}
+	// [17] end
+	// [15] begin
 	if term := m.Body.number("term"); term > n.term {
 		n.enterTerm(term)
 	}
+	// [15] end
 	switch m.Body["type"] {
 	case "init":
 		n.init(m)
 	case "status":
 		n.status(m)
+	// [15] begin
 	case "request_vote":
 		n.requestVote(m)
 	case "vote":
@@ -104,11 +130,13 @@ func (n *node) receive(m message) {
 		n.appendEntries(m)
 	case "appended":
 		n.appended(m)
+	// [15] end
 	default:
 		panic("no method for " + encode(m))
 	}
 }
 
+// [15] begin
 // Becomes a follower who has neither voted nor heard of a leader.
 func (n *node) enterTerm(term int) {
 	if n.role == "leader" {
@@ -117,8 +145,13 @@ func (n *node) enterTerm(term int) {
 	n.term, n.role, n.votedFor, n.leader = term, "follower", nil, nil
 }
 
-// Starts an election after a random time, unless this is called again before.
+// [15] end
+
+// [before 15] // Sets a timer. Those that were set before still go off, too.
+// Starts an election after a random time, unless this is called again before. // [15]
 func (n *node) resetElectionTimer() {
+	// [before 15] n.sleep(electionMs+n.random.Intn(electionMs), n.startElection)
+	// [15] begin
 	n.timers++
 	timer := n.timers
 	n.sleep(electionMs+n.random.Intn(electionMs), func() {
@@ -126,23 +159,31 @@ func (n *node) resetElectionTimer() {
 			n.startElection()
 		}
 	})
+	// [15] end
 }
 
-// Enters the next term as a candidate.
+// [before 15] // Takes power without asking anybody.
+// Enters the next term as a candidate. // [15]
 func (n *node) startElection() {
+	// [before 15] n.term++
+	// [before 15] n.role, n.leader = "leader", n.name
+	// [15] begin
 	n.enterTerm(n.term + 1)
 	n.role, n.votedFor, n.votes = "candidate", n.name, map[string]bool{n.name: true}
 	n.resetElectionTimer()
 	for _, other := range n.others {
-		n.send(other, body{"type": "request_vote", "term": n.term, "last_entry": n.lastEntry()})
+		// [before 16] n.send(other, body{"type": "request_vote", "term": n.term})
+		n.send(other, body{"type": "request_vote", "term": n.term, "last_entry": n.lastEntry()}) // [16]
 	}
+	// [15] end
 }
 
+// [15] begin
 // A candidate asks for this node's vote.
 func (n *node) requestVote(m message) {
 	b, candidate := m.Body, m.Src
 	granted := b.number("term") == n.term && (n.votedFor == nil || n.votedFor == candidate)
-	granted = granted && isAtLeast(decode[[2]int](b["last_entry"]), n.lastEntry())
+	granted = granted && isAtLeast(decode[[2]int](b["last_entry"]), n.lastEntry()) // [16]
 	if granted {
 		n.votedFor = candidate
 		n.resetElectionTimer()
@@ -158,10 +199,12 @@ func (n *node) vote(m message) {
 	n.votes[m.Src] = true
 	if n.isMajority(len(n.votes)) {
 		n.role, n.leader = "leader", n.name
+		// [16] begin
 		n.nextIndex, n.matchIndex = map[string]int{}, map[string]int{}
 		for _, other := range n.others {
 			n.nextIndex[other], n.matchIndex[other] = len(n.log)+1, 0
 		}
+		// [16] end
 		n.heartbeat(n.term)
 	}
 }
@@ -182,19 +225,25 @@ func (n *node) heartbeat(term int) {
 }
 
 // ---- The log
+// [before 16] // This part is yours.
 
-// A client's read, write or cas. It is answered when its entry is committed.
+// [before 16] // A client's read, write or cas. The leader carries it out, and tells nobody.
+// A client's read, write or cas. It is answered when its entry is committed. // [16]
 func (n *node) propose(m message) {
 	if n.role != "leader" {
 		n.reply(m, body{"type": "error", "code": notAvailable, "text": "not the leader"})
 		return
 	}
+	// [before 16] n.reply(m, n.execute(m.Body))
+	// [16] begin
 	n.log = append(n.log, entry{n.term, m})
 	for _, other := range n.others {
 		n.replicate(other)
 	}
+	// [16] end
 }
 
+// [16] begin
 // The term of the entry with this index; 0 before the first.
 func (n *node) termAt(index int) int {
 	if index == 0 {
@@ -213,17 +262,24 @@ func isAtLeast(a, b [2]int) bool {
 	return a[0] > b[0] || (a[0] == b[0] && a[1] >= b[1])
 }
 
-// Sends a follower the entries that it may lack.
+// [16] end
+
+// [before 16] // Tells a follower that this node leads.
+// Sends a follower the entries that it may lack. // [16]
 func (n *node) replicate(follower string) {
+	// [before 16] n.send(follower, body{"type": "append_entries", "term": n.term})
+	// [16] begin
 	previous := n.nextIndex[follower] - 1
 	entries := append([]entry{}, n.log[previous:]...) // a copy, which later changes to the log do not reach
 	n.send(follower, body{
 		"type": "append_entries", "term": n.term, "previous_index": previous, "previous_term": n.termAt(previous),
 		"entries": entries, "commit_index": n.commitIndex,
 	})
+	// [16] end
 }
 
-// A leader's heartbeat, perhaps with entries.
+// [before 16] // A leader's heartbeat.
+// A leader's heartbeat, perhaps with entries. // [16]
 func (n *node) appendEntries(m message) {
 	b, leader := m.Body, m.Src
 	isCurrent := b.number("term") == n.term
@@ -231,6 +287,8 @@ func (n *node) appendEntries(m message) {
 		n.role, n.leader = "follower", leader
 		n.resetElectionTimer()
 	}
+	// [before 16] n.send(leader, body{"type": "appended", "term": n.term})
+	// [16] begin
 	index := b.number("previous_index")
 	if !isCurrent || index > len(n.log) || n.termAt(index) != b.number("previous_term") {
 		n.send(leader, body{"type": "appended", "term": n.term, "success": false, "index": n.commitIndex})
@@ -251,8 +309,12 @@ func (n *node) appendEntries(m message) {
 		n.commit(index)
 	}
 	n.send(leader, body{"type": "appended", "term": n.term, "success": true, "index": index})
+	// [16] end
 }
 
+// [before 16] // The answer to append_entries. So far only its term matters, which `receive` has looked at.
+// [before 16] func (n *node) appended(m message) {}
+// [16] begin
 // The answer to append_entries. The follower's log equals the leader's up to `index`.
 func (n *node) appended(m message) {
 	b, follower := m.Body, m.Src
@@ -294,6 +356,8 @@ func (n *node) commit(index int) {
 	}
 }
 
+// [16] end
+
 // The state machine: carries out a request, and returns the answer.
 func (n *node) execute(request body) body {
 	key := request["key"]
@@ -313,6 +377,9 @@ func (n *node) execute(request body) body {
 	return body{"type": "cas_ok"}
 }
 
+// [15] end
+
+// [17] begin
 // ---- The disk
 
 // What must survive a restart.
@@ -352,7 +419,10 @@ func (n *node) flush() {
 	}
 }
 
+// [17] end
+
 // ---- Lines of JSON
+// [before 16] // This part is done.
 
 type body map[string]any // the numbers in one that has arrived are float64
 
@@ -386,13 +456,16 @@ func decode[T any](value any) T {
 	return result
 }
 
-// To a node or a client, as soon as the present state is on the disk.
+// [before 17] // To a node, a client or a service. Nobody says whether it arrives.
+// To a node or a client, as soon as the present state is on the disk. // [17]
 func (n *node) send(dest string, b body) {
+	// [17] begin
 	n.outbox = append(n.outbox, message{n.name, dest, b})
 }
 
 // Sends at once. Nobody says whether it arrives.
 func (n *node) transmit(dest string, b body) {
+	// [17] end
 	fmt.Println(encode(message{n.name, dest, b}))
 }
 
@@ -407,7 +480,8 @@ func (n *node) ask(dest string, b body, then func(body)) {
 	n.asked++
 	n.waiting[n.asked] = then
 	b["msg_id"] = n.asked
-	n.transmit(dest, b)
+	// [before 17] n.send(dest, b)
+	n.transmit(dest, b) // [17]
 }
 
 // Returns at once, and calls `then` after that time.
@@ -435,7 +509,7 @@ func main() {
 			delete(n.waiting, int(number))
 			then(m.Body)
 		}
-		n.flush()
+		n.flush() // [17]
 		if state := encode(n.state()); state != reported {
 			fmt.Fprintln(os.Stderr, "state", state)
 			reported = state

@@ -1,10 +1,10 @@
 #!/usr/bin/env node
-// A node of Raft (Ongaro and Ousterhout, 2014) that survives restarts.
+// A node of Raft (Ongaro and Ousterhout, 2014).
 const crypto = require("crypto");
 
 const ELECTION_MS = 2000; // an election timeout is between this and twice this
 const HEARTBEAT_MS = 500;
-const [NOT_AVAILABLE, NO_SUCH_KEY, ANOTHER_VALUE] = [11, 20, 22]; // codes of errors
+const [NOT_AVAILABLE, NO_SUCH_KEY, ANOTHER_VALUE] = [11, 20, 22]; // codes of errors // [15]
 
 // One member of the cluster. The names are those of the paper's figure 2.
 let name = "";
@@ -13,26 +13,34 @@ let term = 0;
 let votedFor = null;
 let role = "follower";
 let leader = null; // of this term, if it is known
-let votes = new Set();
-let timers = 0; // counts the election timers; only the last one is valid
+let votes = new Set(); // [15]
+let timers = 0; // counts the election timers; only the last one is valid // [15]
+// [16] begin
 let log = []; // the entry with index i is log[i - 1]
 let commitIndex = 0;
 const nextIndex = new Map();
 const matchIndex = new Map();
-const values = new Map(); // the state machine
+// [16] end
+const values = new Map(); // the state machine // [15]
+// [17] begin
 let stored = null; // what the disk holds, as JSON; null until it has been read
 let storing = false;
 let outbox = [];
+// [17] end
 let seed = "";
 
 // ---- Elections
+// [before 15] // This part is yours.
+// [before 16] // This part works. You will add to it. // [15]
 
 // The first message: who am I, and who are the others?
 function init(message) {
   name = message.body.node_id;
   others = message.body.node_ids.filter((node) => node !== name);
   seed = (process.env.SEED || "") + name;
-  ask("disk", { type: "read", key: "raft" }, (answer) => recover(message, answer));
+  // [before 17] reply(message, { type: "init_ok" });
+  // [before 17] resetElectionTimer();
+  ask("disk", { type: "read", key: "raft" }, (answer) => recover(message, answer)); // [17]
 }
 
 // A client asks who leads.
@@ -42,12 +50,14 @@ function status(message) {
 
 // What the story of a failure shows of this node.
 function state() {
-  return { term, role, voted_for: votedFor, log: log.map((entry) => entry.term), commit: commitIndex };
+  // [before 16] return { term, role, voted_for: votedFor };
+  return { term, role, voted_for: votedFor, log: log.map((entry) => entry.term), commit: commitIndex }; // [16]
 }
 
 const handlers = {
   init,
   status,
+  // [15] begin
   request_vote: requestVote,
   vote,
   read: propose,
@@ -55,15 +65,17 @@ const handlers = {
   cas: propose,
   append_entries: appendEntries,
   appended,
+  // [15] end
 };
 
 // Every message that is not an answer to `ask` comes here, and goes to the handler of its type.
 function receive(message) {
-  if (stored === null && message.body.type !== "init") return;
-  if ((message.body.term || 0) > term) enterTerm(message.body.term);
+  if (stored === null && message.body.type !== "init") return; // [17]
+  if ((message.body.term || 0) > term) enterTerm(message.body.term); // [15]
   handlers[message.body.type](message);
 }
 
+// [15] begin
 // Becomes a follower who has neither voted nor heard of a leader.
 function enterTerm(newTerm) {
   if (role === "leader") resetElectionTimer();
@@ -71,6 +83,7 @@ function enterTerm(newTerm) {
   role = "follower";
   votedFor = leader = null;
 }
+// [15] end
 
 // A whole number from 0 to limit - 1. Unlike Math.random(), it is the same when a run is repeated.
 function random(limit) {
@@ -78,27 +91,42 @@ function random(limit) {
   return seed.readUInt32BE(0) % limit;
 }
 
-// Starts an election after a random time, unless this is called again before.
+// [before 15] // Sets a timer. Those that were set before still go off, too.
+// Starts an election after a random time, unless this is called again before. // [15]
 function resetElectionTimer() {
+  // [before 15] sleep(ELECTION_MS + random(ELECTION_MS), startElection);
+  // [15] begin
   const timer = ++timers;
   sleep(ELECTION_MS + random(ELECTION_MS), () => {
     if (timer === timers && role !== "leader") startElection();
   });
+  // [15] end
 }
 
-// Enters the next term as a candidate.
+// [before 15] // Takes power without asking anybody.
+// Enters the next term as a candidate. // [15]
 function startElection() {
+  // [before 15] term++;
+  // [before 15] role = "leader";
+  // [before 15] leader = name;
+  // [15] begin
   enterTerm(term + 1);
   role = "candidate";
   votedFor = name;
   votes = new Set([name]);
   resetElectionTimer();
-  for (const other of others) send(other, { type: "request_vote", term, last_entry: lastEntry() });
+  // [before 16] for (const other of others) send(other, { type: "request_vote", term });
+  for (const other of others) send(other, { type: "request_vote", term, last_entry: lastEntry() }); // [16]
+  // [15] end
 }
 
+// [15] begin
 // A candidate asks for this node's vote.
 function requestVote({ src: candidate, body }) {
+  // [before 16] const granted = body.term === term && (votedFor === null || votedFor === candidate);
+  // [16] begin
   const granted = body.term === term && (votedFor === null || votedFor === candidate) && isAtLeast(body.last_entry, lastEntry());
+  // [16] end
   if (granted) {
     votedFor = candidate;
     resetElectionTimer();
@@ -113,10 +141,12 @@ function vote({ src, body }) {
   if (isMajority(votes.size)) {
     role = "leader";
     leader = name;
+    // [16] begin
     for (const other of others) {
       nextIndex.set(other, log.length + 1);
       matchIndex.set(other, 0);
     }
+    // [16] end
     heartbeat(term);
   }
 }
@@ -134,14 +164,18 @@ function heartbeat(leaderTerm) {
 }
 
 // ---- The log
+// [before 16] // This part is yours.
 
-// A client's read, write or cas. It is answered when its entry is committed.
+// [before 16] // A client's read, write or cas. The leader carries it out, and tells nobody.
+// A client's read, write or cas. It is answered when its entry is committed. // [16]
 function propose(message) {
   if (role !== "leader") return reply(message, { type: "error", code: NOT_AVAILABLE, text: "not the leader" });
-  log.push({ term, request: message });
-  for (const other of others) replicate(other);
+  // [before 16] reply(message, execute(message.body));
+  log.push({ term, request: message }); // [16]
+  for (const other of others) replicate(other); // [16]
 }
 
+// [16] begin
 // The term of the entry with this index; 0 before the first.
 function termAt(index) {
   return index > 0 ? log[index - 1].term : 0;
@@ -156,15 +190,21 @@ function lastEntry() {
 function isAtLeast([termA, indexA], [termB, indexB]) {
   return termA === termB ? indexA >= indexB : termA > termB;
 }
+// [16] end
 
-// Sends a follower the entries that it may lack.
+// [before 16] // Tells a follower that this node leads.
+// Sends a follower the entries that it may lack. // [16]
 function replicate(follower) {
+  // [before 16] send(follower, { type: "append_entries", term });
+  // [16] begin
   const previous = nextIndex.get(follower) - 1;
   const body = { type: "append_entries", term, previous_index: previous, previous_term: termAt(previous) };
   send(follower, { ...body, entries: log.slice(previous), commit_index: commitIndex });
+  // [16] end
 }
 
-// A leader's heartbeat, perhaps with entries.
+// [before 16] // A leader's heartbeat.
+// A leader's heartbeat, perhaps with entries. // [16]
 function appendEntries({ src, body }) {
   const isCurrent = body.term === term;
   if (isCurrent) {
@@ -172,6 +212,8 @@ function appendEntries({ src, body }) {
     leader = src;
     resetElectionTimer();
   }
+  // [before 16] send(src, { type: "appended", term });
+  // [16] begin
   let index = body.previous_index;
   if (!isCurrent || index > log.length || termAt(index) !== body.previous_term) {
     return send(src, { type: "appended", term, success: false, index: commitIndex });
@@ -183,8 +225,12 @@ function appendEntries({ src, body }) {
   }
   commit(Math.min(index, body.commit_index));
   send(src, { type: "appended", term, success: true, index });
+  // [16] end
 }
 
+// [before 16] // The answer to append_entries. So far only its term matters, which `receive` has looked at.
+// [before 16] function appended(message) {}
+// [16] begin
 // The answer to append_entries. The follower's log equals the leader's up to `index`.
 function appended({ src: follower, body }) {
   if (role !== "leader" || body.term !== term) return;
@@ -211,6 +257,7 @@ function commit(index) {
     if (request.dest === name) reply(request, answer);
   }
 }
+// [16] end
 
 // The state machine: carries out a request, and returns the answer.
 function execute(request) {
@@ -225,7 +272,9 @@ function execute(request) {
   values.set(key, request.to);
   return { type: "cas_ok" };
 }
+// [15] end
 
+// [17] begin
 // ---- The disk
 
 // What must survive a restart.
@@ -260,19 +309,24 @@ function flush() {
   storing = true;
   ask("disk", { type: "write", key: "raft", value: durableState() }, release);
 }
+// [17] end
 
 // ---- Lines of JSON
+// [before 16] // This part is done.
 
 let asked = 0;
 const waiting = new Map();
 
-// To a node or a client, as soon as the present state is on the disk.
+// [before 17] // To a node, a client or a service. Nobody says whether it arrives.
+// To a node or a client, as soon as the present state is on the disk. // [17]
 function send(dest, body) {
+  // [17] begin
   outbox.push({ dest, body });
 }
 
 // Sends at once. Nobody says whether it arrives.
 function transmit(dest, body) {
+  // [17] end
   process.stdout.write(JSON.stringify({ src: name, dest, body }) + "\n");
 }
 
@@ -284,7 +338,8 @@ function reply(message, body) {
 // Sends a question, and calls `then` with the body of the first answer, if one comes.
 function ask(dest, body, then) {
   waiting.set(++asked, then);
-  transmit(dest, { ...body, msg_id: asked });
+  // [before 17] send(dest, { ...body, msg_id: asked });
+  transmit(dest, { ...body, msg_id: asked }); // [17]
 }
 
 // Returns at once, and calls `then` after that time.
@@ -306,7 +361,7 @@ require("readline")
       waiting.delete(number);
       then(message.body);
     }
-    flush();
+    flush(); // [17]
     const current = JSON.stringify(state());
     if (current !== reported) process.stderr.write(`state ${current}\n`);
     reported = current;

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A node of Raft (Ongaro and Ousterhout, 2014) that survives restarts."""
+"""A node of Raft (Ongaro and Ousterhout, 2014)."""
 
 import json
 import os
@@ -11,7 +11,7 @@ Body = dict[str, Any]
 
 ELECTION_MS = 2000  # an election timeout is between this and twice this
 HEARTBEAT_MS = 500
-NOT_AVAILABLE, NO_SUCH_KEY, ANOTHER_VALUE = 11, 20, 22  # codes of errors
+NOT_AVAILABLE, NO_SUCH_KEY, ANOTHER_VALUE = 11, 20, 22  # codes of errors  # [15]
 
 
 class Node:
@@ -24,27 +24,35 @@ class Node:
         self.voted_for: str | None = None
         self.role = "follower"
         self.leader: str | None = None  # of this term, if it is known
-        self.votes: set[str] = set()
-        self.timers = 0  # counts the election timers; only the last one is valid
+        self.votes: set[str] = set()  # [15]
+        self.timers = 0  # counts the election timers; only the last one is valid  # [15]
+        # [16] begin
         self.log: list[Body] = []  # the entry with index i is log[i - 1]
         self.commit_index = 0
         self.next_index: dict[str, int] = {}
         self.match_index: dict[str, int] = {}
-        self.values: dict[int, int] = {}  # the state machine
+        # [16] end
+        self.values: dict[int, int] = {}  # the state machine  # [15]
+        # [17] begin
         self.stored: str | None = None  # what the disk holds, as JSON; None until it has been read
         self.storing = False
         self.outbox: list[tuple[str, Body]] = []
+        # [17] end
         self.asked = 0
         self.waiting: dict[int, Callable[[Body], None]] = {}
 
     # ---- Elections
+    # [before 15] # This part is yours.
+    # [before 16] # This part works. You will add to it.  # [15]
 
     def init(self, message: Body) -> None:
         """The first message: who am I, and who are the others?"""
         self.name = message["body"]["node_id"]
         self.others = [node for node in message["body"]["node_ids"] if node != self.name]
         random.seed(os.environ.get("SEED", "") + self.name)
-        self.ask("disk", {"type": "read", "key": "raft"}, lambda answer: self.recover(message, answer))
+        # [before 17] self.reply(message, {"type": "init_ok"})
+        # [before 17] self.reset_election_timer()
+        self.ask("disk", {"type": "read", "key": "raft"}, lambda answer: self.recover(message, answer))  # [17]
 
     def status(self, message: Body) -> None:
         """A client asks who leads."""
@@ -52,24 +60,32 @@ class Node:
 
     def state(self) -> Body:
         """What the story of a failure shows of this node."""
+        # [before 16] return {"term": self.term, "role": self.role, "voted_for": self.voted_for}
+        # [16] begin
         log = [entry["term"] for entry in self.log]
         return {"term": self.term, "role": self.role, "voted_for": self.voted_for, "log": log, "commit": self.commit_index}
+        # [16] end
 
     def receive(self, message: Body) -> None:
         """Every message that is not an answer to `ask` comes here, and goes to the method of its type."""
-        if self.stored is None and message["body"]["type"] != "init":
-            return
-        if message["body"].get("term", 0) > self.term:
-            self.enter_term(message["body"]["term"])
+        if self.stored is None and message["body"]["type"] != "init":  # [17]
+            return  # [17]
+        if message["body"].get("term", 0) > self.term:  # [15]
+            self.enter_term(message["body"]["term"])  # [15]
         getattr(self, message["body"]["type"])(message)
 
+    # [15] begin
     def enter_term(self, term: int) -> None:
         """Becomes a follower who has neither voted nor heard of a leader."""
         if self.role == "leader":
             self.reset_election_timer()
         self.term, self.role, self.voted_for, self.leader = term, "follower", None, None
+    # [15] end
 
     def reset_election_timer(self) -> None:
+        # [before 15] """Sets a timer. Those that were set before still go off, too."""
+        # [before 15] self.sleep(random.randrange(ELECTION_MS, 2 * ELECTION_MS), self.start_election)
+        # [15] begin
         """Starts an election after a random time, unless this is called again before."""
         self.timers += 1
         timer = self.timers
@@ -79,20 +95,26 @@ class Node:
                 self.start_election()
 
         self.sleep(random.randrange(ELECTION_MS, 2 * ELECTION_MS), expire)
+        # [15] end
 
     def start_election(self) -> None:
+        # [before 15] """Takes power without asking anybody."""
+        # [before 15] self.term += 1
+        # [before 15] self.role, self.leader = "leader", self.name
+        # [15] begin
         """Enters the next term as a candidate."""
         self.enter_term(self.term + 1)
         self.role, self.voted_for, self.votes = "candidate", self.name, {self.name}
         self.reset_election_timer()
         for other in self.others:
-            self.send(other, {"type": "request_vote", "term": self.term, "last_entry": self.last_entry()})
+            # [before 16] self.send(other, {"type": "request_vote", "term": self.term})
+            self.send(other, {"type": "request_vote", "term": self.term, "last_entry": self.last_entry()})  # [16]
 
     def request_vote(self, message: Body) -> None:
         """A candidate asks for this node's vote."""
         body, candidate = message["body"], message["src"]
         granted = body["term"] == self.term and self.voted_for in (None, candidate)
-        granted = granted and body["last_entry"] >= self.last_entry()
+        granted = granted and body["last_entry"] >= self.last_entry()  # [16]
         if granted:
             self.voted_for = candidate
             self.reset_election_timer()
@@ -106,8 +128,8 @@ class Node:
         self.votes.add(message["src"])
         if self.is_majority(len(self.votes)):
             self.role, self.leader = "leader", self.name
-            self.next_index = dict.fromkeys(self.others, len(self.log) + 1)
-            self.match_index = dict.fromkeys(self.others, 0)
+            self.next_index = dict.fromkeys(self.others, len(self.log) + 1)  # [16]
+            self.match_index = dict.fromkeys(self.others, 0)  # [16]
             self.heartbeat(self.term)
 
     def is_majority(self, nodes: int) -> bool:
@@ -122,18 +144,24 @@ class Node:
             self.sleep(HEARTBEAT_MS, lambda: self.heartbeat(term))
 
     # ---- The log
+    # [before 16] # This part is yours.
 
     def propose(self, message: Body) -> None:
-        """A client's read, write or cas. It is answered when its entry is committed."""
+        # [before 16] """A client's read, write or cas. The leader carries it out, and tells nobody."""
+        """A client's read, write or cas. It is answered when its entry is committed."""  # [16]
         if self.role != "leader":
             self.reply(message, {"type": "error", "code": NOT_AVAILABLE, "text": "not the leader"})
             return
+        # [before 16] self.reply(message, self.execute(message["body"]))
+        # [16] begin
         self.log.append({"term": self.term, "request": message})
         for other in self.others:
             self.replicate(other)
+        # [16] end
 
     read = write = cas = propose
 
+    # [16] begin
     def term_at(self, index: int) -> int:
         """The term of the entry with this index; 0 before the first."""
         return int(self.log[index - 1]["term"]) if index > 0 else 0
@@ -141,20 +169,28 @@ class Node:
     def last_entry(self) -> list[int]:
         """The term and index of the last entry. The log for which this is greater is more up to date."""
         return [self.term_at(len(self.log)), len(self.log)]
+    # [16] end
 
     def replicate(self, follower: str) -> None:
+        # [before 16] """Tells a follower that this node leads."""
+        # [before 16] self.send(follower, {"type": "append_entries", "term": self.term})
+        # [16] begin
         """Sends a follower the entries that it may lack."""
         previous = self.next_index[follower] - 1
         body = {"type": "append_entries", "term": self.term, "previous_index": previous, "previous_term": self.term_at(previous)}
         self.send(follower, body | {"entries": self.log[previous:], "commit_index": self.commit_index})
+        # [16] end
 
     def append_entries(self, message: Body) -> None:
-        """A leader's heartbeat, perhaps with entries."""
+        # [before 16] """A leader's heartbeat."""
+        """A leader's heartbeat, perhaps with entries."""  # [16]
         body, leader = message["body"], message["src"]
         is_current = body["term"] == self.term
         if is_current:
             self.role, self.leader = "follower", leader
             self.reset_election_timer()
+        # [before 16] self.send(leader, {"type": "appended", "term": self.term})
+        # [16] begin
         index = body["previous_index"]
         if not is_current or index > len(self.log) or self.term_at(index) != body["previous_term"]:
             self.send(leader, {"type": "appended", "term": self.term, "success": False, "index": self.commit_index})
@@ -167,8 +203,11 @@ class Node:
             index += 1
         self.commit(min(index, body["commit_index"]))
         self.send(leader, {"type": "appended", "term": self.term, "success": True, "index": index})
+        # [16] end
 
     def appended(self, message: Body) -> None:
+        # [before 16] """The answer to append_entries. So far only its term matters, which `receive` has looked at."""
+        # [16] begin
         """The answer to append_entries. The follower's log equals the leader's up to `index`."""
         body, follower = message["body"], message["src"]
         if self.role != "leader" or body["term"] != self.term:
@@ -193,6 +232,7 @@ class Node:
             answer = self.execute(request["body"])
             if request["dest"] == self.name:
                 self.reply(request, answer)
+        # [16] end
 
     def execute(self, request: Body) -> Body:
         """The state machine: carries out a request, and returns the answer."""
@@ -208,7 +248,9 @@ class Node:
             return {"type": "error", "code": ANOTHER_VALUE, "text": "it has another value"}
         self.values[key] = request["to"]
         return {"type": "cas_ok"}
+        # [15] end
 
+    # [17] begin
     # ---- The disk
 
     def durable_state(self) -> Body:
@@ -239,15 +281,20 @@ class Node:
         else:
             self.storing = True
             self.ask("disk", {"type": "write", "key": "raft", "value": self.durable_state()}, release)
+    # [17] end
 
     # ---- Lines of JSON
+    # [before 16] # This part is done.
 
     def send(self, dest: str, body: Body) -> None:
+        # [before 17] """To a node, a client or a service. Nobody says whether it arrives."""
+        # [17] begin
         """To a node or a client, as soon as the present state is on the disk."""
         self.outbox.append((dest, body))
 
     def transmit(self, dest: str, body: Body) -> None:
         """Sends at once. Nobody says whether it arrives."""
+        # [17] end
         print(json.dumps({"src": self.name, "dest": dest, "body": body}), flush=True)
 
     def reply(self, message: Body, body: Body) -> None:
@@ -258,7 +305,8 @@ class Node:
         """Sends a question, and calls `then` with the body of the first answer, if one comes."""
         self.asked += 1
         self.waiting[self.asked] = then
-        self.transmit(dest, body | {"msg_id": self.asked})
+        # [before 17] self.send(dest, body | {"msg_id": self.asked})
+        self.transmit(dest, body | {"msg_id": self.asked})  # [17]
 
     def sleep(self, milliseconds: int, then: Callable[[], None]) -> None:
         """Returns at once, and calls `then` after that time."""
@@ -273,7 +321,7 @@ class Node:
                 self.waiting.pop(message["body"]["in_reply_to"], lambda _: None)(message["body"])
             else:
                 self.receive(message)
-            self.flush()
+            self.flush()  # [17]
             if (state := json.dumps(self.state())) != reported:
                 sys.stderr.write(f"state {state}\n")
                 reported = state

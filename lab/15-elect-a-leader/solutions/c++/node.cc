@@ -1,1 +1,0 @@
-../../../16-one-log/start/c++/node.cc

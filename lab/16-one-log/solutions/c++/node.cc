@@ -1,1 +1,0 @@
-../../../17-back-from-the-disk/start/c++/node.cc

@@ -1,0 +1,93 @@
+#include "lab/program/code.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <regex>
+
+#include "lab/program/stages.h"
+#include "lab/program/work.h"
+
+namespace harness::lab {
+
+namespace fs = std::filesystem;
+
+namespace {
+
+// Takes only sources, headers and lab.toml: a program that was built in the folder would give the solution away.
+tl::expected<Bundle, std::string> files_at_stage(const fs::path& folder, int solved) {
+  Bundle files;
+  std::error_code ignored;  // lab.toml is then missing
+  for (const fs::path& file : fs::directory_iterator(folder, ignored)) {
+    const std::string name = file.filename();
+    if (!is_source_file(file) && file.extension() != ".h" && name != Work::kFile) continue;
+    if (auto added = add_file(files, name, file); !added) return tl::unexpected(added.error());
+    const auto text = stage_of(files[name], solved);
+    if (!text) return tl::unexpected(fmt::format("{}: {}", file.string(), text.error()));
+    files[name] = *text;
+  }
+  if (!files.contains(Work::kFile)) return tl::unexpected(fmt::format("{} has no {}", folder.string(), Work::kFile));
+  return files;
+}
+
+tl::expected<Bundle, std::string> derive(const Exercise& exercise, const std::string& language, Code code) {
+  const fs::path folder = exercise.starters_folder() / language;
+  auto starter = files_at_stage(folder, exercise.number - 1), solution = files_at_stage(folder, exercise.number);
+  if (!starter || !solution) return starter ? solution : starter;
+  if (*starter == *solution) {
+    return tl::unexpected(
+        fmt::format("{} has no marker [{}], so the starter would be the solution", folder.string(), exercise.number));
+  }
+  Bundle& files = code == Code::kStarter ? *starter : *solution;
+  files[Work::kFile] = std::regex_replace(files[Work::kFile], std::regex(R"(\bexercise\s*=\s*\d+)"),
+                                          fmt::format("exercise = {}", exercise.number));
+  return std::move(files);
+}
+
+tl::unexpected<std::string> no_starters(const Exercise& exercise) {
+  return tl::unexpected(fmt::format("exercise {} has no starter: {} has no folder of a language", exercise.number,
+                                    exercise.starters_folder().string()));
+}
+
+}  // namespace
+
+bool is_source_file(const fs::path& file) {
+  constexpr std::string_view kExtensions[] = {".py", ".js", ".go", ".cc"};
+  return !file.filename().native().starts_with('.') && std::ranges::count(kExtensions, file.extension().native()) > 0;
+}
+
+tl::expected<void, std::string> write_code(const Exercise& exercise, const std::string& language, Code code,
+                                           const fs::path& to) {
+  const std::vector<std::string> languages = exercise.languages();
+  if (languages.empty()) return no_starters(exercise);
+  if (std::ranges::count(languages, language) == 0) {
+    return tl::unexpected(fmt::format("--language {}: exercise {} can be done in {}", language, exercise.number,
+                                      fmt::join(languages, ", ")));
+  }
+  if (exercise.derived())
+    return derive(exercise, language, code).and_then([&to](const Bundle& files) { return write_folder(files, to); });
+  const fs::path from = exercise.folder / (code == Code::kStarter ? "start" : "solutions") / language;
+  std::error_code error;
+  if (code == Code::kSolution && !fs::exists(from, error)) {
+    return tl::unexpected(fmt::format("--solution: this lab has no solution of exercise {} in {}; exports have none",
+                                      exercise.number, language));
+  }
+  fs::copy(from, to, fs::copy_options::recursive, error);
+  if (error) return tl::unexpected(fmt::format("{}: {}", to.string(), error.message()));
+  return {};
+}
+
+tl::expected<void, std::string> add_derived_starters(Bundle& bundle, const Exercise& exercise) {
+  if (!exercise.derived()) return {};
+  if (exercise.languages().empty()) return no_starters(exercise);
+  for (const std::string& language : exercise.languages()) {
+    const auto files = derive(exercise, language, Code::kStarter);
+    if (!files) return tl::unexpected(files.error());
+    for (const auto& [name, text] : *files)
+      bundle[fmt::format("lab/{}/start/{}/{}", exercise.name(), language, name)] = text;
+  }
+  return {};
+}
+
+}  // namespace harness::lab

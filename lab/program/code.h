@@ -1,0 +1,26 @@
+// The code that an exercise hands out. It is copied from the folders start/ and solutions/, or derived from the
+// exercise's source (stages.h).
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <tl/expected.hpp>
+
+#include "lab/program/bundle.h"
+#include "lab/program/exercise.h"
+
+namespace harness::lab {
+
+enum class Code { kStarter, kSolution };
+
+// True for a Python, JavaScript, Go or C++ source file that is not hidden.
+bool is_source_file(const std::filesystem::path& file);
+
+// Writes the code in one language, with its lab.toml, into an existing folder.
+tl::expected<void, std::string> write_code(const Exercise& exercise, const std::string& language, Code code,
+                                           const std::filesystem::path& to);
+
+// Adds lab/NN-name/start/LANGUAGE/ for each language, if the exercise derives its starters.
+tl::expected<void, std::string> add_derived_starters(Bundle& bundle, const Exercise& exercise);
+
+}  // namespace harness::lab

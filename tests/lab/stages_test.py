@@ -1,0 +1,101 @@
+"""Starters and solutions that are derived from one source."""
+
+import os
+import shutil
+import subprocess
+import zipfile
+
+import pytest
+
+from grading import EXERCISES, solution, source_of, starter, table_of
+from support.programs import BAD_INPUT, needs_program
+
+SOURCE = """\
+#!/bin/sh
+always
+first  # a remark  # [1]
+  # [before 1] stub
+  // [before 2] interim // [1]
+
+# [1] begin
+outer
+  // [2] begin
+  secret
+  // [2] end
+# [1] end
+
+
+last
+"""
+STAGES = ["#!/bin/sh\nalways\n  stub\n\n\nlast\n",
+          "#!/bin/sh\nalways\nfirst  # a remark\n  interim\n\nouter\n\n\nlast\n",
+          "#!/bin/sh\nalways\nfirst  # a remark\n\nouter\n  secret\n\n\nlast\n"]
+
+
+@pytest.fixture
+def source(folder):
+    """Makes a lab of two exercises, and returns their source file."""
+    description = (EXERCISES[2] / "exercise.toml").read_text()
+    files = {"02-b/solutions/python/node.py": SOURCE, "02-b/solutions/python/lab.toml": 'exercise = 2\nprogram = "./node.py"\n',
+             "02-b/solutions/python/built": "secret", "02-b/solutions/nearly/node.py": "secret"}
+    for name in "01-a", "02-b":
+        files |= {f"{name}/README.md": "", f"{name}/exercise.toml": 'source = "02-b"\n' + description}
+    for name, text in files.items():
+        (folder / "lab" / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / "lab" / name).write_text(text)
+    return folder / "lab/02-b/solutions/python/node.py"
+
+
+@pytest.mark.parametrize("number, name", [(1, "01-a"), (2, "02-b")])
+def test_markers_select_the_lines_of_a_stage(folder, source, number, name):
+    for write, stage in (starter, number - 1), (solution, number):
+        work = write(folder / "lab" / name, "python", folder / str(stage))
+        assert (work / "node.py").read_text() == STAGES[stage] and os.access(work / "node.py", os.X_OK)
+        assert table_of(work / "lab.toml")["exercise"] == number
+
+
+@pytest.mark.parametrize("text, error", [
+    ("a\n# [1] begin\n", "line 2: this block has no end"), ("# [1] end\n", "line 1: this end"),
+    ("# [1] begin\n# [2] end\n", "line 2: this end"), ("# [1] begn\n", "line 1: a marker"), ("a #[1]\n", "line 1: a marker"),
+    ("a  # [2]\n", "the starter would be the solution"), (None, "exercise 1 has no starter")])
+def test_a_wrong_source_is_not_handed_out(harness, folder, source, text, error):
+    if text:
+        source.write_text(text)
+    else:
+        shutil.rmtree(source.parent)
+    for command, output in ("start 1", "01-a"), ("export out", "out"), ("gradescope 1 out", "out"):
+        assert error in harness(f"lab {command}", expect=BAD_INPUT).text
+        assert not (folder / output).exists()
+
+
+def test_handouts_have_plain_starters_and_no_source(harness, folder, source):
+    harness("lab export export")
+    harness("lab gradescope 2 a.zip")
+    with zipfile.ZipFile(folder / "a.zip") as archive:
+        archive.extractall(folder / "zip", [name for name in archive.namelist() if name.startswith("lab/")])
+    for name in "export", "zip":
+        assert not [file for file in (folder / name / "lab").rglob("*") if file.is_file() and "secret" in file.read_text()]
+        assert "no solution" in harness(f"lab start 2 --lab {name}/lab --solution", expect=BAD_INPUT).text
+        harness(f"lab start 2 --lab {name}/lab --to {name}")
+        assert (folder / name / "02-b/node.py").read_text() == STAGES[1]
+
+
+@pytest.mark.slow
+def test_a_lone_source_file_is_run(harness, folder, source):
+    (folder / "mine.py").write_text("#!/bin/sh\nwhile read -r line; do echo debugging; done")
+    assert "debugging" in harness("lab grade 1 mine.py --csv").stdout
+
+
+def test_an_exercise_without_a_source_has_a_solution_too(harness, folder):
+    harness("lab start 2 --solution")
+    assert (folder / EXERCISES[2].name / "node.py").read_text() == (EXERCISES[2] / "solutions/python/node.py").read_text()
+    assert "different task" in harness("lab start 1 --solution", expect=BAD_INPUT).text
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("language, command", [("go", ["gofmt", "-d"]), ("python", ["flake8", "--max-line-length=130"])])
+def test_derived_starters_are_tidy(folder, language, command):
+    needs_program(command[0])
+    works = [starter(exercise, language, folder / exercise.name) for exercise in filter(source_of, EXERCISES.values())]
+    done = subprocess.run(command + works, capture_output=True, text=True)
+    assert (done.returncode, done.stdout) == (0, "")
