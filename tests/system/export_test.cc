@@ -195,6 +195,7 @@ TEST_P(ExportOfWorkload, SLOW_HasJepsensFormAndComesBackWithItsVerdict) {
     flags.insert(flags.end(), {"--sim", "--nemesis", "partition", "--nemesis-interval", "500ms"});
   } else if (recipe.target.starts_with("maelstrom/")) {
     flags.insert(flags.end(), {"--sim", "--target", "maelstrom", "--bin", std::string(EXAMPLES) + "/" + recipe.target});
+    if (kind == Kind::kElection) flags.insert(flags.end(), {"--storage", "disk"});
   } else {
     flags.insert(flags.end(), {"--target", std::string(EXAMPLES) + "/" + recipe.target, "--concurrency", "2"});
   }
