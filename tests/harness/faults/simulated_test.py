@@ -432,6 +432,7 @@ int main() {
 
     def test_a_search_follows_the_disk_rules_and_reports_its_costs(self) -> None:
         self.target()  # it does not sync its folder
+        self.change('"{data}"', '"{data}", "--append"')
         search = "fuzz --target store.toml --nemesis power-loss --runs 3 --jobs 1 --first-only --shrink-time 1s --json".split()
         assert json.loads(self.harness(VALID, *search))["processor_seconds"]["nodes"] > 0
         [found] = json.loads(self.harness(INVALID, *search, "--disk-rules", "strict"))["found"]
