@@ -1,5 +1,5 @@
 // The checker `assertions`, for what a store says about itself: its assertions, lines in its log, and its integrity
-// check.
+// check. It also reports what the invariants and the scenario of a run have found.
 #pragma once
 
 #include <string>
@@ -19,10 +19,12 @@ struct Assertion {
     kFailed,
     kUndecided,  // it could not be evaluated
   };
+  enum class Source { kStore, kInvariant, kScenario };
   std::string name;
   State state = State::kAwaited;
   std::string process = {};  // a node, a sidecar, or "client"
   std::string details = {};
+  Source source = Source::kStore;
 
   Value to_value() const;
   static Assertion in(const Value& value);

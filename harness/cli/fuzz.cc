@@ -145,7 +145,7 @@ tl::expected<void, std::string> add_challenge(const FuzzFlags& flags, SwarmFrame
 bool is_for_all_seeds(const RunFlag& flag) {
   constexpr std::string_view kOthers[] = {"model",   "max-txn-length", "max-writes-per-key", "convergence-limit",
                                           "storage", "disk-rules"};
-  return (flag.group == kProgramFlags && flag.write != nullptr) ||
+  return (flag.group == kProgramFlags && flag.write != nullptr && flag.name != "scenario") ||
          std::find(std::begin(kOthers), std::end(kOthers), flag.name) != std::end(kOthers);
 }
 
@@ -415,7 +415,9 @@ tl::expected<void, std::string> create_search_directory(const std::string& store
   if (!directory) return tl::unexpected("--store: " + directory.error());
   settings.directory = *directory;
   const SwarmFrame& frame = settings.frame;
-  mark_as_own(*directory, {{"bin", command_of(frame.program)}, {"target", frame.target}, {"mend", frame.plugin_file}});
+  std::vector<Flag> own{{"bin", command_of(frame.program)}, {"target", frame.target}, {"mend", frame.plugin_file}};
+  for (const auto& [name, value] : frame.flags) own.push_back({name, value});
+  mark_as_own(*directory, own);
   return {};
 }
 

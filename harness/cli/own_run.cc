@@ -45,7 +45,9 @@ bool is_marked(const fs::path& folder, const Flag& flag) {
 }  // namespace
 
 bool names_code(const Flag& flag) {
-  if (flag.name != "target") return flag.name == "bin" || flag.name == "upgrade-from" || flag.name == "mend";
+  if (flag.name != "target")
+    return flag.name == "bin" || flag.name == "upgrade-from" || flag.name == "mend" || flag.name == "invariants" ||
+           flag.name == "scenario";
   return flag.value.ends_with(".toml") || flag.value.find('/') != std::string::npos;
 }
 

@@ -37,7 +37,8 @@ docs/guides/maelstrom.md lists the differences from Maelstrom.
 bool means_the_same(const RunFlag& flag) {
   constexpr std::string_view kOthers[] = {"sim", "store", "json", "verbose"};
   if (flag.group == kProgramFlags)
-    return flag.name != "as-maelstrom" && flag.name != "first-node" && flag.name != "topology";
+    return flag.name != "as-maelstrom" && flag.name != "first-node" && flag.name != "topology" &&
+           flag.name != "scenario";
   return std::find(std::begin(kOthers), std::end(kOthers), flag.name) != std::end(kOthers);
 }
 

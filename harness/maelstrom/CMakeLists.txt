@@ -7,6 +7,7 @@ target_sources(harness_lib PRIVATE
   message_log.cc
   rest_detector.cc
   services.cc
+  step.cc
   pace.cc
   own_timers.cc
   message_picture.cc)

@@ -21,6 +21,13 @@ Fd open_errors(const std::filesystem::path& log) {
   return Fd(::open(log.c_str(), O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0644));
 }
 
+std::string part_of_file(const Fd& file, off_t begin, off_t end) {
+  if (end <= begin) return "";
+  std::string text(static_cast<size_t>(end - begin), '\0');
+  text.resize(static_cast<size_t>(std::max<ssize_t>(0, ::pread(file.get(), text.data(), text.size(), begin))));
+  return text;
+}
+
 constexpr std::string_view kNotExecuted =
     "The program cannot be executed: a script must name its interpreter in its first line, as in #!/usr/bin/env "
     "python3.\n";
@@ -71,10 +78,18 @@ std::string NodeProcess::last_words() const {
   constexpr off_t kMost = 2000;
   const off_t end = ::lseek(errors_.get(), 0, SEEK_END);
   const off_t begin = std::max(errors_begin_, end - kMost);
-  std::string text(static_cast<size_t>(end - begin), '\0');
-  text.resize(static_cast<size_t>(std::max<ssize_t>(0, ::pread(errors_.get(), text.data(), text.size(), begin))));
+  std::string text = part_of_file(errors_, begin, end);
   text.erase(text.find_last_not_of(" \n") + 1);
   if (begin > errors_begin_) text.erase(0, text.find('\n') + 1);  // drops the incomplete first line
+  return text;
+}
+
+std::string NodeProcess::new_log_lines() {
+  const off_t end = ::lseek(errors_.get(), 0, SEEK_END);
+  errors_taken_ = std::max(errors_taken_, end - static_cast<off_t>(kMostOutputMb << 20));
+  std::string text = part_of_file(errors_, errors_taken_, end);
+  text.erase(text.rfind('\n') + 1);
+  errors_taken_ += std::ssize(text);
   return text;
 }
 

@@ -64,6 +64,8 @@ class NodeProcess {
   Ending ending();
   // The last lines of the program's standard error.
   std::string last_words() const;
+  // The whole lines of its standard error since the last call, or their last kMostOutputMb.
+  std::string new_log_lines();
 
  private:
   explicit NodeProcess(Fd errors);
@@ -73,7 +75,8 @@ class NodeProcess {
   std::optional<RestDetector> rest_detector_;
   const Fd errors_;  // a file with the standard error; this program's part begins at errors_begin_
   const off_t errors_begin_;
-  size_t bytes_in_lines_ = 0;  // the total size of the output lines that the caller has not consumed yet
+  off_t errors_taken_ = errors_begin_;  // by new_log_lines()
+  size_t bytes_in_lines_ = 0;           // the total size of the output lines that the caller has not consumed yet
   bool flooded_ = false;
 };
 

@@ -11,6 +11,7 @@
 namespace harness {
 
 std::string title_of(const RunSettings& settings) {
+  if (!settings.programs.scenario.empty()) return settings.workload + " in a scenario";
   if (settings.nemeses == std::vector<std::string>{"none"})
     return settings.workload +
            (settings.schedule && !settings.schedule->faults.empty() ? " under scheduled faults" : " without faults");
@@ -31,6 +32,9 @@ std::string rate_text(const RunSettings& settings) {
 namespace {
 
 std::string clients_text(const RunSettings& settings) {
+  if (!settings.programs.scenario.empty())
+    return fmt::format("{}, directed by the scenario for up to {}", checkers::count(settings.concurrency, "client"),
+                       to_flag(settings.time_limit));
   const size_t listed = settings.schedule ? settings.schedule->operations.size() : 0;
   const std::string load =
       listed == 0 ? rate_text(settings) : checkers::count(static_cast<int64_t>(listed), "scheduled operation");

@@ -72,7 +72,8 @@ class Run {
   const RunSettings& settings() const { return session_->settings(); }
   Phases& phases() const { return session_->phases(); }
   Millis load_length() const {
-    return memory_.has_ended_load() ? std::chrono::ceil<Millis>(phases().main_length()) : settings().time_limit;
+    const bool ends_early = memory_.has_ended_load() || !settings().programs.scenario.empty();
+    return ends_early ? std::chrono::ceil<Millis>(phases().main_length()) : settings().time_limit;
   }
   std::string trace_hash() const {
     const std::optional<uint64_t> hash = session_->testbed().trace_hash();

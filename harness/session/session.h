@@ -24,6 +24,7 @@ namespace harness {
 class Dashboard;
 class EventLoop;
 class LogTimes;
+class Monitors;
 class StoreAssertions;
 
 class Session {
@@ -94,6 +95,7 @@ class Session {
   std::unique_ptr<Recorder> recorder_;
   std::unique_ptr<StoreAssertions> assertions_;  // null unless the store has a target file
   std::unique_ptr<Phases> phases_;
+  std::unique_ptr<Monitors> monitors_;  // null unless the run has invariants or a scenario
   std::unique_ptr<Dashboard> dashboard_;
 
   bool complete_ = false;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/shell.h"
 #include "harness/settings/subjects.h"
 #include "harness/settings/topology.h"
 #include "harness/settings/worlds.h"
@@ -51,6 +52,14 @@ std::vector<FlagRow<ProgramSettings>> program_rows() {
       milliseconds_of({"require-max-latency", "MILLIS", kProgramFlags,
                        "broadcast and g-set: limit on the longest time until a value is visible on all nodes"},
                       &ProgramSettings::most_latency),
+      rows::text({"invariants", "PROGRAM", kProgramFlags,
+                  "with --sim: a program that checks the states and messages of the nodes at every step "
+                  "(docs/guides/scenarios.md)"},
+                 &ProgramSettings::invariants),
+      rows::text({"scenario", "PROGRAM", kProgramFlags,
+                  "with --sim: a program that watches the nodes, and chooses the operations and faults "
+                  "(docs/guides/scenarios.md)"},
+                 &ProgramSettings::scenario),
       rows::unwritten({"log-stderr", "", kProgramFlags, "print what nodes write to their standard error"},
                       &ProgramSettings::log_stderr),
       rows::unwritten({"log-net-send", "", kProgramFlags, "print each message that a node sends"},
@@ -72,6 +81,16 @@ Checked check_programs(const RunSettings& s, const System& system) {
   const ProgramSettings& p = s.programs;
   if (p == ProgramSettings{}) return {};
   if (auto possible = check_feature(Feature::kMaelstromFlags, s, system); !possible) return possible;
+  for (const auto& [flag, command] : {std::pair("--invariants", p.invariants), std::pair("--scenario", p.scenario)}) {
+    if (command.empty()) continue;
+    if (words_of(command).empty()) return tl::unexpected(fmt::format("{} names no program", flag));
+    if (!s.sim)
+      return tl::unexpected(
+          fmt::format("{} needs --sim, because only there do the nodes take one step at a time", flag));
+  }
+  if (!p.scenario.empty() && s.schedule && !(s.schedule->faults.empty() && s.schedule->operations.empty()))
+    return tl::unexpected(
+        std::string("--scenario chooses the operations and faults, so the schedule must not list any"));
   const bool has_latencies = s.workload == "broadcast" || s.workload == "g-set";
   if (!has_latencies && std::max(p.most_median_latency, p.most_latency) > Millis(0)) {
     return tl::unexpected(

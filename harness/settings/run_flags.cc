@@ -135,6 +135,7 @@ tl::expected<RunSettings, std::string> settings_of(const TypedFlags& typed, cons
   RunSettings s = default_settings(system, is_typed("workload") ? typed.at("workload") : "");
   if (auto read = read_flags(typed, s); !read) return tl::unexpected(read.error());
   // The remaining settings are derived from what the user typed.
+  if (!s.programs.scenario.empty() && !s.schedule) s.schedule.emplace();
   follow_workload(s);
   system.adjust(s.cluster);
   s.cluster.rules->derive_quorums(s.cluster, conditions_of(s),
@@ -196,7 +197,8 @@ std::string command_line(const RunSettings& settings, const System& system) {
     if (!flag.value.empty()) line += " " + shell_quoted(flag.value);
   }
   line += place_arguments(settings);
-  if (settings.schedule) line += " --schedule " + shell_quoted(without_links(settings.schedule_file));
+  if (settings.schedule && settings.programs.scenario.empty())
+    line += " --schedule " + shell_quoted(without_links(settings.schedule_file));
   return line;
 }
 

@@ -40,6 +40,9 @@ struct ProgramSettings {
   double most_msgs_per_op = 0;
   Millis most_median_latency{0};
   Millis most_latency{0};
+  // Commands (docs/guides/scenarios.md), or empty. A run with a scenario begins with an empty `schedule`.
+  std::string invariants;
+  std::string scenario;
   // What is printed while the run goes on.
   bool log_stderr = false;
   bool log_sent = false;

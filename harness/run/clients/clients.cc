@@ -108,6 +108,12 @@ void Clients::start() {
   for (auto& worker : workers_) plan_next(*worker, false);
 }
 
+void Clients::append(const nemesis::OperationEvent& line) {
+  dynamic_cast<ListedOperations&>(operations_).append(line);
+  Worker& worker = *workers_[static_cast<size_t>(line.client) % workers_.size()];
+  if (!worker.open && !worker.waiting) wait(worker, loop_.now());
+}
+
 void Clients::stop() {
   running_ = false;
   for (auto& worker : workers_) {
@@ -347,6 +353,7 @@ void Clients::finish(Worker& worker, const Completion& completion) {
   if (!open.stray.empty()) fields.emplace_back("stray", std::move(open.stray));
   if (open.attempts.size() > 1) fields.emplace_back("attempts", std::move(open.attempts));
   event.fields = std::move(fields);
+  if (on_completion) on_completion(worker.index, event);
   const int64_t index = recorder_.add(std::move(event));
   if (completion.outcome == EventType::kOk && open.operation.f != "read") {
     ++counts_.acknowledged;

@@ -55,6 +55,9 @@ class Clients {
 
   // Begins the main phase: every worker sends its operations when they are due, until stop().
   void start();
+  // Adds a line that is due now to the operations, which must be ListedOperations.
+  void append(const nemesis::OperationEvent& line);
+  std::function<void(int client, const checkers::Event& completion)> on_completion;  // may be empty
   // Stops sending new operations. Operations in progress may still finish.
   void stop();
   // Ends the operations in progress now. Script::give_up() decides the outcome of each.

@@ -53,9 +53,7 @@ std::optional<workloads::Operation> DrawnOperations::behind(int number, int64_t 
 ListedOperations::ListedOperations(workloads::Workload& workload, const std::vector<nemesis::OperationEvent>& lines,
                                    int clients, std::vector<std::string> nodes)
     : workload_(workload), nodes_(std::move(nodes)), left_(place(clients)) {
-  for (const nemesis::OperationEvent& line : lines) {
-    left_[static_cast<size_t>(line.client % clients)].push_back(line);
-  }
+  for (const nemesis::OperationEvent& line : lines) append(line);
 }
 
 std::optional<SteadyClock::time_point> ListedOperations::due(int client, SteadyClock::time_point /*now*/) {

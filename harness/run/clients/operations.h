@@ -74,6 +74,9 @@ class ListedOperations : public Operations {
   // `nodes` are the names of all nodes. If a line of the schedule names no node, its client's usual node is used.
   ListedOperations(workloads::Workload& workload, const std::vector<nemesis::OperationEvent>& lines, int clients,
                    std::vector<std::string> nodes);
+  void append(const nemesis::OperationEvent& line) {
+    left_[static_cast<size_t>(line.client) % left_.size()].push_back(line);
+  }
   void begin(SteadyClock::time_point start) override { start_ = start; }
   std::optional<SteadyClock::time_point> due(int client, SteadyClock::time_point now) override;
   Next next(int client, int64_t process) override;

@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cassert>
 #include <memory>
 #include <utility>
 
@@ -102,6 +103,12 @@ void Faults::next() {
   if (next_ < schedule_.faults.size()) {
     timer_.arm(start_ + schedule_.faults[next_].at - loop_.now());
   }
+}
+
+void Faults::append(const FaultEvent& fault) {
+  assert(next_ == schedule_.faults.size());
+  schedule_.faults.push_back(fault);
+  next();
 }
 
 void Faults::catch_up(std::chrono::milliseconds until) {

@@ -59,10 +59,11 @@ class Faults {
   // Begins the lines up to this time that are still waiting, and no later ones. In real time, the end of the main phase
   // may overtake their timer.
   void catch_up(std::chrono::milliseconds until);
-  void begin(const nemesis::FaultEvent& fault);  // begins a fault now, outside the schedule
-  void undo_all();                               // undoes every fault that is in force
-  void heal();                                   // ends the schedule, and undoes everything
-  void stop_watching();                          // the handlers send the nodes no more requests
+  void begin(const nemesis::FaultEvent& fault);   // begins a fault now, outside the schedule
+  void append(const nemesis::FaultEvent& fault);  // begins it now, as a further line of a schedule that has run out
+  void undo_all();                                // undoes every fault that is in force
+  void heal();                                    // ends the schedule, and undoes everything
+  void stop_watching();                           // the handlers send the nodes no more requests
   // True if no fault is being applied, and all messages that slow links delayed have arrived.
   bool idle() const;
 
@@ -122,7 +123,7 @@ class Faults {
   Loop& loop_;
   HostsWorker& hosts_;
   Recorder& recorder_;
-  const nemesis::Schedule schedule_;
+  nemesis::Schedule schedule_;
   std::function<void(const std::string&)> note_;
   std::vector<std::unique_ptr<FaultHandler>> handlers_;
   Timer timer_;

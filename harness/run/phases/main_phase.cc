@@ -33,7 +33,7 @@ void MainPhase::tick() {
   if (!run_.recorder.error().empty()) run_.failed = true;
   const auto left = std::chrono::duration_cast<Millis>(run_.settings.time_limit - run_.recorder.now());
   const std::string& phase = run_.display.phase();
-  if (phase == "main" && run_.watcher.load_must_end) load_ended_ = run_.watcher.load_must_end();
+  if (phase == "main" && run_.watcher.load_must_end && run_.watcher.load_must_end()) end_early();
   run_.display.show(phase, phase == "main" ? std::optional(left) : std::nullopt);
 }
 

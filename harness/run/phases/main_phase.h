@@ -16,6 +16,7 @@ class MainPhase {
 
   // Fails if the history cannot be written. The progress display and the live checkers go on after the call.
   tl::expected<void, std::string> run();
+  void end_early() { load_ended_ = true; }
 
   std::chrono::nanoseconds length() const { return length_; }
   int64_t operations() const { return operations_; }  // how many were completed within the phase

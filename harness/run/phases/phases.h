@@ -33,6 +33,7 @@ class Phases {
   void heal();
   void settle_and_test_recovery();
 
+  void end_main_phase() { main_.end_early(); }
   // Records that a node's process ended.
   void node_ended(const ProcessEnd& end, LastWords words) { exits_.record(end, std::move(words)); }
   bool killed_at_start() const { return run_.killed_at_start; }
