@@ -87,6 +87,8 @@ namespace {
 std::string difference_when_repeated(const RunSettings& settings, const System& system,
                                      const std::vector<maelstrom::Said>& said, checkers::Verdict verdict) {
   if (said.empty() || Signals::interrupted()) return "";
+  // Scenarios are many short runs, so this would double their cost.
+  if (!settings.programs.scenario.empty() && verdict != checkers::Verdict::kInvalid) return "";
   constexpr std::chrono::seconds kShort{5};  // the time limit of the repeated run; runs usually differ early
   // How long to wait, in real time, for output from the programs' own timers, which virtual time may not have fired.
   // The wait is slightly longer than the time that replicas get to converge. A slower timer would be too late in a

@@ -107,7 +107,9 @@ void add_story(const StepContext& context, const fs::path& run, const std::strin
 // Returns the flags that make the cluster's nodes run the student's program or plug-in.
 Words nodes_of(const StepContext& context) {
   if (context.exercise.kind == "plugin") return {"--plugin", context.work.program};
-  return {"--target", "maelstrom", "--bin", shell_quoted(context.work.program)};
+  Words words{"--target", "maelstrom", "--bin", shell_quoted(context.work.program)};
+  if (!context.exercise.invariants.empty()) words.insert(words.end(), {"--invariants", context.exercise.invariants});
+  return words;
 }
 
 ChildResult fuzz(const StepContext& context, const Step& step, const Words& more) {
@@ -171,7 +173,7 @@ Attempt search(const StepContext& context, const Step& step, bool first_try = tr
     return out_of_time(fmt::format(" after {} of {} runs, of which none failed", results["seeds"].integer(), runs));
   }
   // A step's own number of practice runs may be too small to give every checker evidence. Its schedules gave some.
-  const bool is_sample = context.practice && step.check_runs > 0 && !step.schedules.empty();
+  const bool is_sample = context.practice && step.check_runs > 0 && !(step.schedules.empty() && step.scenarios.empty());
   const bool passed = has_verdict(finished, Verdict::kValid) || (is_sample && has_verdict(finished, Verdict::kUnknown));
   return passed && results.is_map() ? kept() : without_verdict(finished);
 }
@@ -185,57 +187,116 @@ std::string purpose_of(const std::string& schedule) {
                      schedule.substr(at + mark.size(), schedule.find('\n', at) - at - mark.size()));
 }
 
-// Runs one of the exercise's fixed schedules. An unknown verdict passes, because such a short schedule seldom gives
-// every checker enough evidence.
-Attempt try_given(const StepContext& context, const Step& step, const std::string& schedule) {
-  const fs::path file = context.store / "given.txt", run = context.store / "latest";
-  std::ofstream(file) << schedule;
-  Words play = nodes_of(context);
-  play.insert(play.begin(), {"run", "--sim", "--schedule", file, "--store", context.store, "--json"});
-  std::vector<Words> commands{play};
-  if (!step.checker.empty()) commands.push_back({"check", run, "--checker", step.checker, "--json"});
-  for (const Words& command : commands) {
-    const ChildResult finished = run_harness(context, command);
-    const checkers::Value& results = finished.results;
-    if (finished.end != End::kVerdict || results["results"].list().empty()) return without_verdict(finished);
-    checkers::List all = results["results"].list();
-    // A crash explains whatever else went wrong.
-    std::ranges::stable_partition(all,
-                                  [](const checkers::Value& each) { return each["checker"].string() == "crashes"; });
-    for (const checkers::Value& result : all) {
-      if (result["verdict"].string() != "invalid") continue;
-      const checkers::List& witnesses = result["witnesses"].list();
-      Attempt attempt;
-      attempt.why = (witnesses.empty() ? result["summary"] : witnesses.front()["explanation"]).string();
-      attempt.schedule = text_of(run / "schedule.txt");
-      if (result["checker"].string() == "crashes") return attempt;
-      attempt.purpose = purpose_of(schedule);
-      if (command == play) {
-        add_story(context, run, result["checker"].string(), attempt);
-      } else {
-        attempt.checker = step.checker;
-      }
-      return attempt;
-    }
-    // Without a search, nothing else would notice a node that breaks no rule because it does nothing.
-    const auto is_silence = [](const checkers::Value& each) {
-      return each["checker"].string() == "recovery" && each["verdict"].string() == "unknown";
-    };
-    if (step.runs == 0 && std::ranges::any_of(all, is_silence)) {
-      Attempt attempt = not_kept("When all faults were over, no node answered a request successfully.");
-      attempt.purpose = purpose_of(schedule);
-      attempt.schedule = text_of(run / "schedule.txt");
-      return attempt;
-    }
+checkers::Value result_of_checker(const ChildResult& finished, std::string_view checker) {
+  for (const checkers::Value& result : finished.results["results"].list()) {
+    if (result["checker"].string() == checker) return result;
   }
-  return kept();
+  return {};
 }
 
-Attempt try_nodes(const StepContext& context, const Step& step) {
-  for (const std::string& schedule : step.schedules) {
-    if (Attempt given = try_given(context, step, schedule); !given.kept) return given;
+std::string note_on_invariants(const ChildResult& finished) {
+  const checkers::Value assertions = result_of_checker(finished, "assertions");
+  std::string lines;
+  for (const auto& [name, why] : assertions["details"]["unchecked"].map())
+    lines += fmt::format("\n  {}: {}", name, why.string());
+  if (lines.empty()) return "";
+  return "These invariants were not checked. That costs no points, but they would show a bug before any client sees "
+         "it:" +
+         lines;
+}
+
+// Grades the latest run, which had a schedule or scenario of the exercise. An unknown verdict passes, because such a
+// short run seldom gives every checker enough evidence. A story can only be told for one of the run's own checkers.
+Attempt grade_given(const StepContext& context, const Step& step, const ChildResult& finished,
+                    const std::string& purpose, const std::string& extra_checker = "") {
+  const checkers::List& all = finished.results["results"].list();
+  if (finished.end != End::kVerdict || all.empty()) return without_verdict(finished);
+  std::vector<checkers::Value> failed(all.begin(), all.end());
+  std::erase_if(failed, [](const checkers::Value& each) { return each["verdict"].string() != "invalid"; });
+  // A crash explains whatever else went wrong, and an invariant is nearer to the cause than a client.
+  for (const char* first : {"assertions", "crashes"})
+    std::ranges::stable_partition(failed,
+                                  [first](const checkers::Value& each) { return each["checker"].string() == first; });
+  // Without a search, nothing else would notice a node that breaks no rule because it does nothing.
+  const bool is_silent = step.runs == 0 && result_of_checker(finished, "recovery")["verdict"].string() == "unknown";
+  if (failed.empty() && !is_silent) {
+    Attempt attempt = kept();
+    attempt.note = note_on_invariants(finished);
+    return attempt;
   }
-  return step.runs == 0 ? kept() : search(context, step);
+  const fs::path run = context.store / "latest";
+  Attempt attempt = not_kept("When all faults were over, no node answered a request successfully.");
+  attempt.schedule = text_of(run / "schedule.txt");
+  attempt.purpose = purpose;
+  attempt.checker = extra_checker;
+  if (failed.empty()) return attempt;
+  const checkers::Value& result = failed.front();
+  const checkers::List& witnesses = result["witnesses"].list();
+  attempt.why = (witnesses.empty() ? result["summary"] : witnesses.front()["explanation"]).string();
+  if (result["checker"].string() == "crashes") {
+    attempt.purpose.clear();
+  } else if (extra_checker.empty()) {
+    add_story(context, run, result["checker"].string(), attempt);
+  }
+  return attempt;
+}
+
+ChildResult run_given(const StepContext& context, const Words& flags) {
+  Words words = nodes_of(context);
+  words.insert(words.begin(), {"run", "--sim", "--store", context.store, "--json"});
+  words.insert(words.end(), flags.begin(), flags.end());
+  return run_harness(context, words);
+}
+
+Attempt try_given(const StepContext& context, const Step& step, const std::string& schedule) {
+  const fs::path file = context.store / "given.txt";
+  std::ofstream(file) << schedule;
+  Attempt attempt = grade_given(context, step, run_given(context, {"--schedule", file}), purpose_of(schedule));
+  if (!attempt.kept || step.checker.empty()) return attempt;
+  const ChildResult checked =
+      run_harness(context, {"check", context.store / "latest", "--checker", step.checker, "--json"});
+  return grade_given(context, step, checked, purpose_of(schedule), step.checker);
+}
+
+// Only a run in which the scenario has happened counts. Otherwise the next seed gives other timings and other choices.
+Attempt try_scenario(const StepContext& context, const Step& step, const StepScenario& scenario) {
+  constexpr int kMaxMissesInARow = 6;
+  const std::string purpose = fmt::format("This run tests {}.", scenario.tries);
+  int needed = context.practice ? 1 : scenario.seeds, misses = 0;
+  for (uint64_t seed = context.seed;; ++seed) {
+    Words flags = scenario.flags;
+    flags.insert(flags.end(), {"--seed", std::to_string(seed)});
+    const ChildResult finished = run_given(context, flags);
+    Attempt attempt = grade_given(context, step, finished, purpose);
+    const checkers::Value missed = result_of_checker(finished, "assertions")["details"]["missed"];
+    misses = missed.is_null() ? 0 : misses + 1;
+    if (attempt.kept && misses == kMaxMissesInARow) {
+      attempt = undecided(
+          fmt::format("The scenario did not happen in {} tries. In the last one: {}", misses, missed.string()));
+      attempt.purpose = purpose;
+      attempt.schedule = text_of(context.store / "latest/schedule.txt");
+    }
+    attempt.again = finished.results["run"]["command"].string();
+    if (!attempt.kept || (misses == 0 && --needed == 0)) return attempt;
+  }
+}
+
+// An undecided part does not end the step, because a later one may still find the mistake.
+Attempt try_nodes(const StepContext& context, const Step& step) {
+  std::vector<std::function<Attempt()>> parts;
+  for (const std::string& schedule : step.schedules)
+    parts.emplace_back([&] { return try_given(context, step, schedule); });
+  for (const StepScenario& scenario : step.scenarios)
+    parts.emplace_back([&] { return try_scenario(context, step, scenario); });
+  if (step.runs > 0) parts.emplace_back([&] { return search(context, step); });
+  Attempt result = kept();
+  for (const auto& part : parts) {
+    Attempt attempt = part();
+    if (!attempt.kept && !attempt.undecided) return attempt;
+    if (result.kept && (attempt.undecided || !attempt.note.empty())) result = std::move(attempt);
+    if (result.undecided && time_left(context) < kTimeToReport) break;
+  }
+  return result;
 }
 
 std::string to_sentence(const Cost& cost, const Cost::Count& count, int limit) {

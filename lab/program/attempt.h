@@ -38,6 +38,8 @@ struct Attempt {
   std::string checker = {};  // the step's extra checker (Step::checker), if it found the failure
   bool undecided = false;    // the step is not kept, but nothing wrong was found either
   std::string purpose = {};  // what `schedule` tests, as a sentence, if it is one of the exercise's own
+  std::string again = {};    // the command that repeats the run, if a scenario wrote `schedule`
+  std::string note = {};     // which invariants could not be checked in a step that is kept
 };
 
 inline Attempt undecided(const std::string& why) {

@@ -90,4 +90,23 @@ tl::expected<void, std::string> add_derived_starters(Bundle& bundle, const Exerc
   return {};
 }
 
+tl::expected<Bundle, std::string> read_checks(const Exercise& exercise) {
+  Bundle checks;
+  std::error_code missing;
+  for (const auto& entry : fs::directory_iterator(exercise.folder / "checks", missing)) {
+    if (!entry.is_regular_file(missing)) continue;
+    if (auto added = add_file(checks, entry.path().filename(), entry); !added) return tl::unexpected(added.error());
+  }
+  return checks;
+}
+
+tl::expected<void, std::string> write_checks(const Bundle& checks, const fs::path& work) {
+  if (checks.empty()) return {};
+  const fs::path folder = work / ".checks";
+  std::error_code error;
+  fs::remove_all(folder, error);
+  if (error) return tl::unexpected(fmt::format("{} cannot be replaced: {}", folder.string(), error.message()));
+  return write_folder(checks, folder);
+}
+
 }  // namespace harness::lab

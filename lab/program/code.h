@@ -23,4 +23,9 @@ tl::expected<void, std::string> write_code(const Exercise& exercise, const std::
 // Adds lab/NN-name/start/LANGUAGE/ for each language, if the exercise derives its starters.
 tl::expected<void, std::string> add_derived_starters(Bundle& bundle, const Exercise& exercise);
 
+// The files in the exercise's folder checks/, if it has one: its scenarios and invariants.
+tl::expected<Bundle, std::string> read_checks(const Exercise& exercise);
+// Replaces the folder .checks/ of a work folder by these files. They run from there, because the sandbox hides the lab.
+tl::expected<void, std::string> write_checks(const Bundle& checks, const std::filesystem::path& work);
+
 }  // namespace harness::lab

@@ -17,6 +17,7 @@ namespace fs = std::filesystem;
 namespace {
 
 constexpr const char* kDescription = "exercise.toml";
+constexpr int kMaxCheckSeconds = 3600;
 constexpr int kMostPoints = 1000;
 constexpr int kMostRuns = 1'000'000;
 constexpr int kMostCost = 1'000'000'000;
@@ -27,6 +28,27 @@ bool is_lab(const fs::path& folder) {
     if (fs::exists(entry.path() / kDescription, ignored)) return true;
   }
   return false;
+}
+
+// `command` and `common_flags` are what all scenarios of the exercise share.
+std::string read_scenarios(Fields& of_step, const std::string& command, const std::string& common_flags, Step& step) {
+  for (const toml::table* each : of_step.sections("scenarios")) {
+    Fields fields(*each, "step.scenarios.");
+    StepScenario& scenario = step.scenarios.emplace_back();
+    std::string arguments, flags;
+    fields.text("run", arguments);
+    fields.text("tries", scenario.tries);
+    fields.text("flags", flags);
+    fields.number("seeds", 1, kMostRuns, scenario.seeds);
+    if (std::string error = fields.error(); !error.empty()) return error;
+    if (command.empty())
+      return "a step has scenarios, so the exercise must name their program: scenarios = \"COMMAND\"";
+    if (scenario.tries.empty())
+      return fmt::format("line {}: step.scenarios.tries is missing", each->source().begin.line);
+    scenario.flags = words_of(fmt::format("{} {}", common_flags, flags));
+    scenario.flags.insert(scenario.flags.end(), {"--scenario", fmt::format("{} {}", command, arguments)});
+  }
+  return "";
 }
 
 std::string read(const toml::table& table, Exercise& exercise) {
@@ -45,6 +67,13 @@ std::string read(const toml::table& table, Exercise& exercise) {
   fields.text("source", exercise.source);
   if (exercise.source.find('/') != std::string::npos)
     fields.refuse("source", "must be the name of an exercise's folder in this lab");
+  std::string scenario_flags;
+  if (exercise.kind == "node") {
+    fields.text("invariants", exercise.invariants);
+    fields.text("scenarios", exercise.scenarios);
+    fields.text("scenario-flags", scenario_flags);
+  }
+  fields.number("check-seconds", 1, kMaxCheckSeconds, exercise.check_seconds);
   fields.words("hints", exercise.hints);
   fields.section("solutions");  // only the project's tests read this section
   std::vector<std::string> costs;
@@ -67,8 +96,11 @@ std::string read(const toml::table& table, Exercise& exercise) {
       of_step.one_of("cost", costs, step.cost);
       of_step.number("at-most", 0, kMostCost, step.at_most);
     }
+    if (std::string error = read_scenarios(of_step, exercise.scenarios, scenario_flags, step); !error.empty())
+      return error;
     if (std::string error = of_step.error(); !error.empty()) return error;
-    if (step.runs == 0 && step.schedules.empty()) return "a step with runs = 0 needs schedules";
+    if (step.runs == 0 && step.schedules.empty() && step.scenarios.empty())
+      return "a step with runs = 0 needs schedules or scenarios";
   }
   if (std::string error = fields.error(); !error.empty()) return error;
   if (exercise.kind.empty()) return "kind is missing";

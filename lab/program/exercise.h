@@ -9,6 +9,13 @@
 
 namespace harness::lab {
 
+// A run whose operations and faults a program of the exercise chooses (docs/guides/scenarios.md).
+struct StepScenario {
+  std::vector<std::string> flags;  // of `harness run`, with --scenario
+  std::string tries;               // completes "This run tests"
+  int seeds = 1;                   // with how many seeds it must happen for a grade; `lab check` needs one
+};
+
 // One graded step of an exercise: a property that a solution must have.
 struct Step {
   std::string promise;
@@ -19,9 +26,10 @@ struct Step {
   // Fixed fault schedules that run before the random search, to reveal mistakes that random runs seldom find. Only
   // exercises in which students write a node or a plug-in have them.
   std::vector<std::string> schedules;
-  std::string checker;  // an additional checker for the runs of `schedules`
-  std::string cost;     // if set, the step measures this cost of the plug-in (see all_costs()) instead of fuzzing
-  int at_most = 0;      // the highest value of `cost` that passes
+  std::vector<StepScenario> scenarios;  // they run after the schedules
+  std::string checker;                  // an additional checker for the runs of `schedules`
+  std::string cost;  // if set, the step measures this cost of the plug-in (see all_costs()) instead of fuzzing
+  int at_most = 0;   // the highest value of `cost` that passes
 };
 
 // The names of the plug-in roles, in the order of plugin::Role. A role says which component of the node a student's
@@ -44,6 +52,9 @@ struct Exercise {
   std::string essay;  // a file of the work folder that the teacher reads; may be empty
   // The NN-name of the exercise from whose solutions the starters are derived (stages.h); may be empty.
   std::string source;
+  std::string invariants;  // the command for --invariants in all runs; may be empty
+  std::string scenarios;   // the command to which each scenario appends its arguments; may be empty
+  int check_seconds = 20;  // the time of `lab check` without --time
   std::vector<Step> steps;
 
   std::string name() const { return folder.filename().string(); }

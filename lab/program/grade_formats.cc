@@ -20,7 +20,7 @@ using checkers::Map;
 using checkers::Value;
 
 std::string output_of(const Attempt& attempt) {
-  std::string output = attempt.kept ? attempt.cost : attempt.why;
+  std::string output = attempt.kept ? attempt.cost + attempt.note : attempt.why;
   for (const std::string& more : {attempt.purpose, attempt.schedule, attempt.story}) {
     if (!more.empty()) output += "\n\n" + more;
   }

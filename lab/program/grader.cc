@@ -9,12 +9,14 @@
 #include <fstream>
 #include <optional>
 #include <set>
-
 #include <span>
+
 #include "harness/base/confinement.h"
 #include "harness/base/duration.h"
 #include "harness/base/scratch.h"
+#include "harness/base/shell.h"
 #include "harness/base/signals.h"
+#include "harness/base/system_calls.h"
 #include "harness/session/children.h"
 #include "harness/systems/program/replaced.h"
 #include "harness/vtime/supervisor.h"
@@ -39,17 +41,17 @@ constexpr const char* kPartHeader = "part.h";
 // Encodes a step's result for a child process to send to the grader. The child sends one report per step, or one
 // with the error that stopped it.
 Value attempt_to_value(const Attempt& attempt) {
-  return Map{{"kept", attempt.kept},      {"why", attempt.why},         {"schedule", attempt.schedule},
-             {"story", attempt.story},    {"picture", attempt.picture}, {"unfinished", attempt.unfinished},
-             {"cost", attempt.cost},      {"checker", attempt.checker}, {"undecided", attempt.undecided},
-             {"purpose", attempt.purpose}};
+  return Map{{"kept", attempt.kept},       {"why", attempt.why},         {"schedule", attempt.schedule},
+             {"story", attempt.story},     {"picture", attempt.picture}, {"unfinished", attempt.unfinished},
+             {"cost", attempt.cost},       {"checker", attempt.checker}, {"undecided", attempt.undecided},
+             {"purpose", attempt.purpose}, {"again", attempt.again},     {"note", attempt.note}};
 }
 
 Attempt attempt_from_value(const Value& value) {
-  return {value["kept"].boolean(),  value["why"].string(),     value["schedule"].string(),
-          value["story"].string(),  value["picture"].string(), value["unfinished"].boolean(),
-          value["cost"].string(),   value["checker"].string(), value["undecided"].boolean(),
-          value["purpose"].string()};
+  return {value["kept"].boolean(),   value["why"].string(),     value["schedule"].string(),
+          value["story"].string(),   value["picture"].string(), value["unfinished"].boolean(),
+          value["cost"].string(),    value["checker"].string(), value["undecided"].boolean(),
+          value["purpose"].string(), value["again"].string(),   value["note"].string()};
 }
 
 class Grader {
@@ -120,6 +122,8 @@ class Grader {
     fs::permissions(room, fs::perms::owner_all);
     const std::string header = text_of(exercise_.folder / "start/c++" / kPartHeader);
     const std::vector<Starter> starters = starters_of(exercise_);
+    const auto checks = read_checks(exercise_);
+    if (!checks) return report("error", checks.error());
     Limits limits{settings_.time};
     limits.processes *= static_cast<uint64_t>(jobs_);  // each parallel job runs a cluster of its own
     cgroups_.enter(std::to_string(number), gibibytes() << 30);
@@ -142,6 +146,9 @@ class Grader {
     if (const std::string problem = build(exercise_, *work); !problem.empty())
       return report("problem", as_handed_in(problem));
 
+    // Only now, so that the build cannot change them.
+    if (const auto written = write_checks(*checks, work->folder); !written)
+      return report("problem", as_handed_in(written.error()));
     std::optional<Scratch> store;
     try {
       store.emplace("runs");  // only after the build, so that the build cannot put forged results in it
@@ -251,6 +258,12 @@ int Grade::undecided() const {
 
 tl::expected<std::vector<Grade>, std::string> grade(const Exercise& exercise, const std::vector<fs::path>& submissions,
                                                     const GradeSettings& settings, const GradeProgress& progress) {
+  for (const std::string& command : {exercise.invariants, exercise.scenarios}) {
+    const std::vector<std::string> words = words_of(command);
+    if (!words.empty() && words.front().find('/') == std::string::npos && find_program(words.front()).empty())
+      return tl::unexpected(
+          fmt::format("the checks of exercise {} need {}, which is not on PATH", exercise.number, words.front()));
+  }
   return Grader(exercise, submissions, settings, progress).run();
 }
 

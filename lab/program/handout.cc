@@ -35,6 +35,7 @@ harness lab start 4
 
 Then read [lab/README.md](lab/README.md). You need the language that you write in: `python3`, `node`, `go`, or `g++` with the
 header `nlohmann/json.hpp`. On Debian and Ubuntu these are the packages python3, nodejs, golang-go, g++ and nlohmann-json3-dev.
+From exercise 15 on, the checks themselves need `python3`.
 
 `program/lib` and `program/system` hold unchanged libraries of the teacher's machine, each under its own licence.
 )";

@@ -53,7 +53,7 @@ struct LabFlags {
   std::string work;
   std::vector<std::string> submissions;
   std::string time = to_flag(kUsualLabTime);
-  std::string check_time = to_flag(kCheckTime);
+  std::string check_time;  // empty: that of the exercise
   int step = 0;  // 0: all
   int hint = 1;
   uint64_t seed = lab::kPublicSeed;
@@ -211,8 +211,10 @@ int keep_failure(Terminal& terminal, const Work& work, const lab::Attempt& attem
       fs::equivalent(work.folder, ".") ? "" : "cd " + shell_quoted(fs::proximate(work.folder).string()) + " && ";
   if (!work.build.empty()) before += work.build + " && ";
   // These commands write outside the work folder, so that their files are not handed in.
-  terminal.print_line(fmt::format("  again    {}{} run --sim --schedule {} --store ../store", before, program_name(),
-                                  schedule.filename().string()));
+  terminal.print_line(fmt::format(
+      "  again    {}{} --store ../store", before,
+      attempt.again.empty() ? fmt::format("{} run --sim --schedule {}", program_name(), schedule.filename().string())
+                            : attempt.again));
   if (!attempt.checker.empty()) {
     terminal.print_line(
         fmt::format("  then     {} check ../store/latest --checker {}", program_name(), attempt.checker));
@@ -261,7 +263,8 @@ int check_work(LabFlags flags) {
   flags.work = work->folder;
   const auto exercise = find_exercise(flags);
   if (!exercise) return complain(kBadArguments, exercise.error());
-  const auto time = time_allowed(flags.check_time);
+  const auto time =
+      time_allowed(flags.check_time.empty() ? fmt::format("{}s", exercise->check_seconds) : flags.check_time);
   if (!time) return complain(kBadArguments, time.error());
   if (flags.step > std::ssize(exercise->steps))
     return complain(kBadArguments, fmt::format("--step {}: exercise {} has {} steps", flags.step, exercise->number,
@@ -283,6 +286,15 @@ int check_work(LabFlags flags) {
   }
   const lab::Attempt& last = grade.steps.back().attempt;
   if (!last.kept) print_failure(terminal, last);
+  if (const auto noted =
+          std::ranges::find_if(grade.steps, [](const StepGrade& step) { return !step.attempt.note.empty(); });
+      noted != grade.steps.end())
+    print_text(terminal, "\n" + noted->attempt.note);
+  if (!last.schedule.empty()) {  // the commands that repeat the failure need the checks
+    const auto written = lab::read_checks(*exercise).and_then(
+        [&](const auto& checks) { return lab::write_checks(checks, work->folder); });
+    if (!written) return complain(kHarnessFailed, written.error());
+  }
   if (const int failed = keep_failure(terminal, *work, last); failed != 0) return failed;
   if (grade.prediction.empty())
     terminal.print_line("\n  prediction.txt has no answer yet; any answer earns a point, right or wrong");
@@ -290,7 +302,7 @@ int check_work(LabFlags flags) {
     terminal.print_line(fmt::format("\n  {} is not written yet; your teacher reads it", exercise->essay));
   if (last.kept && flags.step == 0)
     terminal.print_line("\n  All promises kept. Each was tested in only a few runs; grading uses more.");
-  if (last.undecided)
+  if (last.undecided && last.schedule.empty())
     terminal.print_line(fmt::format(
         "\n  This check was inconclusive; it did not fail. To give it more time, run: {} lab check --time 5m",
         program_name()));
@@ -501,7 +513,10 @@ CarryOut add_lab(CLI::App& app) {
   check->add_option("--step", f.step, "test only the promise with this number, counted from 1")
       ->type_name("NUMBER")
       ->check(CLI::Range(1, 99));
-  check->add_option("--time", f.check_time, "the wall time allowed")->type_name("TIME")->capture_default_str();
+  check
+      ->add_option("--time", f.check_time,
+                   "wall time for the build and the steps (default 20s, unless the exercise allows more)")
+      ->type_name("TIME");
   add_jobs(check);
 
   CLI::App* grade = add("grade", "grade solutions, with points for each guarantee that they keep",
