@@ -229,7 +229,9 @@ void Node::start(Effects& effects) {
     if (each != name()) links.to.emplace_back(each, each);
   }
   effects.emplace_back(std::move(links));
-  tell(kHarness, Map{{"type", "init"}, {"msg_id", kInitId}, {"node_id", name()}, {"node_ids", std::move(all)}});
+  Map init{{"type", "init"}, {"msg_id", kInitId}, {"node_id", name()}, {"node_ids", std::move(all)}};
+  init.insert(init.end(), setup.init.begin(), setup.init.end());
+  tell(kHarness, std::move(init));
 }
 
 // Advances the node's start-up handshake. `topology` and the messages of peers wait until every node has answered
@@ -307,7 +309,7 @@ void Node::forget(node::ClientId client) {
 
 void Node::ask(const node::ClientRequest& request, Instant now, Effects& effects) {
   const Value operation = checkers::parse_json(request.words.front()).value_or(Value());
-  if (operation.is_null() || operation["f"].string() == "remove") {
+  if (operation.is_null() || (operation["f"].string() == "remove" && !cluster_.setup().dialect.has_carts())) {
     effects.push_back(
         reply(request.client, request.ticket, Map{{"type", "fail"}, {"error", "Maelstrom has no such operation"}}));
     return;
@@ -321,6 +323,10 @@ void Node::ask(const node::ClientRequest& request, Instant now, Effects& effects
     const char* error = stage_ == Stage::kTopology ? "topology is not answered yet" : "init is not answered yet";
     effects.push_back(reply(request.client, request.ticket, Map{{"type", "fail"}, {"error", error}}));
     return;
+  }
+  if (operation["f"].string() == "deliver") {  // the message of a scenario, which finds the answer in the node's steps
+    effects.push_back(reply(request.client, request.ticket, Map{{"type", "ok"}}));
+    return tell(kHarness, operation["value"]);
   }
   const std::string client = client_name(request.client);
   const int64_t number = cluster_.next_request_of(client);
@@ -337,6 +343,7 @@ void Node::tell(const std::string& from, Value body) {
 
 void Node::deliver(const std::string& line) {
   cluster_.on_message("receive", line);
+  if (cluster_.after_step) step_.received.push_back(line);
   process_->write(line);
   limit_input();
 }
@@ -361,6 +368,7 @@ void Node::due(Instant now) {
 void Node::take_lines(Instant now, Effects& effects) {
   cluster_.on_step(name());
   for (const std::string& line : std::exchange(lines_, {})) route(line, now, effects);
+  if (cluster_.after_step) report_step();
   const Instant alarm =
       std::min(own_alarm_.value_or(Instant::max()), later_.empty() ? Instant::max() : later_.begin()->first);
   if (alarm != Instant::max()) effects.push_back(node::SetAlarm{alarm});
@@ -368,6 +376,13 @@ void Node::take_lines(Instant now, Effects& effects) {
   const NodeProcess::Ending ending = process_->ending();
   if (process_->flooded()) cluster_.note_flood(fmt::format("{} was killed, because {}", name(), ending.how));
   give_up(effects, ending.how, ending.code);
+}
+
+void Node::report_step() {
+  Step step = std::exchange(step_, {});
+  step.node = name();
+  step.log = process_->new_log_lines();
+  if (!step.received.empty() || !step.sent.empty() || !step.log.empty()) cluster_.after_step(step);
 }
 
 void Node::route(const std::string& line, Instant now, Effects& effects) {
@@ -386,6 +401,7 @@ void Node::route(const std::string& line, Instant now, Effects& effects) {
   if (stage_ != Stage::kReady && (instead_.empty() || is_client_name(dest))) instead_ = line.substr(0, 200);
   const std::string sent = with_id(line, message, cluster_.sent(message["src"].string(), dest));
   cluster_.on_message("send", sent);
+  if (cluster_.after_step) step_.sent.push_back(sent);
   if (cluster_.is_node(dest)) {
     const auto is_dest = [&dest](const auto& each) { return each.second->name() == dest; };
     const bool has_started =

@@ -20,6 +20,7 @@
 #include "harness/maelstrom/pace.h"
 #include "harness/maelstrom/said.h"
 #include "harness/maelstrom/services.h"
+#include "harness/maelstrom/step.h"
 #include "harness/sim/program.h"
 #include "harness/sim/simulation.h"
 
@@ -37,7 +38,8 @@ class Cluster {
     Dialect dialect;
     ProcessLimits limits = {};  // of each node
     std::string topology = "total";
-    sim::Delay delay = {};  // the delay of messages to and from services
+    sim::Delay delay = {};    // the delay of messages to and from services
+    checkers::Map init = {};  // further fields of the message `init`
   };
   explicit Cluster(Setup setup);
   Cluster(const Cluster&) = delete;
@@ -79,6 +81,8 @@ class Cluster {
   std::function<void(std::string_view type, std::string_view line)> on_message = [](auto, auto) {};
   // Called whenever a node has run.
   std::function<void(const std::string& name)> on_step = [](const std::string&) {};
+  // If set, it gets each step that has received, sent or logged anything.
+  std::function<void(const Step&)> after_step;
 
   // Returns the lines that the nodes have written, in order. They are recorded only on virtual time, and only for the
   // beginning of a long run.
@@ -140,6 +144,7 @@ class Node : public sim::Program {
   void ask(const node::ClientRequest& request, node::Instant now, node::Effects& effects);
   void due(node::Instant now);
   void take_lines(node::Instant now, node::Effects& effects);
+  void report_step();
   void route(const std::string& line, node::Instant now, node::Effects& effects);
   std::string flaw_of_envelope(const checkers::Value& message) const;
   void answer(const std::string& dest, const checkers::Value& body, node::Effects& effects);
@@ -163,6 +168,7 @@ class Node : public sim::Program {
   const std::vector<std::string> command_;
   std::unique_ptr<NodeProcess> process_;
   std::vector<std::string> lines_;
+  Step step_;  // the current one; it stays empty unless Cluster::after_step is set
   std::map<std::pair<std::string, int64_t>, Asked> asked_;  // requests, by client and msg_id
   // What is awaited: this node's init_ok, that of all others, its topology_ok, or nothing.
   enum class Stage { kInit, kOthers, kTopology, kReady } stage_ = Stage::kInit;

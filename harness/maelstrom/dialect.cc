@@ -35,6 +35,14 @@ Value zeros_as_unwritten(const Value& answer) {
   return steps;
 }
 
+// The fields of an addition or a removal stand directly in the body.
+Value cart_request(const Value& operation) {
+  Value body(Map{{"type", operation["f"]}});
+  if (!operation["key"].is_null()) body.set("key", operation["key"]);
+  for (const auto& [name, value] : operation["value"].map()) body.set(std::string(name), value);
+  return body;
+}
+
 // A history holds the number 5 as "5", so it could not tell that a node has returned the one for the other.
 const Value* quoted_integer_in(const Value& value) {
   for (const Value& each : value.list()) {
@@ -67,6 +75,7 @@ Dialect::Field Dialect::field_of_answer(const std::string& asked) const {
   if (asked == "poll") return {"msgs", is_map_of<is_log>, "an object with a list of [offset, message] for each key"};
   if (asked == "list_committed_offsets")
     return {"offsets", is_map_of<is_whole>, "an object with an offset for each key"};
+  if (asked == "dump") return {"value", is_map_of<is_sequence>, "an object with a list of additions for each key"};
   if (asked != "read") return {};
   if (keyed_) return {"value"};
   if (counter_) return {"value", is_whole, "a whole number"};
@@ -104,10 +113,11 @@ Dialect::Dialect(std::string_view workload, bool strict, bool has_disk)
       election_(workload == "election"),
       keyed_(workloads::kind_of(workload) == workloads::Operation::Kind::kRegister),
       counter_(workloads::kind_of(workload) == workloads::Operation::Kind::kCounter),
+      carts_(workload == "cart"),
       strict_(strict),
       numbers_(broadcast_ || workload == "g-set" || workload == "lin-kv"),
       disk_(has_disk),
-      stores_(!disk_ && !election_ && workload != "retried-counter" && workload != "quorum-kv") {}
+      stores_(!disk_ && !election_ && !carts_ && workload != "retried-counter" && workload != "quorum-kv") {}
 
 // Converts a key or value, which the history stores as a string, into the integer that is sent to the node. A string
 // that is not an integer is sent unchanged; hand-written schedules may contain such strings.
@@ -127,6 +137,7 @@ Value Dialect::for_client(const Value& value) const {
 }
 
 Value Dialect::body_of(const Value& operation) const {
+  if (carts_) return cart_request(operation);
   const std::string& f = operation["f"].string();
   const Value& value = operation["value"];
   if (f == "add" && broadcast_) return Map{{"type", "broadcast"}, {"message", for_node(value)}};

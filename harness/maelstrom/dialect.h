@@ -29,6 +29,7 @@ class Dialect {
   // must implement replication themselves.
   bool has_stores() const { return stores_; }
   bool has_disk() const { return disk_; }
+  bool has_carts() const { return carts_; }
 
  private:
   struct Field;
@@ -40,6 +41,7 @@ class Dialect {
   bool election_;
   bool keyed_;
   bool counter_;
+  bool carts_;
   bool strict_;
   // Whether keys, values and messages are sent as integers, although a history stores them as strings. Maelstrom sends
   // integers, and nodes in typed languages rely on that.

@@ -12,6 +12,12 @@
 namespace harness {
 namespace {
 
+checkers::Map quorums_in_init(const RunSettings& settings) {
+  if (data_of(settings) != DataType::kCart) return {};
+  const ClusterSettings& c = settings.cluster;
+  return {{"n", c.replicas}, {"r", c.read_quorum}, {"w", c.write_quorum}, {"sloppy", c.mode() == Mode::kSloppy}};
+}
+
 maelstrom::Cluster::Setup programs_setup(const RunSettings& settings, const std::filesystem::path& logs) {
   const ProgramSettings& rules = settings.programs;
   return {
@@ -22,7 +28,8 @@ maelstrom::Cluster::Setup programs_setup(const RunSettings& settings, const std:
       .dialect = maelstrom::Dialect(settings.workload, rules.as_maelstrom, settings.cluster.storage == Storage::kDisk),
       .limits = settings.cluster.limits,
       .topology = rules.topology.empty() ? "total" : rules.topology,
-      .delay = sim::world_setup(settings).network.delay};
+      .delay = sim::world_setup(settings).network.delay,
+      .init = quorums_in_init(settings)};
 }
 
 // Records how many messages were sent, and how many were allowed (checkers/cluster/messages.h).

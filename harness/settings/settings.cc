@@ -7,19 +7,23 @@
 #include "checkers/judge/checker.h"
 #include "harness/base/duration.h"
 #include "harness/settings/subjects.h"
+#include "harness/systems/dumps.h"
 #include "workloads/workload.h"
 
 namespace harness {
 namespace {
 
+// Prefers a workload that runs with the store's usual settings.
 std::string first_workload_of(const System& system) {
-  std::string name;
+  const Traits& traits = system.traits();
+  std::string first;
   for (const workloads::WorkloadInfo& workload : workloads::all_workloads()) {
-    name = workload.name;
-    const bool listed = std::count(system.traits().data.begin(), system.traits().data.end(), name) > 0;
-    if (listed) break;
+    std::string name(workload.name);
+    if (std::ranges::count(traits.data, name) == 0) continue;
+    if (!traits.settings_by_workload.contains(name)) return name;
+    if (first.empty()) first = name;
   }
-  return name;
+  return first.empty() ? std::string(workloads::all_workloads().back().name) : first;
 }
 
 }  // namespace
@@ -83,6 +87,8 @@ RunConditions conditions_of(const RunSettings& s) {
 }
 
 bool compares_replicas(const RunSettings& settings, const System& system) {
+  const Dumps* dumps = system.traits().dumps;
+  if (dumps != nullptr && !dumps->covers(data_of(settings))) return false;
   return system.can(Capability::kDump) && settings.cluster.replicas >= system.traits().min_dumped_replicas &&
          checkers::is_stored(name_of(data_of(settings)));
 }

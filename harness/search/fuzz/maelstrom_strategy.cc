@@ -30,6 +30,30 @@ void draw_without_elections(RunSettings& s, const SwarmFrame& frame, const Syste
   if (!frame.time_limit) s.time_limit += frame.pace.start;
 }
 
+// For a program that is told N, R and W. Each operation costs a dozen messages, and a later write or read may repair
+// what an earlier one has left undone, so runs have few operations.
+void draw_for_carts(RunSettings& s, const SwarmFrame& frame, const System& system, Random& random) {
+  ClusterSettings& c = s.cluster;
+  s.nodes = between(3, 6, random);
+  c.set_mode(frame.mode.value_or(random.chance(50) ? Mode::kSloppy : Mode::kStrict));
+  if (random.chance(40)) {
+    c.replicas = between(2, 4, random);
+    c.write_quorum = between(1, c.replicas, random);
+    c.read_quorum = c.replicas + 1 - c.write_quorum;
+  }
+  use_program(s, frame);
+  draw_latencies(s, random);
+  // A correct node may need several syncs, one after another, within a client's timeout.
+  s.world.longest_sync = std::min<std::chrono::microseconds>(s.world.longest_sync, Millis(30));
+  s.nemesis_interval = Millis(500 * between(1, 6, random));
+  s.time_limit = frame.time_limit.value_or(s.nemesis_interval * between(3, 6, random));
+  spread_over_the_run(between(40, 120, random), s);
+  s.concurrency = s.nodes * between(2, 4, random);
+  s.keys = between(1, 8, random);
+  s.shape.items = between(2, 8, random);
+  draw_nemeses(s, frame, system, random);
+}
+
 // The nemeses for a program that elects.
 constexpr Likely kAtAnyTime[] = {{"partition", 70},   {"messages", 70},  {"kill", 25}, {"pause", 25},
                                  {"bad-network", 15}, {"slow-links", 5}, {"clock", 5}};
@@ -120,31 +144,36 @@ bool needs_a_kill(const FoundClass& found, const CampaignSettings& settings, con
   return without && std::count(without->failures.begin(), without->failures.end(), found.failure) == 0;
 }
 
+bool has_carts(const SwarmFrame& frame) { return frame.workload == "cart"; }
+
 class MaelstromStrategy : public SearchStrategy {
  public:
   using SearchStrategy::SearchStrategy;
 
   tl::expected<RunSettings, std::string> sample(const SwarmFrame& frame, TypedFlags typed) const override {
+    if (has_carts(frame)) typed["workload"] = frame.workload;
     auto s = fixed_by(frame, typed);
     if (!s) return s;
     if (frame.workload.empty()) {
       return tl::unexpected(
           std::string("--bin needs --workload NAME: the workload that the program implements, for example broadcast"));
     }
-    if (frame.mode) return mode_has_no_effect(frame);
+    if (frame.mode && !has_carts(frame)) return mode_has_no_effect(frame);
+    if (frame.mode) s->cluster.set_mode(*frame.mode);
     count_replicas(*s);
     return s;
   }
 
   std::string warning() const override { return supervision_warning(); }
-  Pace pace(const SwarmFrame& frame) const override { return measure_pace(frame, system_); }
+  Pace pace(const SwarmFrame& frame) const override { return has_carts(frame) ? Pace() : measure_pace(frame, system_); }
 
   RunSettings candidate(const SwarmFrame& frame, uint64_t seed, Random& random) const override {
-    RunSettings s = simulated_run(system_);
+    RunSettings s = simulated_run(system_, frame.workload);
     s.cluster.seed = seed;
     s.require_availability = frame.require_availability;
-    s.workload = frame.workload;
-    if (frame.pace.election > Millis(0)) {
+    if (has_carts(frame)) {
+      draw_for_carts(s, frame, system_, random);
+    } else if (frame.pace.election > Millis(0)) {
       draw_for_elections(s, frame, random);
     } else {
       draw_without_elections(s, frame, system_, random);
@@ -173,7 +202,8 @@ class MaelstromStrategy : public SearchStrategy {
   }
 
   std::vector<std::string> remarks(const FoundClass& found, const CampaignSettings& settings) const override {
-    if (settings.frame.flags.contains("storage") || !needs_a_kill(found, settings, *this)) return {};
+    if (has_carts(settings.frame) || settings.frame.flags.contains("storage") || !needs_a_kill(found, settings, *this))
+      return {};
     return {fmt::format("The finding \"{}\" occurs only when a node is killed.", to_text(found.failure)),
             "The Gossip Glomers challenges do not require nodes to survive that; they use only --nemesis partition."};
   }

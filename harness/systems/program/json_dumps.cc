@@ -39,10 +39,19 @@ class JsonDumps : public Dumps {
   }
 };
 
+class CartDumps : public JsonDumps {
+  bool covers(Kind data) const override { return data == Kind::kCart; }
+};
+
 }  // namespace
 
 const Dumps& json_dumps() {
   static const JsonDumps kDumps;
+  return kDumps;
+}
+
+const Dumps& json_dumps_of_carts() {
+  static const CartDumps kDumps;
   return kDumps;
 }
 

@@ -7,5 +7,6 @@
 namespace harness {
 
 const Dumps& json_dumps();
+const Dumps& json_dumps_of_carts();  // for nodes that answer `dump` in no other workload
 
 }  // namespace harness

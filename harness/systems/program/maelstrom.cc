@@ -3,11 +3,13 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 
 #include <filesystem>
 
 #include "harness/base/system_calls.h"
+#include "harness/systems/program/json_dumps.h"
 #include "harness/systems/program/json_script.h"
 #include "harness/systems/store_rules.h"
 
@@ -16,6 +18,7 @@ namespace {
 
 // The workload says what the nodes must keep. Its transactions need not converge.
 class MaelstromRules : public StoreRules {
+ protected:
   std::optional<checkers::Guarantees> guarantees(const Cluster& cluster, const RunConditions& run) const override {
     checkers::Guarantees held = StoreRules::guarantees(cluster, run).value();
     held.survives_lost_disks = cluster.write_quorum - 1;
@@ -30,13 +33,43 @@ class MaelstromRules : public StoreRules {
   }
 };
 
+// Nodes that keep carts get N, R, W and the kind of quorum in `init`.
+class CartRules : public MaelstromRules {
+  void derive_quorums(Cluster& cluster, const RunConditions& run, ChosenQuorums chosen) const override {
+    if (!chosen.replicas) cluster.replicas = std::min(cluster.replicas, run.nodes);
+    rules_of_named_quorums().derive_quorums(cluster, run, chosen);
+  }
+  std::string describe(const Cluster& cluster) const override { return rules_of_named_quorums().describe(cluster); }
+  std::optional<checkers::Guarantees> guarantees(const Cluster& cluster, const RunConditions& run) const override {
+    checkers::Guarantees held = MaelstromRules::guarantees(cluster, run).value();
+    held.copies = cluster.replicas;
+    return held;
+  }
+  std::string_view why_idle(std::string_view flag, bool passed, const Cluster& cluster,
+                            const RunConditions& run) const override {
+    constexpr std::string_view kInInit[] = {"replicas", "read-quorum", "write-quorum", "strict", "sloppy"};
+    if (flag == "merge") return "must keep observed-remove carts";
+    return MaelstromRules::why_idle(flag, passed || std::ranges::count(kInInit, flag) > 0, cluster, run);
+  }
+};
+
+ClusterSettings settings_for_carts(ClusterSettings settings) {
+  static const CartRules kRules;
+  settings.rules = &kRules;
+  settings.replicas = 3;
+  settings.read_quorum = settings.write_quorum = 2;
+  settings.plain = false;
+  return settings;
+}
+
 Traits maelstrom_traits() {
   static const MaelstromRules kRules;
   using enum Capability;
   Traits traits{
       .name = "maelstrom",
-      .capabilities = {kSimulation, kStandardStreams, kSloppy, kRequestIds, kOrderedWrites, kCas},
-      .data = {"counter", "register", "set", "echo", "unique-ids", "append", "txn-register", "kafka", "election"},
+      .capabilities = {kSimulation, kStandardStreams, kSloppy, kRequestIds, kOrderedWrites, kCas, kContexts, kDump},
+      .data = {"counter", "register", "set", "echo", "unique-ids", "append", "txn-register", "kafka", "election",
+               "cart"},
       // Without --storage disk a node has no disk, so a kill may lose acknowledged writes.
       .settings = ClusterSettings::declaring({.survives_kill = false}),
       .settles_within = std::chrono::seconds(5),
@@ -47,6 +80,8 @@ Traits maelstrom_traits() {
   traits.settings.replicas = traits.nodes;
   traits.settings.rules = &kRules;
   traits.settings.plain = true;
+  traits.settings_by_workload["cart"] = settings_for_carts(traits.settings);
+  traits.dumps = &json_dumps_of_carts();
   return traits;
 }
 
@@ -68,7 +103,7 @@ class Maelstrom : public System {
     return {command};
   }
   std::unique_ptr<Script> script(const workloads::Operation& operation) const override {
-    return json_script(operation);
+    return operation.kind == DataType::kCart ? context_script(operation) : json_script(operation);
   }
   Procedure procedure(const ClusterSettings& /*settings*/) const override {
     return {.settling = {SettlingStep::kAwaitReadyUnlessSilent, SettlingStep::kWaitWholeTime},
@@ -86,8 +121,10 @@ class Maelstrom : public System {
   }
 
  private:
-  tl::expected<void, std::string> check_settings(const ClusterSettings& settings, DataType /*data*/,
+  tl::expected<void, std::string> check_settings(const ClusterSettings& settings, DataType data,
                                                  int /*nodes*/) const override {
+    if (data == DataType::kCart && settings.one_value())
+      return tl::unexpected(std::string("a cart cannot be checked as linearizable or as a single value: use --strict"));
     if (settings.program.empty()) return {};  // settings_of() reports the missing --bin
     const std::string program = path_of_node(settings.program.front());
     if (::access(program.c_str(), X_OK) != 0 && errno != ENOENT) {
