@@ -212,6 +212,7 @@ class Cluster(Run):
         """Ends a scenario: if the candidate can win, its log becomes the truth, and the final reads show what it lacks."""
         if self.offer(candidate, *voters):
             self.commit(candidate)
+            self.call(f"register.read register:{self.keys}", candidate, TO_ANSWER)
 
     def serve(self, operation: str, *majority: str) -> str:
         """With true clocks, a majority must carry out a request. It is repeated if the leader changes. Returns the leader."""

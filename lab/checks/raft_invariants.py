@@ -47,7 +47,8 @@ class Raft(Invariants):
         before = self.states.get(node, {})
         if before and any(each["src"] == "c0" and each["body"].get("type") == "init" for each in step["received"]):
             self.recovering[node] = {}
-        if node in self.recovering:
+        is_back = node in self.recovering
+        if is_back:
             self.recovering[node] = state or self.recovering[node]
             if not any(message["dest"] in self.nodes for message in step["sent"]):
                 return
@@ -58,7 +59,7 @@ class Raft(Invariants):
         self.states[node] = state = self.understood(state)
         for name, fields, rule in self.rules:
             if not fields & self.lacking and (why := rule(node, before, state)):
-                raise Violation(name, why)
+                raise Violation(name, f"{node} is back from a restart. {why}" if is_back else why)
 
     def understood(self, state: Json) -> Json:
         """Notes which fields cannot be used. Go writes "" for no vote, and null for an empty log."""
@@ -146,10 +147,9 @@ class Raft(Invariants):
         return ""
 
     def majority_has_committed_entries(self, _node: str, _before: Json, _now: Json) -> str:
-        holders = [node for node, state in sorted(self.states.items()) if starts_with(state["log"], self.committed)]
-        if self.committed and not self.is_majority(len(holders)):
-            who = "only " + ", ".join(holders) if holders else "none"
-            return f"The entries {self.committed} are committed, but they are on {who} of the {len(self.nodes)} nodes."
+        lacking = [node for node in self.nodes if not starts_with(self.states.get(node, {}).get("log", []), self.committed)]
+        if not self.is_majority(len(self.nodes) - len(lacking)):
+            return f"The entries {self.committed} are committed, but no majority has them all: {', '.join(lacking)} do not."
         return ""
 
     def leaders_have_committed_entries(self, _node: str, _before: Json, _now: Json) -> str:

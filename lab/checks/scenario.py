@@ -94,6 +94,7 @@ class Run:
 
     def restart(self, *nodes: str, within: float = 5) -> None:
         """Starts nodes that were killed, and waits until they have answered init."""
+        self.sleep(0.001)  # so that the steps before the kill have been seen
         for node in nodes:
             self._answers.pop((node, "1"), None)
             self.states.pop(node, None)

@@ -17,7 +17,7 @@ namespace fs = std::filesystem;
 namespace {
 
 constexpr const char* kDescription = "exercise.toml";
-constexpr int kMaxCheckSeconds = 3600;
+constexpr int kMinCheckSeconds = 5, kMaxCheckSeconds = 3600;
 constexpr int kMostPoints = 1000;
 constexpr int kMostRuns = 1'000'000;
 constexpr int kMostCost = 1'000'000'000;
@@ -73,7 +73,7 @@ std::string read(const toml::table& table, Exercise& exercise) {
     fields.text("scenarios", exercise.scenarios);
     fields.text("scenario-flags", scenario_flags);
   }
-  fields.number("check-seconds", 1, kMaxCheckSeconds, exercise.check_seconds);
+  fields.number("check-seconds", kMinCheckSeconds, kMaxCheckSeconds, exercise.check_seconds);
   fields.words("hints", exercise.hints);
   fields.section("solutions");  // only the project's tests read this section
   std::vector<std::string> costs;

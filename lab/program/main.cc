@@ -39,7 +39,7 @@ constexpr int kLabIndent = 4;
 constexpr int kLabWidth = Terminal::kTextColumns + kLabIndent;  // wide enough for text that is wrapped already
 
 constexpr std::chrono::minutes kUsualLabTime{20};  // per submission; enough even on a busy machine
-constexpr std::chrono::seconds kCheckTime{18};     // with the clean-up, a check ends within 20 s
+constexpr int kCleanUpSeconds = 2;  // the part of an exercise's time for a check that is kept for the clean-up
 // Time limits for the autograder's two passes: the check that students see, and the grading. Gradescope allows 10
 // minutes in total, on half a processor.
 constexpr std::chrono::seconds kAutograderCheckTime{60}, kAutograderGradeTime{480};
@@ -264,7 +264,7 @@ int check_work(LabFlags flags) {
   const auto exercise = find_exercise(flags);
   if (!exercise) return complain(kBadArguments, exercise.error());
   const auto time =
-      time_allowed(flags.check_time.empty() ? fmt::format("{}s", exercise->check_seconds) : flags.check_time);
+      time_allowed(flags.check_time.empty() ? fmt::format("{}s", exercise->check_seconds - kCleanUpSeconds) : flags.check_time);
   if (!time) return complain(kBadArguments, time.error());
   if (flags.step > std::ssize(exercise->steps))
     return complain(kBadArguments, fmt::format("--step {}: exercise {} has {} steps", flags.step, exercise->number,
