@@ -31,7 +31,8 @@ constexpr const char* kStoryExamples = R"(Examples
       also draw the story on an HTML page
 
 A story always shows what the clients saw. For the built-in store, it also shows
-what each node stored. For Maelstrom nodes, it also shows their messages.
+what each node stored. For Maelstrom nodes, it also shows their messages and
+states, and the page steps through them.
 )";
 
 struct StoryFlags {
@@ -57,7 +58,8 @@ std::string some_keys(const checkers::Operations& operations) {
 }
 
 tl::expected<Subject, std::string> subject_of(const StoryFlags& flags, const checkers::Value& results,
-                                              const checkers::Operations& operations) {
+                                              const Background& background) {
+  const checkers::Operations& operations = background.operations;
   if (flags.operation) {
     for (const checkers::Operation& operation : operations.all()) {
       const bool ends = operation.completion != nullptr && operation.completion->index == *flags.operation;
@@ -75,7 +77,7 @@ tl::expected<Subject, std::string> subject_of(const StoryFlags& flags, const che
         flags.key.empty() ? fmt::format("--item {}: name its key too, with --key", flags.item)
                           : fmt::format("--key {}: no operation uses this key; {}", flags.key, some_keys(operations)));
   }
-  const std::vector<Subject> subjects = subjects_of(results, flags.checker);
+  const std::vector<Subject> subjects = subjects_of(background, results, flags.checker);
   if (subjects.empty() && !flags.checker.empty())
     return tl::unexpected(
         fmt::format("--checker {}: no checker of that name found a violation in an operation", flags.checker));
@@ -92,13 +94,14 @@ tl::expected<Subject, std::string> subject_of(const StoryFlags& flags, const che
 }
 
 int show_story(const Story& story, const StoryFlags& flags) {
-  const checkers::Value value = to_value(story);
   if (flags.html) {
+    checkers::Value value = to_value(story);
+    value.set("stepper", story.stepper);
     const std::string page = web::page("The story of " + story.title, "story_page", checkers::to_json(value));
     if (auto written = write_file(*flags.html, page); !written) return complain(kBadArguments, written.error());
   }
   Terminal terminal(stdout);
-  if (flags.json) print_json(value);
+  if (flags.json) print_json(to_value(story));
   if (!flags.json) print_story(terminal, story);
   return 0;
 }
@@ -119,7 +122,7 @@ int story_command(StoryFlags flags) {
     background.needed_faults.push_back(event.integer());
   const bool is_chosen =
       flags.operation || flags.witness.value_or(1) != 1 || !(flags.key + flags.item + flags.checker).empty();
-  auto subject = subject_of(flags, results, background.operations);
+  auto subject = subject_of(flags, results, background);
   if (!subject && !is_chosen) {
     if (const auto story = story_without_operations(background, results)) return show_story(*story, flags);
   }

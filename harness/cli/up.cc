@@ -15,7 +15,6 @@
 #include "harness/session/protection.h"
 #include "harness/session/session.h"
 #include "harness/session/store.h"
-#include "harness/settings/worlds.h"
 
 namespace harness {
 
@@ -27,15 +26,18 @@ constexpr const char* kUpExamples = R"(Examples
       add nodes, write to both sides of a partition, and read the result.
   harness up --workload counter --rate 500
       Start with clients running. Otherwise a button starts them.
+  harness up --bin ./node.py -w lin-kv --nodes 3
+      Start your own Maelstrom nodes. Watch their states and messages, cut
+      links, and send requests by hand. With --rate, clients run too.
   harness up --nodes 3 --replicas 2 --strict
   harness up --listen 127.0.0.1:9000
 )";
 
 // The flags of `harness run` that `up` takes too.
 constexpr std::string_view kUpFlags[] = {
-    "workload",        "rate",     "concurrency", "target", "bug",  "nodes",   "replicas", "read-quorum",
-    "write-quorum",    "sloppy",   "strict",      "merge",  "ring", "storage", "no-hints", "no-anti-entropy",
-    "request-timeout", "memory-mb"};
+    "workload",        "rate",      "concurrency", "target",  "bug",  "nodes",   "replicas", "read-quorum",
+    "write-quorum",    "sloppy",    "strict",      "merge",   "ring", "storage", "no-hints", "no-anti-entropy",
+    "request-timeout", "memory-mb", "bin",         "topology"};
 
 // Runs a cluster until ctrl-C. Without `with_load`, a button on the dashboard starts the clients.
 Session::Status keep_up(RunSettings settings, const System& system, bool with_load) {
@@ -63,30 +65,34 @@ Session::Status keep_up(RunSettings settings, const System& system, bool with_lo
                          {"connect", system.traits().serves_outside ? ports_text(hosts) : ""},
                          {"dashboard", session.dashboard()->url()}});
   terminal.print_line("\n  Press ctrl-C to stop the cluster and delete its data.");
-  session.environment().loop.run_until(Signals::interrupted);
+  Loop& loop = session.environment().loop;
+  const auto has_ended = [&session] { return Signals::interrupted() || !session.testbed().refusal().empty(); };
+  // The loop of Maelstrom's nodes takes a wait without an end for a bug.
+  while (!has_ended()) loop.run_until(has_ended, loop.now() + std::chrono::hours(1));
   session.phases().clients().abandon("the cluster was stopped");
   session.stop_nodes();
+  if (const std::string_view refusal = session.testbed().refusal(); !refusal.empty())
+    return tl::unexpected(RunError{kBadArguments, std::string(refusal)});
   return {};
 }
 
 int up_command(const TypedFlags& flags, const std::string& listen) {
+  if (flags.contains("bin") && !flags.contains("workload"))
+    return complain(kBadArguments, "--bin needs the workload that the program serves, such as --workload lin-kv");
   auto system = system_of(flags);
   if (!system) return complain(kBadArguments, system.error());
-  auto settings = settings_of(flags, **system);
+  TypedFlags completed = flags;
+  if (flags.contains("bin")) completed.emplace("rate", "2");  // slow enough to follow the messages
+  auto settings = settings_of(completed, **system);
   if (!settings) return complain(kBadArguments, settings.error());
   if (!settings->ssh.hosts.empty()) {
     return complain(
         kBadArguments,
         "harness up runs nodes on this machine only; for other hosts, use harness run --dashboard --keep-running");
   }
-  if (!check_feature(Feature::kDashboard, *settings, **system)) {
-    return complain(
-        kBadArguments,
-        fmt::format("harness up cannot show {} nodes, because they use only standard input and output; use harness run",
-                    (*system)->name()));
-  }
   settings->dashboard = listen;
-  const bool with_load = flags.contains("rate") || flags.contains("workload") || flags.contains("concurrency");
+  const bool with_load =
+      flags.contains("rate") || (flags.contains("workload") && !flags.contains("bin")) || flags.contains("concurrency");
   const Signals signals;
   try {
     const auto ended = keep_up(std::move(*settings), **system, with_load);

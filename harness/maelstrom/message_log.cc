@@ -4,8 +4,11 @@
 
 namespace harness::maelstrom {
 
-void MessageLog::add(std::chrono::nanoseconds time, std::string_view type, std::string_view message) {
-  const std::string line = fmt::format("{{\"type\":\"{}\",\"time\":{},\"message\":{}}}\n", type, time.count(), message);
+void MessageLog::add(std::chrono::nanoseconds time, std::string_view type, std::string_view message,
+                     std::optional<uintmax_t> log_size) {
+  const std::string size = log_size ? fmt::format(",\"log_size\":{}", *log_size) : "";
+  const std::string line =
+      fmt::format("{{\"type\":\"{}\",\"time\":{}{},\"message\":{}}}\n", type, time.count(), size, message);
   if (left_out_ > 0 || line.size() > room_) {
     ++left_out_;
     return;

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <filesystem>
 #include <fstream>
+#include <optional>
 #include <string_view>
 
 namespace harness::maelstrom {
@@ -14,8 +15,10 @@ class MessageLog {
   explicit MessageLog(const std::filesystem::path& file, size_t most_bytes = kMostBytes)
       : out_(file), room_(most_bytes) {}
 
-  // Logs a message. `type` is "send" or "receive", and `message` is a line of JSON.
-  void add(std::chrono::nanoseconds time, std::string_view type, std::string_view message);
+  // Logs a message. `type` is "send" or "receive", and `message` is a line of JSON. `log_size` is the size of the
+  // receiver's log, which tells the lines that it wrote before the message from those that it wrote after it.
+  void add(std::chrono::nanoseconds time, std::string_view type, std::string_view message,
+           std::optional<uintmax_t> log_size = {});
   // Writes what is buffered. Returns an error if messages could not be written, and otherwise "".
   std::string flush();
 

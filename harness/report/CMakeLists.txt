@@ -9,9 +9,11 @@ target_sources(harness_lib PRIVATE
   story/origin.cc
   story/replica_life.cc
   story/selection.cc
+  story/steps.cc
   story/subject.cc
   story/trace.cc
-  story/trail.cc)
+  story/trail.cc
+  story/turns.cc)
 cold_sources(harness_lib
   check_progress.cc
   findings.cc

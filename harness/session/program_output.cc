@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "checkers/formats/syntax/json.h"
 #include "harness/base/duration.h"
 #include "harness/session/artifacts.h"
 #include "harness/session/store.h"
@@ -12,6 +13,13 @@ namespace harness {
 namespace {
 
 constexpr const char* kMessagesFile = "messages.jsonl";
+
+std::optional<uintmax_t> log_size_of_receiver(const maelstrom::Cluster& programs, std::string_view message) {
+  const std::string node = checkers::parse_json(message).value_or(checkers::Value())["dest"].string();
+  std::error_code error;
+  const uintmax_t size = std::filesystem::file_size(programs.setup().logs / (node + ".log"), error);
+  return error ? std::nullopt : std::optional(size);
+}
 
 }  // namespace
 
@@ -24,7 +32,8 @@ ProgramOutput::ProgramOutput(Session& session, maelstrom::Cluster& programs, std
   const ProgramSettings& settings = session.settings().programs;
   programs.on_message = [this, &session, &settings](std::string_view type, std::string_view line) {
     picture_.add(type, line);
-    messages_.add(session.phases().started() ? session.recorder().now() : checkers::Nanos{0}, type, line);
+    messages_.add(session.phases().started() ? session.recorder().now() : checkers::Nanos{0}, type, line,
+                  type == "send" ? std::nullopt : log_size_of_receiver(programs_, line));
     if (type == "send" ? settings.log_sent : settings.log_received) note_(fmt::format("{} {}", type, line));
   };
   if (!settings.log_stderr) return;

@@ -89,7 +89,7 @@ Worlds worlds_of_maelstrom_nodes() {
       kNoDiskRules,
       kNoCrashPoints,
       {Feature::kTargetCheck, "{} is not a target file: test a Maelstrom node with harness run --bin"},
-      {Feature::kDashboard, "--dashboard cannot show {} nodes, because they use only standard input and output"},
+      {Feature::kDashboard, "--dashboard cannot show {} nodes during a run; use harness up --bin"},
       {Feature::kSshHosts, "{} nodes cannot run on ssh hosts, because the harness delivers their messages"}};
   Worlds worlds{real_time_world(TestbedKind::kMaelstrom, kSimulatedHosts, own),
                 virtual_time_world(TestbedKind::kMaelstrom, kSimulatedHosts, own)};

@@ -5,6 +5,7 @@ import { shownIn, write } from "live";
 import { nodesTable } from "nodes_table";
 import { opinions } from "opinions";
 import { ringView } from "pie";
+import { errorsPart, linksPart, messagesPart, requestsPart, statesPart } from "programs";
 import { tryValue } from "try_value";
 
 /** @typedef {import("live_cluster").State} State */
@@ -80,6 +81,8 @@ const values = page.values
     })
   : undefined;
 
+const parts = { states: statesPart(), links: linksPart(say), requests: requestsPart(), messages: messagesPart(), errors: errorsPart() };
+
 const siblings = h("div");
 const showSiblings = shownIn(siblings, (/** @type {{ of: Record<string, number>, all: number }} */ { of, all }) => [
   h("h2", {}, "Siblings"),
@@ -111,6 +114,7 @@ function show(now, owned) {
   nodes.show(now);
   seen.show(now);
   values?.show(now);
+  if (now.programs) for (const part of Object.values(parts)) part.show(now, now.programs);
   showSiblings({ of: now.siblings, all: now.conflicts });
   showNotes(now.notes);
   if (ranges) {
@@ -142,23 +146,28 @@ function section(title, ...parts) {
   return h("section", {}, h("h2", {}, title), ...parts);
 }
 
-const nodesSection = section("Nodes", nodes.place, ...(page.playground ? [buttons, said] : []));
+const nodesSection = section("Nodes", nodes.place, ...(page.programs ? [parts.links.place] : []), ...(page.playground ? [buttons, said] : []));
 const notesSection = section("What happened", notes);
-const main = /** @type {HTMLElement} */ (document.querySelector("main"));
-main.append(
-  h("h1", {}, page.title),
-  h("p", { class: "faint" }, page.about),
-  lost,
-  status,
-  faults,
-  ...(page.inspected
-    ? [
-        h("div", { class: "columns first" }, ring, nodesSection),
-        h("div", { class: "columns" }, section("Failure detector", seen.place), values?.place ?? siblings),
-        h("div", { class: "columns" }, values && siblings, notesSection),
-      ]
-    : [nodesSection, notesSection]),
-);
+
+function layout() {
+  const columns = (/** @type {import("dom").Child[]} */ ...sections) => h("div", { class: "columns" }, ...sections);
+  if (page.programs) {
+    return [
+      parts.states.place,
+      columns(nodesSection, section("Send a request", parts.requests.place)),
+      columns(section("Messages, the newest first", parts.messages.place)),
+      columns(notesSection, section("Standard error", parts.errors.place)),
+    ];
+  }
+  if (!page.inspected) return [nodesSection, notesSection];
+  return [
+    h("div", { class: "columns first" }, ring, nodesSection),
+    columns(section("Failure detector", seen.place), values?.place ?? siblings),
+    columns(values && siblings, notesSection),
+  ];
+}
+
+document.querySelector("main")?.append(h("h1", {}, page.title), h("p", { class: "faint" }, page.about), lost, status, faults, ...layout());
 listen(show, (connected) =>
   write(lost, connected ? "" : "The harness has ended or does not answer. This is the last known state."),
 );

@@ -29,6 +29,8 @@ import { data } from "dom";
  * @property {string} detail
  * @property {string} faults
  * @property {string[][]} sides
+ * @property {string[][]} cut_links
+ * @property {import("programs").Programs | null} programs
  * @property {string | null} change
  * @property {Record<string, string> | null} members
  * @property {Record<string, number> | null} shares
@@ -45,9 +47,10 @@ import { data } from "dom";
 /**
  * The settings that the server embeds in the page.
  * `inspected` is true if the nodes report their own state, as those of the built-in store do.
+ * `programs` is true if they speak Maelstrom's protocol.
  * `whole` says why this cluster cannot be partitioned, and is empty if it can.
  * @type {{ token: string, title: string, about: string, whole: string, playground: boolean, members: boolean, values: boolean,
- *          inspected: boolean }}
+ *          inspected: boolean, programs: boolean, workload: string }}
  */
 export const page = data();
 
@@ -69,7 +72,8 @@ export async function post(path, fields) {
 
 /**
  * Begins a fault, or undoes one.
- * @param {string} action the name of an action in schedules; or cut-off, reconnect, undo-all, start-load, stop-load
+ * @param {string} action the name of an action in schedules; or cut-off, reconnect, cut-link, restore-link,
+ *   undo-all, start-load, stop-load
  * @param {string[]} [nodes]
  */
 export function act(action, nodes = []) {

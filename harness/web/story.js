@@ -14,7 +14,7 @@ import { stepper } from "stepper";
  * @typedef {{ title: string, nodes: string[], homes: { from: number, nodes: string[] }[], bands: Band[], moments: Moment[],
  *             cycle?: import("./cycle.js").Step[], sentence?: string, anomaly?: string, circumstances?: string[],
  *             conclusions: string[], among_clients?: boolean,
- *             states?: { time: number, node: string, fields: Record<string, unknown> }[] }} Story
+ *             stepper?: import("./stepper.js").Steps | null }} Story
  *   As harness/report/story/output.cc writes it.
  */
 
@@ -69,7 +69,7 @@ export function storyView(story) {
     "div",
     { class: "story" },
     story.cycle && cycleGraph(story.cycle),
-    story.states && stepper(story, rows),
+    story.stepper && stepper(story.stepper, story.moments, rows),
     picture,
     legend(story),
     ...story.conclusions.map((text) => h("p", { class: "conclusion" }, text)),

@@ -175,3 +175,35 @@ for (const colorScheme of /** @type {const} */ (["light", "dark"])) {
     }
   });
 }
+
+test("shows a student's nodes, cuts their links, and sends them requests", async (t) => {
+  const node = join(process.env.SOURCES ?? "", "lab/17-back-from-the-disk/solutions/python/node.py");
+  await assert.rejects(start(["up", "--bin", node]), /ended with 254/);
+  const raft = await start(["up", "--bin", node, ..."-w lin-kv --storage disk --nodes 2 --listen 127.0.0.1:0".split(" ")]);
+  t.after(async () => assert.equal(await raft.stop(), 0));
+  await open(raft.url, async (page) => {
+    const leader = (await page.getByText("★").innerText()).slice(0, 2);
+    const follower = leader === "n1" ? "n2" : "n1";
+    await press(page, `Pause ${follower}`);
+    await row(page, follower).getByText("✗ paused").waitFor();
+    await press(page, `Send to ${leader}`);
+    await page.locator(".entry:not(.committed)").waitFor();
+    await page.getByText("no answer yet").waitFor();
+    await press(page, `Kill ${follower}`);
+    await press(page, `Restart ${follower}`);
+    await page.locator(".answers").getByText("write_ok").waitFor();
+
+    await press(page, "n1–n2");
+    await page.locator(".message.overdue", { hasText: `${follower} → ${leader} request_vote` }).first().waitFor();
+    await accessible(page);
+    await press(page, "n1–n2");
+    await page.getByText("✓ no fault in force").waitFor();
+
+    await page.getByLabel("Request").fill('{"type": "nonsense"}');
+    await press(page, "Send to n1");
+    await page.locator(".errors").getByText("nonsense").waitFor();
+    const { token } = JSON.parse((await page.locator("#data").textContent()) ?? "");
+    const refused = await page.request.post(`${raft.url}request`, { headers: { "X-Token": token }, form: { node: "n2", body: "{" } });
+    assert.match(await refused.text(), /a request is a JSON object/);
+  });
+});

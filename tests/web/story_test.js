@@ -1,7 +1,7 @@
 // Tests the diagram that `harness story` draws of a key's history. The harness generates the runs during the test.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -48,20 +48,73 @@ test("shows who kept what, and the faults around it", async () => {
   }
 });
 
-test("steps through the states that nodes have reported", async () => {
-  harness(`lab start 15 --lab ${join(process.env.SOURCES ?? "", "lab")}`);
-  const node = join(folder, "15-elect-a-leader/node.py");
-  harness(`run --sim --seed 1 --bin ${node} --workload election --nodes 3 --rate 2 --time-limit 5s --nemesis none`);
-  harness("story --html states.html");
-  await open(join(folder, "states.html"), async (page) => {
-    assert.match(await page.locator(".moment.state").first().innerText(), /n\d: term 0 → 1, role follower → leader/);
-    await page.locator(".moment.state").first().click();
-    assert.deepEqual(await page.locator(".card mark").allInnerTexts(), ["1", "leader"]);
-    await page.getByRole("slider").press("Home");
-    assert.equal(await page.locator(".card").getByText("leader").count(), 0);
-    await page.getByRole("button", { name: "Next" }).click();
-    assert.match(await page.locator(".caption").innerText(), /^Step 2 of/);
-    await accessible(page);
+const RAFT = join(process.env.SOURCES ?? "", "lab/17-back-from-the-disk/solutions/python/node.py");
+
+/** @param {import("playwright-core").Page} page @param {string} fate */
+const messages = (page, fate) => page.locator(`.message.${fate}:not(.past) .content`).allInnerTexts();
+
+test("steps through messages, states and logs, up to the step that violates an invariant", async () => {
+  const invariant = `import json, sys
+for line in sys.stdin:
+    state = json.loads(line).get("state") or {}
+    print(json.dumps({"violated": "no commits", "why": "It commits."} if state.get("commit") else {}), flush=True)`;
+  writeFileSync(join(folder, "invariant.py"), `#!/usr/bin/env python3\n${invariant}`, { mode: 0o755 });
+  writeFileSync(
+    join(folder, "raft.txt"),
+    "# workload=lin-kv nodes=3 storage=disk time-limit=21s seed=1\n@0s drift-clock -990000 n2 n3\n" +
+      "@0s partition some n1>n3\n@10s kill n2\n@11s restart n2\n@20s p0 register.write register:1 via n1\n",
+  );
+  harness(`run --sim --bin ${RAFT} --schedule raft.txt --invariants ./invariant.py --store raft`);
+  harness("story raft/latest --html raft.html");
+  for (const file of ["raft.html", "raft/latest/report.html"]) {
+    await open(join(folder, file), async (page) => {
+      const caption = () => page.locator(".stepper .caption").innerText();
+      assert.match(await caption(), /^Step (\d+) of \1, .*n1 violates no commits/);
+      assert.match((await messages(page, "delivered")).join(), /n2 → n1 appended .*"index":1/);
+      assert.deepEqual(await page.locator("tr:has(.entry) th").allInnerTexts(), ["n1", "n2"]);
+      assert.deepEqual(await page.locator("tr:has(.committed) th").allInnerTexts(), ["n1"]);
+      assert.equal(await page.getByText("term 1 → 0").count(), 0, "n2 has read its term from the disk");
+
+      await page.getByText(/n1: term 0 → 1, role follower → candidate.*on a timer of \d+ ms/).click();
+      await page.getByRole("button", { name: "Next", exact: true }).click();
+      assert.deepEqual(await messages(page, "flying"), ['n1 → n2 request_vote {"term":1,"last_entry":[0,0]}']);
+      assert.deepEqual(await messages(page, "lost"), ['n1 → n3 request_vote {"term":1,"last_entry":[0,0]}']);
+      await page.getByRole("button", { name: "Next change" }).click({ clickCount: 2 });
+      assert.match(await caption(), /n1 receives vote from n2/);
+      assert.deepEqual(await page.locator(".states :is(del, mark)").allInnerTexts(), ["candidate", "leader"]);
+
+      assert.match(await caption(), /of [1-4]\d,/);
+      await page.getByLabel("Show heartbeats").check();
+      assert.match(await caption(), /of 1\d\d,.*n1 receives vote from n2/);
+      await accessible(page);
+    });
+  }
+});
+
+test("finds the cause of each change among simultaneous messages, and bounds the page", async () => {
+  const node = `import json, sys
+def send(dest, **body): print(json.dumps({"src": message["dest"], "dest": dest, "body": body}), flush=True)
+for line in sys.stdin:
+    message = json.loads(line)
+    kind = message["body"]["type"]
+    print("state", json.dumps({"last": kind}), file=sys.stderr, flush=True)
+    if kind == "write" and message["dest"] == "n1":
+        for i in range(1200): send("n2", type=f"<i>{i}", padding="x" * 600)
+    if "msg_id" in message["body"]: send(message["src"], type=kind + "_ok", value=9, in_reply_to=message["body"]["msg_id"])`;
+  writeFileSync(join(folder, "burst.py"), `#!/usr/bin/env python3\n${node}`, { mode: 0o755 });
+  writeFileSync(
+    join(folder, "burst.txt"),
+    "# workload=lin-kv nodes=2 time-limit=3s seed=1\n@0s pause n2\n@0.1s p0 register.write register:1 via n1\n@1s resume n2\n",
+  );
+  harness("run --sim --bin ./burst.py --schedule burst.txt --store burst");
+  harness("story burst/latest --key register:1 --html burst.html");
+  assert.ok(statSync(join(folder, "burst.html")).size < 750_000);
+  await open(join(folder, "burst.html"), async (page) => {
+    const rows = await page.locator(".moment.state", { hasText: "from n1" }).allInnerTexts();
+    assert.ok(rows.length > 100);
+    for (const row of rows) assert.match(row, /→ (<i>\d+) \(on \1 from n1\)/);
+    await page.locator(".moment.state", { hasText: "from n1" }).last().click();
+    assert.match(await page.locator(".caption").innerText(), /n2 receives <i>\d+ from n1/);
   });
 });
 
@@ -114,7 +167,8 @@ test("shows the duplicate message that is the bug of exercise 3", async () => {
   harness("run --sim --schedule twice.txt --store twice");
   await open(join(folder, "twice", "latest", "report.html"), async (page) => {
     const story = page.locator(".verdict > .witness .story");
-    await story.getByText('n2 receives sold {"delta":3} from n1 again').waitFor();
+    await story.getByText('n2 receives sold {"delta":3} from n1 again').click();
+    assert.match(await story.locator(".caption").innerText(), /n2 receives sold from n1/);
     await story.locator(".arrow.repeated").waitFor({ state: "attached" });
     assert.equal(await story.locator(".arrow").count(), 2);
     assert.doesNotMatch((await page.locator("main").textContent()) ?? "", /sloppy|siblings|\b[NRW] ?= ?\d/);

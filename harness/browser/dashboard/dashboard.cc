@@ -1,11 +1,13 @@
 #include "harness/browser/dashboard/dashboard.h"
 
+#include <event2/event.h>
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>
 
 #include "harness/base/comma_list.h"
+#include "harness/browser/dashboard/programs.h"
 #include "harness/hosts/kind.h"
 #include "harness/web/page.h"
 #include "nemesis/action.h"
@@ -19,7 +21,7 @@ using nemesis::FaultEvent;
 
 namespace {
 
-constexpr std::chrono::milliseconds kPublishInterval{100};
+constexpr std::chrono::milliseconds kPublishInterval{100}, kSocketsInterval{10};
 constexpr std::chrono::milliseconds kLastWords{300};     // how long to wait for the last events to be sent
 constexpr std::chrono::milliseconds kTryTimeout{3'000};  // longer than a node's timeout
 constexpr size_t kNotes = 50;
@@ -41,7 +43,9 @@ struct Dashboard::Try {
 
 Dashboard::Dashboard(Cluster cluster, http::Listener listener)
     : cluster_(std::move(cluster)),
-      server_(cluster_.loop.base(), std::move(listener)),
+      own_sockets_(cluster_.sockets == nullptr ? std::make_unique<EventLoop>() : nullptr),
+      poll_timer_(cluster_.loop, [this] { poll_sockets(); }),
+      server_(own_sockets_ ? own_sockets_->base() : cluster_.sockets->base(), std::move(listener)),
       watch_(cluster_.loop, cluster_.connector, cluster_.system, cluster_.hosts, cluster_.phases.ping_timeout()),
       timer_(cluster_.loop, [this] { publish(); }),
       began_(cluster_.loop.now()) {
@@ -50,6 +54,8 @@ Dashboard::Dashboard(Cluster cluster, http::Listener listener)
                            {"title", cluster_.title},
                            {"about", cluster_.about},
                            {"whole", cluster_.why_whole},
+                           {"workload", cluster_.workload},
+                           {"programs", cluster_.programs != nullptr},
                            {"playground", cluster_.playground},
                            {"members", cluster_.system.traits().membership != nullptr},
                            {"inspected", cluster_.system.traits().inspector != nullptr},
@@ -61,7 +67,20 @@ Dashboard::Dashboard(Cluster cluster, http::Listener listener)
     server_.post("/act", [this](const auto& request, const auto& reply) { act(request, reply); });
     server_.post("/try", [this](const auto& request, const auto& reply) { try_value(request, reply); });
   }
+  if (cluster_.programs != nullptr) {
+    programs_ = std::make_unique<ProgramWatch>(cluster_.loop, *cluster_.programs);
+    server_.post("/request", [this](const http::Request& request, const http::Server::Reply& reply) {
+      const auto sent = programs_->request(request.field("node"), request.field("body"));
+      reply(sent ? http::Answer{} : http::refusal(400, sent.error()));
+    });
+  }
+  if (own_sockets_) poll_timer_.arm(kSocketsInterval);
   timer_.arm(kPublishInterval);
+}
+
+void Dashboard::poll_sockets() {
+  poll_timer_.arm(kSocketsInterval);
+  event_base_loop(own_sockets_->base(), EVLOOP_NONBLOCK);
 }
 
 Dashboard::~Dashboard() {
@@ -91,6 +110,7 @@ void Dashboard::show_now(const Progress::State& state) {
 
 void Dashboard::publish() {
   timer_.arm(kPublishInterval);
+  if (programs_) programs_->read_logs([this](const std::string& text) { note(text); });
   if (server_.listeners() == 0) return watch_.end();
   if (!resting_) watch_.begin();
   if (!watch_.has_looked()) return;
@@ -109,7 +129,8 @@ std::string Dashboard::snapshot() const {
     if (newest.is_null() || report["table"].integer() > newest["table"].integer()) newest = report;
     nodes.emplace_back(node(host));
   }
-  List sides;
+  List sides, links;
+  for (const auto& [one, other] : cut_links_) links.emplace_back(names({one, other}));
   for (const auto& side : cluster_.phases.faults().sides()) sides.emplace_back(names(side));
   const Clients& clients = cluster_.phases.clients();
   const Map siblings = watch_.siblings();
@@ -125,6 +146,8 @@ std::string Dashboard::snapshot() const {
           {"detail", state_.detail},
           {"faults", cluster_.phases.faults().current()},
           {"sides", std::move(sides)},
+          {"cut_links", std::move(links)},
+          {"programs", programs_ ? programs_->snapshot() : Value()},
           {"change", newest["change"]},
           {"members", newest["members"]},
           {"shares", newest["shares"]},
@@ -151,6 +174,9 @@ void Dashboard::act(const http::Request& request, const http::Server::Reply& rep
   if (request.field("action") == "join") return add_node(reply);
   if (request.field("action") == "start-load" || request.field("action") == "stop-load")
     return reply(switch_load(request.field("action") == "start-load"));
+  if (request.field("action") == "cut-link" || request.field("action") == "restore-link")
+    return reply(switch_link(comma_list(request.field("nodes")), request.field("action") == "cut-link"));
+  if (request.field("action") == "undo-all" || request.field("action") == "heal") cut_links_.clear();
   if (request.field("action") == "undo-all") {
     cluster_.phases.faults().undo_all();
     return reply({.body = "all faults are undone\n"});
@@ -169,6 +195,18 @@ void Dashboard::act(const http::Request& request, const http::Server::Reply& rep
     if (!resume.nodes.empty()) faults.begin(resume);
   }
   reply({.body = to_text(*fault) + "\n"});
+}
+
+http::Answer Dashboard::switch_link(const std::vector<std::string>& ends, bool off) {
+  const auto is_node = [this](const std::string& name) { return cluster_.phases.roster().has(name); };
+  if (ends.size() != 2 || ends[0] == ends[1] || !std::ranges::all_of(ends, is_node))
+    return http::refusal(400, "a link needs two different nodes");
+  if (!cluster_.why_whole.empty()) return http::refusal(400, cluster_.why_whole);
+  const std::pair<std::string, std::string> link = std::minmax(ends[0], ends[1]);
+  cut_links_.erase(link);
+  if (off) cut_links_.insert(link);
+  cluster_.phases.faults().begin(cut({}, off));
+  return {.body = fmt::format("the link between {} and {} is {}\n", ends[0], ends[1], off ? "cut" : "restored")};
 }
 
 http::Answer Dashboard::switch_load(bool on) {
@@ -214,14 +252,14 @@ tl::expected<FaultEvent, std::string> Dashboard::fault_of(const http::Request& r
 }
 
 // Returns the network partition that results from cutting off `nodes` (or reconnecting them, if `off` is false). All
-// cut-off nodes form one side.
+// cut-off nodes form one side. Links that were cut one by one stay cut.
 FaultEvent Dashboard::cut(const std::vector<std::string>& nodes, bool off) const {
   const auto sides = cluster_.phases.faults().sides();
   std::vector<std::string> side = sides.size() == 2 ? sides.back() : std::vector<std::string>();
   std::erase_if(
       side, [&nodes](const std::string& node) { return std::find(nodes.begin(), nodes.end(), node) != nodes.end(); });
   if (off) side.insert(side.end(), nodes.begin(), nodes.end());
-  if (side.empty()) return nemesis::event_of({}, FaultEvent::Action::kHeal, {});
+  if (side.empty() && cut_links_.empty()) return nemesis::event_of({}, FaultEvent::Action::kHeal, {});
   FaultEvent fault;
   fault.action = FaultEvent::Action::kPartition;
   fault.shape = "by hand";
@@ -232,9 +270,11 @@ FaultEvent Dashboard::cut(const std::vector<std::string>& nodes, bool off) const
   for (const Host& from : cluster_.hosts) {
     if (cluster_.phases.roster().has(from.name)) fault.sides[on_side(from)].push_back(from.name);
     for (const Host& to : cluster_.hosts) {
-      if (on_side(from) != on_side(to)) fault.cuts.push_back({from.name, to.name});
+      if (on_side(from) != on_side(to) || cut_links_.contains(std::minmax(from.name, to.name)))
+        fault.cuts.push_back({from.name, to.name});
     }
   }
+  if (side.empty()) fault.sides.clear();
   return fault;
 }
 

@@ -20,10 +20,17 @@
 
 namespace harness {
 
+namespace maelstrom {
+class Cluster;
+}
+class ProgramWatch;
+
 class Dashboard {
  public:
   struct Cluster {
-    EventLoop& loop;
+    Loop& loop;                    // runs in real time
+    EventLoop* sockets;            // the same loop, or null if that cannot wait for sockets
+    maelstrom::Cluster* programs;  // null unless the nodes are Maelstrom's
     Connector& connector;
     const System& system;
     HostsWorker& worker;
@@ -32,6 +39,7 @@ class Dashboard {
     std::string title;      // the page's heading, such as "cart under partition"
     std::string about;      // describes the cluster: "5 nodes of dynamo, N=3 …"
     std::string why_whole;  // why this cluster does not support network partitions; empty if it does
+    std::string workload;
     bool playground = false;
   };
   Dashboard(Cluster cluster, http::Listener listener);
@@ -48,18 +56,23 @@ class Dashboard {
 
  private:
   struct Try;  // a read or write from the page's form
+  void poll_sockets();
   void publish();
   std::string snapshot() const;
   checkers::Map node(const Host& host) const;
   void act(const http::Request& request, const http::Server::Reply& reply);
   tl::expected<nemesis::FaultEvent, std::string> fault_of(const http::Request& request) const;
   nemesis::FaultEvent cut(const std::vector<std::string>& nodes, bool off) const;
+  http::Answer switch_link(const std::vector<std::string>& ends, bool off);
   http::Answer switch_load(bool on);
   void add_node(const http::Server::Reply& reply);
   void try_value(const http::Request& request, const http::Server::Reply& reply);
   void next_step(const std::shared_ptr<Try>& attempt);
 
   const Cluster cluster_;
+  const std::unique_ptr<EventLoop> own_sockets_;  // if the cluster has none
+  Timer poll_timer_;
+  std::unique_ptr<ProgramWatch> programs_;
   http::Server server_;
   Watch watch_;
   Timer timer_;
@@ -69,7 +82,8 @@ class Dashboard {
   SteadyClock::time_point began_;
   std::string shown_ranges_;
   std::set<std::shared_ptr<Try>> tries_;
-  std::set<std::string> cleared_;  // hosts whose disk is being wiped for a new node
+  std::set<std::pair<std::string, std::string>> cut_links_;  // one by one, beside the nodes that are cut off
+  std::set<std::string> cleared_;                            // hosts whose disk is being wiped for a new node
 };
 
 }  // namespace harness

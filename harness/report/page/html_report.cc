@@ -177,8 +177,11 @@ std::string report_json(const History& history, const checkers::Judgement& judge
   report.set("schedule", facts.schedule);
   List stories;
   for (const WitnessStory& each : facts.stories) {
-    stories.emplace_back(Map{
-        {"checker", each.checker}, {"witness", static_cast<int64_t>(each.witness)}, {"story", to_value(each.story)}});
+    constexpr size_t kMaxSteppers = 3;  // for each checker
+    Value story = to_value(each.story);
+    if (each.witness < kMaxSteppers) story.set("stepper", each.story.stepper);
+    stories.emplace_back(
+        Map{{"checker", each.checker}, {"witness", static_cast<int64_t>(each.witness)}, {"story", std::move(story)}});
   }
   report.set("stories", std::move(stories));
   report.set("ring", facts.ring);

@@ -46,5 +46,6 @@ void add_states(Draft& draft);                                           // stat
 void add_cycle(Draft& draft);                                            // client_rows.cc
 void add_lead(Draft& draft);                                             // sentence.cc
 void fold(Draft& draft);                                                 // folding.cc
+void add_steps(Draft& draft);                                            // steps.cc
 
 }  // namespace harness

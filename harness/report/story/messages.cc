@@ -17,12 +17,7 @@ using checkers::Nanos;
 using checkers::Operation;
 using checkers::Value;
 
-namespace {
-
 bool is_client_name(const std::string& name) { return name.starts_with('c') && name != "clock"; }
-bool is_service_name(const std::string& name) {
-  return name == "disk" || name.ends_with("-kv") || name.ends_with("-tso");
-}
 
 std::string other_fields(const Value& body) {
   checkers::Map fields = body.map();
@@ -30,6 +25,12 @@ std::string other_fields(const Value& body) {
     return field.first == "type" || field.first == "msg_id" || field.first == "in_reply_to";
   });
   return fields.empty() ? "" : checkers::to_json(Value(std::move(fields)));
+}
+
+namespace {
+
+bool is_service_name(const std::string& name) {
+  return name == "disk" || name.ends_with("-kv") || name.ends_with("-tso");
 }
 
 // Reads messages.jsonl. The file records only what nodes sent and received, so a message between nodes appears twice,

@@ -27,6 +27,9 @@ struct Message {
 // Clients' requests and the messages among nodes and services, in the order in which they were sent.
 using Messages = std::vector<Message>;
 
+bool is_client_name(const std::string& name);
+std::string other_fields(const checkers::Value& body);  // see Message::fields
+
 // read_messages() reads at most kMostLogBytes, and skips lines that it does not understand.
 inline constexpr size_t kMostLogBytes = size_t{64} << 20;
 Messages read_messages(std::istream& lines);

@@ -23,13 +23,11 @@ class StateReader {
 
   // Appends the new states in the lines that begin before `growth.size`.
   void read(const LogGrowth& growth, std::vector<NodeState>& states) {
-    constexpr std::string_view kMark = "state {";
     const uintmax_t end = std::min<uintmax_t>(growth.size, kMaxLogBytesForStates);
     for (std::string line; offset_ < end && std::getline(file_, line); offset_ += line.size() + 1) {
-      if (!line.starts_with(kMark) || line.size() > kMaxStateBytes) continue;
-      const checkers::Value state = checkers::parse_json(line.substr(kMark.size() - 1)).value_or(checkers::Value());
+      const checkers::Value state = state_in_line(line);
       if (!state.is_map() || state == last_) continue;
-      states.push_back({std::max(growth.time, checkers::Nanos(0)), growth.name, state});
+      states.push_back({std::max(growth.time, checkers::Nanos(0)), growth.name, state, static_cast<int64_t>(offset_)});
       last_ = state;
     }
   }
@@ -50,6 +48,12 @@ std::string text_of_state_field(const checkers::Value& value) {
 }
 
 }  // namespace
+
+checkers::Value state_in_line(std::string_view line) {
+  constexpr std::string_view kMark = "state {";
+  if (!line.starts_with(kMark) || line.size() > kMaxStateBytes) return {};
+  return checkers::parse_json(line.substr(kMark.size() - 1)).value_or(checkers::Value());
+}
 
 std::vector<NodeState> read_node_states(const std::filesystem::path& run, const std::vector<std::string>& nodes,
                                         checkers::Nanos zero) {

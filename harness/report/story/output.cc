@@ -74,6 +74,13 @@ std::string when(const Story& story, const Moment& moment) {
   return moment.event < 0 ? "" : fmt::format("event {}", moment.event);
 }
 
+Value to_value(const FaultBand& band) {
+  const auto seconds = [](const checkers::Event* event) { return std::chrono::duration<double>(event->time).count(); };
+  return checkers::Map{{"node", band.node},          {"kind", band.kind},
+                       {"from", seconds(band.from)}, {"to", band.to == nullptr ? Value() : Value(seconds(band.to))},
+                       {"text", band.text},          {"side", band.side ? Value(*band.side) : Value()}};
+}
+
 Value to_value(const Story& story) {
   const auto seconds = [](Nanos time) { return std::chrono::duration<double>(time).count(); };
   const auto list = [](const auto& items) { return checkers::List(items.begin(), items.end()); };
@@ -81,14 +88,7 @@ Value to_value(const Story& story) {
   for (const Homes& each : story.homes) {
     homes.push_back(checkers::Map{{"from", seconds(each.from)}, {"nodes", list(each.nodes)}});
   }
-  for (const FaultBand& band : story.bands) {
-    bands.push_back(checkers::Map{{"node", band.node},
-                                  {"kind", band.kind},
-                                  {"from", seconds(band.from->time)},
-                                  {"to", band.to == nullptr ? Value() : Value(seconds(band.to->time))},
-                                  {"text", band.text},
-                                  {"side", band.side ? Value(*band.side) : Value()}});
-  }
+  for (const FaultBand& band : story.bands) bands.push_back(to_value(band));
   for (const Moment& moment : story.moments) {
     checkers::Map fields{{"time", seconds(moment.time)},
                          {"when", when(story, moment)},

@@ -1,4 +1,6 @@
 // The rows of a story that come from the states that nodes report (node_states.h).
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <map>
 
@@ -6,9 +8,6 @@
 
 namespace harness {
 namespace {
-
-// An election or a commit is several changes in a row, which make one row of the story.
-constexpr checkers::Nanos kOneChange = std::chrono::milliseconds(50);
 
 // The last states until `end`, after the state that each node had before those.
 std::vector<NodeState> last_states(const std::vector<NodeState>& all, checkers::Nanos end) {
@@ -23,12 +22,59 @@ std::vector<NodeState> last_states(const std::vector<NodeState>& all, checkers::
   return states;
 }
 
+// Whether the node has become the leader, or has lost entries of its log.
+bool is_turning_point(const checkers::Value& before, const checkers::Value& after) {
+  const checkers::List& log = before["log"].list();
+  return (after["role"].string() == "leader" && before["role"] != after["role"]) ||
+         std::ranges::mismatch(log, after["log"].list()).in1 != log.end();
+}
+
+struct StateChange {
+  const NodeState* before = nullptr;
+  const Turn* turn = nullptr;
+  bool is_restart = false;
+};
+
+// Each report but a node's first is a change of its own. Only a restart includes what the node then reads from its
+// disk.
+std::vector<StateChange> changes_until(const Turns& turns, checkers::Nanos end) {
+  std::vector<StateChange> changes;
+  std::map<std::string, size_t> last;  // by node
+  for (const Turn& turn : turns.all) {
+    if (turn.state == nullptr || turn.time > end) continue;
+    const Arrow cause = turn.received ? turns.arrows[*turn.received] : Arrow();
+    StateChange* previous = last.contains(turn.node) ? &changes[last[turn.node]] : nullptr;
+    if (previous != nullptr && previous->is_restart && cause.from == "disk") {
+      previous->turn = &turn;
+    } else {
+      last[turn.node] = changes.size();
+      changes.push_back({previous == nullptr ? nullptr : previous->turn->state, &turn, cause.type == "init"});
+    }
+  }
+  std::erase_if(changes, [](const StateChange& each) { return each.before == nullptr; });
+  return changes;
+}
+
+void add_state_row(Draft& draft, const StateChange& change) {
+  const Turn& turn = *change.turn;
+  const checkers::Value &before = change.before->fields, &after = turn.state->fields;
+  std::string text = changes_between(before, after);
+  if (text.empty()) return;
+  // The row in which the term began may be folded.
+  if (before["role"] != after["role"] && after["term"].is_int() && before["term"] == after["term"])
+    text = fmt::format("term {}, {}", after["term"].integer(), text);
+  if (!turn.cause.empty()) text += fmt::format(" (on {})", change.is_restart ? "its restart" : turn.cause);
+  const auto weight = is_turning_point(before, after) ? Moment::Weight::kCause : Moment::Weight::kCarrier;
+  draft.add(weight, turn.time, Moment::Kind::kState, turn.node, turn.node + ": " + text).turn = &turn;
+}
+
 // Of a node that answered, the last changes before that say most, and its first change after each fault. Those after
-// the last fault or request of the workload say least: the cluster only settles then.
+// the violation say least, like those after the last fault or request of the workload: the cluster only settles then.
 void weigh_states(Draft& draft) {
   constexpr int kBeforeAnAnswer = 3;
   std::vector<Moment>& rows = draft.story.moments;
-  const checkers::Nanos healed = draft.history.phase_time("heal").value_or(checkers::Nanos::max());
+  const checkers::Nanos shown = draft.shown_at();
+  const checkers::Nanos healed = std::min(shown, draft.history.phase_time("heal").value_or(shown));
   for (Moment& row : rows) {
     if (row.weight == Moment::Weight::kEssential) continue;
     // What nodes say about themselves explains more than the messages between them.
@@ -37,10 +83,10 @@ void weigh_states(Draft& draft) {
   }
   for (const Moment& answer : rows) {
     if (answer.kind != Moment::Kind::kAnswered && answer.kind != Moment::Kind::kFound) continue;
+    if (answer.time > shown) continue;
     int left = kBeforeAnAnswer;
     for (auto row = rows.rbegin(); row != rows.rend() && left > 0; ++row) {
-      if (row->kind != Moment::Kind::kState || row->node != answer.node || row->time > answer.time + kOneChange)
-        continue;
+      if (row->kind != Moment::Kind::kState || row->node != answer.node || row->time > answer.time) continue;
       row->weight = Moment::Weight::kCause;
       --left;
     }
@@ -61,27 +107,12 @@ void add_states(Draft& draft) {
   const checkers::Nanos end = draft.last_time();
   story.states = last_states(draft.background.states, end);
   if (story.states.empty()) return;
-  struct Burst {
-    checkers::Value before;
-    const NodeState *first = nullptr, *last = nullptr;
-  };
-  std::map<std::string, Burst> open;  // by node
-  const auto finish = [&draft](Burst& change) {
-    const std::string text = changes_between(change.before, change.last->fields);
-    // Nodes all begin in the same way, and that needs no row.
-    if (!text.empty() && change.last->time > checkers::Nanos(0) && !change.before.is_null()) {
-      draft.add(Moment::Weight::kCarrier, change.last->time, Moment::Kind::kState, change.last->node,
-                change.last->node + ": " + text);
-    }
-    change = {change.last->fields};
-  };
-  for (const NodeState& state : story.states) {
-    Burst& change = open[state.node];
-    if (change.first != nullptr && state.time - change.first->time > kOneChange) finish(change);
-    if (change.first == nullptr) change.first = &state;
-    change.last = &state;
+  // What happens while the nodes start has the time 0, and needs no row.
+  const checkers::Nanos begin =
+      story.states.size() > kMaxStates ? (story.states.end() - kMaxStates)->time : checkers::Nanos(1);
+  for (const StateChange& change : changes_until(draft.background.turns, end)) {
+    if (change.turn->time >= begin) add_state_row(draft, change);
   }
-  for (auto& [node, change] : open) finish(change);
   weigh_states(draft);
 }
 

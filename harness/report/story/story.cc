@@ -94,6 +94,56 @@ void add_failed_assertions(Draft& draft) {
   }
 }
 
+// The record behind a violation of the checker `assertions`, or null.
+const checkers::Event* record_of_assertion(const Draft& draft) {
+  if (!draft.subject.is(Anomaly::kFailedAssertion)) return nullptr;
+  const checkers::Witness& witness = *draft.subject.found;
+  for (const checkers::Event* record : draft.background.operations.faults()) {
+    if (checkers::failed_assertion_in(*record).empty()) continue;
+    const auto assertion = checkers::Assertion::in(record->value);
+    if (assertion.name == witness.signature &&
+        (witness.replicas.empty() || witness.replicas.front() == assertion.process))
+      return record;
+  }
+  return nullptr;
+}
+
+// No operation proves such a violation, so its story is one of faults and states. It ends when the assertion fails.
+void tell_assertion(Draft& draft, const checkers::Event& record) {
+  Story& story = draft.story;
+  story.among_clients = false;
+  story.nodes = draft.background.nodes;
+  draft.selection = {};
+  draft.selection.end = record.time;
+  draft.add(Moment::Weight::kEssential, record.time, Moment::Kind::kFound,
+            checkers::Assertion::in(record.value).process, checkers::failed_assertion_in(record));
+  add_faults(draft);
+  add_states(draft);
+  std::ranges::stable_sort(story.moments, {},
+                           [](const Moment& row) { return std::pair(row.time, row.kind == Moment::Kind::kFound); });
+  story.sentence = draft.subject.found->explanation;
+  std::ranges::replace(story.sentence, '\n', ' ');
+}
+
+void tell_operations(Draft& draft) {
+  const Selection& selection = draft.selection;
+  for (const Operation* operation : selection.chosen) add_operation(draft, *operation);
+  add_replica_changes(draft);
+  add_winner(draft);
+  add_other_reads(draft);
+  for (const Operation* rival : selection.rivals) {
+    if (std::ranges::count(selection.chosen, rival) == 0) add_operation(draft, *rival);
+  }
+  if (!draft.story.among_clients) add_messages(draft);
+  add_faults(draft);
+  if (!draft.story.among_clients) add_states(draft);
+  add_failed_assertions(draft);
+  sort_rows(draft);
+  add_cycle(draft);
+  add_finding(draft);
+  if (draft.is_violation()) add_lead(draft);
+}
+
 }  // namespace
 
 Background::Background(const checkers::History& all, const std::filesystem::path& run, Nanos zero)
@@ -104,6 +154,7 @@ Background::Background(const checkers::History& all, const std::filesystem::path
       bands(fault_bands(all)),
       messages(read_messages(run)),
       states(read_node_states(run, nodes, zero)),
+      turns(read_turns(run, nodes, states)),
       promises(all.test) {}
 
 Draft::Draft(const Background& its_background, const Subject& its_subject, const Lives* its_lives)
@@ -146,24 +197,14 @@ Nanos Draft::shown_at() const {
 
 Story tell(const Background& background, const Subject& subject, const Lives* lives) {
   Draft draft(background, subject, lives);
-  const Selection& selection = draft.selection;
-  for (const Operation* operation : selection.chosen) add_operation(draft, *operation);
-  add_replica_changes(draft);
-  add_winner(draft);
-  add_other_reads(draft);
-  for (const Operation* rival : selection.rivals) {
-    if (std::ranges::count(selection.chosen, rival) == 0) add_operation(draft, *rival);
+  if (const checkers::Event* record = record_of_assertion(draft)) {
+    tell_assertion(draft, *record);
+  } else {
+    tell_operations(draft);
   }
-  if (!draft.story.among_clients) add_messages(draft);
-  add_faults(draft);
-  add_failed_assertions(draft);
-  if (!draft.story.among_clients) add_states(draft);
-  sort_rows(draft);
-  add_cycle(draft);
-  add_finding(draft);
-  if (draft.is_violation()) add_lead(draft);
   fold(draft);
   tidy(draft.story);
+  add_steps(draft);
   return std::move(draft.story);
 }
 

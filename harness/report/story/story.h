@@ -17,6 +17,7 @@
 #include "harness/report/story/node_states.h"
 #include "harness/report/story/replica_life.h"
 #include "harness/report/story/trace.h"
+#include "harness/report/story/turns.h"
 
 namespace harness {
 
@@ -76,6 +77,7 @@ struct Moment {
   std::map<std::string, bool> holders = {};     // the nodes that now have the first write; false: only as a hint
   int64_t operation = -1;                       // for a request or an answer: the index of the operation's invocation
   Weight weight = Weight::kCarrier;
+  const Turn* turn = nullptr;  // for a change of state; valid as long as the Background
 };
 std::string_view to_string(Moment::Kind kind);
 
@@ -104,7 +106,8 @@ struct Story {
   std::string quorums;          // "strict quorums, R = 2, W = 2"
   std::vector<Moment> moments;  // in order
   std::vector<CycleStep> cycle;
-  std::vector<NodeState> states;         // for stepping through the story; about kMaxStates at most
+  std::vector<NodeState> states;         // the last ones; about kMaxStates at most
+  checkers::Value stepper;               // what a page steps through; null without states and messages
   std::vector<std::string> conclusions;  // where the write was in the end, and what became of it
 };
 
@@ -123,6 +126,7 @@ struct Background {
   const std::vector<FaultBand> bands;
   const Messages messages;
   const std::vector<NodeState> states;
+  const Turns turns;
   const checkers::Promises promises;
   std::vector<int64_t> needed_faults;  // the events of those without which the run was seen to pass
 };
@@ -137,7 +141,8 @@ Story tell(const Background& background, const Subject& subject, const Lives* li
 
 class Terminal;
 void print_story(Terminal& terminal, const Story& story);
-checkers::Value to_value(const Story& story);
+checkers::Value to_value(const Story& story);  // without `stepper`, which only pages get
+checkers::Value to_value(const FaultBand& band);
 // Returns the time of a timeline entry as text: "1.304 s", or "event 12" in a history without times.
 std::string when(const Story& story, const Moment& moment);
 

@@ -27,6 +27,10 @@ std::string node_failure_in(const checkers::Judgement& judgement) {
   return "Also in this run: " + clip(text.substr(0, text.find('\n')), kMaxLength);
 }
 
+bool has_story(const checkers::Witness& witness, bool with_turns) {
+  return !witness.events.empty() || (with_turns && witness.kind() == Anomaly::kFailedAssertion);
+}
+
 Subject subject_of_witness(const checkers::Witness& witness, const checkers::Judgement& judgement) {
   return {.key = witness.key, .events = witness.events, .found = witness, .node_failure = node_failure_in(judgement)};
 }
@@ -45,7 +49,7 @@ std::string kinds_of_faults(const Background& background) {
 
 }  // namespace
 
-std::vector<Subject> subjects_of(const Value& results, const std::string& checker) {
+std::vector<Subject> subjects_of(const Background& background, const Value& results, const std::string& checker) {
   checkers::Judgement judgement = checkers::stored_judgement(results);
   std::erase_if(judgement.results, [&](const auto& each) { return !checker.empty() && each.checker != checker; });
   std::vector<Subject> subjects, allowed;
@@ -61,7 +65,8 @@ std::vector<Subject> subjects_of(const Value& results, const std::string& checke
     finding.others.insert(finding.others.begin(), finding.lead);
     for (const checkers::Result* result : finding.others) {
       for (const checkers::Witness& witness : result->witnesses) {
-        if (!witness.events.empty()) subjects.push_back(subject_of_witness(witness, judgement));
+        if (has_story(witness, !background.turns.all.empty()))
+          subjects.push_back(subject_of_witness(witness, judgement));
       }
     }
   }
@@ -91,7 +96,7 @@ std::vector<WitnessStory> tell_witnesses(const checkers::History& history, const
   std::set<std::string> witness_keys, keys;
   for (const checkers::Result& result : judgement.results) {
     for (const checkers::Witness& witness : result.witnesses) {
-      if (!witness.events.empty()) witness_keys.insert(witness.key);
+      if (has_story(witness, true)) witness_keys.insert(witness.key);
     }
   }
   std::vector<WitnessStory> stories;
@@ -103,7 +108,7 @@ std::vector<WitnessStory> tell_witnesses(const checkers::History& history, const
   for (const checkers::Result& result : judgement.results) {
     for (size_t i = 0; i < result.witnesses.size(); ++i) {
       const checkers::Witness& witness = result.witnesses[i];
-      if (witness.events.empty()) continue;
+      if (!has_story(witness, !background.turns.all.empty())) continue;
       const Subject subject = subject_of_witness(witness, judgement);
       stories.push_back({result.checker, i, tell(background, subject, lives && !lives->empty() ? &*lives : nullptr)});
     }

@@ -15,7 +15,8 @@ namespace harness {
 // Returns the violations that the checkers found, in the order of findings_of(). If there are none, returns the cases
 // of data loss that the run's settings allow. `results` is the content of results.json. If `checker` is given, only its
 // results count.
-std::vector<Subject> subjects_of(const checkers::Value& results, const std::string& checker = "");
+std::vector<Subject> subjects_of(const Background& background, const checkers::Value& results,
+                                 const std::string& checker);
 
 // For a run that is invalid although it has no subject, as after a crash: a story of the first violation without rows.
 std::optional<Story> story_without_operations(const Background& background, const checkers::Value& results);
@@ -25,8 +26,9 @@ struct WitnessStory {
   size_t witness = 0;  // which of the checker's reported violations the story explains, as an index
   Story story;
 };
-// Returns a story (a step-by-step explanation) for each reported violation that refers to events of the history. `run`
-// is the run's folder. `zero` is the start of the history, on the nodes' clock.
+// Returns a story (a step-by-step explanation) for each reported violation that refers to events of the history, and
+// for failed assertions if the run has states or messages. `run` is the run's folder. `zero` is the start of the
+// history, on the nodes' clock.
 std::vector<WitnessStory> tell_witnesses(const checkers::History& history, const checkers::Judgement& judgement,
                                          const std::filesystem::path& run, checkers::Nanos zero,
                                          const std::vector<int64_t>& needed_faults = {});
