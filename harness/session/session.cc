@@ -13,6 +13,7 @@
 #include "harness/run/base/node_log.h"
 #include "harness/session/log_times.h"
 #include "harness/session/maelstrom_testbed.h"
+#include "harness/session/monitors/monitors.h"
 #include "harness/session/plan.h"
 #include "harness/session/possible_faults.h"
 #include "harness/session/protection.h"
@@ -99,11 +100,15 @@ Session::Status Session::set_up(Options options) {
   phases_ = std::make_unique<Phases>(RunContext::Inputs{settings_, system_, run_plan(settings_, system_), environment,
                                                         *recorder_, std::move(options.schedule),
                                                         extend(std::move(options.watcher))});
+  if (!settings_.programs.invariants.empty() || !settings_.programs.scenario.empty())
+    monitors_ = std::make_unique<Monitors>(*this, system_, *testbed_->programs());
 
   if (!listener) return {};
-  assert(real_loop_ != nullptr && "the other worlds lack Feature::kDashboard");
+  assert(!settings_.sim && "virtual time lacks Feature::kDashboard");
   dashboard_ = std::make_unique<Dashboard>(
-      Dashboard::Cluster{.loop = *real_loop_,
+      Dashboard::Cluster{.loop = environment.loop,
+                         .sockets = real_loop_,
+                         .programs = testbed_->programs(),
                          .connector = environment.connector,
                          .system = system_,
                          .worker = environment.worker,
@@ -112,6 +117,7 @@ Session::Status Session::set_up(Options options) {
                          .title = options.title.empty() ? title_of(settings_) : options.title,
                          .about = cluster_text(settings_, system_),
                          .why_whole = environment.hosts.why_not(nemesis::FaultEvent::Action::kPartition),
+                         .workload = settings_.workload,
                          .playground = options.playground},
       std::move(*listener));
   return {};
@@ -169,12 +175,15 @@ Session::Status Session::start_nodes() {
 Session::Status Session::run_phases() {
   if (!system_.traits().folder.empty())
     assertions_ = std::make_unique<StoreAssertions>(environment_->loop, *recorder_, *testbed_, system_.traits());
+  if (monitors_) monitors_->before_main_phase();
   if (auto done = phases_->main_phase(); !done) return tl::unexpected(failure(done.error()));
+  if (monitors_) monitors_->after_main_phase();
   phases_->heal();
   if (std::string why = phases_->workload_failure(); !why.empty() && !Signals::interrupted())
     return tl::unexpected(RunError{kBadArguments, std::move(why)});
   phases_->settle_and_test_recovery();
   if (!phases_->ended()) testbed_->after_phases();
+  if (monitors_) monitors_->finish();
   complete_ = !phases_->ended() && !phases_->stopped_early();
   if (!testbed_->refusal().empty()) return tl::unexpected(failure(""));
   return {};
