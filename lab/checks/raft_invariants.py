@@ -5,6 +5,7 @@ With the argument `elections`, logs are not expected.
 """
 
 import sys
+from typing import Callable
 
 from invariants import Invariants, Json, Violation, serve
 
@@ -27,7 +28,7 @@ class Raft(Invariants):
         self.logs_of_entries: dict[tuple[int, int], tuple[str, list[int]]] = {}  # by index and term: where it was first seen
         self.committed: list[int] = []
         self.committed_in: list[int] = []  # for each of those entries, the term of the node that first said so
-        self.rules = [
+        self.rules: list[tuple[str, set[str], Callable[[str, Json, Json], str]]] = [  # with the fields that they need
             (TERMS, {"term"}, self.terms_grow),
             (ONE_VOTE, {"term", "role", "voted_for"}, self.one_vote),
             (ONE_LEADER, {"term", "role"}, self.one_leader),

@@ -66,6 +66,9 @@ class Run:
         is_split = sum(map(len, sides)) == len(self.nodes)
         shape = "groups " + "|".join(map(",".join, sides)) if is_split else "some"
         if cuts != self._cuts:
+            lines = self._orders.get("do", [])
+            if "pass-messages" not in lines:  # then an earlier partition of this moment has had no effect
+                lines[:] = [line for line in lines if line.split()[0] not in ("partition", "heal")]
             self.do(*(["partition", shape, *cuts] if cuts else ["heal"]))
         self._cuts = cuts
 

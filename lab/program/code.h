@@ -20,7 +20,7 @@ bool is_source_file(const std::filesystem::path& file);
 tl::expected<void, std::string> write_code(const Exercise& exercise, const std::string& language, Code code,
                                            const std::filesystem::path& to);
 
-// Adds lab/NN-name/start/LANGUAGE/ for each language, if the exercise derives its starters.
+// Adds the folder start/ that students get, if the exercise derives its starters.
 tl::expected<void, std::string> add_derived_starters(Bundle& bundle, const Exercise& exercise);
 
 // The files in the exercise's folder checks/, if it has one: its scenarios and invariants.
