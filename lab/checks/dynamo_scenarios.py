@@ -23,7 +23,9 @@ def placement(run: Cluster) -> None:
     keys = [f"cart:{number}" for number in range(1, 41)]
     orders = [(run.addition(key), via) for key in keys for via in run.random.sample(run.nodes, 2)]
     run.sleep(TO_NOTICE)
-    run.serve(orders)
+    run.serve(orders[:2])  # most mistakes show in one cart, whose story is short
+    run.find_homes(keys[:1])
+    run.serve(orders[2:])
     run.find_homes(keys)
     run.converge("writes without any fault")
     for node in run.nodes:
