@@ -12,6 +12,7 @@ from scenario import Condition, Failed, Json, Missed, Request, Run
 
 TIMEOUT = 4.5  # longer than any election timeout
 TO_ELECT, TO_ANSWER = 20, 10  # the limits that the exercises' pages state
+ANOTHER_VALUE = 22  # the code of an error
 
 
 class Cluster(Run):
@@ -20,6 +21,7 @@ class Cluster(Run):
     def __init__(self) -> None:
         self.statuses: dict[str, tuple[int, bool]] = {}  # the answers that are still up to date
         self.disk_answers: Counter[str] = Counter()
+        self.mismatches = 0  # the answers that tell a client that its cas expected another value
         super().__init__()
         self.slow: set[str] = set()
         self.keys = 0
@@ -28,6 +30,8 @@ class Cluster(Run):
     def on_step(self, step: Json) -> None:
         super().on_step(step)
         self.disk_answers[step["node"]] += sum(each["src"] == "disk" for each in step["received"])
+        self.mismatches += sum(each["dest"].startswith("c") and isinstance(each.get("body"), dict)
+                               and each["body"].get("code") == ANOTHER_VALUE for each in step["sent"])
         if any(each["src"] in self.nodes and each["dest"] in self.nodes for each in step["sent"] + step["received"]):
             self.statuses.pop(step["node"], None)
 

@@ -3,7 +3,7 @@
 They only bring a dangerous situation about. The invariants and the checkers of the history decide whether it did harm.
 """
 
-from raft_cluster import TO_ANSWER, TO_ELECT, Cluster
+from raft_cluster import TIMEOUT, TO_ANSWER, TO_ELECT, Cluster
 from scenario import Failed, Missed, play
 
 
@@ -63,6 +63,7 @@ def old_heartbeat(run: Cluster) -> None:
     old, new, voter = run.with_leader()
     run.elect(new, voter)
     run.heartbeat(new)
+    run.ask_who_leads(new)
     run.run_clocks(old)
     run.connect(one_way=[(old, voter), (old, new)])
     run.await_received(old, voter)
@@ -125,9 +126,21 @@ def lost_leaders(run: Cluster) -> None:
             run.request(f"register.write {run.new_key()}", leader)
 
 
-def stale_tail(run: Cluster) -> None:
+def only_one_can_win(run: Cluster) -> None:
+    """The leader is deposed by a node that lacks an entry, so it must stand for election again."""
+    leader, follower, outdated = run.with_leader()
+    run.focus(leader, follower)
+    run.commit(leader)
+    run.sleep(TIMEOUT)  # so that no timer is left from its election
+    run.forget_leader(outdated)
+    run.serve("register.read register:1", leader, outdated)
+
+
+def stale_tail(run: Cluster, shared: str = "1") -> None:
+    """A leader may need several messages to pass the entries that the logs share."""
     first, second, third = run.with_leader()
-    run.commit(first)
+    for _ in range(int(shared)):
+        run.commit(first)
     run.replicate(first, second, third)
     run.focus(first)
     run.propose(first, 5)
@@ -262,6 +275,8 @@ def stale_reads(run: Cluster) -> None:
     run.request(f"register.read {key}", old)
     run.request(f"register.cas {key}", old)
     run.heartbeat(old)
+    if run.mismatches:  # the checker of the history does not ask whether a cas had to fail
+        raise Failed(f"{old} refused a cas with error 22, although the cas expected the last value that was written to {key}.")
 
 
 def late_confirmation(run: Cluster) -> None:
@@ -327,8 +342,8 @@ def overlapping_writes(run: Cluster, whose: str) -> None:
     run.propose(leader, 2)
     stored = run.disk_answers[victim]
     run.do("good-disk", victim)
+    run.do("hang-disk", victim)  # this does not stop the write that has just begun
     run.wait(lambda: run.disk_answers[victim] > stored, 1)
-    run.do("hang-disk", victim)
     run.heartbeat(leader)
     run.connect()
     run.reboot(victim, after_kill="good-disk")
