@@ -236,7 +236,8 @@ void add_seed_flags(CLI::App& app, FuzzFlags& f) {
                    [&f](const std::string& list) { f.nemesis = list; })
       ->type_name("LIST")
       ->default_str("all");
-  app.add_option("--mode", f.mode, "the built-in store's mode: sloppy, strict or lin (default: random)")
+  app.add_option("--mode", f.mode,
+                 "for the built-in store, or carts with --bin: sloppy, strict or lin (default: random)")
       ->type_name("MODE");
   app.add_option("--bug", f.bug, "plant a bug in every node; see harness list bugs")->type_name("NAME");
   app.add_option("--plugin,--mend", f.plugin_file,

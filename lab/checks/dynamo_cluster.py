@@ -133,12 +133,12 @@ class Cluster(Run):
 
     def add(self, key: str, via: str) -> str:
         """Returns the new item."""
-        return self.serve([(self.addition(key), via)])[0].value["item"]
+        return str(self.serve([(self.addition(key), via)])[0].value["item"])
 
     def add_to_remove(self, key: str, via: str) -> str:
         """Adds an item through a client that does nothing else, so that `remove` knows its tag without a read."""
         client = self.idle_customers.pop()
-        item = self.serve([(self.addition(key), via)], [client])[0].value["item"]
+        item: str = self.serve([(self.addition(key), via)], [client])[0].value["item"]
         self.customer_of[item] = client
         return item
 

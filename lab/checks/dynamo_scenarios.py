@@ -105,11 +105,15 @@ def too_few(run: Cluster) -> None:
     for order in rotations(homes):
         run.connect(run.nodes)
         item = run.add_to_remove(key, order[0])
+        if order == homes:  # a question that is repeated gets several answers too
+            run.do("slow-links 600", *run.links(run.nodes, run.nodes))
         run.connect(side := order[:run.w - 1] + outsiders)
         run.refuse([(run.addition(key), via) for via in side], "fewer than W homes can have stored it")
         run.refuse([(f"cart.remove {key} {item}", side[0])], "fewer than W homes can have stored it", [run.customer_of[item]])
         run.connect(side := order[:run.r - 1] + outsiders)
         run.refuse([(f"cart.read {key}", via) for via in side], "fewer than R homes can have answered")
+        if order == homes:
+            run.do("fast-links")
     run.connect(run.nodes)
     run.remove(key, run.add_to_remove(key, homes[0]), homes[0])
     run.converge_by_reads()

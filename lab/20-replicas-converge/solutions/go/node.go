@@ -13,11 +13,8 @@ import (
 
 // [18] begin
 const (
-	tokens     = 16   // the places of each node on the ring
-	patienceMs = 200  // a node that is silent for this long may be unreachable
-	handoffMs  = 1000 // [19]
-	compareMs  = 500  // [20]
-	buckets    = 32   // replicas are compared in this many parts // [20]
+	tokens     = 16  // the places of each node on the ring
+	patienceMs = 200 // a node that is silent for this long may be unreachable
 )
 
 type token struct {
@@ -326,6 +323,8 @@ func (n *node) mergeInto(carts table, key string, change cart) {
 // [19] begin
 // ---- Hinted handoff (§4.6)
 
+const handoffMs = 1000
+
 // The homes that have not answered so far.
 func (n *node) silentHomes(key string, answers map[string]cart) (silent []string) {
 	for _, home := range n.homes(key) {
@@ -367,6 +366,11 @@ func (n *node) offer(home, key string, hint cart) {
 
 // [20] begin
 // ---- Anti-entropy (§4.7), with one level of hashes in place of a Merkle tree
+
+const (
+	compareMs = 500
+	buckets   = 32 // replicas are compared in this many parts
+)
 
 // The carts of which the peer is a home too, by bucket.
 func (n *node) sharedWith(peer string) (shared [buckets]table) {
