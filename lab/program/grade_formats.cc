@@ -19,12 +19,16 @@ using checkers::List;
 using checkers::Map;
 using checkers::Value;
 
+std::string single_spaced(const std::string& text) {
+  std::istringstream words(text);
+  return checkers::join({std::istream_iterator<std::string>(words), {}}, " ");
+}
+
 std::string output_of(const Attempt& attempt) {
-  std::string output = attempt.kept ? attempt.cost + attempt.note : attempt.why;
-  for (const std::string& more : {attempt.purpose, attempt.schedule, attempt.story}) {
-    if (!more.empty()) output += "\n\n" + more;
-  }
-  return output;
+  std::vector<std::string> parts = {attempt.kept ? attempt.cost + attempt.note : explanation_beside_story(attempt),
+                                    attempt.purpose, attempt.schedule, attempt.story};
+  std::erase(parts, "");
+  return checkers::join(parts, "\n\n");
 }
 
 List tests_of(const Grade& grade, const std::string& visibility) {
@@ -75,13 +79,16 @@ std::string remark_on(const Grade& grade) {
   return fmt::format("undecided points: {}{}{}", grade.undecided(), grade.problem.empty() ? "" : "; ", grade.problem);
 }
 
+std::string explanation_beside_story(const Attempt& attempt) {
+  return single_spaced(attempt.story).starts_with(single_spaced(attempt.why)) ? "" : attempt.why;
+}
+
 std::string short_remark_on(const Grade& grade) {
   if (const std::string remark = remark_on(grade); !remark.empty()) return remark.substr(0, remark.find('\n'));
   if (grade.steps.empty() || std::ranges::any_of(grade.steps, [](const StepGrade& step) { return step.attempt.kept; }))
     return "";
   const Attempt& first = grade.steps.front().attempt;
-  std::istringstream words(first.schedule.empty() && !first.story.empty() ? first.story : first.why);
-  return "step 1: " + checkers::join({std::istream_iterator<std::string>(words), {}}, " ");
+  return "step 1: " + single_spaced(first.schedule.empty() && !first.story.empty() ? first.story : first.why);
 }
 
 Value to_value(const Grade& grade, const Exercise& exercise, const std::string& visibility) {

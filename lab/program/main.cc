@@ -54,7 +54,7 @@ struct LabFlags {
   std::vector<std::string> submissions;
   std::string time = to_flag(kUsualLabTime);
   std::string check_time;  // empty: that of the exercise
-  int step = 0;  // 0: all
+  int step = 0;            // 0: all
   int hint = 1;
   uint64_t seed = lab::kPublicSeed;
   std::optional<uint64_t> hidden_seed;
@@ -185,8 +185,8 @@ void print_step(Terminal& terminal, const StepGrade& step) {
 // there is no schedule, the explanation comes first.
 void print_failure(Terminal& terminal, const lab::Attempt& attempt) {
   const bool lines = !attempt.schedule.empty();
-  for (const std::string& text :
-       {attempt.purpose, lines ? attempt.schedule : attempt.why, attempt.story, lines ? attempt.why : ""}) {
+  const std::string why = lab::explanation_beside_story(attempt);
+  for (const std::string& text : {attempt.purpose, lines ? attempt.schedule : why, attempt.story, lines ? why : ""}) {
     if (text.empty()) continue;
     terminal.print_line("");
     print_text(terminal, text);
@@ -263,8 +263,8 @@ int check_work(LabFlags flags) {
   flags.work = work->folder;
   const auto exercise = find_exercise(flags);
   if (!exercise) return complain(kBadArguments, exercise.error());
-  const auto time =
-      time_allowed(flags.check_time.empty() ? fmt::format("{}s", exercise->check_seconds - kCleanUpSeconds) : flags.check_time);
+  const auto time = time_allowed(
+      flags.check_time.empty() ? fmt::format("{}s", exercise->check_seconds - kCleanUpSeconds) : flags.check_time);
   if (!time) return complain(kBadArguments, time.error());
   if (flags.step > std::ssize(exercise->steps))
     return complain(kBadArguments, fmt::format("--step {}: exercise {} has {} steps", flags.step, exercise->number,

@@ -31,7 +31,7 @@ def test_a_node_without_reports_gets_its_points_and_is_told_what_it_misses(harne
 def test_a_second_vote_is_caught_by_an_invariant_or_else_by_the_history(harness, changes, name):
     step = election_safety(harness, VOTES_TWICE, *changes)
     assert step["score"] == 0 and not step.get("undecided")
-    assert f"violates {name}" in " ".join(step["output"].split())
+    assert " ".join(step["output"].split()).count(f"violates {name}.") == 1
 
 
 def test_a_scenario_that_never_happens_earns_no_points(harness):
