@@ -19,7 +19,8 @@ class Cluster(Run):
     """Learns who leads from the nodes' reports, or by asking for their `status` if they make none."""
 
     def __init__(self) -> None:
-        self.statuses: dict[str, tuple[int, bool]] = {}  # the answers that are still up to date
+        self.statuses: dict[str, tuple[int, bool]] = {}  # the latest answers
+        self.outdated: set[str] = set()  # nodes that may have changed since then
         self.disk_answers: Counter[str] = Counter()
         self.mismatches = 0  # the answers that tell a client that its cas expected another value
         super().__init__()
@@ -33,7 +34,7 @@ class Cluster(Run):
         self.mismatches += sum(each["dest"].startswith("c") and isinstance(each.get("body"), dict)
                                and each["body"].get("code") == ANOTHER_VALUE for each in step["sent"])
         if any(each["src"] in self.nodes and each["dest"] in self.nodes for each in step["sent"] + step["received"]):
-            self.statuses.pop(step["node"], None)
+            self.outdated.add(step["node"])
 
     # ---- Watching
 
@@ -42,12 +43,12 @@ class Cluster(Run):
         state = self.states.get(node, {})
         if isinstance(state.get("term"), int) and state.get("role") in ("follower", "candidate", "leader"):
             return state["term"], state["role"] == "leader"
-        if node not in self.statuses:
+        if node in self.outdated or node not in self.statuses:
             answer = self.ask(node, {"type": "status"}) or {}
-            if not isinstance(answer.get("term"), int):
-                return 0, False
-            self.statuses[node] = answer["term"], answer.get("leader") == node
-        return self.statuses[node]
+            if isinstance(answer.get("term"), int):  # a node may be silent while its disk hangs
+                self.statuses[node] = answer["term"], answer.get("leader") == node
+                self.outdated.discard(node)
+        return self.statuses.get(node, (0, False))
 
     def term(self, node: str) -> int:
         return self.status(node)[0]

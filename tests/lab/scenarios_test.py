@@ -11,29 +11,29 @@ VOTES_TWICE = " and self.voted_for in (None, candidate)", ""
 ONLY_N3_STANDS = "timer == self.timers", 'timer == self.timers and self.name == "n3"'
 
 
-def election_safety(harness, *changes):
-    work = solution(EXERCISES[15], "python", harness.folder / "work")
+def graded_step(harness, *changes, exercise=15, step=3):
+    work = solution(EXERCISES[exercise], "python", harness.folder / "work")
     code = (work / "node.py").read_text()
     for old, new in changes:
         assert old in code
         code = code.replace(old, new)
     (work / "node.py").write_text(code)
-    return grade(harness, ending_with_step(EXERCISES[15], 3, harness.folder), work)["tests"][1]
+    return grade(harness, ending_with_step(EXERCISES[exercise], step, harness.folder), work)["tests"][1]
 
 
 def test_a_node_without_reports_gets_its_points_and_is_told_what_it_misses(harness):
-    step = election_safety(harness, NO_REPORTS)
+    step = graded_step(harness, NO_REPORTS, exercise=17, step=2)  # it does not even answer status while its disk hangs
     assert step["score"] == step["max_score"]
     assert "One Vote per Term" in " ".join(step["output"].split())
 
 
 @pytest.mark.parametrize("changes, name", [([], "One Vote per Term"), ([NO_REPORTS], "Election Safety")])
 def test_a_second_vote_is_caught_by_an_invariant_or_else_by_the_history(harness, changes, name):
-    step = election_safety(harness, VOTES_TWICE, *changes)
+    step = graded_step(harness, VOTES_TWICE, *changes)
     assert step["score"] == 0 and not step.get("undecided")
     assert " ".join(step["output"].split()).count(f"violates {name}.") == 1
 
 
 def test_a_scenario_that_never_happens_earns_no_points(harness):
-    step = election_safety(harness, ONLY_N3_STANDS)
+    step = graded_step(harness, ONLY_N3_STANDS)
     assert step["score"] == 0 and step["undecided"]
