@@ -172,9 +172,12 @@ Attempt search(const StepContext& context, const Step& step, bool first_try = tr
   if (results.is_map() && results["seeds"].integer() < std::stoll(runs)) {
     return out_of_time(fmt::format(" after {} of {} runs, of which none failed", results["seeds"].integer(), runs));
   }
-  // A step's own number of practice runs may be too small to give every checker evidence. Its schedules gave some.
-  const bool is_sample = context.practice && step.check_runs > 0 && !(step.schedules.empty() && step.scenarios.empty());
-  const bool passed = has_verdict(finished, Verdict::kValid) || (is_sample && has_verdict(finished, Verdict::kUnknown));
+  // A few runs may not give every checker evidence, above all if they strike each new leader. The step's scenarios have
+  // given some by now, and for practice its schedules are enough.
+  const bool has_evidence =
+      !step.scenarios.empty() || (context.practice && step.check_runs > 0 && !step.schedules.empty());
+  const bool passed =
+      has_verdict(finished, Verdict::kValid) || (has_evidence && has_verdict(finished, Verdict::kUnknown));
   return passed && results.is_map() ? kept() : without_verdict(finished);
 }
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from grading import EXERCISES, ending_with_step, grade, solution
+from grading import EXERCISES, ending_with_step, grade, solution, with_few_runs
 
 pytestmark = pytest.mark.slow
 
@@ -37,3 +37,9 @@ def test_a_second_vote_is_caught_by_an_invariant_or_else_by_the_history(harness,
 def test_a_scenario_that_never_happens_earns_no_points(harness):
     step = graded_step(harness, ONLY_N3_STANDS)
     assert step["score"] == 0 and step["undecided"]
+
+
+def test_random_runs_in_which_no_leader_lasts_cost_no_points(harness, folder):
+    exercise = with_few_runs(ending_with_step(EXERCISES[16], 5, folder), folder / "few")
+    step = grade(harness, exercise, solution(EXERCISES[16], "python", folder / "work"), seed=48611)["tests"][1]
+    assert step["score"] == step["max_score"]
