@@ -97,7 +97,7 @@ class Node:
     def add(self, message: Body) -> None:
         """A client puts something into a cart."""
         body = message["body"]
-        change = {body["tag"]: {"item": body["item"], "quantity": body["quantity"]}}
+        change: Cart = {body["tag"]: {"item": body["item"], "quantity": body["quantity"]}}
         # [before 18] self.carts.setdefault(body["key"], {}).update(change)
         # [before 18] self.reply(message, {"type": "add_ok"})
         self.write(body["key"], change, lambda: self.reply(message, {"type": "add_ok"}))  # [18]
