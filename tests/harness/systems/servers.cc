@@ -134,7 +134,11 @@ bool RedisServer::ended() {
   return pid_ < 0;
 }
 
-void RedisServer::pause() const { ::kill(pid_, SIGSTOP); }
+void RedisServer::pause() const {
+  ::kill(pid_, SIGSTOP);
+  ::waitpid(pid_, nullptr, WUNTRACED);  // until then it may still answer
+}
+
 void RedisServer::resume() const { ::kill(pid_, SIGCONT); }
 
 void RedisServer::kill() {
