@@ -9,10 +9,10 @@ cold_sources(harness_lib
   check_flags.cc
   children.cc
   memory_guard.cc
-  monitors/invariants.cc
-  monitors/monitor_program.cc
-  monitors/monitors.cc
-  monitors/scenario.cc
+  invariants.cc
+  monitor_program.cc
+  monitors.cc
+  scenario.cc
   plan.cc
   possible_faults.cc
   program_output.cc

@@ -13,7 +13,7 @@
 #include "harness/run/base/node_log.h"
 #include "harness/session/log_times.h"
 #include "harness/session/maelstrom_testbed.h"
-#include "harness/session/monitors/monitors.h"
+#include "harness/session/monitors.h"
 #include "harness/session/plan.h"
 #include "harness/session/possible_faults.h"
 #include "harness/session/protection.h"

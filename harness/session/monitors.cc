@@ -1,4 +1,4 @@
-#include "harness/session/monitors/monitors.h"
+#include "harness/session/monitors.h"
 
 #include <utility>
 

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "harness/run/base/recorder.h"
-#include "harness/session/monitors/monitor_program.h"
+#include "harness/session/monitor_program.h"
 #include "harness/settings/settings.h"
 
 namespace harness {

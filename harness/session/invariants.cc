@@ -1,4 +1,4 @@
-#include "harness/session/monitors/invariants.h"
+#include "harness/session/invariants.h"
 
 #include <fmt/format.h>
 

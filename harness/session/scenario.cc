@@ -1,4 +1,4 @@
-#include "harness/session/monitors/scenario.h"
+#include "harness/session/scenario.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,4 +1,4 @@
-#include "harness/session/monitors/monitor_program.h"
+#include "harness/session/monitor_program.h"
 
 #include <fmt/format.h>
 

@@ -4,8 +4,8 @@
 #include <optional>
 #include <vector>
 
-#include "harness/session/monitors/invariants.h"
-#include "harness/session/monitors/scenario.h"
+#include "harness/session/invariants.h"
+#include "harness/session/scenario.h"
 
 namespace harness {
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "checkers/cluster/assertions.h"
-#include "harness/session/monitors/monitor_program.h"
+#include "harness/session/monitor_program.h"
 #include "harness/session/session.h"
 
 namespace harness {
