@@ -1,6 +1,8 @@
 #include "harness/base/printable.h"
 
 #include <algorithm>
+#include <sstream>
+
 #include "checkers/base/utf8.h"
 
 namespace harness {
@@ -30,6 +32,13 @@ std::string defused(std::string_view text) {
 std::string on_one_line(std::string_view text) {
   std::string out;
   for (const char c : defused(text)) out += c == '\n' ? std::string_view("\\n") : std::string_view(&c, 1);
+  return out;
+}
+
+std::string singly_spaced(const std::string& text) {
+  std::istringstream words(text);
+  std::string out;
+  for (std::string word; words >> word;) out += (out.empty() ? "" : " ") + word;
   return out;
 }
 

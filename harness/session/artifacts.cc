@@ -78,13 +78,7 @@ void append_pretty(std::string& out, const Value& value, size_t indent) {
 nemesis::Schedule executed_schedule(const RunSettings& settings, const checkers::History& history,
                                     const std::vector<nemesis::FaultEvent>& executed) {
   nemesis::Schedule schedule;
-  if (settings.programs.scenario.empty()) {
-    schedule.header = schedule_header(settings);  // without a copy, because the settings may hold a long schedule
-  } else {
-    RunSettings replayed = settings;
-    replayed.programs.scenario.clear();  // the lines take its place
-    schedule.header = schedule_header(replayed);
-  }
+  schedule.header = schedule_header(settings);
   schedule.faults = executed;
   const auto kind = workloads::kind_of(settings.workload);
   for (const Event& event : history.events) {

@@ -211,6 +211,12 @@ std::string header_of(const std::vector<Flag>& flags) {
   return line;
 }
 
+std::string schedule_header(const RunSettings& settings) {
+  std::vector<Flag> flags = all_flags(settings);
+  std::erase_if(flags, [](const Flag& flag) { return flag.name == "scenario"; });  // the lines take its place
+  return header_of(flags);
+}
+
 std::vector<std::string> header_arguments(const std::string& header, const std::vector<std::string>& typed) {
   const auto is_typed = [&typed](std::string_view name) {
     return std::any_of(typed.begin(), typed.end(), [name](const std::string& word) {

@@ -42,7 +42,7 @@ std::string place_arguments(const RunSettings& settings);
 // The command with all these, such as "harness run --workload cart … --seed 7".
 std::string command_line(const RunSettings& settings, const System& system);
 std::string header_of(const std::vector<Flag>& flags);  // of a schedule: "workload=cart nodes=5 … seed=7"
-inline std::string schedule_header(const RunSettings& settings) { return header_of(all_flags(settings)); }
+std::string schedule_header(const RunSettings& settings);
 
 // Converts a schedule's header to command-line arguments. Leaves out flags that the user's own arguments (`typed`)
 // override or conflict with.

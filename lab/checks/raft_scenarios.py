@@ -1,6 +1,6 @@
 """The scenarios of exercises 15 to 17. Each exercise.toml says what they test, and with how many nodes.
 
-They only bring a dangerous situation about. The invariants and the checkers of the history decide whether it did harm.
+Most only bring a dangerous situation about. The invariants and the checkers of the history decide whether it did harm.
 """
 
 from raft_cluster import TIMEOUT, TO_ANSWER, TO_ELECT, Cluster

@@ -5,9 +5,8 @@
 #include <algorithm>
 #include <cctype>
 
-#include <iterator>
-#include <sstream>
 #include "checkers/explain.h"
+#include "harness/base/printable.h"
 #include "harness/report/terminal.h"
 #include "harness/systems/program/replaced.h"
 
@@ -18,11 +17,6 @@ namespace {
 using checkers::List;
 using checkers::Map;
 using checkers::Value;
-
-std::string single_spaced(const std::string& text) {
-  std::istringstream words(text);
-  return checkers::join({std::istream_iterator<std::string>(words), {}}, " ");
-}
 
 std::string output_of(const Attempt& attempt) {
   std::vector<std::string> parts = {attempt.kept ? attempt.cost + attempt.note : explanation_beside_story(attempt),
@@ -80,7 +74,7 @@ std::string remark_on(const Grade& grade) {
 }
 
 std::string explanation_beside_story(const Attempt& attempt) {
-  return single_spaced(attempt.story).starts_with(single_spaced(attempt.why)) ? "" : attempt.why;
+  return singly_spaced(attempt.story).starts_with(singly_spaced(attempt.why)) ? "" : attempt.why;
 }
 
 std::string short_remark_on(const Grade& grade) {
@@ -88,7 +82,7 @@ std::string short_remark_on(const Grade& grade) {
   if (grade.steps.empty() || std::ranges::any_of(grade.steps, [](const StepGrade& step) { return step.attempt.kept; }))
     return "";
   const Attempt& first = grade.steps.front().attempt;
-  return "step 1: " + single_spaced(first.schedule.empty() && !first.story.empty() ? first.story : first.why);
+  return "step 1: " + singly_spaced(first.schedule.empty() && !first.story.empty() ? first.story : first.why);
 }
 
 Value to_value(const Grade& grade, const Exercise& exercise, const std::string& visibility) {

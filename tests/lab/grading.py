@@ -49,6 +49,16 @@ def solution(exercise, name, work):
     return shutil.copytree(exercise / "solutions" / name, work)
 
 
+def make_work(exercise, mistake, work):
+    """Copies the reference solution and applies the mistake's replacements. Each one replaces only the first match."""
+    solution(exercise, next(each for each in ("python", "c++", "text") if each in languages_of(exercise)), work)
+    for old, new in mistake["change"]:
+        files = [file for file in work.iterdir() if file.suffix != ".h" and old in file.read_text()]
+        assert len(files) == 1, f"{exercise.name}, {mistake['what']}: {len(files)} files of the reference have {old!r}"
+        files[0].write_text(files[0].read_text().replace(old, new, 1))
+    return work
+
+
 def grade(harness, exercise, work, seed=1):
     """In the result, tests[0] grades the student's written prediction, so step n is tests[n]."""
     ended = harness(f"lab grade {int(exercise.name[:2])} --seed {seed} --json --lab", exercise.parent, work)

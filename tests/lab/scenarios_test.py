@@ -2,7 +2,7 @@
 
 import pytest
 
-from grading import EXERCISES, ending_with_step, grade, solution, with_few_runs
+from grading import EXERCISES, ending_with_step, grade, make_work, solution, with_few_runs
 
 pytestmark = pytest.mark.slow
 
@@ -12,12 +12,7 @@ ONLY_N3_STANDS = "timer == self.timers", 'timer == self.timers and self.name == 
 
 
 def graded_step(harness, *changes, exercise=15, step=3):
-    work = solution(EXERCISES[exercise], "python", harness.folder / "work")
-    code = (work / "node.py").read_text()
-    for old, new in changes:
-        assert old in code
-        code = code.replace(old, new)
-    (work / "node.py").write_text(code)
+    work = make_work(EXERCISES[exercise], {"what": "a variant", "change": changes}, harness.folder / "work")
     return grade(harness, ending_with_step(EXERCISES[exercise], step, harness.folder), work)["tests"][1]
 
 

@@ -12,14 +12,6 @@
 #include "harness/base/read_file.h"
 
 namespace harness {
-namespace {
-
-std::string singly_spaced(const std::string& line) {
-  std::istringstream words(line);
-  return checkers::join({std::istream_iterator<std::string>(words), {}}, " ");
-}
-
-}  // namespace
 
 tl::expected<KnownFindings, std::string> KnownFindings::read(const std::filesystem::path& file) {
   KnownFindings known;
