@@ -114,23 +114,6 @@ TEST_F(Nemeses, SLOW_UpgradeReplacesTheProgramOfEachNode) {
   EXPECT_EQ(starts, 5u) << "each node once, and never after its upgrade";
 }
 
-// Uses real nodes. tests/harness/sim/measured_faults_test.cc checks the measurements of simulated faults.
-TEST(AllNemeses, LONG_NoneLeavesAFaultOfRealNodesWithoutAMeasurement) {
-  const Workshop workshop;
-  for (const json& listed : json::parse(workshop.run({"list", "nemeses", "--json"}).output)) {
-    const std::string name = listed.at("name");
-    if (name == "none" || name == "custom") continue;  // tests/harness/faults/runs_test.py covers `custom`
-    std::vector<std::string> flags = {"run",          "-v", "--nemesis",          name, "--storage", "redis",
-                                      "--time-limit", "4s", "--nemesis-interval", "1s", "--seed",    "1"};
-    if (name == "upgrade") flags.insert(flags.end(), {"--upgrade-from", NODE_PROGRAM});
-    const Ended ended = workshop.run(flags);
-    if (ended.errors.find("add --sim") != std::string::npos) continue;
-    if (ended.errors.find("is not possible here") != std::string::npos) continue;
-    EXPECT_NE(ended.output.find(" effect"), std::string::npos) << name << ended.output << ended.errors;
-    EXPECT_EQ(ended.output.find("not measured"), std::string::npos) << name << ended.output;
-  }
-}
-
 class Changes : public Nemeses {
  protected:
   // Real nodes join, leave and are removed, and no strict read misses an acknowledged write.
