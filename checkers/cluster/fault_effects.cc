@@ -50,7 +50,7 @@ constexpr FaultMeasure kFaultMeasures[] = {
     {kExposedFiles, "files that were in {data} during a power cut"},
     {kKilledProcesses, "processes killed"},
     {kUnsyncedChanges, "unsynced changes undone"},
-    {kMappedFiles, "mapped files kept whole"},
+    {kKeptMappedFiles, "mapped files kept whole"},
     {kStoppedProcesses, "processes stopped"},
     {kChangedClocks, "clocks changed"},
 };
@@ -218,7 +218,7 @@ Result check_fault_effects(const CheckerInput& input) {
   for (const auto& [measure, total] : effects.totals) {
     result.evidence.push_back({std::string(measure->words), total});
     result.details.set(std::string(measure->field), total);
-    if (measure->field == kMappedFiles) result.leave_out(Gap::kMappedFiles, total);
+    if (measure->field == kKeptMappedFiles) result.leave_out(Gap::kMappedFiles, total);
     if (input.promises.store.has_target_file() && measure->field == kUnsyncedChanges && total == 0 && !disks_were_used)
       result.leave_out(Gap::kIdlePowerCuts, std::ssize(input.history.test.nodes));
   }

@@ -172,7 +172,7 @@ void Disk::cut_power(nemesis::Measurements& measured) {
   for (const auto& [inode, file] : std::exchange(mapped_, {})) {
     if (!file.is_too_large()) continue;
     unsynced_.write_back_file(inode);
-    ++measured[std::string(checkers::kMappedFiles)];
+    ++measured[std::string(checkers::kKeptMappedFiles)];
   }
   mappable_.clear();
   for (const auto& [inode, logged] : open_) {
