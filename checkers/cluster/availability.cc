@@ -190,6 +190,21 @@ int64_t judge_probes(const CheckerInput& input, Findings& findings) {
   return probed;
 }
 
+// The harness kills a built-in node before it has it removed. If the removal fails, the node stays dead and a member.
+// Returns such nodes if a key's other replicas are too few for R, W or a majority.
+std::set<std::string> dead_members_that_quorums_need(const CheckerInput& input) {
+  if (input.promises.store.is_external()) return {};
+  std::set<std::string> dead;
+  for (const Event* event : input.operations.faults()) {
+    if (effect_of(*event) != Effect::kRemoved || !event->fields["error"].is_string()) continue;
+    for (const Value& node : event->value["nodes"].list()) dead.insert(node.string());
+  }
+  const int replicas = input.promises.replicas;
+  const int needed = std::max({input.history.test.read_quorum, input.history.test.write_quorum, replicas / 2 + 1});
+  if (replicas - std::ssize(dead) >= needed) return {};
+  return dead;
+}
+
 constexpr size_t kUnansweredShown = 6;
 
 struct AnsweredShares {
@@ -304,7 +319,13 @@ Result check_availability(const CheckerInput& input) {
     result.conclude({"nodes asked after the last fault", probed});
   if (silent.count() > 0 && !input.starved()) {
     result.summary += fmt::format("; {} did not answer at the end of the run", count(silent.count(), "node"));
-    silent.move_into(result);
+    if (const auto dead = dead_members_that_quorums_need(input); dead.empty()) {
+      silent.move_into(result);
+    } else if (result.verdict != Verdict::kInvalid) {
+      result.summary += fmt::format("; but quorums may need {}, which the test killed and could not remove",
+                                    join(std::vector(dead.begin(), dead.end())));
+      result.withdraw(Unknown::kSetUp, "use more --nodes, or let another node join before the removal");
+    }
   }
   if (result.verdict == Verdict::kInvalid && !history.withheld.empty()) {
     result.summary += "; but " + history.withheld + kNotSimulated;

@@ -50,9 +50,12 @@ void Members::step(Errand& errand) {
             (errand.refusal.empty() ? "" : ": " + errand.refusal));
   }
   errand.again.arm(kInterval);
+  // The last member is asked about itself. It refuses to leave, so the change does not count as stalled.
+  const auto is_other = [&](const Host& host) { return roster_.has(host.name) && host.name != errand.node; };
+  const bool asks_itself = errand.may_rejoin || std::ranges::none_of(hosts_, is_other);
   for (size_t tried = 0; tried < hosts_.size(); ++tried) {
     const Host& host = hosts_[errand.next++ % hosts_.size()];
-    if (!roster_.has(host.name) || (host.name == errand.node) != errand.may_rejoin) continue;
+    if (!roster_.has(host.name) || (host.name == errand.node) != asks_itself) continue;
     errand.again.disarm();
     errand.connection = connector_.connect(host, {}, 0);
     errand.connection->send(

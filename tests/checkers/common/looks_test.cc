@@ -112,5 +112,20 @@ TEST(Probes, ThatANodeRefusesAreRejectedUnlessItMayHaveLeft) {
   }
 }
 
+TEST(Probes, AFailedRemovalExcusesARefusalOnlyIfQuorumsNeedTheDeadMember) {
+  const auto verdict = [](int write_quorum, bool removal_fails) {
+    Scenario s("register");
+    s.history.test.write_quorum = write_quorum;
+    s.invoke(1, "write", "k", Value("v")).ok(1);
+    s.fault("remove", Value(Map{{"nodes", texts({"n1"})}}), true);
+    if (removal_fails) s.history.events.back().fields.set("error", "too few members would remain");
+    s.fault("probe", Value(Map{{"node", "n2"}, {"asked", 16}, {"answered", 0}, {"error", "UNAVAIL"}}));
+    return check(s.history, "availability").verdict;
+  };
+  EXPECT_EQ(verdict(3, true), Verdict::kUnknown);
+  EXPECT_EQ(verdict(2, true), Verdict::kInvalid);
+  EXPECT_EQ(verdict(3, false), Verdict::kInvalid);
+}
+
 }  // namespace
 }  // namespace checkers
