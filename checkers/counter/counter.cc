@@ -262,7 +262,7 @@ const Operation* CounterChecker::unheld(const CounterHistory& counter, const Ope
     }
   }
   for (const Operation* add : counter.adds()) {
-    if (add->ok() && (add->argument().integer() > 0) == increment && add->seq() > held[add->session()] &&
+    if (add->ok() && moves_counter(*add, increment) && add->seq() > held[add->session()] &&
         !input_.lost_disks.excuse(*add, read.end()))
       return add;
   }
@@ -302,8 +302,9 @@ void CounterChecker::check_session(const CounterHistory& counter, const std::vec
         seq, version["id"].string(), key, sums(sent), last != nullptr ? ", {A} being the last" : "", dump.node,
         seconds(dump.time), sums(held));
     if (counted != nullptr) text += Text("\nThe difference equals {}.", with_outcome(*counted));
+    const Anomaly too_much = (ups ? sent.up : sent.down) != 0 ? of_sign.repeated : of_sign.surplus;
     return prove(counted != nullptr ? of_sign.failed
-                 : surplus > 0      ? of_sign.repeated
+                 : surplus > 0      ? too_much
                                     : of_sign.lost,
                  {last}, text,
                  {.conclusion = last == nullptr ? "A replica holds a wrong count." : "",

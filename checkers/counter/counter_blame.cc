@@ -21,7 +21,6 @@ struct CounterMistake {
   bool exact = false;
 
   void add(const Operation& operation, int64_t off) {
-    if (operation.argument().integer() == 0) return;  // adding 0 twice, or not at all, changes nothing
     const bool explains = std::abs(operation.argument().integer()) == std::abs(off);
     if (exact && !explains) return;
     if (explains && !exact) suspects.clear();
@@ -46,6 +45,10 @@ Text named(const std::vector<const Operation*>& suspects) {
 
 }  // namespace
 
+bool moves_counter(const Operation& add, bool up) {
+  return up ? add.argument().integer() > 0 : add.argument().integer() < 0;
+}
+
 Text mention_update(const Operation& add) {
   return Text("{} ({})", fmt::format("{:+d}", add.argument().integer()), moment(add.invoked));
 }
@@ -53,7 +56,7 @@ Text mention_update(const Operation& add) {
 CounterBlame blame(const CounterHistory& counter, const CounterFault& fault) {
   const bool above = fault.off > 0;
   const UpdateAnomalies &more = above ? kOfIncrements : kOfDecrements, &less = above ? kOfDecrements : kOfIncrements;
-  const auto same_way = [above](const Operation& add) { return (add.argument().integer() > 0) == above; };
+  const auto same_way = [above](const Operation& add) { return moves_counter(add, above); };
   CounterMistake repeated{more.repeated, fault.may_repeat
                                              ? Text("the store applied some {} twice", more.update)
                                              : Text("a retried {} was counted more than once", more.update)};
@@ -62,7 +65,8 @@ CounterBlame blame(const CounterHistory& counter, const CounterFault& fault) {
   for (const Operation* add : counter.adds()) {
     if (fault.surplus && same_way(*add) && (fault.may_repeat || add->attempts() > 1) && add->invoked < fault.ended)
       repeated.add(*add, fault.off);
-    if (fault.shortage && !same_way(*add) && add->ok() && add->returned < fault.began) lost.add(*add, fault.off);
+    if (fault.shortage && moves_counter(*add, !above) && add->ok() && add->returned < fault.began)
+      lost.add(*add, fault.off);
   }
   for (const Operation* add : counter.failed()) {
     if (fault.surplus && same_way(*add) && add->invoked < fault.ended) failed.add(*add, fault.off);

@@ -30,6 +30,9 @@ inline constexpr UpdateAnomalies kOfIncrements = {"increment", Anomaly::kLostInc
 inline constexpr UpdateAnomalies kOfDecrements = {"decrement", Anomaly::kLostDecrement, Anomaly::kDecrementCountedTwice,
                                                   Anomaly::kFailedDecrementCounted, Anomaly::kSumTooLow};
 
+// True for an increment if `up`, and otherwise for a decrement. Adding 0 is neither.
+bool moves_counter(const Operation& add, bool up);
+
 Text mention_update(const Operation& add);  // "+3 (event 12)"
 
 struct CounterBlame {

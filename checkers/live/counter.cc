@@ -5,6 +5,7 @@
 // ends. So a read that returns while such an increment is open is checked only at the end of the run.
 #include <unordered_map>
 
+#include "checkers/counter/counter_blame.h"
 #include "checkers/counter/counter_sums.h"
 #include "checkers/explain.h"
 #include "checkers/live/live.h"
@@ -79,9 +80,12 @@ class LiveCounter : public LiveChecker {
 // Returns the name of the anomaly for a value above or below the possible range. It is a specific name such as "lost
 // increment" if only one cause fits, and otherwise "sum too high" or "sum too low".
 Anomaly anomaly_of(bool above, const CounterSums& must, const CounterSums& attempted, const CounterSums& failed) {
-  if (above) return must.down == 0 && failed.up == 0 ? Anomaly::kIncrementCountedTwice : Anomaly::kSumTooHigh;
-  if (attempted.down == 0 && failed.down == 0) return Anomaly::kLostIncrement;
-  return must.up == 0 && failed.down == 0 ? Anomaly::kDecrementCountedTwice : Anomaly::kSumTooLow;
+  const UpdateAnomalies &more = above ? kOfIncrements : kOfDecrements, &less = above ? kOfDecrements : kOfIncrements;
+  const bool may_be_repeated = (above ? attempted.up : attempted.down) != 0;
+  const bool may_be_failed = (above ? failed.up : failed.down) != 0;
+  const bool may_be_lost = (above ? must.down : must.up) != 0;
+  if (may_be_failed || (may_be_repeated && may_be_lost)) return more.surplus;
+  return may_be_repeated ? more.repeated : may_be_lost ? less.lost : Anomaly::kValueFromNowhere;
 }
 
 void LiveCounter::judge(const Operation& read, const Key& key, const CounterSums& must) {

@@ -34,11 +34,30 @@ TEST(CounterOfARun, AReadBelowEveryPossibleSumCountsAsTooLow) {
   EXPECT_EQ(result.details["values too high"].integer(), 0);
 }
 
+TEST(CounterOfARun, ACopyRepeatsOnlyAKindOfUpdateThatWasSent) {
+  const auto of_copy = [](int64_t plus, int64_t minus) {
+    Scenario s("counter");
+    s.invoke(0, "add", "k", 3, Map{{"session", "s1"}, {"seq", 1}}).ok(0);
+    s.dump("n1", "before-reads",
+           {{"k", {Value(Map{{"id", "s1"}, {"seq", 1}, {"plus", plus}, {"minus", minus}})}, "", ""}});
+    return anomaly(s.history);
+  };
+  EXPECT_EQ(of_copy(6, 0), "increment counted twice");
+  EXPECT_EQ(of_copy(3, 3), "sum too low");
+}
+
 TEST(CounterFromElsewhere, AnAdditionOfZeroIsNeverBlamed) {
   const History history =
       elsewhere().invoke(0, "add", "k", 0).ok(0).invoke(0, "add", "k", 3).ok(0).invoke(1, "read", "k").ok(1, 0).history;
   EXPECT_EQ(anomaly(history), "lost increment");
   EXPECT_EQ(counter(history).witnesses.at(0).explanation.find("the store applied"), std::string::npos);
+}
+
+TEST(CounterFromElsewhere, AnAdditionOfZeroExplainsNoValueOfEitherSign) {
+  for (const int64_t value : {3, -3}) {
+    EXPECT_EQ(anomaly(elsewhere().invoke(0, "add", "k", 0).ok(0).read(1, "k", value).history), "value from nowhere")
+        << value;
+  }
 }
 
 TEST(CounterFromElsewhere, DecrementsLowerTheLowerBoundOnly) {

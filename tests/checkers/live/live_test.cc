@@ -253,6 +253,39 @@ TEST(Live, SLOW_CartsAndSetsAreJudgedLiveAsAtTheEnd) {
   EXPECT_GT(10 * found, 8 * both) << "few violations are left to the end: " << found << " of " << both;
 }
 
+History with_all_disks_lost(History history, size_t before) {
+  const List nodes(history.test.nodes.begin(), history.test.nodes.end());
+  Event loss = elsewhere().fault("lose-disk", Map{{"nodes", nodes}}).history.events.front();
+  loss.time = history.events[before].time;
+  history.events.insert(history.events.begin() + static_cast<ptrdiff_t>(before), loss);
+  for (int64_t index = 0; Event & event : history.events) event.index = index++;
+  return history;
+}
+
+TEST(Live, SLOW_WhatLostDisksExcuseAtTheEndIsNoViolationLive) {
+  const std::map<std::string, std::function<Scenario(Choices&)>> workloads = {
+      {"counter", [](Choices& c) { return random_counter(c, "strict"); }},
+      {"register", [](Choices& c) { return random_register(c, "lin"); }},
+      {"siblings", [](Choices& c) { return random_siblings(c, "strict"); }},
+      {"cart", [](Choices& c) { return random_collection(c, "cart", "strict", true); }},
+      {"set", [](Choices& c) { return random_collection(c, "set", "strict", true); }}};
+  for (const auto& workload : workloads) {
+    SCOPED_TRACE(workload.first);
+    size_t excused = 0;
+    for_each_case(2'000, 60, [&](Choices& choices) {
+      const size_t moment = choices.below(60);
+      const History intact = workload.second(choices).history;
+      if (intact.events.empty()) return;
+      const History history = with_all_disks_lost(intact, moment % intact.events.size());
+      if (rejected(history, {})) return;
+      const Fed fed = feed(history);
+      ASSERT_FALSE(fed.violation) << fed.by << ": " << fed.violation->explanation;
+      excused += feed(intact).violation.has_value();
+    });
+    EXPECT_GT(excused, 0U);
+  }
+}
+
 TEST(Live, WhatItRemembersDoesNotGrowWithTheHistory) {
   struct Case {
     std::string workload, mode;
@@ -310,6 +343,22 @@ TEST(Live, WhatItRemembersDoesNotGrowWithTheHistory) {
     EXPECT_EQ(few, many);
     EXPECT_LT(many, 1'000U);
   }
+}
+
+TEST(Live, AWrongSumIsBlamedOnlyOnAKindOfUpdateThatWasSent) {
+  const auto anomaly = [](const std::vector<int64_t>& deltas, int64_t value) {
+    Scenario s("counter", "strict");
+    for (const int64_t delta : deltas) s.invoke(1, "add", "k", delta).ok(1);
+    return feed(s.read(2, "k", value).history).violation.value().anomaly;
+  };
+  EXPECT_EQ(anomaly({}, 3), "value from nowhere");
+  EXPECT_EQ(anomaly({0}, -3), "value from nowhere");
+  EXPECT_EQ(anomaly({3}, 6), "increment counted twice");
+  EXPECT_EQ(anomaly({-3}, -6), "decrement counted twice");
+  EXPECT_EQ(anomaly({3}, 0), "lost increment");
+  EXPECT_EQ(anomaly({-3}, 0), "lost decrement");
+  EXPECT_EQ(anomaly({3, -3}, 3), "sum too high");
+  EXPECT_EQ(anomaly({3, -3}, -3), "sum too low");
 }
 
 TEST(Live, ALostDiskExcusesWhatItMayHaveTaken) {
