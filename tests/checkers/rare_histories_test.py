@@ -15,6 +15,14 @@ def done(f, value, process=0, outcome="ok", **fields):
             {"process": process, "type": outcome, "f": f, "value": value, **fields}]
 
 
+def answered(f, request, response):
+    return [{"process": 0, "type": "invoke", "f": f, "value": request}, {"process": 0, "type": "ok", "f": f, "value": response}]
+
+
+def in_sequence(*rows):
+    return [{"process": 0, "start": 2 * n, "end": 2 * n + 1, **row} for n, row in enumerate(rows)]
+
+
 @pytest.fixture
 def check(harness):
     def run(records, code, flags=""):
@@ -64,6 +72,66 @@ def test_a_broken_escape_is_refused(harness, escape):
     text = "".join(json.dumps(event) + "\n" for event in done("write", "a") + done("read", "?") + done("read", "a"))
     (harness.folder / "h.jsonl").write_text(text.replace("?", escape))
     assert "four hex digits" in harness("check h.jsonl", expect=BAD_INPUT).text
+
+
+@pytest.mark.parametrize("expected, code", [("a", VALID), ("c", INVALID)])
+def test_the_arguments_of_a_cas_may_be_a_list_that_begins_with_the_key(check, expected, code):
+    check(in_sequence({"f": "put", "args": ["x", "a"]}, {"f": "put", "args": ["y", "c"]},
+                      {"f": "cas", "args": ["x", expected, "b"], "output": True},
+                      {"f": "get", "args": ["x"], "output": "b"}), code)
+
+
+@pytest.mark.parametrize("seen, code", [(["1", "2"], VALID), (["2", "1"], INVALID)])
+def test_lists_are_compared_as_text_element_by_element(check, seen, code):
+    writes = [{"f": "write", "key": "k", "input": value} for value in ([2, 1], [1, 2])]
+    check(in_sequence(*writes, {"f": "read", "key": "k", "output": seen}), code, "--values text")
+
+
+@pytest.mark.parametrize("events", [("call", "call", "return"), ("call", "return", "return")])
+def test_calls_and_returns_that_do_not_pair_are_refused_with_advice(check, events):
+    rows = [{"process": 0, "event": event, "time": n, "f": "write", "key": "k", "value": 1} for n, event in enumerate(events)]
+    assert f"--skip event={events[1]}" in check(rows, BAD_INPUT).text
+
+
+@pytest.mark.parametrize("fields, code", [({}, INVALID), ({"priority": 9}, UNKNOWN)])
+def test_a_queue_with_fields_of_unknown_meaning_gets_no_verdict_on_its_order(check, fields, code):
+    second = [event | fields for event in done("enqueue", 2)]
+    check(done("enqueue", 1) + second + done("dequeue", 2) + done("dequeue", 1), code, "--checker linearizable")
+
+
+@pytest.mark.parametrize("seen, code", [([None, None], VALID), ([None, 1], INVALID)])
+def test_the_reads_of_a_long_fork_test_may_be_stale_but_not_forked(check, seen, code):
+    history = done("write", [["w", "x", 1]]) + done("write", [["w", "y", 1]])
+    for x, y in ([1, None], seen):
+        history += answered("read", [["r", "x", None], ["r", "y", None]], [["r", "x", x], ["r", "y", y]])
+    check(history, code, "--checker linearizable")
+
+
+@pytest.mark.parametrize("second, code", [(2, VALID), (1, UNKNOWN)])
+def test_appends_of_the_same_element_get_no_verdict(check, second, code):
+    history = done("txn", [["append", "x", 1]]) + done("txn", [["append", "x", second]]) + done("txn", [["r", "x", [1, second]]])
+    check(history, code, "--checker linearizable")
+
+
+@pytest.mark.parametrize("existed", [False, True])
+@pytest.mark.parametrize("reported", [False, True])
+def test_a_watch_of_etcd_reports_a_deletion_only_if_the_key_existed(check, existed, reported):
+    def put(key):
+        return {"Type": "put-operation", "Put": {"Key": key, "Value": {"Value": "v"}}}
+
+    def transaction(revision, steps, deleted):
+        return answered("txn", {"Txn": {"OperationsOnSuccess": steps}},
+                        {"Txn": {"Results": [{"Deleted": each} for each in deleted]}, "Revision": revision})
+
+    def event(revision, step):
+        return {"Type": step["Type"], "Revision": revision, **(step.get("Put") or step["Delete"])}
+
+    deletion = {"Type": "delete-operation", "Delete": {"Key": "k1"}}
+    events = [event(3, deletion)] * reported + [event(3, put("k2")), event(4, put("k3"))]
+    history = transaction(2, [put("k1" if existed else "k0")], [0])
+    history += transaction(3, [deletion, put("k2")], [int(existed), 0]) + transaction(4, [put("k3")], [0])
+    history += answered("watch", {"Watch": {"Key": "k", "WithPrefix": True, "Revision": 3}}, {"Responses": [{"Events": events}]})
+    check(history, VALID if reported == existed else INVALID)
 
 
 def test_a_report_of_etcd_without_operations_is_refused(harness):

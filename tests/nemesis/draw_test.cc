@@ -443,6 +443,30 @@ TEST(Draw, ErrorsNameWhatDoesNotFit) {
   EXPECT_EQ(error_of(settings), "the interval between faults is 10 ms, but must be at least 100 ms");
 }
 
+TEST(Draw, AFaultOfLinksNamesAtLeastOneLink) {
+  for (uint64_t seed = 0; seed < kSeeds; ++seed) {
+    const auto faults = only(drawn(settings_for({"slow-links", "narrow-links"}, seed, 3 + seed % 3)),
+                             {Action::kSlowLinks, Action::kNarrowLinks});
+    ASSERT_FALSE(faults.empty());
+    for (const FaultEvent& fault : faults) ASSERT_FALSE(fault.cuts.empty()) << to_line(fault);
+  }
+}
+
+TEST(Draw, CrashesReachEveryCallOfTheirSiteAndPreferTheFirstOnlyInMaintenance) {
+  for (const std::string maintenance : {"", "compact"}) {
+    std::multiset<int> calls;
+    for (uint64_t seed = 0; seed < kSeeds; ++seed) {
+      Settings settings = settings_for({"kill"}, seed);
+      settings.crash_sites = {{.point = {.nth = 4}, .maintenance = maintenance}};
+      for (const FaultEvent& kill : only(drawn(settings), {Action::kKill})) {
+        if (kill.point) calls.insert(kill.point->nth);
+      }
+    }
+    EXPECT_EQ(std::set(calls.begin(), calls.end()), (std::set{1, 2, 3, 4})) << maintenance;
+    EXPECT_EQ(2 * calls.count(1) > calls.size(), !maintenance.empty()) << maintenance;
+  }
+}
+
 TEST(Rounds, EachMajoritySharesOneNodeWithTheLastAndNothingHeals) {
   for (uint64_t seed = 0; seed < kSeeds; ++seed) {
     Settings settings = settings_for({"partition", "messages", "kill"}, seed, 3 + seed % 3);

@@ -234,3 +234,8 @@ def test_a_broadcast_across_a_bridge(snapshot):
 def test_an_imported_history_shows_what_clients_saw(snapshot):
     snapshot.write([(0, "invoke", "write", 3), (0, "ok", "write", 3), (1, "invoke", "read", None), (1, "ok", "read", None)])
     assert snapshot.story("history.jsonl")["among_clients"]
+
+
+def test_which_of_two_changes_with_one_revision_was_delivered(snapshot, folder):
+    (folder / "history.jsonl").write_text((TREE / "tests/checkers/histories/bad/watch-shared-revision.jsonl").read_text())
+    assert snapshot.story("history.jsonl")["among_clients"]

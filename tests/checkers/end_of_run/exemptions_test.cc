@@ -5,6 +5,7 @@
 #include <sstream>
 
 #include "checkers/durability/recovery.h"
+#include "checkers/input.h"
 #include "tests/checkers/end_of_run/foreign_run.h"
 
 namespace checkers {
@@ -318,6 +319,38 @@ TEST(Recovery, IsExcusedOnlyByWhatCanKeepAStoreDown) {
   EXPECT_EQ(result_after(1, "kill", "down", false).verdict, Verdict::kInvalid);
   EXPECT_WITNESS(result_after(3, "kill", "down", false).advice, "promises to survive");
   EXPECT_WITNESS(result_after(3, "end", "", true).advice, "undoes the fault");
+}
+
+TEST(Exemptions, AnIdMayBeHandedOutOnceMoreAfterItsDiskWasLost) {
+  const auto duplicates = [](const std::string& steps) {  // "i" returns the id 7, and "x" loses the disk
+    Scenario s = store_of("unique-ids", 1, {});
+    for (const char step : steps) {
+      if (step == 'i') {
+        s.wait(seconds(5)).invoke(0, "generate", "", {}, through("n1")).ok(0, 7);
+      } else {
+        inject(s, "lose-disk", "disk-lost", {"n1"});
+        inject(s, "restart", "up", {"n1"});
+      }
+    }
+    return check(s.history, "unique-ids").violations;
+  };
+  EXPECT_EQ(duplicates("ixi"), 0);
+  EXPECT_EQ(duplicates("ixixi"), 0);
+  for (const char* steps : {"ii", "xii", "iix", "ixii"}) EXPECT_EQ(duplicates(steps), 1) << steps;
+}
+
+// Only other people's checkers call clocks_may_swap().
+TEST(Exemptions, AWrongClockMaySwapOnlyWritesThatAreCloserThanItsError) {
+  const auto may_swap = [](bool off_by_5_s, seconds apart) {
+    Scenario s = store_of("register", 3, {});
+    if (off_by_5_s) inject(s, "clock", "clock-off", {"n1"});
+    s.invoke(0, "write", "k", "a", through("n1")).ok(0).wait(apart).invoke(0, "write", "k", "b", through("n2")).ok(0);
+    const CheckerInput input(s.history);
+    return input.clocks_may_swap(input.operations.all().front(), input.operations.all().back());
+  };
+  EXPECT_TRUE(may_swap(true, seconds(4)));
+  EXPECT_FALSE(may_swap(true, seconds(6)));
+  EXPECT_FALSE(may_swap(false, seconds(4)));
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include <sstream>
 
 #include "checkers/formats/syntax/edn.h"
+#include "checkers/formats/syntax/text_input.h"
 #include "tests/checkers/formats/reading.h"
 #include "tests/checkers/scenario.h"
 
@@ -384,6 +385,21 @@ TEST(JepsenHistory, SLOW_PiecesReadApartAreTheSameHistory) {
     EXPECT_EQ(outcome(text, apart), outcome(text, {})) << odd << " in " << before << " " << after;
   }
   EXPECT_GT(most, 3u);
+}
+
+// The pieces of one block are used again for the next.
+TEST(JepsenHistory, AnErrorInALaterBlockHasItsOwnLineAndColumn) {
+  const std::string invocation = "{:type :invoke, :process 0, :f :read}\n";
+  std::string text;
+  while (text.size() <= TextInput::kBlock)
+    text += invocation + "{:type :ok, :process 0, :f :read}" + std::string(1'000, ' ') + "\n";
+  text += invocation + "\n\n   " + invocation;
+  Reading apart;
+  apart.for_each = [](size_t count, const CheckOptions::Work& work) {
+    for (size_t i = 0; i < count; ++i) work(i);
+  };
+  const std::string place = "h:" + std::to_string(std::ranges::count(text, '\n')) + ":4:";
+  EXPECT_EQ(outcome(text, apart).substr(0, place.size()), place);
 }
 
 }  // namespace

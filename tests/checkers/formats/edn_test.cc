@@ -19,6 +19,7 @@ TEST(Edn, EveryKindOfFormBecomesAValue) {
   EXPECT_EQ(json_of("#{1}"), "[1]");
   EXPECT_EQ(json_of("{:a 1, \"b\" 2 3 4}"), R"({"a":1,"b":2,"3":4})");
   EXPECT_EQ(json_of("\"x\\n\\\"\\u00e4\\uD83E\\uDDC0\""), "\"x\\n\\\"ä🧀\"");
+  EXPECT_EQ(EdnReader(R"("\b\f\r\t")").read().value().string(), "\b\f\r\t");
   EXPECT_EQ(json_of("[\\a \\space \\(]"), "[\"a\",\" \",\"(\"]");
   EXPECT_EQ(json_of("#inst \"2024-01-01\""), "\"2024-01-01\"");
   EXPECT_EQ(json_of("#jepsen.history.Op{:f :read}"), R"({"f":"read"})");
