@@ -238,4 +238,5 @@ def test_an_imported_history_shows_what_clients_saw(snapshot):
 
 def test_which_of_two_changes_with_one_revision_was_delivered(snapshot, folder):
     (folder / "history.jsonl").write_text((TREE / "tests/checkers/histories/bad/watch-shared-revision.jsonl").read_text())
-    assert snapshot.story("history.jsonl")["among_clients"]
+    [marked] = rows(snapshot.story("history.jsonl"), "found")
+    assert marked["event"] == 3  # the answer to the delete, which no watch delivered
