@@ -63,5 +63,19 @@ TEST(Conditions, AFaultLastsLongerWithoutTheLineThatEndsOrReplacesIt) {
   EXPECT_TRUE(is_longer("@3s partition a n1>n2; @5s heal"));
 }
 
+TEST(Conditions, ADiskErrorRemainsUntilItsNodeIsKilledOnAGoodDisk) {
+  const std::pair<const char*, bool> cases[] = {
+      {"@1s slow-disk n1", false},
+      {"@1s fail-disk n1; @2s good-disk n1", true},
+      {"@1s fill-disk n1; @2s good-disk n1; @3s kill n1", false},
+      {"@1s fill-disk n1; @2s kill n1; @3s good-disk n1", true},
+      {"@1s fail-disk n1 n2; @2s good-disk n1 n2; @3s kill n1", true},
+      {"@1s fail-disk n1; @2s good-disk n1; @3s kill n1 after sync", true},  // it may never get there
+      {"@1s fail-disk leader; @2s good-disk leader; @3s kill n1", true},
+      {"@1s fail-disk leader; @2s good-disk leader; @3s kill n1 n2 n3", false},
+  };
+  for (const auto& [lines, remains] : cases) EXPECT_EQ(leaves_disk_error(faults_in(lines)), remains) << lines;
+}
+
 }  // namespace
 }  // namespace nemesis

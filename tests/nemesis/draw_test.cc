@@ -441,6 +441,7 @@ TEST(Draw, ErrorsNameWhatDoesNotFit) {
       "a time limit of 900 ms is too short for the nemesis pause, which acts about every 4000 ms (--nemesis-interval)");
   settings.interval = Millis(10);
   EXPECT_EQ(error_of(settings), "the interval between faults is 10 ms, but must be at least 100 ms");
+  EXPECT_EQ(error_of(settings_for({"pause"}, 1, 0)), "there are no nodes to inject faults into");
 }
 
 TEST(Draw, AFaultOfLinksNamesAtLeastOneLink) {
@@ -464,6 +465,45 @@ TEST(Draw, CrashesReachEveryCallOfTheirSiteAndPreferTheFirstOnlyInMaintenance) {
     }
     EXPECT_EQ(std::set(calls.begin(), calls.end()), (std::set{1, 2, 3, 4})) << maintenance;
     EXPECT_EQ(2 * calls.count(1) > calls.size(), !maintenance.empty()) << maintenance;
+  }
+}
+
+TEST(Draw, ACrashDuringRecoveryStandsBetweenAPlainKillAndARestart) {
+  Settings settings = settings_for({"kill"}, 1);
+  settings.crash_sites = {{.point = {.nth = 1}, .stage = CrashSite::Stage::kRecovery}};
+  const std::vector<FaultEvent> faults = drawn(settings);
+  ASSERT_GE(faults.size(), 4U);
+  EXPECT_TRUE(faults[0].action == Action::kKill && !faults[0].point) << text_of(faults);
+  EXPECT_TRUE(faults[1].action == Action::kKill && faults[1].point) << text_of(faults);
+  EXPECT_TRUE(faults[2].action == Action::kRestart && faults[3].action == Action::kRestart) << text_of(faults);
+}
+
+TEST(Draw, ARunMayBeginAndEndWithACrash) {
+  Settings settings = settings_for({"partition"}, 1);
+  settings.first_start_crash = CrashPoint{.nth = 2};
+  settings.ends_with_restart = true;
+  const auto crashes = only(drawn(settings), {Action::kKillAtStart, Action::kKill, Action::kRestart});
+  ASSERT_EQ(crashes.size(), 3U);
+  EXPECT_EQ(crashes[0].action, Action::kKillAtStart);
+  EXPECT_EQ(crashes[0].point, settings.first_start_crash);
+  EXPECT_EQ(crashes[0].nodes.size(), 1U);
+  EXPECT_EQ(crashes[1].nodes, settings.nodes);
+  EXPECT_EQ(crashes[2].action, Action::kRestart);
+}
+
+TEST(Draw, OnlyRoutineMaintenanceBeginsOnAFullDisk) {
+  for (const bool is_routine : {false, true}) {
+    Settings settings = settings_for({"full-disk", "custom"}, 1);
+    settings.time_limit = Millis(60'000);
+    settings.custom_faults = {{.name = "compact", .is_maintenance = true, .is_routine = is_routine}};
+    const std::vector<FaultEvent> faults = drawn(settings), fills = only(faults, {Action::kFillDisk});
+    ASSERT_FALSE(fills.empty());
+    for (const FaultEvent& fill : fills) {
+      const auto begins_with_it = [&](const FaultEvent& each) {
+        return each.action == Action::kBeginCustom && each.at == fill.at && each.nodes.front() == fill.nodes.front();
+      };
+      EXPECT_EQ(std::ranges::any_of(faults, begins_with_it), is_routine) << text_of(faults);
+    }
   }
 }
 

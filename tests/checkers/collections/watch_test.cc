@@ -62,6 +62,16 @@ TEST(Watches, CannotDeliverTheSecondDeletionWhenOnlyOneHasBegun) {
   EXPECT_EQ(check(s.history, "watch").verdict, Verdict::kInvalid);
 }
 
+TEST(Watches, ThatLagBehindDoNotHideARevisionThatGoesBack) {
+  for (const int64_t revision : {3, 6}) {
+    Scenario s("watch");
+    s.invoke(0, "write", "k", "a").ok(0, Map{{"revision", 2}}).invoke(0, "write", "k", "b").ok(0, Map{{"revision", 5}});
+    s.invoke(1, "watch", "k", watch_request(1)).ok(1, Map{{"events", List(1, List{2, "a"})}});
+    s.invoke(0, "write", "k", "c").ok(0, Map{{"revision", revision}});
+    EXPECT_EQ(check(s.history, "watch").verdict, revision < 5 ? Verdict::kInvalid : Verdict::kValid);
+  }
+}
+
 // The key is written at revision 2, which a watch delivers, and deleted at revision 3.
 Scenario written_and_deleted() {
   Scenario s("watch");

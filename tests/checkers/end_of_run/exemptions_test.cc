@@ -288,6 +288,40 @@ TEST(Removals, MayMissAnAdditionUntilItHasSettled) {
   }
 }
 
+TEST(Removals, MayMissAReplicaForEverOnlyIfNothingRepairsIt) {
+  for (const bool anti_entropy : {false, true}) {
+    Scenario s("set", "strict");
+    std::erase(s.history.test.capabilities, "dump");  // so the checker does not rely on tags
+    s.history.test.read_quorum = s.history.test.write_quorum = 1;
+    s.history.test.anti_entropy = anti_entropy;
+    const Value a = Map{{"member", "a"}};
+    s.invoke(0, "add", "k", Map{{"member", "a"}, {"tag", "a"}}, through("n1")).ok(0);
+    s.invoke(0, "remove", "k", a, through("n1")).ok(0).final_read(9, "k", "n2", List{a});
+    EXPECT_EQ(check(s.history, "set").verdict == Verdict::kInvalid, anti_entropy);
+  }
+}
+
+TEST(Additions, ThatOnlySomeNodesLackAreInDoubtOnABusyMachine) {
+  const auto outcome = [](seconds lateness, const std::set<std::string>& on_first_node) {
+    Scenario s = store_of("cart", 3, {});
+    put_in(put_in(s, "a"), "b").wait(seconds(4));
+    s.final_read(9, "k", "n1", cart_of(on_first_node)).final_read(9, "k", "n2", cart_of({"a"}));
+    s.history.lateness = lateness;
+    return finding_of(s, "cart");
+  };
+  EXPECT_EQ(outcome(seconds(0), {"a", "b"}), "lost addition");
+  EXPECT_EQ(outcome(seconds(2), {"a", "b"}), "unknown");
+  EXPECT_EQ(outcome(seconds(2), {"a"}), "lost addition");
+}
+
+TEST(Additions, ThatMayAllBeLostProveNothingIfEveryReadIsEmpty) {
+  for (const bool keeps_one : {false, true}) {
+    Scenario s = store_of("cart", 3, {.merge = "last-write-wins"});
+    put_in(put_in(s, "a"), "b").final_read(9, "k", "n1", keeps_one ? cart_of({"b"}) : cart_of({}));
+    EXPECT_EQ(check(s.history, "cart").verdict, keeps_one ? Verdict::kReported : Verdict::kUnknown);
+  }
+}
+
 TEST(LostData, LetsAnEarlierVersionWinOverOneThatAnEmptyQuorumWrote) {
   Scenario s = store_of("cart", 3, {.order = kFresh, .survives_lost_disks = 0, .merge = "last-write-wins"});
   inject(put_in(s, "a"), "lose-disk", "disk-lost", {"n1", "n2"});

@@ -59,6 +59,16 @@ def test_a_search_finds_and_shrinks_a_violation_that_no_client_sees(harness, fol
     assert "append_entries" in replay.results["assertions"]["witnesses"][0]["explanation"]
 
 
+def test_an_invariant_that_was_not_checked_is_named_with_its_reason(harness, folder):
+    unchecked = {"Log Matching": "no node reports its log"}
+    (folder / "idle.py").write_text(f"""import json, sys
+for line in sys.stdin:
+    print(json.dumps({{"unchecked": {unchecked}}} if json.loads(line)["type"] == "end" else {{}}), flush=True)
+""")
+    results = harness(f"{RUN} --time-limit 5s --invariants 'python3 idle.py'").results
+    assert results["assertions"]["details"]["unchecked"] == unchecked
+
+
 def test_the_programs_in_a_foreign_schedule_are_shown_before_they_run(harness, folder):
     (folder / "given.txt").write_text("# invariants='python3 one_leader.py' scenario='python3 mine.py leader_is_cut_off'\n")
     shown = harness(f"{RUN} --schedule given.txt", expect=ANY_VERDICT).stderr.splitlines()[1:3]
