@@ -11,6 +11,7 @@ from grading import EXERCISES, HIDDEN_SEED, ending_with_step, grade, make_work, 
 MISTAKES = {exercise: table_of(exercise / "solutions/mistakes.toml")["mistake"] for exercise in EXERCISES.values()}
 
 
+@pytest.mark.slow
 def test_all_mistakes_still_apply_and_three_of_each_exercise_are_not_in_its_skeleton(folder):
     for exercise, mistakes in MISTAKES.items():
         assert sum(not mistake.get("skeleton") for mistake in mistakes) >= 3, exercise.name

@@ -5,6 +5,7 @@ import re
 import pytest
 
 
+@pytest.mark.slow
 @pytest.mark.together
 @pytest.mark.parametrize("words, shows", [
     ("bugs --seeds 1 --bug count-copies", "holders 1 of 1"),

@@ -11,7 +11,7 @@ import pytest
 from support.programs import InFolder, expect_exit
 from terminal import read_to_end
 
-pytestmark = pytest.mark.together
+pytestmark = [pytest.mark.slow, pytest.mark.together]
 
 RUN = "harness run --sim --time-limit 1s --rate 100 --seed 1"
 FUZZ = "harness fuzz --workload cart --nemesis kill --time-limit 1s --jobs 1"

@@ -17,7 +17,7 @@ import pytest
 from support.programs import HARNESS, TREE, InFolder, expect_exit
 from terminal import read_to_end
 
-pytestmark = pytest.mark.together
+pytestmark = [pytest.mark.slow, pytest.mark.together]
 
 README = TREE / "README.md"
 SHORT = "run --sim --time-limit 1s --rate 100 --nemesis-interval 400ms"

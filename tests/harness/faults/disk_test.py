@@ -59,6 +59,7 @@ class NodeTest(ServerTest):
         return {str(p.relative_to(self.folder)): p.read_bytes() for p in self.folder.rglob("*") if p.is_file()}
 
 
+@pytest.mark.slow
 @pytest.mark.together
 class TestDisk(NodeTest):
     NEEDS = ("disk",)

@@ -259,6 +259,7 @@ class TestReal(Guarded):
         self.assert_unchanged("removed")
 
 
+@pytest.mark.slow
 class TestSimulated(TestReal):
     simulated = True
 

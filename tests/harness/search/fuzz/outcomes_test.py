@@ -55,6 +55,7 @@ class Case(InFolder):
         return self.finish(self.start(*arguments), code)
 
 
+@pytest.mark.slow
 @pytest.mark.together
 class TestTargets(Case):
     @pytest.fixture(autouse=True)
