@@ -28,7 +28,7 @@ SAFE = [
     ("postgresql/replica", "append", "kill"),
     ("postgresql/serializable", "append", "cut-clients"),
     ("redis", "g-set", "pause"),
-    ("redis-cluster/wait", "g-set", "power-loss"),
+    ("redis-cluster/wait", "g-set", "kill"),
     ("redis-sentinel/wait", "g-set", "pause --aim leader"),
     ("sqlite/sqlite", "register", "cut-clients"),
     ("transactions/transactions", "append", "pause"),
