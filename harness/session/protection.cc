@@ -56,10 +56,11 @@ std::string protection_note(const std::vector<ProtectedPath>& paths, const std::
   if (paths.empty()) return "";
   const std::string removed = protected_clause(paths, true), changed = protected_clause(paths, false);
   return fmt::format(
-      "The store tried to {}{}{}, outside {{data}}. The harness intercepted that, so the machine's files are "
+      "The store tried to {}{}{}, outside {{data}}.{} The harness intercepted that, so the machine's files are "
       "unchanged, and new files were not copied to it. {} If the changes are intended, list the paths under may_change "
       "in the target file.",
       removed, removed.empty() || changed.empty() ? "" : ", and to ", changed,
+      changed.empty() ? "" : " Opening a file for writing counts as a change.",
       saved.empty() ? "A stored run or finding has what the store wrote in its folder outside-data."
                     : "What the store wrote is saved in " + on_one_line(shown(saved)) + ".");
 }

@@ -9,6 +9,7 @@
 #include <cerrno>
 #include <cstdio>
 #include <map>
+#include <set>
 #include <sstream>
 #include <tuple>
 
@@ -72,6 +73,21 @@ struct LayerCopy {
   }
 };
 
+// If the copy has many entries, a new folder stands for all that is in it.
+void name_copied_files(const LayerCopy& copy) {
+  constexpr size_t kMaxListed = 20;
+  std::set<std::filesystem::path> folders;
+  std::string lines;
+  for (const auto& [path, mode] : copy.made) {
+    const bool is_covered = copy.made.size() > kMaxListed && folders.contains(path.parent_path());
+    if (S_ISDIR(mode)) folders.insert(path);
+    if (!is_covered && !kept_by_this_process.contains(path))
+      lines += fmt::format("  {}{}\n", on_one_line(path.native()), S_ISDIR(mode) ? "/" : "");
+  }
+  if (!lines.empty())
+    std::fprintf(stderr, "the store created these outside {data}, and they were copied to the machine:\n%s", lines.c_str());
+}
+
 }  // namespace
 
 FileGuard FileGuard::unavailable(std::string why) {
@@ -132,7 +148,11 @@ void FileGuard::find_changes(const Overlay& at, bool also_to_new, std::vector<Pr
   if (is_whiteout(*written) || (replaces_folder(at.upper) && !is_new_on_machine(at.path)))
     return found.push_back({at.path, true});
   const std::filesystem::path stand_in = in_layers(kStandIns + at.path.native());
-  if (entries_differ(at.upper, entry_status(stand_in) ? stand_in : at.path)) found.push_back({at.path, false});
+  // An overlay copies a file into its upper layer as soon as it is opened for writing. SQLite, for one, then leaves the
+  // file as it is, and puts its changes into a new file beside it.
+  const bool was_opened = S_ISREG(written->st_mode) && !is_new_on_machine(at.path);
+  if (was_opened || entries_differ(at.upper, entry_status(stand_in) ? stand_in : at.path))
+    found.push_back({at.path, false});
   if (!S_ISDIR(written->st_mode) || !S_ISDIR(existing->st_mode)) return;
   for (const std::string& name : entry_names(at.upper))
     find_changes({at.upper / name, at.path / name}, also_to_new, found);
@@ -178,6 +198,7 @@ bool FileGuard::copy_to_machine() const {
     }
   }
   const bool is_complete = copy.first_error.empty();
+  if (is_complete) name_copied_files(copy);
   for (; !copy.made.empty(); copy.made.pop_back()) {
     const auto& [path, mode] = copy.made.back();
     if (!is_complete) {

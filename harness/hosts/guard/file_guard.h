@@ -22,7 +22,8 @@
 
 namespace harness {
 
-// A file or folder that programs removed or changed in the view, and that the machine still has as it was.
+// A file or folder that programs removed, changed or opened for writing in the view, and that the machine still has as
+// it was.
 struct ProtectedPath {
   std::string path;
   bool removed = false;
@@ -50,8 +51,8 @@ class FileGuard {
   // Commits close() to saving, and returns where, for the caller to tell the user; empty if the run has no folder.
   // Without this call, close() itself says so on standard error, where it also prints failures.
   const std::filesystem::path& saved_in() const;
-  // Copies the new files in GuardPlan::kept to the machine, unless the run has changed or removed anything that the
-  // machine has. Then it saves all written files instead. No program may be writing. Only the first call counts.
+  // Copies the new files in GuardPlan::kept to the machine and names them on standard error. If there are protected
+  // paths, it saves all written files instead. No program may be writing. Only the first call counts.
   void close() const;
 
  private:

@@ -6,8 +6,10 @@ import re
 import shutil
 import signal
 import socket
+import sqlite3
 import subprocess
 import tempfile
+from contextlib import closing
 from pathlib import Path
 from typing import Any
 
@@ -55,6 +57,7 @@ DAMAGE = {
     "truncated": ("change", ": >truncated"),
     "appended, with: signs": ("change", "echo more >>'appended, with: signs'"),
     "replaced": ("change", "echo other >draft; mv draft replaced"),
+    "opened": ("change", ": >>opened"),
     "chmodded": ("change", "chmod 600 chmodded"),
     "linked": ("change", 'ln -s "$folder/linked" "$data/link"; echo other >"$data/link"; rm "$data/link"'),
 }
@@ -146,9 +149,9 @@ class Guarded(Run):
 class TestReal(Guarded):
     def test_damage_stays_in_the_run_and_is_named(self) -> None:
         files = [f"{name}/file" if name in FOLDERS else name for name in DAMAGE]
-        self.make(*files, "opened", "of-the-sidecar")
+        self.make(*files, "of-the-sidecar")
         script = "\n".join(command for _, command in DAMAGE.values())
-        self.store(f"if [ -e removed ]; then {script}; fi; : >>opened", sidecar="rm -f of-the-sidecar; exec sleep 1000",
+        self.store(f"if [ -e removed ]; then {script}; fi", sidecar="rm -f of-the-sidecar; exec sleep 1000",
                    ready="[ ! -e of-the-sidecar ] && [ ! -e removed ] && grep -q PRECIOUS overwritten")
         output = self.harness(VALID, self.flags())
         self.assert_unchanged(*files, "of-the-sidecar")
@@ -165,10 +168,20 @@ class TestReal(Guarded):
         assert [self.saved(name).read_text() for name in ("db", "logs/wal")] == ["new\n", "wal\n"]
         assert (self.folder / self.results()["saved_files"]).samefile(self.latest / "outside-data")
 
+    def test_a_database_that_was_only_opened_gets_no_new_log(self) -> None:
+        with closing(sqlite3.connect(self.folder / "app.db")) as database:
+            database.executescript("pragma journal_mode = wal; create table kv(k); insert into kv values('precious')")
+        empty = "import os, sqlite3; d = sqlite3.connect('app.db'); d.executescript('delete from kv'); os._exit(0)"
+        self.store(f'/usr/bin/python3 -IS -c "{empty}"')
+        assert f"tried to change {self.folder}/app.db" in self.harness(VALID, self.flags())
+        assert self.saved("app.db-wal").exists()
+        with closing(sqlite3.connect(self.folder / "app.db")) as database:
+            assert database.execute("select k from kv").fetchall() == [("precious",)]
+
     def test_a_stale_cache_of_python_is_no_change(self) -> None:
         self.make("__pycache__/a.cpython-311.pyc")
         self.store("echo new >__pycache__/a.cpython-311.pyc; touch new")
-        assert "outside" not in self.harness(VALID, self.flags())
+        assert self.harness(VALID, self.flags()).endswith(f"copied to the machine: {self.folder}/new")
         assert (self.folder / "new").exists()
 
     def test_a_move_that_our_mounts_refuse_is_not_blamed_on_the_store(self) -> None:
@@ -227,7 +240,7 @@ class TestReal(Guarded):
         ask = unix % "s.connect('tmp/socket'); open('heard', 'wb').write(s.recv(2))"
         make = "mkdir -p old/new; echo made >old/new/file; chmod 750 old/new/file; ln -sf file old/new/link"
         self.store(f"{make}; truncate -s 1G sparse", sidecar=f"rm -f tmp/socket; exec {listen}", ready=ask)
-        self.harness(VALID, self.flags())
+        assert f"{self.folder}/old/new/file" in self.harness(VALID, self.flags())
         link, sparse = self.folder / "old/new/link", (self.folder / "sparse").stat()
         assert (os.readlink(link), link.read_text(), link.stat().st_mode & 0o777) == ("file", "made\n", 0o750)
         assert (sparse.st_size, sparse.st_blocks) == (1 << 30, 0)
