@@ -32,6 +32,7 @@ add_library(checkers STATIC
   linear/linearizable.cc
   linear/list_append.cc
   linear/log_register.cc
+  linear/mismatches.cc
   linear/model.cc
   linear/search.cc
   linear/step_check.cc

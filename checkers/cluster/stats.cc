@@ -9,6 +9,7 @@
 #include <map>
 
 #include "checkers/cluster/checks.h"
+#include "checkers/datatypes/register_writes.h"
 #include "checkers/explain.h"
 #include "checkers/input.h"
 
@@ -37,7 +38,7 @@ Value to_value(OutcomeCounts& counts) {
 
 Result check_stats(const CheckerInput& input) {
   std::map<std::string, OutcomeCounts> by_f;
-  int64_t ok = 0;
+  int64_t ok = 0, refused_cas = 0, mismatches = 0;
   std::vector<OutcomeCounts*> by_number;
   const bool all_seen = input.sweep.each("stats", [&](uint32_t position, const Operation& operation) {
     if (operation.name_number == by_number.size()) by_number.emplace_back(&by_f[operation.f()])->first = position;
@@ -50,6 +51,8 @@ Result check_stats(const CheckerInput& input) {
       counts.latencies.push_back((operation.end() - operation.start()).count());
     } else {
       ++(type == EventType::kFail ? counts.fail : counts.info);
+      refused_cas += operation.is(Op::kCas) && operation.field("refused").boolean();
+      mismatches += is_mismatch(operation);
     }
     return true;
   });
@@ -83,7 +86,9 @@ Result check_stats(const CheckerInput& input) {
                                     duration(Nanos(latency["p99"].integer())));
     }
   }
-  if (input.promises.store.is_external() && by_f.contains("cas")) result.leave_out(Gap::kFailedCas, by_f["cas"].fail);
+  // A client that reports mismatches has other reasons for its other failures. Maelstrom's error codes always say so.
+  if (input.promises.store.is_external() && by_f.contains("cas") && mismatches == 0)
+    result.leave_out(Gap::kFailedCas, input.history.test.has("standard-streams") ? refused_cas : by_f["cas"].fail);
   if (input.history.test.has(kNoFinalReads) && by_f.contains("txn"))
     result.leave_out(Gap::kDurabilityOfCommits, by_f["txn"].ok);
   if (ok > 0) result.summary.insert(0, never);

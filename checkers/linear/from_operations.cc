@@ -7,6 +7,7 @@
 #include <span>
 #include <unordered_map>
 
+#include "checkers/datatypes/register_writes.h"
 #include "checkers/formats/events/jepsen_operation.h"
 #include "checkers/formats/syntax/value_ids.h"
 #include "checkers/linear/fields.h"
@@ -72,6 +73,8 @@ class Translator {
     if (transactions_ && (!source.is(Op::kTxn) || is_supplied(*source.invocation))) forget_times(operation);
     if (!fill(source, operation) || (imported_ && !operation.failed && !takes_whole(source, operation))) return;
     note_use(operation);
+    if (is_mismatch(source) && (!end || source.end() <= *end))
+      out_.mismatches.push_back({source.invoked, source.returned, operation.expected, operation.key, position_});
     out_.history.operations.push_back(operation);
     out_.sources.push_back(position_);
   }

@@ -12,6 +12,14 @@
 
 namespace checkers::linear {
 
+// A compare-and-set that failed because its key did not hold `expected`.
+struct Mismatch {
+  int64_t called = 0, returned = 0;
+  Value expected = 0;
+  int32_t key = 0;
+  uint32_t source = 0;  // its position in CheckerInput::sweep
+};
+
 struct Translation {
   History history;
   // For each operation in `history.operations`, the position of the original operation in CheckerInput::sweep.
@@ -23,6 +31,7 @@ struct Translation {
   // The positions of reads that returned several values, which a register cannot hold. These reads are left out of
   // `history`.
   std::vector<uint32_t> siblings;
+  std::vector<Mismatch> mismatches;
   // True if transactions may take effect in any order, regardless of when they ran: only serializability is checked.
   bool any_time = false;
   std::map<std::string, int64_t> ignored;  // the fields that --model has overruled, and how many operations have each

@@ -15,6 +15,7 @@
 #include "checkers/linear/first_value.h"
 #include "checkers/linear/from_operations.h"
 #include "checkers/linear/key_value.h"
+#include "checkers/linear/mismatches.h"
 
 namespace checkers {
 namespace {
@@ -139,9 +140,9 @@ Value details_of(const Answer& answer, const Translation& translation) {
 }
 
 // Returns a summary such as "1 key is not linearizable, 2 reads returned several values".
-std::string describe_violations(const Answer& answer, const Translation& translation) {
-  const auto keys = static_cast<int64_t>(answer.violations.size());
+std::string describe_violations(int64_t violations, const Translation& translation) {
   const auto reads = static_cast<int64_t>(translation.siblings.size());
+  const int64_t keys = violations - reads;
   std::vector<std::string> parts;
   if (keys > 0) parts.push_back(fmt::format("{} {} not linearizable", count(keys, "key"), keys == 1 ? "is" : "are"));
   if (reads > 0) parts.push_back(count(reads, "read") + " returned several values");
@@ -205,11 +206,15 @@ Result check_linearizable(const CheckerInput& input) {
   for (const uint32_t read : translation.siblings) {
     findings.add([&] { return siblings_witness(input.sweep.at(read)); });
   }
+  linear::MismatchCounts mismatches;
+  if (answer.verdict == Answer::Verdict::kLinearizable) mismatches = check_mismatches(translation, input, findings);
 
   const auto operations = static_cast<int64_t>(translation.history.operations.size());
   result.evidence = {{"operations", operations},
                      {"keys", static_cast<int64_t>(answer.keys)},
                      {"answers that could have contradicted", translation.observations}};
+  if (mismatches.checked > 0) result.evidence.push_back({"failed compare-and-sets checked", mismatches.checked});
+  result.leave_out(Gap::kUndecidedMismatches, mismatches.undecided);
   result.details = details_of(answer, translation);
   result.conclude({"answers that could have contradicted", translation.observations});
   result.leave_out(Gap::kOperationsAfterWipe, translation.late);
@@ -217,7 +222,7 @@ Result check_linearizable(const CheckerInput& input) {
   const std::string all =
       fmt::format("{} on {}", count(operations, "operation"), count(static_cast<int64_t>(answer.keys), "key"));
   if (findings.count() > 0) {
-    result.summary = fmt::format("{} ({})", describe_violations(answer, translation), all);
+    result.summary = fmt::format("{} ({})", describe_violations(findings.count(), translation), all);
   } else if (translation.observations == 0) {
     result.summary = all + ", but nothing to check: no operation read a key that had been written";
   } else {

@@ -108,7 +108,7 @@ bool Dialect::allows_in_envelope(std::string_view field, const Value& value) con
   return !strict_ || field == "src" || field == "dest" || field == "body" || (field == "id" && value.is_int());
 }
 
-Dialect::Dialect(std::string_view workload, bool strict, bool has_disk)
+Dialect::Dialect(std::string_view workload, bool strict, bool has_disk, bool checks_failed_cas)
     : broadcast_(workload == "broadcast"),
       election_(workload == "election"),
       keyed_(workloads::kind_of(workload) == workloads::Operation::Kind::kRegister),
@@ -117,7 +117,8 @@ Dialect::Dialect(std::string_view workload, bool strict, bool has_disk)
       strict_(strict),
       numbers_(broadcast_ || workload == "g-set" || workload == "lin-kv"),
       disk_(has_disk),
-      stores_(!disk_ && !election_ && !carts_ && workload != "retried-counter" && workload != "quorum-kv") {}
+      stores_(!disk_ && !election_ && !carts_ && workload != "retried-counter" && workload != "quorum-kv"),
+      checks_failed_cas_(checks_failed_cas) {}
 
 // Converts a key or value, which the history stores as a string, into the integer that is sent to the node. A string
 // that is not an integer is sent unchanged; hand-written schedules may contain such strings.
@@ -188,9 +189,10 @@ Value Dialect::outcome_of(const Value& body, const std::string& asked) const {
   if (code == kKeyDoesNotExist && asked == "read" && keyed_) return Map{{"type", "ok"}, {"value", Value()}};
   const bool definite = std::find(std::begin(kDefinite), std::end(kDefinite), code) != std::end(kDefinite);
   const std::string text = body["text"].is_string() ? body["text"].string() : fmt::format("error {}", code);
-  return Map{{"type", definite ? "fail" : "info"},
-             {"error", text},
-             {"refused", code == kKeyDoesNotExist || code == kPreconditionFailed}};
+  const bool refused = code == kKeyDoesNotExist || code == kPreconditionFailed;
+  Value outcome = Map{{"type", definite ? "fail" : "info"}, {"error", text}, {"refused", refused}};
+  if (refused && checks_failed_cas_ && asked == "cas") outcome.set("mismatch", true);
+  return outcome;
 }
 
 }  // namespace harness::maelstrom

@@ -25,7 +25,7 @@ maelstrom::Cluster::Setup programs_setup(const RunSettings& settings, const std:
       .seed = settings.cluster.seed,
       .logs = logs,
       .pace = settings.sim ? maelstrom::on_virtual_time() : maelstrom::in_real_time(),
-      .dialect = maelstrom::Dialect(settings.workload, rules.as_maelstrom, settings.cluster.storage == Storage::kDisk),
+      .dialect = maelstrom::Dialect(settings.workload, rules.as_maelstrom, settings.cluster.storage == Storage::kDisk, rules.checks_failed_cas),
       .limits = settings.cluster.limits,
       .topology = rules.topology.empty() ? "total" : rules.topology,
       .delay = sim::world_setup(settings).network.delay,

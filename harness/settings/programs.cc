@@ -31,6 +31,9 @@ std::vector<FlagRow<ProgramSettings>> program_rows() {
                     "test a node as Maelstrom does: reject extra fields in replies, use Maelstrom's ratio of reads to "
                     "writes, and make final reads only where it does (docs/guides/maelstrom.md)"},
                    &ProgramSettings::as_maelstrom, true),
+      rows::choice({"check-failed-cas", "", kProgramFlags,
+                    "lin-kv: a cas may get the error 20 or 22 only if its key had another value, or none"},
+                   &ProgramSettings::checks_failed_cas, true),
       rows::number({"first-node", "NUMBER", kProgramFlags,
                     "number of the first node: 0 for n0, n1, … or 1 for n1, n2, … (default 1)"},
                    &ProgramSettings::first_node, 1),
@@ -91,6 +94,8 @@ Checked check_programs(const RunSettings& s, const System& system) {
   if (!p.scenario.empty() && s.schedule && !(s.schedule->faults.empty() && s.schedule->operations.empty()))
     return tl::unexpected(
         std::string("--scenario chooses the operations and faults, so the schedule must not list any"));
+  if (p.checks_failed_cas && s.workload != "lin-kv")
+    return tl::unexpected(fmt::format("--check-failed-cas applies only to the workload lin-kv, not to {}", s.workload));
   const bool has_latencies = s.workload == "broadcast" || s.workload == "g-set";
   if (!has_latencies && std::max(p.most_median_latency, p.most_latency) > Millis(0)) {
     return tl::unexpected(

@@ -36,6 +36,7 @@ struct ProgramSettings {
   Millis latency{0};          // the mean extra delay of messages among nodes and services
   std::string latency_dist;   // "uniform", "exponential" or "constant"; empty means "constant"
   bool as_maelstrom = false;  // use Maelstrom's rules wherever they differ from the harness's own
+  bool checks_failed_cas = false;  // an error 20 or 22 of a cas says that the key had another value, or none
   // Limits of the checker `messages`; 0: none.
   double most_msgs_per_op = 0;
   Millis most_median_latency{0};

@@ -99,8 +99,10 @@ class JsonScript : public RetryingScript {
     if (!redirect_.empty()) return closed(attempts_.redirected(error.empty() ? "redirected to " + redirect_ : error));
     if (type == "fail") {
       auto completion = closed(attempts_.refused(error.empty() ? "refused" : error, true));
-      if (completion && completion->outcome == EventType::kFail && answer["refused"].boolean())
-        completion->fields.set("refused", true);
+      if (!completion || completion->outcome != EventType::kFail) return completion;
+      const bool is_mismatch = operation_.f == "cas" && answer["mismatch"].boolean();
+      if (is_mismatch || answer["refused"].boolean()) completion->fields.set("refused", true);
+      if (is_mismatch) completion->fields.set("mismatch", true);
       return completion;
     }
     if (answer["malformed"].is_string()) return malformed_answer(operation_.value, error, answer["malformed"].string());

@@ -119,11 +119,13 @@ Value error_line(bool definite, std::string why) {
   return Map{{"type", "info"}, {"error", std::move(why)}};
 }
 
+Value mismatch_line(std::string why) { return Map{{"type", "fail"}, {"mismatch", true}, {"error", std::move(why)}}; }
+
 // Translates the store's successful answer `found` into the JSON answer format of client programs
 // (docs/guides/targets.md). For a read, `path` locates the value within `found`.
 Value success_line(DataType data, std::string_view f, const Value& found, const std::string& path) {
   if (f == "read") return Map{{"type", "ok"}, {"value", in_words_of(data, found_at(found, path))}};
-  if (f == "cas" && (found == Value(0) || found == Value(false))) return error_line(true, "the key has another value");
+  if (f == "cas" && (found == Value(0) || found == Value(false))) return mismatch_line("the key has another value");
   return Map{{"type", "ok"}, {"value", f == "append" ? offset_of(found) : Value()}};
 }
 
@@ -139,15 +141,20 @@ Value answer_line(const Requests& requests, DataType data, std::string_view f, c
   constexpr size_t kShown = 200;
   const std::string& path = requests.data.at(data).value;
   if (requests.protocol != Protocol::kHttp) {
-    if (answer.kind == Reply::Kind::kError)
+    const bool is_error = answer.kind == Reply::Kind::kError;
+    if (is_error && f == "cas" && names_redis_error(requests.mismatch_errors, answer.text))
+      return mismatch_line(answer.text);
+    if (is_error)
       return error_line(names_redis_error(requests.definite_errors, answer.text), answer.text);
     // A Lua script or a conditional SET in Redis reports "false" as a null reply.
     return success_line(data, f, f == "cas" && answer.kind == Reply::Kind::kNull ? false : value_of(answer), path);
   }
   if (answer.integer == kNotFound && f == "read") return success_line(data, f, Value(), "");
   if (answer.integer < kFine || answer.integer >= kElsewhere) {
-    return error_line(names_http_error(requests.definite_errors, answer.integer, answer.text),
-                      fmt::format("HTTP status {}: {}", answer.integer, answer.text.substr(0, kShown)));
+    std::string why = fmt::format("HTTP status {}: {}", answer.integer, answer.text.substr(0, kShown));
+    if (f == "cas" && names_http_error(requests.mismatch_errors, answer.integer, answer.text))
+      return mismatch_line(std::move(why));
+    return error_line(names_http_error(requests.definite_errors, answer.integer, answer.text), std::move(why));
   }
   const bool is_blank = answer.text.find_first_not_of(" \r\n") == std::string::npos;
   const std::optional<Value> json = is_blank ? Value() : checkers::parse_json(answer.text);

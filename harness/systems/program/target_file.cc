@@ -230,21 +230,18 @@ std::string read_requests(Fields& client, DataType data, TargetFile& target) {
   return client.error_so_far();
 }
 
-// Reads the list of errors which mean that a request had no effect. If the target file has no such list, the protocol's
-// defaults are used.
-void read_definite_errors(Fields& client, Requests& requests) {
-  constexpr std::string_view kField = "definite_errors";
-  const bool http = requests.protocol == Requests::Protocol::kHttp;
-  requests.definite_errors = http ? definite_http_errors() : definite_redis_errors();
-  client.codes(kField, requests.definite_errors);
-  if (!client.has(kField)) return;
-  if (requests.protocol == Requests::Protocol::kNone) {
-    return client.refuse(kField,
+// Reads a list of the store's errors. If the target file has no such list, `errors` stays as it is.
+void read_errors(Fields& client, std::string_view field, Requests::Protocol protocol, Words& errors) {
+  const bool http = protocol == Requests::Protocol::kHttp;
+  client.codes(field, errors);
+  if (!client.has(field)) return;
+  if (protocol == Requests::Protocol::kNone) {
+    return client.refuse(field,
                          "this field applies only with a protocol: a client program reports failed operations itself");
   }
-  for (const std::string& error : requests.definite_errors) {
+  for (const std::string& error : errors) {
     if (http ? is_http_error(error) : is_redis_error(error)) continue;
-    client.refuse(kField, fmt::format("expected {}, not \"{}\"",
+    client.refuse(field, fmt::format("expected {}, not \"{}\"",
                                       http ? "a status from 300 to 599, as in 409 or \"503 no leader\""
                                            : "the first words of an error without its \"-\", as in \"NOLEADER\"",
                                       error));
@@ -264,7 +261,10 @@ std::string read_client(Fields& client, TargetFile& target) {
   }
   client.seconds("timeout_seconds", std::chrono::milliseconds(10), std::chrono::seconds(60),
                  target.settings.request_timeout);
-  read_definite_errors(client, target.requests);
+  Requests& requests = target.requests;
+  requests.definite_errors = protocol == "http" ? definite_http_errors() : definite_redis_errors();
+  read_errors(client, "definite_errors", requests.protocol, requests.definite_errors);
+  read_errors(client, "mismatch_errors", requests.protocol, requests.mismatch_errors);
   if (std::string error = read_headers(client, target.requests); !error.empty()) return error;
   client.boolean("dumps", target.dumps);
   if (!protocol.empty() && (target.dumps || target.siblings))
