@@ -16,6 +16,7 @@ add_library(checkers STATIC
   counter/counter_history.cc
   counter/counter_interval.cc
   counter/counter_pairs.cc
+  counter/traceable.cc
   datatypes/types.cc
   judge/shapes.cc
   linear/budget.cc

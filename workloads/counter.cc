@@ -1,6 +1,11 @@
 // The workload `counter`. Every increment carries its session's sequence number and running totals for the key. For
 // each session, the store keeps the totals with the highest sequence number. So an increment counts once, however often
 // it arrives.
+//
+// Some counters are traceable: their k-th update has the amount 4^k or its negative. Any sum then shows how often each
+// update was applied (checkers/counter/traceable.h).
+#include <algorithm>
+
 #include "workloads/common.h"
 #include "workloads/key_log.h"
 #include "workloads/key_pool.h"
@@ -12,17 +17,32 @@ namespace {
 constexpr int kCounterReadPercent = 25;
 constexpr int kDecrementPercent = 30;
 constexpr uint64_t kLargestAmount = 5;
+constexpr int kTraceablePercent = 20;  // of the operations
+constexpr int kTraceableUpdates = 15;  // the sum fits 32 bits, even if each of them counts three times
 
 class Counter : public Workload {
  public:
   explicit Counter(const Load& load)
-      : unidentified_percent_(load.shape.unidentified_percent), pool_(KeyPool::shaped({.prefix = "counter"}, load)) {}
+      : unidentified_percent_(load.shape.unidentified_percent),
+        traced_updates_(load.shape.key_life > 0 ? std::min(load.shape.key_life, kTraceableUpdates) : kTraceableUpdates), pool_(KeyPool::shaped({.prefix = "counter"}, load)) {}
 
   Operation next(int64_t process, Random& random) override {
-    const KeyPool::Pick pick = pool_.pick(random);
-    const bool reads = pick.only_read || (random.chance(kCounterReadPercent) && !pick.cold && !pick.first);
-    Operation operation =
-        bind(process, reads ? read_of(Operation::Kind::kCounter, pick.key, false) : add(pick.key, random));
+    const bool is_traceable = random.chance(kTraceablePercent);
+    if (is_traceable && traceable_.last) {
+      traceable_ = pool_.pick_new(random);
+      traced_ = 0;
+    }
+    KeyPool::Pick pick = is_traceable ? traceable_ : pool_.pick(random);
+    if (pick.only_read || (random.chance(kCounterReadPercent) && !pick.cold && !pick.first)) {
+      if (pick.last) sessions_.forget_key(pick.key);
+      return bind(process, read_of(Operation::Kind::kCounter, pick.key, false));
+    }
+    const auto amount = is_traceable ? int64_t{1} << (2 * traced_++) : static_cast<int64_t>(1 + random.below(kLargestAmount));
+    if (is_traceable) {
+      traceable_.first = false;
+      pick.last = traceable_.last = traced_ == traced_updates_;
+    }
+    Operation operation = bind(process, add(pick.key, amount, random));
     if (pick.last) sessions_.forget_key(pick.key);
     return operation;
   }
@@ -67,9 +87,8 @@ class Counter : public Workload {
     int64_t minus = 0;
   };
 
-  Operation add(const std::string& key, Random& random) const {
+  Operation add(const std::string& key, int64_t amount, Random& random) const {
     const bool negative = random.chance(kDecrementPercent);
-    const auto amount = static_cast<int64_t>(1 + random.below(kLargestAmount));
     Operation operation;
     operation.kind = Operation::Kind::kCounter;
     operation.f = "add";
@@ -80,6 +99,9 @@ class Counter : public Workload {
   }
 
   const int unidentified_percent_;
+  const int traced_updates_;                // how many updates a traceable counter gets
+  KeyPool::Pick traceable_ = {.last = true};  // the one that is in use
+  int traced_ = 0;                          // its updates so far
   KeyLog keys_;
   KeyPool pool_;
   Memory<Session> sessions_;

@@ -44,10 +44,14 @@ KeyPool::Pick KeyPool::pick(Random& random) {
   return pick;
 }
 
-KeyPool::Pick KeyPool::pick_once(Random& random) {
+KeyPool::Pick KeyPool::pick_new(Random& random) {
   Slot slot;
   open(slot, random);
-  return {.key = slot.key, .cold = true, .first = true, .last = true};
+  return {.key = slot.key, .cold = slot.cold, .first = true};
+}
+
+KeyPool::Pick KeyPool::pick_once(Random& random) {
+  return {.key = pick_new(random).key, .cold = true, .first = true, .last = true};
 }
 
 void KeyPool::completed(const Operation& operation, checkers::EventType outcome) {

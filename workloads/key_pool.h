@@ -40,7 +40,7 @@ class KeyPool {
   // `cold_operations`.
   static Options shaped(Options options, const Load& load);
   struct Pick {
-    std::string key;
+    std::string key = {};
     bool cold = false;
     bool first = false;      // true when a key is first picked; the operation must then be a write
     bool last = false;       // no later pick returns this key
@@ -50,6 +50,8 @@ class KeyPool {
   explicit KeyPool(Options options);
 
   Pick pick(Random& random);
+  // Returns a new key outside the pool, for the caller to use as it likes, except that a cold one must not be read.
+  Pick pick_new(Random& random);
   // Returns a new key outside the pool. The key gets one operation, and is not read until the final reads.
   Pick pick_once(Random& random);
   // Must be called for every operation that ends.

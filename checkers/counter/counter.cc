@@ -16,6 +16,7 @@
 #include "checkers/counter/counter_interval.h"
 #include "checkers/counter/counter_pairs.h"
 #include "checkers/counter/counter_sums.h"
+#include "checkers/counter/traceable.h"
 #include "checkers/explain.h"
 #include "checkers/input.h"
 
@@ -52,6 +53,9 @@ class CounterChecker {
   void check_session(const CounterHistory& counter, const std::vector<const Operation*>& adds, const Dump& dump,
                      const Value& version);
   void summarize();
+  bool lasts(const Operation& add, const Operation& read) const {
+    return input_.promises.finals_complete && !input_.lost_disks.excuse(add, read.end());
+  }
 
   const CheckerInput& input_;
   const bool imported_;  // the history comes from another tool, and is judged as a linearizable counter
@@ -65,6 +69,7 @@ class CounterChecker {
   std::unordered_map<std::string_view, std::vector<std::pair<const Dump*, const Record*>>> dumped_;
   int64_t acknowledged_ = 0, indeterminate_ = 0, reads_ = 0, final_reads_ = 0, numbers_ = 0, unread_keys_ = 0,
           sessions_ = 0, lost_ = 0, doubled_ = 0, must_count_ = 0, excused_ = 0, in_doubt_ = 0;
+  int64_t masking_ = 0;  // increments of unknown outcome that could hide the loss of another
 };
 
 void CounterChecker::index_dumps() {
@@ -74,24 +79,39 @@ void CounterChecker::index_dumps() {
   }
 }
 
+// True if `read` is a sum of updates that had begun, each no more often than it was sent.
+bool is_sum_of_attempts(const TraceableCounter& traceable, const CounterHistory& counter, const Operation& read) {
+  const std::optional<std::vector<Applied>> all = traceable.decode(read.result().integer());
+  return all && std::ranges::all_of(*all, [&](const Applied& each) {
+           const Operation& add = *each.update;
+           const bool may_count = !add.failed() && add.invoked < read.returned;
+           return each.times <= (may_count ? counter.most(add) / add.argument().integer() : 0);
+         });
+}
+
 void CounterChecker::check_bounds(const CounterHistory& counter) {
+  const std::optional<TraceableCounter> traceable = imported_ ? std::nullopt : TraceableCounter::of(counter);
   for (const Operation* read : counter.reads()) {
     if (read->final()) continue;  // final reads are judged by the stricter rule in check_finals()
     ++reads_;
     const Bounds bounds = counter.attempted(*read);
     assert(read->ok());
     const int64_t value = read->result().integer();
-    if (value >= bounds.low && value <= bounds.high) continue;
-    ++(value > bounds.high ? doubled_ : lost_);
+    const bool above = value > bounds.high, below = value < bounds.low;
+    if (!above && !below && (!traceable || is_sum_of_attempts(*traceable, counter, *read))) continue;
+    doubled_ += above;
+    lost_ += below;
     findings_.add([&] {
-      const bool above = value > bounds.high;
-      const int64_t bound = above ? bounds.high : bounds.low;
-      const CounterBlame guess = blame(counter, {.off = value - bound, .ended = read->returned, .shortage = false});
-
-      return prove(guess.anomaly, {read},
-                   Text("All the {}s that could have taken effect by then add up to only {}.\nYet {A} returned {}.{}",
-                        above ? "increment" : "decrement", bound, value, guess.words),
-                   {.also = guess.suspects});
+      const CounterBlame guess = blame(counter, {.value = value,
+                                                 .possible = bounds,
+                                                 .is_due = [](const Operation&) { return false; },
+                                                 .ended = read->returned});
+      const Text limit = !above && !below
+                             ? Text("No choice of the updates that had begun by then adds up to {}.", value)
+                             : Text("All the {}s that could have taken effect by then add up to only {}.",
+                                    above ? "increment" : "decrement", above ? bounds.high : bounds.low);
+      return prove(guess.anomaly, {read}, Text("{}\nYet {A} returned {}.{}", limit, value, guess.words),
+                   {.conclusion = guess.conclusion, .also = guess.suspects});
     });
   }
 }
@@ -112,16 +132,17 @@ Text why_impossible(const CounterHistory& counter, const CounterFinal& final, in
                     std::vector<const Operation*>& operations) {
   assert(!final.allows(value));
   const int64_t off = final.off(value);
+  const bool names_cause = operations.size() > 1;  // beside the read; other updates would only distract from it
   const Operation* last = nullptr;
   std::vector<Text> open;
   for (const Operation* add : counter.adds()) {
     if (add->ok() && (last == nullptr || add->returned > last->returned)) last = add;
-    if (!add->ok() && operations.size() < 5) {
+    if (!add->ok() && !names_cause && operations.size() < 5) {
       operations.push_back(add);
       open.push_back(mention_update(*add));
     }
   }
-  operations.push_back(last);
+  if (!names_cause) operations.push_back(last);
   Text text = Text("Before {A}, the store had acknowledged {}, with a sum of {}.\n",
                    count(final.definite_adds, "update"), final.definite.total());
   if (final.optional.empty()) {
@@ -142,8 +163,10 @@ void CounterChecker::report_final(const CounterHistory& counter, const Operation
   lost_ += off < 0;
   doubled_ += off > 0;
   findings_.add([&] {
-    CounterFault fault{.off = off,
-                       .began = read.invoked,
+    CounterFault fault{.value = value,
+                       .possible = {final.low(), final.high()},
+                       .allows = [&final](int64_t other) { return final.allows(other); },
+                       .is_due = [&](const Operation& add) { return add.ok() && add.returned < read.invoked && lasts(add, read); },
                        .ended = read.returned,
                        .may_repeat = !input_.promises.store.shows_ids && !imported_};
     const std::optional<CounterSums> in_dump = held(read);
@@ -154,19 +177,20 @@ void CounterChecker::report_final(const CounterHistory& counter, const Operation
       fault.surplus = off > 0 ? more_up : more_down;
       fault.shortage = off > 0 ? less_down : less_up;
     }
-    const CounterBlame guess = off != 0 ? blame(counter, fault) : CounterBlame();
+    const CounterBlame guess = blame(counter, fault);
     std::vector<const Operation*> operations = guess.suspects;
     operations.push_back(&read);
     Text text = why_impossible(counter, final, value, operations);
     if (in_dump && (in_dump->up > must.up + may.up || in_dump->down < must.down + may.down))
       text += "\nThe replicas' stored data confirms that updates were counted too often.";
     text += guess.words;
-    if (const Operation* missing = off != 0 && fault.shortage ? unheld(counter, read, off < 0) : nullptr) {
+    const bool may_miss = off != 0 && fault.shortage && guess.conclusion.empty();
+    if (const Operation* missing = may_miss ? unheld(counter, read, off < 0) : nullptr) {
       operations.push_back(missing);
       text +=
           Text("\nThe dumps taken before the final reads show that no replica had applied {}.", with_outcome(*missing));
     }
-    return prove(guess.anomaly, {&read}, text, {.also = operations});
+    return prove(guess.anomaly, {&read}, text, {.conclusion = guess.conclusion, .also = operations});
   });
 }
 
@@ -194,9 +218,7 @@ void CounterChecker::check_finals(const CounterHistory& counter, std::string_vie
   };
   for (const Operation* read : reads) {
     if (!final || input_.lost_disks.any()) {
-      final = final_of(counter, reads, [&](const Operation& add) {
-        return input_.promises.finals_complete && !input_.lost_disks.excuse(add, read->end());
-      });
+      final = final_of(counter, reads, [&](const Operation& add) { return lasts(add, *read); });
     }
     const int64_t value = read->result().integer();
     if (!final->allows(value) && input_.starved() && !input_.promises.strict && only_lags(value)) {
@@ -355,7 +377,10 @@ Result CounterChecker::check() {
     if (!progress.advance(key.operations.size())) break;
     const int64_t initial = imported_ && input_.options.initial ? input_.options.initial->integer() : 0;
     const CounterHistory counter(key, input_.promises.identified, initial);
-    for (const Operation* add : counter.adds()) ++(add->ok() ? acknowledged_ : indeterminate_);
+    const int64_t open = std::ranges::count(counter.adds(), false, &Operation::ok);
+    acknowledged_ += std::ssize(counter.adds()) - open;
+    indeterminate_ += open;
+    if (open > 0 && !TraceableCounter::of(counter)) masking_ += open;
     for (const Operation* read : counter.reads()) numbers_ += read->result().is_int();
     if (imported_ && !finals_marked_) {
       judge_one_object(key, counter);
@@ -409,7 +434,7 @@ void CounterChecker::summarize() {
   }
   result_.conclude({"increments that final reads were compared with", must_count_});
   result_.leave_out(Gap::kWipedWrites, excused_);
-  if (input_.promises.store.is_external()) result_.leave_out(Gap::kOpenIncrements, indeterminate_);
+  if (input_.promises.store.is_external()) result_.leave_out(Gap::kOpenIncrements, masking_);
   result_.leave_out(Gap::kUnreadCounters, unread_keys_);
   result_.leave_out(Gap::kBehindWhileStarved, in_doubt_);
   if (in_doubt_ > 0) result_.doubt();

@@ -4,43 +4,86 @@
 
 #include <algorithm>
 #include <cmath>
+#include <map>
 
+#include "checkers/counter/traceable.h"
 #include "checkers/explain.h"
 
 namespace checkers {
 namespace {
 
-constexpr size_t kMostNamed = 3;
+const UpdateAnomalies& anomalies_of(const Operation& add) {
+  return moves_counter(add, true) ? kOfIncrements : kOfDecrements;
+}
 
-// One possible cause of a counter's wrong value, and the operations that may be responsible. If the deltas of some of
-// those operations match the error exactly, only the matching operations are kept.
+// One way in which a value can have become wrong, and the updates to which that can have happened.
 struct CounterMistake {
   Anomaly anomaly;
   Text words;
   std::vector<const Operation*> suspects = {};
-  bool exact = false;
+  int ways = 0;                      // how many sets of suspects explain the value: 0, 1, or 2 for more
+  const Operation* alone = nullptr;  // a suspect that explains the value by itself
 
-  void add(const Operation& operation, int64_t off) {
-    const bool explains = std::abs(operation.argument().integer()) == std::abs(off);
-    if (exact && !explains) return;
-    if (explains && !exact) suspects.clear();
-    exact = explains;
-    suspects.push_back(&operation);
-  }
-
-  // True if one suspect alone, or all of them together, match the error. Some subset of many fits nearly any error.
-  bool fits(int64_t off) const {
-    double all = 0;
-    for (const Operation* each : suspects) all += static_cast<double>(each->argument().integer());
-    return exact || all == static_cast<double>(off);
+  // All suspects move the value in the same direction, away from the possible ones.
+  void count_ways(const CounterFault& fault, bool above) {
+    constexpr size_t kMaxSums = 4096;
+    const auto distance = [](int64_t high, int64_t low) { return static_cast<uint64_t>(high) - static_cast<uint64_t>(low); };
+    const uint64_t least = above ? distance(fault.value, fault.possible.high) : distance(fault.possible.low, fault.value);
+    const uint64_t most = least + distance(fault.possible.high, fault.possible.low);
+    const auto explains = [&](uint64_t error) {
+      const auto corrected = static_cast<int64_t>(static_cast<uint64_t>(fault.value) + (above ? -error : error));
+      return least <= error && error <= most && (!fault.allows || fault.allows(corrected));
+    };
+    std::map<uint64_t, int> errors = {{0, 1}};  // in how many ways each can come about
+    for (const Operation* suspect : suspects) {
+      const int64_t amount = suspect->argument().integer();
+      const uint64_t size = amount > 0 ? distance(amount, 0) : distance(0, amount);
+      if (explains(size)) alone = suspect;
+      for (const auto& [error, times] : std::map(errors)) {
+        if (size > most - error) break;
+        errors[error + size] = std::min(2, errors[error + size] + times);
+        if (explains(error + size)) ways += times;
+      }
+      if (errors.size() > kMaxSums) ways = 2;
+      if (ways > 1) return;
+    }
   }
 };
 
-Text named(const std::vector<const Operation*>& suspects) {
-  std::vector<Text> names;
-  for (size_t i = 0; i < suspects.size() && i < kMostNamed; ++i) names.push_back(mention_update(*suspects[i]));
-  if (suspects.size() > kMostNamed) names.push_back(Text("and {} more", suspects.size() - kMostNamed));
-  return joined(names);
+// Nothing if the value is no sum of the updates at all.
+std::optional<CounterBlame> trace(const TraceableCounter& traceable, const CounterHistory& counter,
+                                  const CounterFault& fault) {
+  constexpr size_t kMaxNamed = 4;
+  const std::optional<std::vector<Applied>> all = traceable.decode(fault.value);
+  if (!all) return std::nullopt;
+  CounterBlame blame;
+  std::vector<Text> errors;
+  size_t more = 0;
+  for (const auto& [update, times] : *all) {
+    if (times > 0 && update->invoked > fault.ended) return std::nullopt;
+    const UpdateAnomalies& its = anomalies_of(*update);
+    const bool is_lost = times == 0 && fault.is_due(*update);
+    if (!is_lost && times <= (update->failed() ? 0 : counter.most(*update) / update->argument().integer())) continue;
+    const Text error = is_lost            ? Text("lacks the acknowledged {}", its.update)
+                       : update->failed() ? Text("includes the failed {}", its.update)
+                                          : Text("includes {} the {}", times == 2 ? "twice" : "three times", its.update);
+    if (errors.empty()) {
+      blame.anomaly = is_lost ? its.lost : update->failed() ? its.failed : its.repeated;
+      blame.conclusion = Text("The value of \"{}\" {} {}.", excerpt(update->key()), error, mention_update(*update));
+    }
+    if (errors.size() == kMaxNamed) {
+      ++more;
+      continue;
+    }
+    errors.push_back(Text("{} {}", error, mention_update(*update)));
+    blame.suspects.push_back(update);
+  }
+  if (errors.empty()) return std::nullopt;
+  if (more > 0) errors.push_back(Text("is wrong about {} more", more));
+  blame.words = Text("\nEach update of this counter is another power of 4, so the value shows how often each was "
+                     "applied: it {}.",
+                     joined(errors));
+  return blame;
 }
 
 }  // namespace
@@ -54,44 +97,44 @@ Text mention_update(const Operation& add) {
 }
 
 CounterBlame blame(const CounterHistory& counter, const CounterFault& fault) {
-  const bool above = fault.off > 0;
+  if (const std::optional<TraceableCounter> traceable = TraceableCounter::of(counter)) {
+    if (std::optional<CounterBlame> traced = trace(*traceable, counter, fault)) return *traced;
+  }
+  const bool above = fault.value > fault.possible.high;
+  if (!above && fault.value >= fault.possible.low) return {};
   const UpdateAnomalies &more = above ? kOfIncrements : kOfDecrements, &less = above ? kOfDecrements : kOfIncrements;
-  const auto same_way = [above](const Operation& add) { return moves_counter(add, above); };
+  const auto same_way = [&](const Operation* add) { return moves_counter(*add, above) && add->invoked < fault.ended; };
   CounterMistake repeated{more.repeated, fault.may_repeat
                                              ? Text("the store applied some {} twice", more.update)
                                              : Text("a retried {} was counted more than once", more.update)};
   CounterMistake failed{more.failed, "an operation that was reported as failed took effect"};
   CounterMistake lost{less.lost, Text("an acknowledged {} was lost", less.update)};
   for (const Operation* add : counter.adds()) {
-    if (fault.surplus && same_way(*add) && (fault.may_repeat || add->attempts() > 1) && add->invoked < fault.ended)
-      repeated.add(*add, fault.off);
-    if (fault.shortage && moves_counter(*add, !above) && add->ok() && add->returned < fault.began)
-      lost.add(*add, fault.off);
+    const int64_t repeats = fault.surplus && same_way(add) ? std::max<int64_t>(fault.may_repeat, add->attempts() - 1) : 0;
+    repeated.suspects.insert(repeated.suspects.end(), static_cast<size_t>(repeats), add);
+    if (fault.shortage && moves_counter(*add, !above) && fault.is_due(*add)) lost.suspects.push_back(add);
   }
-  for (const Operation* add : counter.failed()) {
-    if (fault.surplus && same_way(*add) && add->invoked < fault.ended) failed.add(*add, fault.off);
+  if (fault.surplus) std::ranges::copy_if(counter.failed(), std::back_inserter(failed.suspects), same_way);
+
+  std::vector<CounterMistake*> causes = {&repeated, &failed, &lost};
+  for (CounterMistake* cause : causes) cause->count_ways(fault, above);
+  std::erase_if(causes, [](const CounterMistake* cause) { return cause->ways == 0; });
+  if (causes.empty()) {
+    // A store can also repeat an update by itself, and any number of times.
+    const bool may_be_repeated = std::ranges::any_of(counter.adds(), same_way);
+    const bool has_others = !failed.suspects.empty() || !lost.suspects.empty();
+    return {has_others ? more.surplus : may_be_repeated ? more.repeated : Anomaly::kValueFromNowhere, {}, ""};
   }
-  CounterBlame blame;
-  for (const CounterMistake* cause : {&repeated, &failed, &lost}) {
-    if (cause->suspects.empty()) continue;
-    const bool first = blame.words.empty();
-    blame.anomaly = first ? cause->anomaly : more.surplus;
-    blame.words += (first ? "\nPossible cause: " : ".\nAnother possible cause: ") + cause->words;
-    // Name no suspects if there are too many adds that may have been lost.
-    if (cause == &lost && lost.suspects.size() > kMostNamed) continue;
-    if (cause != &lost) blame.words += "; candidates: " + named(cause->suspects);
-    for (const Operation* suspect : cause->suspects) {
-      if (blame.suspects.size() < kMostNamed) blame.suspects.push_back(suspect);
-    }
+  const CounterMistake& first = *causes.front();
+  if (causes.size() == 1 && first.ways == 1 && first.alone != nullptr) {
+    return {first.anomaly,
+            {first.alone},
+            Text("\nPossible cause: {}. Only {} fits the difference.", first.words, mention_update(*first.alone))};
   }
-  const bool any = std::any_of(counter.adds().begin(), counter.adds().end(),
-                               [&](const Operation* add) { return same_way(*add) && add->invoked < fault.ended; });
-  if (blame.words.empty()) return {any ? more.repeated : Anomaly::kValueFromNowhere, {}, ""};
-  // A store can also repeat an operation by itself, which no client sees.
-  if (any && blame.anomaly == failed.anomaly && !failed.fits(fault.off))
-    return {more.surplus, blame.suspects,
-            "\nThe store may have applied an update twice, or one that it reported as failed."};
-  blame.words = blame.anomaly == lost.anomaly ? "" : blame.words + ".";
+  if (causes.size() == 1 && &first == &lost) return {lost.anomaly, {}, ""};  // the anomaly says it all
+  CounterBlame blame{causes.size() == 1 ? first.anomaly : more.surplus, {}, ""};
+  for (const CounterMistake* cause : causes)
+    blame.words += Text("\n{}: {}.", cause == &first ? "Possible cause" : "Another possible cause", cause->words);
   return blame;
 }
 

@@ -1,9 +1,10 @@
-// Explains a counter value that no sum of the adds can give. The cause is often ambiguous: a value that is too low may
-// mean a lost increment or a doubled decrement. The explanation lists the operations that may be responsible, and names
-// a specific anomaly only if just one fits.
+// Explains a counter value that no sum of the adds can give. On a traceable counter (traceable.h) the value shows which
+// updates went wrong. On others the cause is often ambiguous: a value that is too low may mean a lost increment or a
+// doubled decrement. The explanation then lists the causes that fit, and names an update only if no other fits.
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -13,8 +14,10 @@
 namespace checkers {
 
 struct CounterFault {
-  int64_t off = 0;          // how far the counter's value is above (> 0) or below (< 0) the possible range
-  int64_t began = 0;        // an event index; adds that returned before it must be included in the value
+  int64_t value = 0;
+  Bounds possible;                               // the values that were allowed lie in this range
+  std::function<bool(int64_t)> allows = {};      // if only some of them were allowed
+  std::function<bool(const Operation&)> is_due;  // whether the value had to include this add
   int64_t ended = 0;        // an event index; adds that began after it cannot be included in the value
   bool surplus = true;      // whether the cause may be an add that was wrongly counted
   bool shortage = true;     // whether the cause may be an add that was lost
@@ -37,11 +40,11 @@ Text mention_update(const Operation& add);  // "+3 (event 12)"
 
 struct CounterBlame {
   Anomaly anomaly = Anomaly::kImpossibleSum;
-  std::vector<const Operation*> suspects;  // a few operations that may be the cause
-  Text words;                              // further steps about the suspects, or empty
+  std::vector<const Operation*> suspects;  // the updates that `words` names
+  Text words;                              // further steps about the cause, or empty
+  Text conclusion = {};                    // if the cause is known, it replaces the anomaly's own sentence
 };
 
-// Finds the possible causes of the wrong value that `fault` describes. Takes O(adds).
 CounterBlame blame(const CounterHistory& counter, const CounterFault& fault);
 
 }  // namespace checkers

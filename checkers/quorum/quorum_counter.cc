@@ -6,6 +6,7 @@
 #include <cassert>
 
 #include "checkers/counter/counter_history.h"
+#include "checkers/counter/traceable.h"
 #include "checkers/quorum/quorum_reads.h"
 
 namespace checkers {
@@ -64,6 +65,7 @@ class CounterReads {
 
  private:
   void judge(const Operation& read);
+  void judge_traced(const Operation& read);
   bool must_see(const Operation& read, const Operation& add) const {
     return quorums_overlap(read, add, input_.promises.replicas) || (!read.final() && !tally_.lag.behind(add, read));
   }
@@ -75,6 +77,8 @@ class CounterReads {
   QuorumTally& tally_;
   OverlappingWrites overlapping_;
   Acknowledged ups_, downs_;
+  const std::optional<TraceableCounter> traceable_ =
+      input_.history.test.workload.empty() ? std::nullopt : TraceableCounter::of(counter_);
 };
 
 // The sum of the adds that this read must reflect.
@@ -105,12 +109,39 @@ const Operation* CounterReads::note_staleness(const Operation& read, const Ackno
   return adds.adds()[first];
 }
 
+// The sum shows exactly which updates the read has missed.
+void CounterReads::judge_traced(const Operation& read) {
+  const std::optional<std::vector<Applied>> all = traceable_->decode(read.result().integer());
+  if (!all) return;  // the checker `counter` reports that
+  Missed missed;
+  for (const auto& [add, times] : *all) {
+    if (times > 0 || !add->ok() || add->returned > read.invoked) continue;
+    const bool is_excused = must_see(read, *add) && input_.lost_disks.excuse(*add, read.end());
+    tally_.excused += is_excused;
+    missed.add(*add, must_see(read, *add) && !is_excused);
+  }
+  if (missed.versions == 0) return;
+  tally_.note_stale(read, missed);
+  if (missed.must_show == nullptr) {
+    const std::optional<Cause> cause = read.final() ? std::nullopt : tally_.lag.behind(*missed.oldest, read);
+    if (cause) tally_.exemptions.add(Anomaly::kStaleRead, *missed.oldest, read, *cause);
+    return;
+  }
+  tally_.findings.add([&] {
+    return prove(Anomaly::kStaleRead, {missed.must_show, &read},
+                 Text("{A} returned before {B} began.\n{B} had to include {A}, because {}.\nEach update of this counter "
+                      "is another power of 4, so the value shows which were applied.\nYet {} lacks {A}.",
+                      why_read_must_see(read, *missed.must_show, input_), read.result().integer()));
+  });
+}
+
 void CounterReads::judge(const Operation& read) {
   tally_.note_answered(read);
   tally_.judged += overlapping_.before(read, input_.promises.replicas);
   const int64_t value = read.result().integer();
   const Bounds attempted = counter_.attempted(read);
   if (value < attempted.low || value > attempted.high) return;  // not stale; the checker `counter` reports this case
+  if (traceable_) return judge_traced(read);
   const bool misses_ups = value < ups_.sum_before(read.invoked) + attempted.low;
   const bool misses_downs = value > attempted.high + downs_.sum_before(read.invoked);
   if (!misses_ups && !misses_downs) return;
@@ -125,6 +156,7 @@ void CounterReads::judge(const Operation& read) {
     if (cause) tally_.exemptions.add(Anomaly::kStaleRead, *missed, read, *cause);
     return;
   }
+  tally_.unexplained += other != 0;
   tally_.findings.add([&] {
     const Operation* last = nullptr;
     int64_t how_many = 0;

@@ -105,7 +105,7 @@ Result check_quorum_reads(const CheckerInput& input) {
     result.summary = fmt::format("{} answered", count(tally.reads, "read"));
   }
   if (const int64_t wrong = tally.findings.count(); wrong > 0) {
-    result.summary = fmt::format("{} missed a write that had to be visible", count(wrong, "read"));
+    result.summary = count(wrong, "read") + (tally.unexplained > 0 ? " returned a sum that the acknowledged updates rule out" : " missed a write that had to be visible");
     if (wrong < tally.stale) result.summary += " (other reads were stale too, but were allowed to be)";
   } else if (tally.stale > 0) {  // `stale` does not count final reads
     result.summary += fmt::format(", {} of {} stale ({})", tally.stale,
@@ -118,7 +118,7 @@ Result check_quorum_reads(const CheckerInput& input) {
   } else if (result.verdict == Verdict::kReported) {
     result.summary = "no read was answered during the workload";
   }
-  if (tally.stale > 0) {
+  if (tally.stale > 0 && tally.unexplained == 0) {
     result.summary += fmt::format("; reads lagged by up to {} and by up to {}",
                                   count(versions["max"].integer(), "version"), duration(Nanos(nanos["max"].integer())));
   }
