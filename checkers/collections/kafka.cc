@@ -181,7 +181,7 @@ Result check_kafka(const CheckerInput& input) {
   if (!killed && unjudged > 0)
     result.doubt(
         Unknown::kUnsettled,
-        "the final polls must reach the end of each log; if the nodes are merely slow, raise --convergence-limit");
+        "the final polls must reach the end of each log; if the nodes are merely slow, raise --convergence-limit, which also hides real bugs that only delay a message");
   findings.move_into(result);
   return result;
 }

@@ -130,7 +130,7 @@ void DurabilityTally::add_loss(const std::string& key, const Operation& write, c
     if (older != nullptr && input.promises.guarantees.logical_clocks) {
       text +=
           "\nLogical clocks do not explain this: {C} had its time to settle before {A} began.\n(If some nodes hold no "
-          "copy of a key, declare `replicas` in the target file.)";
+          "copy of a key, declare `replicas` in the target file; that also hides real bugs of this kind.)";
     } else if (older != nullptr && input.promises.by_clock && input.promises.store.has_settle_time()) {
       text +=
           Text("\n{A} began {} after {C}, and without faults the clocks may be off by only {} (clock_error_seconds).",
@@ -238,7 +238,7 @@ Result check_durability(const CheckerInput& input) {
     result.doubt(tally.in_doubt ? Unknown::kBusyMachine : Unknown::kOtherData);
   if (tally.in_doubt) result.summary += "; some nodes are behind, but " + starvation_of(input.history);
   if (!tally.rule_to_suggest.empty() && input.promises.guarantees.order == Guarantees::Order::kEventual) {
-    result.summary += fmt::format("; if the store resolves conflicts by {}, declare that with --conflicts {}",
+    result.summary += fmt::format("; if the store resolves conflicts by {}, declare that with --conflicts {}, which also hides real bugs that let an older write win",
                                   input.promises.by_clock ? "Lamport clocks or version counters" : "timestamp",
                                   tally.rule_to_suggest);
   }

@@ -75,7 +75,7 @@ Result check_without_excuse(const Checker& checker, const CheckerInput& input, c
   result.summary += "; lost disks may explain this, but the target file does not set survives_lost_disks";
   result.withdraw(
       Unknown::kLostDisks,
-      "set survives_lost_disks in the target file to the number of lost disks that the store tolerates (0 or more)");
+      "set survives_lost_disks in the target file to the number of lost disks that the store tolerates (0 or more); too low a number also hides real bugs");
   return result;
 }
 

@@ -165,7 +165,7 @@ Promise sessions_row(const Promises& promises, const std::string& reduced) {
   }
   return {"sessions", Status::kExpected,
           "violations of the session guarantees (" + four +
-              ") are only counted: without a write-back, quorum reads may return a new value and then an old one" +
+              ") are only counted: without a write-back, reads may return a new value and then an old one" +
               (linearizable ? ", and data that a session has seen may be lost with a disk" : "")};
 }
 

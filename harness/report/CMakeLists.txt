@@ -13,6 +13,7 @@ target_sources(harness_lib PRIVATE
   story/subject.cc
   story/trace.cc
   story/trail.cc
+  story/turning_point.cc
   story/turns.cc)
 cold_sources(harness_lib
   check_progress.cc

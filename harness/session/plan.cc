@@ -18,10 +18,20 @@ std::string title_of(const RunSettings& settings) {
   return fmt::format("{} under {}", settings.workload, fmt::join(settings.nemeses, ", "));
 }
 
+// What the store must survive, by the same guarantees as the checkers use. The built-in store describes that itself.
+static std::string durability_text(const RunSettings& settings) {
+  const std::optional<checkers::Guarantees> declared = declared_guarantees(settings);
+  if (!declared) return "";
+  if (declared->survives_kill) return ", and to keep data across crashes";
+  const int spare = declared->spare_disks(settings.nodes);
+  if (spare == 0) return ", but not required to keep data across crashes";
+  return spare == 1 ? ", also if one node crashes and loses its memory" : fmt::format(", also if {} nodes crash and lose their memory", spare);
+}
+
 std::string cluster_text(const RunSettings& settings, const System& system) {
-  return fmt::format("{} {} of {}, {}", settings.nodes, settings.nodes == 1 ? "node" : "nodes",
+  return fmt::format("{} {} of {}, {}{}", settings.nodes, settings.nodes == 1 ? "node" : "nodes",
                      settings.cluster.program.empty() ? std::string(system.name()) : "your program",
-                     system.describe(settings.cluster, data_of(settings)).front().text);
+                     system.describe(settings.cluster, data_of(settings)).front().text, durability_text(settings));
 }
 
 std::string rate_text(const RunSettings& settings) {

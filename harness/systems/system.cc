@@ -76,10 +76,8 @@ System::Description System::describe(const ClusterSettings& settings, DataType d
   std::string_view promise = kOrders[static_cast<size_t>(order_of(settings))];
   const bool transactions = is_transactional(data) || data == DataType::kBank;
   if (transactions && !settings.isolation.empty()) promise = settings.isolation;
-  return {{"cluster", fmt::format("{}expected to guarantee {}{}{}", settings.rules->describe(settings), promise,
-                                  promise.ends_with("serializable") ? " isolation" : "",
-                                  settings.survives_kill() ? ", and to keep data across crashes"
-                                                           : ", but not required to keep data across crashes")}};
+  return {{"cluster", fmt::format("{}expected to guarantee {}{}", settings.rules->describe(settings), promise,
+                                  promise.ends_with("serializable") ? " isolation" : "")}};
 }
 
 void System::record(const ClusterSettings& /*settings*/, checkers::TestInfo& /*test*/) const {}

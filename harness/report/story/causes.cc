@@ -31,6 +31,8 @@ class Suspects {
       if (moment.event < 0) nodes_.insert({moment.node, moment.peer});
       lost_messages_ |= moment.kind == Moment::Kind::kUndelivered && moment.weight != Moment::Weight::kContext;
     }
+    // Logs show what happened before the last right read. Without them, nothing is known to have gone wrong until then.
+    if (!clues.logged && clues.right) begin_ = *clues.right;
     for (const Operation* operation : clues.operations) {
       if (operation->final()) continue;  // it comes after all faults
       nodes_.insert(operation->node());
@@ -168,15 +170,13 @@ std::vector<const checkers::Event*> faults_with_a_part(const Background& backgro
   return faults;
 }
 
-const checkers::Event* last_fault_before(const Background& background, const Story& story, const Clues& clues) {
-  const Suspects suspects(background, story, clues);
-  const FaultBand *last = nullptr, *last_nearby = nullptr;
+std::vector<const checkers::Event*> faults_before(const Background& background, Nanos time) {
+  std::set<const checkers::Event*> known;
+  std::vector<const checkers::Event*> faults;
   for (const FaultBand& band : background.bands) {
-    if (band.from->time > clues.focus.second) break;
-    last = &band;
-    if (suspects.hits_the_nodes(band)) last_nearby = &band;
+    if (band.from->time <= time && known.insert(band.from).second) faults.push_back(band.from);
   }
-  return last_nearby != nullptr ? last_nearby->from : last != nullptr ? last->from : nullptr;
+  return faults;
 }
 
 Nanos known_as_lost(const Operation& write, const std::vector<const Operation*>& reads) {

@@ -2,6 +2,7 @@
 // time when nothing in the story was at stake. Where the story does not know what happened, faults stay in.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -15,6 +16,7 @@ struct Clues {
   using NodeAt = std::pair<std::string, checkers::Nanos>;
 
   std::vector<const checkers::Operation*> operations;
+  std::optional<checkers::Nanos> right;  // when the last read began that was right
   checkers::Nanos settled{0};                         // from then on, no fault changes the outcome
   checkers::Nanos gone = checkers::Nanos::max();      // when the last copy of the write was lost, according to the logs
   std::pair<checkers::Nanos, checkers::Nanos> focus;  // the start and the end of the write in question
@@ -30,9 +32,9 @@ struct Clues {
 std::vector<const checkers::Event*> faults_with_a_part(const Background& background, const Story& story,
                                                        const Clues& clues);
 
-// A fault can leave damage that shows only later, such as a node that has forgotten its counters. Returns the event
-// that begins the last fault before Clues::focus ends, preferably on the story's nodes; null if there is none.
-const checkers::Event* last_fault_before(const Background& background, const Story& story, const Clues& clues);
+// A fault can leave damage that shows only later, such as a node that has forgotten its counters. Returns the events
+// that begin the faults before `time`.
+std::vector<const checkers::Event*> faults_before(const Background& background, checkers::Nanos time);
 
 // When every node that is ever read had shown that it lacks `write` for good; Nanos::max() if that never happened.
 checkers::Nanos known_as_lost(const checkers::Operation& write, const std::vector<const checkers::Operation*>& reads);

@@ -24,13 +24,15 @@ std::string column_of(Story& story, const Operation& operation, const std::strin
 Moment::Weight weight_of(const Draft& draft, const Operation& operation) {
   const auto& [kind, read, write, earlier] = draft.contradiction;
   if (&operation == read || &operation == write || &operation == earlier) return Moment::Weight::kEssential;
+  if (&operation == draft.selection.turn.right || &operation == draft.selection.turn.wrong) return Moment::Weight::kEssential;
   const bool proves = std::ranges::count(draft.selection.cited, &operation) > 0;
   return proves || draft.selection.rivals.contains(&operation) ? Moment::Weight::kCause : Moment::Weight::kCarrier;
 }
 
 // What a read returned, with what matters about it: "finds 0, not 1".
 std::string finding_of(const Draft& draft, const Operation& read) {
-  const Operation* central = &read == draft.contradiction.read ? draft.contradiction.write : nullptr;
+  const bool is_wrong = &read == draft.contradiction.read || &read == draft.selection.turn.wrong;
+  const Operation* central = is_wrong ? draft.contradiction.write : nullptr;
   std::vector<std::string> there, missing;
   bool of_register = false;
   for (const Operation* write : draft.selection.chosen) {

@@ -111,25 +111,30 @@ Contradiction contradiction_of(const Subject& subject, const Selection& selectio
   return {Clash::kOther, read};
 }
 
-void go_back_to_first_read(Contradiction& clash, Selection& selection, const Subject& subject,
-                           const checkers::Promises& promises) {
-  if (clash.kind == Clash::kSum && selection.first_wrong_sum != nullptr) clash.read = selection.first_wrong_sum;
-  if (clash.read == nullptr || clash.write == nullptr || subject.allowed || subject.of_replicas()) return;
-  const Operation &write = *clash.write, *cited = clash.read;
+void find_turning_point(const Contradiction& clash, Selection& selection, const Subject& subject,
+                        const checkers::Promises& promises) {
+  if (clash.kind != Clash::kSum || subject.allowed) selection.turn = {};
   const bool failed = clash.kind == Clash::kFailedSeen;
-  const bool fresh = promises.quorum_reads.status == checkers::Promise::Status::kPromised;
-  if (!failed && (!fresh || (clash.kind != Clash::kMissing && clash.kind != Clash::kBack))) return;
-  const auto may_differ = promises.contexts && value_written(write) ? may_be_superseded : may_be_replaced;
-  for (const Operation* read : latest_first(selection.reads)) {
-    if (read->returned >= cited->returned || read->invoked < write.returned || read->final()) continue;
-    if (!failed && !quorums_overlap(*read, write, promises.replicas)) continue;  // it was allowed to be stale
-    // Before a correct read, a wrong one is another anomaly.
-    if (reflects(*read, write) != failed || (!failed && may_differ(write, *read, selection))) break;
-    clash.read = read;
+  const bool is_of_a_write = failed || clash.kind == Clash::kMissing || clash.kind == Clash::kBack;
+  if (is_of_a_write && clash.read != nullptr && !subject.allowed && !subject.of_replicas()) {
+    const Operation& write = *clash.write;
+    const auto may_differ = promises.contexts && value_written(write) ? may_be_superseded : may_be_replaced;
+    const auto is_right = [&](const Operation& read) -> std::optional<bool> {
+      const std::optional<bool> shown = read.invoked > write.returned ? reflects(read, write) : std::nullopt;
+      if (failed) return shown == true ? std::optional(false) : std::nullopt;  // it may have been applied, and unread
+      return shown == false && may_differ(write, read, selection) ? std::nullopt : shown;
+    };
+    // A read that may be stale counts only if its node had been right before.
+    const bool fresh = promises.quorum_reads.status == checkers::Promise::Status::kPromised;
+    selection.turn =
+        turning_point_before(*clash.read, selection.reads, is_right, [&](const Operation& read, const Operation* right) {
+          return failed || (fresh && quorums_overlap(read, write, promises.replicas)) ||
+                 (right != nullptr && right->node() == read.node());
+        });
   }
-  if (clash.read == cited) return;
-  selection.rivals.insert(clash.read);
-  selection.end = clash.read->end();
+  for (const Operation* read : {selection.turn.right, selection.turn.wrong}) {
+    if (read != nullptr && read != clash.read) selection.rivals.insert(read);
+  }
 }
 
 }  // namespace harness

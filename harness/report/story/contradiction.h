@@ -25,8 +25,8 @@ struct Contradiction {
 
 Contradiction contradiction_of(const Subject& subject, const Selection& selection);
 
-// A proof often cites a final read. This replaces it by the earliest read that was already wrong in the same way.
-void go_back_to_first_read(Contradiction& clash, Selection& selection, const Subject& subject,
-                           const checkers::Promises& promises);
+// A proof often cites a final read. This finds the earlier reads between which the key went wrong in the same way.
+void find_turning_point(const Contradiction& clash, Selection& selection, const Subject& subject,
+                        const checkers::Promises& promises);
 
 }  // namespace harness

@@ -13,6 +13,8 @@
 
 namespace harness {
 
+inline constexpr size_t kMaxNamedFaults = 5;  // a sentence counts more than these by their kinds
+
 struct Draft {
   Draft(const Background& background, const Subject& subject, const Lives* lives);
 
@@ -34,7 +36,7 @@ struct Draft {
   // Why the contradiction came about, as a clause to follow "because". It comes only from the nodes' logs or messages.
   std::string reason;
   std::vector<const checkers::Event*> faults;  // those of the story, the most relevant first
-  bool faults_came_before = false;             // no fault overlaps the story, so `faults` has the last one before it
+  int64_t earlier_faults = 0;  // if no fault overlaps the story: how many came before it. `faults` has a single one
   int64_t other_messages = 0;                  // those of the story's period that never became rows
 };
 

@@ -25,6 +25,12 @@ void gather_clues(Draft& draft, checkers::Nanos end) {
   clues.operations.insert(clues.operations.end(), selection.rivals.begin(), selection.rivals.end());
   clues.logged = selection.life != nullptr;
   clues.settled = std::min(end, clues.gone);
+  // A sum that was never right may have gone wrong with its first update.
+  if (selection.turn.right != nullptr) {
+    clues.right = selection.turn.right->start();
+  } else if (draft.contradiction.kind == Contradiction::Kind::kSum) {
+    clues.right = selection.all.front()->start();
+  }
   const auto first_write =
       std::ranges::find_if_not(selection.chosen, [](const Operation* each) { return is_read(*each); });
   const Operation* focus = write != nullptr                        ? write
@@ -88,32 +94,29 @@ void put_needed_faults_first(Draft& draft, checkers::Nanos end) {
   }
 }
 
-// Beside those that are needed, the circumstances name the two most relevant faults of different kinds.
+// The circumstances name all faults of the story, because nothing shows which of them mattered.
 void choose_faults_to_name(Draft& draft) {
   // A fault explains neither an earlier read, nor why the store had refused a write and applied it.
   const auto& [kind, read, write, earlier] = draft.contradiction;
   const Operation* last = kind == Contradiction::Kind::kFailedSeen ? write : read;
-  const Event* first = nullptr;
   for (const Event* each : std::span(draft.faults).subspan(draft.story.needed_faults.size())) {
-    if (last != nullptr && last->completion != nullptr && each->index > last->completion->index) continue;
-    if (first != nullptr && first->f == each->f && first->value["fault"] == each->value["fault"]) continue;
-    draft.story.faults.push_back(each->index);
-    if (std::exchange(first, each) != nullptr) return;
+    if (last == nullptr || last->completion == nullptr || each->index < last->completion->index)
+      draft.story.faults.push_back(each->index);
   }
 }
 
 }  // namespace
 
 void add_faults(Draft& draft) {
-  constexpr size_t kEssentialFaults = 2, kLikelyFaults = 4;
   const checkers::Nanos end = draft.shown_at();
   gather_clues(draft, end);
   draft.faults = faults_with_a_part(draft.background, draft.story, draft.clues);
   const bool all_matter = !draft.background.states.empty() && add_faults_behind_states(draft, end);
   put_needed_faults_first(draft, end);
   if (draft.faults.empty() && draft.is_violation()) {
-    if (const Event* last = last_fault_before(draft.background, draft.story, draft.clues)) draft.faults = {last};
-    draft.faults_came_before = true;
+    const std::vector<const Event*> before = faults_before(draft.background, std::min(end, draft.clues.settled));
+    draft.earlier_faults = std::ssize(before);
+    if (before.size() == 1) draft.faults = before;
   }
   choose_faults_to_name(draft);
   std::set<const Event*> told;
@@ -122,18 +125,16 @@ void add_faults(Draft& draft) {
     draft.add(weight, event->time, Moment::Kind::kFault, "", text_of_fault(*event, draft.background.nodes.size()))
         .event = event->index;
   };
+  // All faults have the same weight, so that none stands out by chance.
+  const bool are_few = draft.faults.size() <= kMaxNamedFaults;
+  const auto weight = are_few ? Moment::Weight::kEssential : all_matter ? Moment::Weight::kCause : Moment::Weight::kCarrier;
   for (size_t i = 0; i < draft.faults.size(); ++i) {
-    const auto weight = all_matter          ? Moment::Weight::kCause
-                        : i < kLikelyFaults ? Moment::Weight::kCarrier
-                                            : Moment::Weight::kContext;
-    const bool is_named =
-        i < draft.story.needed_faults.size() || std::ranges::count(draft.story.faults, draft.faults[i]->index) > 0;
-    add(draft.faults[i], is_named || i < kEssentialFaults ? Moment::Weight::kEssential : weight);
+    add(draft.faults[i], i < draft.story.needed_faults.size() ? Moment::Weight::kEssential : weight);
     for (const FaultBand& band : draft.background.bands) {  // a fault is shown on all its nodes
       if (band.from != draft.faults[i]) continue;
       draft.story.bands.push_back(band);
       if (band.kind == "fault" && band.to != nullptr && band.to->f == band.from->f) continue;  // it took only a moment
-      add(band.to, i < kEssentialFaults ? Moment::Weight::kCause : weight);
+      add(band.to, std::max(weight, Moment::Weight::kCause));
     }
   }
   note_circumstances(draft);

@@ -68,39 +68,13 @@ std::string who_shows(const Operation& write, const std::vector<const Operation*
                      last_seen->node());
 }
 
-TurningPoint turning_point_before(const Operation& last, const checkers::KeyOperations& all) {
-  std::vector<const Operation*> reads(all.operations.begin(), all.operations.end());
-  std::erase_if(reads,
-                [](const Operation* each) { return !is_read(*each) || !each->ok() || !each->result().is_int(); });
-  // If the nodes end with different values, only this node's reads show when it went wrong.
-  const bool differ = std::ranges::any_of(
-      reads, [&](const Operation* each) { return each->final() && each->result() != last.result(); });
-  std::erase_if(reads, [&](const Operation* each) {
-    return each->invoked > last.invoked || (differ && each->node() != last.node());
-  });
-  if (reads.empty()) return {};
-  const auto error_of = [&all](const Operation* read) { return origin_of(*read, all).value_or(Origin()).excess; };
-  // Each probe adds up all increments, so this bisects. The read before `begin` is right, and that at `end` is wrong.
-  size_t begin = 0, end = reads.size() - 1;
-  while (begin < end) {
-    if (const size_t middle = (begin + end) / 2; error_of(reads[middle]) == 0) {
-      begin = middle + 1;
-    } else {
-      end = middle;
-    }
-  }
-  return {end == 0 ? nullptr : reads[end - 1], reads[end], error_of(reads[end])};
-}
-
-std::optional<Slip> slip_before(const Operation& last, const checkers::KeyOperations& all) {
+std::optional<Slip> slip_at(const TurningPoint& turn, const checkers::KeyOperations& all) {
   constexpr size_t kMaxIncrements = 8;
-  const auto [right, wrong, error] = turning_point_before(last, all);
-  if (wrong == nullptr) return {};
-  Slip slip{{wrong}, {}, "The value was "};
-  if (right != nullptr) {
-    slip.reads.push_back(right);
-    slip.text += fmt::format("still correct at {}, and ", checkers::seconds(right->end()));
-  }
+  const auto& [right, wrong] = turn;
+  const int64_t error = origin_of(*wrong, all).value_or(Origin()).excess;
+  if (error == 0) return {};
+  Slip slip{{}, "The value was "};
+  if (right != nullptr) slip.text += fmt::format("still correct at {}, and ", checkers::seconds(right->end()));
   slip.text +=
       fmt::format("too {} by {} at {}", error < 0 ? "low" : "high", std::abs(error), checkers::seconds(wrong->end()));
   std::set<std::string> fitting;

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "checkers/operations.h"
+#include "harness/report/story/turning_point.h"
 
 namespace harness {
 
@@ -13,21 +14,12 @@ namespace harness {
 // item. `reads` are the answered reads of the key, in order. Returns "" if there is nothing to say.
 std::string who_shows(const checkers::Operation& write, const std::vector<const checkers::Operation*>& reads);
 
-// Two successive reads of a counter, no later than the wrong sum `last`, between which the sum became wrong.
-struct TurningPoint {
-  const checkers::Operation* right = nullptr;  // null if the very first read is wrong
-  const checkers::Operation* wrong = nullptr;
-  int64_t error = 0;
-};
-TurningPoint turning_point_before(const checkers::Operation& last, const checkers::KeyOperations& all);
-
-// A place where a counter went wrong: a wrong read, the right one before it if there is one, and the increments
-// between.
+// The increments between the two reads of a counter's turning point, and what they show.
 struct Slip {
-  std::vector<const checkers::Operation*> reads, increments;
-  std::string text;  // a clause that begins with "; "
+  std::vector<const checkers::Operation*> increments;
+  std::string text;  // a sentence
 };
-// Looks for such a place up to `last`, which returned a wrong sum. Returns nothing if it has too many increments.
-std::optional<Slip> slip_before(const checkers::Operation& last, const checkers::KeyOperations& all);
+// Returns nothing if there are too many increments, or none.
+std::optional<Slip> slip_at(const TurningPoint& turn, const checkers::KeyOperations& all);
 
 }  // namespace harness

@@ -102,34 +102,12 @@ void choose_missed_increment(Selection& s) {
   if (s.missed_increment != nullptr) choose_instead(s, {s.missed_increment});
 }
 
-// Returns true if the logs show which increments made the cited sum wrong.
-bool choose_increments(Selection& s, const Subject& subject) {
+// Adds the increments that made the cited sum wrong, if the logs show them.
+void choose_increments(Selection& s, const Subject& subject) {
   const bool too_much =
       subject.is(Family::kWrongSum) || subject.is(Family::kRepetition) || subject.is(Family::kFailedWrite);
   const bool counted_twice = too_much && choose_counted_twice(s);
   if (subject.misses_a_write() || (subject.is(Family::kWrongSum) && !counted_twice)) choose_missed_increment(s);
-  return counted_twice || s.missed_increment != nullptr;
-}
-
-void note_first_wrong_sum(Selection& s, const Operation& cited, const checkers::KeyOperations& of_key) {
-  const TurningPoint turn = turning_point_before(cited, of_key);
-  if (turn.error == 0 || turn.wrong->final() || turn.wrong == &cited) return;
-  s.first_wrong_sum = turn.wrong;
-  s.wrong.emplace(turn.wrong, origin_of(*turn.wrong, of_key).value_or(Origin()));
-}
-
-// Tells the story of the first wrong sum instead of the cited one, provided that the logs explain it.
-bool start_at_first_wrong_sum(Selection& s, const Subject& subject) {
-  const Operation* first = std::exchange(s.first_wrong_sum, nullptr);
-  if (first == nullptr || subject.allowed || subject.of_replicas()) return false;
-  Selection earlier = s;
-  earlier.chosen = earlier.cited = {first};
-  std::ranges::copy_if(s.chosen, std::inserter(earlier.chosen, earlier.chosen.begin()),
-                       [](const Operation* each) { return !is_read(*each); });
-  earlier.end = first->end();
-  if (!choose_increments(earlier, subject)) return false;
-  s = std::move(earlier);
-  return true;
 }
 
 // If only reads of a register are cited, adds the writes of what they found.
@@ -152,24 +130,22 @@ void add_origins(Selection& s, const checkers::KeyOperations& of_key, bool reads
     const std::optional<Origin> origin = origin_of(*operation, of_key);
     if (!origin) continue;
     if (!origin->conclusion.empty()) s.wrong.emplace(operation, *origin);
-    if (s.life != nullptr) {
-      if (reads_are_fresh && !origin->sum.empty() && s.wrong.size() == 1) note_first_wrong_sum(s, *operation, of_key);
-      continue;
+    const bool is_first_sum = !origin->sum.empty() && s.wrong.size() == 1;
+    if (is_first_sum) {
+      s.turn = turning_point_before(*operation, s.reads, is_right_sum(s.all),
+                                    [=](const Operation&, const Operation*) { return reads_are_fresh; });
     }
+    if (s.life != nullptr) continue;
     for (const Operation* other : origin->operations) {
       if (std::find(s.chosen.begin(), s.chosen.end(), other) == s.chosen.end()) s.chosen.push_back(other);
     }
     // A long count is cut down to one place where it went wrong.
-    const bool is_first_sum = !origin->sum.empty() && s.wrong.size() == 1;
-    if (const auto slip = is_first_sum && (origin->operations.empty() || reads_are_fresh)
-                              ? slip_before(*operation, of_key)
-                              : std::nullopt) {
+    if (const auto slip = is_first_sum ? slip_at(s.turn, of_key) : std::nullopt) {
       if (origin->operations.empty()) choose_instead(s, slip->increments);
-      if (reads_are_fresh) s.first_wrong_sum = slip->reads.front();
-      s.rivals.insert(slip->reads.begin(), slip->reads.end());
       s.slip = slip->text;
-      s.wrong.emplace(slip->reads.front(), origin_of(*slip->reads.front(), of_key).value_or(Origin()));
     }
+    if (is_first_sum && s.turn.wrong != operation)
+      s.wrong.emplace(s.turn.wrong, origin_of(*s.turn.wrong, of_key).value_or(Origin()));
     // The sentence and the proof already give the sum of a counter.
     if (!origin->conclusion.empty() && origin->sum.empty() &&
         explained.insert(checkers::to_json(operation->result())).second)
@@ -236,7 +212,7 @@ Selection select_operations(const Background& background, const Subject& subject
   s.end = end_of_story(s, subject, background.history);
   if (subject.is(Family::kDivergence)) choose_rivals(s, subject);
   if (s.life == nullptr || !subject.found) return s;
-  if (!start_at_first_wrong_sum(s, subject)) choose_increments(s, subject);
+  choose_increments(s, subject);
   add_writers(s);
   return s;
 }

@@ -9,6 +9,7 @@
 #include "harness/report/story/divergence.h"
 #include "harness/report/story/origin.h"
 #include "harness/report/story/story.h"
+#include "harness/report/story/turning_point.h"
 
 namespace harness {
 
@@ -23,7 +24,7 @@ struct Selection {
   std::vector<std::string> conclusions;              // what the clients' operations alone show
   const Operation* missed_increment = nullptr;       // for a wrong sum: one that the logs show to be missing
   std::string slip;                                  // for a wrong sum without logs: Slip::text
-  const Operation* first_wrong_sum = nullptr;        // the wrong read of that Slip, unless it was allowed to be stale
+  TurningPoint turn;
   const Operation* final_read = nullptr;
   const KeyLife* life = nullptr;  // life_of() the first write
   bool of_transactions = false;

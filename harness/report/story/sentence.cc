@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <map>
 #include <set>
 
 #include "checkers/explain.h"
@@ -61,16 +62,36 @@ class Sentence {
 
   // `label` and these faults, or "" if there are none.
   std::string faults(const std::string& label, const std::vector<int64_t>& events) const {
+    std::vector<const checkers::Event*> all = draft_.background.operations.faults();
+    std::erase_if(all, [&events](const checkers::Event* each) { return std::ranges::count(events, each->index) == 0; });
+    if (all.size() > kMaxNamedFaults) return fmt::format("{}: {}.", label, counted_by_kind(all));
     std::vector<std::string> clauses;
-    for (const checkers::Event* each : draft_.background.operations.faults()) {
-      if (std::ranges::count(events, each->index) > 0)
-        clauses.push_back(past_of_fault(*each, draft_.background.nodes.size()) + at(each->time));
-    }
+    for (const checkers::Event* each : all)
+      clauses.push_back(past_of_fault(*each, draft_.background.nodes.size()) + at(each->time));
     return clauses.empty() ? "" : fmt::format("{}: {}.", label, checkers::join(clauses, ", and "));
+  }
+
+  // The reads between which the key went wrong, or "" if the first sentence says all that is known.
+  std::string turning_point() const {
+    const auto& [right, wrong] = draft_.selection.turn;
+    if (!draft_.selection.slip.empty()) return draft_.selection.slip;
+    const std::string first = wrong == draft_.contradiction.read || wrong == nullptr ? "" : where_and_when(*wrong);
+    if (right == nullptr) return first.empty() ? "" : fmt::format("The first wrong read was{}.", first);
+    return fmt::format("The last correct read was{}{}.", where_and_when(*right),
+                       first.empty() ? "" : ", and the first wrong one" + first);
   }
 
  private:
   std::string at(checkers::Nanos time) const { return draft_.story.timed ? " at " + checkers::seconds(time) : ""; }
+  // "12 between 1.000 s and 9.000 s (8 x kill, 4 x start-partition)"
+  static std::string counted_by_kind(const std::vector<const checkers::Event*>& faults) {
+    std::map<std::string, int> counts;
+    for (const checkers::Event* each : faults) ++counts[each->f == "start-partition" ? "partition" : each->f];
+    std::vector<std::string> kinds;
+    for (const auto& [kind, times] : counts) kinds.push_back(fmt::format("{} x {}", times, checkers::excerpt(kind)));
+    return fmt::format("{} between {} and {} ({})", faults.size(), checkers::seconds(faults.front()->time),
+                       checkers::seconds(faults.back()->time), checkers::join(kinds));
+  }
   std::string of_key(std::string_view preposition) const { return key_.empty() ? "" : std::string(preposition) + key_; }
 
   // "the write of 3 to x was acknowledged at 1.200 s"
@@ -87,9 +108,13 @@ class Sentence {
                              : read.final()                  ? "the final read"
                              : read.field("ahead").boolean() ? "a pipelined read"
                                                              : "a read";
+    return name + where_and_when(read);
+  }
+
+  std::string where_and_when(const Operation& read) const {
     const std::string node =
         read.node().empty() ? fmt::format(" by process {}", read.invocation->process) : " through " + read.node();
-    return name + node + (read.final() ? "" : at(read.end()));
+    return node + (read.final() ? "" : at(read.end()));
   }
 
   std::string observed(const Operation& read) const {
@@ -205,7 +230,7 @@ void add_lead(Draft& draft) {
   Story& story = draft.story;
   story.sentence = capital(sentence.what_happened()) + (draft.reason.empty() ? "" : ", because " + draft.reason) + ".";
   story.has_reason = !draft.reason.empty();
-  const char* label = draft.faults_came_before  ? "The last fault before that, which may be unrelated"
+  const char* label = draft.earlier_faults > 0  ? "The only fault before that, which may be unrelated"
                       : story.faults.size() > 1 ? "Injected faults that were active"
                                                 : "Injected fault that was active";
   // Only the history of a run is known to record all faults.
@@ -213,11 +238,13 @@ void add_lead(Draft& draft) {
   const bool none =
       !draft.history.test.promises.empty() && (bands.empty() || bands.front().from->time > draft.shown_at());
   story.circumstances = {
-      draft.selection.slip,
+      sentence.turning_point(),
       sentence.faults(story.needed_faults.size() > 1 ? "The run passes without any one of these faults"
                                                      : "The run passes without this fault",
                       story.needed_faults),
-      none ? "No fault had been injected." : sentence.faults(label, story.faults), draft.subject.node_failure};
+      none ? "No fault had been injected."
+      : draft.earlier_faults > 1 ? fmt::format("No fault was active then, but {} had come before.", draft.earlier_faults)
+      : sentence.faults(label, story.faults), draft.subject.node_failure};
   std::erase(story.circumstances, "");
 }
 

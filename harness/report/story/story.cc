@@ -62,7 +62,8 @@ void add_winner(Draft& draft) {
   const auto winner =
       std::ranges::find_if(selection.writes, [read](const Operation* each) { return Trace(*each).in(*read); });
   // Without logs, the origin of the value is part of the story already.
-  if (selection.life != nullptr && selection.rivals.empty() && winner != selection.writes.end())
+  const bool has_rival = std::ranges::any_of(selection.rivals, [](const Operation* each) { return !is_read(*each); });
+  if (selection.life != nullptr && !has_rival && winner != selection.writes.end())
     selection.rivals.insert(*winner);
 }
 
@@ -167,7 +168,7 @@ Draft::Draft(const Background& its_background, const Subject& its_subject, const
   story.title = title_of(subject, selection);
   if (subject.found)
     story.anomaly = subject.found->title() + (subject.allowed ? ", which the settings of this run allow" : "");
-  go_back_to_first_read(contradiction, selection, subject, background.promises);
+  find_turning_point(contradiction, selection, subject, background.promises);
   story.among_clients = background.nodes.empty() || selection.of_transactions;
   if (!story.among_clients) story.nodes = background.nodes;
   story.timed = !history.events.empty() && history.events.back().time != Nanos{0};
@@ -190,6 +191,7 @@ Nanos Draft::last_time() const {
 }
 
 Nanos Draft::shown_at() const {
+  if (selection.turn.wrong != nullptr) return selection.turn.wrong->end();
   if (contradiction.read != nullptr) return contradiction.read->end();
   // A loss that no read shows may have happened until the run ended.
   return subject.of_replicas() || subject.is(Family::kLoss) ? selection.end : last_time();
