@@ -131,7 +131,7 @@ Result<void> check_limits(const Command& command, const Record& local, Applied& 
 Result<Applied> apply(const Command& command, const Record& local, const Record& seen, const Coordinating& by) {
   switch (type_of(command)) {
     case Type::kPlain:
-      return apply_plain(command, local, by);
+      return apply_plain(command, local, seen, by);
     case Type::kCart:
     case Type::kSet:
       return apply_cart(command, local, seen, by);
@@ -161,7 +161,7 @@ Result<Applied> restore(const Command& command, const Record& local) {
 Result<Applied> apply_write(const Command& command, const Record& local, const Record& seen, const Coordinating& by) {
   if (command.kind == Command::Kind::kRestore) return restore(command, local);
   Result<void> fits = check_type(command, local);
-  if (fits && command.mode == Mode::kLin) fits = check_type(command, seen);
+  if (fits && (command.mode == Mode::kLin || command.kind == Command::Kind::kDel)) fits = check_type(command, seen);
   if (!fits) return tl::unexpected(fits.error());
   Result<Applied> applied = apply(command, local, seen, by);
   if (!applied) return applied;

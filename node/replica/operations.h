@@ -45,7 +45,7 @@ Record decode_for(const Command& command, std::string_view bytes, Merge merge);
 Result<std::string> answer_read(const Command& command, const Record& merged, Merge merge);
 
 // The implementations of apply_write and answer_read for each data type.
-Applied apply_plain(const Command& command, const Record& local, const Coordinating& by);
+Applied apply_plain(const Command& command, const Record& local, const Record& seen, const Coordinating& by);
 Applied apply_cart(const Command& command, const Record& local, const Record& seen, const Coordinating& by);
 Result<Applied> apply_counter(const Command& command, const Record& local, const Coordinating& by);
 Result<Applied> apply_linear(const Command& command, const Record& local, const Record& seen, const Coordinating& by);

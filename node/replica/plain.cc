@@ -18,17 +18,18 @@ std::vector<const PlainValue*> values_of(const Record& record) {
 
 }  // namespace
 
-Applied apply_plain(const Command& command, const Record& local, const Coordinating& by) {
+Applied apply_plain(const Command& command, const Record& local, const Record& seen, const Coordinating& by) {
   bool versioned = command.kind == Command::Kind::kVput || command.kind == Command::Kind::kVdel;
   Applied applied;
-  // SET and DEL supersede everything that this replica holds. VPUT and VDEL supersede exactly what the client saw, so
-  // versions that it has not seen remain as siblings.
+  // SET supersedes everything that this replica holds, and DEL also what a read quorum holds. VPUT and VDEL supersede
+  // exactly what the client saw, so versions that it has not seen remain as siblings.
   applied.delta.context = versioned ? command.context.value_or(Context{}) : local.context;
   bool deletes = command.kind == Command::Kind::kDel || command.kind == Command::Kind::kVdel;
   if (!deletes) applied.delta.put({Dot{by.actor, by.next_n}, PlainValue{command.value, by.wall_ms}});
   switch (command.kind) {
     case Command::Kind::kDel:
-      resp::integer(applied.reply, local.siblings.empty() ? 0 : 1);
+      applied.delta.context.add(seen.context);
+      resp::integer(applied.reply, local.siblings.empty() && seen.siblings.empty() ? 0 : 1);
       break;
     case Command::Kind::kVput:
       resp::bulk(applied.reply, applied.delta.context.token());

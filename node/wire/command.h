@@ -66,7 +66,7 @@ struct Command {
   bool removes_item() const { return kind == Kind::kCartRemove || kind == Kind::kSrem; }
   bool of_set() const { return kind >= Kind::kSadd && kind <= Kind::kSismember; }
   // Whether this write must first read from R replicas.
-  bool reads_first() const { return mode == Mode::kLin || (removes_item() && !tags); }
+  bool reads_first() const { return mode == Mode::kLin || kind == Kind::kDel || (removes_item() && !tags); }
   // Whether the command is safe to retry: running it twice, at any nodes, has the same effect and reply as running it
   // once. For example, SADD is not, because its reply says whether the member already existed.
   bool repeatable() const;
