@@ -6,10 +6,13 @@ add_library(checkers STATIC
   collections/cart.cc
   collections/cart_history.cc
   collections/growing_set.cc
+  collections/member_removals.cc
   collections/set_full.cc
   common/data_type.cc
   common/effects.cc
   common/operations.cc
+  common/deletions.cc
+  common/removals.cc
   common/sweep.cc
   counter/counter.cc
   counter/counter_final.cc
@@ -40,6 +43,7 @@ add_library(checkers STATIC
   linear/step_table.cc
   linear/table_model.cc
   linear/zones.cc
+  registers/deleted_values.cc
   registers/register_history.cc
   sessions/causal.cc
   sessions/causal_order.cc

@@ -11,6 +11,7 @@
 #include "checkers/collections/kafka.h"
 #include "checkers/collections/log.h"
 #include "checkers/collections/watch.h"
+#include "checkers/common/deletions.h"
 #include "checkers/counter/checks.h"
 #include "checkers/durability/durability.h"
 #include "checkers/durability/recovery.h"
@@ -32,6 +33,14 @@ bool has_patterns(const CheckerInput& input) { return !input.options.log_pattern
 bool promises_one_object(const CheckerInput& input) {
   return input.promises.one_object.status == Promise::Status::kPromised;
 }
+
+// In a linearizable store, the checker `linearizable` covers deletions.
+bool has_weak_deletions(const CheckerInput& input) {
+  return deletes_keys(input.history.test) && !input.promises.guarantees.linearizable();
+}
+
+// A read of no value does not show which deletion it has seen.
+bool has_no_deletions(const CheckerInput& input) { return !deletes_keys(input.history.test); }
 
 }  // namespace
 
@@ -86,9 +95,14 @@ const std::vector<Checker>& table_of_checkers() {
         "no acknowledged write is lost unless a later write superseded it, and no superseded value reappears"},
        {"register"},
        check_siblings},
-      {{"sessions", "read your writes, monotonic reads, monotonic writes, writes follow reads"},
-       {"register"},
-       check_sessions},
+      {.info = {"deletions", "a value that a deletion has surely found stays deleted"},
+       .workloads = {"register"},
+       .check = check_deleted_values,
+       .has_material = has_weak_deletions},
+      {.info = {"sessions", "read your writes, monotonic reads, monotonic writes, writes follow reads"},
+       .workloads = {"register"},
+       .check = check_sessions,
+       .has_material = has_no_deletions},
       {{"causal",
         "causal consistency (CC) of registers: a client that sees a write also sees the writes that causally precede "
         "it"},

@@ -55,6 +55,7 @@ struct Promises {
   Promise counter_bounds;  // counters: reads during the run stay within their bounds
   Promise lost_writes;     // registers: no acknowledged write is lost
   Promise honest_values;   // registers: reads show no invented or superseded values
+  Promise deleted_values;  // registers: no deleted value comes back
   Promise elements_once;   // queues: an element comes out no more often than it was put in
   Promise elements_kept;   // queues: every acknowledged element comes out
   Promise linearizable;    // registers and locks: the operations are linearizable

@@ -15,6 +15,7 @@ cold_sources(nemesis
   faults/disk.cc
   faults/drop_acks.cc
   faults/kill.cc
+  faults/long_outage.cc
   faults/kill_ackers.cc
   faults/kill_storage.cc
   faults/lose_disk.cc

@@ -32,6 +32,7 @@ Nemesis strobe_clock();
 Nemesis custom();
 Nemesis messages();
 Nemesis terminate();
+Nemesis long_outage();
 }  // namespace faults
 
 const std::vector<Nemesis>& all_nemeses() {
@@ -64,6 +65,7 @@ const std::vector<Nemesis>& all_nemeses() {
       faults::custom(),
       faults::messages(),
       faults::terminate(),
+      faults::long_outage(),
   };
   return all;
 }

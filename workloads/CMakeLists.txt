@@ -17,6 +17,7 @@ add_library(workloads STATIC
   quiet_round.cc
   random.cc
   register.cc
+  register_delete.cc
   transactions.cc
   unique_ids.cc
   watch.cc

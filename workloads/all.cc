@@ -6,6 +6,7 @@ namespace workloads {
 WorkloadInfo cart();
 WorkloadInfo counter();
 WorkloadInfo registers();
+WorkloadInfo register_delete();
 WorkloadInfo set();
 WorkloadInfo broadcast();
 WorkloadInfo g_set();
@@ -34,6 +35,7 @@ const std::vector<WorkloadInfo>& all_workloads() {
       cart(),
       counter(),
       registers(),
+      register_delete(),
       set(),
       broadcast(),
       // Maelstrom's workloads.

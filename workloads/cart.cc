@@ -104,7 +104,9 @@ class Cart : public Workload {
       view->tags.clear();
       for (const Value& line : value.list()) {
         const Value& tags = line["tags"];
-        if (!tags.map().empty() || !tags.list().empty()) view->tags_of(line[style_.item].string()).read = tags;
+        // Without tags the view has only the members, so that removals also meet old additions of other clients.
+        if (!tags_ || !tags.map().empty() || !tags.list().empty())
+          view->tags_of(line[style_.item].string()).read = tags;
       }
     }
   }
@@ -114,6 +116,17 @@ class Cart : public Workload {
     Operation read = read_of(style_.kind, key, true);
     lay_out(read);
     return read;
+  }
+  // Half of these keys become empty, which a store may treat differently.
+  std::vector<Operation> early_removal(Random& random) override {
+    const std::string key = pool_.pick_new(random).key;
+    std::vector<Operation> operations = {add(key, random)};
+    Operation removal = operation("remove", key, operations.front().value[style_.item].string());
+    removal.has_observed = true;
+    if (Operation other = add(key, random); random.chance(50) && other.value[style_.item] != removal.value[style_.item])
+      operations.insert(operations.begin(), std::move(other));
+    operations.push_back(std::move(removal));
+    return operations;
   }
   void leave_recent_keys_alone() override {
     for (const std::string& key : pool_.retire_recent()) views_.forget_key(key);
@@ -247,14 +260,16 @@ WorkloadInfo cart() {
               "shopping carts: add items, remove items, read the cart; additions must survive and removed items must "
               "not reappear",
           .data = Operation::Kind::kCart,
-          .make = [](const Load& load) -> std::unique_ptr<Workload> { return std::make_unique<Cart>(kCart, load); }};
+          .make = [](const Load& load) -> std::unique_ptr<Workload> { return std::make_unique<Cart>(kCart, load); },
+          .removes = true};
 }
 
 WorkloadInfo set() {
   return {.name = "set",
           .what = "sets: add members, remove members, read all members",
           .data = Operation::Kind::kSet,
-          .make = [](const Load& load) -> std::unique_ptr<Workload> { return std::make_unique<Cart>(kSet, load); }};
+          .make = [](const Load& load) -> std::unique_ptr<Workload> { return std::make_unique<Cart>(kSet, load); },
+          .removes = true};
 }
 
 }  // namespace workloads

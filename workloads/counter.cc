@@ -24,7 +24,8 @@ class Counter : public Workload {
  public:
   explicit Counter(const Load& load)
       : unidentified_percent_(load.shape.unidentified_percent),
-        traced_updates_(load.shape.key_life > 0 ? std::min(load.shape.key_life, kTraceableUpdates) : kTraceableUpdates), pool_(KeyPool::shaped({.prefix = "counter"}, load)) {}
+        traced_updates_(load.shape.key_life > 0 ? std::min(load.shape.key_life, kTraceableUpdates) : kTraceableUpdates),
+        pool_(KeyPool::shaped({.prefix = "counter"}, load)) {}
 
   Operation next(int64_t process, Random& random) override {
     const bool is_traceable = random.chance(kTraceablePercent);
@@ -37,7 +38,8 @@ class Counter : public Workload {
       if (pick.last) sessions_.forget_key(pick.key);
       return bind(process, read_of(Operation::Kind::kCounter, pick.key, false));
     }
-    const auto amount = is_traceable ? int64_t{1} << (2 * traced_++) : static_cast<int64_t>(1 + random.below(kLargestAmount));
+    const auto amount =
+        is_traceable ? int64_t{1} << (2 * traced_++) : static_cast<int64_t>(1 + random.below(kLargestAmount));
     if (is_traceable) {
       traceable_.first = false;
       pick.last = traceable_.last = traced_ == traced_updates_;
@@ -99,9 +101,9 @@ class Counter : public Workload {
   }
 
   const int unidentified_percent_;
-  const int traced_updates_;                // how many updates a traceable counter gets
+  const int traced_updates_;                  // how many updates a traceable counter gets
   KeyPool::Pick traceable_ = {.last = true};  // the one that is in use
-  int traced_ = 0;                          // its updates so far
+  int traced_ = 0;                            // its updates so far
   KeyLog keys_;
   KeyPool pool_;
   Memory<Session> sessions_;

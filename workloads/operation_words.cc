@@ -35,6 +35,7 @@ constexpr Form kForms[] = {
     {Kind::kRegister, "write", "register.write", "[blind] [identified]"},
     {Kind::kRegister, "read", "register.read", ""},
     {Kind::kRegister, "cas", "register.cas", "[blind]"},
+    {Kind::kRegister, "delete", "register.delete", ""},
     {Kind::kSet, "add", "set.add", "MEMBER"},
     {Kind::kSet, "remove", "set.remove", "MEMBER [unseen]"},
     {Kind::kSet, "read", "set.read", ""},

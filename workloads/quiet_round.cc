@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "checkers/common/clocks.h"
+#include "checkers/common/deletions.h"
 #include "checkers/quiet/quiet_writes.h"
 #include "workloads/common.h"
 
@@ -17,7 +18,8 @@ namespace {
 using checkers::Contents;
 using checkers::Nanos;
 
-// Each key gets these writes: a cart or set two additions, a removal of the second, and that addition again.
+// Each key gets these writes: a cart or set two additions, a removal of the second, and that addition again. A
+// register is deleted in the third step, if the workload deletes.
 constexpr size_t kQuietSteps = 4, kRemovalStep = 2;
 // How many busy keys are used if the store may undo writes. In other stores those keys are evidence already.
 constexpr size_t kEssentialKeys = 7;
@@ -43,7 +45,8 @@ QuietRound::QuietRound(const checkers::History& history, QuietClient& client, st
     : client_(client),
       nodes_(std::move(nodes)),
       kind_(data_of(history.test.workload)),
-      only_grows_(!history.test.drawn_by.empty()),
+      deletes_(checkers::deletes_keys(history.test)),
+      only_grows_(!history.test.drawn_by.empty() && !deletes_),
       is_essential_(checkers::may_undo_writes(history.test)),
       settle_time_(checkers::settle_time(history.test)),
       clock_error_(is_essential_ ? checkers::clock_error(history.test) : Nanos(0)),
@@ -69,7 +72,7 @@ bool QuietRound::run() {
 // Returns the keys on which a write went wrong. The keys take each step together, so that they share the waits.
 QuietRound::Keys QuietRound::write_all(Keys keys, bool with_full_waits) {
   Keys wrong;
-  const bool tests_removals = kind_ == Operation::Kind::kSet && !only_grows_;
+  const bool tests_removals = deletes_ || (kind_ == Operation::Kind::kSet && !only_grows_);
   const Nanos last_step =
       is_essential_ || tests_removals || with_full_waits ? Nanos::max() : client_.now() + kSpareTime;
   for (size_t step = 0; step < kQuietSteps && !keys.empty() && client_.now() < last_step; ++step) {
@@ -140,7 +143,7 @@ Operation QuietRound::write_of(Key& key, size_t step) {
   Operation operation;
   operation.kind = kind_;
   operation.key = key.name;
-  operation.f = kind_ == Operation::Kind::kRegister ? "write" : "add";
+  operation.f = kind_ != Operation::Kind::kRegister ? "add" : takes_away && deletes_ ? "delete" : "write";
   if (kind_ == Operation::Kind::kCounter) operation.value = takes_away ? -4 : static_cast<int64_t>(step) + 1;
   if (kind_ == Operation::Kind::kSet) {
     if (step < kRemovalStep || only_grows_) key.last_added = std::to_string(unused_number_++);

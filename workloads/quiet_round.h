@@ -59,7 +59,7 @@ class QuietRound {
   QuietClient& client_;
   const std::vector<size_t> nodes_;
   const Operation::Kind kind_;
-  const bool only_grows_, is_essential_;
+  const bool deletes_, only_grows_, is_essential_;
   const checkers::Nanos settle_time_, clock_error_;
   std::vector<std::string> busy_keys_;
   std::set<size_t> unreliable_;  // the nodes that have left a write unanswered

@@ -52,7 +52,7 @@ class Register : public Workload {
   Operation bind(int64_t process, Operation operation) override {
     keys_.note(operation.key);
     operation.plain = kind_ != Registers::kSiblings;
-    if (operation.f == "read") return operation;
+    if (operation.f == "read" || operation.f == "delete") return operation;
     // Values are unique per key, even after a failed write. Different keys get equal values on purpose, to catch a
     // store that mixes up keys.
     operation.value = "v" + std::to_string(process) + "." + std::to_string(++values_.of(process, operation.key));

@@ -124,6 +124,9 @@ class Workload {
   // Stops using the most recently written keys, so that no later write can hide the loss of their last writes. Called
   // when a fault begins or ends.
   virtual void leave_recent_keys_alone() {}
+  // For the calm start of a run: some writes to a new key, and last a removal of what one of them has put in. The
+  // caller binds them, and lets the writes settle before it sends the removal. Empty if the workload removes nothing.
+  virtual std::vector<Operation> early_removal(Random& /*random*/) { return {}; }
   // Why no more operations can be drawn, or "". The run must then end.
   virtual std::string failure() const { return ""; }
 };
@@ -144,6 +147,7 @@ enum class CartLayout { kObject, kSegregated };
 //   set.add KEY MEMBER              set.remove KEY MEMBER [unseen]     set.read KEY
 //   counter.add KEY AMOUNT [unidentified]               counter.read KEY
 //   register.write KEY [blind] [identified]             register.read KEY  register.cas KEY [blind]
+//   register.delete KEY
 //   log.append KEY                  log.read KEY
 //   watch.write KEY                 watch.delete KEY                   watch.watch KEY [again]
 //   queue.enqueue KEY               queue.dequeue KEY
@@ -208,7 +212,10 @@ struct WorkloadInfo {
   // The default number of keys in use per client. With many keys, operations seldom conflict; with few keys, they
   // always do. Two keys per client give plenty of both concurrent and sequential writes.
   double keys_per_client = 2;
-  int least_keys = 1;  // the minimum number of keys in use, however few clients there are
+  int least_keys = 1;    // the minimum number of keys in use, however few clients there are
+  bool removes = false;  // it has early_removal()
+  // If true, a store runs it only if it lists this name. Otherwise the name of the data type is enough.
+  bool by_name_only = false;
 };
 const std::vector<WorkloadInfo>& all_workloads();
 const WorkloadInfo* find_workload(std::string_view name);  // null if there is no such workload

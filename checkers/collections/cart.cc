@@ -7,12 +7,13 @@
 
 #include <algorithm>
 #include <cassert>
-#include <map>
+#include <set>
 #include <unordered_map>
 #include <unordered_set>
 
 #include "checkers/collections/cart_history.h"
 #include "checkers/collections/checks.h"
+#include "checkers/collections/member_removals.h"
 #include "checkers/collections/merges.h"
 #include "checkers/common/seen_too_early.h"
 #include "checkers/explain.h"
@@ -55,7 +56,10 @@ class CartChecker {
   void check_finals(const CartHistory& cart);
   void check_lost(const CartHistory& cart, const Addition& addition);
   void check_returned(const Addition& addition);
-  void check_removed_members(const KeyOperations& key);
+  void check_removed_members(const MemberRemovals& removals);
+  void count_untested_removals(const CartHistory& cart, const MemberRemovals& removals);
+  std::optional<Cause> why_returned(const Operation& add, const Operation& removal, const Operation& read);
+  bool may_be_wiped(const SureRemoval& sure, const Operation& read) const;
   std::optional<Cause> why_left_behind(const Operation& write, const Operation& read) const;
   std::string expected_of(Family family) const;
   void name(List& list, const Addition& addition) const;
@@ -75,7 +79,7 @@ class CartChecker {
   // Violations that no way of merging conflicts allows: invented or doubled items, wrong quantities.
   Findings dishonest_;
   int64_t reads_ = 0, final_reads_ = 0, acknowledged_ = 0, judged_ = 0, removals_ = 0, lost_ = 0, returned_ = 0;
-  int64_t excused_ = 0, in_doubt_ = 0;
+  int64_t excused_ = 0, in_doubt_ = 0, untested_removals_ = 0;
   int64_t contested_ = 0;   // those of `judged_` whose loss the declared merge allows
   bool any_shown_ = false;  // by any read
   // The first few additions that were lost, and the first few that reappeared after their removal.
@@ -190,6 +194,15 @@ std::optional<Cause> CartChecker::why_left_behind(const Operation& write, const 
   return input_.promises.finals_complete ? std::nullopt : lag_.behind(write, read);
 }
 
+std::optional<Cause> CartChecker::why_returned(const Operation& add, const Operation& removal, const Operation& read) {
+  const std::optional<Cause> cause = merges_->why_returned(add, removal, read);
+  return cause ? cause : why_left_behind(removal, read);
+}
+
+bool CartChecker::may_be_wiped(const SureRemoval& sure, const Operation& read) const {
+  return input_.lost_disks.excuse(*sure.removal, read.end()) || lag_.forgotten(*sure.first_write, read);
+}
+
 void CartChecker::check_lost(const CartHistory& cart, const Addition& addition) {
   const Operation& add = *addition.operation;
   if (!add.ok() || addition.may_be_hidden()) return;
@@ -244,9 +257,8 @@ void CartChecker::check_returned(const Addition& addition) {
   const Operation& read = shown->read();
   ++returned_;
   name(returned_names_, addition);
-  std::optional<Cause> cause = merges_->why_returned(add, removal, read);
-  if (!cause) cause = why_left_behind(removal, read);
-  if (cause) return exemptions_.add(Anomaly::kReturnedItem, removal, read, *cause);
+  if (const std::optional<Cause> cause = why_returned(add, removal, read))
+    return exemptions_.add(Anomaly::kReturnedItem, removal, read, *cause);
   violations_.add([&] {
     return prove(Anomaly::kReturnedItem, {&add, &removal, {&read, describe_read_of(addition.item, read)}},
                  Text("{B} removed {A}'s tag {}, and returned before {C} began.\nYet {C} still shows the tag {}.{}",
@@ -254,51 +266,55 @@ void CartChecker::check_returned(const Addition& addition) {
   });
 }
 
-// Checks that removed members stay removed, for a store that does not report which additions a removal deleted. It
-// takes the last removal that began after all additions of its member were acknowledged. That removal has found them,
-// unless its replica can have been behind.
-void CartChecker::check_removed_members(const KeyOperations& key) {
-  struct Member {
-    std::vector<const Operation*> additions;  // the additions that may have taken effect
-    std::vector<const Operation*> removals;   // the acknowledged removals
-  };
-  std::map<std::string_view, Member> members;
-  for (const Operation* operation : key.operations) {
-    const std::string& member = item_of(operation->argument()).string();
-    if (operation->is(Op::kAdd) && !operation->failed()) members[member].additions.push_back(operation);
-    if (operation->is(Op::kRemove) && operation->ok()) members[member].removals.push_back(operation);
-  }
-  for (const auto& entry : members) {
-    const Member& member = entry.second;
-    const auto removal = std::find_if(member.removals.rbegin(), member.removals.rend(), [&](const Operation* remove) {
-      return std::ranges::all_of(member.additions, [&](const Operation* add) {
-        return add->returned < remove->invoked && (input_.promises.strict || !lag_.unseen(*add, *remove));
+// Checks that removed members stay removed, for a store that does not report which additions a removal deleted.
+void CartChecker::check_removed_members(const MemberRemovals& removals) {
+  std::set<std::string_view> reported;
+  for (const ShownCart& final : finals_) {
+    const Operation& read = final.read();
+    for (const Value& entry : read.result().list()) {
+      const std::string& member = item_of(entry).string();
+      const std::optional<SureRemoval> sure = removals.last_before(member, read);
+      if (!sure || may_be_wiped(*sure, read) || !reported.insert(member).second) continue;
+      ++returned_;
+      if (const std::optional<Cause> cause = why_returned(*sure->first_write, *sure->removal, read)) {
+        exemptions_.add(Anomaly::kReturnedItem, *sure->removal, read, *cause);
+        continue;
+      }
+      violations_.add([&] {
+        const Operation* checkpoint = sure->checkpoint;
+        return prove(Anomaly::kLostRemoval,
+                     {sure->last_write,
+                      sure->removal,
+                      {&read, describe_read_of(member, read)},
+                      {checkpoint, checkpoint == nullptr ? "" : describe_read_of(member, *checkpoint)}},
+                     Text("{}\n{} returned before {C} began.\nYet {C} shows {}.{}", sure->why(member),
+                          letter(checkpoint == nullptr ? 1 : 3), member, merges_->no_cause_of_return()));
       });
-    });
-    if (member.additions.empty() || removal == member.removals.rend()) continue;
-    const auto shown = std::ranges::find_if(finals_, [&](const ShownCart& final) {
-      return final.has_item(entry.first) && (*removal)->returned < final.read().invoked &&
-             !input_.lost_disks.excuse(**removal, final.read().end()) &&
-             !lag_.forgotten(*member.additions.front(), final.read());
-    });
-    if (shown == finals_.end()) continue;
-    ++returned_;
-    const Operation &add = *member.additions.back(), &remove = **removal, &read = shown->read();
-    std::optional<Cause> cause = merges_->why_returned(*member.additions.front(), remove, read);
-    if (!cause) cause = why_left_behind(remove, read);
-    if (cause) {
-      exemptions_.add(Anomaly::kReturnedItem, remove, read, *cause);
-      continue;
     }
-    violations_.add([&] {
-      return prove(Anomaly::kLostRemoval, {&add, &remove, {&read, describe_read_of(entry.first, read)}},
-                   Text("{A} was the last addition of {}.\nBefore {B} began, the store had acknowledged {A} and all "
-                        "earlier additions{}, so {B} had to remove the element.\n{B} returned before {C} began.\nYet "
-                        "{C} still shows {}.{}",
-                        entry.first, input_.promises.strict ? "" : ", and had had time to settle", entry.first,
-                        merges_->no_cause_of_return()));
-    });
   }
+}
+
+// Counts the acknowledged removals that could have been undone without a violation. A removal that had nothing to find
+// is left out. If reads may be stale, only final reads are sure to be checked, so no later addition may hide the
+// result.
+void CartChecker::count_untested_removals(const CartHistory& cart, const MemberRemovals& removals) {
+  if (finals_.empty() || input_.promises.one_object.status == Promise::Status::kPromised) return;
+  const Operation& read = finals_.back().read();
+  std::set<const Operation*> untested;
+  for (const Addition& addition : cart.additions()) {
+    const Operation* removal = addition.removed_by;
+    if (removal != nullptr &&
+        (input_.lost_disks.excuse(*removal, read.end()) || why_returned(*addition.operation, *removal, read)))
+      untested.insert(removal);
+  }
+  for (const Operation* removal : cart.silent_removals()) {
+    if (cart.first_attempt(item_of(removal->argument()).string()) > removal->returned) continue;
+    const std::optional<SureRemoval> sure = removals.sure(*removal, removal->strict ? removal->returned : kNever);
+    const bool is_checked = sure && (!input_.promises.store.shows_ids || sure->proof == SureRemoval::Proof::kFresh);
+    if (!is_checked || may_be_wiped(*sure, read) || why_returned(*sure->first_write, *removal, read))
+      untested.insert(removal);
+  }
+  untested_removals_ += std::ssize(untested);
 }
 
 void CartChecker::check_finals(const CartHistory& cart) {
@@ -329,7 +345,9 @@ Result CartChecker::check() {
     removals_ += cart.acknowledged_removals();
     merges_.emplace(lag_, key);
     check_finals(cart);
-    if (collection_ == Collection::kSet && !input_.promises.store.shows_ids) check_removed_members(key);
+    const MemberRemovals removals(lag_, key, cart);
+    if (collection_ == Collection::kSet && !input_.promises.store.shows_ids) check_removed_members(removals);
+    count_untested_removals(cart, removals);
   }
   summarize();
   return std::move(result_);
@@ -386,6 +404,7 @@ void CartChecker::summarize() {
   // If every addition had a rival, the evidence has to come from the checker `quiet-writes`.
   if (result_.verdict == Verdict::kUnknown && contested_ > 0) result_.verdict = Verdict::kReported;
   result_.leave_out(Gap::kContestedAdditions, contested_);
+  result_.leave_out(Gap::kUnsureRemovals, untested_removals_);
   result_.leave_out(Gap::kWipedWrites, excused_);
   result_.leave_out(Gap::kBehindWhileStarved, in_doubt_);
   if (in_doubt_ > 0) result_.doubt();

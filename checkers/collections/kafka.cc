@@ -179,9 +179,9 @@ Result check_kafka(const CheckerInput& input) {
   result.leave_out(Gap::kDroppedMessages, dropped);
   for (const auto& [what, number] : logs.left_out) result.leave_out(what.first, number, what.second);
   if (!killed && unjudged > 0)
-    result.doubt(
-        Unknown::kUnsettled,
-        "the final polls must reach the end of each log; if the nodes are merely slow, raise --convergence-limit, which also hides real bugs that only delay a message");
+    result.doubt(Unknown::kUnsettled,
+                 "the final polls must reach the end of each log; if the nodes are merely slow, raise "
+                 "--convergence-limit, which also hides real bugs that only delay a message");
   findings.move_into(result);
   return result;
 }

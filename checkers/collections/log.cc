@@ -302,7 +302,8 @@ Result check_log(const CheckerInput& input) {
   result.leave_out(Gap::kLateRecords, tally.late);
   if (tally.late > 0)
     result.doubt(Unknown::kUnsettled,
-                 "raise --convergence-limit, so that late appends have more time to reach every node; that also hides real bugs that only delay them");
+                 "raise --convergence-limit, so that late appends have more time to reach every node; that also hides "
+                 "real bugs that only delay them");
   if (tally.unread_logs > 0 || in_doubt) result.doubt();
   tally.exemptions.move_into(result);
   tally.losses.move_into(result);

@@ -25,7 +25,9 @@ std::optional<Cause> Merges::why_lost(const Operation& add, const Operation& rea
 std::optional<Cause> Merges::why_returned(const Operation& add, const Operation& removal, const Operation& read) {
   if (!by_time_ && !by_union_) return std::nullopt;
   std::optional<Cause> cause = plainer(rival_of(removal, read), lag_.left_behind(removal, read.end()));
-  if (lag_.has_nodes_without_copy()) cause = plainer(cause, lag_.unrest(add.start(), read.end()));
+  // A stand-in can get a copy only while the item exists.
+  if (lag_.has_nodes_without_copy())
+    cause = plainer(cause, lag_.unrest(add.start(), std::min(read.end(), lag_.settled_after(removal.end()))));
   if (cause && !cause->is_doubtful()) return cause;
   const auto meanwhile = std::ranges::find_if(reads_, [&](const Operation* each) {
     return each->start() <= lag_.settled_after(removal.end()) && each->returned > removal.invoked;

@@ -16,6 +16,7 @@ Text at_its_event(const Operation& operation) {
   return Text("{} at {}",
               operation.is(Op::kAdd)      ? "addition"
               : operation.is(Op::kRemove) ? "removal"
+              : operation.is(Op::kDelete) ? "deletion"
                                           : f,
               moment(operation.invoked));
 }

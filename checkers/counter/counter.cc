@@ -163,12 +163,13 @@ void CounterChecker::report_final(const CounterHistory& counter, const Operation
   lost_ += off < 0;
   doubled_ += off > 0;
   findings_.add([&] {
-    CounterFault fault{.value = value,
-                       .possible = {final.low(), final.high()},
-                       .allows = [&final](int64_t other) { return final.allows(other); },
-                       .is_due = [&](const Operation& add) { return add.ok() && add.returned < read.invoked && lasts(add, read); },
-                       .ended = read.returned,
-                       .may_repeat = !input_.promises.store.shows_ids && !imported_};
+    CounterFault fault{
+        .value = value,
+        .possible = {final.low(), final.high()},
+        .allows = [&final](int64_t other) { return final.allows(other); },
+        .is_due = [&](const Operation& add) { return add.ok() && add.returned < read.invoked && lasts(add, read); },
+        .ended = read.returned,
+        .may_repeat = !input_.promises.store.shows_ids && !imported_};
     const std::optional<CounterSums> in_dump = held(read);
     const CounterSums &must = final.definite, &may = final.possible;
     if (in_dump) {  // The dump has separate sums of increments and decrements, which narrow down the cause.

@@ -27,8 +27,11 @@ struct CounterMistake {
   // All suspects move the value in the same direction, away from the possible ones.
   void count_ways(const CounterFault& fault, bool above) {
     constexpr size_t kMaxSums = 4096;
-    const auto distance = [](int64_t high, int64_t low) { return static_cast<uint64_t>(high) - static_cast<uint64_t>(low); };
-    const uint64_t least = above ? distance(fault.value, fault.possible.high) : distance(fault.possible.low, fault.value);
+    const auto distance = [](int64_t high, int64_t low) {
+      return static_cast<uint64_t>(high) - static_cast<uint64_t>(low);
+    };
+    const uint64_t least =
+        above ? distance(fault.value, fault.possible.high) : distance(fault.possible.low, fault.value);
     const uint64_t most = least + distance(fault.possible.high, fault.possible.low);
     const auto explains = [&](uint64_t error) {
       const auto corrected = static_cast<int64_t>(static_cast<uint64_t>(fault.value) + (above ? -error : error));
@@ -64,9 +67,10 @@ std::optional<CounterBlame> trace(const TraceableCounter& traceable, const Count
     const UpdateAnomalies& its = anomalies_of(*update);
     const bool is_lost = times == 0 && fault.is_due(*update);
     if (!is_lost && times <= (update->failed() ? 0 : counter.most(*update) / update->argument().integer())) continue;
-    const Text error = is_lost            ? Text("lacks the acknowledged {}", its.update)
-                       : update->failed() ? Text("includes the failed {}", its.update)
-                                          : Text("includes {} the {}", times == 2 ? "twice" : "three times", its.update);
+    const Text error = is_lost ? Text("lacks the acknowledged {}", its.update)
+                       : update->failed()
+                           ? Text("includes the failed {}", its.update)
+                           : Text("includes {} the {}", times == 2 ? "twice" : "three times", its.update);
     if (errors.empty()) {
       blame.anomaly = is_lost ? its.lost : update->failed() ? its.failed : its.repeated;
       blame.conclusion = Text("The value of \"{}\" {} {}.", excerpt(update->key()), error, mention_update(*update));
@@ -80,9 +84,10 @@ std::optional<CounterBlame> trace(const TraceableCounter& traceable, const Count
   }
   if (errors.empty()) return std::nullopt;
   if (more > 0) errors.push_back(Text("is wrong about {} more", more));
-  blame.words = Text("\nEach update of this counter is another power of 4, so the value shows how often each was "
-                     "applied: it {}.",
-                     joined(errors));
+  blame.words = Text(
+      "\nEach update of this counter is another power of 4, so the value shows how often each was "
+      "applied: it {}.",
+      joined(errors));
   return blame;
 }
 
@@ -110,7 +115,8 @@ CounterBlame blame(const CounterHistory& counter, const CounterFault& fault) {
   CounterMistake failed{more.failed, "an operation that was reported as failed took effect"};
   CounterMistake lost{less.lost, Text("an acknowledged {} was lost", less.update)};
   for (const Operation* add : counter.adds()) {
-    const int64_t repeats = fault.surplus && same_way(add) ? std::max<int64_t>(fault.may_repeat, add->attempts() - 1) : 0;
+    const int64_t repeats =
+        fault.surplus && same_way(add) ? std::max<int64_t>(fault.may_repeat, add->attempts() - 1) : 0;
     repeated.suspects.insert(repeated.suspects.end(), static_cast<size_t>(repeats), add);
     if (fault.shortage && moves_counter(*add, !above) && fault.is_due(*add)) lost.suspects.push_back(add);
   }

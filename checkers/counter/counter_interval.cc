@@ -180,8 +180,9 @@ void Sweep::report(const Operation& read, const Under& under, const CounterInter
     const int64_t value = read.result().integer(), must = under.must.total();
     const bool outside = !interval.contains(value);
     const auto is_due = [&read](const Operation& add) { return add.ok() && add.returned < read.invoked; };
-    const CounterBlame guess = blame(
-        counter_, {.value = value, .possible = {interval.low, interval.high}, .is_due = is_due, .ended = read.returned});
+    const CounterBlame guess =
+        blame(counter_,
+              {.value = value, .possible = {interval.low, interval.high}, .is_due = is_due, .ended = read.returned});
     std::vector<const Operation*> few = guess.suspects;
     few.push_back(&read);
     Text open;

@@ -30,6 +30,17 @@ struct Register : Semantics {
   }
 };
 
+// The deletion of a register. A read of no value does not show which deletion it has seen.
+struct Deletion : Semantics {
+  Text argument(const Operation&) const override { return ""; }
+  Words target(const Operation& deletion) const override {
+    return deletion.key().empty() ? "" : fmt::format(" of \"{}\"", excerpt(deletion.key()));
+  }
+  Words name(const Operation&) const override { return "deletion"; }
+  Words noun(const Operation&) const override { return "deletion"; }
+  Words request(const Operation&) const override { return "deletes the key"; }
+};
+
 // A cart or a set.
 struct Items : Semantics {
   Access access(const Operation& write) const override {
@@ -318,6 +329,7 @@ const Semantics& semantics_of(const Operation& operation) {
   using types::kOne;
   const Value &argument = operation.argument(), &result = operation.result();
   if (operation.is(Op::kWrite, Op::kDelete) && result["revision"].is_int()) return kOne<types::Revisions>;
+  if (operation.is(Op::kDelete) && argument.is_null() && result.is_null()) return kOne<types::Deletion>;
   if (is_cas(operation) || (operation.is(Op::kWrite) && !argument.is_list())) return kOne<types::Register>;
   if (operation.is(Op::kAdd) && argument.is_int()) return kOne<types::Counter>;
   if (operation.is(Op::kAdd, Op::kRemove)) return kOne<types::Items>;

@@ -238,9 +238,10 @@ Result check_durability(const CheckerInput& input) {
     result.doubt(tally.in_doubt ? Unknown::kBusyMachine : Unknown::kOtherData);
   if (tally.in_doubt) result.summary += "; some nodes are behind, but " + starvation_of(input.history);
   if (!tally.rule_to_suggest.empty() && input.promises.guarantees.order == Guarantees::Order::kEventual) {
-    result.summary += fmt::format("; if the store resolves conflicts by {}, declare that with --conflicts {}, which also hides real bugs that let an older write win",
-                                  input.promises.by_clock ? "Lamport clocks or version counters" : "timestamp",
-                                  tally.rule_to_suggest);
+    result.summary += fmt::format(
+        "; if the store resolves conflicts by {}, declare that with --conflicts {}, which also hides real bugs that "
+        "let an older write win",
+        input.promises.by_clock ? "Lamport clocks or version counters" : "timestamp", tally.rule_to_suggest);
   }
   tally.exemptions.move_into(result);
   tally.findings.move_into(result);

@@ -12,6 +12,7 @@ std::map<std::string, KeyEnd> key_ends(const CheckerInput& input) {
   for (const Operation& operation : input.operations.all()) {
     if (!progress.advance()) return {};
     const bool final_read = operation.ok() && operation.final();
+    if (operation.is(Op::kDelete)) keys[operation.key()].deletions.add(operation);
     if (writes_register(operation)) keys[operation.key()].writes.push_back({&operation, &new_value(operation)});
     if (final_read && operation.is(Op::kRead)) keys[operation.key()].reads.push_back({&operation, &operation.result()});
     for (const KeyStep& step : steps_of(operation)) {

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "checkers/common/deletions.h"
 #include "checkers/common/key_steps.h"
 #include "checkers/input.h"
 
@@ -19,6 +20,7 @@ struct KeyEnd {
   };
   std::vector<Access> writes;  // all writes, also failed ones, in order of invocation and then of steps
   std::vector<Access> reads;   // the final reads that succeeded
+  Deletions deletions;
 };
 // The writes and final reads of each key, for registers and transactions. Empty if the caller asks to stop.
 std::map<std::string, KeyEnd> key_ends(const CheckerInput& input);

@@ -30,6 +30,11 @@ bool must_replace(const KeyEnd::Access& last, const KeyEnd::Access& write, const
   return earlier.returned < later.invoked && !same_time;
 }
 
+// True if only a later write may have taken `write` away before `read`.
+bool must_stay(const KeyEnd::Access& write, const Operation& read, const KeyEnd& end, const DurabilityTally& tally) {
+  return tally.must_last(*write.operation, read) && write.operation->invoked > end.deletions.until(read);
+}
+
 // A write that is missing from a final read, and the write whose value the read shows instead.
 struct Loss {
   const KeyEnd::Access* lost = nullptr;
@@ -40,14 +45,14 @@ struct Loss {
 // Clocks excuse the loss of `last` only if they can have preferred `shown` to every write that had to replace it.
 Loss loss_in(const Operation& read, const KeyEnd::Access& last, const KeyEnd::Access* shown, const KeyEnd& end,
              const DurabilityTally& tally) {
-  if (shown == nullptr) return {&last};
+  if (shown == nullptr) return {&last, nullptr, end.deletions.why_won(tally.lag, *last.operation, read)};
   const auto why = [&](const KeyEnd::Access& later) {
     return why_clocks_may_prefer(tally.lag, *shown->operation, *later.operation);
   };
   const std::optional<Cause> cause = why(last);
   if (!cause) return {&last, shown};
   const auto refutes = std::ranges::find_if(end.writes, [&](const KeyEnd::Access& write) {
-    return write.operation != shown->operation && tally.must_last(*write.operation, read) &&
+    return write.operation != shown->operation && must_stay(write, read, end, tally) &&
            must_replace(write, *shown, read, tally) && !why(write);
   });
   return refutes == end.writes.end() ? Loss{&last, shown, cause} : Loss{&*refutes, shown};
@@ -66,7 +71,7 @@ std::string_view rule_that_allows(const Operation& older, const Operation& lost,
 void judge_register_end(const std::string& key, const KeyEnd& end, DurabilityTally& tally) {
   const Operation &first_read = *end.reads.front().operation, &last_read = *end.reads.back().operation;
   const auto last = std::find_if(end.writes.rbegin(), end.writes.rend(), [&](const KeyEnd::Access& write) {
-    return tally.must_last(*write.operation, first_read) && tally.must_last(*write.operation, last_read);
+    return must_stay(write, first_read, end, tally) && must_stay(write, last_read, end, tally);
   });
   const bool any_must_last = last != end.writes.rend();
   tally.judged += any_must_last;

@@ -73,9 +73,9 @@ Result check_without_excuse(const Checker& checker, const CheckerInput& input, c
   if (result.verdict != Verdict::kInvalid) return result;
   result.leave_out(Gap::kAnomaliesAfterWipe, result.violations, result.checker);
   result.summary += "; lost disks may explain this, but the target file does not set survives_lost_disks";
-  result.withdraw(
-      Unknown::kLostDisks,
-      "set survives_lost_disks in the target file to the number of lost disks that the store tolerates (0 or more); too low a number also hides real bugs");
+  result.withdraw(Unknown::kLostDisks,
+                  "set survives_lost_disks in the target file to the number of lost disks that the store tolerates (0 "
+                  "or more); too low a number also hides real bugs");
   return result;
 }
 

@@ -7,6 +7,7 @@
 
 #include "checkers/collections/log.h"
 #include "checkers/collections/watch.h"
+#include "checkers/common/deletions.h"
 #include "checkers/common/effects.h"
 #include "checkers/durability/durability.h"
 #include "checkers/durability/recovery.h"
@@ -290,9 +291,10 @@ void set_rows_of_items(const TestInfo& test, const std::string& reduced, const s
   } else if (bag == "set" && !promises.store.shows_ids) {
     promises.returned_items = {
         bag, Status::kPromised,
-        fmt::format(
-            "a removed element stays removed, if the store had already acknowledged all additions of that element{}",
-            promises.strict ? "" : ", and had had time to settle") +
+        fmt::format("a removed element stays removed, if {}",
+                    promises.strict ? "the store had already acknowledged all additions of that element"
+                                    : "its additions had settled, the removal's answer says that it was found, or a "
+                                      "settled read has shown it as gone") +
             reduced};
   } else {
     promises.returned_items = {
@@ -392,6 +394,10 @@ Promises::Promises(const TestInfo& test)
                    contexts
                        ? "no read returns a value that nobody wrote, or a value together with one that superseded it"
                        : "no read shows a value that nobody wrote"};
+  deleted_values =
+      finals_complete
+          ? Promise{"deletions", Status::kPromised, "a value that a deletion has surely found stays deleted" + reduced}
+          : Promise{"deletions", Status::kExpected, "final reads may show deleted values: " + behind};
   sessions = sessions_row(*this, reduced);
 }
 
@@ -415,8 +421,10 @@ std::vector<Promise> derive_promises(const TestInfo& test) {
   } else if (test.workload == "register") {
     if (promises.contexts) table.push_back(promises.lost_writes);
     // In the linearizable mode ("lin"), linearizability already rules out values that nobody wrote.
-    table.insert(table.end(), {promises.guarantees.linearizable() ? promises.linearizable : promises.honest_values,
-                               promises.sessions});
+    const bool linearizable = promises.guarantees.linearizable();
+    table.push_back(linearizable ? promises.linearizable : promises.honest_values);
+    if (!deletes_keys(test)) table.push_back(promises.sessions);
+    if (deletes_keys(test) && !linearizable) table.push_back(promises.deleted_values);
   } else if (test.workload == "lock" || test.workload == "custom") {
     table = {promises.linearizable};
   } else if (test.workload == "append" || test.workload == "txn-register") {

@@ -128,15 +128,17 @@ class KeyMismatches {
     std::vector<Cited> cited;
     for (const Mismatch& each : std::span(mismatches).first(std::min(mismatches.size(), kMaxCited)))
       cited.emplace_back(&input_.sweep.at(each.source));
-    return prove(Anomaly::kFalseMismatch, cited,
-                 Text("The store answered that {} compare-and-sets, such as {A} and {B}, failed because the key did not "
-                      "hold what they expected.\nEach answer alone is possible, but no order of the operations makes "
-                      "all of them true.",
-                      mismatches.size()));
+    return prove(
+        Anomaly::kFalseMismatch, cited,
+        Text("The store answered that {} compare-and-sets, such as {A} and {B}, failed because the key did not "
+             "hold what they expected.\nEach answer alone is possible, but no order of the operations makes "
+             "all of them true.",
+             mismatches.size()));
   }
 
   const CheckerInput& input_;
-  const CheckOptions options_ = {.time_budget = kTimeForEachCheck, .clock = input_.options.clock, .stop = input_.options.stop};
+  const CheckOptions options_ = {
+      .time_budget = kTimeForEachCheck, .clock = input_.options.clock, .stop = input_.options.stop};
   History history_;
   std::vector<uint32_t> sources_;  // as in Translation
   int64_t work_left_;

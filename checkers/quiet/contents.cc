@@ -20,6 +20,7 @@ Contents Contents::shown_by(const Value& result_of_read) {
 
 Contents Contents::after(const std::string& f, const Value& argument) const {
   if (f == "write") return {{Entry{argument.string()}}};
+  if (f == "delete") return {};
   if (argument.is_int()) return {{}, sum + static_cast<uint64_t>(argument.integer())};
   Contents next = *this;
   const std::string& name = item_of(argument).string();

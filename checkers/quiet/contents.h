@@ -21,7 +21,7 @@ struct Contents {
   uint64_t sum = 0;  // of a counter; unsigned, so that it wraps around whatever a store answers
 
   static Contents shown_by(const Value& result_of_read);
-  // `f` is add, remove or write, and `argument` the value of its invocation.
+  // `f` is add, remove, write or delete, and `argument` the value of its invocation.
   Contents after(const std::string& f, const Value& argument) const;
   bool operator==(const Contents&) const = default;
 };

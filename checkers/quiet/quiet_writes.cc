@@ -78,9 +78,10 @@ std::string how_it_differs(const Contents& shown, const Contents& expected) {
 Anomaly name_of_loss(const Operation& write) {
   if (write.argument().is_int())
     return write.argument().integer() > 0 ? Anomaly::kLostIncrement : Anomaly::kLostDecrement;
-  return write.is(Op::kWrite) ? Anomaly::kLostWrite
-         : write.is(Op::kAdd) ? Anomaly::kLostAddition
-                              : Anomaly::kLostRemoval;
+  return write.is(Op::kWrite)    ? Anomaly::kLostWrite
+         : write.is(Op::kDelete) ? Anomaly::kLostDeletion
+         : write.is(Op::kAdd)    ? Anomaly::kLostAddition
+                                 : Anomaly::kLostRemoval;
 }
 
 Witness quiet_witness(const QuietStep& step, const Operation& read) {
@@ -120,7 +121,7 @@ class QuietWrites {
 
 // Although every node shows the previous write, the copy on which the next one is based may still lack it.
 bool QuietWrites::needs_full_waits(const Operation& write) const {
-  return !earlier_.empty() && (may_undo_ || write.is(Op::kRemove) || write.field("parents").is_list());
+  return !earlier_.empty() && (may_undo_ || write.is(Op::kRemove, Op::kDelete) || write.field("parents").is_list());
 }
 
 // Even a read may disturb a write that is still spreading, by storing what it has merged.

@@ -13,6 +13,7 @@
 #include <unordered_set>
 
 #include "checkers/collections/cart_history.h"
+#include "checkers/collections/member_removals.h"
 #include "checkers/collections/merges.h"
 #include "checkers/common/seen_too_early.h"
 #include "checkers/quorum/quorum_reads.h"
@@ -22,10 +23,11 @@ namespace {
 
 class CartReads {
  public:
-  CartReads(const CheckerInput& input, const CartHistory& cart, Merges& merges, QuorumTally& tally)
+  CartReads(const CheckerInput& input, const KeyOperations& key, const CartHistory& cart, QuorumTally& tally)
       : input_(input),
         cart_(cart),
-        merges_(merges),
+        merges_(tally.lag, key),
+        removals_(tally.lag, key, cart),
         tally_(tally),
         promised_(!input.promises.store.merges_by_time()),
         removals_promised_(input.promises.returned_items.status == Promise::Status::kPromised),
@@ -48,17 +50,16 @@ class CartReads {
   const Addition* note_shown(const Operation& observer, std::string_view tag);
   void judge_shown(const Operation& read, std::string_view tag, Missed& missed);
   void judge_shown_item(const Operation& read, std::string_view item);
-  bool meets(const Operation& observer, const Operation& write) const {
-    return quorums_overlap(observer, write, input_.promises.replicas) ||
-           (!observer.final() &&
-            !(observer.is(Op::kRead) ? tally_.lag.behind(write, observer) : tally_.lag.unseen(write, observer)));
+  bool meets(const Operation& read, const Operation& write) const {
+    return quorums_overlap(read, write, input_.promises.replicas) || (!read.final() && !tally_.lag.behind(write, read));
   }
   bool exempts(const Operation& read, const Operation& write, const Operation* removed);
   void report(const Operation& observer, const Addition& addition, const Missed& missed);
 
   const CheckerInput& input_;
   const CartHistory& cart_;
-  Merges& merges_;
+  Merges merges_;
+  const MemberRemovals removals_;
   QuorumTally& tally_;
   const bool promised_;
   const bool removals_promised_;
@@ -188,34 +189,21 @@ void CartReads::judge_shown(const Operation& read, std::string_view tag, Missed&
   });
 }
 
-// Reports a violation if `read` shows `item` although an earlier strict removal should have removed every addition of
-// that item.
+// Reports a violation if `read` shows `item` although an earlier removal has surely taken out every addition of it.
 void CartReads::judge_shown_item(const Operation& read, std::string_view item) {
-  for (const Operation* removal : cart_.silent_removals()) {
-    if (item_of(removal->argument()).string() != item || removal->returned >= read.invoked) continue;
-    if (!meets(read, *removal) || cart_.beside_another(*removal)) continue;
-    // Of the item's additions that began before the read returned, the last to return and the first to begin.
-    const Operation *last = nullptr, *first = nullptr;
-    bool all_found = true;
-    for (const Addition& addition : cart_.additions()) {
-      const Operation& add = *addition.operation;
-      if (addition.item != item || add.failed() || add.invoked > read.returned) continue;
-      all_found =
-          all_found && add.returned < removal->invoked && meets(*removal, add) && !tally_.lag.forgotten(add, *removal);
-      if (first == nullptr) first = &add;
-      if (last == nullptr || add.returned > last->returned) last = &add;
-    }
-    if (!all_found || last == nullptr || input_.lost_disks.excuse(*removal, read.end())) continue;
-    if (!removals_promised_ && exempts(read, *removal, first)) continue;
-    tally_.findings.add([&] {
-      return prove(
-          Anomaly::kStaleRead, {last, removal, &read},
-          Text("{A} is the last addition of {}.\nIt returned before {B} began, so {B} had to remove it.\n{B} returned "
-               "before {C} began, so {C} had to see the removal, because {}.\nYet {C} still shows {}.{}",
-               item, why_read_must_see(read, *removal, input_), item, merges_.no_cause_of_return()));
-    });
+  const std::optional<SureRemoval> sure = removals_.last_before(item, read);
+  if (!sure) return;
+  const Operation& removal = *sure->removal;
+  if (!meets(read, removal) || (sure->proof != SureRemoval::Proof::kCheckpoint && cart_.beside_another(removal)))
     return;
-  }
+  if (tally_.lag.forgotten(*sure->first_write, read) || input_.lost_disks.excuse(removal, read.end())) return;
+  if (!removals_promised_ && exempts(read, removal, sure->first_write)) return;
+  tally_.findings.add([&] {
+    return prove(
+        Anomaly::kStaleRead, {sure->last_write, &removal, &read, sure->checkpoint},
+        Text("{}\n{B} returned before {C} began, so {C} had to see the removal, because {}.\nYet {C} shows {}.{}",
+             sure->why(item), why_read_must_see(read, removal, input_), item, merges_.no_cause_of_return()));
+  });
 }
 
 }  // namespace
@@ -225,8 +213,7 @@ void judge_cart_reads(const CheckerInput& input, QuorumTally& tally) {
   for (const KeyOperations& key : input.operations.by_key()) {
     if (!progress.advance(key.operations.size())) break;
     const CartHistory cart(key, collection_of(input.history.test));
-    Merges merges(tally.lag, key);
-    CartReads(input, cart, merges, tally).judge();
+    CartReads(input, key, cart, tally).judge();
   }
 }
 

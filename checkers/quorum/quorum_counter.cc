@@ -128,10 +128,11 @@ void CounterReads::judge_traced(const Operation& read) {
     return;
   }
   tally_.findings.add([&] {
-    return prove(Anomaly::kStaleRead, {missed.must_show, &read},
-                 Text("{A} returned before {B} began.\n{B} had to include {A}, because {}.\nEach update of this counter "
-                      "is another power of 4, so the value shows which were applied.\nYet {} lacks {A}.",
-                      why_read_must_see(read, *missed.must_show, input_), read.result().integer()));
+    return prove(
+        Anomaly::kStaleRead, {missed.must_show, &read},
+        Text("{A} returned before {B} began.\n{B} had to include {A}, because {}.\nEach update of this counter "
+             "is another power of 4, so the value shows which were applied.\nYet {} lacks {A}.",
+             why_read_must_see(read, *missed.must_show, input_), read.result().integer()));
   });
 }
 

@@ -105,7 +105,9 @@ Result check_quorum_reads(const CheckerInput& input) {
     result.summary = fmt::format("{} answered", count(tally.reads, "read"));
   }
   if (const int64_t wrong = tally.findings.count(); wrong > 0) {
-    result.summary = count(wrong, "read") + (tally.unexplained > 0 ? " returned a sum that the acknowledged updates rule out" : " missed a write that had to be visible");
+    result.summary =
+        count(wrong, "read") + (tally.unexplained > 0 ? " returned a sum that the acknowledged updates rule out"
+                                                      : " missed a write that had to be visible");
     if (wrong < tally.stale) result.summary += " (other reads were stale too, but were allowed to be)";
   } else if (tally.stale > 0) {  // `stale` does not count final reads
     result.summary += fmt::format(", {} of {} stale ({})", tally.stale,

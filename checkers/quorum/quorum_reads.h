@@ -25,12 +25,12 @@ struct QuorumTally {
   explicit QuorumTally(const CheckerInput& input) : lag(input) {}
 
   const Lag lag;
-  int64_t reads = 0;      // answered reads, not counting final reads
-  int64_t judged = 0;     // reads that had to see an earlier write, because their quorums overlap
-  int64_t stale = 0;      // all stale reads, whether or not they are violations
-  int64_t excused = 0;    // missed writes that may legally be gone, because nodes lost their disks
+  int64_t reads = 0;        // answered reads, not counting final reads
+  int64_t judged = 0;       // reads that had to see an earlier write, because their quorums overlap
+  int64_t stale = 0;        // all stale reads, whether or not they are violations
+  int64_t excused = 0;      // missed writes that may legally be gone, because nodes lost their disks
   int64_t unexplained = 0;  // wrong sums that an update which counted twice explains as well as a missed one
-  int64_t looked_at = 0;  // pairs of a read and a write that were examined one by one
+  int64_t looked_at = 0;    // pairs of a read and a write that were examined one by one
   std::vector<int64_t> versions_behind, nanos_behind;  // one entry per stale read
   struct Share {
     int64_t reads = 0;

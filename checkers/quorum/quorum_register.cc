@@ -131,7 +131,10 @@ class RegisterReads {
       return why_clocks_may_prefer(tally_.lag, *history_.writes()[shown].operation, write).has_value();
     };
     return is_promised() && quorums_overlap(*read.operation, write, input_.promises.replicas) &&
-           !(input_.promises.by_clock && std::ranges::any_of(read.siblings, may_win));
+           !(input_.promises.by_clock && std::ranges::any_of(read.siblings, may_win)) && !why_deleted(read, write);
+  }
+  std::optional<Cause> why_deleted(const RegisterRead& read, const Operation& write) const {
+    return read.siblings.empty() ? history_.deletions().why_won(tally_.lag, write, *read.operation) : std::nullopt;
   }
 
   const CheckerInput& input_;
@@ -153,6 +156,7 @@ void RegisterReads::note(const RegisterRead& read, size_t position, Missed& miss
   const Operation& write = *history_.writes()[position].operation;
   ++tally_.looked_at;
   if (!write.ok() || write.returned >= read.operation->invoked) return;
+  if (history_.may_be_deleted(history_.writes()[position], *read.operation)) return;
   if (input_.lost_disks.excuse(write, read.operation->end())) {
     ++tally_.excused;
     return;
@@ -166,6 +170,7 @@ std::optional<Cause> RegisterReads::why_stale(const RegisterRead& read, const Op
     const Operation& shown = *history_.writes()[sibling].operation;
     if (const std::optional<Cause> cause = why_clocks_may_prefer(tally_.lag, shown, write)) return cause;
   }
+  if (const std::optional<Cause> cause = why_deleted(read, write)) return cause;
   if (const std::optional<Cause> cause = tally_.lag.behind(write, *read.operation)) return cause;
   for (const size_t sibling : read.siblings) {
     const Operation& shown = *history_.writes()[sibling].operation;
@@ -312,7 +317,8 @@ void RegisterReads::judge_by_time() {
   for (const RegisterRead& read : history_.reads()) {
     over.advance(read.operation->invoked);
     if (!begin(read)) continue;
-    int64_t shown_until = -1;  // the event by which all writes that this read shows were over
+    // The event by which all writes that this read shows were over, and all deletions that it may show.
+    int64_t shown_until = history_.deletions().until(*read.operation);
     for (const size_t sibling : read.siblings) shown_until = std::max(shown_until, over_at(*writes[sibling].operation));
     const Operation* oldest = all.first_over_after(shown_until);
     if (oldest == nullptr || oldest->returned >= read.operation->invoked) continue;

@@ -6,5 +6,6 @@
 namespace checkers {
 
 Result check_siblings(const CheckerInput& input);
+Result check_deleted_values(const CheckerInput& input);
 
 }  // namespace checkers

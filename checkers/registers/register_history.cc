@@ -34,6 +34,7 @@ RegisterHistory::RegisterHistory(const KeyOperations& key, const std::optional<V
     for (const size_t parent : write.parents) writes_[parent].children.push_back(i);
   }
   for (const Operation* operation : key.operations) {
+    if (operation->is(Op::kDelete) && !operation->failed()) note_deletion(*operation);
     if (!operation->is(Op::kRead) || !operation->ok()) continue;
     RegisterRead& read = reads_.emplace_back();
     read.operation = operation;
@@ -51,6 +52,24 @@ RegisterHistory::RegisterHistory(const KeyOperations& key, const std::optional<V
     const Value& result = operation->result();
     if (!result.is_list() && !result.is_null()) note(result);
     for (const Value& value : result.list()) note(value);
+  }
+}
+
+void RegisterHistory::note_deletion(const Operation& deletion) {
+  deletions_.add(deletion);
+  std::vector<size_t> covered;
+  for (const Value& parent : deletion.field("parents").list()) {
+    const auto found = by_value_.find(text_of(parent));
+    if (found == by_value_.end()) continue;
+    const Operation*& by = writes_[covered.emplace_back(found->second)].deleted_by;
+    if (deletion.ok() && (by == nullptr || deletion.returned < by->returned)) by = &deletion;
+  }
+  while (!covered.empty()) {
+    Write& write = writes_[covered.back()];
+    covered.pop_back();
+    if (write.hidden_from != kNever) continue;
+    write.hidden_from = deletion.invoked;
+    covered.insert(covered.end(), write.parents.begin(), write.parents.end());
   }
 }
 

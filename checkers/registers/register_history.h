@@ -10,6 +10,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "checkers/common/deletions.h"
 #include "checkers/operations.h"
 
 namespace checkers {
@@ -23,6 +24,10 @@ struct Write {
   // write, because a client may fetch the context after it has invoked the write.
   std::vector<size_t> parents;
   std::vector<size_t> children;  // the writes that have this write as a parent, except those that failed
+  // Of the deletions with a context: the first acknowledged one that named this value, and the start of the first that
+  // may have covered it, directly or through a write that was built on it.
+  const Operation* deleted_by = nullptr;
+  int64_t hidden_from = kNever;
 };
 
 struct RegisterRead {
@@ -41,6 +46,10 @@ class RegisterHistory {
   const std::vector<Write>& writes() const { return writes_; }       // all writes, even failed ones, by invocation
   const std::vector<RegisterRead>& reads() const { return reads_; }  // the answered reads, in order of invocation
   bool any_context() const { return any_context_; }
+  const Deletions& deletions() const { return deletions_; }
+  bool may_be_deleted(const Write& write, const Operation& read) const {
+    return write.hidden_from < read.returned || write.operation->invoked < deletions_.until(read);
+  }
 
   // One entry of the list that parents_first() returns. The list has all writes, each after its parents, and is sorted
   // by `known_at`. `known_at` is the latest invocation event among the write and its ancestors.
@@ -55,11 +64,13 @@ class RegisterHistory {
 
  private:
   std::string_view text_of(const Value& value);
+  void note_deletion(const Operation& deletion);
 
   std::vector<Write> writes_;
   std::vector<RegisterRead> reads_;
   std::deque<std::string> texts_;  // the canonical texts of values that are not strings
   std::unordered_map<std::string_view, size_t> by_value_;
+  Deletions deletions_;
   bool any_context_ = false;
   int64_t plain_until_ = -1;
 };

@@ -114,6 +114,7 @@ void SiblingsChecker::check_lost(const RegisterHistory& history) {
     if (!operation.ok()) continue;
     ++acknowledged_;
     if (has_successor[i] || may_be_replaced(write)) continue;
+    if (!finals_.empty() && history.may_be_deleted(write, *finals_.back()->operation)) continue;
     const Operation* missed = nullptr;
     std::vector<std::string> without;
     bool judged = false;

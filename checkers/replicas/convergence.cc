@@ -476,7 +476,8 @@ void Convergence::judge(const Stage& stage) {
       result_.summary += "; the data of some nodes could not be fetched: " + join(stage.missing, "; ");
     } else if (!unlike_reads_.empty()) {
       result_.doubt(Unknown::kUnsettled,
-                    "make the client's dump return the same data as a read, or raise settle_seconds, which also hides real bugs that only delay a write");
+                    "make the client's dump return the same data as a read, or raise settle_seconds, which also hides "
+                    "real bugs that only delay a write");
       result_.summary += fmt::format(
           "; but the final reads of {}, such as \"{}\", differ from the dumps: the writes are stored elsewhere, "
           "arrived after the settle time, or are missing from the dumps",

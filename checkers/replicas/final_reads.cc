@@ -17,7 +17,7 @@ namespace {
 // reads, or the first read may spread it by read repair, so the reads may legally differ.
 bool may_come_between(const KeyOperations& key, const Operation& a, const Operation& b) {
   return std::any_of(key.operations.begin(), key.operations.end(), [&](const Operation* write) {
-    if (write->is(Op::kAdd, Op::kRemove)) return write->outcome == Outcome::kInfo;
+    if (write->is(Op::kAdd, Op::kRemove, Op::kDelete)) return write->outcome == Outcome::kInfo;
     const auto shows = [write](const Operation& read) {
       return std::ranges::count(read.values_read(), new_value(*write)) > 0;
     };

@@ -86,7 +86,7 @@ void RightlyGone::build() {
   std::set<std::pair<std::string_view, std::string_view>> members;  // (key, member) of the additions seen so far
   for (const Event& event : history_.events) {
     if (event.process == kNemesisProcess || event.fields["quiet"].boolean()) continue;
-    if (event.f == "write" && event.type == EventType::kInvoke) {
+    if ((event.f == "write" || event.f == "delete") && event.type == EventType::kInvoke) {
       const Value& parents = event.fields["parents"];
       if (!parents.is_list()) gone_.push_back({event.key, Gone::Kind::kAnything, ""});
       for (const Value& parent : parents.list()) gone_.push_back({event.key, Gone::Kind::kValue, parent.string()});

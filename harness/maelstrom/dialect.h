@@ -14,7 +14,8 @@ class Dialect {
   // `strict` turns on three rules of Maelstrom itself: a message must have no extra fields, `topology` must be
   // answered, and a transaction's read of 0 counts as a read of null. `has_disk` replaces the shared stores by the
   // service `disk`. With `checks_failed_cas`, the errors 20 and 22 say that a cas found another value, or none.
-  explicit Dialect(std::string_view workload, bool strict = false, bool has_disk = false, bool checks_failed_cas = false);
+  explicit Dialect(std::string_view workload, bool strict = false, bool has_disk = false,
+                   bool checks_failed_cas = false);
 
   checkers::Value body_of(const checkers::Value& operation) const;
   // The outcome of an operation, given the body of its answer. `asked` is the type of the request. A malformed answer

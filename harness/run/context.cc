@@ -13,7 +13,9 @@
 #include "harness/run/faults/leader_aim.h"
 #include "harness/run/faults/terminations.h"
 #include "harness/run/faults/triggers.h"
+#include "harness/settings/calm_start.h"
 #include "harness/systems/model_program.h"
+#include "nemesis/long_outage.h"
 
 namespace harness {
 namespace {
@@ -25,13 +27,19 @@ std::unique_ptr<Operations> operations_of(const RunContext& run, const nemesis::
         *run.workload, schedule.operations, settings.concurrency,
         node_names(settings.nodes + settings.cluster.spares, settings.programs.first_node));
   }
+  const CalmStart calm = calm_start_of(settings);
+  std::vector<nemesis::Span> idle = {{Millis(0), calm.length}};
+  if (const std::optional<nemesis::Span> outage = nemesis::idle_time(nemesis_settings(settings)))
+    idle.push_back({outage->from + calm.fault_delay, outage->to + calm.fault_delay});
   return std::make_unique<DrawnOperations>(*run.workload,
                                            DrawnOperations::Options{.clients = settings.concurrency,
                                                                     .nodes = static_cast<size_t>(settings.nodes),
                                                                     .rate = settings.rate,
                                                                     .seed = settings.cluster.seed,
                                                                     .time_step = run.plan.time_step,
-                                                                    .send_ahead = settings.send_ahead});
+                                                                    .send_ahead = settings.send_ahead,
+                                                                    .settle_time = calm.settle_time,
+                                                                    .idle = std::move(idle)});
 }
 
 Clients::Options client_options(RunContext& run) {
@@ -86,7 +94,7 @@ RunContext::RunContext(Inputs inputs)
       replicas(loop, environment.connector, system, environment.hosts.hosts(), roster, plan.ping_timeout,
                plan.load.layout == workloads::CartLayout::kSegregated),
       operations(operations_of(*this, inputs.schedule)),
-      faults(loop, environment.worker, recorder, std::move(inputs.schedule),
+      faults(loop, environment.worker, recorder, delayed_by(calm_start_of(settings), std::move(inputs.schedule)),
              [this](const std::string& text) {
                plan.at_each_fault(*workload);
                if (watcher.fault) watcher.fault(text);

@@ -19,6 +19,7 @@ cold_sources(harness_search
   fuzz/known.cc
   fuzz/maelstrom_strategy.cc
   fuzz/merge.cc
+  fuzz/outages.cc
   fuzz/pace.cc
   fuzz/recheck.cc
   fuzz/repeat.cc

@@ -6,6 +6,7 @@
 
 #include "checkers/formats/jepsen/exported_run.h"
 #include "harness/session/store.h"
+#include "harness/settings/calm_start.h"
 #include "harness/settings/run_flags.h"
 
 namespace harness {
@@ -78,7 +79,9 @@ void append_pretty(std::string& out, const Value& value, size_t indent) {
 nemesis::Schedule executed_schedule(const RunSettings& settings, const checkers::History& history,
                                     const std::vector<nemesis::FaultEvent>& executed) {
   nemesis::Schedule schedule;
-  schedule.header = schedule_header(settings);
+  RunSettings replay = settings;
+  replay.time_limit = main_phase_length(settings);
+  schedule.header = schedule_header(replay);
   schedule.faults = executed;
   const auto kind = workloads::kind_of(settings.workload);
   for (const Event& event : history.events) {
@@ -88,7 +91,7 @@ nemesis::Schedule executed_schedule(const RunSettings& settings, const checkers:
     // An operation due at the very end of the main phase may have started slightly late. Clamp its time to the time
     // limit.
     nemesis::OperationEvent& line = schedule.operations.back();
-    line.at = std::min(line.at, settings.time_limit);
+    line.at = std::min(line.at, replay.time_limit);
   }
   return schedule;
 }

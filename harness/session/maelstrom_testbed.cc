@@ -20,16 +20,16 @@ checkers::Map quorums_in_init(const RunSettings& settings) {
 
 maelstrom::Cluster::Setup programs_setup(const RunSettings& settings, const std::filesystem::path& logs) {
   const ProgramSettings& rules = settings.programs;
-  return {
-      .names = node_names(settings.nodes + settings.cluster.spares, rules.first_node),
-      .seed = settings.cluster.seed,
-      .logs = logs,
-      .pace = settings.sim ? maelstrom::on_virtual_time() : maelstrom::in_real_time(),
-      .dialect = maelstrom::Dialect(settings.workload, rules.as_maelstrom, settings.cluster.storage == Storage::kDisk, rules.checks_failed_cas),
-      .limits = settings.cluster.limits,
-      .topology = rules.topology.empty() ? "total" : rules.topology,
-      .delay = sim::world_setup(settings).network.delay,
-      .init = quorums_in_init(settings)};
+  return {.names = node_names(settings.nodes + settings.cluster.spares, rules.first_node),
+          .seed = settings.cluster.seed,
+          .logs = logs,
+          .pace = settings.sim ? maelstrom::on_virtual_time() : maelstrom::in_real_time(),
+          .dialect = maelstrom::Dialect(settings.workload, rules.as_maelstrom,
+                                        settings.cluster.storage == Storage::kDisk, rules.checks_failed_cas),
+          .limits = settings.cluster.limits,
+          .topology = rules.topology.empty() ? "total" : rules.topology,
+          .delay = sim::world_setup(settings).network.delay,
+          .init = quorums_in_init(settings)};
 }
 
 // Records how many messages were sent, and how many were allowed (checkers/cluster/messages.h).

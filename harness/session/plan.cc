@@ -7,6 +7,7 @@
 #include "harness/base/duration.h"
 #include "harness/report/text.h"
 #include "harness/session/store.h"
+#include "harness/settings/calm_start.h"
 
 namespace harness {
 
@@ -25,7 +26,8 @@ static std::string durability_text(const RunSettings& settings) {
   if (declared->survives_kill) return ", and to keep data across crashes";
   const int spare = declared->spare_disks(settings.nodes);
   if (spare == 0) return ", but not required to keep data across crashes";
-  return spare == 1 ? ", also if one node crashes and loses its memory" : fmt::format(", also if {} nodes crash and lose their memory", spare);
+  return spare == 1 ? ", also if one node crashes and loses its memory"
+                    : fmt::format(", also if {} nodes crash and lose their memory", spare);
 }
 
 std::string cluster_text(const RunSettings& settings, const System& system) {
@@ -48,8 +50,10 @@ std::string clients_text(const RunSettings& settings) {
   const size_t listed = settings.schedule ? settings.schedule->operations.size() : 0;
   const std::string load =
       listed == 0 ? rate_text(settings) : checkers::count(static_cast<int64_t>(listed), "scheduled operation");
-  return fmt::format("{}, {}, for {}{}", checkers::count(settings.concurrency, "client"), load,
+  const Millis calm = calm_start_of(settings).length;
+  return fmt::format("{}, {}, for {}{}{}", checkers::count(settings.concurrency, "client"), load,
                      to_flag(settings.time_limit),
+                     calm > Millis(0) ? fmt::format(", after {} in which the first writes settle", to_flag(calm)) : "",
                      client_driven(settings) ? ", each operation sent directly to a replica of its key" : "");
 }
 

@@ -29,6 +29,7 @@
 #include "harness/session/report_facts.h"
 #include "harness/session/session.h"
 #include "harness/session/store.h"
+#include "harness/settings/calm_start.h"
 #include "harness/settings/run_flags.h"
 
 namespace harness {
@@ -73,7 +74,7 @@ class Run {
   Phases& phases() const { return session_->phases(); }
   Millis load_length() const {
     const bool ends_early = memory_.has_ended_load() || !settings().programs.scenario.empty();
-    return ends_early ? std::chrono::ceil<Millis>(phases().main_length()) : settings().time_limit;
+    return ends_early ? std::chrono::ceil<Millis>(phases().main_length()) : main_phase_length(settings());
   }
   std::string trace_hash() const {
     const std::optional<uint64_t> hash = session_->testbed().trace_hash();
@@ -196,7 +197,7 @@ tl::expected<RunResult, RunError> Run::conclude(const Fallback& fallback) {
   const std::string messages = program_output_ ? program_output_->finish() : "";
   // The exports do not depend on the verdict, so another thread writes them meanwhile.
   auto exported = std::async([&, executed = settings()]() mutable {
-    executed.time_limit = load_length();
+    executed.time_limit = load_length() - calm_start_of(executed).length;
     return write_exports(directory_, executed, *history, phases().faults().executed());
   });
   checkers::Judgement judgement = judge(*history);

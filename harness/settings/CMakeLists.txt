@@ -1,4 +1,5 @@
 cold_sources(harness_lib
+  calm_start.cc
   cluster.cc
   faults.cc
   idle_flags.cc

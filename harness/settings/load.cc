@@ -84,10 +84,15 @@ Checked check_cart_layout(const RunSettings& s) {
 
 Checked check_padding(const RunSettings& s, const System& system) {
   constexpr DataType kOfStrings[] = {DataType::kRegister, DataType::kSet, DataType::kLog, DataType::kQueue};
-  if (s.cluster.value_padding != 0 &&
-      (system.traits().folder.empty() || std::ranges::count(kOfStrings, data_of(s)) == 0))
-    return tl::unexpected(
-        std::string("--value-padding needs a target file, and a workload of registers, sets, logs or queues"));
+  if (s.cluster.value_padding == 0) return {};
+  if (system.traits().folder.empty()) {
+    const int room = system.traits().max_value_bytes - kLongestValue;
+    if (room > 0 && data_of(s) == DataType::kRegister)
+      return check_range("value-padding", s.cluster.value_padding, 0, room);
+    return tl::unexpected(std::string("--value-padding needs a target file, or registers of the built-in store"));
+  }
+  if (std::ranges::count(kOfStrings, data_of(s)) == 0)
+    return tl::unexpected(std::string("--value-padding needs a workload of registers, sets, logs or queues"));
   return check_range("value-padding", s.cluster.value_padding, 0, 1 << 20);
 }
 
@@ -125,13 +130,12 @@ std::vector<RunFlag> load_flags() {
       rows::number({"keys", "COUNT", kLoadFlags, "number of keys in use at a time (default: two per client)"},
                    &RunSettings::keys),
   };
-  rows::append(
-      table,
-      std::vector{rows::number(
-          {"value-padding", "BYTES", kLoadFlags,
-           "for a target file: make the strings in registers, sets, logs and queues this much longer (default 0)"},
-          &ClusterSettings::value_padding)},
-      &RunSettings::cluster);
+  rows::append(table,
+               std::vector{rows::number({"value-padding", "BYTES", kLoadFlags,
+                                         "make the strings in registers this much longer; for a target file also those "
+                                         "in sets, logs and queues (default 0)"},
+                                        &ClusterSettings::value_padding)},
+               &RunSettings::cluster);
   rows::append(table, shape_flags(), &RunSettings::shape);
   table.push_back(rows::one_of({"coordination", "WHO", kLoadFlags,
                                 "server: each client sticks to one node, which coordinates its requests; client: each "
@@ -141,7 +145,7 @@ std::vector<RunFlag> load_flags() {
 }
 
 Checked check_load(const RunSettings& s, const System& system) {
-  return first_error({check_cart_layout(s), check_time("time-limit", s.time_limit, Millis(100), std::chrono::hours(24)),
+  return first_error({check_cart_layout(s), check_time("time-limit", s.time_limit, Millis(100), kMaxTimeLimit),
                       check_range("concurrency", s.concurrency, 1, kMaxConcurrency),
                       check_range("send-ahead", s.send_ahead, 0, 100), check_rate(s.rate), check_padding(s, system),
                       check_shape(s), check_retries(s, system), check_coordination(s, system)});

@@ -31,11 +31,11 @@ struct WorldSettings {
 
 // Settings for nodes that speak Maelstrom's protocol (docs/guides/maelstrom.md).
 struct ProgramSettings {
-  int first_node = 1;         // 1 if the names of the nodes begin at n1, 0 if they begin at n0
-  std::string topology;       // one of maelstrom::kTopologies; empty means "total" (a full mesh)
-  Millis latency{0};          // the mean extra delay of messages among nodes and services
-  std::string latency_dist;   // "uniform", "exponential" or "constant"; empty means "constant"
-  bool as_maelstrom = false;  // use Maelstrom's rules wherever they differ from the harness's own
+  int first_node = 1;              // 1 if the names of the nodes begin at n1, 0 if they begin at n0
+  std::string topology;            // one of maelstrom::kTopologies; empty means "total" (a full mesh)
+  Millis latency{0};               // the mean extra delay of messages among nodes and services
+  std::string latency_dist;        // "uniform", "exponential" or "constant"; empty means "constant"
+  bool as_maelstrom = false;       // use Maelstrom's rules wherever they differ from the harness's own
   bool checks_failed_cas = false;  // an error 20 or 22 of a cas says that the key had another value, or none
   // Limits of the checker `messages`; 0: none.
   double most_msgs_per_op = 0;
@@ -109,6 +109,8 @@ inline constexpr int kClientsPerNode = 2;  // the default of --concurrency
 inline constexpr int kMaxNodes = 50;
 inline constexpr int kMaxConcurrency = 10'000;
 inline constexpr int kMaxKeys = 1'000'000;
+inline constexpr Millis kMaxTimeLimit = std::chrono::days(7);
+inline constexpr int kLongestValue = 32;  // in bytes: no workload generates a longer string
 
 // The settings of `harness run --target SYSTEM --workload WORKLOAD` without further flags. If `workload` is empty, the
 // first workload that the system supports is taken.

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "checkers/common/deletions.h"
 #include "checkers/common/effects.h"
 #include "checkers/judge/checker.h"
 #include "checkers/judge/coverage.h"
@@ -55,8 +56,8 @@ std::vector<std::string> effects_of(const RunSettings& s) {
 bool has_quiet_round(const checkers::TestInfo& test, const Procedure& procedure) {
   const checkers::Promises promises(test);
   return std::ranges::count(procedure.recovery, RecoveryStep::kQuietRound) > 0 && checkers::is_stored(test.workload) &&
-         (test.drawn_by.empty() || test.drawn_by == "g-set") && !promises.guarantees.linearizable() &&
-         promises.mended && !test.has(checkers::kNoFinalReads);
+         (test.drawn_by.empty() || test.drawn_by == "g-set" || checkers::deletes_keys(test)) &&
+         !promises.guarantees.linearizable() && promises.mended && !test.has(checkers::kNoFinalReads);
 }
 
 }  // namespace

@@ -35,7 +35,8 @@ SimLoop::SimLoop(EventQueue& queue) : queue_(queue) {
 }
 
 bool SimLoop::run_until(const std::function<bool()>& done, SteadyClock::time_point deadline) {
-  const Instant limit = queue_.now() + kLongestWait;
+  const bool has_deadline = deadline < SteadyClock::time_point::max();
+  const Instant limit = has_deadline ? Instant::max() : queue_.now() + kLongestWait;
   // If the deadline has passed, the events that are due now still run.
   const Instant end = std::clamp(Instant(deadline.time_since_epoch()), queue_.now(), limit);
   bool came = done();

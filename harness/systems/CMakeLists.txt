@@ -1,6 +1,7 @@
 # Systems under test, and the client that talks to them.
 add_library(harness_systems STATIC
   attempts.cc
+  padding.cc
   client.cc
   cluster_settings.cc
   dump_json.cc

@@ -89,7 +89,8 @@ struct ClusterSettings {
   ProcessLimits limits = {};              // of each node
   uint64_t seed = 0;
   std::chrono::milliseconds request_timeout{1000};
-  int value_padding = 0;  // see Operation::padding
+  std::chrono::milliseconds repairs_within{0};  // as in Traits
+  int value_padding = 0;                        // see Operation::padding
 
   // Flags, schedules and histories have a mode for every store. It is another name for the order of operations.
   Mode mode() const { return mode_for(declared.order); }

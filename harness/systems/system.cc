@@ -30,7 +30,11 @@ const ClusterSettings& System::settings_for(const std::string& workload) const {
 
 Checked System::check(const ClusterSettings& settings, const std::string& workload, int nodes) const {
   const DataType data = workloads::data_of(workload);
-  const auto fits = [&](const std::string& taken) { return taken == workload || taken == name_of(data); };
+  const workloads::WorkloadInfo* info = workloads::find_workload(workload);
+  const bool by_name_only = info != nullptr && info->by_name_only;
+  const auto fits = [&](const std::string& taken) {
+    return taken == workload || (taken == name_of(data) && !by_name_only);
+  };
   if (std::none_of(traits_.data.begin(), traits_.data.end(), fits))
     return tl::unexpected(
         fmt::format("workload {} is not supported: {} supports {}", workload, name(), fmt::join(traits_.data, ", ")));

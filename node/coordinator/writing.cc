@@ -78,6 +78,7 @@ void Coordinator::apply(Turn& turn, Request& request, const Record* seen) {
   const std::string& key = request.command.key;
   Record local = replica_.building_on(request.key, request.command);
   hooks.replace_base(key, local);
+  hooks.ignore_quorum(request.command, seen);
   const Coordinating by = coordinating(turn, key, local);
   assert(!local.context.contains(Dot{by.actor, by.next_n}) && "a dot is never reused");
   Result<Applied> applied = apply_write(request.command, local, seen == nullptr ? local : *seen, by);

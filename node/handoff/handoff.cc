@@ -14,6 +14,7 @@ void Handoff::deliver(Turn& turn) {
       ++it;
     }
   }
+  replica_.hooks.expire_hints(turn, replica_);
   if (replica_.hints.size() == 0 || replica_.guard.may_resurrect) return;
   if (replica_.hooks.takes_over_handoff()) return;
   for (NodeIndex home = 0; home < replica_.nodes().size(); ++home) {

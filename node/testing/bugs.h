@@ -30,6 +30,9 @@ enum class Bug {
   kDigestsCancel,
   kBuildOnDisk,
   kTrustOldDisk,
+  kDeleteAlone,
+  kExpireTombstones,
+  kExpireHints,
   kServeUnsynced,  // only simulated nodes have this bug
   kSkipSync,       // affects runtime/write_ahead_log.cc, so only real nodes have this bug
   // Bugs of the Redis storage (runtime/redis_keeper.h).

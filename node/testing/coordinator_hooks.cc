@@ -104,6 +104,11 @@ void CoordinatorHooks::skip_forwarding(const Request& request, NodeIndex& home) 
   if (coordinator_.fallbacks_count(request) && on_.rare_path("stand-in", request.id.n)) home = Ring::kNobody;
 }
 
+void CoordinatorHooks::ignore_quorum(const Command& command, const Record*& seen) const {
+  if (on_.planted(Bug::kDeleteAlone) && command.kind == Command::Kind::kDel && command.mode != Mode::kLin)
+    seen = nullptr;
+}
+
 void CoordinatorHooks::replace_base(const std::string& key, Record& local) const {
   if (on_.non_expanding()) local = experiment_.building_on(key);
 }

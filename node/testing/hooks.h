@@ -69,6 +69,7 @@ class ReplicaHooks {
   // delivered to the wrong node.
   bool skips_readdressing() const { return on_.planted(Bug::kMisdeliverHints) || takes_over_handoff(); }
   void misdirect_hint(const Replica& replica, Instant now, NodeIndex& to) const;
+  void expire_hints(Turn& turn, Replica& replica) const;
   bool keeps_delivered_hint(const RequestId& id) const { return on_.rare_path("deliver-again", id.n); }
 
   // ---- antientropy/
@@ -96,6 +97,7 @@ class ReplicaHooks {
   static constexpr unsigned kSkippedFrom = kSlots / 4 * 3;
 
   TestSwitches on_;
+  mutable std::map<std::string, Instant> hints_seen_;  // for Bug::kExpireHints: since when each hint has been kept
 };
 
 // The hooks of the journal, and of the tables that write to it.
@@ -143,6 +145,7 @@ class CoordinatorHooks {
   // ---- writing.cc
   void lower_quorum(size_t& needed) const;
   void skip_forwarding(const Request& request, NodeIndex& home) const;
+  void ignore_quorum(const Command& command, const Record*& seen) const;
   void replace_base(const std::string& key, Record& local) const;
   void spoil_write(const Command& command, const Record& local, const Record* seen, const Coordinating& by,
                    Result<Applied>& applied);

@@ -37,18 +37,28 @@ void ReplicaHooks::misdirect_hint(const Replica& replica, Instant now, NodeIndex
   }
 }
 
+void ReplicaHooks::expire_hints(Turn& turn, Replica& replica) const {
+  if (!on_.planted(Bug::kExpireHints)) return;
+  const std::map<std::string, Instant> before = std::exchange(hints_seen_, {});
+  for (const std::string& key : keys_of(replica.hints, SIZE_MAX)) {
+    const auto known = before.find(key);
+    const Instant since = hints_seen_[key] = known == before.end() ? turn.now : known->second;
+    if (turn.now - since > std::chrono::hours(3)) replica.drop_hint(turn, key);
+  }
+}
+
 void ReplicaHooks::shorten_range(unsigned& end) const {
   if (on_.planted(Bug::kSkipRange)) end = std::min(end, kSkippedFrom);
 }
 
 void ReplicaHooks::scan_all_slots(unsigned& slots) const {
-  if (on_.planted(Bug::kReapEarly)) slots = kSlots;
+  if (on_.planted(Bug::kReapEarly) || on_.planted(Bug::kExpireTombstones)) slots = kSlots;
 }
 
 void ReplicaHooks::reap_early(bool& all_up, Duration& min_age, std::vector<NodeIndex>& voters) const {
-  if (!on_.planted(Bug::kReapEarly)) return;
+  if (!on_.planted(Bug::kReapEarly) && !on_.planted(Bug::kExpireTombstones)) return;
   all_up = true;
-  min_age = Duration{0};
+  min_age = on_.planted(Bug::kReapEarly) ? Duration{0} : std::chrono::hours(1);
   voters.clear();
 }
 

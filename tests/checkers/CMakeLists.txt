@@ -6,6 +6,7 @@ add_executable(checkers_test
   earlier_names_test.cc
   counter/counter_interval_test.cc
   counter/counter_property_test.cc
+  counter/traceable_test.cc
   common/disk_test.cc
   common/effects_test.cc
   figures_test.cc
@@ -23,6 +24,7 @@ add_executable(checkers_test
   known_verdicts_test.cc
   linear/brute_force.cc
   linear/list_append_property_test.cc
+  linear/mismatches_test.cc
   live/live_test.cc
   common/operations_test.cc
   oracle_cases.cc

@@ -54,13 +54,19 @@ UNSAFE = {
 }
 
 
+# The targets that are also run on the workload that deletes.
+DELETING = ["couchdb/couchdb", "dynamo/dynamo", "etcd/etcd", "garage/fsync", "nats/nats", "redis", "sqlite/sqlite", "zookeeper/zookeeper"]
+RUNS = {target: (target, workload, nemesis) for target, workload, nemesis in SAFE} | {
+    f"{target}-deletes": (target, "register-delete", "kill") for target in DELETING}
+
+
 def test_each_target_file_is_tested_as_safe_or_has_a_reason():
     files = [str(file.relative_to(EXAMPLES).with_suffix("")) for file in EXAMPLES.glob("*/*.toml")]
     assert sorted([*files, "redis"]) == sorted([*UNSAFE, *(target for target, _, _ in SAFE)])
 
 
 @pytest.mark.long("databases")
-@pytest.mark.parametrize("target, workload, nemesis", SAFE, ids=[target for target, _, _ in SAFE])
+@pytest.mark.parametrize("target, workload, nemesis", RUNS.values(), ids=RUNS)
 def test_safe_settings_are_valid(harness, target, workload, nemesis):
     if target == "nats/sync-always" and subprocess.run(["nats-server", "-t", "-c", EXAMPLES / f"{target}.conf"]).returncode:
         pytest.skip("needs NATS 2.10")

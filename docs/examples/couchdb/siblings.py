@@ -40,6 +40,10 @@ class Store:
     def save(self, key: str, value: Any, context: Any) -> None:
         raise NotImplementedError
 
+    def delete(self, key: str, context: Any) -> None:
+        """Deletes the siblings that the context covers."""
+        raise NotImplementedError
+
     def dump(self) -> dict[str, list[Any]]:
         """Returns the siblings of each key on this node's own disk."""
         raise NotImplementedError
@@ -102,6 +106,8 @@ def carry_out(store: Store, operation: Json, merge: str) -> Json:
             return {"value": shown(key, siblings, merge), "context": context}
         case "write":
             store.save(key, value, operation.get("context"))
+        case "delete":
+            store.delete(key, operation.get("context"))
         case "add":
             change(store, key, merge, {os.urandom(6).hex() if "counter" in key else value["tag"]: value}, [])
         case "remove":

@@ -60,6 +60,8 @@ def carry_out(address: str, f: str, key: str = "", value: Any = None, context: s
             return {"value": siblings, "context": context}
         case "register", "write":
             ask(address, "VPUT", key, value, *(["CTX", context] if context else []))
+        case "register", "delete":
+            ask(address, "VDEL", key, "CTX", context)
     return {}
 
 

@@ -42,10 +42,14 @@ class Garage(Store):
 
     def load(self, key: str) -> tuple[list[Any], Any]:
         values, context = self.ask("GET", key, b"", {"accept": "application/json"})
-        return [json.loads(base64.b64decode(each)) for each in values or []], context
+        return [json.loads(base64.b64decode(each)) for each in values or [] if each is not None], context
 
     def save(self, key: str, value: Any, context: Any) -> None:
         self.ask("PUT", key, json.dumps(value).encode(), {TOKEN: context} if context else {})
+
+    def delete(self, key: str, context: Any) -> None:
+        if context or flags.s3:  # K2V has no context for a key that was never written
+            self.ask("DELETE", key, b"", {TOKEN: context} if context else {})
 
     def dump(self) -> dict[str, list[Any]]:
         beside = Store(f"{self.address.partition(':')[0]}:{DUMP_PORT}", 4)

@@ -57,7 +57,7 @@ class Dump(http.server.BaseHTTPRequestHandler):
         held = {}
         for _, stored in database.begin(db=database.open_db(b"k2v_item:table", create=False)).cursor():
             item = msgpack.unpackb(stored, strict_map_key=False)
-            values = [value["Value"] for writer in item["items"].values() for _, value in writer["values"]]
+            values = [value["Value"] for writer in item["items"].values() for _, value in writer["values"] if value != "Deleted"]
             held[item["sort_key"]] = list(map(json.loads, values))
         self.wfile.write(b"HTTP/1.0 200 OK\r\n\r\n" + json.dumps(held).encode())
 

@@ -80,6 +80,9 @@ def carry_out(connection: Connection, operation: Json) -> Json:
     if operation["f"] == "write":
         answer = connection.request(subject, operation["value"])
         return {"type": "info", "error": answer["error"]["description"]} if "error" in answer else {"type": "ok"}
+    if operation["f"] == "delete":
+        answer = connection.request(f"$JS.API.STREAM.PURGE.{STREAM}", json.dumps({"filter": subject}))
+        return {"type": "info", "error": answer["error"]["description"]} if "error" in answer else {"type": "ok"}
     if "--direct" in sys.argv:
         return read_directly(connection, subject)
     answer = connection.request(f"$JS.API.STREAM.MSG.GET.{STREAM}", json.dumps({"last_by_subj": subject}))

@@ -16,6 +16,7 @@ database.execute("CREATE TABLE IF NOT EXISTS members (key, value, PRIMARY KEY (k
 STATEMENTS = {
     "/read": "SELECT json_quote(value) FROM cells WHERE key = :key",
     "/write": "REPLACE INTO cells VALUES (:key, :value)",
+    "/delete": "DELETE FROM cells WHERE key = :key",
     "/increase": "INSERT INTO cells VALUES (:key, :value) ON CONFLICT (key) DO UPDATE SET value = value + :value",
     "/members": "SELECT json_group_array(value) FROM members WHERE key = :key",
     "/add": "REPLACE INTO members VALUES (:key, :value)",

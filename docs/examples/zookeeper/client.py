@@ -19,7 +19,7 @@ parser.add_argument("--write-first", action="store_true", help="before a read a 
 parser.add_argument("--timeout", type=float, default=3, help="seconds for an operation: two thirds to log in, one for the rest")
 flags = parser.parse_args()
 SESSION_MS = 10_000
-CREATE, GET, SET, SYNC_UP = 1, 4, 5, 9  # kinds of requests
+CREATE, DELETE, GET, SET, SYNC_UP = 1, 2, 4, 5, 9  # kinds of requests
 OK, NO_NODE, NODE_EXISTS = 0, -101, -110  # errors
 ANYBODY = struct.pack(">ii", 1, 31) + b"\0\0\0\5world\0\0\0\6anyone"  # an ACL that allows everything
 
@@ -92,6 +92,11 @@ def write(session: Session, path: bytes, value: bytes) -> Json:
     return {"type": "ok"} if error == OK else {"type": "info", "error": f"error {error}"}
 
 
+def delete(session: Session, path: bytes) -> Json:
+    error, _ = session.ask(DELETE, path + struct.pack(">i", -1))
+    return {"type": "ok"} if error in (OK, NO_NODE) else {"type": "info", "error": f"error {error}"}
+
+
 # Reads have their own sessions, because within one session a read waits for earlier writes.
 sessions: dict[tuple[str, bool], Session] = {}
 
@@ -108,6 +113,8 @@ def carry_out(operation: Json) -> Json:
     session.deadline = time.monotonic() + flags.timeout / 3
     path = text("/" + operation["key"])
     try:
+        if operation["f"] == "delete":
+            return delete(session, path)
         return read(session, path) if reads else write(session, path, text(operation["value"]))
     except (OSError, struct.error) as error:
         session.socket.close()

@@ -85,7 +85,8 @@ void name_copied_files(const LayerCopy& copy) {
       lines += fmt::format("  {}{}\n", on_one_line(path.native()), S_ISDIR(mode) ? "/" : "");
   }
   if (!lines.empty())
-    std::fprintf(stderr, "the store created these outside {data}, and they were copied to the machine:\n%s", lines.c_str());
+    std::fprintf(stderr, "the store created these outside {data}, and they were copied to the machine:\n%s",
+                 lines.c_str());
 }
 
 }  // namespace

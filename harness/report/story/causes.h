@@ -16,7 +16,7 @@ struct Clues {
   using NodeAt = std::pair<std::string, checkers::Nanos>;
 
   std::vector<const checkers::Operation*> operations;
-  std::optional<checkers::Nanos> right;  // when the last read began that was right
+  std::optional<checkers::Nanos> right;               // when the last read began that was right
   checkers::Nanos settled{0};                         // from then on, no fault changes the outcome
   checkers::Nanos gone = checkers::Nanos::max();      // when the last copy of the write was lost, according to the logs
   std::pair<checkers::Nanos, checkers::Nanos> focus;  // the start and the end of the write in question

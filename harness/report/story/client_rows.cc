@@ -24,7 +24,8 @@ std::string column_of(Story& story, const Operation& operation, const std::strin
 Moment::Weight weight_of(const Draft& draft, const Operation& operation) {
   const auto& [kind, read, write, earlier] = draft.contradiction;
   if (&operation == read || &operation == write || &operation == earlier) return Moment::Weight::kEssential;
-  if (&operation == draft.selection.turn.right || &operation == draft.selection.turn.wrong) return Moment::Weight::kEssential;
+  if (&operation == draft.selection.turn.right || &operation == draft.selection.turn.wrong)
+    return Moment::Weight::kEssential;
   const bool proves = std::ranges::count(draft.selection.cited, &operation) > 0;
   return proves || draft.selection.rivals.contains(&operation) ? Moment::Weight::kCause : Moment::Weight::kCarrier;
 }

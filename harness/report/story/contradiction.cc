@@ -88,6 +88,15 @@ std::optional<Contradiction> by_reads(const Operation& read, const std::vector<c
 Contradiction contradiction_of(const Subject& subject, const Selection& selection) {
   if (!subject.found || !subject.cycle().empty()) return {};
   const std::vector<const Operation*> cited = latest_first(selection.cited);
+  if (subject.is(Anomaly::kDeletedValue) && !subject.allowed) {
+    const auto latest = [&cited](checkers::Op op) {
+      const auto found = std::ranges::find(cited, op, &Operation::op);
+      return found == cited.end() ? nullptr : *found;
+    };
+    const Contradiction clash{Clash::kUndeleted, latest(checkers::Op::kRead), latest(checkers::Op::kWrite),
+                              latest(checkers::Op::kDelete)};
+    if (clash.read != nullptr && clash.write != nullptr && clash.earlier != nullptr) return clash;
+  }
   for (const Operation* each : cited) {
     const auto origin = selection.wrong.find(each);
     if (origin != selection.wrong.end() && origin->second.newer != nullptr) return by_origin(*each, origin->second);
@@ -115,19 +124,22 @@ void find_turning_point(const Contradiction& clash, Selection& selection, const 
                         const checkers::Promises& promises) {
   if (clash.kind != Clash::kSum || subject.allowed) selection.turn = {};
   const bool failed = clash.kind == Clash::kFailedSeen;
-  const bool is_of_a_write = failed || clash.kind == Clash::kMissing || clash.kind == Clash::kBack;
+  const bool is_of_a_write =
+      failed || clash.kind == Clash::kMissing || clash.kind == Clash::kBack || clash.kind == Clash::kUndeleted;
   if (is_of_a_write && clash.read != nullptr && !subject.allowed && !subject.of_replicas()) {
-    const Operation& write = *clash.write;
+    const Operation& write = clash.kind == Clash::kUndeleted ? *clash.earlier : *clash.write;
     const auto may_differ = promises.contexts && value_written(write) ? may_be_superseded : may_be_replaced;
     const auto is_right = [&](const Operation& read) -> std::optional<bool> {
-      const std::optional<bool> shown = read.invoked > write.returned ? reflects(read, write) : std::nullopt;
+      if (read.invoked < write.returned) return std::nullopt;
+      if (clash.kind == Clash::kUndeleted) return !Trace(*clash.write).in(read);
+      const std::optional<bool> shown = reflects(read, write);
       if (failed) return shown == true ? std::optional(false) : std::nullopt;  // it may have been applied, and unread
       return shown == false && may_differ(write, read, selection) ? std::nullopt : shown;
     };
     // A read that may be stale counts only if its node had been right before.
     const bool fresh = promises.quorum_reads.status == checkers::Promise::Status::kPromised;
-    selection.turn =
-        turning_point_before(*clash.read, selection.reads, is_right, [&](const Operation& read, const Operation* right) {
+    selection.turn = turning_point_before(
+        *clash.read, selection.reads, is_right, [&](const Operation& read, const Operation* right) {
           return failed || (fresh && quorums_overlap(read, write, promises.replicas)) ||
                  (right != nullptr && right->node() == read.node());
         });

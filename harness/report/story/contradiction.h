@@ -9,6 +9,7 @@ struct Contradiction {
   enum class Kind {
     kMissing,     // `write` was acknowledged before `read` began, and `read`, if there is one, lacks it
     kBack,        // the removal `write` was acknowledged before `read` began, and `read` shows what it removed
+    kUndeleted,   // the deletion `earlier` was acknowledged before `read` began, and `read` shows the value of `write`
     kFailedSeen,  // `write` failed, and `read` shows it
     kWentBack,    // `earlier` ended before `read` began, and showed a newer state: that of `write`, if it is known
     kSum,         // `read` is a wrong sum of a counter; `write` is the increment that it missed, if that is known

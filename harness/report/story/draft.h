@@ -37,7 +37,7 @@ struct Draft {
   std::string reason;
   std::vector<const checkers::Event*> faults;  // those of the story, the most relevant first
   int64_t earlier_faults = 0;  // if no fault overlaps the story: how many came before it. `faults` has a single one
-  int64_t other_messages = 0;                  // those of the story's period that never became rows
+  int64_t other_messages = 0;  // those of the story's period that never became rows
 };
 
 void add_operation(Draft& draft, const checkers::Operation& operation);  // client_rows.cc

@@ -127,7 +127,9 @@ void add_faults(Draft& draft) {
   };
   // All faults have the same weight, so that none stands out by chance.
   const bool are_few = draft.faults.size() <= kMaxNamedFaults;
-  const auto weight = are_few ? Moment::Weight::kEssential : all_matter ? Moment::Weight::kCause : Moment::Weight::kCarrier;
+  const auto weight = are_few      ? Moment::Weight::kEssential
+                      : all_matter ? Moment::Weight::kCause
+                                   : Moment::Weight::kCarrier;
   for (size_t i = 0; i < draft.faults.size(); ++i) {
     add(draft.faults[i], i < draft.story.needed_faults.size() ? Moment::Weight::kEssential : weight);
     for (const FaultBand& band : draft.background.bands) {  // a fault is shown on all its nodes

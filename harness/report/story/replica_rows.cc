@@ -88,6 +88,7 @@ void add_replica_changes(Draft& draft) {
     const KeyLife* life = life_of(draft.history, draft.lives, *write);
     if (life == nullptr) continue;
     const Trail& trail = trails.emplace_back(follow(draft, *write, *life, static_cast<int>(trails.size())));
+    if (draft.contradiction.kind == Contradiction::Kind::kUndeleted) continue;  // the rows show who kept the value
     if (write == central) {
       draft.reason = tell_fate(draft, trail);
     } else if (draft.subject.is(Anomaly::kTooFewHolders)) {

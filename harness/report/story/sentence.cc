@@ -39,6 +39,9 @@ class Sentence {
                            read == nullptr ? "no client ever received it" : misses(*read, *write));
       case Contradiction::Kind::kBack:
         return fmt::format("{}, but {} still returned {}", outcome(*write), a_read(*read), item_of(*write));
+      case Contradiction::Kind::kUndeleted:
+        return fmt::format("the deletion{} was acknowledged{}, but {} still returned {}", of_key(" of "),
+                           at(earlier->end()), a_read(*read), name_of(*write));
       case Contradiction::Kind::kFailedSeen:
         return fmt::format("{}, but {}", outcome(*write),
                            value_written(*write) ? observed(*read) : a_read(*read) + " returned it");
@@ -243,8 +246,10 @@ void add_lead(Draft& draft) {
                                                      : "The run passes without this fault",
                       story.needed_faults),
       none ? "No fault had been injected."
-      : draft.earlier_faults > 1 ? fmt::format("No fault was active then, but {} had come before.", draft.earlier_faults)
-      : sentence.faults(label, story.faults), draft.subject.node_failure};
+      : draft.earlier_faults > 1
+          ? fmt::format("No fault was active then, but {} had come before.", draft.earlier_faults)
+          : sentence.faults(label, story.faults),
+      draft.subject.node_failure};
   std::erase(story.circumstances, "");
 }
 

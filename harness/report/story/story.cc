@@ -63,8 +63,7 @@ void add_winner(Draft& draft) {
       std::ranges::find_if(selection.writes, [read](const Operation* each) { return Trace(*each).in(*read); });
   // Without logs, the origin of the value is part of the story already.
   const bool has_rival = std::ranges::any_of(selection.rivals, [](const Operation* each) { return !is_read(*each); });
-  if (selection.life != nullptr && !has_rival && winner != selection.writes.end())
-    selection.rivals.insert(*winner);
+  if (selection.life != nullptr && !has_rival && winner != selection.writes.end()) selection.rivals.insert(*winner);
 }
 
 void add_other_reads(Draft& draft) {

@@ -50,7 +50,10 @@ bool Trace::in(const node::Record& record, const checkers::Versions& versions) c
     return any(
         [&](const Value& version) { return version["id"].string() == session_ && version["seq"].integer() >= seq_; });
   }
-  return any([&](const Value& version) { return version["value"] == value_; });
+  const std::string padded = value_.string() + "_";  // by --value-padding
+  return any([&](const Value& version) {
+    return version["value"] == value_ || version["value"].string().starts_with(padded);
+  });
 }
 
 std::string whose(const Trace& trace) {

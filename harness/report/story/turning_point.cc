@@ -45,7 +45,8 @@ IsRight is_right_sum(const std::vector<const Operation*>& operations) {
     begun.answered.add(each->invoked, 1);
     ended.answered.add(each->returned, 1);
   }
-  for (checkers::RunningTotal* each : {&begun.up, &begun.down, &begun.answered, &ended.up, &ended.down, &ended.answered})
+  for (checkers::RunningTotal* each :
+       {&begun.up, &begun.down, &begun.answered, &ended.up, &ended.down, &ended.answered})
     each->finish();
   return [begun = std::move(begun), ended = std::move(ended)](const Operation& read) -> std::optional<bool> {
     if (!read.result().is_int()) return std::nullopt;
@@ -54,7 +55,8 @@ IsRight is_right_sum(const std::vector<const Operation*>& operations) {
     const int64_t must_down = ended.down.before(read.invoked), may_down = begun.down.before(read.returned);
     if (value < must_up + may_down || value > may_up + must_down) return false;
     const bool is_alone = begun.answered.before(read.returned) == ended.answered.before(read.invoked);
-    return is_alone && (value == must_up + must_down || value == may_up + may_down) ? std::optional(true) : std::nullopt;
+    return is_alone && (value == must_up + must_down || value == may_up + may_down) ? std::optional(true)
+                                                                                    : std::nullopt;
   };
 }
 

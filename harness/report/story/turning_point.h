@@ -23,8 +23,8 @@ TurningPoint turning_point_before(
     const checkers::Operation& cited, const std::vector<const checkers::Operation*>& reads, const IsRight& is_right,
     const std::function<bool(const checkers::Operation& read, const checkers::Operation* right)>& had_to_be_right);
 
-// For a counter with these operations. A sum within its bounds may hide an error, so a read is right only if no answered
-// update overlaps it, and it includes either none or all of the unanswered ones.
+// For a counter with these operations. A sum within its bounds may hide an error, so a read is right only if no
+// answered update overlaps it, and it includes either none or all of the unanswered ones.
 IsRight is_right_sum(const std::vector<const checkers::Operation*>& operations);
 
 }  // namespace harness

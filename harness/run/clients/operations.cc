@@ -15,6 +15,15 @@ DrawnOperations::DrawnOperations(workloads::Workload& workload, const Options& o
   for (int i = 0; i < options_.clients; ++i) {
     clients_.push_back({workloads::Random(options_.seed + 0x9e3779b97f4a7c15u * static_cast<uint64_t>(i + 1)), {}});
   }
+  if (options_.settle_time.count() == 0) return;
+  constexpr size_t kEarlyRemovals = 8;
+  workloads::Random random(options_.seed);
+  for (size_t i = 0; i < kEarlyRemovals; ++i) {
+    std::vector<workloads::Operation> operations = workload_.early_removal(random);
+    Client& client = clients_[i % clients_.size()];
+    client.early_writes.insert(client.early_writes.end(), operations.begin(), operations.end() - 1);
+    client.early_removals.push_back(operations.back());
+  }
 }
 
 void DrawnOperations::begin(SteadyClock::time_point start) {
@@ -22,26 +31,43 @@ void DrawnOperations::begin(SteadyClock::time_point start) {
   for (Client& client : clients_) client.due = start;
 }
 
+SteadyClock::time_point DrawnOperations::on_time_step(SteadyClock::time_point time) const {
+  const auto step = options_.time_step;
+  return time + (step - (time - start_) % step) % step;
+}
+
 std::optional<SteadyClock::time_point> DrawnOperations::due(int number, SteadyClock::time_point now) {
   Client& client = clients_[place(number)];
+  if (!client.early_writes.empty()) return now;
+  if (!client.early_removals.empty()) {
+    constexpr std::chrono::milliseconds kMargin{50};  // for a replay in which the writes take a little longer
+    if (!client.settled) client.settled = on_time_step(now + options_.settle_time + kMargin);
+    return client.settled;
+  }
   const bool first_of_all = number == 0 && !client.began;
   client.began = true;
-  if (first_of_all) return start_;
-  client.due = pacer_.next(client.due, now, client.random);
-  if (client.due > now) {
-    const auto step = options_.time_step;
-    client.due += (step - (client.due - start_) % step) % step;
+  if (!first_of_all) client.due = pacer_.next(client.due, now, client.random);
+  for (const auto& [from, to] : options_.idle) {
+    if (client.due >= start_ + from && client.due < start_ + to)
+      client.due = pacer_.next(start_ + to, start_ + to, client.random);
   }
+  if (client.due > now) client.due = on_time_step(client.due);
   return client.due;
 }
 
 Operations::Next DrawnOperations::next(int number, int64_t process) {
   Client& client = clients_[place(number)];
-  return {workload_.next(process, client.random), place(number) % options_.nodes, false};
+  const size_t node = place(number) % options_.nodes;
+  std::deque<workloads::Operation>& early = client.early_writes.empty() ? client.early_removals : client.early_writes;
+  if (early.empty()) return {workload_.next(process, client.random), node, false};
+  Next next{workload_.bind(process, std::move(early.front())), node, false};
+  early.pop_front();
+  return next;
 }
 
 std::optional<workloads::Operation> DrawnOperations::behind(int number, int64_t process,
                                                             const workloads::Operation& sent) {
+  if (!clients_[place(number)].early_removals.empty()) return std::nullopt;  // a read may repair what is to settle
   if (options_.send_ahead == 0 || !clients_[place(number)].random.chance(options_.send_ahead)) return std::nullopt;
   workloads::Operation read = workload_.final_read(sent.key);
   read.final = false;

@@ -12,6 +12,7 @@
 #include "harness/base/loop.h"
 #include "harness/run/clients/pacing.h"
 #include "nemesis/schedule.h"
+#include "nemesis/track.h"
 #include "workloads/workload.h"
 
 namespace harness {
@@ -47,6 +48,9 @@ class DrawnOperations : public Operations {
     uint64_t seed = 0;
     std::chrono::nanoseconds time_step{1};  // send times are rounded up to multiples of this
     int send_ahead = 0;                     // percent of the writes that are followed by a pipelined read of their key
+    // If not 0, each client begins with some writes, and removes them this much later (Workload::early_removal).
+    std::chrono::milliseconds settle_time{0};
+    std::vector<nemesis::Span> idle = {};  // in order; no other operation is due in these times
   };
   DrawnOperations(workloads::Workload& workload, const Options& options);
   void begin(SteadyClock::time_point start) override;
@@ -59,7 +63,10 @@ class DrawnOperations : public Operations {
     workloads::Random random;
     SteadyClock::time_point due;  // when the client's newest operation was due
     bool began = false;
+    std::deque<workloads::Operation> early_writes = {}, early_removals = {};
+    std::optional<SteadyClock::time_point> settled = {};  // when the early removals are due
   };
+  SteadyClock::time_point on_time_step(SteadyClock::time_point time) const;
   workloads::Workload& workload_;
   const Options options_;
   const Pacer pacer_;

@@ -7,6 +7,7 @@
 #include <tl/expected.hpp>
 
 #include "harness/run/context.h"
+#include "harness/settings/calm_start.h"
 
 namespace harness {
 
@@ -26,6 +27,7 @@ class MainPhase {
   void look_for_violation();
 
   RunContext& run_;
+  const Millis time_limit_ = main_phase_length(run_.settings);
   std::chrono::nanoseconds length_{0};
   int64_t operations_ = 0;
   bool violation_reported_ = false;

@@ -10,6 +10,7 @@
 
 #include "harness/base/duration.h"
 #include "harness/run/replicas/convergence.h"
+#include "harness/systems/padding.h"
 
 namespace harness {
 namespace {
@@ -27,7 +28,11 @@ void record_dumps(RunContext& run, ConvergenceOptions options) {
       run.display.note(fmt::format("{}: {} keys differ between replicas", run.display.phase(), differing));
   };
   Convergence convergence = wait_for_convergence(run.loop, run.replicas, run.recorder, options);
-  for (checkers::Dump& dump : convergence.dumps) run.recorder.add(std::move(dump));
+  const Padding padding(run.settings.cluster.value_padding);
+  for (checkers::Dump& dump : convergence.dumps) {
+    padding.remove_from(dump);
+    run.recorder.add(std::move(dump));
+  }
 }
 
 void await_equal_dumps(RunContext& run) {

@@ -140,9 +140,13 @@ std::string_view why_not_shown(node::Bug bug) {
     case Bug::kDigestsCancel:
       return "anti-entropy is started by a timer";
     case Bug::kReapEarly:
+    case Bug::kExpireTombstones:
       return "tombstones are purged by a timer";
+    case Bug::kDeleteAlone:
+      return "no client deletes a key";
     case Bug::kForgetHints:
     case Bug::kMisdeliverHints:
+    case Bug::kExpireHints:
     case Bug::kCountCopies:
       return "hints are written only after a timeout";
     case Bug::kStaleTable:

@@ -74,6 +74,29 @@ void draw_redis(RunSettings& s, const System& system, Random& random) {
   if (is_possible(on_redis, system)) s = std::move(on_redis);
 }
 
+// Large values cost time, so such a run has few operations, and only faults that move little data.
+void draw_large_values(RunSettings& s, const System& system, Random& random) {
+  const int room = system.traits().max_value_bytes - kLongestValue;
+  s.cluster.value_padding = random.chance(30) ? room : 1 + static_cast<int>(random.below(room) >> random.below(10));
+  s.cluster.dynamo.rare_paths = 0;
+  s.cluster.spares = 0;
+  s.nemeses = {one_of<std::string>({"partition", "kill", "pause"}, random)};
+  s.kill_targets.clear();
+  s.keys = 3;
+  spread_over_the_run(20, s);
+}
+
+// Some runs on registers also delete them, and some have values of up to the store's limit.
+void vary_registers(RunSettings& s, const SwarmFrame& frame, const System& system, Random& random) {
+  if (data_of(s) != DataType::kRegister || s.schedule || !frame.plugin_file.empty()) return;
+  RunSettings varied = s;
+  if (frame.workload.empty() && random.chance(30)) varied.workload = "register-delete";
+  if (varied.workload == "register-delete" && !s.cluster.linearizable() && random.chance(50))
+    varied.cluster.plain = true;
+  if (frame.flags.empty() && !s.require_availability && random.chance(5)) draw_large_values(varied, system, random);
+  if (is_possible(varied, system)) s = std::move(varied);
+}
+
 class BuiltInStrategy : public SearchStrategy {
  public:
   using SearchStrategy::SearchStrategy;
@@ -114,6 +137,21 @@ class BuiltInStrategy : public SearchStrategy {
     if (!frame.nemeses.empty()) return;
     draw_redis(s, system_, random);
     if (s.cluster.storage != Storage::kRedis) focus_some_seeds(s, frame, system_, random);
+    vary_registers(s, frame, system_, random);
+  }
+
+  // What expires is a tombstone or a hint, and either can make up for the loss of the other.
+  void prepare_outage(RunSettings& s, const SwarmFrame& frame, Random& random) const override {
+    if (frame.workload.empty() && random.chance(50)) {
+      s.workload = "register-delete";
+      s.cluster.merge = Merge::kObservedRemove;
+      s.cluster.cart_layout = workloads::CartLayout::kObject;
+      s.shape = {};
+    }
+    if (has_items(data_of(s))) s.shape.items = 1;
+    s.cluster.dynamo.hints = random.chance(60);
+    s.cluster.value_padding = 0;
+    if (s.cluster.storage == Storage::kRedis) s.cluster.storage = Storage::kLmdb;  // a simulated Redis never rests
   }
 
   void observe(const Played& played, SeedReport& report) const override {

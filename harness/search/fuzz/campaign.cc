@@ -15,6 +15,7 @@
 #include "harness/session/artifacts.h"
 #include "harness/session/children.h"
 #include "harness/session/store.h"
+#include "harness/settings/calm_start.h"
 #include "harness/settings/run_flags.h"
 
 namespace harness {
@@ -387,6 +388,7 @@ tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, c
   options.actual_faults = at_their_actual_times(original.faults, first->history);
   options.proof = lines_of_events(witness.events, first->history, original);
   RunSettings settings = failing;
+  settings.time_limit = main_phase_length(failing);
   settings.schedule = original;
   // Reset the settings for generating operations, because the schedule now lists every operation. Keep the number of
   // items per cart if each item is stored under its own key: a read needs that number to fetch all items.

@@ -6,6 +6,7 @@
 
 #include "checkers/operations.h"
 #include "harness/search/fuzz/play.h"
+#include "harness/settings/calm_start.h"
 
 namespace harness {
 namespace {
@@ -60,6 +61,7 @@ std::vector<nemesis::CrashSite> learn_crash_sites(RunSettings settings, const Sy
   auto faults = nemesis::draw_schedule(nemesis_settings(settings)).value_or(nemesis::Schedule()).faults;
   if (settings.cluster.survives_kill())
     faults.push_back(nemesis::event_of(restart, nemesis::FaultEvent::Action::kKill, {"n1"}));
+  const Millis restarts_at = restart + calm_start_of(settings).fault_delay;
   std::vector<SeenCall> calls;
   using enum nemesis::CrashSite::Stage;
   std::map<std::string, int> answers;  // by node; the first one ends its start
@@ -70,7 +72,7 @@ std::vector<nemesis::CrashSite> learn_crash_sites(RunSettings settings, const Sy
     answers[node] += is_answer ? 1 : 0;
     if (!time) {
       if (answers[node] == 0) calls.push_back({{}, node, point, kFirstStart});
-    } else if (*time < restart) {
+    } else if (*time < restarts_at) {
       calls.push_back({*time, node, point, kRunning});
     } else if (node == "n1" && settings.cluster.survives_kill()) {
       has_recovered = has_recovered || is_answer;

@@ -8,6 +8,7 @@
 #include "harness/search/fuzz/coverage.h"
 #include "harness/search/fuzz/crash_sites.h"
 #include "harness/search/fuzz/strategy.h"
+#include "harness/settings/calm_start.h"
 #include "harness/settings/survivable.h"
 #include "nemesis/nemesis.h"
 #include "nemesis/track.h"
@@ -105,6 +106,9 @@ void choose_faults(const SwarmFrame& frame, const System& system, RunSettings& s
   const bool at_points = !s.crash_sites.empty();  // a point takes time to reach, and there are many to try
   s.fault_length = unit * between(at_points ? 2 : 1, 4, random) / 2;
   s.nemesis_interval = *s.fault_length + unit;
+  // In some seeds the store settles between two faults, so that reads show which removals have found their targets.
+  if (calm_start_of(s).length > Millis(0) && s.cluster.seed % 4 == 3)
+    s.nemesis_interval = 2 * (2 * *s.fault_length + calm_start_of(s).settle_time);
   int rounds =
       between(2, 3, random) * (changes_members(s) ? 2 : 1) + (at_points ? 2 : 0);  // nodes join before any leave
   if (uses(s, "upgrade")) rounds = std::max(rounds, 2 * s.nodes);
@@ -149,7 +153,6 @@ void choose_load(const SwarmFrame& frame, const System& system, RunSettings& s, 
     if (!is_fixed) s.keys = least_keys;
   }
   // Large values. A read of a set or a log returns many of them.
-  constexpr int kLongestValue = 32;
   if (const int room = system.traits().max_value_bytes - kLongestValue; room > 0 && random.chance(25)) {
     const int bytes_in_all = (data_of(s) == DataType::kRegister ? 16 : 1) << 20;
     s.cluster.value_padding = between(1, std::min(room, bytes_in_all / operations), random);

@@ -47,6 +47,10 @@ class SearchStrategy {
   // do not change the earlier choices of a seed.
   virtual void vary(RunSettings& /*settings*/, const SwarmFrame& /*frame*/, workloads::Random& /*random*/) const {}
 
+  // Adjusts a run that has been given a long outage (outages.h).
+  virtual void prepare_outage(RunSettings& /*settings*/, const SwarmFrame& /*frame*/,
+                              workloads::Random& /*random*/) const {}
+
   // ---- Interpreting a run
 
   // Whether this result leaves a guarantee untested.

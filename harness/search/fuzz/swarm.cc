@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "harness/search/fuzz/outages.h"
 #include "harness/search/fuzz/strategy.h"
+#include "nemesis/long_outage.h"
 #include "nemesis/nemesis.h"
 #include "nemesis/track.h"
 #include "workloads/workload.h"
@@ -39,6 +41,7 @@ void draw_keys(RunSettings& s, const SwarmFrame& frame, Random& random) {
 
 RunSettings draw_candidate(const SearchStrategy& strategy, const SwarmFrame& frame, uint64_t seed, Random& random) {
   RunSettings s = strategy.candidate(frame, seed, random);
+  if (std::ranges::count(s.nemeses, nemesis::kLongOutage) > 0) return with_long_outage(s, frame, strategy, random);
   (void)read_flags(frame.flags, s);
   s.cluster.spares = spares_needed(s);
   return s;
@@ -158,7 +161,9 @@ RunSettings draw_swarm(const SwarmFrame& frame, const SearchStrategy& strategy, 
     // Picks new random settings if these contradict each other or leave no time for a fault.
     if (!is_possible(s, strategy.system())) continue;
     strategy.vary(s, frame, random);
-    return s;
+    if (!is_seed_of_outage(s, frame, strategy.system())) return s;
+    RunSettings aged = with_long_outage(s, frame, strategy, random);
+    return is_possible(aged, strategy.system()) ? aged : s;
   }
 }
 

@@ -31,6 +31,26 @@ bool keeps_enough_operations(const RunSettings& candidate, const RunSettings& or
   return kept.size() <= all.size() && std::equal(kept.rbegin(), kept.rend(), all.rbegin());
 }
 
+// The time for which some node runs. A simulation costs nothing while all are paused.
+Millis time_awake(const RunSettings& settings) {
+  using Action = nemesis::FaultEvent::Action;
+  std::set<std::string> paused;
+  Millis awake{0}, since{0};
+  const auto pass = [&](Millis until) {
+    if (std::ssize(paused) < settings.nodes) awake += until - since;
+    since = until;
+  };
+  for (const nemesis::FaultEvent& fault : settings.schedule->faults) {
+    pass(fault.at);
+    for (const std::string& node : fault.nodes) {
+      if (fault.action == Action::kPause) paused.insert(node);
+      if (fault.action == Action::kResume) paused.erase(node);
+    }
+  }
+  pass(settings.time_limit);
+  return awake;
+}
+
 bool has_same_pace(const RunSettings& candidate, const RunSettings& original) {
   const WorldSettings &now = candidate.world, &before = original.world;
   return candidate.nodes == original.nodes && candidate.coordination == original.coordination &&
@@ -52,6 +72,8 @@ std::string why_illegal(const RunSettings& candidate, const RunSettings& origina
   if (candidate.convergence_limit < original.convergence_limit) return "less time to converge";
   if (candidate.nodes < std::min(original.nodes, min_nodes)) return "too few nodes";
   if (guarantees_more(candidate, original)) return "stronger guarantees";
+  if (time_awake(candidate) > time_awake(original) + std::chrono::minutes(2))
+    return "nodes that run through a long outage";
 
   const std::vector<nemesis::FaultEvent>&faults = candidate.schedule->faults, &before = original.schedule->faults;
   const std::vector<std::string> none = {"none"};

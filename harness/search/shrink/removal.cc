@@ -23,6 +23,7 @@ Lines with_only(std::set<Action> kinds, Schedule schedule) {
 }  // namespace
 
 void Removal::make_short() {
+  shorten_outage();
   if (trial_.options().runs_are_slow) return shorten_with_few_runs();
   const RunSettings whole = trial_.settings();
   shorten_with_many_runs();
@@ -96,6 +97,26 @@ void Removal::keep_few_faults() {
   for (const Action kind : std::set(kinds)) {
     kinds.erase(kind);
     if (!trial_.attempt(with_only(kinds, *trial_.settings().schedule))) kinds.insert(kind);
+  }
+}
+
+// Shortens the time without any line in the middle of a long outage, as far as the failure allows.
+void Removal::shorten_outage() {
+  using namespace std::chrono_literals;
+  const Lines original = trial_.lines();
+  const auto is_long = [](const Line& a, const Line& b) { return at(b) - at(a) > 2min; };
+  const auto before = std::ranges::adjacent_find(original, is_long);
+  if (before == original.end()) return;
+  const Millis gap = at(before[1]) - at(before[0]);
+  for (const Millis length : std::initializer_list<Millis>{1s, 1min, 15min, 1h, 4h, 24h}) {
+    if (length >= gap) return;
+    RunSettings settings = trial_.settings();
+    settings.time_limit -= gap - length;
+    Lines lines = original;
+    for (Line& line : lines) {
+      if (at(line) > at(*before)) std::visit([&](auto& event) { event.at -= gap - length; }, line);
+    }
+    if (trial_.attempt(std::move(settings), std::move(lines))) return;
   }
 }
 

@@ -23,6 +23,7 @@ class Removal {
   void keep_one_key();
   void leave_out(const std::function<bool(const Line&)>& unwanted);
   void leave_out_kinds();
+  void shorten_outage();
   void cut_idle_time();
   void take_chunks_away(size_t smallest);
   void take_pairs_away();

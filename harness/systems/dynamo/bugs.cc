@@ -83,6 +83,14 @@ const std::vector<BugInfo>& all_bugs() {
        "quorum-reads",
        "--sim --workload counter --strict --no-hints --read-quorum 1 --write-quorum 3 --nemesis old-disk --time-limit "
        "90s"},
+      {"delete-alone", "DEL removes only what its coordinator holds, which may be nothing after an outage", "deletions",
+       "--sim --workload register-delete --plain --strict --no-hints --nemesis partition,kill --time-limit 20s "
+       "--nemesis-interval "
+       "2s"},
+      {"expire-tombstones", "a tombstone is erased after an hour, although a replica that is away still has the value",
+       "deletions", "--sim --workload register-delete --no-hints --nemesis long-outage --time-limit 5h"},
+      {"expire-hints", "a hint is dropped after three hours, although no replica has the write", "cart",
+       "--sim --workload cart --replicas 1 --read-quorum 1 --write-quorum 1 --nemesis long-outage --time-limit 5h"},
       {"serve-unsynced",
        "a restarted node serves data that is still only in the page cache, so a power cut can undo what was read",
        "cart",

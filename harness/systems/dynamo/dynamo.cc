@@ -16,6 +16,7 @@
 #include "harness/systems/dynamo/dynamo_script.h"
 #include "harness/systems/dynamo/settings.h"
 #include "harness/systems/redis/redis.h"
+#include "node/options.h"
 
 namespace harness {
 namespace {
@@ -25,7 +26,7 @@ Traits dynamo_traits() {
   return {.name = "dynamo",
           .capabilities = {kDump, kSiblings, kContexts, kSloppy, kOperationIds, kRestart, kAcks, kRepair, kMembership,
                            kSimulation, kPlugins},
-          .data = {"cart", "counter", "register", "set"},
+          .data = {"cart", "counter", "register", "set", "register-delete"},
           .settings = {},
           .spare_hosts = 3,
           .diskless = "storage memory",
@@ -35,6 +36,8 @@ Traits dynamo_traits() {
           .min_convergence_limit = std::chrono::milliseconds(100),
           .min_dumped_replicas = 1,  // even one replica shows what it has lost
           .may_change = {"/"},       // the nodes are the project's own, so no files are protected from them
+          .max_value_bytes = node::Options::kMaxValueBytes,
+          .max_outage = std::chrono::milliseconds::max(),
           .dumps = &dynamo_dumps(),
           .membership = &dynamo_membership(),
           .routing = &dynamo_routing(),

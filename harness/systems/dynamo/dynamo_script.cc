@@ -8,6 +8,7 @@
 
 #include "harness/systems/attempts.h"
 #include "harness/systems/dynamo/dynamo_reply.h"
+#include "harness/systems/padding.h"
 #include "harness/systems/segregated_cart.h"
 
 namespace harness {
@@ -60,6 +61,7 @@ class OneRequest : public RetryingScript {
     if (!answer) return closed(attempts_.unanswered("unexpected reply: " + answer.error()));
     Parsed<Value> value = read_(operation_, *answer->reply);
     if (!value) return closed(attempts_.unanswered("unexpected reply: " + value.error()));
+    if (operation_.f == "delete" && answer->reply->integer == 1) answer->fields.set("found", true);
     return Completion{EventType::kOk, std::move(*value), with_context(std::move(answer->fields))};
   }
 
@@ -89,8 +91,8 @@ class OneRequest : public RetryingScript {
   Read read_;
 };
 
-// Writes a register: sends VGET, then VPUT with the context that VGET returned. Nothing is written until the VPUT is
-// sent.
+// Writes or deletes a register: sends VGET, then VPUT or VDEL with the context that VGET returned. Nothing is written
+// until the second request is sent.
 class RegisterWrite : public RetryingScript {
  public:
   explicit RegisterWrite(Operation operation)
@@ -100,7 +102,8 @@ class RegisterWrite : public RetryingScript {
 
   Request next_request() const override {
     if (!has_read_) return {"VGET", operation_.key};
-    Request put{"VPUT", operation_.key, operation_.value.string()};
+    if (operation_.f == "delete") return {"VDEL", operation_.key, "CTX", versions_.context};
+    Request put{"VPUT", operation_.key, Padding(operation_.padding).added(operation_.value).string()};
     if (!versions_.context.empty()) {
       put.emplace_back("CTX");
       put.push_back(versions_.context);
@@ -113,14 +116,14 @@ class RegisterWrite : public RetryingScript {
     Parsed<Answer> answer = parse_answer(reply);
     if (!answer) return closed(attempts_.unanswered("unexpected reply: " + answer.error()));
     if (has_read_) {
-      Parsed<std::string> context = parse_context(*answer->reply);
+      const Parsed<std::string> context = operation_.f == "delete" ? "" : parse_context(*answer->reply);
       if (!context) return closed(attempts_.unanswered("unexpected reply: " + context.error()));
       answer->fields.set("parents", versions_.siblings);
       return Completion{EventType::kOk, operation_.value, std::move(answer->fields)};
     }
     Parsed<Versions> versions = parse_versions(*answer->reply);
     if (!versions) return closed(attempts_.refused("unexpected reply to VGET: " + versions.error(), false));
-    versions_ = std::move(*versions);
+    versions_ = {std::move(versions->context), Padding(operation_.padding).removed(versions->siblings).list()};
     has_read_ = true;
     attempts_ = Attempts(kUnidentified);  // each of the two steps has its own
     return std::nullopt;
@@ -228,17 +231,17 @@ Parsed<Value> read_counter(const Operation& /*operation*/, const Reply& reply) {
   return Value(*value);
 }
 
-Parsed<Value> read_register(const Operation& /*operation*/, const Reply& reply) {
+Parsed<Value> read_register(const Operation& operation, const Reply& reply) {
   Parsed<Versions> versions = parse_versions(reply);
   if (!versions) return tl::unexpected(versions.error());
-  return Value(std::move(versions->siblings));
+  return Padding(operation.padding).removed(std::move(versions->siblings));
 }
 
 // Reads the reply to GET, which is the value, or none if the key has no value.
-Parsed<Value> read_value(const Operation& /*operation*/, const Reply& reply) {
+Parsed<Value> read_value(const Operation& operation, const Reply& reply) {
   if (reply.kind == Reply::Kind::kNull) return Value(List{});
   if (reply.kind != Reply::Kind::kString) return tl::unexpected("expected a string or null, got " + describe(reply));
-  return Value(List{reply.text});
+  return Padding(operation.padding).removed(List{reply.text});
 }
 
 Parsed<Value> read_stored(const Operation& operation, const Reply& reply) {
@@ -302,7 +305,9 @@ std::unique_ptr<Script> plain_script(const Operation& operation) {
   if (operation.f == "read") {
     return std::make_unique<OneRequest>(operation, Request{"GET", operation.key}, kRead, read_value);
   }
-  Request request{"SET", operation.key, operation.value.string()};
+  if (operation.f == "delete")
+    return std::make_unique<OneRequest>(operation, Request{"DEL", operation.key}, kUnidentified, read_any_integer);
+  Request request{"SET", operation.key, Padding(operation.padding).added(operation.value).string()};
   const bool identified = !operation.session.empty();
   if (identified) request.insert(request.end(), {"ID", operation.session, std::to_string(operation.seq)});
   return std::make_unique<OneRequest>(operation, std::move(request), identified ? kIdentified : kUnidentified,

@@ -8,6 +8,7 @@
 
 #include "checkers/formats/syntax/json.h"
 #include "harness/systems/attempts.h"
+#include "harness/systems/padding.h"
 #include "harness/systems/program/json_values.h"
 #include "workloads/writes.h"
 
@@ -30,6 +31,11 @@ bool asks(const Operation& operation) {
          std::find(std::begin(kAsking), std::end(kAsking), operation.f) != std::end(kAsking);
 }
 
+// True for a removal that names only its target, so that its answer may say whether it found that.
+bool takes_out(const Operation& operation) {
+  return operation.kind == Kind::kSet ? operation.f == "remove" : operation.f == "delete";
+}
+
 // For a line that is no JSON: true if it is one answer `ok` all the same, whose value the client has passed on, such as
 // NaN.
 bool claims_success(std::string line) {
@@ -37,29 +43,6 @@ bool claims_success(std::string line) {
   return line.starts_with('{') && line.ends_with('}') && line.find("}{") == std::string::npos &&
          line.find("\"type\":\"ok\"") != std::string::npos && line.find("\"value\":") != std::string::npos &&
          line.find("\"type\"") == line.rfind("\"type\"");
-}
-
-// The same letters follow each value, so a value that is cut or damaged shows with them in the history.
-std::string padding_of(const Operation& operation) {
-  if (operation.padding == 0) return "";
-  std::string letters = "_";
-  for (workloads::Random random(1); std::ssize(letters) < operation.padding;)
-    letters += static_cast<char>('a' + random.below(26));
-  return letters;
-}
-
-Value padded(const Value& value, const std::string& padding) {
-  if (value.is_string()) return value.string() + padding;
-  List elements;
-  for (const Value& each : value.list()) elements.push_back(padded(each, padding));
-  return value.is_list() ? Value(std::move(elements)) : value;
-}
-
-Value unpadded(const Value& value, const std::string& padding) {
-  if (value.string().ends_with(padding)) return value.string().substr(0, value.string().size() - padding.size());
-  List elements;
-  for (const Value& each : value.list()) elements.push_back(unpadded(each, padding));
-  return value.is_list() ? Value(std::move(elements)) : value;
 }
 
 class JsonScript : public RetryingScript {
@@ -77,7 +60,7 @@ class JsonScript : public RetryingScript {
     if (!operation_.key.empty()) line.set("key", operation_.key);
     if (operation_.f == "txn") line.set("on", operation_.kind == Kind::kAppend ? "lists" : "registers");
     const Value& value = operation_.kind == Kind::kSet ? operation_.value["member"] : operation_.value;
-    if (!value.is_null()) line.set("value", padding_.empty() ? value : padded(value, padding_));
+    if (!value.is_null()) line.set("value", padding_.added(value));
     if (!context().is_null()) line.set("context", context());
     if (operation_.retried) line.set("request_id", fmt::format("{}.{}", operation_.session, operation_.seq));
     return {to_json(line)};
@@ -113,7 +96,7 @@ class JsonScript : public RetryingScript {
       return completion;
     }
     if (context_) context_ = answer["context"];
-    Parsed<Completion> done = succeeded(padding_.empty() ? answer["value"] : unpadded(answer["value"], padding_));
+    Parsed<Completion> done = succeeded(padding_.removed(answer["value"]));
     if (done) return std::move(*done);
     return malformed_answer(operation_.value, done.error(), to_json(answer["value"]));
   }
@@ -126,7 +109,9 @@ class JsonScript : public RetryingScript {
         return Completion{EventType::kOk, operation_.value, Map{{"offset", offset}}};
       });
     }
-    if (!asks(operation_)) return Completion{EventType::kOk, operation_.value, Value()};
+    const bool has_found = takes_out(operation_) && value == Value(true);
+    if (!asks(operation_))
+      return Completion{EventType::kOk, operation_.value, has_found ? Map{{"found", true}} : Value()};
     return (context_ ? siblings_of_answer(value) : value_of_answer(operation_, value)).map([](Value read) {
       return Completion{EventType::kOk, std::move(read), {}};
     });
@@ -134,7 +119,7 @@ class JsonScript : public RetryingScript {
   void describe_failure(Completion& failed) const override { failed.value = operation_.value; }
 
   const Operation operation_;
-  const std::string padding_ = padding_of(operation_);
+  const Padding padding_{operation_.padding};
   std::optional<Value> context_;
   std::string redirect_;  // the node to which the last answer redirected the client, if any
 };
@@ -144,7 +129,8 @@ std::unique_ptr<JsonScript> with_context(Operation operation, Value context = {}
   return std::make_unique<JsonScript>(std::move(operation), std::move(context));
 }
 
-// A removal from a cart, or a write of a register with siblings. Its completion names what it was meant to replace.
+// A removal from a cart, or a write or deletion of a register with siblings. Its completion names what it was meant to
+// replace.
 class ReplacingWrite : public Script {
  public:
   explicit ReplacingWrite(Operation operation) : operation_(std::move(operation)) {
@@ -211,7 +197,8 @@ class ReplacingWrite : public Script {
 std::unique_ptr<Script> json_script(const Operation& operation) { return std::make_unique<JsonScript>(operation); }
 
 std::unique_ptr<Script> context_script(const Operation& operation) {
-  if (operation.f == "remove" || operation.f == "write") return std::make_unique<ReplacingWrite>(operation);
+  if (operation.f == "remove" || operation.f == "write" || operation.f == "delete")
+    return std::make_unique<ReplacingWrite>(operation);
   return with_context(operation);
 }
 

@@ -76,6 +76,7 @@ Traits maelstrom_traits() {
       .min_convergence_limit = std::chrono::milliseconds(100)};
   traits.diskless = "a node without --storage disk";
   traits.has_leader = true;
+  traits.max_outage = std::chrono::milliseconds::max();
   traits.may_change = {"/"};  // as in Maelstrom, no files are protected from the nodes
   traits.settings.replicas = traits.nodes;
   traits.settings.rules = &kRules;

@@ -104,6 +104,7 @@ ClusterSettings settings_for_workload(const std::string& workload, const TargetF
   settings.rules->derive_quorums(settings, {.nodes = target.nodes, .by_majorities = declared.linearizable()}, {});
   settings.plain = !has_contexts(target, data);
   settings.isolation = promise.isolation;
+  if (target.dumps) settings.repairs_within = std::chrono::seconds(target.repair_seconds);
   return settings;
 }
 
@@ -128,6 +129,7 @@ Traits traits_of(const TargetFile& target) {
         target.node_during_integrity == "stopped" ? Traits::Integrity::kStopped : Traits::Integrity::kRunning;
   traits.has_old_version = !target.old_node.empty();
   traits.max_value_bytes = target.max_value_bytes;
+  traits.max_outage = seconds(target.max_outage_seconds);
   traits.folder = target.file.parent_path();
   traits.may_change = target.may_change;
   traits.workload_program = target.workload;

@@ -144,12 +144,14 @@ Value answer_line(const Requests& requests, DataType data, std::string_view f, c
     const bool is_error = answer.kind == Reply::Kind::kError;
     if (is_error && f == "cas" && names_redis_error(requests.mismatch_errors, answer.text))
       return mismatch_line(answer.text);
-    if (is_error)
-      return error_line(names_redis_error(requests.definite_errors, answer.text), answer.text);
+    if (is_error) return error_line(names_redis_error(requests.definite_errors, answer.text), answer.text);
+    // Commands such as SREM and DEL answer how many they have found.
+    if ((f == "remove" || f == "delete") && answer.kind == Reply::Kind::kInteger)
+      return Map{{"type", "ok"}, {"value", answer.integer == 1}};
     // A Lua script or a conditional SET in Redis reports "false" as a null reply.
     return success_line(data, f, f == "cas" && answer.kind == Reply::Kind::kNull ? false : value_of(answer), path);
   }
-  if (answer.integer == kNotFound && f == "read") return success_line(data, f, Value(), "");
+  if (answer.integer == kNotFound && (f == "read" || f == "delete")) return success_line(data, f, Value(), "");
   if (answer.integer < kFine || answer.integer >= kElsewhere) {
     std::string why = fmt::format("HTTP status {}: {}", answer.integer, answer.text.substr(0, kShown));
     if (f == "cas" && names_http_error(requests.mismatch_errors, answer.integer, answer.text))
@@ -225,6 +227,7 @@ std::vector<KnownRequest> known_requests(std::string_view workload) {
   constexpr KnownRequest kAdd = {"add", "SADD {key} {value}"}, kMembers = {"read", "SMEMBERS {key}"};
   if (workload == "counter") return {{"add", "INCRBY {key} {value}"}, kGet};
   if (workload == "register") return {kGet, kSet};
+  if (workload == "register-delete") return {kGet, kSet, {"delete", "DEL {key}"}};
   if (workload == "lin-kv") return {kGet, kSet, {"cas", kCompareAndSet}};
   if (workload == "set") return {kAdd, kMembers, {"remove", "SREM {key} {value}"}};
   if (workload == "g-set") return {kAdd, kMembers};
@@ -259,7 +262,8 @@ std::string template_error(Protocol protocol, std::string_view operation, const 
   if (protocol == Protocol::kHttp && split_request(protocol, text).empty())
     return "expected a method and a path, as in \"GET /{key}\"";
   if (text.find(kKey) == std::string::npos) return "the request must contain {key}";
-  if (operation != "read" && text.find(kValue) == std::string::npos) return "the request must contain {value}";
+  if (operation != "read" && operation != "delete" && text.find(kValue) == std::string::npos)
+    return "the request must contain {value}";
   if (operation == "cas" && text.find(kExpected) == std::string::npos) return "the request must contain {expected}";
   return "";
 }

@@ -25,7 +25,7 @@ struct Requests {
   // The errors which mean that a request had no effect. After any other error a write may have happened
   // (definite_errors.h).
   std::vector<std::string> definite_errors = {};
-  std::vector<std::string> mismatch_errors = {};  // those which mean that a cas found another value, or none
+  std::vector<std::string> mismatch_errors = {};    // those which mean that a cas found another value, or none
   std::map<std::string, std::string> headers = {};  // of each request by HTTP
 };
 

@@ -25,9 +25,10 @@ using Problem = tl::unexpected<std::string>;
 
 constexpr int kMostNodes = 50;
 constexpr int kMostMemoryMb = 1 << 20;
-constexpr std::string_view kWorkloads[] = {"counter", "register", "lin-kv",     "set",  "g-set",  "log",
-                                           "queue",   "lock",     "unique-ids", "echo", "append", "txn-register",
-                                           "bank",    "custom",   "cart",       "watch"};
+constexpr int kMaxOutageSeconds = 365 * 24 * 3600;
+constexpr std::string_view kWorkloads[] = {
+    "counter", "register", "lin-kv",       "set",  "g-set",  "log",  "queue", "lock",           "unique-ids",
+    "echo",    "append",   "txn-register", "bank", "custom", "cart", "watch", "register-delete"};
 constexpr std::string_view kLinearizable = "linearizable", kEventual = "eventual", kReadAfterWrite = "read-after-write";
 
 // The value of the placeholder `name`, or nothing if there is no such placeholder.
@@ -194,10 +195,10 @@ std::string read_environment(Fields& fields, TargetFile& target) {
 std::vector<KnownRequest> needed_requests(const Words& names, DataType data) {
   std::vector<KnownRequest> needed;
   for (const std::string& workload : names) {
-    // Of the workloads with this data type, take the one with the most requests. Its requests include those of the
-    // others.
-    std::vector<KnownRequest> known = known_requests(workload);
-    if (workloads::data_of(workload) == data && known.size() > needed.size()) needed = std::move(known);
+    if (workloads::data_of(workload) != data) continue;
+    for (const KnownRequest& known : known_requests(workload)) {
+      if (std::ranges::count(needed, known.operation, &KnownRequest::operation) == 0) needed.push_back(known);
+    }
   }
   return needed;
 }
@@ -223,9 +224,10 @@ std::string read_requests(Fields& client, DataType data, TargetFile& target) {
     if (!text.empty()) continue;
     return fmt::format("[client.{}] {} is missing: give the request for this operation, as in \"{}\"", name_of(data),
                        operation,
-                       operation == "read"  ? "GET /{key}"
-                       : operation == "cas" ? "PUT /{key}?was={expected} {value}"
-                                            : "PUT /{key} {value}");
+                       operation == "read"     ? "GET /{key}"
+                       : operation == "delete" ? "DELETE /{key}"
+                       : operation == "cas"    ? "PUT /{key}?was={expected} {value}"
+                                               : "PUT /{key} {value}");
   }
   return client.error_so_far();
 }
@@ -242,9 +244,9 @@ void read_errors(Fields& client, std::string_view field, Requests::Protocol prot
   for (const std::string& error : errors) {
     if (http ? is_http_error(error) : is_redis_error(error)) continue;
     client.refuse(field, fmt::format("expected {}, not \"{}\"",
-                                      http ? "a status from 300 to 599, as in 409 or \"503 no leader\""
-                                           : "the first words of an error without its \"-\", as in \"NOLEADER\"",
-                                      error));
+                                     http ? "a status from 300 to 599, as in 409 or \"503 no leader\""
+                                          : "the first words of an error without its \"-\", as in \"NOLEADER\"",
+                                     error));
   }
 }
 
@@ -351,7 +353,10 @@ std::string read_promises(const toml::table& table, Fields& top, TargetFile& tar
   }
   top.may_have("promises");
   Fields fields(*each, "promises.");
-  for (const std::string& workload : target.workloads) target.promises[workload] = read_promise(fields, workload);
+  for (const std::string& workload : target.workloads) {
+    const bool is_like_register = workload == "register-delete" && !fields.has(workload);
+    target.promises[workload] = read_promise(fields, is_like_register ? "register" : workload);
+  }
   return fields.error();
 }
 
@@ -469,6 +474,7 @@ std::string read(const toml::table& table, TargetFile& target) {
   top.number("start_seconds", 1, 3600, target.start_seconds);
   top.number("stop_seconds", 0, 3600, target.stop_seconds);
   top.number("max_value_bytes", 0, 1 << 30, target.max_value_bytes);
+  top.number("max_outage_seconds", 0, kMaxOutageSeconds, target.max_outage_seconds);
   top.number("memory_mb", 0, kMostMemoryMb, target.settings.limits.memory_mb);
   top.words("log_findings", target.log_findings);
   if (std::count(target.log_findings.begin(), target.log_findings.end(), "") > 0)

@@ -13,7 +13,7 @@ Traits redis_traits() {
   Traits traits{
       .name = "redis",
       .capabilities = {Capability::kRestart, Capability::kBlackBox, Capability::kOneCopy, Capability::kSimulation},
-      .data = {"register", "counter", "set"},
+      .data = {"register", "counter", "set", "register-delete"},
       .settings = ClusterSettings::declaring({.order = Order::kLinearizable}),
       .nodes = 1,
       .diskless = "storage memory",

@@ -96,6 +96,8 @@ std::unique_ptr<Script> redis_script(const Operation& operation) {
     return std::make_unique<RedisCommand>(operation, Request{"GET", operation.key},
                                           counter ? redis_number : redis_register);
   }
+  if (operation.f == "delete")
+    return std::make_unique<RedisCommand>(operation, Request{"DEL", operation.key}, redis_number);
   if (counter) {
     Request request{"INCRBY", operation.key, std::to_string(operation.value.integer())};
     return std::make_unique<RedisCommand>(operation, std::move(request), redis_number);

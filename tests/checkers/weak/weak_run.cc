@@ -2,6 +2,7 @@
 
 #include <numeric>
 
+#include "checkers/input.h"
 #include "checkers/quiet/quiet_writes.h"
 #include "workloads/quiet_round.h"
 
@@ -24,6 +25,7 @@ class Run : workloads::QuietClient {
     checkers::TestInfo& test = history_.test;
     const bool siblings = design.workload == "register" && !design.has_timestamps();
     test.workload = design.workload;
+    if (design.deletes) test.drawn_by = "register-delete";
     test.capabilities = {"black-box", std::string(checkers::kQuietRound)};
     if (siblings) test.capabilities.emplace_back("contexts");
     for (size_t node = 1; node <= design.nodes; ++node) test.nodes.push_back("n" + std::to_string(node));
@@ -31,13 +33,15 @@ class Run : workloads::QuietClient {
     test.convergence_limit = kSettle;
     test.promises = checkers::derive_promises(test);
     workload_ = workloads::make_workload(
-        design.workload, {.keys_at_once = 1 + static_cast<int>(random_.below(3)),
-                          .registers = siblings ? workloads::Registers::kSiblings : workloads::Registers::kPlain,
-                          .tags = design.workload == "cart",
-                          .single_writes = design.workload != "register"});
+        design.deletes ? test.drawn_by : design.workload,
+        {.keys_at_once = 1 + static_cast<int>(random_.below(3)),
+         .registers = siblings ? workloads::Registers::kSiblings : workloads::Registers::kPlain,
+         .tags = design.workload == "cart",
+         .single_writes = design.workload != "register"});
   }
 
   checkers::History all_phases() && {
+    if (design_.removes()) calm_start();
     main_phase();
     history_.phases.push_back({now(), "heal"});
     time_.pass(kSettle);
@@ -53,6 +57,22 @@ class Run : workloads::QuietClient {
   }
 
  private:
+  // As in harness/settings/calm_start.h.
+  void calm_start() {
+    constexpr Nanos kSettled = kSettle + checkers::kStarved + 20ms;
+    std::vector<Operation> removals;
+    for (int i = 0; i < 4; ++i) {
+      std::vector<Operation> operations = workload_->early_removal(random_);
+      removals.push_back(operations.back());
+      operations.pop_back();
+      for (const Operation& write : operations) await(workload_->bind(processes_, write), random_.below(design_.nodes));
+    }
+    time_.pass(kSettled);
+    for (const Operation& each : removals) await(workload_->bind(processes_, each), random_.below(design_.nodes));
+    if (design_.has_items() && design_.resolution != Resolution::kKeepAll) time_.pass(kSettled);
+    idle_ = {processes_++};
+  }
+
   // In some runs most writes overlap, and in others most have their time to settle.
   void main_phase() {
     const Nanos max_pause = std::array<Nanos, 4>{10ms, 200ms, 2s, 8s}[random_.below(4)];
@@ -155,6 +175,8 @@ class Run : workloads::QuietClient {
       const std::optional<List> replaced = store_.write(operation, node);
       event.type = replaced ? EventType::kOk : EventType::kFail;
       if (replaced && history_.test.has("contexts")) event.fields.set("parents", *replaced);
+      const bool takes_out = operation.f == "delete" || (operation.f == "remove" && design_.workload == "set");
+      if (replaced && takes_out && design_.tells_found) event.fields.set("found", !replaced->empty());
       if (!replaced || design_.workload != "cart" || operation.f != "remove") return;
       event.value.set("removed", *replaced);
       event.fields.set("observed", *replaced);
@@ -206,6 +228,10 @@ Design random_design(workloads::Random& random) {
   // A fresh read would show that a removal from a set has missed an addition.
   design.local_base = random.chance(50) && !(design.workload == "set" && design.has_fresh_reads());
   design.whole_seconds = design.has_timestamps() && design.resolution != Resolution::kVersions && random.chance(25);
+  design.deletes = design.workload == "register" && random.chance(50);
+  // A fresh read would show a value that such a deletion has missed.
+  design.skips_absent = random.chance(50) && !(design.local_base && design.has_fresh_reads());
+  design.tells_found = random.chance(50);
   return design;
 }
 

@@ -91,9 +91,25 @@ void Store::heal() {
 void Store::cut_power() {
   for (Node& node : nodes_) {
     node.cache.clear();
-    for (auto& [key, copy] : node.copies)
-      std::erase_if(
-          copy, [this](size_t id) { return design_.bug == Bug::kNoSync && time_.now() - versions_[id].written < 1s; });
+    for (auto& [key, copy] : node.copies) {
+      std::erase_if(copy, [this](size_t id) {
+        return design_.bug == Bug::kNoSync ? time_.now() - versions_[id].written < 1s
+                                           : design_.bug == Bug::kRemovalsNotLogged && versions_[id].is_removal;
+      });
+    }
+  }
+}
+
+// The nodes that have the tombstone forget it, and all that it hides.
+void Store::purge(const std::string& key, size_t tombstone) {
+  const Version& removal = versions_[tombstone];
+  const auto is_hidden = [&](size_t id) {
+    const Version& each = versions_[id];
+    return design_.has_timestamps() ? each.stamp <= removal.stamp
+                                    : !each.entries.empty() && removal.removed.contains(each.entries.begin()->first);
+  };
+  for (Node& node : nodes_) {
+    if (node.copies[key].erase(tombstone) > 0) std::erase_if(node.copies[key], is_hidden);
   }
 }
 
@@ -167,16 +183,18 @@ std::optional<List> Store::write(const workloads::Operation& operation, size_t n
   // Only a register with timestamps can be written by a node that knows nothing of it.
   const bool is_local = design_.local_base && (asked.front() == node || operation.plain);
   const Copy base = merge(key, is_local ? std::vector{node} : asked);
-  const bool removes = operation.f == "remove";
+  const bool removes = operation.f == "remove" || operation.f == "delete";
 
-  Version next{.entries = resolve(base), .stamp = stamp(key, node, base), .written = time_.now()};
+  Version next{
+      .entries = resolve(base), .stamp = stamp(key, node, base), .written = time_.now(), .is_removal = removes};
   std::set<std::string> replaced(operation.observed.begin(), operation.observed.end());
   for (const auto& [tag, value] : next.entries) {
     const bool is_named = value["item"] == operation.value["item"] && value["member"] == operation.value["member"];
     if (operation.f == "write" || (removes && !operation.has_observed && is_named)) replaced.insert(tag);
     if (design_.bug == (removes ? Bug::kRemovalEmpties : Bug::kAdditionReplacesAll)) next.removed.insert(tag);
   }
-  if (design_.bug != Bug::kRemovalIgnored) next.removed.insert(replaced.begin(), replaced.end());
+  if (design_.skips_absent && operation.f == "delete" && replaced.empty()) return List{};
+  if (design_.bug != Bug::kRemovalIgnored || !removes) next.removed.insert(replaced.begin(), replaced.end());
   if (design_.resolution == Resolution::kKeepAll) {
     next.entries.clear();
   } else {
@@ -190,6 +208,8 @@ std::optional<List> Store::write(const workloads::Operation& operation, size_t n
 
   if (design_.bug != Bug::kDropsSomeWrites || !random_.chance(20)) {
     nodes_[asked.front()].copies[key].insert(versions_.size());
+    if (design_.bug == Bug::kPurgesTombstones && removes)
+      time_.after(kSettle / 2 + 1ms, [this, key, id = versions_.size()] { purge(key, id); });
     versions_.push_back(std::move(next));
     merge(key, asked);
     spread(key, asked.front());

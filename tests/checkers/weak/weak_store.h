@@ -40,6 +40,8 @@ enum class Bug : uint8_t {
   kCountsTwice,
   kCacheOutlivesSettleTime,
   kReadsOneReplica,
+  kRemovalsNotLogged,
+  kPurgesTombstones,
 };
 
 struct Design {
@@ -53,9 +55,13 @@ struct Design {
   bool local_base = false;        // a write is based on the node's own copy, without a read
   bool read_repair_only = false;  // what a partition has dropped is never sent again
   bool whole_seconds = false;     // of timestamps
+  bool deletes = false;           // registers are deleted, too
+  bool skips_absent = false;      // a deletion that finds no value leaves no tombstone
+  bool tells_found = false;       // the answer to a removal says whether it has found anything
   Bug bug = Bug::kNone;
 
   bool has_items() const { return workload == "cart" || workload == "set"; }
+  bool removes() const { return has_items() || deletes; }
   bool has_timestamps() const { return resolution >= Resolution::kWallClock; }
   bool has_fresh_reads() const { return quorums && !caches && !stand_ins; }
   checkers::Guarantees declaration() const;  // the strongest that the design keeps
@@ -99,6 +105,7 @@ class Store {
     Copy base = {};
     int64_t stamp = 0;
     Nanos written{0};
+    bool is_removal = false;
   };
   struct Node {
     std::map<std::string, Copy> copies;
@@ -113,6 +120,7 @@ class Store {
   std::vector<size_t> replicas_to_ask(const std::string& key, size_t node);
   Copy merge(const std::string& key, const std::vector<size_t>& nodes);
   void spread(const std::string& key, size_t from);
+  void purge(const std::string& key, size_t tombstone);
   int64_t stamp(const std::string& key, size_t node, const Copy& seen);
   Entries resolve(const Copy& copy) const;
   checkers::Value as_answer(const Entries& entries) const;

@@ -49,6 +49,16 @@ struct PlantedBug {
 void PrintTo(const PlantedBug& planted, std::ostream* out) { *out << planted.name; }
 
 bool has_items(const Design& design) { return design.has_items(); }
+bool removes(const Design& design) { return design.removes(); }
+// It takes a replica that is cut off while others remove something. A declared merge or logical clocks allow what
+// follows.
+bool removes_surely_during_faults(const Design& design) {
+  const bool can_leave_one_out = design.copies > (design.quorums ? 2 : 1);
+  const bool keeps_all = design.resolution == Resolution::kKeepAll;
+  const bool is_sure = design.tells_found || design.has_fresh_reads() || (keeps_all && design.workload != "set");
+  return design.removes() && can_leave_one_out && is_sure &&
+         (keeps_all || (design.deletes && design.resolution != Resolution::kVersions));
+}
 bool any_design(const Design& /*design*/) { return true; }
 // A register's writer that holds no copy may lose every write but the first.
 bool orders_by_versions(const Design& design) {
@@ -58,7 +68,9 @@ bool orders_by_versions(const Design& design) {
 const PlantedBug kBugs[] = {
     {"AdditionReplacesAll", Bug::kAdditionReplacesAll, has_items},
     {"RemovalEmpties", Bug::kRemovalEmpties, has_items},
-    {"RemovalIgnored", Bug::kRemovalIgnored, has_items},
+    {"RemovalIgnored", Bug::kRemovalIgnored, removes},
+    {"RemovalsNotLogged", Bug::kRemovalsNotLogged, removes},
+    {"PurgesTombstones", Bug::kPurgesTombstones, removes_surely_during_faults},
     {"VersionsComparedAsText", Bug::kVersionsComparedAsText, orders_by_versions},
     {"OwnVersionsOnly", Bug::kOwnVersionsOnly, [](const Design& d) { return orders_by_versions(d) && d.nodes > 1; }},
     {"ClockBeyondItsError", Bug::kClockBeyondItsError,
@@ -93,8 +105,8 @@ TEST(WeakStores, SLOW_ACorrectOneIsNeverInvalidAndSeldomUnknown) {
     }
   });
   EXPECT_LT(unknown, runs / 10);
-  EXPECT_EQ(allowed,
-            (std::set<std::string>{"lost addition", "lost write", "returned item", "stale read", "unchecked write"}));
+  EXPECT_EQ(allowed, (std::set<std::string>{"deleted value", "lost addition", "lost write", "returned item",
+                                            "stale read", "unchecked write"}));
 }
 
 // Each takes one step towards a weaker declaration.

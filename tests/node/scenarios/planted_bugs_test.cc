@@ -22,6 +22,54 @@ bool acknowledged_is_read(Bug bug) {
   return t.get(1, key) == promised;
 }
 
+// A strict DEL removes an acknowledged value, also if its coordinator has missed that.
+bool a_stale_node_deletes_too(Bug bug) {
+  Cluster t({.mode = Mode::kStrict, .hints = false, .anti_entropy = false, .bug = bug});
+  std::string key = t.key_with_homes({0, 1, 2});
+  t.isolate(0);
+  t.let_suspect();
+  EXPECT_EQ(t.set(1, key, "v"), "OK");
+  t.heal();
+  t.let_suspect();
+  const bool has_found = t.del(0, key) == 1;
+  return has_found && !(t.get(1, key, {"R", "3"}) == "v");
+}
+
+void pass_hours(Cluster& t, int hours) {
+  t.run_for(10s);  // long enough for tombstone cleanup to scan all slots
+  for (int node = 0; node < 5; ++node) t.pause(node);
+  t.run_for(std::chrono::hours(hours));
+  for (int node = 0; node < 5; ++node) t.resume(node);
+  t.run_for(10s);
+}
+
+// A key stays deleted, however long one of its replicas is away.
+bool tombstones_outlast_an_outage(Bug bug) {
+  Cluster t({.hints = false, .bug = bug});
+  std::string key = t.key_with_homes({0, 1, 2});
+  EXPECT_EQ(t.set(0, key, "v", {"W", "3"}), "OK");
+  t.isolate(2);
+  t.let_suspect();
+  EXPECT_EQ(t.del(0, key), 1);
+  pass_hours(t, 2);
+  t.heal();
+  t.run_for(5s);
+  return t.held(2, key).siblings == 0;
+}
+
+// A write that only fallbacks hold reaches its replicas, however long those are away.
+bool hints_outlast_an_outage(Bug bug) {
+  Cluster t({.bug = bug});
+  std::string key = t.key_with_homes({0, 1, 2});
+  t.partition({0, 1, 2}, {3, 4});
+  t.let_suspect();
+  EXPECT_EQ(t.set(3, key, "v"), "OK");
+  pass_hours(t, 4);
+  t.heal();
+  EXPECT_TRUE(t.settle());
+  return t.get(0, key) == "v";
+}
+
 // Read repair never replaces a newer value with an older one.
 bool reading_keeps_the_newest(Bug bug) {
   Cluster t({.hints = false, .anti_entropy = false, .bug = bug});
@@ -394,6 +442,9 @@ const std::vector<Shown> kShown = {
     {Bug::kDigestsCancel, equal_records_are_compared},
     {Bug::kBuildOnDisk, writes_build_on_each_other},
     {Bug::kTrustOldDisk, old_disks_are_noticed},
+    {Bug::kDeleteAlone, a_stale_node_deletes_too},
+    {Bug::kExpireTombstones, tombstones_outlast_an_outage},
+    {Bug::kExpireHints, hints_outlast_an_outage},
     {Bug::kServeUnsynced, what_a_restart_finds_stays},
 };
 

@@ -1,0 +1,44 @@
+#include "harness/systems/padding.h"
+
+#include "workloads/workload.h"
+
+namespace harness {
+
+using checkers::List;
+using checkers::Value;
+
+Padding::Padding(int bytes) : letters_(bytes > 0 ? "_" : "") {
+  for (workloads::Random random(1); std::ssize(letters_) < bytes;)
+    letters_ += static_cast<char>('a' + random.below(26));
+}
+
+Value Padding::added(const Value& value) const {
+  if (letters_.empty()) return value;
+  if (value.is_string()) return value.string() + letters_;
+  List elements;
+  for (const Value& each : value.list()) elements.push_back(added(each));
+  return value.is_list() ? Value(std::move(elements)) : value;
+}
+
+Value Padding::removed(const Value& value) const {
+  if (letters_.empty()) return value;
+  if (value.string().ends_with(letters_)) return value.string().substr(0, value.string().size() - letters_.size());
+  List elements;
+  for (const Value& each : value.list()) elements.push_back(removed(each));
+  return value.is_list() ? Value(std::move(elements)) : value;
+}
+
+void Padding::remove_from(checkers::Dump& dump) const {
+  if (letters_.empty()) return;
+  for (std::vector<checkers::Record>* records : {&dump.records, &dump.hints}) {
+    for (checkers::Record& record : *records) {
+      List versions = record.versions.list();
+      for (Value& version : versions) {
+        if (version["value"].is_string()) version.set("value", removed(version["value"]));
+      }
+      record.versions = std::move(versions);
+    }
+  }
+}
+
+}  // namespace harness

@@ -1,0 +1,25 @@
+// Makes the strings of a workload longer on their way to a store, and takes that back from its answers. So a store gets
+// large values, and the history stays small (Operation::padding).
+#pragma once
+
+#include <string>
+
+#include "checkers/history.h"
+
+namespace harness {
+
+// The same letters follow each value, so a value that is cut or damaged shows with them in the history.
+class Padding {
+ public:
+  explicit Padding(int bytes);
+
+  // Both change a string, or the strings in a list.
+  checkers::Value added(const checkers::Value& value) const;
+  checkers::Value removed(const checkers::Value& value) const;
+  void remove_from(checkers::Dump& dump) const;
+
+ private:
+  std::string letters_;
+};
+
+}  // namespace harness
