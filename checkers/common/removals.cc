@@ -49,8 +49,12 @@ std::optional<SureRemoval> Removals::sure(const RemovalTarget& target, const Ope
   const auto by = [&](SureRemoval::Proof proof, const Operation* checkpoint = nullptr) {
     return SureRemoval{proof, writes.front(), writes.back(), &removal, checkpoint};
   };
-  const int replicas = lag_.input().promises.replicas;
-  if (all([&](const Operation* write) { return quorums_overlap(removal, *write, replicas); })) return by(kFresh);
+  const Promises& promises = lag_.input().promises;
+  const auto is_met = [&](const Operation* write) {
+    return quorums_overlap(removal, *write, promises.replicas) ||
+           (removal.strict && promises.guarantees.linearizable());
+  };
+  if (all(is_met)) return by(kFresh);
   if (all([&](const Operation* write) { return !lag_.unseen(*write, removal); })) return by(kSettled);
   if (!all([](const Operation* write) { return !may_land_late(*write); })) return std::nullopt;
   if (removal.field("found").boolean() && begun_before(target.findable, removal.returned).size() == 1)

@@ -70,6 +70,11 @@ void RegisterHistory::note_deletion(const Operation& deletion) {
     if (write.hidden_from != kNever) continue;
     write.hidden_from = deletion.invoked;
     covered.insert(covered.end(), write.parents.begin(), write.parents.end());
+    // A write without a known context may have replaced any write that had begun by then.
+    const int64_t until = write.plain ? std::min(write.operation->returned, deletion.returned) : -1;
+    for (; covered_by_time_ < writes_.size() && writes_[covered_by_time_].operation->invoked < until;
+         ++covered_by_time_)
+      covered.push_back(covered_by_time_);
   }
 }
 

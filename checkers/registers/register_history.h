@@ -71,6 +71,7 @@ class RegisterHistory {
   std::deque<std::string> texts_;  // the canonical texts of values that are not strings
   std::unordered_map<std::string_view, size_t> by_value_;
   Deletions deletions_;
+  size_t covered_by_time_ = 0;  // the deletions noted so far may have covered all writes before this position
   bool any_context_ = false;
   int64_t plain_until_ = -1;
 };

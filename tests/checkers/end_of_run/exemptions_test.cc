@@ -295,7 +295,7 @@ TEST(Removals, MayMissAReplicaForEverOnlyIfNothingRepairsIt) {
     s.history.test.read_quorum = s.history.test.write_quorum = 1;
     s.history.test.anti_entropy = anti_entropy;
     const Value a = Map{{"member", "a"}};
-    s.invoke(0, "add", "k", Map{{"member", "a"}, {"tag", "a"}}, through("n1")).ok(0);
+    s.invoke(0, "add", "k", Map{{"member", "a"}, {"tag", "a"}}, Map{{"node", "n1"}, {"w", 3}}).ok(0);
     s.invoke(0, "remove", "k", a, through("n1")).ok(0).final_read(9, "k", "n2", List{a});
     EXPECT_EQ(check(s.history, "set").verdict == Verdict::kInvalid, anti_entropy);
   }
