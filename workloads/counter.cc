@@ -79,7 +79,10 @@ class Counter : public Workload {
   std::vector<std::string> written_keys() const override { return keys_.keys(); }
   Operation final_read(const std::string& key) const override { return read_of(Operation::Kind::kCounter, key, true); }
   void leave_recent_keys_alone() override {
-    for (const std::string& key : pool_.retire_recent()) sessions_.forget_key(key);
+    for (const std::string& key : pool_.retire_recent()) {
+      sessions_.forget_key(key);
+      if (key == traceable_.key) traceable_.last = true;
+    }
   }
 
  private:

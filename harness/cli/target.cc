@@ -276,16 +276,16 @@ class TargetCheck {
 tl::expected<std::vector<RunSettings>, std::string> all_settings(const System& system, TypedFlags typed) {
   typed.insert({{"nemesis", "none"}, {"seed", "1"}});
   std::vector<RunSettings> all;
+  int variants = 0;
   for (const workloads::WorkloadInfo& workload : workloads::all_workloads()) {
     const std::string name(workload.name);
     if (std::count(system.traits().data.begin(), system.traits().data.end(), name) == 0) continue;
     typed["workload"] = name;
     auto settings = settings_of(typed, system);
     if (!settings) return tl::unexpected(settings.error());
-    // A workload variant such as lin-kv uses its own range of keys, because the trial run of the workload that it is
-    // based on has already written the default keys.
+    // A workload variant such as lin-kv uses its own range of keys, because other trial runs write keys of its type.
     constexpr int kKeysOfATrial = 10'000;
-    if (name != name_of(data_of(*settings))) settings->shape.keys_before = kKeysOfATrial;
+    if (name != name_of(data_of(*settings))) settings->shape.keys_before = kKeysOfATrial * ++variants;
     all.push_back(std::move(*settings));
   }
   return all;

@@ -38,7 +38,7 @@ DECLARATIONS: dict[str, tuple[str, list[Store]]] = {
         Store("keeps-first", ONE, f"--workload cart {ALONE}", INVALID, QUIET),
         Store("keeps-first", "", f"--workload cart {ALONE}", INVALID, QUIET),
         Store("keeps-first", "settle_seconds = 5", "--workload cart", INVALID, QUIET),
-        Store("keeps-first", "settle_seconds = 5", "--workload set --nemesis partition", INVALID, QUIET),
+        Store("keeps-first", "settle_seconds = 5", "--workload set --nemesis partition", INVALID, "lost removal"),
         Store("drops-writes", FRESH, "--workload cart", INVALID, NO_RIVAL),
         Store("drops-removals", FRESH, "--workload cart", INVALID, QUIET),
         Store("forgets-last", ONE, f"--workload cart {POWER}", INVALID, "found"),

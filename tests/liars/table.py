@@ -193,8 +193,8 @@ UNDECIDED = {
 }
 
 # The data types that need no test cases in this table. The liars of custom workloads are in tests/system/models_test.py,
-# and those of elections in lab/15-elect-a-leader/solutions/mistakes.toml.
-ELSEWHERE = ("custom", "election")
+# those of deletions in tests/system/removals_test.py, and those of elections in lab/15-elect-a-leader/solutions/mistakes.toml.
+ELSEWHERE = ("custom", "election", "register-delete")
 
 # Each nemesis, with a regular expression for the rows whose stores can take it.
 EVERY_ROW, FILES, NO_ROW = "", "^(?!maelstrom)", "^$"
@@ -204,6 +204,7 @@ NEMESES = {
     **dict.fromkeys(("narrow-links", "reset-connections"), FILES),
     **dict.fromkeys(("disk", "full-disk", "power-loss", "damaged-files", "lose-disk", "old-disk", "custom"), FILES),
     "membership": ",members",
+    "long-outage": NO_ROW,  # see tests/system/removals_test.py
     "terminate": NO_ROW,  # see tests/harness/search/fuzz/nightly_test.py
     "messages": "^maelstrom",
     **dict.fromkeys(("change-at-ack", "kill-ackers", "kill-storage", "bad-storage", "upgrade"), NO_ROW),

@@ -83,10 +83,12 @@ class TestExplanations(Case):
         self.harness("run --sim --time-limit 1s --seed 1")
         assert json.loads(self.harness("check --json"))["verdict"] == "valid"
 
-    def test_the_story_of_a_wrong_sum_ends_at_the_first_wrong_read(self) -> None:
+    def test_the_story_of_a_wrong_sum_shows_the_first_wrong_read_and_the_cause(self) -> None:
         self.harness("run --sim --seed 1 --workload counter --strict --nemesis pause --bug double-increment --time-limit 20s")
         story = json.loads(self.harness("story --json"))
-        assert story["has_reason"] and story["moments"][-1]["time"] < 10  # the proof cites a final read, after 20 s
+        wrong = [moment["time"] for moment in story["moments"] if "it should be" in moment["text"]]
+        assert wrong[0] < 10 and wrong[-1] > 20  # the proof cites a final read
+        assert story["has_reason"] and story["anomaly"].endswith("counted twice")
 
     def test_a_reused_actor_does_no_harm_until_the_node_restarts(self) -> None:
         assert "✓ valid no violation" in self.harness("run --sim --seed 1 --bug reuse-actor --workload register --time-limit 3s")

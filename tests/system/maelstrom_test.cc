@@ -246,9 +246,11 @@ for message in map(json.loads, sys.stdin):
 }
 
 TEST_P(Maelstrom, AProgramWithATimerOfItsOwnIsJudgedFairly) {
-  const std::string timed =
-      changed("broadcast.py", R"(self.send("clock", {"type": "sleep", "ms": RETRY_MS}))",
-              R"(__import__("threading").Timer(1.5, self.handle, ("clock", {"type": "sleep_ok"})).start())");
+  const std::string timed = changed("broadcast.py", R"(self.send("clock", {"type": "sleep", "ms": RETRY_MS}))",
+                                    R"(import os, threading
+        # One call writes a whole line, so that the lines of the two threads cannot mix.
+        self.send = lambda to, body: os.write(1, json.dumps({"src": self.name, "dest": to, "body": body}).encode() + b"\n")
+        threading.Timer(1.5, self.handle, ("clock", {"type": "sleep_ok"})).start())");
   const Ended ended =
       run(timed, {"--workload", "broadcast", "--nodes", "2", "--time-limit", "200ms", "--convergence-limit", "4s"});
   EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;

@@ -78,12 +78,18 @@ void choose_rivals(Selection& s, const Subject& subject) {
 bool choose_counted_twice(Selection& s) {
   std::map<const Operation*, int> times;
   for (const Count& each : counts_of(*s.life, s.writes)) times[each.write] += each.change->time <= s.end;
-  std::vector<const Operation*> twice = s.chosen;
-  std::erase_if(twice, [&](const Operation* each) { return times[each] < 2; });
-  // The checker can only guess which increment without identity it was.
-  const auto uncited = std::find_if(s.writes.begin(), s.writes.end(),
-                                    [&](const Operation* each) { return times[each] > 1 && each->session().empty(); });
-  if (twice.empty() && uncited != s.writes.end()) twice.push_back(*uncited);
+  // Two nodes may apply the same increment, which is harmless if they store it with its identity.
+  const auto counted_twice = [&](const Operation* write) {
+    const Trace trace(*write);
+    const auto has_it = [&trace](const Change& change) { return trace.in(change.record, change.versions); };
+    return times[write] > 1 && (write->session().empty() || std::ranges::count(s.chosen, write) > 0 ||
+                                std::ranges::none_of(s.life->changes, has_it));
+  };
+  constexpr size_t kMaxShown = 3;
+  std::vector<const Operation*> twice;
+  for (const Operation* write : s.writes) {
+    if (twice.size() < kMaxShown && counted_twice(write)) twice.push_back(write);
+  }
   choose_instead(s, twice);
   return !twice.empty();
 }
@@ -134,6 +140,7 @@ void add_origins(Selection& s, const checkers::KeyOperations& of_key, bool reads
     if (is_first_sum) {
       s.turn = turning_point_before(*operation, s.reads, is_right_sum(s.all),
                                     [=](const Operation&, const Operation*) { return reads_are_fresh; });
+      s.wrong.emplace(s.turn.wrong, origin_of(*s.turn.wrong, of_key).value_or(Origin()));
     }
     if (s.life != nullptr) continue;
     for (const Operation* other : origin->operations) {
@@ -144,8 +151,6 @@ void add_origins(Selection& s, const checkers::KeyOperations& of_key, bool reads
       if (origin->operations.empty()) choose_instead(s, slip->increments);
       s.slip = slip->text;
     }
-    if (is_first_sum && s.turn.wrong != operation)
-      s.wrong.emplace(s.turn.wrong, origin_of(*s.turn.wrong, of_key).value_or(Origin()));
     // The sentence and the proof already give the sum of a counter.
     if (!origin->conclusion.empty() && origin->sum.empty() &&
         explained.insert(checkers::to_json(operation->result())).second)

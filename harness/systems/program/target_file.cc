@@ -355,7 +355,7 @@ std::string read_promises(const toml::table& table, Fields& top, TargetFile& tar
   Fields fields(*each, "promises.");
   for (const std::string& workload : target.workloads) {
     const bool is_like_register = workload == "register-delete" && !fields.has(workload);
-    target.promises[workload] = read_promise(fields, is_like_register ? "register" : workload);
+    target.promises[workload] = read_promise(fields, is_like_register ? std::string_view("register") : workload);
   }
   return fields.error();
 }

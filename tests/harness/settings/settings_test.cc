@@ -95,13 +95,13 @@ TEST_F(SettingsTest, UnknownNamesAreRefusedWithThoseThatThereAre) {
             "unknown nemesis \"meteor\": choose from none, partition, kill, pause, lose-disk, drop-acks, kill-ackers, "
             "membership, change-at-ack, kill-storage, lose-many-disks, bad-network, slow-links, clock, disk, old-disk, "
             "upgrade, bad-storage, power-loss, full-disk, damaged-files, narrow-links, reset-connections, "
-            "cut-clients, strobe-clock, custom, messages, terminate");
+            "cut-clients, strobe-clock, custom, messages, terminate, long-outage");
   settings_.nemeses = {"none"};
   settings_.workload = "cartt";
   EXPECT_EQ(
       error(),
-      "unknown workload \"cartt\": did you mean cart? Otherwise choose from cart, counter, register, set, broadcast, "
-      "g-set, "
+      "unknown workload \"cartt\": did you mean cart? Otherwise choose from cart, counter, register, register-delete, "
+      "set, broadcast, g-set, "
       "g-counter, pn-counter, lin-kv, retried-counter, quorum-kv, election, echo, unique-ids, lock, queue, append, "
       "txn-register, txn-list-append, txn-rw-register, bank, kafka, log, watch, custom");
 }

@@ -77,7 +77,7 @@ TEST(Dynamo, ASettingThatDoesNotFitIsNamedWithItsLimit) {
   const ClusterSettings good;
   EXPECT_EQ(refusal(*dynamo_system(), good, "cart", 5), "accepted");
   EXPECT_EQ(refusal(*dynamo_system(), good, "queue", 5),
-            "workload queue is not supported: dynamo supports cart, counter, register, set");
+            "workload queue is not supported: dynamo supports cart, counter, register, set, register-delete");
   ClusterSettings bad = good;
   EXPECT_EQ(bad.choose_storage("aof").error(),
             "unknown storage \"aof\": choose from memory, lmdb, redis, redis-everysec");
@@ -124,7 +124,7 @@ TEST(Redis, WhatOneServerCannotDoIsRefusedWithTheReason) {
   EXPECT_EQ(refusal(*redis(), good, "counter", 1), "accepted");
   EXPECT_EQ(refusal(*redis(), good, "set", 1), "accepted");
   EXPECT_EQ(refusal(*redis(), good, "cart", 1),
-            "workload cart is not supported: redis supports register, counter, set");
+            "workload cart is not supported: redis supports register, counter, set, register-delete");
   EXPECT_EQ(refusal(*redis(), good, "register", 5), "nodes 5: the target redis always runs a single redis-server");
   ClusterSettings bad = good;
   bad.set_mode(Mode::kSloppy);
