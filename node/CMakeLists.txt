@@ -38,6 +38,7 @@ add_library(node_core STATIC
   replica/counter.cc
   replica/linear.cc
   handoff/handoff.cc
+  antientropy/fetcher.cc
   antientropy/merkle_sync.cc
   antientropy/reaper.cc
   antientropy/recovery.cc

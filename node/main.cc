@@ -14,6 +14,7 @@
 
 #include "node/node.h"
 #include "node/runtime/change_log_file.h"
+#include "node/runtime/checksums.h"
 #include "node/runtime/command_line.h"
 #include "node/runtime/entropy.h"
 #include "node/runtime/lmdb_storage.h"
@@ -51,15 +52,13 @@ std::array<uint64_t, 2> draw_incarnation(const node::Options& options) {
 }
 
 tl::expected<std::unique_ptr<node::Storage>, std::string> open_storage(const node::CommandLine& line) {
-  switch (line.storage) {
-    case node::StorageKind::kMemory:
-      return node::make_memory_storage();
-    case node::StorageKind::kLmdb:
-      return node::open_lmdb_storage({.directory = line.options.process.data, .bug = line.options.bug});
-    case node::StorageKind::kRedis:
-      return node::open_redis_storage({.address = line.redis, .name = line.options.name, .bug = line.options.bug});
-  }
-  return nullptr;
+  if (line.storage == node::StorageKind::kMemory) return node::make_memory_storage();
+  const node::Options& options = line.options;
+  auto storage = line.storage == node::StorageKind::kLmdb
+                     ? node::open_lmdb_storage({.directory = options.process.data, .bug = options.bug})
+                     : node::open_redis_storage({.address = line.redis, .name = options.name, .bug = options.bug});
+  if (!storage) return storage;
+  return node::with_checksums(std::move(*storage), node::RuntimeHooks(options.bug));
 }
 
 // Returns a suffix for the "ready" log line. The suffix is a usage tip if the node was started without settings, or the
@@ -94,6 +93,10 @@ int run(const node::CommandLine& line) {
   options.inherited_fd = line.options.process.listen_fd;
   options.max_clients = make_room_for(line.options.process.max_clients);
   options.max_queue_delay = line.options.max_queue_delay;
+  // An operator raises --suspect-after for slow links, so the links' own timeouts grow with it.
+  const auto suspect_after = std::chrono::ceil<std::chrono::milliseconds>(line.options.suspect_after);
+  options.links.connect_timeout = std::max(options.links.connect_timeout, suspect_after * 3 / 5);
+  options.links.user_timeout = std::max(options.links.user_timeout, suspect_after * 6 / 5);
   options.incarnation = draw_incarnation(line.options);
   options.storage = std::move(*storage);
   options.remark = describe(line);

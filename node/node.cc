@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "node/antientropy/merkle_sync.h"
@@ -40,6 +41,7 @@ struct Node::Core {
   void load(Turn& turn, std::vector<StoredItem>& image, bool more);
   bool load(StoredItem& item);
   void begin(Turn& turn);
+  void discard_damaged(Turn& turn);
   void begin_epoch(Turn& turn);
   void on_message(Turn& turn, const PeerMessage& input);
   bool check_epoch(Turn& turn, NodeIndex from, const Message& message);
@@ -72,6 +74,7 @@ struct Node::Core {
   ClientApi client_api;
   NodeHooks hooks;
   std::vector<StoredKey> prefetched;  // scratch buffer, kept to avoid allocations
+  std::vector<StoredItem> damaged;    // found while loading
   std::string second_address;
   bool loading = true;
   Instant alarm{-1};
@@ -106,8 +109,6 @@ Cause::Kind cause_of(const Message& message) {
   }
   if (holds<Repair>(message.body)) return message.id.n > 0 ? Cause::Kind::kRepair : Cause::Kind::kSync;
   if (holds<WriteReply, MisplacedKnown>(message.body)) return Cause::Kind::kHandoff;
-  if (holds<SyncPage>(message.body)) return Cause::Kind::kRefill;
-  if (holds<Fetched>(message.body)) return Cause::Kind::kTransfer;
   if (holds<Reap, ReapAgree>(message.body)) return Cause::Kind::kReap;
   return Cause::Kind::kOther;
 }
@@ -139,6 +140,10 @@ bool is_request(const Body& body) { return holds<WriteRequest, ReadRequest, Forw
 
 void Node::Core::load(Turn& turn, std::vector<StoredItem>& image, bool more) {
   for (StoredItem& item : image) {
+    if (item.damaged) {
+      damaged.push_back(std::move(item));
+      continue;
+    }
     if (item.table == Table::kState && item.key == kOwnerKey && item.value != replica.options().name) {
       turn.effects.push_back(Halt{255, "this disk is that of " + item.value + ", not of " + replica.options().name});
       halted = true;
@@ -156,6 +161,7 @@ void Node::Core::load(Turn& turn, std::vector<StoredItem>& image, bool more) {
 void Node::Core::begin(Turn& turn) {
   const Options& options = replica.options();
   hooks.begin(turn);
+  if (!damaged.empty()) discard_damaged(turn);
   if (!owner_known) {
     replica.journal.write(turn, replica.timers, Table::kState, kOwnerKey, replica.options().name);
   }
@@ -171,6 +177,19 @@ void Node::Core::begin(Turn& turn) {
   replica.timers.add(turn.now + Reaper::kInterval, {Timer::Kind::kReap});
   if (compares_replicas()) {
     replica.timers.add(turn.now + options.anti_entropy_interval, {Timer::Kind::kAntiEntropy});
+  }
+}
+
+// The node now lacks writes that it may have acknowledged, so it recovers. Only the slots that differ are fetched.
+void Node::Core::discard_damaged(Turn& turn) {
+  replica.counters.damaged = damaged.size();
+  turn.effects.push_back(
+      LogLine{"damaged records, which are fetched again from other replicas: " + std::to_string(damaged.size()) +
+              ", the first with the stored key " + to_hex(damaged.front().key)});
+  replica.guard.complete = false;
+  recovery.mark_incomplete(turn);
+  for (const StoredItem& item : std::exchange(damaged, {})) {
+    replica.journal.write(turn, replica.timers, item.table, item.key, std::nullopt);
   }
 }
 
@@ -312,7 +331,8 @@ void Node::Core::on_body(Turn& turn, NodeIndex from, const RequestId& id, Body& 
     coordinator.on_read_reply(turn, from, id, std::move(holds->record));
   } else if (auto* repair = std::get_if<Repair>(&body)) {
     const StoredKey key = StoredKey::of(repair->key);
-    if (replica.is_home(key.slot(), replica.self())) replica.merge(turn, key, repair->record);
+    const bool is_news = replica.is_home(key.slot(), replica.self()) && replica.merge(turn, key, repair->record) > 0u;
+    if (is_news && id.n == 0) merkle_sync.on_supplied(from, repair->record.size(), turn.now);
   } else if (auto* forward = std::get_if<Forward>(&body)) {
     client_api.on_forward(turn, from, id, *forward);
   } else if (auto* answer = std::get_if<ForwardReply>(&body)) {
@@ -324,6 +344,8 @@ void Node::Core::on_body(Turn& turn, NodeIndex from, const RequestId& id, Body& 
 
 bool Node::Core::on_sync(Turn& turn, NodeIndex from, const RequestId& id, Body& body) {
   if (hooks.takes_message(turn, from, body)) return true;
+  const bool compares = holds<SyncGroups, SyncSlots, SyncBranches, SyncLeaves, SyncWant>(body);
+  if (compares && !merkle_sync.compares_with(from, turn.now)) return true;
   if (auto* groups = std::get_if<SyncGroups>(&body)) {
     merkle_sync.on_groups(turn, from, *groups);
   } else if (auto* slots = std::get_if<SyncSlots>(&body)) {
@@ -337,9 +359,7 @@ bool Node::Core::on_sync(Turn& turn, NodeIndex from, const RequestId& id, Body& 
   } else if (auto* gossip = std::get_if<Gossip>(&body)) {
     heartbeats.on_gossip(turn, from, *gossip);
   } else if (auto* pull = std::get_if<SyncPull>(&body)) {
-    recovery.on_pull(turn, from, *pull);
-  } else if (auto* page = std::get_if<SyncPage>(&body)) {
-    recovery.on_page(turn, from, *page);
+    replica.send(turn, from, {}, recovery.page_for_old_version(from, *pull));
   } else if (auto* ask = std::get_if<ReapAsk>(&body)) {
     reaper.on_ask(turn, from, id, *ask);
   } else if (auto* agree = std::get_if<ReapAgree>(&body)) {
@@ -362,9 +382,9 @@ bool Node::Core::on_change(Turn& turn, NodeIndex from, Body& body) {
   } else if (auto* accepted = std::get_if<Accepted>(&body)) {
     membership.paxos.on_accepted(turn, from, *accepted);
   } else if (auto* fetch = std::get_if<Fetch>(&body)) {
-    transfer.on_fetch(turn, from, *fetch);
+    replica.send(turn, from, {}, page_for(replica, *fetch));
   } else if (auto* fetched = std::get_if<Fetched>(&body)) {
-    transfer.on_fetched(turn, from, *fetched);
+    for (Fetcher* fetcher : {&transfer.fetcher, &recovery.fetcher}) fetcher->on_fetched(turn, from, *fetched);
   } else if (auto* held = std::get_if<MisplacedHeld>(&body)) {
     misplaced.on_held(turn, from, *held);
   } else if (auto* known = std::get_if<MisplacedKnown>(&body)) {
@@ -392,6 +412,9 @@ void Node::Core::on_read(Turn& turn, NodeIndex from, const RequestId& id, const 
 }
 
 void Node::Core::on_write(Turn& turn, NodeIndex from, const RequestId& id, const WriteRequest& write) {
+  // Writes wait in memory while storage is stalled. Beyond this size they are left to hints and anti-entropy.
+  constexpr size_t kMaxBacklogBytes = 64u << 20;
+  if (replica.stalled() && replica.journal.backlog().bytes > kMaxBacklogBytes) return;
   if (write.key.empty() || write.key.size() > Options::kMaxKeyBytes) return;
   const StoredKey key = StoredKey::of(write.key);
   uint64_t number = 0;
@@ -399,6 +422,8 @@ void Node::Core::on_write(Turn& turn, NodeIndex from, const RequestId& id, const
     const std::optional<uint64_t> kept = replica.merge(turn, key, write.delta);
     if (!kept) return;
     number = *kept;
+    const bool is_hint = write.left_ms == 0;
+    if (is_hint && number > 0) merkle_sync.on_supplied(Ring::kNobody, write.delta.size(), turn.now);
   } else {
     NodeIndex home = replica.nodes().index(write.home);
     if (home == Ring::kNobody || !replica.keep_hint(turn, home, key, write.delta, number)) {
@@ -426,6 +451,7 @@ void Node::Core::on_due(Turn& turn, Instant due, const Timer& timer) {
     case Timer::Kind::kHeartbeat:
       replica.liveness.tick(turn.now, turn.now - due);
       replica.meter.measure(turn.now, turn.now - due);
+      replica.watch_storage(turn);
       heartbeats.tick(turn);
       membership.introductions.tick(turn);
       membership.tick(turn);
@@ -497,7 +523,7 @@ void Node::Core::settle(Turn& turn) {
       } else if (const auto* tell = std::get_if<SendVote>(&then)) {
         replica.send(turn, tell->to, {}, *tell->body);
       } else if (const auto* page = std::get_if<PageKept>(&then)) {
-        transfer.on_kept(turn, *page);
+        for (Fetcher* fetcher : {&transfer.fetcher, &recovery.fetcher}) fetcher->on_kept(turn, *page);
       }
     }
   }

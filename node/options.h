@@ -56,10 +56,9 @@ struct RingKind {
 struct Limits {
   size_t leaf_items = 64;          // a Merkle tree leaf with more items splits
   size_t sync_branches = 1024;     // Merkle tree branches per anti-entropy message
-  size_t sync_items = 4096;        // keys per anti-entropy message
+  size_t sync_items = 32'768;      // keys per anti-entropy message
   size_t sync_bytes = 4u << 20;    // bytes of records sent in answer to one anti-entropy message
-  size_t pull_digests = 1024;      // slot digests per recovery request
-  size_t page_bytes = 256u << 10;  // bytes of records per recovery answer
+  size_t page_bytes = 256u << 10;  // bytes of records per page of a fetch
   size_t reaped_at_once = 128;     // tombstones per round of garbage collection
 };
 
@@ -151,14 +150,15 @@ struct Options {
   // The minimum age at which a tombstone may be erased. It must exceed both max_hint_age and the longest time that a
   // client keeps retrying an operation.
   Duration reap_after = std::chrono::hours(6);
-  // The highest rate at which a node fetches the data of slots newly assigned to it. A lower rate leaves more capacity
-  // for clients.
+  // The highest rate at which a node fetches slots that are newly assigned to it, or that it has lost. A lower rate
+  // leaves more capacity for clients.
   size_t transfer_bytes_per_second = 32u << 20;
 
   static constexpr size_t kMaxKeyBytes = 500;         // LMDB's limit is 511 bytes, including our 2-byte slot prefix
   static constexpr size_t kMaxValueBytes = 1u << 20;  // applies to a value, and to a whole cart, set or counter
   // A client's write may leave a plain value with at most this many siblings. Merges between replicas may exceed it.
   static constexpr size_t kMaxSiblings = 100;
+  static constexpr size_t kMaxSiblingBytes = 8u << 20;  // the same for their total size
   // INFO counts the writes that leave a key with at least this many siblings.
   static constexpr size_t kManySiblings = 25;
 };

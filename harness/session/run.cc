@@ -31,6 +31,7 @@
 #include "harness/session/store.h"
 #include "harness/settings/calm_start.h"
 #include "harness/settings/run_flags.h"
+#include "harness/systems/dynamo/bugs.h"
 
 namespace harness {
 
@@ -185,6 +186,11 @@ checkers::Judgement Run::judge(const checkers::History& history) {
   // A replay is meant to show what its whole schedule does.
   if (settings().schedule && memory_.has_ended_load() && judgement.verdict == Verdict::kValid)
     judgement.verdict = Verdict::kUnknown;
+  const auto bug = std::ranges::find(all_bugs(), history.test.bug, &BugInfo::name);
+  if (bug != all_bugs().end() && judgement.verdict != Verdict::kInvalid && !judgement.results.empty()) {
+    judgement.results.front().leave_out(checkers::Gap::kPlantedBug, 1,
+                                        fmt::format("{} run --bug {} {}", program_name(), bug->name, bug->flags));
+  }
   return judgement;
 }
 

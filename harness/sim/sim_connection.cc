@@ -55,6 +55,8 @@ class SimConnection : public Connection {
   }
 
   void await_behind(std::chrono::milliseconds timeout, const Done& done) override {
+    // The node has run the read long before the client records its invocation, so the answer would look stale.
+    if (behind_ && behind_->is_early) return send(Request(behind_->request), timeout, done);
     timeout_ = timeout;
     done_ = done;
     written_ = true;
@@ -158,8 +160,9 @@ class SimConnection : public Connection {
   }
 
   void reach_client() {
-    if (hosts_.blocks_packet(node_)) return end_.arm(kRetransmission);
-    finish();
+    if (!hosts_.blocks_packet(node_)) return finish();
+    if (behind_) behind_->is_early = true;
+    end_.arm(kRetransmission);
   }
 
   void time_out() {
@@ -203,6 +206,7 @@ class SimConnection : public Connection {
     bool sent = false;
     bool awaited = false;
     bool answered = false;
+    bool is_early = false;  // the reply before it was delayed on its way to the client
     std::string reply = {};
   };
   std::optional<Behind> behind_;

@@ -68,8 +68,8 @@ SimHosts::Status SimHosts::start(const std::string& host, const std::vector<std:
   const int node = number(host);
   if (line == nullptr || node < 0)
     return tl::unexpected(std::string("this command line does not belong to a node of this simulation"));
-  if (line->options.bug == node::Bug::kSkipSync)
-    return tl::unexpected(std::string("the bug skip-sync cannot be simulated: run it without --sim"));
+  if (node::needs_real_files(line->options.bug))
+    return tl::unexpected(std::string("this planted bug cannot be simulated: run it without --sim"));
   if (!line->options.plugin_file.empty()) {
     const auto part = load_isolated_part(line->options.plugin_file);
     if (!part) return tl::unexpected("--plugin: " + part.error());

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <charconv>
+#include <span>
+#include <utility>
 
 #include "node/antientropy/reaper.h"
 
@@ -38,19 +40,22 @@ void SteadyCluster::on_answer(int node, const node::Words& request, const std::s
   size_t r = 0;
   const std::string_view quorum = meta_field(reply, "\r\nr\r\n$");
   std::from_chars(quorum.data(), quorum.data() + quorum.size(), r);
-  // `acks` lists the answers in the order of their arrival. Those after the first R are repaired in the background.
-  std::vector<int> homes;
-  for (std::string_view acks = meta_field(reply, "\r\nacks\r\n$"); r > 0 && !acks.empty(); --r) {
+  std::vector<int> answered;  // in the order of arrival
+  for (std::string_view acks = meta_field(reply, "\r\nacks\r\n$"); !acks.empty();) {
     const std::string_view name = acks.substr(0, acks.find(','));
-    const auto asked = static_cast<int>(std::ranges::find(nodes_, name) - nodes_.begin());
-    if (before.records.contains(asked)) homes.push_back(asked);
+    answered.push_back(static_cast<int>(std::ranges::find(nodes_, name) - nodes_.begin()));
     acks.remove_prefix(std::min(acks.size(), name.size() + 1));
   }
+  r = std::min(r, answered.size());
   const node::StoredKey key = node::StoredKey::of(request[1]);
-  for (const int source : homes) {
+  for (const int source : std::span(answered).first(r)) {
+    if (!before.records.contains(source)) continue;
     const std::string& record = before.records.at(source);
     if (record.empty() || node::is_tombstone(record)) continue;  // a tombstone may have been erased since
-    if (!std::ranges::all_of(homes, [&](int home) { return quorums_.has_on_disk(home, key, record); }))
+    const auto is_repaired = [&](int each) {                     // fallbacks get no repair
+      return !before.records.contains(each) || quorums_.has_on_disk(each, key, record);
+    };
+    if (std::cmp_less(std::ranges::count_if(answered, is_repaired), r))
       return broke_(node, "answered a read before it had repaired a stale replica of its quorum");
   }
 }

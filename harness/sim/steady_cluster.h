@@ -1,8 +1,9 @@
 // Invariants that hold while only the network fails: no node has restarted or lost its disk, and the members are those
 // of the start. They need not hold afterwards, so the checks end there.
 //
-//   Repair before reply   a read is answered only when the homes among its R answers hold each other's data, unless it
-//                         has waited for hint_timeout
+//   Repair before reply   a read is answered only when R of the nodes that answered hold the data of the first R,
+//   unless
+//                         it has waited for hint_timeout
 //   One tag per write     all attempts of a linearizable write with an ID get the same tag
 #pragma once
 

@@ -1,5 +1,9 @@
 #include "harness/systems/padding.h"
 
+#include <fmt/format.h>
+
+#include <algorithm>
+
 #include "workloads/workload.h"
 
 namespace harness {
@@ -23,6 +27,12 @@ Value Padding::added(const Value& value) const {
 Value Padding::removed(const Value& value) const {
   if (letters_.empty()) return value;
   if (value.string().ends_with(letters_)) return value.string().substr(0, value.string().size() - letters_.size());
+  constexpr size_t kMaxShown = 200;
+  if (const std::string_view text = value.string(); text.size() > kMaxShown) {
+    const std::string_view head = text.substr(0, std::min(text.find('_'), kMaxShown));
+    const auto intact = std::ranges::mismatch(text.substr(head.size()), letters_).in2 - letters_.begin();
+    return fmt::format("{}_… ({} bytes, wrong from byte {} on)", head, text.size(), std::ssize(head) + intact);
+  }
   List elements;
   for (const Value& each : value.list()) elements.push_back(removed(each));
   return value.is_list() ? Value(std::move(elements)) : value;

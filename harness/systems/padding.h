@@ -8,7 +8,7 @@
 
 namespace harness {
 
-// The same letters follow each value, so a value that is cut or damaged shows with them in the history.
+// The same letters follow each value, so a value that is cut or damaged differs from all that were written.
 class Padding {
  public:
   explicit Padding(int bytes);

@@ -4,6 +4,7 @@
 #include <functional>
 #include <iterator>
 #include <numeric>
+#include <utility>
 
 #include "node/base/contains.h"
 
@@ -19,6 +20,11 @@ constexpr size_t kSlotsPerGroup = kSlots / kGroups;
 constexpr Duration kQuiet = std::chrono::seconds(1);
 constexpr Slot kTurns = 64;
 constexpr Duration kPause = std::chrono::milliseconds(100);
+// An exchange takes no further group of slots once it covers this many keys. Their digests would not fit into it.
+constexpr size_t kKeysPerExchange = 12'000;
+// A node counts as far behind while it receives this much news in this time.
+constexpr size_t kSupplyBytes = 32u << 10;
+constexpr Duration kSupplyTime = std::chrono::milliseconds(500);
 
 uint64_t digest_of_all(const std::vector<uint64_t>& digests) {
   return std::accumulate(digests.begin(), digests.end(), uint64_t{0}, std::bit_xor<>());
@@ -30,6 +36,7 @@ void MerkleSync::begin_epoch() {
   shared_.assign(replica_.nodes().size(), {});
   follow_up_due_.assign(replica_.nodes().size(), false);
   resume_.assign(replica_.nodes().size(), 0);
+  next_group_.assign(replica_.nodes().size(), 0);
   groups_.assign(replica_.nodes().size(), std::vector<uint64_t>(kGroups, 0));
   counted_.assign(kSlots, 0);
   for (const Placement& placement : replica_.layout().placements()) {
@@ -102,11 +109,22 @@ std::vector<uint64_t> MerkleSync::group_digests(NodeIndex peer, bool all, Instan
   return digests;
 }
 
+void MerkleSync::on_supplied(NodeIndex from, size_t bytes, Instant now) {
+  if (now - supply_.counted_since > kSupplyTime) supply_ = {supply_.from, supply_.until, 0, now};
+  supply_.bytes += bytes;
+  if (supply_.bytes >= kSupplyBytes) supply_ = {from, now + kSupplyTime, 0, now};
+}
+
+bool MerkleSync::compares_with(NodeIndex peer, Instant now) const {
+  return !replica_.stalled() && (now >= supply_.until || peer == supply_.from);
+}
+
 void MerkleSync::begin(Turn& turn) {
   const size_t nodes = shared_.size();
   for (size_t step = 1; step <= nodes; ++step) {
     auto peer = static_cast<NodeIndex>((last_ + step) % nodes);
     if (peer == replica_.self() || shared(peer).empty() || !replica_.up(peer, turn.now)) continue;
+    if (!compares_with(peer, turn.now)) continue;
     last_ = peer;
     begin_round(turn, peer, false);
     return;
@@ -117,7 +135,7 @@ void MerkleSync::begin_with(Turn& turn, NodeIndex peer) {
   if (shared(peer).empty()) return;
   const bool goes_on = follow_up_due_[peer];
   follow_up_due_[peer] = false;
-  begin_round(turn, peer, !goes_on);
+  if (compares_with(peer, turn.now)) begin_round(turn, peer, !goes_on);
 }
 
 void MerkleSync::begin_round(Turn& turn, NodeIndex peer, bool all) {
@@ -139,15 +157,23 @@ void MerkleSync::on_groups(Turn& turn, NodeIndex from, const SyncGroups& message
     if (!same) replica_.send(turn, from, {}, SyncGroups{message.all, std::move(ours), {}});
     return compare(turn, from, message.busy);
   }
-  if (message.digests.size() != kGroups) return;
+  if (message.digests.size() != kGroups || from >= next_group_.size()) return;
   const std::vector<Slot>& slots = shared(from);
   SyncSlots answer;
-  for (size_t group = 0; group < kGroups; ++group) {
+  const size_t first = std::exchange(next_group_[from], 0);
+  for (size_t step = 0, keys = 0; step < kGroups; ++step) {
+    const size_t group = (first + step) % kGroups;
     if (ours[group] == message.digests[group]) continue;
+    if (keys >= kKeysPerExchange) {
+      next_group_[from] = group;
+      schedule_follow_up(turn, from);
+      break;
+    }
     auto slot = std::lower_bound(slots.begin(), slots.end(), group * kSlotsPerGroup);
     for (; slot != slots.end() && *slot / kSlotsPerGroup == group; ++slot) {
       if (!message.all && busy(*slot, turn.now)) continue;
       answer.digests.emplace_back(*slot, replica_.records.tree().digest(*slot));
+      keys += replica_.records.tree().count({*slot, 0, 0});
     }
   }
   if (!answer.digests.empty()) replica_.send(turn, from, {}, std::move(answer));
@@ -171,7 +197,7 @@ void MerkleSync::look_into(const Region& region, Answer& answer) const {
     answer.cut_short = true;
     return;
   }
-  if (tree.count(region) > limits_.leaf_items && region.depth < Region::kDeepest) {
+  if (tree.count(region) > std::min<size_t>(limits_.leaf_items, 16) && region.depth < Region::kDeepest) {
     SyncBranches::Branch branch{region, {}};
     for (unsigned nibble = 0; nibble < 16; ++nibble) branch.digests[nibble] = tree.digest(region.child(nibble));
     answer.branches.branches.push_back(branch);
@@ -266,6 +292,7 @@ void MerkleSync::on_want(Turn& turn, NodeIndex from, const SyncWant& message) {
 }
 
 void MerkleSync::send_record(Turn& turn, NodeIndex to, const Tree::Item& item, size_t& sent) {
+  if (turn.now < supply_.until) return;
   if (sent >= limits_.sync_bytes || !replica_.background.may(turn.now, item.key.size() + item.bytes.size())) {
     sent = limits_.sync_bytes;
     return;

@@ -14,6 +14,10 @@
 // If nothing differs, a round is one message of some tens of bytes. After the two nodes were out of contact,
 // differences are likely, so A starts with the 128 groups. A write in flight looks like a difference, so recently
 // changed slots are mostly skipped. A false difference only costs a message, because merging is idempotent.
+//
+// A node that is far behind would get each record from every peer, and as a hint too. So while much data arrives from
+// one peer, the node compares with no other, and sends that peer nothing back. While hints pour in, it compares with
+// nobody.
 #pragma once
 
 #include <vector>
@@ -33,6 +37,11 @@ class MerkleSync {
   // resumes it. Otherwise the peer has just become reachable again, and all slots are compared, even recently changed
   // ones.
   void begin_with(Turn& turn, NodeIndex peer);
+
+  // Called for each record that was news to this node. `from` is kNobody for a hint.
+  void on_supplied(NodeIndex from, size_t bytes, Instant now);
+  void pause_until(Instant time) { supply_ = {.until = time}; }
+  bool compares_with(NodeIndex peer, Instant now) const;
 
   void on_groups(Turn& turn, NodeIndex from, const SyncGroups& message);
   void on_slots(Turn& turn, NodeIndex from, const SyncSlots& message);
@@ -69,11 +78,18 @@ class MerkleSync {
   std::vector<bool> follow_up_due_;        // per peer: a follow-up exchange is scheduled
   std::vector<Slot> resume_;               // per peer: the slot at which the last exchange was cut short
   std::vector<std::vector<Slot>> shared_;  // per peer: the result of shared()
+  std::vector<size_t> next_group_;         // per peer: the group of slots with which the next exchange begins
   // groups_ and counted_ are updated incrementally, so comparing unchanged data costs nothing.
   // Per peer and group of slots: the digest of the group's slots that this node and the peer both replicate.
   std::vector<std::vector<uint64_t>> groups_;
   std::vector<uint64_t> counted_;  // per slot: the digest that groups_ currently includes
   std::vector<Slot> busy_;         // recently changed slots, sorted; updated by catch_up()
+  struct Supply {
+    NodeIndex from = Directory::kNobody;  // the only peer to compare with, before `until`
+    Instant until{0};
+    size_t bytes = 0;  // have arrived since `counted_since`
+    Instant counted_since{0};
+  } supply_;
 };
 
 }  // namespace node

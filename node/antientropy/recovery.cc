@@ -1,31 +1,37 @@
 #include "node/antientropy/recovery.h"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 namespace node {
 
 namespace {
 
-constexpr Duration kTick = std::chrono::milliseconds(50);
+constexpr Duration kTick = std::chrono::milliseconds(10);
 
 }  // namespace
 
 void Recovery::begin_epoch(Turn& turn) {
-  sources_.clear();
+  fetcher.sources.clear();
   if (replica_.guard.complete || last_write_ > 0) return;
+  for (NodeIndex peer = 0; peer < replica_.nodes().size(); ++peer) {
+    if (!merkle_sync_.shared(peer).empty()) fetcher.sources[peer].slots = merkle_sync_.shared(peer);
+  }
   // Finish recovery at once if there is no data to fetch, because this node is alone or owns no slots. The node can
   // tell only once it has a routing table (epoch > 0).
   if (replica_.table().epoch > 0 && enough()) {
     end(turn);
     replica_.guard.complete = true;
-  } else if (!std::exchange(timer_set_, true)) {
-    replica_.timers.add(replica_.former_life_over, {Timer::Kind::kRecovery});
+    return;
   }
+  merkle_sync_.pause_until(replica_.former_life_over);
+  if (!std::exchange(timer_set_, true)) replica_.timers.add(replica_.former_life_over, {Timer::Kind::kRecovery});
 }
 
 void Recovery::end(Turn& turn) {
   if (before_end) before_end(turn, enough(true));
+  fetcher.sources.clear();
   last_write_ = replica_.journal.write(turn, replica_.timers, Table::kState, kCompleteKey, "");
 }
 
@@ -50,99 +56,39 @@ void Recovery::tick(Turn& turn) {
   replica_.timers.add(turn.now + kTick, {Timer::Kind::kRecovery});
   if (replica_.table().epoch == 0) return;
   if (enough()) return end(turn);
-  for (NodeIndex peer = 0; peer < replica_.nodes().size(); ++peer) {
-    if (merkle_sync_.shared(peer).empty() || !replica_.up(peer, turn.now)) continue;
-    Source& source = sources_[peer];
-    const bool lost = turn.now - source.asked > replica_.options().request_timeout;
-    if (source.asked >= Instant{0} && !lost) continue;
-    // Skip a replica whose data has all been fetched. If that replica was itself recovering at the time, fetch again,
-    // because it may have more data now.
-    if (source.finished && source.complete) continue;
-    if (source.finished) source = Source{};
-    ask(turn, peer, source);
+  bool is_filling = false;
+  for (auto& [peer, source] : fetcher.sources) {
+    if (!replica_.up(peer, turn.now)) continue;
+    is_filling = is_filling || (!source.finished() && source.complete);
+    // A replica that was recovering may be complete by now.
+    const bool is_due = turn.now - source.asked > replica_.options().request_timeout / 2;
+    if (source.finished() && !source.complete && is_due) source = {source.slots};
   }
+  if (is_filling) merkle_sync_.pause_until(turn.now + 2 * kTick);  // it would send the same records again
+  fetcher.pump(turn);
 }
 
 void Recovery::settle(Turn&) {
   if (last_write_ > 0 && replica_.journal.visible_through() >= last_write_) replica_.guard.complete = true;
 }
 
-void Recovery::ask(Turn& turn, NodeIndex peer, Source& source) {
-  const Tree& tree = replica_.records.tree();
-  const std::vector<Slot>& shared = merkle_sync_.shared(peer);
-  SyncPull pull;
-  pull.next = source.next;
-  const Slot first = source.next.empty() ? 0 : slot_of_storage_key(source.next);
-  for (auto slot = std::lower_bound(shared.begin(), shared.end(), first); slot != shared.end(); ++slot) {
-    if (tree.empty(*slot)) continue;
-    pull.digests.emplace_back(*slot, tree.digest(*slot));
-    if (pull.digests.size() == replica_.options().limits.pull_digests) {
-      pull.until = *slot;
-      break;
-    }
+SyncPage Recovery::page_for_old_version(NodeIndex from, const SyncPull& pull) const {
+  const std::map<Slot, uint64_t> digests(pull.digests.begin(), pull.digests.end());
+  const Slot first = pull.next.size() < 2 ? 0 : slot_of_storage_key(pull.next);
+  Fetch fetch{0, replica_.options().limits.page_bytes, pull.next.size() > 2 ? pull.next : "", {}};
+  for (const Slot slot : merkle_sync_.shared(from)) {
+    if (slot >= first && slot <= pull.until)
+      fetch.slots.emplace_back(slot, digests.contains(slot) ? digests.at(slot) : 0);
   }
-  source.asked = turn.now;
-  replica_.send(turn, peer, {}, std::move(pull));
+  Fetched page = page_for(replica_, fetch);
+  if (page.next.empty() && pull.until + 1 < kSlots) page.next = storage_key(static_cast<Slot>(pull.until + 1), "");
+  for (auto& [key, record] : page.records) key = key_of_storage_key(key);
+  return {replica_.incarnation(), !page.recovering, pull.next, page.next, std::move(page.records)};
 }
 
-void Recovery::on_pull(Turn& turn, NodeIndex from, const SyncPull& message) {
-  const Tree& tree = replica_.records.tree();
-  SyncPage page{replica_.incarnation(), replica_.guard.complete, message.next, "", {}};
-  size_t bytes = 0;
-  const size_t most = std::min(replica_.options().limits.page_bytes, replica_.background.rate() / 10);
-  const auto take = [&](const Tree::Item& item) {
-    if (bytes > most) {
-      page.next = item.key;
-      return false;
-    }
-    bytes += item.key.size() + item.bytes.size();
-    page.records.emplace_back(key_of_storage_key(item.key), item.bytes);
-    return true;
-  };
-  const std::vector<Slot>& shared = merkle_sync_.shared(from);
-  const Slot first = message.next.size() < 2 ? 0 : slot_of_storage_key(message.next);
-  auto theirs = message.digests.begin();
-  bool all = true;
-  for (unsigned next = tree.next_filled(first); all && next < kSlots && next <= message.until;
-       next = tree.next_filled(next + 1)) {
-    const auto slot = static_cast<Slot>(next);
-    while (theirs != message.digests.end() && theirs->first < slot) ++theirs;
-    const uint64_t digest = theirs != message.digests.end() && theirs->first == slot ? theirs->second : 0;
-    if (tree.digest(slot) == digest || !std::ranges::binary_search(shared, slot)) continue;
-    const bool goes_on = slot == first && message.next.size() > 2;
-    all = tree.each_in_slot_from(goes_on ? message.next : storage_key(slot, ""), take);
-  }
-  if (all && message.until + 1 < kSlots) page.next = storage_key(static_cast<Slot>(message.until + 1), "");
-  replica_.send(turn, from, {}, std::move(page));
-}
-
-void Recovery::on_page(Turn& turn, NodeIndex from, const SyncPage& message) {
-  const auto found = sources_.find(from);
-  if (replica_.guard.complete || found == sources_.end() || found->second.finished ||
-      found->second.next != message.asked)
-    return;
-  Source& source = found->second;
-  source.asked = Instant{-1};
-  if (!source.incarnation.is_null() && source.incarnation != message.incarnation) {
-    source = Source{};  // the peer has restarted, and may have lost its data
-    return ask(turn, from, source);
-  }
-  source.complete = message.complete && (source.incarnation.is_null() || source.complete);
-  source.incarnation = message.incarnation;
-  for (const auto& [key, bytes] : message.records) {
-    Record record;
-    const bool ours = replica_.is_home(slot_of(key), replica_.self());
-    if (ours && Record::decode(bytes, record)) replica_.merge(turn, key, record);
-  }
-  source.next = message.next;
-  const std::vector<Slot>& shared = merkle_sync_.shared(from);
-  source.finished = message.next.empty() || shared.empty() || shared.back() < slot_of_storage_key(message.next);
-  if (!source.finished) ask(turn, from, source);
-}
-
-bool Recovery::pulled(NodeIndex peer, bool complete) const {
-  const auto source = sources_.find(peer);
-  return source != sources_.end() && source->second.finished && (source->second.complete || !complete);
+bool Recovery::has_fetched(NodeIndex peer, bool complete) const {
+  const auto source = fetcher.sources.find(peer);
+  return source != fetcher.sources.end() && source->second.finished() && (source->second.complete || !complete);
 }
 
 bool Recovery::enough(bool only_complete) const {
@@ -156,7 +102,7 @@ bool Recovery::enough(bool only_complete) const {
     const size_t needed = n - std::min(w, n / 2 + 1) + 1;
     const auto count = [&](bool complete) {
       return static_cast<size_t>(
-          std::count_if(owners.begin(), owners.end(), [&](NodeIndex owner) { return pulled(owner, complete); }));
+          std::count_if(owners.begin(), owners.end(), [&](NodeIndex owner) { return has_fetched(owner, complete); }));
     };
     // Do not wait for members that an operator has declared dead.
     const auto others = static_cast<size_t>(std::count_if(owners.begin(), owners.end(), [&](NodeIndex owner) {

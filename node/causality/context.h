@@ -29,6 +29,7 @@ class Context {
   uint64_t last(const Actor& actor) const;
   void add(const Dot& dot);
   bool add(const Context& other);  // adds all dots of `other`; false if this context did not change
+  void add(Run run);
   bool empty() const { return runs_.empty(); }
   const std::vector<Run>& runs() const { return runs_; }
 
@@ -58,8 +59,6 @@ class Context {
   };
 
  private:
-  void add(Run run);
-
   std::vector<Run> runs_;
 };
 

@@ -58,6 +58,19 @@ const Tally* Record::find(const Actor& actor) const {
   return it != tallies.end() && it->actor == actor ? &*it : nullptr;
 }
 
+Context Record::superseded() const {
+  Context dead;
+  auto live = siblings.begin();
+  for (Context::Run rest : context.runs()) {
+    for (; live != siblings.end() && live->dot.actor == rest.actor && live->dot.n <= rest.last; ++live) {
+      if (live->dot.n > rest.first) dead.add({rest.actor, rest.first, live->dot.n - 1});
+      rest.first = live->dot.n + 1;
+    }
+    if (rest.first <= rest.last) dead.add(rest);
+  }
+  return dead;
+}
+
 void Record::put(Sibling sibling) {
   context.add(sibling.dot);
   auto it = std::lower_bound(siblings.begin(), siblings.end(), sibling.dot, by_dot);

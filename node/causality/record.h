@@ -85,7 +85,8 @@ struct Record {
   bool empty() const { return context.empty() && tallies.empty() && linear.empty(); }
   const Sibling* find(const Dot& dot) const;
   const Tally* find(const Actor& actor) const;
-  void put(Sibling sibling);  // also adds the dot to the context; replaces a sibling with the same dot
+  Context superseded() const;  // the dots of the updates that are no longer live
+  void put(Sibling sibling);   // also adds the dot to the context; replaces a sibling with the same dot
   void put(const Tally& tally);
   // Merges `other` into this record. Returns false if nothing changed.
   bool merge(const Record& other);

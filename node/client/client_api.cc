@@ -342,6 +342,8 @@ Stats ClientApi::stats() const {
           {"record_bytes", replica_.records.bytes()},
           {"records_hashed", replica_.records.hashed()},
           {"recovering", replica_.guard.complete ? 0u : 1u},
+          {"stalled", replica_.stalled() ? 1u : 0u},
+          {"damaged", c.damaged},
           {"hints", replica_.hints.size()},
           {"hint_bytes", replica_.hints.bytes()},
           {"hints_under_way", handoff_.under_way()},

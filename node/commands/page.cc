@@ -158,8 +158,6 @@ std::string response(const char* status, const char* type, const std::string& bo
 
 }  // namespace
 
-bool is_http(const Words& words) { return words.size() == 3 && words[2].starts_with("HTTP/"); }
-
 std::string http_response(const RingView& view, const Words& request_line) {
   constexpr const char* kHtml = "text/html; charset=utf-8";
   if (request_line[0] != "GET") return response("405 Method Not Allowed", "text/plain", "GET only\n");

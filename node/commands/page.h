@@ -8,9 +8,6 @@
 
 namespace node {
 
-// Whether an inline command is an HTTP request line, such as "GET /pie HTTP/1.1".
-bool is_http(const Words& words);
-
 // The whole HTTP response; the connection closes after it. Paths: / and /pie, /pie.svg, /pie.json.
 std::string http_response(const RingView& view, const Words& request_line);
 

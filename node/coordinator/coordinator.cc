@@ -95,7 +95,7 @@ std::string Coordinator::meta_of(const Request& request) const {
     if (!names.empty()) names += ',';
     names += replica_.name(node);
   };
-  const bool answered = request.plain_read() || (request.command.is_read() && request.copies.empty());
+  const bool answered = request.command.is_read();
   for (const Request::Answer& a : request.answers) {
     if (answered) list(acks, a.node);
   }
@@ -163,8 +163,9 @@ NodeIndex Coordinator::free_fallback(const Request& request, Instant now) const 
   const Placement& placement = placement_of(request);
   for (size_t i = placement.homes; i < placement.preference_list.size(); ++i) {
     NodeIndex node = placement.preference_list[i];
-    bool used = request.state == State::kReading ? request.asked_node(node) : request.holds_copy(node);
-    if (!used && replica_.up(node, now)) return node;
+    if (request.state == State::kReading ? !request.asked_node(node) && replica_.up(node, now)
+                                         : !request.holds_copy(node) && replica_.can_store(node, now))
+      return node;
   }
   return Ring::kNobody;
 }
@@ -180,7 +181,7 @@ void Coordinator::begin_epoch(Turn& turn) {
       give_up(turn, *request);
     } else if (request->state == State::kReading || request->state == State::kRepairing) {
       read_again(turn, n);
-    } else if (!request->copies.empty() && request->state != State::kPersisting && !request->plain_read()) {
+    } else if (!request->copies.empty() && request->state != State::kPersisting && !request->command.is_read()) {
       replicate_again(turn, *request);
     }
   }
@@ -244,10 +245,10 @@ void Coordinator::replicate_again(Turn& turn, Request& request) {
 void Coordinator::on_hint_timeout(Turn& turn, uint64_t n) {
   Request* request = find(n);
   if (request == nullptr || turn.now < request->hint_deadline) return;
-  const bool found = request->state == State::kRepairing || request->state == State::kAnswered;
-  if (request->command.is_read() && found) {
-    close_read(turn, *request);
-    return;
+  if (request->command.is_read() && request->state != State::kReading) {
+    // Only MODE lin waits any longer for a slow replica, so other reads can go back in time.
+    if (request->state == State::kRepairing && request->quorum.mode == Mode::kLin) return;
+    return on_deadline(turn, n);
   }
   if (request->state == State::kReading && fallbacks_count(*request)) {
     while (find(n) != nullptr && request->asked.size() < placement_of(*request).preference_list.size() &&
@@ -279,14 +280,18 @@ void Coordinator::on_deadline(Turn& turn, uint64_t n) {
     case State::kPersisting:
     case State::kReplicating:
       fail(turn, *request,
-           {Error::Kind::kTimeout,
-            std::to_string(request->acknowledgements()) + " of W=" + std::to_string(request->quorum.w) +
-                " acknowledged in time; " +
-                (request->command.is_read() ? "what was read is not on a majority" : "the write may still happen")});
+           {Error::Kind::kTimeout, std::to_string(request->acknowledgements()) +
+                                       " of W=" + std::to_string(request->quorum.w) +
+                                       " acknowledged in time; the write may still happen"});
       break;
     case State::kRepairing:
+      if (request->quorum.mode == Mode::kLin) {
+        fail(turn, *request, {Error::Kind::kTimeout, "what was read is not on a majority"});
+      } else {
+        succeed(turn, *request);
+      }
+      break;
     case State::kAnswered:
-      if (request->command.is_read()) return close_read(turn, *request);
       break;
   }
   // Store a hint on this node for each replica that has not acknowledged the write. Skip a replica if a fallback node

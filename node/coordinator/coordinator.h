@@ -7,7 +7,7 @@
 // is up.
 //
 // MODE lin uses the same states to run the ABD algorithm (Attiya, Bar-Noy, Dolev 1995): a write first reads the tags of
-// a majority, and a read writes its result back to a majority before it replies. Only homes take part, without hints.
+// a majority, and a read never replies before its repair has succeeded. Only homes take part, without hints.
 #pragma once
 
 #include <cstdint>
@@ -70,21 +70,16 @@ class Coordinator {
   void begin_read(Turn& turn, Request& request);
   void ask(Turn& turn, Request& request, std::vector<NodeIndex> nodes);
   void take_answer(Turn& turn, Request& request, NodeIndex node, std::string record);
-  void finish_read(Turn& turn, Request& request);
-  bool repairs(const Request& request) const;
-  std::string repair_record(const Request& request) const;
-  void repair_before_answer(Turn& turn, Request& request);
-  void answer_repaired(Turn& turn, Request& request);
-  std::vector<NodeIndex> behind(const Request& request, const std::string& repaired) const;
+  void prepare_reply(Turn& turn, Request& request);
+  bool needs_repair(const Request& request) const;
   void repair(Turn& turn, Request& request);
-  void end_read(Turn& turn, Request& request);
-  void close_read(Turn& turn, Request& request);
-  void write_back(Turn& turn, Request& request);
+  void advance_read(Turn& turn, Request& request);
 
   void begin_write(Turn& turn, Request& request, const Words& words);
   bool has_one_home(const Request& request) const;
   bool may_coordinate(const Request& request, NodeIndex node) const;
-  NodeIndex home_to_forward_to(const Request& request, Instant now) const;
+  // The home that should coordinate a write of this node's client: this node, another one, or kNobody.
+  NodeIndex best_coordinator(const Request& request, Instant now) const;
   void forward(Turn& turn, Request& request, NodeIndex home, const Words& words);
   void forward_again(Turn& turn, uint64_t n);
   // Computes a write's delta and stores the local copy. If the write began with a quorum read, `seen` is the merged
@@ -115,7 +110,7 @@ class Coordinator {
   // Whether fallback nodes count towards the quorum. They do only in sloppy mode with hinted handoff enabled.
   bool fallbacks_count(const Request& request) const;
   bool keeps_hints(const Request& request) const;
-  // The first fallback in the preference list that is up and not yet used by the request, or kNobody.
+  // The first fallback in the preference list that can serve the request and is not yet used by it, or kNobody.
   NodeIndex free_fallback(const Request& request, Instant now) const;
   void fail(Turn& turn, Request& request, const Error& error);
   void succeed(Turn& turn, Request& request);

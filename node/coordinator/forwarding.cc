@@ -17,7 +17,7 @@ bool Coordinator::has_one_home(const Request& request) const {
 }
 
 bool Coordinator::coordinates(Slot slot) const {
-  return contains(replica_.layout().at(slot).owners.front(), replica_.self());
+  return contains(replica_.layout().at(slot).owners.front(), replica_.self()) && !replica_.stalled();
 }
 
 // Whether `node` may coordinate this write. Usually any replica of the key may. A linearizable write with a
@@ -31,16 +31,18 @@ bool Coordinator::may_coordinate(const Request& request, NodeIndex node) const {
   return owners[hash64(request.command.session.to_string()) % owners.size()] == node;
 }
 
-// Picks the replica to forward a write to. Candidates must be allowed to coordinate the write, and be up and connected.
-// The one with the lowest queueing delay wins; ties go to the first in the preference list.
-NodeIndex Coordinator::home_to_forward_to(const Request& request, Instant now) const {
+// Candidates must be allowed to coordinate the write, and be up and connected. The one with the lowest queueing delay
+// wins; ties go to the first in the preference list.
+NodeIndex Coordinator::best_coordinator(const Request& request, Instant now) const {
+  if (may_coordinate(request, replica_.self()) && !replica_.stalled()) return replica_.self();
+  const bool can_stand_in = fallbacks_count(request) && !replica_.stalled();
   const Placement& placement = placement_of(request);
   NodeIndex best = Ring::kNobody;
   uint64_t least = UINT64_MAX;
   for (size_t i = 0; i < placement.homes; ++i) {
     const NodeIndex home = placement.preference_list[i];
     if (!may_coordinate(request, home) || !replica_.up(home, now) || !replica_.liveness.linked(home)) continue;
-    if (contains(request.unfit_homes, home)) continue;
+    if (contains(request.unfit_homes, home) || (can_stand_in && replica_.liveness.stalled(home))) continue;
     const uint64_t delay = replica_.delay_of(home);
     if (delay >= least) continue;
     least = delay;
@@ -99,7 +101,7 @@ void Coordinator::on_forward_reply(Turn& turn, const RequestId& id, std::string 
   if (request == nullptr || request->state != State::kForwarded) return;
   if (resp.starts_with('-') && resp.starts_with("-" + to_line({Error::Kind::kUnavailable, std::string(kUnfitHome)}))) {
     request->unfit_homes.push_back(request->coordinator);
-    if (home_to_forward_to(*request, turn.now) != Ring::kNobody || fallbacks_count(*request)) {
+    if (best_coordinator(*request, turn.now) != Ring::kNobody || fallbacks_count(*request)) {
       const Words words = request->words;
       return begin_write(turn, renumber(id.n), words);
     }

@@ -45,10 +45,6 @@ bool Request::holds_copy(NodeIndex node) const {
   return std::any_of(copies.begin(), copies.end(), [&](const Copy& copy) { return copy.holder == node; });
 }
 
-bool Request::all_acknowledged() const {
-  return std::all_of(copies.begin(), copies.end(), [](const Copy& copy) { return copy.acknowledged; });
-}
-
 template <typename Counts>
 size_t Request::holders(Counts for_home) const {
   const auto counts = [&](const Copy& copy) {
@@ -68,14 +64,23 @@ size_t Request::acknowledgements() const {
   return holders([](NodeIndex) { return true; });
 }
 
-bool Request::enough_answers(const Placement& placement) const {
+template <typename Counts>
+bool Request::has_read_quorum(const Placement& placement, Counts counts) const {
   for (size_t set = 0; set < placement.owners.size(); ++set) {
     const auto count = std::count_if(answers.begin(), answers.end(), [&](const Answer& answer) {
-      return contains(placement.owners[set], answer.node) || !placement.is_home(answer.node);
+      return counts(answer.node) && (contains(placement.owners[set], answer.node) || !placement.is_home(answer.node));
     });
     if (static_cast<size_t>(count) < placement.needed(set, quorum.r, false)) return false;
   }
   return true;
+}
+
+bool Request::enough_answers(const Placement& placement) const {
+  return has_read_quorum(placement, [](NodeIndex) { return true; });
+}
+
+bool Request::enough_repaired(const Placement& placement) const {
+  return has_read_quorum(placement, [this](NodeIndex node) { return !has_copy_for(node) || has_acknowledged(node); });
 }
 
 bool Request::enough_acknowledgements(const Placement& placement, size_t needed) const {

@@ -44,7 +44,7 @@ struct Quorum {
 struct Request {
   enum class State {
     kReading,      // waits for R answers
-    kRepairing,    // a read: waits until the replicas that answered have stored the merged record
+    kRepairing,    // a read: waits until R of the nodes that answered have stored the merged record
     kPersisting,   // a write: waits until this node's own copy is on disk
     kReplicating,  // waits for W acknowledgements
     kForwarded,    // another node coordinates
@@ -52,7 +52,7 @@ struct Request {
   };
   struct Answer {
     NodeIndex node;
-    std::string record;  // the encoded record that the node answered with
+    std::string record;  // the encoded record that the node answered with, or was sent by read repair
   };
   struct Copy {
     NodeIndex holder;
@@ -92,16 +92,13 @@ struct Request {
   bool has_acknowledged(NodeIndex home) const;
   std::vector<NodeIndex> unacknowledged_homes() const;
   bool holds_copy(NodeIndex node) const;
-  bool all_acknowledged() const;  // whether every copy that was sent is acknowledged
-  // Whether the request is a non-linearizable read. Such a read needs no write quorum, because its only writes are read
-  // repairs.
-  bool plain_read() const { return command.is_read() && quorum.mode != Mode::kLin; }
   // The number of distinct nodes that count towards W.
   size_t acknowledgements() const;
   // Whether a quorum has been reached. During a membership change, the key's old and new replica sets each need their
   // own quorum. In a read, a fallback node counts towards both sets. In a write, it counts only towards the sets that
   // contain the replica that it stands in for.
   bool enough_answers(const Placement& placement) const;
+  bool enough_repaired(const Placement& placement) const;  // leaves out the nodes whose repair is not acknowledged
   bool enough_acknowledgements(const Placement& placement, size_t needed) const;
   // Adds a node's answer; each node may answer only once. Returns false, adding nothing, if the record is malformed.
   bool take(NodeIndex node, std::string record);
@@ -109,6 +106,8 @@ struct Request {
  private:
   template <typename Counts>
   size_t holders(Counts for_home) const;
+  template <typename Counts>
+  bool has_read_quorum(const Placement& placement, Counts counts) const;
 };
 
 }  // namespace node

@@ -23,21 +23,16 @@ void Coordinator::begin_write(Turn& turn, Request& request, const Words& words) 
     done(request);
     return;
   }
-  if (!may_coordinate(request, replica_.self()) && (ours || lin)) {
-    NodeIndex home = ours ? home_to_forward_to(request, turn.now) : Ring::kNobody;
-    hooks.skip_forwarding(request, home);
-    if (home != Ring::kNobody) {
-      forward(turn, request, home, words);
-      return;
-    }
-    if (!fallbacks_count(request)) {
-      fail(turn, request,
-           {Error::Kind::kUnavailable,
-            has_one_home(request) ? "the home that coordinates this session's writes of the key cannot be reached"
-                                  : "none of the key's " + std::to_string(placement.homes) + " homes can be reached"});
-      done(request);
-      return;
-    }
+  NodeIndex home = ours ? best_coordinator(request, turn.now) : Ring::kNobody;
+  hooks.skip_forwarding(request, home);
+  if (home != Ring::kNobody && home != replica_.self()) return forward(turn, request, home, words);
+  if (!may_coordinate(request, replica_.self()) && (ours || lin) && !fallbacks_count(request)) {
+    fail(turn, request,
+         {Error::Kind::kUnavailable,
+          has_one_home(request) ? "the home that coordinates this session's writes of the key cannot be reached"
+                                : "none of the key's " + std::to_string(placement.homes) + " homes can be reached"});
+    done(request);
+    return;
   }
   if (refuse_if_unavailable(turn, request, needed_writes(request), "W")) return;
   if (request.command.reads_first()) {
@@ -93,11 +88,6 @@ void Coordinator::apply(Turn& turn, Request& request, const Record* seen) {
   const Record& delta = applied->delta;
   request.delta = delta.encode();
   request.reply = std::move(applied->reply);
-  if (delta.empty()) {  // a removal that found nothing to remove
-    succeed(turn, request);
-    done(request);
-    return;
-  }
   if (hooks.takes_over_write(turn, request, delta)) return;
   request.state = State::kPersisting;
   if (is_home(request, replica_.self())) {
@@ -161,7 +151,9 @@ void Coordinator::replicate(Turn& turn, Request& request) {
     NodeIndex home = placement.preference_list[i];
     if (request.has_copy_for(home)) continue;
     // In strict mode, also send the write to a home that seems down, because the message may still arrive.
-    if (replica_.up(home, turn.now) || !fallbacks_count(request)) {
+    // A stalled home still gets it if no fallback is left.
+    if (replica_.can_store(home, turn.now) || !fallbacks_count(request) ||
+        (replica_.up(home, turn.now) && free_fallback(request, turn.now) == Ring::kNobody)) {
       request.copies.push_back({home, home});
       reached.push_back(home);
     } else {
@@ -194,11 +186,7 @@ void Coordinator::on_write_reply(Turn& turn, NodeIndex from, const RequestId& id
 }
 
 void Coordinator::maybe_acknowledge(Turn& turn, Request& request) {
-  if (request.plain_read()) {
-    if (request.state == State::kRepairing && request.all_acknowledged()) answer_repaired(turn, request);
-    end_read(turn, request);
-    return;
-  }
+  if (request.command.is_read()) return advance_read(turn, request);
   const Placement& placement = placement_of(request);
   if (request.state == State::kReplicating && request.enough_acknowledgements(placement, needed_writes(request))) {
     succeed(turn, request);

@@ -18,7 +18,7 @@ void Handoff::deliver(Turn& turn) {
   if (replica_.hints.size() == 0 || replica_.guard.may_resurrect) return;
   if (replica_.hooks.takes_over_handoff()) return;
   for (NodeIndex home = 0; home < replica_.nodes().size(); ++home) {
-    if (home == replica_.self() || !replica_.up(home, turn.now)) continue;
+    if (home == replica_.self() || !replica_.can_store(home, turn.now)) continue;
     if (replica_.stays(home)) deliver_to(turn, home);  // readdress() handles hints for leaving nodes
   }
 }
@@ -73,6 +73,7 @@ void Handoff::deliver_to(Turn& turn, NodeIndex home) {
   size_t batch = 0;
   replica_.hints.tree().each({StoredKey(prefix).slot(), 0, 0}, [&](const Tree::Item& hint) {
     if (!hint.key.starts_with(prefix)) return true;  // this hint is for another node
+    if (!replica_.hints.unchanged_since(std::string(hint.key), hint.digest)) return true;  // it is being rewritten
     if (batch++ == replica_.options().hint_batch) return false;
     return offer(turn, hint, home);
   });
@@ -103,6 +104,7 @@ bool Handoff::delivered(Turn& turn, const RequestId& id) {
   if (replica_.hints.unchanged_since(flight.hint_key, flight.digest)) {
     replica_.drop_hint(turn, flight.hint_key);
     ++replica_.counters.hints_delivered;
+    if (flights_.empty()) deliver(turn);  // the next batch need not wait for the timer
   }
   return true;
 }

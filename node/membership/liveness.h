@@ -4,6 +4,9 @@
 // At each heartbeat a node contacts a fixed number of peers. In a small cluster that is all of them. In a larger one
 // the peers take turns, so traffic per node stays constant, and the timeout grows by the time between two turns. A peer
 // whose heartbeat is overdue is asked for one, so a single lost heartbeat causes no suspicion.
+//
+// A node whose storage hangs, or refuses writes, is stalled, and says so in its heartbeats. It is still up, and answers
+// reads. Writes avoid it wherever another node can take its place.
 #pragma once
 
 #include <algorithm>
@@ -58,6 +61,8 @@ class Liveness {
     return peer == self_ ? Duration{0} : now - peers_[peer].met;
   }
   bool up(NodeIndex peer, Instant now) const { return peer == self_ || lately_reached(peers_[peer], now); }
+  bool stalled(NodeIndex node) const { return peers_[node].stalled; }
+  void set_stalled(NodeIndex node, bool stalled) { peers_[node].stalled = stalled; }
 
   uint64_t suspicions() const { return suspicions_; }  // how often a peer went from up to down
 
@@ -73,6 +78,7 @@ class Liveness {
     Instant vouched{0};   // when another node last reported receiving this peer's heartbeats
     bool was_up = false;  // whether the peer was up at the last tick
     bool linked = true;
+    bool stalled = false;
   };
   Duration timeout() const { return suspect_after_ + between_turns_; }
   bool lately_reached(const Peer& peer, Instant now) const {

@@ -25,6 +25,7 @@ void Heartbeats::vouch(const Heartbeat& heartbeat, NodeIndex from, Instant now) 
 void Heartbeats::on_heartbeat(Turn& turn, NodeIndex from, const Heartbeat& heartbeat) {
   bool was_silent = !replica_.liveness.hears(from, turn.now);
   bool came_back = replica_.liveness.heard(from, heartbeat.hears_you, turn.now);
+  replica_.liveness.set_stalled(from, heartbeat.stalled);
   // If the peer was silent until now, send it a Hello and then an immediate heartbeat. The Hello goes first because it
   // lets the peer detect that its disk was rolled back. The peer must know that before it gets requests from us.
   if (was_silent) membership_.introductions.meet(turn, from);
@@ -66,6 +67,7 @@ void Heartbeats::send(Turn& turn, std::span<const NodeIndex> to) {
     heartbeat.hears[place / 8] = static_cast<char>(heartbeat.hears[place / 8] | 1 << place % 8);
   }
   heartbeat.done = membership_.done(turn.now);
+  heartbeat.stalled = replica_.stalled();
   for (const NodeIndex node : to) {
     heartbeat.asks = replica_.liveness.late(node, turn.now);
     heartbeat.hears_you = replica_.liveness.hears(node, turn.now);

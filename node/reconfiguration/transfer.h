@@ -1,5 +1,5 @@
-// How a new owner of slots gets their data (Dynamo §4.9). It asks the old owners, one after another and slot by slot,
-// for their records, and merges them. A slot with an equal digest is skipped, so an interrupted transfer resumes
+// How a new owner of slots gets their data (Dynamo §4.9). It fetches the records of the old owners
+// (antientropy/fetcher.h), and merges them. A slot with an equal digest is skipped, so an interrupted transfer resumes
 // cheaply.
 //
 // Why no acknowledged write is missed: during the change, requests need quorums of both the old and the new owners.
@@ -16,34 +16,29 @@
 // When N, R or W change, every owner fetches from the others by the same rule. Afterwards all owners hold every write
 // that was acknowledged before, so any quorum finds it.
 //
-// An old owner that is recovering from a lost disk does not answer until it is complete. A new owner that started with
+// An old owner that is recovering from a lost disk does not count until it is complete. A new owner that started with
 // an empty disk first waits until no request can rely on its previous incarnation (Replica::former_life_over). That
 // incarnation may already have reported the transfer as done, so the change can end early. A node that thereby owns
 // slots that it has not fetched recovers as if it had lost its disk.
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <set>
-#include <string>
 #include <vector>
 
-#include "node/replica/replica.h"
+#include "node/antientropy/fetcher.h"
 
 namespace node {
 
 class Transfer {
  public:
-  explicit Transfer(Replica& replica) : replica_(replica) {}
+  explicit Transfer(Replica& replica);
 
   void begin_epoch(Turn& turn);
   void on_due(Turn& turn);  // handles Timer::Kind::kTransfer
-  void on_fetch(Turn& turn, NodeIndex from, const Fetch& message);
-  void on_fetched(Turn& turn, NodeIndex from, const Fetched& message);
-  void on_kept(Turn& turn, const PageKept& page);
 
   // Whether this node has fetched enough for all its new slots.
-  bool done(Instant now) const;
+  bool done(Instant now) const { return needy_ == 0 && !fetcher.is_busy(now); }
   // Whether this node is gaining the slot, and has not fetched it yet.
   bool lacks(Slot slot) const { return needy_ > 0 && needed_[slot] > 0 && gained_[slot]; }
   // Whether installing `table` would make this node an owner of a slot that it has not finished fetching. Must be
@@ -53,32 +48,14 @@ class Transfer {
   // The nodes that must fetch something in the current change.
   const std::set<NodeIndex>& gaining() const { return gaining_; }
 
- private:
-  struct Source {
-    NodeIndex node = Directory::kNobody;
-    std::vector<Slot> slots;  // the slots to fetch from this owner
-    size_t complete = 0;      // how many entries of `slots` have been fetched completely
-    std::string next;         // storage key at which the first incomplete slot resumes; empty: at its start
-    bool finished() const { return complete == slots.size(); }
-  };
-  struct Question {
-    size_t source = 0;
-    uint64_t number = 0;
-    Instant at{0};
-  };
-  void pump(Turn& turn);
-  void ask(Turn& turn, size_t source);
+  Fetcher fetcher;
 
+ private:
   Replica& replica_;
   std::set<NodeIndex> gaining_;
-  std::vector<Source> sources_;
   std::vector<bool> gained_;      // per slot: whether this node is a new owner of the slot
   std::vector<uint16_t> needed_;  // per slot: from how many more old owners the slot must be fetched
   size_t needy_ = 0;              // the number of slots for which needed_ is not 0
-  std::optional<Question> asked_;
-  size_t last_ = 0;  // index of the source that was asked last
-  uint64_t last_number_ = 0;
-  Instant not_before_{0};  // earliest time for the next request, by the rate limit
   bool due_set_ = false;
 };
 

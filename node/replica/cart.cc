@@ -133,6 +133,8 @@ Applied observed_remove(const Command& command, const Record& local, const Recor
     applied.reply = added_reply(command, tag, held.empty() && !local.context.contains(tag));
   } else {
     const std::vector<Dot> tags = command.tags ? *command.tags : tags_of(seen, by.merge, command);
+    // The item may be missing from `seen` only because of an earlier removal that has not reached its quorum.
+    if (!command.tags) applied.delta.context = seen.superseded();
     for (const Dot& tag : tags) applied.delta.context.add(tag);
     applied.reply = removed_reply(command, tags);
   }

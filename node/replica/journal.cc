@@ -11,6 +11,7 @@ uint64_t Journal::write(Turn& turn, Timers& timers, Table table, const std::stri
                         std::optional<std::string> value, std::string_view news) {
   Persist persist{next_++, table, key, std::move(value), turn.cause, std::string(news)};
   uint64_t number = persist.number;
+  backlog_.bytes += key.size() + (persist.value ? persist.value->size() : 0);
   changes_ += table != Table::kState || key.front() != kBookkeeping;
   if (hooks.holds_back(turn, timers, persist, on_disk_)) return number;
   turn.effects.emplace_back(std::move(persist));

@@ -36,7 +36,8 @@ struct SendVote {  // send a Paxos promise or acceptance (reconfiguration/paxos.
   NodeIndex to = Directory::kNobody;
   std::unique_ptr<Body> body;
 };
-struct PageKept {  // count a fetched page as stored (reconfiguration/transfer.h)
+struct PageKept {  // count a fetched page as stored (antientropy/fetcher.h)
+  NodeIndex source = Directory::kNobody;
   uint64_t number = 0;
   uint64_t slots = 0;
   std::string next;
@@ -56,7 +57,17 @@ class Journal {
   void when(uint64_t number, Continuation then);
   // Cancels the acknowledgements of all writes that are still waiting for the disk.
   void acknowledge_nothing();
-  void persisted(uint64_t through) { on_disk_ = std::max(on_disk_, through); }
+  void persisted(uint64_t through) {
+    on_disk_ = std::max(on_disk_, through);
+    backlog_ = {};
+  }
+  // What has happened since storage last finished a batch.
+  struct Backlog {
+    size_t bytes = 0;  // of new writes
+    int ticks = 0;  // calls of tick() while a write was waiting. Unlike the time, they leave out a pause of the process
+  };
+  const Backlog& backlog() const { return backlog_; }
+  void tick() { backlog_.ticks += unsynced() > 0; }
   uint64_t visible_through() const { return on_disk_; }
   uint64_t newest() const { return next_ - 1; }
   // The number of writes so far. Writes to Table::kState whose keys begin with kBookkeeping are not counted.
@@ -78,6 +89,7 @@ class Journal {
   uint64_t next_ = 1;
   uint64_t on_disk_ = 0;
   uint64_t changes_ = 0;
+  Backlog backlog_;
   std::deque<Wait> waits_;  // sorted by number
 };
 

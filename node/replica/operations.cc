@@ -100,23 +100,35 @@ size_t siblings_of(const Record& record) {
                                            [](const Sibling& sibling) { return holds<PlainValue>(sibling.content); }));
 }
 
+size_t sibling_bytes_of(const Record& record) {
+  size_t bytes = 0;
+  for (const Sibling& sibling : record.siblings) {
+    if (const auto* value = std::get_if<PlainValue>(&sibling.content)) bytes += value->bytes.size();
+  }
+  return bytes;
+}
+
 // Refuses a client's write that would grow a record beyond the limits. Merges between replicas are never refused,
 // because they carry writes that were already acknowledged.
 Result<void> check_limits(const Command& command, const Record& local, Applied& applied) {
   // SET and DEL replace all siblings, so they need no check.
   if (command.kind == Command::Kind::kSet || command.kind == Command::Kind::kDel) return {};
-  const bool few = siblings_of(local) + siblings_of(applied.delta) < Options::kManySiblings;
+  const bool few = siblings_of(local) + siblings_of(applied.delta) < Options::kManySiblings &&
+                   sibling_bytes_of(local) + sibling_bytes_of(applied.delta) <= Options::kMaxSiblingBytes;
   const bool small = bytes_of(local) + bytes_of(applied.delta) <= Options::kMaxValueBytes;
   if (few && small) return {};  // a merge is never larger than its two inputs together
   Record after = local;
   after.merge(applied.delta);
   const size_t siblings = siblings_of(after);
-  if (siblings > Options::kMaxSiblings && siblings > siblings_of(local)) {
-    return tl::unexpected(Error{Error::Kind::kTooBig, "the key would have " + std::to_string(siblings) +
-                                                          " siblings, more than " +
-                                                          std::to_string(Options::kMaxSiblings) +
+  const auto too_many = [](size_t amount, const char* unit, size_t limit) {
+    return tl::unexpected(Error{Error::Kind::kTooBig, "the key would have " + std::to_string(amount) + unit +
+                                                          ", more than " + std::to_string(limit) +
                                                           ": VGET them and VPUT one value with the CTX it gives"});
-  }
+  };
+  if (siblings > Options::kMaxSiblings && siblings > siblings_of(local))
+    return too_many(siblings, " siblings", Options::kMaxSiblings);
+  if (const size_t size = sibling_bytes_of(after); size > Options::kMaxSiblingBytes && size > sibling_bytes_of(local))
+    return too_many(size, " bytes of siblings", Options::kMaxSiblingBytes);
   applied.many_siblings = siblings >= Options::kManySiblings && siblings_of(applied.delta) > 0;
   const size_t bytes = bytes_of(after);
   if (bytes > Options::kMaxValueBytes && bytes > bytes_of(local)) {
@@ -161,7 +173,7 @@ Result<Applied> restore(const Command& command, const Record& local) {
 Result<Applied> apply_write(const Command& command, const Record& local, const Record& seen, const Coordinating& by) {
   if (command.kind == Command::Kind::kRestore) return restore(command, local);
   Result<void> fits = check_type(command, local);
-  if (fits && (command.mode == Mode::kLin || command.kind == Command::Kind::kDel)) fits = check_type(command, seen);
+  if (fits && command.reads_first()) fits = check_type(command, seen);
   if (!fits) return tl::unexpected(fits.error());
   Result<Applied> applied = apply(command, local, seen, by);
   if (!applied) return applied;

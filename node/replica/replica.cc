@@ -69,8 +69,18 @@ void Replica::forget_everything(Turn& turn) {
 
 bool Replica::member() const { return me_ != nullptr && (me_->before() || me_->after()); }
 
+// A write needs two syncs in a row, the coordinator's and a replica's. So each may take half of its time.
+void Replica::watch_storage(Turn& turn) {
+  journal.tick();
+  const bool now = (journal.backlog().ticks - 1) * options_.heartbeat_interval >= options_.request_timeout / 2;
+  if (now == stalled()) return;
+  liveness.set_stalled(self_, now);
+  turn.effects.push_back(LogLine{now ? "storage has stalled; writes go to other nodes" : "storage takes writes again"});
+}
+
 uint64_t Replica::delay_of(NodeIndex node) const {
   constexpr uint64_t kClearlyUs = 10'000;
+  if (liveness.stalled(node)) return UINT32_MAX;
   const Profile* profile = profiles.of(name(node));
   return profile == nullptr ? 0 : profile->load.delay_us / kClearlyUs;
 }

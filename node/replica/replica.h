@@ -53,7 +53,8 @@ struct Counters {  // since the start of the process, for DEBUG STATS and INFO
   uint64_t hints_delivered = 0;
   uint64_t messages_sent = 0;
   uint64_t message_bytes_sent = 0;
-  uint64_t fetched = 0;  // records fetched for newly owned slots
+  uint64_t fetched = 0;  // records fetched for newly owned slots, or to refill the disk
+  uint64_t damaged = 0;  // stored records and hints that were discarded at the start
 };
 
 // Up to `most` storage keys of the table.
@@ -106,8 +107,11 @@ class Replica {
     }
   }
   bool up(NodeIndex node, Instant now) const { return liveness.up(node, now); }
+  bool can_store(NodeIndex node, Instant now) const { return up(node, now) && !liveness.stalled(node); }
+  bool stalled() const { return liveness.stalled(self_); }
+  void watch_storage(Turn& turn);  // decides at every heartbeat whether this node is stalled
   // The queueing delay that `node` reports by gossip, in units of 10 ms. The unit is coarse so that small differences
-  // do not affect routing.
+  // do not affect routing. A stalled node has a longer delay than any other.
   uint64_t delay_of(NodeIndex node) const;
 
   // ---- Sending

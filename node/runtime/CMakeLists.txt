@@ -1,6 +1,7 @@
 # The only part of the node that does I/O: sockets, clocks, threads, disks.
 add_library(node_runtime STATIC
   change_log_file.cc
+  checksums.cc
   connection.cc
   admission_control.cc
   image_reader.cc

@@ -21,6 +21,7 @@ constexpr size_t kReadBytes = 128u << 10;
 // so, and how much input it discards.
 constexpr auto kLingerTime = std::chrono::seconds(1);
 constexpr size_t kLingerBytes = 4u << 20;
+constexpr auto kCutOffTime = std::chrono::seconds(10);  // how long a client that was cut off may be silent
 
 constexpr std::string_view kGreeting = "PEER";
 
@@ -32,17 +33,24 @@ Connection::Connection(event_base* base, Fd fd, ClientId id, int listener, Host&
       listener_(listener),
       host_(host),
       refusal_(std::move(refusal)),
-      reader_(host.limits.client) {
-  readable_.reset(event_new(base, fd_.get(), EV_READ | EV_PERSIST, &Connection::on_event, this));
-  writable_.reset(event_new(base, fd_.get(), EV_WRITE, &Connection::on_event, this));
+      reader_(host.limits.client),
+      reply_bytes_(host.limits.own_open_bytes) {
+  readable_.reset(event_new(base, fd_.get(), EV_READ | EV_PERSIST, &Connection::on_readable, this));
+  writable_.reset(event_new(base, fd_.get(), EV_WRITE, &Connection::on_writable, this));
   event_add(readable_.get(), nullptr);
 }
 
-void Connection::on_event(evutil_socket_t, short what, void* self) {
+void Connection::on_readable(evutil_socket_t, short what, void* self) {
+  auto& connection = *static_cast<Connection*>(self);
+  if (!connection.gone()) connection.read_some(what);
+}
+
+void Connection::on_writable(evutil_socket_t fd, short what, void* self) {
   auto& connection = *static_cast<Connection*>(self);
   if (connection.gone()) return;
-  if (what & EV_WRITE) connection.want_flush();
-  if (what & (EV_READ | EV_TIMEOUT)) connection.read_some(what);
+  char byte = 0;
+  connection.sends_first_ = (what & EV_TIMEOUT) != 0 && recv(fd, &byte, 1, MSG_PEEK | MSG_DONTWAIT) > 0;
+  connection.want_flush();
 }
 
 void Connection::read_some(short what) {
@@ -55,15 +63,16 @@ void Connection::read_some(short what) {
   }
   if (state_ == State::kLingering) {
     discarded_bytes_ += static_cast<size_t>(count);
-    if (count == 0 || discarded_bytes_ > kLingerBytes) drop();
+    if (count == 0 || (discarded_bytes_ > kLingerBytes && !ignores_input_)) drop();
     return;
   }
   if (count == 0) {
     end_of_file_ = true;
     stop_reading();
+    event_del(readable_.get());
     return want_flush();
   }
-  if (http_) return;
+  if (ignores_input_) return;
   read_at_ = std::chrono::steady_clock::now().time_since_epoch();
   reader_.feed({bytes.data(), static_cast<size_t>(count)});
   take_requests();
@@ -72,8 +81,8 @@ void Connection::read_some(short what) {
 void Connection::take_requests() {
   Words words;
   std::string error;
-  while (state_ == State::kOpen && !http_) {
-    if (over_limits(1) || crowds_the_queue()) {
+  while (state_ == State::kOpen && !ignores_input_) {
+    if (over_limits() || crowds_the_queue()) {
       paused_ = true;
       event_del(readable_.get());
       return;
@@ -126,8 +135,15 @@ void Connection::take_request(Words& words) {
   if (!refusal_.empty()) return answer_here(refusal_, true);
   // Detect an HTTP request, so that its remaining lines are not executed as commands. Otherwise any web page could run
   // commands by making a browser send a request to this port.
-  http_ = next_ticket_ == 0 && words.size() == 3 && words[2].starts_with("HTTP/");
-  open_.emplace_back();
+  ignores_input_ = next_ticket_ == 0 && is_http(words);
+  Slot& slot = open_.emplace_back();
+  slot.expected_bytes = reply_bytes_;
+  for (const std::string& word : words) slot.expected_bytes += word.size();
+  constexpr size_t kShortPipeline = 16;  // most are, and their commands need not be looked up
+  slot.is_read = open_.size() > kShortPipeline && access_of(words, Mode::kSloppy) == Access::kRead;
+  open_reads_ += slot.is_read;
+  open_bytes_ += slot.expected_bytes;
+  host_.open_bytes += slot.expected_bytes;
   host_.inbox->clients.emplace_back(
       ClientRequest{id_, next_ticket_++, std::move(words), listener_, read_at_, std::exchange(refused_one_, false)});
 }
@@ -169,6 +185,8 @@ void Connection::answer_here(std::string_view error, bool close) {
 void Connection::reply(Reply&& reply) {
   const uint64_t ticket = reply.ticket;
   if (gone() || ticket < first_ticket_ || ticket - first_ticket_ >= open_.size()) return;
+  release(open_[ticket - first_ticket_]);
+  reply_bytes_ = std::max(reply.resp.size(), reply_bytes_ / 4);
   if (ticket == first_ticket_ && !reply.close) {  // fast path: the reply is next in order
     if (should_send(reply.answers)) out_.append(std::move(reply.resp));
     open_.pop_front();
@@ -207,20 +225,36 @@ void Connection::emit_ready_replies() {
     if (heard) out_.append(std::move(*slot.reply));
     if (!slot.close) continue;
     stop_reading();
-    open_.clear();
-    held_bytes_ = 0;
+    discard_replies();
   }
-  if (out_.bytes() + held_bytes_ > host_.limits.cut_off_unsent_bytes) {
-    log_line(host_.name, fmt::format("a client left {} bytes of replies unread, more than {}: closed",
-                                     out_.bytes() + held_bytes_, host_.limits.cut_off_unsent_bytes));
-    return drop();
-  }
+  count_unsent();
   want_flush();
 }
 
-bool Connection::over_limits(size_t share) const {
-  return open_.size() > (host_.limits.max_open_requests - 1) / share ||
-         out_.bytes() + held_bytes_ > (host_.limits.max_unsent_bytes - 1) / share;
+void Connection::count_unsent() {
+  host_.unsent_bytes -= std::exchange(counted_unsent_, out_.bytes() + held_bytes_);
+  host_.unsent_bytes += counted_unsent_;
+}
+
+void Connection::release(Slot& slot) {
+  open_reads_ -= std::exchange(slot.is_read, false);
+  open_bytes_ -= slot.expected_bytes;
+  host_.open_bytes -= std::exchange(slot.expected_bytes, 0);
+}
+
+// Forgets the open requests, and the replies that wait for an earlier one.
+void Connection::discard_replies() {
+  for (Slot& slot : open_) release(slot);
+  open_.clear();
+  first_ticket_ = next_ticket_;
+  held_bytes_ = 0;
+}
+
+bool Connection::over_limits() const {
+  const ConnectionLimits& limits = host_.limits;
+  return open_.size() >= limits.max_open_requests || open_reads_ >= limits.max_open_reads ||
+         (open_bytes_ >= limits.own_open_bytes && host_.open_bytes >= limits.all_open_bytes) ||
+         (counted_unsent_ >= limits.max_unsent_bytes && !sends_first_);
 }
 
 void Connection::want_flush() {
@@ -231,16 +265,16 @@ void Connection::want_flush() {
 void Connection::flush() {
   flush_wanted_ = false;
   if (gone()) return;
-  switch (out_.flush(fd_.get())) {
-    case OutBuffer::Flush::kFailed:
-      return drop();
-    case OutBuffer::Flush::kBlocked:
-      event_add(writable_.get(), nullptr);
-      break;
-    case OutBuffer::Flush::kDone:
-      break;
+  const size_t unsent = out_.bytes();
+  const OutBuffer::Flush result = out_.flush(fd_.get());
+  if (result == OutBuffer::Flush::kFailed) return drop();
+  if (out_.bytes() < unsent) sends_first_ = false;  // the client reads
+  if (result == OutBuffer::Flush::kBlocked && event_pending(writable_.get(), EV_WRITE, nullptr) == 0) {
+    const timeval limit = to_timeval(host_.limits.wait_for_reader);
+    event_add(writable_.get(), &limit);
   }
-  if (paused_ && state_ == State::kOpen && !over_limits(2)) {
+  count_unsent();
+  if (paused_ && state_ == State::kOpen && !over_limits()) {
     paused_ = false;
     // The time for which reading was paused does not count as queueing delay.
     read_at_ = std::chrono::steady_clock::now().time_since_epoch();
@@ -267,6 +301,18 @@ void Connection::finish() {
   event_add(readable_.get(), &limit);
 }
 
+// The client may still be sending. It reads the error only afterwards, so its input is discarded until then.
+void Connection::cut_off(std::string_view error) {
+  if (state_ != State::kOpen) return drop();
+  stop_reading();
+  discard_replies();
+  out_.drop_unstarted();
+  answer_here(error, true);
+  ignores_input_ = true;
+  const timeval limit = to_timeval(kCutOffTime);
+  event_add(readable_.get(), &limit);
+}
+
 void Connection::drop() {
   if (gone()) return;
   state_ = State::kGone;
@@ -274,7 +320,8 @@ void Connection::drop() {
   writable_.reset();
   fd_.reset();
   out_.clear();
-  open_.clear();
+  discard_replies();
+  count_unsent();
   host_.is_gone(*this);
 }
 

@@ -7,6 +7,7 @@
 //   gone        waits for the Server, which owns it, to free it
 #pragma once
 
+#include <chrono>
 #include <deque>
 #include <functional>
 #include <optional>
@@ -30,17 +31,23 @@ struct Greeting {
   std::optional<Origin> origin;  // missing if the sender runs the old build (version 0.1.0)
 };
 
-// Bounds of one connection.
 struct ConnectionLimits {
-  // Reading pauses when the number of unanswered requests or of unsent bytes reaches its limit. It resumes when both
-  // are below half of their limits.
+  // Reading from a client pauses while it has this many unanswered requests or reads, or unread bytes of replies.
   size_t max_open_requests = 1024;
-  size_t max_unsent_bytes = 16u << 20;
-  // A client is disconnected if its unread replies exceed this size.
-  size_t cut_off_unsent_bytes = 256u << 20;
+  size_t max_open_reads = 128;  // fewer, because their replies may turn out to be large
+  size_t max_unsent_bytes = 2u << 20;
+  // It also pauses while the open requests of all clients together are expected to move this many bytes. But each
+  // client may always have requests open for `own_open_bytes`.
+  size_t all_open_bytes = 8u << 20;
+  size_t own_open_bytes = 256u << 10;
+  // If the unread replies of all clients together exceed this size, the client with the most is disconnected.
+  size_t all_unsent_bytes = 256u << 20;
+  // A client that reads nothing for this long, and has more to send, is served in spite of max_unsent_bytes. It may be
+  // one that sends its whole pipeline first.
+  std::chrono::milliseconds wait_for_reader{500};
   resp::RespReader::Limits client;
-  // Limits for other nodes are higher, because their messages carry batches of records.
-  resp::RespReader::Limits peer{.max_words = 1u << 20, .max_word_bytes = 16u << 20, .max_request_bytes = 64u << 20};
+  // A message from another node can hold any record, also one that merges have made larger than clients could.
+  resp::RespReader::Limits peer{.max_words = 1u << 20, .max_word_bytes = 512u << 20, .max_request_bytes = 512u << 20};
 };
 
 class Connection {
@@ -54,6 +61,7 @@ class Connection {
     std::function<std::string(Connection&, const Greeting&)> admit_peer;
     std::string name;  // this node's name, for log lines
     ConnectionLimits limits;
+    size_t open_bytes = 0, unsent_bytes = 0;  // the sums over all connections
   };
   // If `refusal` is not empty, the connection accepts only other nodes. A client gets `refusal` as an error and is
   // disconnected. `listener` is the index of the listening socket (see ClientRequest).
@@ -75,10 +83,15 @@ class Connection {
   void flush();
   // Accepts no more requests. Requests that are already open will still be answered.
   void stop_reading();
+  // Discards the replies that the client has not begun to read, and sends `error` in their place. Then closes.
+  void cut_off(std::string_view error);
   // Closes at once, discarding unsent replies.
   void drop();
 
   bool has_unsent() const { return !out_.empty() && state_ != State::kGone; }
+  size_t unsent_bytes() const { return counted_unsent_; }
+  // Whether this is a connection beyond max_clients that has not shown itself to be another node's.
+  bool is_surplus() const { return peer().empty() && !refusal_.empty() && !gone(); }
   int fd() const { return fd_.get(); }
 
  private:
@@ -88,10 +101,13 @@ class Connection {
     bool close = false;
     bool refused = false;  // admission control refused the request, so the reply is -BUSY
     Answers answers = Answers::kAsBefore;
+    size_t expected_bytes = 0;  // counted in open_bytes_ until the reply is there
+    bool is_read = false;       // counted in open_reads_
     bool ready() const { return refused || reply; }
   };
 
-  static void on_event(evutil_socket_t, short what, void* self);
+  static void on_readable(evutil_socket_t, short what, void* self);
+  static void on_writable(evutil_socket_t fd, short what, void* self);
   void read_some(short what);
   void take_requests();
   bool crowds_the_queue() const;
@@ -103,8 +119,10 @@ class Connection {
   // Returns whether to send the next reply; a client can switch replies off with CLIENT REPLY. Also applies any change
   // of that mode given in `from_here_on`.
   bool should_send(Answers from_here_on);
-  // Whether the open requests or the unsent bytes have reached 1/`share` of their limit.
-  bool over_limits(size_t share) const;
+  bool over_limits() const;
+  void release(Slot& slot);  // takes a request out of open_bytes_ and open_reads_
+  void discard_replies();
+  void count_unsent();
   void finish();
   void want_flush();
 
@@ -115,10 +133,11 @@ class Connection {
   std::string refusal_;
   Greeting greeting_;
   State state_ = State::kOpen;
-  bool paused_ = false;       // reading is paused until replies have gone out
-  bool http_ = false;         // an HTTP request; everything after its first line is ignored
-  bool end_of_file_ = false;  // the other side sends nothing more
-  bool refused_one_ = false;  // the latest request was refused instead of being passed to the core
+  bool paused_ = false;         // reading is paused until replies have gone out
+  bool sends_first_ = false;    // see ConnectionLimits::wait_for_reader
+  bool ignores_input_ = false;  // after the first line of an HTTP request, and after cut_off()
+  bool end_of_file_ = false;    // the other side sends nothing more
+  bool refused_one_ = false;    // the latest request was refused instead of being passed to the core
   Answers answers_ = Answers::kAll;
   bool flush_wanted_ = false;
   resp::RespReader reader_;
@@ -126,7 +145,10 @@ class Connection {
   std::deque<Slot> open_;      // requests without a reply, and replies that wait for an earlier one
   uint64_t first_ticket_ = 0;  // the sequence number of the request in open_.front()
   uint64_t next_ticket_ = 0;
-  size_t held_bytes_ = 0;  // size of the replies waiting in open_
+  size_t held_bytes_ = 0;      // size of the replies waiting in open_
+  size_t counted_unsent_ = 0;  // this connection's part of Host::unsent_bytes
+  size_t open_bytes_ = 0, open_reads_ = 0;
+  size_t reply_bytes_;  // the size that the next reply is expected to have, judging by the last few
   size_t discarded_bytes_ = 0;
   Instant read_at_{0};  // the time of the last read
   EventPtr readable_;

@@ -69,10 +69,18 @@ class LmdbStorage : public Storage {
       const Cursor cursor(raw_cursor);
       MDB_val key{}, value{};
       int rc = mdb_cursor_get(raw_cursor, &key, &value, MDB_FIRST);
-      for (; rc == 0; rc = mdb_cursor_get(raw_cursor, &key, &value, MDB_NEXT)) {
+      // Damage to LMDB's own pages can hide items, or misplace later writes. No checksum of an item shows that.
+      size_t in_order = 0;
+      for (MDB_val before{}; rc == 0; rc = mdb_cursor_get(raw_cursor, &key, &value, MDB_NEXT)) {
+        in_order += in_order == 0 || mdb_cmp(raw, handle(table), &before, &key) < 0;
+        before = key;
         take({table, copy(key), copy(value)});
       }
       if (rc != MDB_NOTFOUND) return failure("read", rc);
+      if (MDB_stat stat{}; mdb_stat(raw, handle(table), &stat) != 0 || stat.ms_entries != in_order) {
+        return damaged_storage(directory_, fmt::format("a table of data.mdb has {} items in order, and should have {}",
+                                                       in_order, stat.ms_entries));
+      }
     }
     return {};
   }
@@ -180,8 +188,8 @@ tl::expected<Opened, std::string> open_environment(const std::string& directory,
   }
 }
 
-// Checks the data directory's format version, or stores the version if there is none. The version applies to the
-// write-ahead logs too. It is stored in LMDB's main database next to the table names, where older builds ignore it.
+// Checks the data directory's format version, and raises it to the current one. The version applies to the write-ahead
+// logs too. It is stored in LMDB's main database next to the table names.
 tl::expected<void, std::string> note_version(const std::string& directory, MDB_txn* txn) {
   static const std::string kName = "version", kCurrent = std::to_string(kStorageVersion);
   MDB_dbi names = 0;
@@ -189,11 +197,11 @@ tl::expected<void, std::string> note_version(const std::string& directory, MDB_t
   int rc = mdb_dbi_open(txn, nullptr, 0, &names);
   if (rc == 0) rc = mdb_get(txn, names, &key, &version);
   if (rc == 0) {
-    const auto known = check_storage_version(copy(version));
-    return known ? known : trouble(directory, known.error());
+    if (const auto known = check_storage_version(copy(version)); !known) return trouble(directory, known.error());
+    if (copy(version) == kCurrent) return {};
   }
   version = view(kCurrent);
-  if (rc == MDB_NOTFOUND) rc = mdb_put(txn, names, &key, &version, 0);
+  if (rc == 0 || rc == MDB_NOTFOUND) rc = mdb_put(txn, names, &key, &version, 0);
   if (rc != 0) return trouble(directory, fmt::format("cannot note the version of its format: {}", mdb_strerror(rc)));
   return {};
 }

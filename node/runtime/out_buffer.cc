@@ -83,6 +83,11 @@ size_t OutBuffer::drop_oldest(size_t max_bytes) {
   return dropped;
 }
 
+void OutBuffer::drop_unstarted() {
+  chunks_.resize(sent_ > 0 ? 1 : 0);
+  bytes_ = sent_ > 0 ? chunks_.front().bytes.size() - sent_ : 0;
+}
+
 size_t OutBuffer::clear() {
   size_t dropped = 0;
   for (const Chunk& chunk : chunks_) dropped += chunk.pieces;

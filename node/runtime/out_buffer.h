@@ -29,6 +29,7 @@ class OutBuffer {
   // Discards whole pieces, oldest first, until at most `max_bytes` remain. Never discards a partly sent piece or the
   // newest piece. Returns the number of discarded pieces.
   size_t drop_oldest(size_t max_bytes);
+  void drop_unstarted();  // keeps only the pieces that share a chunk with one that is partly sent
   // Discards everything, and returns the number of discarded pieces.
   size_t clear();
 

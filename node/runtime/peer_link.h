@@ -29,7 +29,8 @@ struct PeerLinkOptions {
   // is several minutes.
   std::chrono::milliseconds user_timeout{600};
   // Limit on the bytes queued while connecting or for a slow peer. Beyond the limit, the oldest messages are dropped.
-  size_t queue_bytes = 16u << 20;
+  // It has room for the answers to a whole pipeline of reads (ConnectionLimits::max_open_reads) of the largest values.
+  size_t queue_bytes = 160u << 20;
 };
 
 class PeerLink {

@@ -83,10 +83,13 @@ RedisResult<RedisImage::Sizes> RedisImage::transact(const std::vector<Persist>& 
 RedisResult<void> RedisImage::read_version() {
   const auto found = link_.ask({"GET", kVersionKey});
   if (!found) return tl::unexpected(found.error());
-  if (found->kind == RedisReply::Kind::kNil) {
-    return link_.ask({"SET", kVersionKey, std::to_string(kStorageVersion)}).map([](const RedisReply&) {});
+  if (found->kind != RedisReply::Kind::kNil) {
+    if (const auto known = check_storage_version(found->text); !known)
+      return tl::unexpected(RedisTrouble{known.error()});
   }
-  return check_storage_version(found->text).map_error([](const std::string& why) { return RedisTrouble{why}; });
+  const std::string current = std::to_string(kStorageVersion);
+  if (found->text == current) return {};
+  return link_.ask({"SET", kVersionKey, current}).map([](const RedisReply&) {});
 }
 
 RedisResult<void> RedisImage::read() {

@@ -103,7 +103,7 @@ class RedisStorage : public Storage {
   tl::expected<void, std::string> read(const Take& take) override {
     if (auto done = retry_until_done([this] { return keeper_.read(); }); !done) return done;
     Instant spoke = link_.now();
-    for (const Table table : kTables) {
+    for (const Table table : kReadingOrder) {
       for (const auto& [key, value] : keeper_.image().items(table)) {
         take({table, key, value});
         if (link_.now() - spoke < RedisKeeper::kSilence) continue;

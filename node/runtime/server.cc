@@ -101,7 +101,7 @@ void Server::on_accept(evutil_socket_t fd, short, void* self) { static_cast<Serv
 
 void Server::accept_some(int listening_fd) {
   const int listener = listeners_.size() > 1 && listeners_[1]->fd.get() == listening_fd ? 1 : 0;
-  const size_t all_seats = options_.max_clients + kReservedPerPeer * expected_peers_;
+  const size_t all_seats = options_.max_clients + kReservedPerPeer * (expected_peers_ + 1);  // one may join
   for (int i = 0; i < kAcceptsPerTurn; ++i) {
     Fd fd(accept4(listening_fd, nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC));
     if (!fd) {
@@ -112,10 +112,16 @@ void Server::accept_some(int listening_fd) {
     if (connections_.size() >= options_.max_clients) {
       refusal = fmt::format("ERR max number of clients reached: {} are connected", connections_.size());
     }
-    if (connections_.size() >= all_seats) {  // even the connection slots reserved for peers are in use
-      refusal = "-" + refusal + "\r\n";
-      send(fd.get(), refusal.data(), refusal.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
-      continue;
+    if (connections_.size() >= all_seats) {
+      // Even the seats for peers are in use. The newcomer may be a peer, so the silent client that has waited longest
+      // gives way. Accept no more in this turn: a peer's greeting must be read before its connection is the oldest.
+      const auto age = [](const auto& entry) { return entry.second->is_surplus() ? entry.first : UINT64_MAX; };
+      Connection& oldest = *std::ranges::min_element(connections_, {}, age)->second;
+      const std::string error = "-" + refusal + "\r\n";
+      send(oldest.is_surplus() ? oldest.fd() : fd.get(), error.data(), error.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
+      if (!oldest.is_surplus()) continue;
+      oldest.drop();
+      i = kAcceptsPerTurn;
     }
     set_option(fd, IPPROTO_TCP, TCP_NODELAY, 1);
     // Enable TCP keepalive, to detect within about two minutes a client that vanished without closing its connection.
@@ -201,9 +207,22 @@ void Server::log_refusal(const std::string& refusal) {
 void Server::reply(Reply&& reply) {
   const auto found = connections_.find(reply.client);
   if (found != connections_.end()) found->second->reply(std::move(reply));
+  limit_unread_replies();
+}
+
+void Server::limit_unread_replies() {
+  const auto unsent = [](const auto& entry) { return entry.second->unsent_bytes(); };
+  while (host_.unsent_bytes > options_.limits.all_unsent_bytes) {
+    Connection& slowest = *std::ranges::max_element(connections_, {}, unsent)->second;
+    const std::string why = fmt::format("clients have left more than {} bytes of replies unread, and this one {}",
+                                        options_.limits.all_unsent_bytes, slowest.unsent_bytes());
+    log_line(options_.name, "a client is disconnected: " + why);
+    slowest.cut_off("TIMEOUT " + why + "; its unanswered requests may have happened");
+  }
 }
 
 void Server::flush() {
+  limit_unread_replies();
   // Iterate by index, because to_flush_ may grow: a connection that resumes reading may produce a reply, and append
   // itself to to_flush_.
   for (size_t i = 0; i < to_flush_.size(); ++i) to_flush_[i]->flush();

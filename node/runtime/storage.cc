@@ -18,4 +18,10 @@ tl::expected<void, std::string> check_storage_version(std::string_view found) {
                   kStorageVersion));
 }
 
+tl::unexpected<std::string> damaged_storage(std::string_view where, std::string_view what) {
+  return tl::unexpected(fmt::format(
+      "storage is damaged ({}): {}. Move the data away, and the node refills itself from the other replicas", where,
+      what));
+}
+
 }  // namespace node

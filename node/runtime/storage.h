@@ -4,6 +4,7 @@
 // Calls come one at a time, from any thread: first read(), then commit(). Implementations may block.
 #pragma once
 
+#include <array>
 #include <chrono>
 #include <functional>
 #include <memory>
@@ -42,9 +43,14 @@ class Storage {
 
 // The version of the storage format (docs/reference/files.md). The version is stored beside the items. Data without a
 // stored version counts as version 1.
-inline constexpr int kStorageVersion = 1;
+inline constexpr int kStorageVersion = 2;
 // Fails if `found` is not a version number, or is newer than this program supports.
 tl::expected<void, std::string> check_storage_version(std::string_view found);
+
+// The order in which read() returns the tables. The state comes first, because it says how to read the others.
+inline constexpr std::array kReadingOrder = {Table::kState, Table::kRecords, Table::kHints};
+// The error for damage that the node cannot repair by itself, with the remedy.
+tl::unexpected<std::string> damaged_storage(std::string_view where, std::string_view what);
 
 // Returns a storage that keeps nothing, so a restarted node has lost all its data.
 std::unique_ptr<Storage> make_memory_storage();

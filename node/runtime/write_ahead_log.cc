@@ -56,6 +56,21 @@ bool decode_items(std::string_view bytes, std::vector<Persist>& items) {
   return true;
 }
 
+struct Frame {
+  uint64_t number;
+  std::string_view items;
+};
+
+// The intact frame at the start of `bytes`, if there is one.
+std::optional<Frame> frame_at(std::string_view bytes) {
+  constexpr uint64_t kMaxLogNumber = uint64_t{1} << 32;  // spares most checksums of what only looks like a header
+  Reader r(bytes);
+  const uint64_t number = r.fixed64(), length = r.fixed64(), checksum = r.fixed64();
+  if (number == 0 || number > kMaxLogNumber || length == 0 || length > r.left() || checksum == 0) return std::nullopt;
+  const std::string_view items = bytes.substr(kHeadBytes, length);
+  return hash64(items, number) == checksum ? std::optional(Frame{number, items}) : std::nullopt;
+}
+
 }  // namespace
 
 // ---- One file
@@ -101,24 +116,26 @@ tl::expected<void, std::string> LogFile::append(std::string_view frame) {
 }
 
 // Reads the frames of the log. Stops at the first frame that has a wrong checksum (torn by a crash) or a different log
-// number (left over from an older log).
+// number (left over from an older log). A frame is synced before the next is written, so a crash tears only the last.
 tl::expected<LogFile::Content, std::string> LogFile::read() const {
   // Sync first: a killed process may have left writes that are only in the page cache.
   if (fdatasync(fd_.get()) != 0) return failure("sync");
   std::string bytes(filled_, '\0');
   if (!transfer_all(pread, fd_.get(), bytes.data(), bytes.size(), 0)) return failure("read");
   Content content;
-  for (std::string_view rest = bytes; rest.size() > kHeadBytes;) {
-    Reader head(rest.substr(0, kHeadBytes));
-    const uint64_t number = head.fixed64(), length = head.fixed64(), checksum = head.fixed64();
-    rest.remove_prefix(kHeadBytes);
-    const bool goes_on = content.number == 0 || number == content.number;
-    if (number == 0 || !goes_on || length == 0 || length > rest.size()) break;
-    const std::string_view items = rest.substr(0, length);
-    if (hash64(items, number) != checksum) break;
-    if (!decode_items(items, content.items)) return tl::unexpected(path_ + " holds what is no item");
-    content.number = number;
-    rest.remove_prefix(length);
+  std::string_view rest = bytes;
+  while (const std::optional<Frame> frame = frame_at(rest)) {
+    if (content.number != 0 && frame->number != content.number) break;
+    if (!decode_items(frame->items, content.items)) return tl::unexpected(path_ + " holds what is no item");
+    content.number = frame->number;
+    rest.remove_prefix(kHeadBytes + frame->items.size());
+  }
+  content.end = bytes.size() - rest.size();
+  for (; rest.size() > kHeadBytes; rest.remove_prefix(1)) {
+    if (const std::optional<Frame> frame = frame_at(rest)) {
+      content.number_after_gap = frame->number;
+      break;
+    }
   }
   return content;
 }
@@ -210,6 +227,9 @@ tl::expected<WriteAheadLog::Unkept, std::string> WriteAheadLog::gather_unkept(ui
   for (size_t i = 0; i < logs_.size(); ++i) {
     tl::expected<LogFile::Content, std::string> content = logs_[i].read();
     if (!content) return tl::unexpected(content.error());
+    if (content->number_after_gap > kept && content->number_after_gap >= content->number) {
+      return damaged_storage(logs_[i].path(), fmt::format("the writes at byte {} have a wrong checksum", content->end));
+    }
     contents[i] = std::move(*content);
   }
   active_ = contents[1].number < contents[0].number ? 1 : 0;  // the file with the older log

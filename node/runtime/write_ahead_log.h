@@ -4,7 +4,7 @@
 //
 // After a crash, both files may hold items that the underlying storage lacks. read() returns the stored items with the
 // logs applied on top. To know which logs to apply, the underlying storage keeps the number of the last log committed
-// to it.
+// to it. That storage must return each table sorted by key.
 #pragma once
 
 #include <array>
@@ -25,10 +25,6 @@
 
 namespace node {
 
-// The underlying storage must return its tables in this order, each sorted by key. The state table comes first, because
-// it says which logs to apply.
-inline constexpr std::array kReadingOrder = {Table::kState, Table::kRecords, Table::kHints};
-
 // One log file: a sequence of frames, each with the log's number, a length, a checksum and items. The file is reused
 // for later logs, which have higher numbers.
 class LogFile {
@@ -43,6 +39,8 @@ class LogFile {
   struct Content {
     uint64_t number = 0;
     std::vector<Persist> items;
+    size_t end = 0;                 // of those frames, in bytes
+    uint64_t number_after_gap = 0;  // the log of the first intact frame after that; 0: there is none
   };
   tl::expected<Content, std::string> read() const;
 
@@ -52,6 +50,7 @@ class LogFile {
     end_ = 0;
   }
   uint64_t number() const { return number_; }
+  const std::string& path() const { return path_; }
   bool fits(size_t bytes) const { return end_ + bytes <= kBytes; }
   // Returns once the frame is on disk.
   tl::expected<void, std::string> append(std::string_view frame);

@@ -200,7 +200,7 @@ std::vector<Setting> repair() {
        .form = forms::time(&Options::reap_after)},
       {.name = "transfer-rate",
        .argument = "MIB/S",
-       .help = "The rate limit at which a new owner fetches its data; a lower rate leaves more capacity for clients",
+       .help = "The rate limit at which a node fetches new or lost data; a lower rate leaves more capacity for clients",
        .form = forms::number(&Options::transfer_bytes_per_second, 1, 1 << 20, kMib)},
       {.name = "anti-entropy",
        .help = "Whether replicas are compared in the background; if off, replicas that nobody reads stay stale",

@@ -38,6 +38,7 @@ const std::vector<BugName>& all_bugs() {
       {Bug::kServeUnsynced, "serve-unsynced",
        "a restart serves what a killed process had written, and does not sync it first"},
       {Bug::kSkipSync, "skip-sync", "writes its log before it acknowledges, but never syncs it"},
+      {Bug::kServeDamaged, "serve-damaged", "does not verify the checksums of what it has stored"},
       {Bug::kTrustAnyRedis, "trust-any-redis", "stores in a Redis whose settings let it evict, or leave out syncs"},
       {Bug::kNoWriteBack, "no-write-back", "does not write back what its Redis has lost"},
       {Bug::kSecondImage, "second-image", "writes a second image beside the first into a Redis that has restarted"},

@@ -34,7 +34,9 @@ enum class Bug {
   kExpireTombstones,
   kExpireHints,
   kServeUnsynced,  // only simulated nodes have this bug
-  kSkipSync,       // affects runtime/write_ahead_log.cc, so only real nodes have this bug
+  // Bugs of real files (runtime/write_ahead_log.h, runtime/checksums.h).
+  kSkipSync,
+  kServeDamaged,
   // Bugs of the Redis storage (runtime/redis_keeper.h).
   kTrustAnyRedis,
   kNoWriteBack,
@@ -43,6 +45,7 @@ enum class Bug {
   kWaitForDead,
 };
 
+inline bool needs_real_files(Bug bug) { return bug == Bug::kSkipSync || bug == Bug::kServeDamaged; }
 inline bool needs_redis(Bug bug) { return bug >= Bug::kTrustAnyRedis; }
 
 struct BugName {

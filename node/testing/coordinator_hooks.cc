@@ -75,23 +75,27 @@ void CoordinatorHooks::narrow_read(const Turn& turn, Request& request, std::vect
 // Sends a record that has the causal context of all answers, but only the values of the first answer. The replicas then
 // treat the other answers' values as overwritten, and discard them.
 void CoordinatorHooks::spoil_repair(const Request& request, std::string& repaired) const {
-  if (!on_.planted(Bug::kRepairWithFirstReply)) return;
+  if (!on_.planted(Bug::kRepairWithFirstReply) || request.quorum.mode == Mode::kLin) return;
   Record record = request.merged;
   record.siblings = Record::decoded(request.answers.front().record).siblings;
   repaired = record.encode();
 }
 
 bool CoordinatorHooks::takes_over_repair(const Request& request) const {
-  if (!repair_elsewhere) return false;
+  if (!awaits_other_repair(request)) return false;
   repair_elsewhere(request);
   return true;
+}
+
+bool CoordinatorHooks::awaits_other_repair(const Request& request) const {
+  return repair_elsewhere && request.quorum.mode != Mode::kLin;
 }
 
 void CoordinatorHooks::on_repaired(Turn& turn, uint64_t n) {
   Request* request = coordinator_.find(n);
   if (request == nullptr || request->state != Request::State::kRepairing) return;
   coordinator_.succeed(turn, *request);
-  coordinator_.end_read(turn, *request);
+  coordinator_.advance_read(turn, *request);
 }
 
 // ---- Writes

@@ -141,6 +141,7 @@ class CoordinatorHooks {
   bool skips_repair() const { return on_.non_expanding(); }
   void spoil_repair(const Request& request, std::string& repaired) const;
   bool takes_over_repair(const Request& request) const;
+  bool awaits_other_repair(const Request& request) const;
 
   // ---- writing.cc
   void lower_quorum(size_t& needed) const;

@@ -29,6 +29,9 @@ class RuntimeHooks {
   }
 
   bool skips_sync() const { return bug_ == Bug::kSkipSync; }
+  void ignore_checksum(bool& intact) const {
+    if (bug_ == Bug::kServeDamaged) intact = true;
+  }
   // Serves what a starting node finds on its simulated disk, although the previous process may not have synced it.
   bool skips_sync_at_start() const { return bug_ == Bug::kServeUnsynced; }
 

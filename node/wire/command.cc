@@ -249,6 +249,12 @@ bool Command::is_read() const {
   }
 }
 
+bool is_http(const Words& words) {
+  constexpr std::string_view kMethods[] = {"GET",    "HEAD",    "POST",    "PUT",  "PATCH",
+                                           "DELETE", "OPTIONS", "CONNECT", "TRACE"};
+  return words.size() == 3 && words[2].starts_with("HTTP/") && std::ranges::count(kMethods, words[0]) > 0;
+}
+
 bool Command::repeatable() const {
   switch (kind) {
     case Kind::kCartAdd:

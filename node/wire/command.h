@@ -76,6 +76,8 @@ struct Command {
 
 // Whether `name` is a data command. The node answers all other commands locally (client/client_api.h).
 bool is_data_command(const std::string& name);
+// Whether the words are an HTTP request line, such as "GET /pie HTTP/1.1". No valid command has that form.
+bool is_http(const Words& words);
 // Whether `a` could be a typo for `b`: at most one inserted, deleted, changed or swapped letter per three letters.
 bool is_near(std::string_view a, std::string_view b);
 struct CommandForm {

@@ -28,6 +28,7 @@ struct StoredItem {
   Table table = Table::kRecords;
   std::string key;  // opaque to storage, at most 511 bytes
   std::string value;
+  bool damaged = false;  // a record or hint whose checksum is wrong. Only its key is used, to erase it
 };
 
 // ---- Inputs

@@ -35,6 +35,10 @@ class FieldWriter {
     ((bits |= flags ? bit : 0, bit <<= 1), ...);
     w_.u64(bits);
   }
+  // Ends the message with this flag, which takes no space unless it is set.
+  void last_if_set(bool flag) {
+    if (flag) put(flag);
+  }
   // Writes a value of an enumeration that counts from 0. A receiver reads any value beyond `last` as `last`.
   template <typename Enum>
   void choice(Enum value, Enum /*last*/) {
@@ -88,6 +92,7 @@ class FieldReader {
     uint64_t bits = r_.u64();
     ((flags = (bits & 1) != 0, bits >>= 1), ...);
   }
+  void last_if_set(bool& flag) { flag = r_.left() > 0 && r_.u64() != 0; }
   template <typename Enum>
   void choice(Enum& value, Enum last) {
     value = static_cast<Enum>(std::min(r_.u64(), static_cast<uint64_t>(last)));
@@ -140,6 +145,7 @@ class FieldSizes {
   void operator()(const auto&... fields) { (add(fields), ...); }
   void hash(uint64_t) {}
   void flags(std::same_as<bool> auto...) {}
+  void last_if_set(bool) {}
   void choice(auto, auto) {}
   size_t bytes() const { return bytes_; }
 

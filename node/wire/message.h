@@ -49,8 +49,9 @@ struct Heartbeat {
   bool votes = false;  // the sender may vote
   // Members that an operator declared dead by sending ADMIN REMOVE to the sender.
   std::vector<std::string> given_up = {};
+  bool stalled = false;  // the sender's storage takes no writes (membership/liveness.h)
   static void fields(auto& wire, auto& m) {
-    wire.flags(m.hears_you, m.asks);
+    wire.flags(m.hears_you, m.asks, m.stalled);
     wire(m.hears, m.done, m.disk, m.met, m.votes, m.given_up);
   }
 };
@@ -143,7 +144,7 @@ struct SyncWant {
   std::vector<std::pair<Slot, uint64_t>> hashes;
   static void fields(auto& wire, auto& m) { wire(m.hashes); }
 };
-// A recovering node asks for the records that it lacks (antientropy/recovery.h).
+// Versions before 0.6.0 refill a lost disk with these two, in place of Fetch and Fetched.
 struct SyncPull {
   static constexpr std::string_view kKind = "SYNC.PULL";
   std::string next;                                // storage key to begin at; empty: from the start
@@ -270,7 +271,7 @@ struct Accepted {
   Ballot promised;  // the highest ballot promised; if it differs from `ballot`, this is a refusal
   static void fields(auto& wire, auto& m) { wire(m.ballot, m.promised); }
 };
-// A new owner asks a current owner for the records of some slots (reconfiguration/transfer.h).
+// Asks an owner for the records of some slots (antientropy/fetcher.h).
 struct Fetch {
   static constexpr std::string_view kKind = "FETCH";
   uint64_t number = 0;  // identifies this request in the answer
@@ -282,10 +283,14 @@ struct Fetch {
 struct Fetched {
   static constexpr std::string_view kKind = "FETCHED";
   uint64_t number = 0;
-  uint64_t slots = 0;  // how many of the requested hash slots this page completes
-  std::string next;    // storage key at which to resume in the first incomplete slot
-  std::vector<std::pair<std::string, std::string>> records;  // pairs of a storage key and its record
-  static void fields(auto& wire, auto& m) { wire(m.number, m.slots, m.next, m.records); }
+  uint64_t slots = 0;     // how many of the requested hash slots this page completes
+  std::string next = {};  // storage key at which to resume in the first incomplete slot
+  std::vector<std::pair<std::string, std::string>> records = {};  // pairs of a storage key and its record
+  bool recovering = false;  // the sender may lack writes that it acknowledged. Versions before 0.6.0 drop such a page
+  static void fields(auto& wire, auto& m) {
+    wire(m.number, m.slots, m.next, m.records);
+    wire.last_if_set(m.recovering);
+  }
 };
 // A node sends this if it holds records of hash slots that it does not own. The receiver is an owner of those slots.
 // The message has one digest per slot, so that the owner can tell whether it has the same records

@@ -17,6 +17,7 @@ add_library(harness_bench STATIC
   node.cc
   overload.cc
   reconcile.cc
+  repair.cc
   report.cc
   ring.cc
   scale.cc

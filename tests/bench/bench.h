@@ -25,6 +25,7 @@ struct BenchFlags {
   bool overload = false;           // for node: measure the nodes under overload
   bool efficiency = false;         // for node: measure the cost of an operation as nodes are added
   uint64_t start_keys = 0;         // for node: if not 0, time the start-up of a node that stores this many keys
+  uint64_t repair_keys = 0;        // for node: if not 0, measure the cost of repairs with this many keys
   int64_t operations = 1'000'000;  // for formats, files and transactions: the size of the history
   int threads = 0;                 // for formats: how many threads read; 0: one for each core
   std::string browser;             // for report: a program that opens an HTML page and prints its timings

@@ -72,17 +72,6 @@ bool wait_for_port(int port, std::chrono::milliseconds limit) {
   return false;
 }
 
-Result<Server> start_server(const std::vector<std::string>& argv, const std::filesystem::path& log) {
-  const Fd nothing = open_to_read("/dev/null"), file = open_to_append(log.c_str());
-  if (!file) return errno_error("cannot write " + log.string());
-  auto process = Subprocess::start(
-      argv, {.input = nothing.get(), .output = file.get(), .errors = file.get(), .search_path = true});
-  if (!process) return tl::unexpected(process.error());
-  const auto pid = process->started();
-  if (!pid) return tl::unexpected(pid.error().text);
-  return Server{std::move(*process), *pid};
-}
-
 Result<void> start_redis(Servers& servers, std::vector<Server>& into, const Scratch& scratch, bool synced) {
   auto port = free_port();
   if (!port) return tl::unexpected(port.error());
@@ -105,6 +94,17 @@ bool all_up(int port) {
 }
 
 }  // namespace
+
+Result<Server> start_server(const std::vector<std::string>& argv, const std::filesystem::path& log) {
+  const Fd nothing = open_to_read("/dev/null"), file = open_to_append(log.c_str());
+  if (!file) return errno_error("cannot write " + log.string());
+  auto process = Subprocess::start(
+      argv, {.input = nothing.get(), .output = file.get(), .errors = file.get(), .search_path = true});
+  if (!process) return tl::unexpected(process.error());
+  const auto pid = process->started();
+  if (!pid) return tl::unexpected(pid.error().text);
+  return Server{std::move(*process), *pid, argv};
+}
 
 double Servers::cpu() const {
   double sum = 0;

@@ -26,7 +26,9 @@ constexpr int kConnections = 50;
 struct Server {
   Subprocess process;
   pid_t pid = 0;
+  std::vector<std::string> argv;
 };
+Result<Server> start_server(const std::vector<std::string>& argv, const std::filesystem::path& log);
 
 // One server, or several that belong together, on ports of 127.0.0.1.
 struct Servers {
@@ -102,6 +104,8 @@ class Table {
 Result<void> efficiency(const Scratch& scratch, Table& table, Terminal& progress, int rounds);
 // Compares this build's node with another version of it.
 Result<void> versions(const Scratch& scratch, Table& table, Terminal& progress, const std::string& other, int rounds);
+// Measures the bytes that nodes exchange to refill a lost disk, and to catch up after an outage.
+Result<void> repair(const Scratch& scratch, Table& table, Terminal& progress, uint64_t keys);
 // Sends three times the load that the nodes can handle, from clients that do not wait for answers.
 Result<void> overload(const Scratch& scratch, Table& table, Terminal& progress, std::chrono::milliseconds length);
 

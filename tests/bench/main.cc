@@ -89,6 +89,10 @@ CarryOut add_bench(CLI::App& app) {
       ->type_name("PROGRAM")
       ->check(CLI::ExistingFile.description(""))
       ->excludes(overload, "--start", "--efficiency");
+  node->add_option("--repair", f.repair_keys, "the bytes that a refill and a catch-up send, with so many keys")
+      ->type_name("KEYS")
+      ->check(CLI::Range(1'000, 100'000'000))
+      ->excludes(overload, "--start", "--efficiency", "--beside");
 
   CLI::App* sim = add(
       "sim", "how fast the simulated world is, and how soon and how small fuzzing finds each planted bug", bench_sim);

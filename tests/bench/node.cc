@@ -215,6 +215,8 @@ int bench_node(const BenchFlags& flags) {
     done = bench::efficiency(scratch, table, progress, flags.rounds.value_or(bench::kRounds));
   } else if (!flags.program.empty()) {
     done = bench::versions(scratch, table, progress, flags.program, flags.rounds.value_or(bench::kRounds));
+  } else if (flags.repair_keys > 0) {
+    done = bench::repair(scratch, table, progress, flags.repair_keys);
   } else if (flags.start_keys > 0) {
     done = bench::start_with_keys(scratch, table, flags.start_keys);
   } else {

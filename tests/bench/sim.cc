@@ -129,7 +129,7 @@ int bench_sim(const BenchFlags& flags) {
   Terminal terminal(stdout);
   std::vector<std::string> bugs;
   for (const BugInfo& bug : all_bugs()) {
-    if (bug.name == "skip-sync") continue;  // only real nodes can have this bug
+    if (bug.name == "skip-sync" || bug.name == "serve-damaged") continue;  // only real nodes can have these
     if (only.empty() || std::find(only.begin(), only.end(), bug.name) != only.end()) bugs.emplace_back(bug.name);
   }
   if (only.empty()) {

@@ -43,6 +43,14 @@ def complaints_about_size(section: str, files: list[Path]) -> list[str]:
     return [f"README.md must say that the minimal node has {len(files)} files, about {round(lines, -2):,} lines"]
 
 
+def test_the_functions_of_the_traces_are_defined_in_their_files():
+    section = (TREE / "node/README.md").read_text("utf-8").partition("## One write, one read")[2].partition("\n## ")[0]
+    steps = re.findall(r"^\| `([\w:]+)` \| `([\w/.]+)` \|", section, re.MULTILINE)
+    assert len(steps) == len(re.findall(r"^\| `", section, re.MULTILINE)) > 20
+    for function, file in steps:
+        assert re.search(rf"^\S.* {function}\(", (TREE / "node" / file).read_text("utf-8"), re.MULTILINE), function
+
+
 def test_the_minimal_node_reads_without_its_test_hooks():
     node = TREE / "node"
     section = (node / "README.md").read_text("utf-8").partition("## The minimal node")[2].partition("\n## ")[0]

@@ -162,6 +162,8 @@ std::string_view why_not_shown(node::Bug bug) {
       return "the bug needs two crashes, and only one is explored";
     case Bug::kSkipSync:
       return "only real nodes write a log";
+    case Bug::kServeDamaged:
+      return "only real nodes have files that can be damaged";
     case Bug::kTrustAnyRedis:
     case Bug::kNoWriteBack:
     case Bug::kSecondImage:

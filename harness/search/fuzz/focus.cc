@@ -86,6 +86,23 @@ void draw_one_way_cut(RunSettings& s, Random& random) {
   run.end_at(4s);
 }
 
+// So does a cluster that has had 2 s to notice that one node's storage hangs, is full, or refuses writes.
+void draw_stalled_storage(RunSettings& s, Random& random) {
+  const std::string fault = one_of<std::string>({"hang-disk", "fill-disk", "stall-storage"}, random);
+  s.workload = "register";
+  s.nemeses = {fault == "stall-storage" ? "bad-storage" : "disk"};
+  if (fault == "stall-storage") s.cluster.storage = Storage::kRedis;
+  s.cluster.set_mode(random.chance(50) ? Mode::kSloppy : Mode::kStrict);
+  s.require_availability = 1;
+  Scenario run(s, random);
+  // A node notices the fault when it next stores something. A second after these writes, that is the age of its disk.
+  run.for_each_key(0, 0.5, "register.write register:{}", run.members);
+  run.at(0.8, "{} {}", fault, run.members[0]);
+  run.for_each_key(3, 4, "register.write register:{}", run.others);
+  run.for_each_key(4, 5, "register.read register:{}", run.others);
+  run.end_at(5s);
+}
+
 // A short run of few nodes, in which faults follow each other quickly.
 void draw_brief_run(RunSettings& s, const Names& workloads, std::initializer_list<Likely> faults, Random& random) {
   s.workload = one_of(workloads, random);
@@ -157,7 +174,9 @@ void draw_transfers_alone(RunSettings& s, Random& random) {
   run.at(1, "join {}", fmt::join(joining, " "));
   if (random.chance(40)) {
     const double time = 1 + 0.1 * between(1, 6, random);
-    run.at(time, "lose-messages SYNC.PAGE");
+    for (const std::string& from : run.members) {
+      if (from != run.others[0]) run.at(time, "lose-messages FETCHED {}>{}", from, run.others[0]);
+    }
     for (const char* action : {"lose-disk", "restart"}) run.at(time, "{} {}", action, run.others[0]);
   }
   run.for_each_key(0.8, 3, "counter.add counter:{} 1", run.members);
@@ -266,10 +285,11 @@ struct Focus {
   void (*draw)(RunSettings&, Random&);  // starts from the default settings
   uint64_t percent;
 };
-constexpr Focus kFocuses[] = {{draw_one_way_cut, 2},         {draw_linearizable_writes, 15}, {draw_hints_alone, 15},
-                              {draw_anti_entropy_alone, 3},  {draw_transfers_alone, 12},     {draw_pipelines, 3},
-                              {draw_reads_across_a_join, 3}, {draw_refused_hints, 2},        {draw_late_hints, 2},
-                              {draw_late_attempts, 3},       {draw_removal_during_a_join, 3}};
+constexpr Focus kFocuses[] = {
+    {draw_one_way_cut, 2},         {draw_linearizable_writes, 15},  {draw_hints_alone, 15},
+    {draw_anti_entropy_alone, 3},  {draw_transfers_alone, 12},      {draw_pipelines, 3},
+    {draw_reads_across_a_join, 3}, {draw_refused_hints, 2},         {draw_late_hints, 2},
+    {draw_late_attempts, 3},       {draw_removal_during_a_join, 3}, {draw_stalled_storage, 2}};
 
 // Null for the share of seeds that the table leaves.
 const Focus* any_focus(Random& random) {

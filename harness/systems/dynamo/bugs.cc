@@ -85,8 +85,7 @@ const std::vector<BugInfo>& all_bugs() {
        "90s"},
       {"delete-alone", "DEL removes only what its coordinator holds, which may be nothing after an outage", "deletions",
        "--sim --workload register-delete --plain --strict --no-hints --nemesis partition,kill --time-limit 20s "
-       "--nemesis-interval "
-       "2s"},
+       "--nemesis-interval 2s"},
       {"expire-tombstones", "a tombstone is erased after an hour, although a replica that is away still has the value",
        "deletions", "--sim --workload register-delete --no-hints --nemesis long-outage --time-limit 5h"},
       {"expire-hints", "a hint is dropped after three hours, although no replica has the write", "cart",
@@ -99,6 +98,10 @@ const std::vector<BugInfo>& all_bugs() {
       {"skip-sync",
        "a node never fsyncs its log, so its writes survive a kill but not a power loss (only on real nodes)", "counter",
        "--workload counter --nodes 3 --nemesis power-loss --aim all --time-limit 3s"},
+      {"serve-damaged", "a node serves and spreads a record that was damaged on its disk (only on real nodes)",
+       "siblings",
+       "--workload register --nodes 3 --nemesis damaged-files --value-padding 20000 --key-life 1 --rate 100 "
+       "--nemesis-interval 500ms --time-limit 20s"},
       {"trust-any-redis", "a node accepts a Redis that is configured to evict keys or to skip fsync", "crashes",
        kOnBadRedis},
       {"no-write-back", "a node does not restore the data that its Redis has lost", "crashes", kOnBadRedis},

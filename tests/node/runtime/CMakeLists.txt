@@ -1,6 +1,7 @@
 add_executable(node_runtime_test
   ../wire/resp_test.cc
   change_log_file_test.cc
+  checksums_test.cc
   client.cc
   command_line_test.cc
   config_file_test.cc

@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 #include <sys/socket.h>
 
+#include <deque>
 #include <random>
 #include <stdexcept>
 #include <string>
@@ -115,6 +116,7 @@ TEST(Server, GarbageNeverEndsTheNode) {
 TEST(Server, AClientThatReadsNothingIsReadNoFurtherAndLosesNothing) {
   RuntimeOptions options;
   options.limits.max_unsent_bytes = 1 << 20;
+  options.limits.wait_for_reader = std::chrono::hours(1);
   RunningNode node(std::move(options));
   Client slow(node.port());
   // Without back-pressure, the node would accept all 64 MiB.
@@ -140,22 +142,44 @@ TEST(Server, AClientThatReadsNothingIsReadNoFurtherAndLosesNothing) {
   sender.join();
 }
 
-TEST(Server, AClientThatAsksForTooMuchWithoutReadingIsCutOff) {
-  RuntimeOptions options;
-  options.limits.cut_off_unsent_bytes = 8 << 20;
-  RunningNode node(std::move(options));
-  Client greedy(node.port()), other(node.port());
+// Sends all requests before it reads, and returns the replies.
+std::vector<std::string> send_first(Client& client, int requests) {
   std::string bytes;
-  for (int i = 0; i < 100; ++i) bytes += encoded({"FILL", "1000000"});
-  greedy.send(bytes);
-  while (other.ask({"GONE"}) != "1") {
-  }
-  int whole_replies = 0;
-  try {
-    while (greedy.read_reply() != "(closed)") ++whole_replies;
-  } catch (const std::runtime_error&) {  // the connection was closed in the middle of a reply
-  }
-  EXPECT_LT(whole_replies, 100);
+  for (int i = 0; i < requests; ++i) bytes += encoded({"ECHO", std::to_string(i) + std::string(100'000, 'x')});
+  client.send(bytes);
+  std::vector<std::string> replies;
+  while (std::ssize(replies) < requests && (replies.empty() || replies.back() != "(closed)"))
+    replies.push_back(client.read_reply().substr(0, 30));
+  return replies;
+}
+
+TEST(Server, AClientThatSendsAllBeforeItReadsIsServedUpToTheLimit) {
+  RuntimeOptions options;
+  options.limits.all_unsent_bytes = 40 << 20;
+  options.limits.wait_for_reader = std::chrono::milliseconds(20);
+  RunningNode node(std::move(options));
+  Client client(node.port());
+  EXPECT_TRUE(send_first(client, 400).back().starts_with("399x"));
+
+  const std::vector<std::string> replies = send_first(client, 1'000);
+  ASSERT_LT(replies.size(), 400u);
+  for (size_t i = 0; i + 2 < replies.size(); ++i) EXPECT_TRUE(replies[i].starts_with(std::to_string(i) + "x"));
+  EXPECT_EQ(replies[replies.size() - 2], "-TIMEOUT clients have left mor");
+  EXPECT_EQ(Client(node.port()).ask({"PING"}), "PONG");
+}
+
+TEST(Server, SilentClientsBeyondTheLimitLeaveRoomForAPeer) {
+  RuntimeOptions options;
+  options.max_clients = 1;
+  RunningNode node(std::move(options));
+  Client first(node.port());
+  ASSERT_EQ(first.ask({"PING"}), "PONG");
+  std::deque<Client> silent;
+  for (int i = 0; i < 50; ++i) silent.emplace_back(node.port());
+  EXPECT_TRUE(silent.front().read_reply().starts_with("-ERR max number of clients"));
+  Client peer(node.port());
+  peer.send(encoded({"PEER", "n2", "life"}) + encoded({"hello"}));
+  while (first.ask({"HEARD"}).find("hello") == std::string::npos) ASSERT_FALSE(peer.has_input());
 }
 
 TEST(Server, MoreOpenRequestsThanTheLimitWaitTheirTurn) {

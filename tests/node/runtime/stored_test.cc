@@ -11,6 +11,7 @@
 #include <sstream>
 
 #include "node/node.h"
+#include "node/runtime/checksums.h"
 #include "node/runtime/lmdb_storage.h"
 #include "tests/node/runtime/load_all.h"
 #include "tests/node/runtime/redis_server.h"
@@ -113,10 +114,11 @@ class Stored : public testing::TestWithParam<const char*> {
 TEST_P(Stored, ADirectoryShowsWhatItShowedThen) {
   const fs::path copy = testing::TempDir() + "stored-" + std::to_string(getpid());
   fs::copy(folder_ / "directory", copy);
-  {
+  for (const char* start : {"that adds the checksums", "after that"}) {
+    SCOPED_TRACE(start);
     auto storage = open_lmdb_storage({.directory = copy});
     ASSERT_TRUE(storage) << storage.error();
-    auto image = load_all(**storage);
+    auto image = load_all(*with_checksums(std::move(*storage)));
     ASSERT_TRUE(image) << image.error();
     const Lines lines = Core(member("n1"), std::move(*image)).dump();
     EXPECT_EQ(lines, lines_of(folder_ / "directory.txt"));
@@ -130,11 +132,14 @@ TEST_P(Stored, ARedisShowsWhatItShowedThen) {
   server.kill();
   fs::copy(folder_ / "redis" / "dump.rdb", fs::path(server.address().path).parent_path());
   server.start();
-  auto storage = open_redis_storage({.address = server.address(), .name = "n2"});
-  ASSERT_TRUE(storage) << storage.error();
-  auto image = load_all(**storage);
-  ASSERT_TRUE(image) << image.error();
-  EXPECT_EQ(Core(member("n2"), std::move(*image)).dump(), lines_of(folder_ / "redis.txt"));
+  for (const char* start : {"that adds the checksums", "after that"}) {
+    SCOPED_TRACE(start);
+    auto storage = open_redis_storage({.address = server.address(), .name = "n2"});
+    ASSERT_TRUE(storage) << storage.error();
+    auto image = load_all(*with_checksums(std::move(*storage)));
+    ASSERT_TRUE(image) << image.error();
+    EXPECT_EQ(Core(member("n2"), std::move(*image)).dump(), lines_of(folder_ / "redis.txt"));
+  }
 }
 
 // The snapshot is restored into a cluster of one node.
@@ -160,7 +165,7 @@ TEST_P(Stored, ASnapshotIsRestored) {
   EXPECT_EQ(core.dump(), expected);
 }
 
-INSTANTIATE_TEST_SUITE_P(Versions, Stored, testing::Values("db89b7f"));
+INSTANTIATE_TEST_SUITE_P(Versions, Stored, testing::Values("db89b7f", "7ce4a3e4"));
 
 }  // namespace
 }  // namespace node

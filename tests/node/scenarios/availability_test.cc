@@ -49,10 +49,56 @@ int refused_of_700(Cluster& t, const Nodes& through, const Words& options = {}) 
   return refused;
 }
 
+// The node notices that its disk hangs when it next has something to store.
+void stall(Cluster& t, int node) {
+  t.hold_disk(node);
+  for (int i = 0; i < 20; ++i) t.submit(node, {"SET", key_number(i), "v"});
+}
+
+TEST(Availability, AStalledNodeServesItsClientsThroughOthersUntilItsDiskIsBack) {
+  Cluster t({.mode = Mode::kStrict});
+  const std::string key = t.key_with_homes({0, 1, 2});
+  stall(t, 0);
+  t.let_suspect();
+  EXPECT_EQ(t.stat(0, "stalled"), 1u);
+  for (const int node : {0, 3}) {
+    EXPECT_EQ(t.call_with_meta(node, {"SET", key, "w"}).meta["coordinator"], "n2");
+    EXPECT_EQ(t.set(node, key + "lin", "w", {"MODE", "lin"}), "OK");
+    const Instant began = t.now();
+    EXPECT_EQ(t.get(node, key), "w");
+    EXPECT_EQ(t.get(node, key + "lin", {"MODE", "lin"}), "w");
+    EXPECT_LT(t.now() - began, 100ms) << "no read waits for the repair of n1";
+  }
+  t.release_disk(0);
+  ASSERT_TRUE(t.settle());
+  t.let_meet();
+  EXPECT_EQ(t.call_with_meta(3, {"SET", key, "x"}).meta["coordinator"], "n1");
+}
+
+TEST(Availability, AWriteThatMayWaitSucceedsAlthoughAllDisksWereStalled) {
+  Cluster t({.nodes = 3});
+  for (int node = 0; node < 3; ++node) stall(t, node);
+  t.let_suspect();
+  const auto write = t.submit(0, {"SET", "k", "v", "TIMEOUT", "10000"});
+  t.run_for(1s);
+  for (int node = 0; node < 3; ++node) t.release_disk(node);
+  ASSERT_TRUE(t.await([&] { return t.answered(write) != nullptr; }, 10s));
+  EXPECT_EQ(*t.answered(write), "OK");
+}
+
+TEST(Availability, APauseOfTheProcessIsNoStall) {
+  Cluster t({.nodes = 3});
+  t.submit(0, {"SET", "k", "v"});
+  t.pause(0);
+  t.run_for(5s);
+  t.resume(0);
+  EXPECT_EQ(t.stat(0, "stalled"), 0u);
+}
+
 TEST(Availability, SLOW_OfSloppyWritesIsWholeUnderEveryFaultOfOneNode) {
   using Fault = void (*)(Cluster&, int);
   const Fault faults[] = {[](Cluster& t, int node) { t.crash(node); }, [](Cluster& t, int node) { t.pause(node); },
-                          [](Cluster& t, int node) { t.isolate(node); }};
+                          [](Cluster& t, int node) { t.isolate(node); }, stall};
   for (int node = 0; node < 5; ++node) {
     Nodes others = {0, 1, 2, 3, 4};
     others.erase(others.begin() + node);

@@ -1,6 +1,7 @@
 // Tests recovery after a lost disk. The node answers no strict read until it has fetched its slots from N-W+1 replicas
 // whose data is complete. At least one of those is among the W replicas that acknowledged a given write. So strict
 // reads see every acknowledged write even after W-1 disks are lost.
+#include "node/base/holds.h"
 #include "tests/node/sim/cluster.h"
 
 namespace node::sim {
@@ -50,7 +51,7 @@ TEST_F(RecoveryTest, ItBeginsOneRequestDeadlineAfterTheStart) {
   write_to_two_of_three("v");
   lose_disk(1);
   t.run_for(950ms);
-  EXPECT_EQ(t.traffic().count("SYNC.PULL") > 0 && !t.held(1, key).versions.empty(), false);
+  EXPECT_EQ(t.held(1, key).versions, "");
   EXPECT_FALSE(t.recovered(1));
   EXPECT_TRUE(t.await([&] { return t.recovered(1); }, 500ms));
   EXPECT_EQ(t.held(1, key), t.held(2, key));
@@ -99,6 +100,40 @@ TEST_F(RecoveryTest, ACrashHalfWayMeansToBeginAgain) {
   EXPECT_FALSE(t.recovered(1)) << "its disk holds something, and not all";
   EXPECT_TRUE(t.await([&] { return t.recovered(1); }, 5s));
   EXPECT_EQ(t.records(1).size(), before);
+}
+
+TEST(Refill, EachRecordIsSentOnce) {
+  Cluster t({.nodes = 3});
+  for (int i = 0; i < 2'000; ++i) t.submit(i % t.size(), {"SET", "k" + std::to_string(i), std::string(2000, 'x')});
+  ASSERT_TRUE(t.settle());
+  t.crash(1);
+  t.lose_disk(1);
+  const uint64_t before = t.bytes_sent();
+  t.start(1);
+  t.await_recovery();
+  ASSERT_TRUE(t.settle());
+  EXPECT_EQ(t.stat(1, "fetched"), 2'000u);
+  EXPECT_LT(t.bytes_sent() - before, t.stat(1, "record_bytes") * 13 / 10);
+}
+
+// Versions before 0.6.0 ask in this way, also during a rolling upgrade.
+TEST_F(RecoveryTest, AnOlderVersionGetsItsPages) {
+  ASSERT_EQ(t.set(0, key, "v", {"W", "3"}), "OK");
+  std::vector<SyncPage> pages;
+  t.watch([&](int, int, const Packet& packet) {
+    Message message;
+    if (decode(packet, message) && holds<SyncPage>(message.body)) pages.push_back(std::get<SyncPage>(message.body));
+  });
+  const Slot slot = slot_of(key);
+  const std::string after = storage_key(static_cast<Slot>(slot + 1), "");
+  for (const SyncPull& pull : {SyncPull{"", slot, {}}, SyncPull{after, kSlots - 1, {}}})
+    t.deliver(0, encode("n2", {}, t.stat(0, "epoch"), pull));
+  t.watch(nullptr);
+  ASSERT_EQ(pages.size(), 2u);
+  ASSERT_EQ(pages[0].records.size(), 1u);
+  EXPECT_EQ(pages[0].records[0].first, key);
+  EXPECT_EQ(pages[0].next, after);
+  EXPECT_TRUE(pages[1].complete && pages[1].asked == after && pages[1].records.empty() && pages[1].next.empty());
 }
 
 TEST_F(RecoveryTest, ItWorksOverANetworkThatLosesDoublesAndReorders) {

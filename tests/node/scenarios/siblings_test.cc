@@ -202,6 +202,15 @@ TEST_F(SiblingsTest, AForgedTokenCannotMakeARecordUnreadable) {
   EXPECT_EQ(t.get(3, key), "after");
 }
 
+TEST_F(SiblingsTest, TheirTotalSizeIsLimitedUntilTheyAreMerged) {
+  const std::string largest(Options::kMaxValueBytes, 'x');
+  for (size_t bytes = 0; bytes < Options::kMaxSiblingBytes; bytes += largest.size())
+    ASSERT_TRUE(t.vput(0, key, largest).ok());
+  EXPECT_TRUE(t.vput(0, key, "one more").is("TOOBIG"));
+  EXPECT_TRUE(t.vput(0, key, largest, t.vget(3, key).context).ok());
+  EXPECT_TRUE(t.vput(0, key, "one more").ok());
+}
+
 // RESTORE refuses a record whose version counters are near their maximum, because the node's next write would overflow
 // them.
 TEST_F(SiblingsTest, ARestoredRecordThatLeavesNoRoomToCountOnIsRefused) {

@@ -201,6 +201,20 @@ TEST(Transfer, NoRecordIsHashedAgainWhenANodeJoinsAndWhenOneLeaves) {
   expect_only_news_hashed(joined, look());
 }
 
+TEST(NewOwner, GetsItsDataOverLinksWithARoundTripOfASecond) {
+  Changing t(with_spares(4, 1));
+  const auto keys = t.write_keys(50, 4);
+  for (const Duration latency : {200ms, 400ms, 500ms}) {  // a sudden rise would look like an outage
+    t.set_network({.shortest = latency, .longest = latency});
+    t.run_for(1s);
+  }
+  t.join_through(4, 0);
+  ASSERT_TRUE(t.until([&] { return t.status(0)["members"].find("n5=member") != std::string::npos; }, 90s));
+  t.set_network({});
+  ASSERT_TRUE(t.calm());
+  t.expect_placed(keys);
+}
+
 void lose_the_disk_of_a_new_owner(bool crash_as_a_member) {
   auto setup = with_spares(4, 1);
   setup.hints = setup.anti_entropy = false;
