@@ -181,7 +181,8 @@ std::optional<List> Store::write(const workloads::Operation& operation, size_t n
   const std::vector<size_t> asked = replicas_to_ask(key, node);
   if (asked.empty()) return std::nullopt;
   // Only a register with timestamps can be written by a node that knows nothing of it.
-  const bool is_local = design_.local_base && (asked.front() == node || operation.plain);
+  const bool is_blind = operation.plain && !(operation.f == "delete" && design_.skips_absent);
+  const bool is_local = design_.local_base && (asked.front() == node || is_blind);
   const Copy base = merge(key, is_local ? std::vector{node} : asked);
   const bool removes = operation.f == "remove" || operation.f == "delete";
 

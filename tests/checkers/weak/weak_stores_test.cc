@@ -49,7 +49,11 @@ struct PlantedBug {
 void PrintTo(const PlantedBug& planted, std::ostream* out) { *out << planted.name; }
 
 bool has_items(const Design& design) { return design.has_items(); }
-bool removes(const Design& design) { return design.removes(); }
+// A register's deletion through a node that holds no copy may get too low a version.
+bool removes(const Design& design) {
+  return design.removes() &&
+         (design.has_items() || design.resolution != Resolution::kVersions || design.copies == design.nodes);
+}
 // It takes a replica that is cut off while others remove something. A declared merge or logical clocks allow what
 // follows.
 bool removes_surely_during_faults(const Design& design) {
