@@ -1,6 +1,7 @@
 #include "node/handoff/handoff.h"
 
 #include <cassert>
+#include <utility>
 
 namespace node {
 
@@ -30,6 +31,7 @@ void Handoff::begin_epoch() {
 }
 
 void Handoff::readdress(Turn& turn) {
+  if (std::exchange(replica_.has_stray_hint, false)) last_of_before_ = replica_.journal.newest();
   if (!last_of_before_ || !replica_.member()) return;
   if (replica_.hooks.skips_readdressing()) return;
   if (replica_.journal.visible_through() < *last_of_before_) return;

@@ -154,6 +154,7 @@ bool Replica::keep_hint(Turn& turn, NodeIndex home, const StoredKey& key, std::s
   const std::optional<uint64_t> kept = hints.merge(turn, timers, hint_key(name(home), key.bytes), delta);
   if (!kept) return false;
   ++counters.hints_kept;
+  has_stray_hint = has_stray_hint || (!stays(home) && !is_home(key.slot(), home));
   number = *kept;
   return true;
 }

@@ -175,6 +175,8 @@ class Replica {
   // before losing its data may still be on its way to those replicas, and an earlier fetch could miss it. Set when the
   // node starts with an empty disk, or begins a recovery.
   Instant former_life_over{0};
+  // A write that began under an earlier routing table has left a hint for a former member (handoff/handoff.h).
+  bool has_stray_hint = false;
   // The garbage collection horizon, as wall clock time in ms. Tombstones created up to this time may have been erased
   // on all members (antientropy/reaper.h). A copy of a record from before this time could therefore resurrect a deleted
   // key.

@@ -110,7 +110,9 @@ void Server::accept_some(int listening_fd) {
     }
     std::string refusal;
     if (connections_.size() >= options_.max_clients) {
-      refusal = fmt::format("ERR max number of clients reached: {} are connected", connections_.size());
+      const size_t seated = std::ranges::count_if(connections_, [](auto& each) { return !each.second->is_surplus(); });
+      if (seated >= options_.max_clients || connections_.size() >= all_seats)
+        refusal = fmt::format("ERR max number of clients reached: {} are connected", seated);
     }
     if (connections_.size() >= all_seats) {
       // Even the seats for peers are in use. The newcomer may be a peer, so the silent client that has waited longest

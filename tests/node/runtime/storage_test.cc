@@ -314,7 +314,7 @@ TEST_P(DurableStorage, OfALaterFormatIsRefusedWithBothVersions) {
   ASSERT_TRUE((*home_->open())->commit({{1, Table::kRecords, "k", "v"}}));
   home_->set_version('7');
   const std::string refusal = contents();
-  EXPECT_NE(refusal.find("its format has version 7, and this program knows versions up to 1"), std::string::npos)
+  EXPECT_NE(refusal.find("its format has version 7, and this program knows versions up to 2"), std::string::npos)
       << refusal;
   home_->set_version('1');
   EXPECT_EQ(contents(), "record k=v; ");

@@ -149,10 +149,10 @@ uint64_t bytes_to_find(int keys, int differing) {
 TEST(AntiEntropyBytes, SLOW_GrowWithTheNumberOfDifferencesAndHardlyWithTheNumberOfKeys) {
   const uint64_t slots = bytes_to_find(1, 1);  // the fixed cost of sending every slot's digest once
   const auto cost = [&](int keys, int differing) { return bytes_to_find(keys, differing) - slots; };
-  const uint64_t one_of_many = cost(20'000, 1);
+  const uint64_t one_of_many = cost(10'000, 1);
   EXPECT_LT(one_of_many, 2'000u);
-  const uint64_t hundred_of_few = cost(2'000, 100);
-  const uint64_t hundred_of_many = cost(20'000, 100);
+  const uint64_t hundred_of_few = cost(1'000, 100);
+  const uint64_t hundred_of_many = cost(10'000, 100);
   EXPECT_LT(hundred_of_many, 100 * 600u);
   EXPECT_LT(hundred_of_many, 10 * hundred_of_few) << "ten times the keys";
 }

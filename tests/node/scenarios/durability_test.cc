@@ -55,6 +55,7 @@ TEST_F(DurabilityTest, AHintIsAcknowledgedOnlyOnceItIsOnDisk) {
   EXPECT_EQ(t.hint_count(), 1u) << "the coordinator's own, at the deadline";
   t.release_disk(3);
   t.release_disk(4);
+  t.let_suspect();  // the others learn that the two nodes can store again
   EXPECT_EQ(t.set(1, key, "v", {"W", "3"}), "OK");
 }
 
@@ -246,6 +247,8 @@ RequestId cause_in(const Packet& packet) {
 }
 
 TEST_F(DurabilityTest, AnAcknowledgementOfAFormerLifeDoesNotCountForANewRequest) {
+  t.crash(0);  // so that both lives number their requests from the start
+  t.restart(0);
   Packet handed_out;
   t.watch([&](int from, int, const Packet& packet) {
     if (from == 0 && kind_of(packet) == "WRITE") handed_out = packet;

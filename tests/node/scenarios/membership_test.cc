@@ -1,4 +1,6 @@
 // Nodes join, leave, die and are replaced while clients keep working. No strict read may miss an acknowledged write.
+#include <ranges>
+
 #include <algorithm>
 #include <functional>
 
@@ -165,6 +167,24 @@ TEST(Membership, HintsForANodeThatHasGoneReachTheNewHomes) {
 
 // If a hint is addressed to a node that is leaving, the hinted write must also reach the key's new owner. Delivery to
 // the leaving node is not enough, because the new owner may already have copied that node's data.
+// A write that began before the node left can end after that.
+TEST(Membership, ALateHintForANodeThatHasGoneReachesTheNewHomes) {
+  Changing t(with_spares(5, 0));
+  t.set(0, "k", "v", {"W", "3"});
+  EXPECT_EQ(t.admin(0, {"LEAVE", "n5"}), "OK");
+  ASSERT_TRUE(t.calm());
+  Packet write;
+  t.watch([&](int, int, const Packet& packet) { write = kind_of(packet) == "WRITE" ? packet : write; });
+  t.set(0, "k", "w", {"W", "3"});
+  Message late;
+  ASSERT_TRUE(decode(write, late));
+  std::get<WriteRequest>(late.body).home = "n5";
+  const int keeper = late.from == "n1" ? 1 : 0;
+  t.deliver(keeper, encode(late));
+  ASSERT_TRUE(t.until([&] { return t.stat(keeper, "hints") > 0; }, 1s));
+  EXPECT_TRUE(t.until([&] { return t.stat(keeper, "hints") == 0; }, 2s));
+}
+
 TEST(Membership, AHintForANodeThatGoesIsNotForgottenWithIt) {
   auto setup = with_spares(5, 0);
   setup.mode = Mode::kSloppy;
@@ -242,11 +262,16 @@ TEST(Membership, RebalancingMovesRangesOffABusyMemberWithTheirData) {
     t.submit(0, {"GET", keys[static_cast<size_t>(i) % keys.size()]});
     t.run_for(3ms);
   }
-  const auto slots_of_n1 = [&] { return std::stod(t.call(1, {"RING"}).elements.at(0).elements.at(4).text); };
-  const double before = slots_of_n1();
+  const auto keys_of_n1 = [&] {
+    int64_t kept = 0;
+    for (int i = 0; i < 5000; ++i)
+      kept += std::ranges::count(t.ask_now(1, {"WHERE", std::to_string(i)}).texts() | std::views::take(3), "n1");
+    return kept;
+  };
+  const int64_t before = keys_of_n1();
   EXPECT_EQ(t.admin(1, {"REBALANCE"}), "OK");
   ASSERT_TRUE(t.calm());
-  EXPECT_LT(slots_of_n1(), before);
+  EXPECT_LT(keys_of_n1(), before);
   for (size_t i = 0; i < keys.size(); ++i) EXPECT_EQ(t.get(2, keys[i]), "value" + std::to_string(i));
 }
 

@@ -113,8 +113,8 @@ TEST_F(PipeliningTest, WhatNoClientCanTellFromTurnsGoesOnAtOnce) {
   EXPECT_LT(time_of(0, reads), one);
   EXPECT_LT(time_of(4, reads), one);
   EXPECT_LT(time_of(0, writes), one);
-  EXPECT_LT(time_of(0, different), one);
-  EXPECT_LT(time_of(4, different), one);
+  EXPECT_LT(time_of(0, different), 2 * one) << "a removal is a read and a write";
+  EXPECT_LT(time_of(4, different), 2 * one);
   EXPECT_GT(time_of(0, alternating), 2 * one) << "the measure tells turns from none";
 }
 

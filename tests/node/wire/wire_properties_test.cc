@@ -255,7 +255,9 @@ RC_GTEST_PROP(MessageProperty, AMessageComesBackFromItsPacket, ()) {
 }
 
 RC_GTEST_PROP(MessageProperty, ATruncatedOrLengthenedMessageIsRefused, ()) {
-  Packet packet = encode(a_message());
+  const Message sent = a_message();
+  RC_PRE(!std::holds_alternative<Fetched>(sent.body));  // its last field may be left out
+  Packet packet = encode(sent);
   Message read;
   RC_ASSERT(!decode(packet + *generators::any_bits<char>(), read));
   packet.resize(*generators::in_range<size_t>(0, packet.size()));
