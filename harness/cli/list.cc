@@ -53,7 +53,9 @@ std::vector<Entry> bugs() {
   std::vector<Entry> all;
   for (const BugInfo& bug : all_bugs()) {
     const std::string run = fmt::format("{} run --bug {} {}", program_name(), bug.name, bug.flags);
-    all.push_back({std::string(bug.name), std::string(bug.what), {{"checker", bug.checker}, {"command", run}}});
+    all.push_back({std::string(bug.name),
+                   std::string(bug.what),
+                   {{"checker", bug.checker}, {"command", run}, {"seed", bug.seed}}});
   }
   return all;
 }
@@ -83,6 +85,7 @@ void print_entries(Terminal& terminal, const std::vector<Entry>& all) {
   for (const Entry& entry : all) {
     terminal.print_line("  " + terminal.paint(Colour::kBold, pad(entry.name, kNames)) + wrap(entry.what, 2 + kNames));
     for (const auto& [name, value] : entry.more) {
+      if (!value.is_string()) continue;
       const bool command = name == "command";
       const std::string text = command ? value.string() : fmt::format("caught by {}:", value.string());
       // The text is not wrapped, so that it can be copied.

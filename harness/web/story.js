@@ -9,6 +9,7 @@ import { stepper } from "stepper";
 
 /**
  * @typedef {{ time: number, when: string, kind: string, text: string, node?: string, peer?: string, event?: number,
+ *   wrong?: boolean,
  *             holders?: Record<string, "copy" | "hint"> }} Moment
  * @typedef {import("./bands.js").Band} Band
  * @typedef {{ title: string, nodes: string[], homes: { from: number, nodes: string[] }[], bands: Band[], moments: Moment[],
@@ -46,7 +47,7 @@ const kSigns = /** @type {Record<string, [string, string]>} */ ({
  */
 export function storyView(story) {
   const rows = story.moments.map((moment) => {
-    const [sign, colour] = kSigns[moment.kind] ?? ["·", "faint"];
+    const [sign, colour] = kSigns[moment.wrong ? "found" : moment.kind] ?? ["·", "faint"];
     return h(
       "li",
       { class: `moment ${moment.kind}` },
@@ -141,7 +142,7 @@ function draw(story, rows) {
     const at = x(moment.node);
     const { peer } = moment;
     if (peer && peer !== moment.node && story.nodes.includes(peer)) svg.append(arrow(x(peer), at, middles[i], moment.kind));
-    const [sign, colour] = kSigns[moment.kind] ?? ["·", "faint"];
+    const [sign, colour] = kSigns[moment.wrong ? "found" : moment.kind] ?? ["·", "faint"];
     svg.append(
       s("circle", { cx: at, cy: middles[i], r: 8, class: "paper" }),
       s("text", { x: at, y: middles[i] + 5, class: `mark ${colour}` }, sign),
@@ -214,7 +215,7 @@ function lookAfter({ moments, among_clients }, i, node) {
   if (kind !== "asked") return kind === "open" ? "keeps" : "lacks";
   const answer = moments.slice(i + 1).find((later) => later.node === node);
   if (!answer) return "keeps";
-  return { failed: "failed", open: "keeps", found: "wrong" }[answer.kind] ?? "has";
+  return { failed: "failed", open: "keeps", found: "wrong" }[answer.wrong ? "found" : answer.kind] ?? "has";
 }
 
 /**

@@ -11,6 +11,7 @@ import pytest
     ("bugs --seeds 1 --bug count-copies", "holders 1 of 1"),
     ("formats --operations 1000", r"edn, \[key value\] 2,000"),
     ("node --start 100 --rounds 1", r"start with 100 keys in LMDB \d"),
+    ("node --repair 2000", r"refill of a lost disk \d"),
     ("ring --seeds 1", r"5, all from the start 0\.\d"),
     ("transactions --operations 100", r"list-append 100 \d"),
     ("files --operations 5000", r"registers 50,000 .* valid"),

@@ -1,20 +1,26 @@
 """The checkers catch each bug that is planted in the built-in node."""
 
+import re
+
 import pytest
 
 from support.programs import INVALID, flags_for_bug, listed, needs_faults
 
 SLOW = pytest.mark.slow
 QUICK_BUGS = ("clock-decides", "begin-early", "count-copies", "build-on-disk", "skip-sync")
-SEEDS = {"reap-early": 2, "trust-old-disk": 2}  # for the simulated runs in which seed 1 does not reach the bug
 
 
 @pytest.mark.parametrize("bug", [pytest.param(bug, marks=() if bug in QUICK_BUGS else SLOW) for bug in listed("bugs")])
 def test_a_planted_bug_is_caught_and_the_correct_node_passes(harness, bug):
     """`harness list bugs` names a checker and a run for each."""
-    flags, checker = [*flags_for_bug(bug), "--seed", SEEDS.get(bug, 1)], listed("bugs")[bug]["checker"]
+    flags, checker = [*flags_for_bug(bug), "--seed", listed("bugs")[bug]["seed"]], listed("bugs")[bug]["checker"]
     if "power-loss" in flags:
         needs_faults("disk")
     ended = harness("run --json --bug", bug, *flags, expect=INVALID)
     assert checker in ended.violated and ended.results[checker]["witnesses"][0]["explanation"]
     harness("run", *flags)
+
+
+def test_a_run_that_misses_its_planted_bug_names_one_that_shows_it(harness):
+    output = harness("run --sim --bug reap-early --nemesis none --time-limit 1s --seed 1").text
+    harness(re.search(r"the planted bug, .* (run --bug reap-early .*? --seed \d+)", output)[1], expect=INVALID)

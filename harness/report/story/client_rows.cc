@@ -93,6 +93,7 @@ void add_operation(Draft& draft, const Operation& operation) {
                             std::move(text));
     row.event = event.index;
     row.operation = operation.invoked;
+    row.is_wrong = kind == Moment::Kind::kAnswered && &operation == draft.selection.turn.wrong;
   };
   const std::string& key = operation.key();
   const std::string request = fmt::format(

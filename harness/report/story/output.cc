@@ -48,7 +48,7 @@ void print_story(Terminal& terminal, const Story& story) {
   if (!replicas.empty()) terminal.print_line(wrap("Replicas: " + checkers::join(replicas, "; "), 0));
   terminal.print_line("");
   for (const Moment& moment : story.moments) {
-    const Sign sign = sign_of(moment.kind);
+    const Sign sign = sign_of(moment.is_wrong ? Moment::Kind::kFound : moment.kind);
     terminal.print_line(fmt::format("{:>9}  {} {}", when(story, moment), terminal.paint(sign.colour, sign.text),
                                     terminal.paint(sign.colour, wrap(moment.text, kIndent))));
   }
@@ -99,6 +99,7 @@ Value to_value(const Story& story) {
     if (moment.event >= 0) fields.emplace_back("event", moment.event);
     if (moment.about >= 0) fields.emplace_back("write", moment.about);
     if (!moment.hint_for.empty() && moment.kind != Moment::Kind::kKept) fields.emplace_back("hint", true);
+    if (moment.is_wrong) fields.emplace_back("wrong", true);
     if (moment.replaced_by) fields.emplace_back("replaced_by", *moment.replaced_by);
     Value holders;
     for (const auto& [node, is_own] : moment.holders) holders.set(node, is_own ? "copy" : "hint");

@@ -73,6 +73,7 @@ struct Moment {
   int64_t event = -1;  // the index of this entry's event in the history; -1 if it has none
   int about = -1;      // for a change at a node: the index of the write that it concerns, among the timeline's writes
   std::string hint_for = {};                    // if the change concerns a hint: the node that it is meant for
+  bool is_wrong = false;                        // the first wrong read, if that is not the one that the proof cites
   std::optional<std::string> replaced_by = {};  // if a copy is overwritten: the item that this added, or ""
   std::map<std::string, bool> holders = {};     // the nodes that now have the first write; false: only as a hint
   int64_t operation = -1;                       // for a request or an answer: the index of the operation's invocation

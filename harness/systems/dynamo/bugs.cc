@@ -46,7 +46,8 @@ const std::vector<BugInfo>& all_bugs() {
        "--time-limit 8s --nemesis-interval 2s --convergence-limit 5s"},
       {"reap-early", "a tombstone is dropped before all replicas have seen it", "quorum-reads",
        "--sim --workload set --strict --no-hints --nemesis partition --partition one-way --nemesis-interval 500ms "
-       "--time-limit 60s"},
+       "--time-limit 60s",
+       2},
       {"skip-range", "anti-entropy skips a quarter of each Merkle tree", "convergence",
        "--workload counter --strict --no-hints --nemesis partition --time-limit 8s --nemesis-interval 2s "
        "--key-life 5 --convergence-limit 5s"},
@@ -60,7 +61,8 @@ const std::vector<BugInfo>& all_bugs() {
        "when two nodes join at once, the first starts to serve its key ranges before it has received their data",
        "quorum-reads",
        "--sim --workload counter --strict --read-quorum 1 --write-quorum 3 --no-hints --no-anti-entropy --nemesis "
-       "membership --time-limit 12s --nemesis-interval 3s"},
+       "membership --time-limit 12s --nemesis-interval 3s",
+       3},
       {"begin-early", "a pipelined request starts before the previous one has finished", "quorum-reads",
        "--sim --workload counter --strict --send-ahead 50 --time-limit 10s"},
       {"count-copies", "a node that stands in for two replicas of a write counts twice towards W", "holders",
@@ -82,7 +84,8 @@ const std::vector<BugInfo>& all_bugs() {
        "a node whose disk was restored from an old backup ignores its peers' evidence of that, and trusts the old data",
        "quorum-reads",
        "--sim --workload counter --strict --no-hints --read-quorum 1 --write-quorum 3 --nemesis old-disk --time-limit "
-       "90s"},
+       "90s",
+       2},
       {"delete-alone", "DEL removes only what its coordinator holds, which may be nothing after an outage", "deletions",
        "--sim --workload register-delete --plain --strict --no-hints --nemesis partition,kill --time-limit 20s "
        "--nemesis-interval 2s"},

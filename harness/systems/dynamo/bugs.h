@@ -11,6 +11,7 @@ struct BugInfo {
   std::string_view what;
   std::string_view checker;  // the checker that catches the bug
   std::string_view flags;    // flags for a run that fails with this bug and passes without it (--bug not included)
+  int seed = 1;              // a seed with which that run fails
 };
 const std::vector<BugInfo>& all_bugs();
 
