@@ -9,8 +9,7 @@ import { stepper } from "stepper";
 
 /**
  * @typedef {{ time: number, when: string, kind: string, text: string, node?: string, peer?: string, event?: number,
- *   wrong?: boolean,
- *             holders?: Record<string, "copy" | "hint"> }} Moment
+ *             wrong?: boolean, holders?: Record<string, "copy" | "hint"> }} Moment
  * @typedef {import("./bands.js").Band} Band
  * @typedef {{ title: string, nodes: string[], homes: { from: number, nodes: string[] }[], bands: Band[], moments: Moment[],
  *             cycle?: import("./cycle.js").Step[], sentence?: string, anomaly?: string, circumstances?: string[],

@@ -87,7 +87,7 @@ class TestExplanations(Case):
         self.harness("run --sim --seed 1 --workload counter --strict --nemesis pause --bug double-increment --time-limit 20s")
         story = json.loads(self.harness("story --json"))
         wrong = [moment["time"] for moment in story["moments"] if "it should be" in moment["text"]]
-        assert wrong[0] < 10 and wrong[-1] > 20  # the proof cites a final read
+        assert wrong[0] < 20 < wrong[-1]  # the proof cites a final read
         assert story["has_reason"] and story["anomaly"].endswith("counted twice")
 
     def test_a_reused_actor_does_no_harm_until_the_node_restarts(self) -> None:

@@ -67,7 +67,7 @@ TEST(RedisStorage, WritesItsImageBackWhenRedisLostIt) {
   EXPECT_EQ(server.ask("HLEN dynamo:records"), "2");
   EXPECT_EQ(server.ask("HGET dynamo:records a"), "1");
   EXPECT_EQ(server.ask("DBSIZE"), "2") << "records and the version of the format: nothing else is left over";
-  EXPECT_EQ(server.ask("GET dynamo:version"), "1");
+  EXPECT_EQ(server.ask("GET dynamo:version"), "2");
 }
 
 TEST(RedisStorage, WhatRedisFoundOnItsDiskGivesWayToTheImage) {
