@@ -103,8 +103,10 @@ const std::vector<BugInfo>& all_bugs() {
        "--workload counter --nodes 3 --nemesis power-loss --aim all --time-limit 3s"},
       {"serve-damaged", "a node serves and spreads a record that was damaged on its disk (only on real nodes)",
        "siblings",
-       "--workload register --nodes 3 --nemesis damaged-files --value-padding 20000 --key-life 1 --rate 100 "
-       "--nemesis-interval 500ms --time-limit 20s"},
+       "--workload register --replicas 5 --read-quorum 3 --write-quorum 3 --nemesis damaged-files --value-padding "
+       "20000 "
+       "--key-life 1 --rate 30 --nemesis-interval 1s --time-limit 8s",
+       3},
       {"trust-any-redis", "a node accepts a Redis that is configured to evict keys or to skip fsync", "crashes",
        kOnBadRedis},
       {"no-write-back", "a node does not restore the data that its Redis has lost", "crashes", kOnBadRedis},
