@@ -55,7 +55,8 @@ UNSAFE = {
 
 
 # The targets that are also run on the workload that deletes.
-DELETING = ["couchdb/couchdb", "dynamo/dynamo", "etcd/etcd", "garage/fsync", "nats/nats", "redis", "sqlite/sqlite", "zookeeper/zookeeper"]
+DELETING = ["couchdb/couchdb", "dynamo/dynamo", "etcd/etcd", "garage/fsync", "nats/nats", "redis", "sqlite/sqlite",
+            "zookeeper/zookeeper"]
 RUNS = {target: (target, workload, nemesis) for target, workload, nemesis in SAFE} | {
     f"{target}-deletes": (target, "register-delete", "kill") for target in DELETING}
 

@@ -121,21 +121,23 @@ for line in sys.stdin:
         reply = {"type": "error", "code": 22}
     elif body["type"] == "cas":
         values[key] = body["to"]
-    print(json.dumps({"src": message["dest"], "dest": message["src"], "body": reply | {"in_reply_to": body["msg_id"]}}), flush=True)
+    reply["in_reply_to"] = body["msg_id"]
+    print(json.dumps({"src": message["dest"], "dest": message["src"], "body": reply}), flush=True)
 """
 
 
-@pytest.mark.parametrize("every, flag, code", [(1, "--check-failed-cas", VALID), (3, "--check-failed-cas", INVALID), (3, "", VALID)])
+@pytest.mark.parametrize("every, flag, code",
+                         [(1, "--check-failed-cas", VALID), (3, "--check-failed-cas", INVALID), (3, "", VALID)])
 def test_maelstroms_error_22_is_checked_on_request(harness, every, flag, code):
     (harness.folder / "node.py").write_text(SHY_NODE)
-    ended = harness(f"test -w lin-kv --bin 'python3 node.py {every}' --node-count 1 --sim --seed 1 --time-limit 5 --rate 30 {flag}",
-                    expect=code)
+    ended = harness(f"test -w lin-kv --bin 'python3 node.py {every}' --node-count 1 --sim --seed 1 --time-limit 5 --rate 30",
+                    *flag.split(), expect=code)
     assert ("had to fail" in ended.text) == (not flag)
 
 
 @pytest.mark.parametrize("flags", ["", "--plain", "--lin"])
 def test_the_built_in_store_keeps_values_of_its_largest_size(harness, flags):
-    run = f"run --sim --seed 1 -w register {flags} --nemesis partition --nodes 3 --rate 3 --time-limit 4s --keys 2 --value-padding"
-    harness(run, (1 << 20) - 32)
+    run = f"run --sim --seed 1 -w register {flags} --nemesis partition --nodes 3 --rate 3 --time-limit 4s --keys 2"
+    harness(run, "--value-padding", (1 << 20) - 32)
     assert len(json.dumps(harness.history())) < 1 << 20
-    harness(run, 1 << 20, expect=BAD_INPUT)
+    harness(run, "--value-padding", 1 << 20, expect=BAD_INPUT)

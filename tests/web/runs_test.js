@@ -56,11 +56,11 @@ test("runs and searches are listed together, and a finding has all that explains
     const [lossy, clean, failed] = await page.locator("tbody").allTextContents();
     assert.match(lossy, /^! valid, with losses\d+ acknowledged additions? w\w+ lost/);
     assert.match(clean, /^✓ validno failure.*2 runs/);
-    assert.match(failed, /^✗ invalid.*counter: impossible sum1 of \d+ runs?/);
+    assert.match(failed, /^✗ invalid.*counter: increment counted twice1 of \d+ runs?/);
 
-    await page.getByRole("button", { name: "counter: impossible sum" }).click();
+    await page.getByRole("button", { name: "counter: increment counted twice" }).click();
     await page.getByText("1 of 3 match").waitFor();
-    await page.locator(".finding", { hasText: "impossible sum" }).getByRole("button").click();
+    await page.locator(".finding", { hasText: "increment counted twice" }).getByRole("button").click();
     await page.reload(); // the address now names the finding
     for (const text of [/run --sim --schedule .*schedule.txt/, /@.* counter.add /]) await page.getByText(text).waitFor();
     await page.getByRole("heading", { name: "Story" }).waitFor();
