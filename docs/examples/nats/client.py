@@ -65,7 +65,7 @@ def read_directly(connection: Connection, subject: str) -> Json:
     headers, _, body = connection.exchange(f"$JS.API.DIRECT.GET.{STREAM}.{subject}", "").partition(b"\r\n\r\n")
     status = headers.splitlines()[0].decode().removeprefix("NATS/1.0").strip()
     if not status:
-        return {"type": "ok", "value": body.decode(errors="replace")}
+        return {"type": "ok", "value": body.decode(errors="replace") or None}
     return {"type": "ok", "value": None} if status.startswith("404") else {"type": "fail", "error": status}
 
 
@@ -77,17 +77,15 @@ def carry_out(connection: Connection, operation: Json) -> Json:
     if operation["f"] == "is-leader":
         return {"type": "ok", "value": leader_of(connection) == operation["node"]}
     subject = f"{STREAM}.{operation['key']}"
-    if operation["f"] == "write":
-        answer = connection.request(subject, operation["value"])
-        return {"type": "info", "error": answer["error"]["description"]} if "error" in answer else {"type": "ok"}
-    if operation["f"] == "delete":
-        answer = connection.request(f"$JS.API.STREAM.PURGE.{STREAM}", json.dumps({"filter": subject}))
+    if operation["f"] in ("write", "delete"):  # as in NATS's key-value store, an empty message marks a deletion
+        answer = connection.request(subject, operation.get("value") or "")
         return {"type": "info", "error": answer["error"]["description"]} if "error" in answer else {"type": "ok"}
     if "--direct" in sys.argv:
         return read_directly(connection, subject)
     answer = connection.request(f"$JS.API.STREAM.MSG.GET.{STREAM}", json.dumps({"last_by_subj": subject}))
     if "error" not in answer:
-        return {"type": "ok", "value": binascii.a2b_base64(answer["message"]["data"]).decode(errors="replace")}
+        data = binascii.a2b_base64(answer["message"].get("data", ""))
+        return {"type": "ok", "value": data.decode(errors="replace") or None}
     if answer["error"].get("err_code") == NO_MESSAGE:
         return {"type": "ok", "value": None}
     return {"type": "fail", "error": answer["error"]["description"]}
