@@ -19,7 +19,7 @@ int difficulty_of(const Result& result) {
   if (witness.kind() == checkers::Anomaly::kCrash) return 0;  // it may explain all the rest
   if (witness.events.empty()) return 6;
   if (result.checker == "convergence" || result.checker == "holders" || result.checker == "recovery") return 5;
-  if (family == kLoss) return 1;
+  if (family == kLoss || witness.kind() == checkers::Anomaly::kDeletedValue) return 1;
   if (family == kStaleness || family == kFailedWrite || family == kRevival || family == kRepetition ||
       witness.kind() == checkers::Anomaly::kStaleReplica)
     return 2;

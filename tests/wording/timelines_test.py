@@ -99,6 +99,14 @@ def test_a_returning_member_shows_the_dropped_tombstone(snapshot, harness):
     assert story["has_reason"] and len({row["node"] for row in rows(story, "dropped") if row["write"] == 0}) == 2
 
 
+def test_a_deleted_value_that_returns_is_traced_to_the_dropped_tombstone(snapshot, harness):
+    harness("run --sim --bug expire-tombstones --workload register-delete --no-hints --nemesis long-outage --time-limit 5h "
+            "--seed 1", expect=INVALID)
+    story = snapshot.story()
+    assert story["anomaly"] == "deleted value came back" and story["has_reason"]
+    assert not harness("story --checker siblings --json").json["has_reason"]  # the newer value was rightly deleted
+
+
 def test_the_line_of_a_hint_ends_with_the_hint(harness):
     harness("run --sim --bug forget-hints --schedule", PLANTED / "forget-hints.txt", expect=INVALID)
     story = harness("story --json").json

@@ -298,6 +298,10 @@ class Follower {
     const std::string& node = change.node;
     if (const Operation* write = write_without_a_dot(change, earlier)) {
       draft_.selection.rivals.insert(write);
+      if (write->is(checkers::Op::kDelete)) {  // it needs no dot
+        return {fmt::format("{} applies {}, which removes {}", node, whose(Trace(*write)), it()),
+                fmt::format("{} applied {}", node, whose(Trace(*write))), true};
+      }
       const std::string what = whose(Trace(*write)) + " without advancing its version vector";
       return {fmt::format("{} applies {}, and its copy no longer has {}", node, what, it()),
               fmt::format("{} lost it by applying {}", node, what)};

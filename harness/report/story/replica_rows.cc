@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "checkers/explain.h"
 #include "harness/report/story/counts.h"
@@ -60,6 +61,22 @@ std::string why_back(const Trail& addition, const Trail& removal) {
                          : fmt::format("; {} had never stored the removal", source));
 }
 
+// The same for a deleted value, whose tombstone has no trail of its own. Also adds the rows of the dropped tombstones.
+std::string why_undeleted(Draft& draft, const Trail& value, const Operation& deletion) {
+  std::set<std::string> reaped;
+  for (const Change& change : value.life.changes) {
+    if (change.time < deletion.start() || change.time > draft.selection.end || !change.home.empty()) continue;
+    if (change.cause.kind == node::Cause::Kind::kReap && reaped.insert(change.node).second) {
+      draft.add(Moment::Weight::kCause, change.time, Moment::Kind::kDropped, change.node,
+                change.node + " forgets the deletion: it drops the tombstone");
+    } else if (reaped.contains(change.node) && value.trace.in(change.record, change.versions)) {
+      return fmt::format("{} dropped the tombstone, and at {} it got the value back{}", change.node,
+                         checkers::seconds(change.time), route_of(change));
+    }
+  }
+  return "";
+}
+
 // Notes a node that held a write several times when the write was acknowledged without a quorum.
 void note_double_copies(Draft& draft, const Trail& trail) {
   std::map<std::string, std::vector<std::string>> roles;
@@ -88,9 +105,15 @@ void add_replica_changes(Draft& draft) {
     const KeyLife* life = life_of(draft.history, draft.lives, *write);
     if (life == nullptr) continue;
     const Trail& trail = trails.emplace_back(follow(draft, *write, *life, static_cast<int>(trails.size())));
-    if (draft.contradiction.kind == Contradiction::Kind::kUndeleted) continue;  // the rows show who kept the value
-    if (write == central) {
-      draft.reason = tell_fate(draft, trail);
+    if (draft.contradiction.kind == Contradiction::Kind::kUndeleted) {
+      if (write == central) draft.reason = why_undeleted(draft, trail, *draft.contradiction.earlier);
+    } else if (write == central) {
+      // A value that a client may have deleted is rightly gone, which does not explain why an older one is back.
+      const auto deletes_it = [write](const Operation* each) {
+        return each->is(checkers::Op::kDelete) && !each->failed() && each->returned > write->invoked;
+      };
+      if (!draft.subject.is(Family::kRevival) || std::ranges::none_of(draft.selection.writes, deletes_it))
+        draft.reason = tell_fate(draft, trail);
     } else if (draft.subject.is(Anomaly::kTooFewHolders)) {
       note_double_copies(draft, trail);
     } else if (trail.copies.empty() && write->argument().is_int()) {
