@@ -52,7 +52,7 @@ class Checksums : public Storage {
       item.damaged = !intact;
       return item;
     };
-    const auto done = beneath_->read([&](StoredItem item) {
+    auto done = beneath_->read([&](StoredItem item) {
       if (item.table != Table::kState) return take(verified(std::move(item)));
       if (item.key != kChecksumsKey) return state.push_back(std::move(item));
       has_mark = true;

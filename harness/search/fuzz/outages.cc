@@ -13,7 +13,7 @@ bool is_seed_of_outage(const RunSettings& s, const SwarmFrame& frame, const Syst
   return is_free && system.traits().max_outage > Millis(0) && s.cluster.seed % kOneSeedIn == kOneSeedIn - 1;
 }
 
-RunSettings with_long_outage(RunSettings s, const SwarmFrame& frame, const SearchStrategy& strategy,
+RunSettings with_long_outage(const RunSettings& s, const SwarmFrame& frame, const SearchStrategy& strategy,
                              workloads::Random& random) {
   using namespace std::chrono_literals;
   constexpr double kMaxOperations = 400;

@@ -9,7 +9,7 @@ namespace harness {
 bool is_seed_of_outage(const RunSettings& settings, const SwarmFrame& frame, const System& system);
 
 // Keeps the cluster and about the number of operations.
-RunSettings with_long_outage(RunSettings settings, const SwarmFrame& frame, const SearchStrategy& strategy,
+RunSettings with_long_outage(const RunSettings& settings, const SwarmFrame& frame, const SearchStrategy& strategy,
                              workloads::Random& random);
 
 }  // namespace harness
