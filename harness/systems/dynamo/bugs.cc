@@ -101,7 +101,8 @@ const std::vector<BugInfo>& all_bugs() {
       {"skip-sync",
        "a node never fsyncs its log, so its writes survive a kill but not a power loss (only on real nodes)", "counter",
        "--workload counter --nodes 3 --nemesis power-loss --aim all --time-limit 3s"},
-      {"serve-damaged", "a node serves and spreads a record that was damaged on its disk (only on real nodes)",
+      {"serve-damaged",
+       "a node serves and spreads a record that was damaged on its disk (only on real nodes, and not in every run)",
        "siblings",
        "--workload register --replicas 5 --read-quorum 3 --write-quorum 3 --nemesis damaged-files --value-padding "
        "20000 "
