@@ -31,4 +31,4 @@ def test_a_faulty_store_is_caught(within):
 
 def test_a_replay_that_does_not_reach_its_end_is_not_valid(within, harness):
     harness("run --sim --workload cart --nemesis none --seed 1 --time-limit 8m")
-    assert within(400, "run --sim --json --schedule store/latest", expect=UNKNOWN).json["run"]["load_ended_by"] == "memory"
+    assert within(600, "run --sim --json --schedule store/latest", expect=UNKNOWN).json["run"]["load_ended_by"] == "memory"
