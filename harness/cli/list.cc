@@ -7,7 +7,6 @@
 
 #include "checkers/verdict.h"
 #include "harness/base/nearest.h"
-#include "harness/base/shell.h"
 #include "harness/cli/command.h"
 #include "harness/cli/results.h"
 #include "harness/hosts/faults/injector.h"
@@ -52,10 +51,9 @@ std::vector<Entry> nemeses() {
 std::vector<Entry> bugs() {
   std::vector<Entry> all;
   for (const BugInfo& bug : all_bugs()) {
-    const std::string run = fmt::format("{} run --bug {} {}", program_name(), bug.name, bug.flags);
     all.push_back({std::string(bug.name),
                    std::string(bug.what),
-                   {{"checker", bug.checker}, {"command", run}, {"seed", bug.seed}}});
+                   {{"checker", bug.checker}, {"command", command_for(bug)}, {"seed", bug.seed}}});
   }
   return all;
 }

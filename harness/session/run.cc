@@ -188,9 +188,8 @@ checkers::Judgement Run::judge(const checkers::History& history) {
     judgement.verdict = Verdict::kUnknown;
   const auto bug = std::ranges::find(all_bugs(), history.test.bug, &BugInfo::name);
   if (bug != all_bugs().end() && judgement.verdict != Verdict::kInvalid && !judgement.results.empty()) {
-    judgement.results.front().leave_out(
-        checkers::Gap::kPlantedBug, 1,
-        fmt::format("{} run --bug {} {} --seed {}", program_name(), bug->name, bug->flags, bug->seed));
+    judgement.results.front().leave_out(checkers::Gap::kPlantedBug, 1,
+                                        fmt::format("{} --seed {}", command_for(*bug), bug->seed));
   }
   return judgement;
 }

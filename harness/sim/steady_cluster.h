@@ -2,8 +2,7 @@
 // of the start. They need not hold afterwards, so the checks end there.
 //
 //   Repair before reply   a read is answered only when R of the nodes that answered hold the data of the first R,
-//   unless
-//                         it has waited for hint_timeout
+//                         unless it has waited for hint_timeout
 //   One tag per write     all attempts of a linearizable write with an ID get the same tag
 #pragma once
 

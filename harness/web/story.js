@@ -20,6 +20,9 @@ import { stepper } from "stepper";
 
 const kHeader = 34;
 
+/** The first wrong read looks like the one that the proof cites. @param {Moment} moment */
+const shownAs = ({ kind, wrong }) => (wrong ? "found" : kind);
+
 /** For each kind of event in the diagram: its symbol, and the CSS class that colours it. */
 const kSigns = /** @type {Record<string, [string, string]>} */ ({
   asked: ["→", "asks"],
@@ -46,7 +49,7 @@ const kSigns = /** @type {Record<string, [string, string]>} */ ({
  */
 export function storyView(story) {
   const rows = story.moments.map((moment) => {
-    const [sign, colour] = kSigns[moment.wrong ? "found" : moment.kind] ?? ["·", "faint"];
+    const [sign, colour] = kSigns[shownAs(moment)] ?? ["·", "faint"];
     return h(
       "li",
       { class: `moment ${moment.kind}` },
@@ -141,7 +144,7 @@ function draw(story, rows) {
     const at = x(moment.node);
     const { peer } = moment;
     if (peer && peer !== moment.node && story.nodes.includes(peer)) svg.append(arrow(x(peer), at, middles[i], moment.kind));
-    const [sign, colour] = kSigns[moment.wrong ? "found" : moment.kind] ?? ["·", "faint"];
+    const [sign, colour] = kSigns[shownAs(moment)] ?? ["·", "faint"];
     svg.append(
       s("circle", { cx: at, cy: middles[i], r: 8, class: "paper" }),
       s("text", { x: at, y: middles[i] + 5, class: `mark ${colour}` }, sign),
@@ -214,7 +217,7 @@ function lookAfter({ moments, among_clients }, i, node) {
   if (kind !== "asked") return kind === "open" ? "keeps" : "lacks";
   const answer = moments.slice(i + 1).find((later) => later.node === node);
   if (!answer) return "keeps";
-  return { failed: "failed", open: "keeps", found: "wrong" }[answer.wrong ? "found" : answer.kind] ?? "has";
+  return { failed: "failed", open: "keeps", found: "wrong" }[shownAs(answer)] ?? "has";
 }
 
 /**

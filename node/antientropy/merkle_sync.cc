@@ -22,6 +22,8 @@ constexpr Slot kTurns = 64;
 constexpr Duration kPause = std::chrono::milliseconds(100);
 // An exchange takes no further group of slots once it covers this many keys. Their digests would not fit into it.
 constexpr size_t kKeysPerExchange = 12'000;
+// For a region with more keys, the digests of its sixteen parts are shorter than the list of its keys.
+constexpr size_t kMaxListedKeys = 16;
 // A node counts as far behind while it receives this much news in this time.
 constexpr size_t kSupplyBytes = 32u << 10;
 constexpr Duration kSupplyTime = std::chrono::milliseconds(500);
@@ -197,7 +199,7 @@ void MerkleSync::look_into(const Region& region, Answer& answer) const {
     answer.cut_short = true;
     return;
   }
-  if (tree.count(region) > std::min<size_t>(limits_.leaf_items, 16) && region.depth < Region::kDeepest) {
+  if (tree.count(region) > std::min(limits_.leaf_items, kMaxListedKeys) && region.depth < Region::kDeepest) {
     SyncBranches::Branch branch{region, {}};
     for (unsigned nibble = 0; nibble < 16; ++nibble) branch.digests[nibble] = tree.digest(region.child(nibble));
     answer.branches.branches.push_back(branch);

@@ -11,6 +11,7 @@
 #include "harness/session/run.h"
 #include "harness/systems/all.h"
 #include "harness/systems/dynamo/bugs.h"
+#include "node/testing/bugs.h"
 #include "tests/bench/bench.h"
 #include "tests/bench/spent.h"
 
@@ -129,7 +130,7 @@ int bench_sim(const BenchFlags& flags) {
   Terminal terminal(stdout);
   std::vector<std::string> bugs;
   for (const BugInfo& bug : all_bugs()) {
-    if (bug.name == "skip-sync" || bug.name == "serve-damaged") continue;  // only real nodes can have these
+    if (node::needs_real_files(std::ranges::find(node::all_bugs(), bug.name, &node::BugName::name)->bug)) continue;
     if (only.empty() || std::find(only.begin(), only.end(), bug.name) != only.end()) bugs.emplace_back(bug.name);
   }
   if (only.empty()) {

@@ -96,7 +96,7 @@ def test_a_returning_member_shows_the_dropped_tombstone(snapshot, harness):
     harness("run --bug reap-early --sim --workload set --strict --no-hints --nemesis partition --partition one-way "
             "--nemesis-interval 500ms --time-limit 10s --seed 5", expect=INVALID)
     story = snapshot.story()
-    assert story["has_reason"] and len({row["node"] for row in rows(story, "dropped") if row["write"] == 0}) == 2
+    assert story["has_reason"] and {row["node"] for row in rows(story, "dropped") if row["write"] == 0} == {"n4", "n5"}
 
 
 def test_a_deleted_value_that_returns_is_traced_to_the_dropped_tombstone(snapshot, harness):

@@ -3,10 +3,13 @@
 // times in a few seconds.
 #include "harness/systems/dynamo/bugs.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <charconv>
 #include <iterator>
 
+#include "harness/base/shell.h"
 #include "node/base/hash.h"
 
 namespace harness {
@@ -104,9 +107,8 @@ const std::vector<BugInfo>& all_bugs() {
       {"serve-damaged",
        "a node serves and spreads a record that was damaged on its disk (only on real nodes, and not in every run)",
        "siblings",
-       "--workload register --replicas 5 --read-quorum 3 --write-quorum 3 --nemesis damaged-files --value-padding "
-       "20000 "
-       "--key-life 1 --rate 30 --nemesis-interval 1s --time-limit 8s",
+       "--workload register --replicas 5 --read-quorum 3 --write-quorum 3 --nemesis damaged-files "
+       "--value-padding 20000 --key-life 1 --rate 30 --nemesis-interval 1s --time-limit 8s",
        3},
       {"trust-any-redis", "a node accepts a Redis that is configured to evict keys or to skip fsync", "crashes",
        kOnBadRedis},
@@ -134,6 +136,10 @@ constexpr std::string_view kStrange[] = {"acknowledge-early", "repair-with-first
                                          "skip-range",        "stale-table"};
 
 }  // namespace
+
+std::string command_for(const BugInfo& bug) {
+  return fmt::format("{} run --bug {} {}", program_name(), bug.name, bug.flags);
+}
 
 std::string_view bug_behind(std::string_view name) {
   constexpr std::string_view kCode = "strange:";

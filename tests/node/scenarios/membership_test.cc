@@ -1,8 +1,7 @@
 // Nodes join, leave, die and are replaced while clients keep working. No strict read may miss an acknowledged write.
-#include <ranges>
-
 #include <algorithm>
 #include <functional>
+#include <ranges>
 
 #include "tests/node/sim/changing.h"
 
@@ -165,8 +164,6 @@ TEST(Membership, HintsForANodeThatHasGoneReachTheNewHomes) {
   for (const std::string& key : keys) EXPECT_TRUE(t.homes_equal(key)) << key;
 }
 
-// If a hint is addressed to a node that is leaving, the hinted write must also reach the key's new owner. Delivery to
-// the leaving node is not enough, because the new owner may already have copied that node's data.
 // A write that began before the node left can end after that.
 TEST(Membership, ALateHintForANodeThatHasGoneReachesTheNewHomes) {
   Changing t(with_spares(5, 0));
@@ -185,6 +182,8 @@ TEST(Membership, ALateHintForANodeThatHasGoneReachesTheNewHomes) {
   EXPECT_TRUE(t.until([&] { return t.stat(keeper, "hints") == 0; }, 2s));
 }
 
+// If a hint is addressed to a node that is leaving, the hinted write must also reach the key's new owner. Delivery to
+// the leaving node is not enough, because the new owner may already have copied that node's data.
 TEST(Membership, AHintForANodeThatGoesIsNotForgottenWithIt) {
   auto setup = with_spares(5, 0);
   setup.mode = Mode::kSloppy;

@@ -255,11 +255,11 @@ RC_GTEST_PROP(MessageProperty, AMessageComesBackFromItsPacket, ()) {
 }
 
 RC_GTEST_PROP(MessageProperty, ATruncatedOrLengthenedMessageIsRefused, ()) {
-  const Message sent = a_message();
-  RC_PRE(!std::holds_alternative<Fetched>(sent.body));  // its last field may be left out
+  Message sent = a_message();
   Packet packet = encode(sent);
   Message read;
-  RC_ASSERT(!decode(packet + *generators::any_bits<char>(), read));
+  if (auto* page = std::get_if<Fetched>(&sent.body)) page->recovering = true;  // only then is its last field sent
+  RC_ASSERT(!decode(encode(sent) + *generators::any_bits<char>(), read));
   packet.resize(*generators::in_range<size_t>(0, packet.size()));
   RC_ASSERT(!decode(packet, read));
 }

@@ -35,6 +35,15 @@ TEST(Swarm, EverySeedIsARunOfItsOwnAndTheSameEachTime) {
   EXPECT_EQ(nemeses.size(), simulated_nemeses().size()) << "every kind of fault has its turn";
 }
 
+TEST(Swarm, SomeSeedsWriteValuesOfAlmostAMegabyte) {
+  const auto dynamo = make_dynamo("dynamo-node", "");
+  const auto strategy = search_strategy(*dynamo);
+  int largest = 0;
+  for (uint64_t seed = 1; seed <= 2'000; ++seed)
+    largest = std::max(largest, draw_swarm({}, *strategy, seed).cluster.value_padding);
+  EXPECT_GT(largest, (1 << 20) - 100);
+}
+
 TEST(Swarm, WhatIsFixedIsNotDrawn) {
   const auto dynamo = make_dynamo("dynamo-node", "");
   SwarmFrame frame;
