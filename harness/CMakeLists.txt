@@ -25,7 +25,8 @@ target_link_libraries(harness_cli PUBLIC harness_search harness_reconcile CLI11:
 compile_as(cold harness_cli)
 
 # The folders, in the order of their layers. Each lists its own sources.
-foreach(folder base vtime faults web plugin hosts systems settings report run sim servers maelstrom browser session search cli)
+foreach(folder base simulation/time simulation/plugin hosts systems settings report run simulation/world simulation/linux
+               simulation/maelstrom browser session reconcile search cli)
   add_subdirectory(${folder})
 endforeach()
 

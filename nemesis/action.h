@@ -2,8 +2,9 @@
 // (nemesis.h) consist of actions.
 //
 // To add an action, add an enumerator below, a row in action.cc, and a case in each kind of host that supports it
-// (harness/hosts/faults/, harness/sim/sim_hosts.cc). The row determines how the action appears in schedules, histories
-// and progress output, and how it is undone. These are the rows of `@1.500s pause n2` and `@3.000s resume n2`:
+// (harness/hosts/actions/, harness/simulation/world/sim_hosts.cc). The row determines how the action appears in
+// schedules, histories and progress output, and how it is undone. These are the rows of `@1.500s pause n2` and `@3.000s
+// resume n2`:
 //
 //   {.id = Id::kPause, .name = "pause", .operands = Operands::kNodes, .effect = Effect::kPaused,
 //    .in_force = "{} paused", .undo = Id::kResume},

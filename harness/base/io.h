@@ -1,5 +1,5 @@
 // How the harness reaches a store: by connections of its own, and by programs that it starts. They are real
-// (event_loop.h), or live in the simulated world (harness/servers/). The descriptors are real in both.
+// (event_loop.h), or live in the simulated world (harness/simulation/linux/). The descriptors are real in both.
 #pragma once
 
 #include <netinet/in.h>

@@ -2,7 +2,7 @@
 // run_until(). Everything else happens in callbacks on the same thread.
 //
 // In a real run, the loop waits for sockets (event_loop.h). In a simulated run, it jumps from event to event on virtual
-// time (harness/sim/sim_loop.h). So code that needs the time must ask the loop, never the system's clock.
+// time (harness/simulation/world/sim_loop.h). So code that needs the time must ask the loop, never the system's clock.
 #pragma once
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+add_subdirectory(pages)
 cold_sources(harness_lib
   dashboard/dashboard.cc
   dashboard/programs.cc

@@ -29,8 +29,8 @@
 #include "harness/report/wording.h"
 #include "harness/session/check_flags.h"
 #include "harness/session/report_facts.h"
+#include "harness/session/results/store.h"
 #include "harness/session/run.h"
-#include "harness/session/store.h"
 
 namespace harness {
 

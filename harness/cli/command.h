@@ -17,7 +17,7 @@
 
 #include "harness/base/loop.h"
 #include "harness/base/program.h"
-#include "harness/session/children.h"
+#include "harness/session/parallel/children.h"
 #include "harness/settings/run_flags.h"
 
 namespace CLI {

@@ -16,8 +16,8 @@
 #include "harness/report/text.h"
 #include "harness/search/fuzz/merge.h"
 #include "harness/search/fuzz/strategy.h"
+#include "harness/session/results/store.h"
 #include "harness/session/run.h"
-#include "harness/session/store.h"
 
 namespace harness {
 

@@ -15,8 +15,8 @@
 #include "harness/report/text.h"
 #include "harness/search/fuzz/finding.h"
 #include "harness/search/fuzz/recheck.h"
+#include "harness/session/results/store.h"
 #include "harness/session/run_error.h"
-#include "harness/session/store.h"
 
 namespace harness {
 namespace {

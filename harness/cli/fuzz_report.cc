@@ -17,7 +17,7 @@
 #include "harness/search/fuzz/repeatable.h"
 #include "harness/search/fuzz/search_file.h"
 #include "harness/session/protection.h"
-#include "harness/session/store.h"
+#include "harness/session/results/store.h"
 
 namespace harness {
 

@@ -9,7 +9,7 @@
 #include "harness/base/nearest.h"
 #include "harness/cli/command.h"
 #include "harness/cli/results.h"
-#include "harness/hosts/faults/injector.h"
+#include "harness/hosts/actions/injector.h"
 #include "harness/hosts/kind.h"
 #include "harness/report/terminal.h"
 #include "harness/session/run.h"

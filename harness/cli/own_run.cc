@@ -11,7 +11,7 @@
 
 #include "harness/base/read_file.h"
 #include "harness/base/shell.h"
-#include "harness/session/store.h"
+#include "harness/session/results/store.h"
 
 namespace harness {
 

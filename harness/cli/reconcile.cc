@@ -13,13 +13,13 @@
 #include "harness/cli/command.h"
 #include "harness/cli/reconcile_report.h"
 #include "harness/cli/series.h"
+#include "harness/reconcile/model.h"
+#include "harness/reconcile/picture.h"
+#include "harness/reconcile/replay.h"
+#include "harness/reconcile/selection.h"
 #include "harness/report/check_progress.h"
-#include "harness/search/reconcile/model.h"
-#include "harness/search/reconcile/picture.h"
-#include "harness/search/reconcile/plan.h"
-#include "harness/search/reconcile/replay.h"
+#include "harness/session/results/store.h"
 #include "harness/session/run.h"
-#include "harness/session/store.h"
 
 namespace harness {
 

@@ -9,9 +9,9 @@
 #include "checkers/verdict.h"
 #include "harness/base/duration.h"
 #include "harness/base/line_program.h"
+#include "harness/reconcile/laws.h"
+#include "harness/reconcile/story.h"
 #include "harness/report/junit.h"
-#include "harness/search/reconcile/laws.h"
-#include "harness/search/reconcile/story.h"
 
 namespace harness {
 

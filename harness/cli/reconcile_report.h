@@ -3,8 +3,8 @@
 
 #include <string>
 
+#include "harness/reconcile/search.h"
 #include "harness/report/terminal.h"
-#include "harness/search/reconcile/search.h"
 
 namespace harness {
 

@@ -5,7 +5,7 @@
 
 #include "harness/base/program.h"
 #include "harness/search/fuzz/campaign.h"
-#include "harness/session/artifacts.h"
+#include "harness/session/results/artifacts.h"
 
 namespace harness {
 

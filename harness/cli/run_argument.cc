@@ -8,7 +8,7 @@
 
 #include "harness/base/printable.h"
 #include "harness/search/fuzz/search_file.h"
-#include "harness/session/stored_run.h"
+#include "harness/session/results/stored_run.h"
 
 namespace harness {
 

@@ -16,9 +16,9 @@
 #include "harness/report/text.h"
 #include "harness/report/wording.h"
 #include "harness/session/report_facts.h"
+#include "harness/session/results/store.h"
+#include "harness/session/results/stored_run.h"
 #include "harness/session/run_error.h"
-#include "harness/session/store.h"
-#include "harness/session/stored_run.h"
 
 namespace harness {
 

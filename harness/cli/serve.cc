@@ -8,8 +8,8 @@
 #include "harness/browser/serve/site.h"
 #include "harness/cli/command.h"
 #include "harness/report/text.h"
+#include "harness/session/results/store.h"
 #include "harness/session/run.h"
-#include "harness/session/store.h"
 
 namespace harness {
 

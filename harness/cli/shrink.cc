@@ -31,8 +31,8 @@
 #include "harness/search/fuzz/repeatable.h"
 #include "harness/search/fuzz/strategy.h"
 #include "harness/session/protection.h"
+#include "harness/session/results/store.h"
 #include "harness/session/run.h"
-#include "harness/session/store.h"
 #include "harness/settings/run_flags.h"
 #include "harness/settings/schedule_file.h"
 

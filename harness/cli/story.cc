@@ -4,15 +4,15 @@
 
 #include "checkers/explain.h"
 #include "harness/base/signals.h"
+#include "harness/browser/pages/page.h"
 #include "harness/cli/command.h"
 #include "harness/cli/results.h"
 #include "harness/cli/run_argument.h"
 #include "harness/report/story/subject.h"
 #include "harness/report/terminal.h"
 #include "harness/session/check_flags.h"
+#include "harness/session/results/store.h"
 #include "harness/session/run.h"
-#include "harness/session/store.h"
-#include "harness/web/page.h"
 
 namespace harness {
 

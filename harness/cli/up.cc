@@ -11,10 +11,10 @@
 #include "harness/browser/dashboard/dashboard.h"
 #include "harness/cli/command.h"
 #include "harness/report/text.h"
-#include "harness/session/plan.h"
+#include "harness/session/introduction.h"
 #include "harness/session/protection.h"
+#include "harness/session/results/store.h"
 #include "harness/session/session.h"
-#include "harness/session/store.h"
 
 namespace harness {
 

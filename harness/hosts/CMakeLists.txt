@@ -4,20 +4,20 @@ add_library(harness_hosts STATIC
   agent/channel.cc
   agent/network.cc
   agent/processes.cc
-  faults/all.cc
-  faults/bad_disks.cc
-  faults/bad_links.cc
-  faults/cuts.cc
-  faults/damaged_files.cc
-  faults/injector.cc
-  faults/lost_disks.cc
-  faults/processes.cc
-  faults/wrong_clocks.cc
+  actions/all.cc
+  actions/bad_disks.cc
+  actions/bad_links.cc
+  actions/cuts.cc
+  actions/damaged_files.cc
+  actions/injector.cc
+  actions/lost_disks.cc
+  actions/processes.cc
+  actions/wrong_clocks.cc
   firewall.cc
   guard/entries.cc
   guard/file_guard.cc
   guard/foreign_files.cc
-  guard/plan.cc
+  guard/scope.cc
   guard/view.cc
   iptables.cc
   kind.cc
@@ -29,4 +29,5 @@ add_library(harness_hosts STATIC
   guard/mounts.cc)
 target_link_libraries(harness_hosts PUBLIC harness_base nemesis fmt::fmt Threads::Threads)
 compile_as(cold harness_hosts)
+add_subdirectory(injector)
 add_subdirectory(ssh)

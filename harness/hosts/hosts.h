@@ -1,5 +1,5 @@
 // The hosts of a run, one for each node: where a node lives, how it is started and stopped, and the faults that can be
-// applied to it. They are real (real_hosts.h) or simulated (harness/sim/sim_hosts.h).
+// applied to it. They are real (real_hosts.h) or simulated (harness/simulation/world/sim_hosts.h).
 #pragma once
 
 #include <chrono>

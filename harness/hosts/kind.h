@@ -15,8 +15,8 @@ struct HostsKind {
   nemesis::Nemesis::InAll in_all = nemesis::Nemesis::InAll::kOnRealHosts;
 };
 
-extern const HostsKind kSimulatedHosts;  // harness/sim/sim_hosts.h
-extern const HostsKind kServerHosts;     // harness/servers/server_hosts.h
+extern const HostsKind kSimulatedHosts;  // harness/simulation/world/sim_hosts.h
+extern const HostsKind kServerHosts;     // harness/simulation/linux/server_hosts.h
 extern const HostsKind kRealHosts;       // real_hosts.h
 
 }  // namespace harness

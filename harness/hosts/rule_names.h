@@ -3,7 +3,7 @@
 
 #include <array>
 
-#include "harness/faults/network_tools.h"
+#include "harness/hosts/injector/network_tools.h"
 
 namespace harness {
 

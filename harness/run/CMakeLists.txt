@@ -9,9 +9,9 @@ target_sources(harness_lib PRIVATE
   clients/routes.cc
   context.cc
   display.cc
-  faults/acker_kills.cc
-  faults/faults.cc
-  faults/triggers.cc
+  injection/acker_kills.cc
+  injection/faults.cc
+  injection/triggers.cc
   members/tables.cc
   phases/main_phase.cc
   phases/phases.cc
@@ -22,12 +22,12 @@ target_sources(harness_lib PRIVATE
 cold_sources(harness_lib
   base/last_words.cc
   base/repeated_command.cc
-  faults/crash_points.cc
-  faults/custom_faults.cc
-  faults/first_start.cc
-  faults/leader_aim.cc
-  faults/leader_search.cc
-  faults/terminations.cc
+  injection/crash_points.cc
+  injection/custom_faults.cc
+  injection/first_start.cc
+  injection/leader_aim.cc
+  injection/leader_search.cc
+  injection/terminations.cc
   members/member_changes.cc
   members/member_commands.cc
   members/members.cc

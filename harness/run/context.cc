@@ -6,13 +6,13 @@
 #include <utility>
 #include <vector>
 
-#include "harness/run/faults/acker_kills.h"
-#include "harness/run/faults/crash_points.h"
-#include "harness/run/faults/custom_faults.h"
-#include "harness/run/faults/first_start.h"
-#include "harness/run/faults/leader_aim.h"
-#include "harness/run/faults/terminations.h"
-#include "harness/run/faults/triggers.h"
+#include "harness/run/injection/acker_kills.h"
+#include "harness/run/injection/crash_points.h"
+#include "harness/run/injection/custom_faults.h"
+#include "harness/run/injection/first_start.h"
+#include "harness/run/injection/leader_aim.h"
+#include "harness/run/injection/terminations.h"
+#include "harness/run/injection/triggers.h"
 #include "harness/settings/calm_start.h"
 #include "harness/systems/model_program.h"
 #include "nemesis/long_outage.h"

@@ -12,7 +12,7 @@
 #include "harness/run/clients/clients.h"
 #include "harness/run/clients/operations.h"
 #include "harness/run/display.h"
-#include "harness/run/faults/faults.h"
+#include "harness/run/injection/faults.h"
 #include "harness/run/plan.h"
 #include "harness/run/replicas/replicas.h"
 #include "harness/settings/settings.h"

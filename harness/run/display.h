@@ -8,7 +8,7 @@
 
 #include "harness/report/progress.h"
 #include "harness/run/clients/clients.h"
-#include "harness/run/faults/faults.h"
+#include "harness/run/injection/faults.h"
 
 namespace harness {
 

@@ -5,7 +5,7 @@
 #include <functional>
 #include <memory>
 
-#include "harness/run/faults/faults.h"
+#include "harness/run/injection/faults.h"
 #include "harness/systems/procedure.h"
 
 namespace harness {

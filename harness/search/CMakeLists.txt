@@ -35,28 +35,4 @@ cold_sources(harness_search
   shrink/trial.cc)
 target_sources(harness_reconcile PRIVATE
   placement/program_placement.cc
-  placement/search.cc
-  reconcile/features.cc
-  reconcile/generator.cc
-  reconcile/json_program.cc
-  reconcile/history.cc
-  reconcile/laws.cc
-  reconcile/limits.cc
-  reconcile/list_model.cc
-  reconcile/list_order.cc
-  reconcile/map_model.cc
-  reconcile/model.cc
-  reconcile/names.cc
-  reconcile/node_reconciler.cc
-  reconcile/picture.cc
-  reconcile/plan.cc
-  reconcile/program_reconciler.cc
-  reconcile/replay.cc
-  reconcile/search.cc
-  reconcile/series.cc
-  reconcile/shrink.cc
-  reconcile/states.cc
-  reconcile/story.cc
-  reconcile/tree_model.cc
-  reconcile/tree_places.cc
-  reconcile/variations.cc)
+  placement/search.cc)

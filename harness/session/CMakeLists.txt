@@ -1,27 +1,27 @@
 target_sources(harness_lib PRIVATE
-  artifacts.cc
-  log_times.cc
-  maelstrom_testbed.cc
+  results/artifacts.cc
+  results/log_times.cc
+  testbeds/maelstrom_testbed.cc
   session.cc
-  simulated_testbed.cc
-  workers.cc)
+  testbeds/simulated_testbed.cc
+  parallel/workers.cc)
 cold_sources(harness_lib
   check_flags.cc
-  children.cc
+  parallel/children.cc
   memory_guard.cc
   invariants.cc
   monitor_program.cc
   monitors.cc
   scenario.cc
-  plan.cc
+  introduction.cc
   possible_faults.cc
   program_output.cc
   protection.cc
-  real_testbed.cc
+  testbeds/real_testbed.cc
   report_facts.cc
   run.cc
   run_plan.cc
-  server_testbed.cc
-  store.cc
+  testbeds/server_testbed.cc
+  results/store.cc
   store_assertions.cc
-  stored_run.cc)
+  results/stored_run.cc)

@@ -13,8 +13,8 @@
 #include "checkers/formats/rows/rows.h"
 #include "checkers/history_file.h"
 #include "checkers/packed_history.h"
+#include "harness/session/parallel/workers.h"
 #include "harness/session/run_error.h"
-#include "harness/session/workers.h"
 
 namespace harness {
 

@@ -7,7 +7,7 @@
 
 #include "checkers/value.h"
 #include "harness/base/line_program.h"
-#include "harness/maelstrom/cluster.h"
+#include "harness/simulation/maelstrom/cluster.h"
 
 namespace harness {
 

@@ -6,8 +6,8 @@
 
 #include "checkers/formats/syntax/json.h"
 #include "harness/base/duration.h"
-#include "harness/session/artifacts.h"
-#include "harness/session/store.h"
+#include "harness/session/results/artifacts.h"
+#include "harness/session/results/store.h"
 
 namespace harness {
 namespace {

@@ -6,11 +6,11 @@
 #include <map>
 #include <string>
 
-#include "harness/maelstrom/cluster.h"
-#include "harness/maelstrom/log_follower.h"
-#include "harness/maelstrom/message_log.h"
-#include "harness/maelstrom/message_picture.h"
 #include "harness/session/session.h"
+#include "harness/simulation/maelstrom/cluster.h"
+#include "harness/simulation/maelstrom/log_follower.h"
+#include "harness/simulation/maelstrom/message_log.h"
+#include "harness/simulation/maelstrom/message_picture.h"
 
 namespace harness {
 

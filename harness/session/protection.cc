@@ -7,8 +7,8 @@
 
 #include "harness/base/moves.h"
 #include "harness/base/printable.h"
-#include "harness/servers/sandbox.h"
-#include "harness/session/store.h"
+#include "harness/session/results/store.h"
+#include "harness/simulation/linux/sandbox.h"
 
 namespace harness {
 namespace {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "checkers/history.h"
-#include "harness/session/testbed.h"
+#include "harness/session/testbeds/testbed.h"
 #include "harness/systems/system.h"
 
 namespace harness {

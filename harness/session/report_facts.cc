@@ -4,8 +4,8 @@
 #include <fmt/ranges.h>
 
 #include "harness/base/shell.h"
-#include "harness/session/plan.h"
-#include "harness/session/store.h"
+#include "harness/session/introduction.h"
+#include "harness/session/results/store.h"
 #include "harness/settings/run_flags.h"
 #include "harness/systems/ring_layout.h"
 

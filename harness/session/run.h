@@ -10,10 +10,10 @@
 
 #include "checkers/verdict.h"
 #include "harness/base/loop.h"
-#include "harness/maelstrom/said.h"
 #include "harness/report/terminal.h"
 #include "harness/session/run_error.h"
 #include "harness/settings/settings.h"
+#include "harness/simulation/maelstrom/said.h"
 #include "harness/systems/system.h"
 
 namespace harness {

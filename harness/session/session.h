@@ -17,7 +17,7 @@
 #include "harness/run/phases/phases.h"
 #include "harness/session/protection.h"
 #include "harness/session/run_error.h"
-#include "harness/session/testbed.h"
+#include "harness/session/testbeds/testbed.h"
 
 namespace harness {
 

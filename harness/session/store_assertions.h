@@ -10,7 +10,7 @@
 #include "checkers/cluster/assertions.h"
 #include "checkers/cluster/line_pattern.h"
 #include "harness/run/base/recorder.h"
-#include "harness/session/testbed.h"
+#include "harness/session/testbeds/testbed.h"
 #include "harness/systems/system.h"
 
 namespace harness {

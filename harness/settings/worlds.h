@@ -32,7 +32,7 @@ enum class Feature {
   kTargetCheck,  // `target check` and `matrix`, which have only the name of the store to start it
 };
 
-// What runs the nodes of a world (harness/session/testbed.h).
+// What runs the nodes of a world (harness/session/testbeds/testbed.h).
 enum class TestbedKind { kReal, kBuiltIn, kServers, kMaelstrom };
 
 struct WorldKind {

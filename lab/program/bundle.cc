@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "harness/base/system_calls.h"
-#include "harness/session/store.h"
+#include "harness/session/results/store.h"
 
 namespace harness::lab {
 

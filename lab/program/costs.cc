@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "harness/sim/world.h"
+#include "harness/simulation/world/world.h"
 #include "node/replica/stored_key.h"
 
 namespace harness::lab {

@@ -6,7 +6,7 @@
 #include <functional>
 #include <string>
 
-#include "harness/session/children.h"
+#include "harness/session/parallel/children.h"
 
 namespace harness::lab {
 

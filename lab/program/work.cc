@@ -7,7 +7,7 @@
 
 #include "checkers/value.h"
 #include "harness/report/terminal.h"
-#include "harness/session/store.h"
+#include "harness/session/results/store.h"
 #include "harness/systems/program/toml_fields.h"
 #include "lab/program/answers.h"
 #include "lab/program/limited_run.h"

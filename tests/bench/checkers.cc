@@ -9,7 +9,7 @@
 
 #include "harness/base/duration.h"
 #include "harness/report/terminal.h"
-#include "harness/session/workers.h"
+#include "harness/session/parallel/workers.h"
 #include "tests/bench/bench.h"
 #include "tests/bench/beside.h"
 #include "tests/bench/high_water.h"

@@ -9,8 +9,8 @@
 #include "harness/base/duration.h"
 #include "harness/base/event_loop.h"
 #include "harness/report/terminal.h"
+#include "harness/session/parallel/workers.h"
 #include "harness/session/run.h"
-#include "harness/session/workers.h"
 #include "tests/bench/bench.h"
 
 namespace harness {

@@ -7,7 +7,7 @@
 #include "harness/base/duration.h"
 #include "harness/base/scratch.h"
 #include "harness/report/page/html_report.h"
-#include "harness/session/store.h"
+#include "harness/session/results/store.h"
 #include "tests/bench/bench.h"
 #include "tests/bench/spent.h"
 

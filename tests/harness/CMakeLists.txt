@@ -1,18 +1,18 @@
 add_subdirectory(base)
-add_subdirectory(faults)
+add_subdirectory(hosts/injector)
 add_subdirectory(search/explore)
 add_subdirectory(search/fuzz)
 add_subdirectory(hosts/local)
 add_subdirectory(hosts/ssh)
-add_subdirectory(maelstrom)
+add_subdirectory(simulation/maelstrom)
 add_subdirectory(search/placement)
-add_subdirectory(search/reconcile)
+add_subdirectory(reconcile)
 add_subdirectory(systems)
-add_subdirectory(vtime)
+add_subdirectory(simulation/time)
 
 add_executable(harness_test
   session/check_flags_test.cc
-  session/workers_test.cc
+  session/parallel/workers_test.cc
   session/session_test.cc
   report/check_progress_test.cc
   search/fuzz/anomalies_test.cc
@@ -22,17 +22,17 @@ add_executable(harness_test
   search/fuzz/programs_test.cc
   search/fuzz/repeat_test.cc
   search/shrink/shrink_test.cc
-  session/children_test.cc
-  maelstrom/dialect_test.cc
-  maelstrom/message_log_test.cc
-  maelstrom/services_test.cc
+  session/parallel/children_test.cc
+  simulation/maelstrom/dialect_test.cc
+  simulation/maelstrom/message_log_test.cc
+  simulation/maelstrom/services_test.cc
   report/fault_bands_test.cc
   report/page/html_report_test.cc
   report/progress_test.cc
   report/proofs_test.cc
   report/terminal_test.cc
   report/text_test.cc
-  session/artifacts_test.cc
+  session/results/artifacts_test.cc
   run/clients_test.cc
   base/duration_test.cc
   run/fakes.cc
@@ -47,21 +47,21 @@ add_executable(harness_test
   settings/settings_test.cc
   settings/hosts_flags_test.cc
   settings/foreign_store_test.cc
-  session/store_test.cc
-  sim/audit_test.cc
-  sim/client_driven_test.cc
-  sim/event_queue_test.cc
-  sim/redis_host_test.cc
-  sim/redis_test.cc
+  session/results/store_test.cc
+  simulation/world/audit_test.cc
+  simulation/world/client_driven_test.cc
+  simulation/world/event_queue_test.cc
+  simulation/world/redis_host_test.cc
+  simulation/world/redis_test.cc
   ../node/runtime/redis_server.cc
-  sim/simulated_run_test.cc
+  simulation/world/simulated_run_test.cc
   report/story/messages_test.cc
   report/story/node_states_test.cc
   report/story/origin_test.cc
   systems/replies.cc
   browser/http/server_test.cc
   browser/serve/runs_test.cc
-  sim/measured_faults_test.cc)
+  simulation/world/measured_faults_test.cc)
 target_compile_definitions(harness_test PRIVATE HISTORIES_DIR="${CMAKE_SOURCE_DIR}/tests/checkers/histories"
   EXAMPLES="${CMAKE_SOURCE_DIR}/docs/examples" PROGRAMS="${CMAKE_SOURCE_DIR}/tests/harness/search/fuzz")
 target_link_libraries(harness_test PRIVATE harness_search PkgConfig::hiredis PkgConfig::libevent fmt::fmt nlohmann_json::nlohmann_json

@@ -31,7 +31,7 @@ same_run() {
   echo "$*: the same"
 }
 
-"$tree/tests/harness/sim/same_trace.sh" "$native" harness
+"$tree/tests/harness/simulation/world/same_trace.sh" "$native" harness
 same_run --workload register --lin --nemesis partition,kill
 same_run --workload counter --nemesis pause --bug double-increment
 same_run --workload cart --nemesis partition --merge last-write-wins

@@ -7,7 +7,7 @@ self=$(readlink -f "${BASH_SOURCE[0]}")
 cd "$root"
 
 needs() { [[ $(type -P "$1") ]] || { echo "not tried: there is no $1 (.ci/run installs it)" && exit 77; }; }
-makes_the_same_runs() { tests/harness/sim/same_trace.sh "$release/bin/harness" "build/$1/bin/harness"; }
+makes_the_same_runs() { tests/harness/simulation/world/same_trace.sh "$release/bin/harness" "build/$1/bin/harness"; }
 
 case ${1:-} in
   Sanitizers)

@@ -5,7 +5,7 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
-#include "harness/vtime/supervisor.h"
+#include "harness/simulation/time/supervisor.h"
 #include "tests/system/program.h"
 
 namespace system_test {

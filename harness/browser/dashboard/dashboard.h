@@ -1,7 +1,7 @@
 // Serves the page that shows a running cluster: the ring, each node's view of the others, the nodes' data, and the
 // active faults. The page learns of a change within half a second. While no page is open, the nodes are not polled.
 //
-// Under `harness up`, the page has buttons that inject faults (harness/run/faults/faults.h), and a form to read and
+// Under `harness up`, the page has buttons that inject faults (harness/run/injection/faults.h), and a form to read and
 // write values. During a test run it has neither, so that it cannot disturb the test. Only the schedule may inject
 // faults there, and even a read could trigger read repair.
 #pragma once

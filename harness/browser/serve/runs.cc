@@ -10,7 +10,7 @@
 
 #include "harness/base/system_calls.h"
 #include "harness/browser/serve/summaries.h"
-#include "harness/session/stored_run.h"
+#include "harness/session/results/stored_run.h"
 
 namespace harness {
 

@@ -4,7 +4,7 @@
 #include <string_view>
 #include <utility>
 
-#include "harness/web/page.h"
+#include "harness/browser/pages/page.h"
 
 namespace harness {
 

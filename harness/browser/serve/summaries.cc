@@ -20,7 +20,7 @@
 #include "harness/report/wording.h"
 #include "harness/search/fuzz/merge.h"
 #include "harness/search/fuzz/search_file.h"
-#include "harness/session/stored_run.h"
+#include "harness/session/results/stored_run.h"
 
 namespace harness {
 

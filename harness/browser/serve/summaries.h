@@ -1,4 +1,4 @@
-// What the page of `harness serve` shows of one run or search. harness/web/runs.js describes the fields.
+// What the page of `harness serve` shows of one run or search. harness/browser/pages/runs.js describes the fields.
 #pragma once
 
 #include <filesystem>

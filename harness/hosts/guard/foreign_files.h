@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <vector>
 
-#include "harness/hosts/guard/plan.h"
+#include "harness/hosts/guard/scope.h"
 
 namespace harness {
 

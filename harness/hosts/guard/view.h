@@ -21,7 +21,7 @@
 #include <vector>
 
 #include "harness/base/system_calls.h"
-#include "harness/hosts/guard/plan.h"
+#include "harness/hosts/guard/scope.h"
 
 namespace harness {
 

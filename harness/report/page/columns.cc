@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "checkers/operations.h"
-#include "harness/web/page.h"
+#include "harness/browser/pages/page.h"
 
 namespace harness {
 

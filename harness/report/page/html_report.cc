@@ -9,11 +9,11 @@
 #include <unordered_set>
 
 #include "checkers/cluster/assertions.h"
+#include "harness/browser/pages/page.h"
 #include "harness/report/fault_bands.h"
 #include "harness/report/findings.h"
 #include "harness/report/page/columns.h"
 #include "harness/report/wording.h"
-#include "harness/web/page.h"
 
 namespace harness {
 

@@ -12,7 +12,7 @@
 
 #include "harness/run/base/roster.h"
 #include "harness/run/context.h"
-#include "harness/run/faults/faults.h"
+#include "harness/run/injection/faults.h"
 #include "harness/run/members/members.h"
 #include "harness/run/members/tables.h"
 

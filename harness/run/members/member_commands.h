@@ -13,7 +13,7 @@
 #include "harness/run/base/repeated_command.h"
 #include "harness/run/base/roster.h"
 #include "harness/run/context.h"
-#include "harness/run/faults/faults.h"
+#include "harness/run/injection/faults.h"
 #include "harness/systems/system.h"
 
 namespace harness {

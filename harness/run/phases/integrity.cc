@@ -3,7 +3,7 @@
 #include "checkers/cluster/assertions.h"
 #include "checkers/common/looks.h"
 #include "harness/run/base/repeated_command.h"
-#include "harness/run/faults/terminations.h"
+#include "harness/run/injection/terminations.h"
 
 namespace harness {
 namespace {

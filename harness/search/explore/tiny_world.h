@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "harness/search/explore/explore.h"
-#include "harness/sim/disk.h"
+#include "harness/simulation/world/disk.h"
 #include "node/node.h"
 
 namespace harness {

@@ -8,7 +8,7 @@
 #include "harness/search/fuzz/focus.h"
 #include "harness/search/fuzz/seed_report.h"
 #include "harness/search/fuzz/strategy.h"
-#include "harness/session/children.h"
+#include "harness/session/parallel/children.h"
 #include "nemesis/nemesis.h"
 
 namespace harness {

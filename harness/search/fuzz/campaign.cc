@@ -12,9 +12,9 @@
 #include "harness/search/fuzz/finding.h"
 #include "harness/search/fuzz/repeatable.h"
 #include "harness/search/fuzz/seed_report.h"
-#include "harness/session/artifacts.h"
-#include "harness/session/children.h"
-#include "harness/session/store.h"
+#include "harness/session/parallel/children.h"
+#include "harness/session/results/artifacts.h"
+#include "harness/session/results/store.h"
 #include "harness/settings/calm_start.h"
 #include "harness/settings/run_flags.h"
 

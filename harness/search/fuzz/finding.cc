@@ -10,10 +10,10 @@
 #include "harness/base/signals.h"
 #include "harness/base/system_calls.h"
 #include "harness/report/page/html_report.h"
-#include "harness/session/artifacts.h"
 #include "harness/session/protection.h"
 #include "harness/session/report_facts.h"
-#include "harness/session/store.h"
+#include "harness/session/results/artifacts.h"
+#include "harness/session/results/store.h"
 
 namespace harness {
 

@@ -7,7 +7,7 @@
 #include "harness/search/fuzz/pace.h"
 #include "harness/search/fuzz/repeatable.h"
 #include "harness/search/fuzz/strategy.h"
-#include "harness/session/artifacts.h"
+#include "harness/session/results/artifacts.h"
 #include "nemesis/nemesis.h"
 #include "nemesis/track.h"
 

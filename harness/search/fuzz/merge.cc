@@ -8,7 +8,7 @@
 #include "harness/base/shell.h"
 #include "harness/base/signals.h"
 #include "harness/report/terminal.h"
-#include "harness/session/store.h"
+#include "harness/session/results/store.h"
 
 namespace harness {
 

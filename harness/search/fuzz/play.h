@@ -14,10 +14,10 @@
 #include "checkers/history.h"
 #include "checkers/verdict.h"
 #include "harness/hosts/guard/file_guard.h"
-#include "harness/maelstrom/said.h"
 #include "harness/search/fuzz/combinations.h"
 #include "harness/session/run_error.h"
 #include "harness/settings/settings.h"
+#include "harness/simulation/maelstrom/said.h"
 #include "harness/systems/system.h"
 #include "nemesis/schedule.h"
 

@@ -6,10 +6,10 @@
 
 #include "harness/base/printable.h"
 #include "harness/base/signals.h"
-#include "harness/maelstrom/own_timers.h"
 #include "harness/report/terminal.h"
 #include "harness/search/fuzz/play.h"
-#include "harness/vtime/supervisor.h"
+#include "harness/simulation/maelstrom/own_timers.h"
+#include "harness/simulation/time/supervisor.h"
 
 namespace harness {
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/maelstrom/said.h"
 #include "harness/settings/settings.h"
+#include "harness/simulation/maelstrom/said.h"
 #include "harness/systems/system.h"
 
 namespace harness {
@@ -21,8 +21,9 @@ ComparedEnough after_real_time(std::chrono::milliseconds most);
 // Repeats a run, and compares the programs' output with `said`, their output in the first run. Returns a description of
 // the first message that differs, or "".
 //
-// Some programs have timers that run on real time (harness/maelstrom/own_timers.h). Such programs are left without
-// input for the duration `listen` after the repeat. Any message that they send in that time counts as a difference.
+// Some programs have timers that run on real time (harness/simulation/maelstrom/own_timers.h). Such programs are left
+// without input for the duration `listen` after the repeat. Any message that they send in that time counts as a
+// difference.
 std::string first_difference(const RunSettings& settings, const System& system,
                              const std::vector<maelstrom::Said>& said, const ComparedEnough& compared_enough,
                              std::chrono::milliseconds listen = {});

@@ -1,7 +1,7 @@
 #include <nlohmann/json.hpp>
 
+#include "harness/reconcile/json_program.h"
 #include "harness/search/placement/placement.h"
-#include "harness/search/reconcile/json_program.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-// Nodes that speak Maelstrom's protocol on their standard streams (harness/maelstrom/).
+// Nodes that speak Maelstrom's protocol on their standard streams (harness/simulation/maelstrom/).
 #pragma once
 
 #include <memory>

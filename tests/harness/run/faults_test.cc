@@ -1,13 +1,13 @@
-#include "harness/run/faults/faults.h"
+#include "harness/run/injection/faults.h"
 
 #include <gtest/gtest.h>
 
 #include <algorithm>
 
 #include "checkers/verdict.h"
-#include "harness/run/faults/acker_kills.h"
-#include "harness/sim/prompt_worker.h"
-#include "harness/sim/sim_loop.h"
+#include "harness/run/injection/acker_kills.h"
+#include "harness/simulation/world/prompt_worker.h"
+#include "harness/simulation/world/sim_loop.h"
 #include "tests/harness/run/fakes.h"
 
 namespace harness {

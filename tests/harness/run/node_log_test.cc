@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/session/store.h"
+#include "harness/session/results/store.h"
 #include "tests/harness/run/fakes.h"
 
 namespace harness {

@@ -6,7 +6,7 @@
 #include <fstream>
 
 #include "harness/base/scratch.h"
-#include "harness/session/plan.h"
+#include "harness/session/introduction.h"
 #include "harness/settings/run_flags.h"
 #include "harness/systems/all.h"
 

@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "harness/base/random.h"
-#include "harness/sim/world.h"
+#include "harness/simulation/world/world.h"
 #include "node/ring/ring.h"
 #include "tests/node/sim/answer.h"
 

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string>
 
-#include "harness/sim/world.h"
+#include "harness/simulation/world/world.h"
 
 namespace node::sim {
 

@@ -6,7 +6,7 @@
 #include <unistd.h>
 
 #include "harness/search/fuzz/search_file.h"
-#include "harness/session/store.h"
+#include "harness/session/results/store.h"
 #include "tests/harness/run/fakes.h"
 
 namespace harness {

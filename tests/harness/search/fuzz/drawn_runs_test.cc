@@ -8,7 +8,7 @@
 #include "harness/search/fuzz/play.h"
 #include "harness/search/fuzz/strategy.h"
 #include "harness/search/fuzz/swarm.h"
-#include "harness/session/artifacts.h"
+#include "harness/session/results/artifacts.h"
 #include "harness/settings/run_flags.h"
 #include "harness/systems/dynamo/dynamo.h"
 #include "harness/systems/program/maelstrom.h"

@@ -1,0 +1,58 @@
+#include "harness/hosts/guard/scope.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <fstream>
+#include <set>
+#include <string>
+
+#include "harness/hosts/guard/mounts.h"
+
+namespace harness {
+namespace {
+
+GuardPlan::Paths resolve_existing(const GuardPlan::Paths& paths, const GuardPlan& plan) {
+  const auto unless_silent = [&plan](const std::filesystem::path& path) { return plan.is_silent(path) ? "" : path; };
+  std::set<std::filesystem::path> existing;
+  for (const std::filesystem::path& path : paths) {
+    std::error_code ignored;
+    const std::filesystem::path resolved = resolve_links(absolute(path, ignored), unless_silent);
+    if (exists(unless_silent(resolved), ignored)) existing.insert(resolved);
+  }
+  return {existing.begin(), existing.end()};
+}
+
+GuardPlan::Paths bound_unix_sockets(const GuardPlan& plan) {
+  GuardPlan::Paths sockets;
+  std::ifstream table("/proc/net/unix");
+  for (std::string line; std::getline(table, line);) {
+    if (const size_t before = line.find(" /"); before != std::string::npos) sockets.emplace_back(&line[before + 1]);
+  }
+  sockets = resolve_existing(sockets, plan);
+  std::error_code ignored;
+  std::erase_if(sockets, [&ignored](const std::filesystem::path& path) { return !is_socket(path, ignored); });
+  return sockets;
+}
+
+}  // namespace
+
+GuardPlan GuardPlan::of(const Paths& may_change, const std::filesystem::path& results, Paths used) {
+  used.insert(used.end(), {".", results});
+  GuardPlan plan;
+  plan.may_change = resolve_existing(may_change, plan);
+  plan.silent = find_silent_mounts(resolve_existing(used, plan));
+  for (const char* variable : {"HOME", "TMPDIR"}) {
+    if (const char* folder = std::getenv(variable)) used.emplace_back(folder);
+  }
+  std::error_code ignored;
+  plan.results = std::filesystem::canonical(results, ignored);
+  plan.used = resolve_existing(used, plan);
+  plan.sockets = bound_unix_sockets(plan);
+  return plan;
+}
+
+bool GuardPlan::is_silent(const std::filesystem::path& path) const {
+  return std::ranges::any_of(silent, [&path](const std::filesystem::path& mount) { return is_within(path, mount); });
+}
+
+}  // namespace harness

@@ -1,0 +1,50 @@
+#include "harness/run/injection/first_start.h"
+
+#include "harness/base/printable.h"
+
+namespace harness {
+
+FirstStartCrash::FirstStartCrash(Faults& faults, Loop& loop, Hosts& hosts, nemesis::FaultEvent line, bool is_required,
+                                 bool& has_crashed)
+    : faults_(faults),
+      hosts_(hosts),
+      line_(std::move(line)),
+      is_required_(is_required),
+      has_crashed_(has_crashed),
+      timer_(loop, std::bind_front(&FirstStartCrash::kill_and_restart, this), Faults::kRank) {
+  hosts_.watch_calls(std::bind_front(&FirstStartCrash::see, this));
+}
+
+bool FirstStartCrash::see(const std::string& node, const nemesis::CrashPoint& point) {
+  if (node != line_.nodes.front() || !line_.point->matches(point) || ++calls_ != line_.point->nth) return false;
+  facts_.set("point", on_one_line(nemesis::describe(point, node)) + " during its first start");
+  facts_.set("site", nemesis::CrashSite{*line_.point, "", nemesis::CrashSite::Stage::kFirstStart}.name());
+  timer_.arm({});
+  return true;
+}
+
+void FirstStartCrash::kill_and_restart() {
+  has_crashed_ = true;
+  add_measurements(facts_,
+                   hosts_.apply_to(nemesis::FaultEvent::Action::kKill, line_.nodes).value_or(nemesis::Measurements()));
+  (void)hosts_.apply_to(nemesis::FaultEvent::Action::kRestart, line_.nodes);  // an error also ends the simulation
+}
+
+bool FirstStartCrash::take(const nemesis::FaultEvent& fault) {
+  using enum nemesis::FaultEvent::Action;
+  if (fault.action != kKillAtStart) return false;
+  if (fault != line_ || !has_crashed_) {
+    faults_.report_failure(
+        fault, fault == line_ ? "that call was not made during the first start" : "a run can have only one such line",
+        is_required_);
+    return true;
+  }
+  faults_.announce(fault);
+  for (const auto& [action, facts] : {std::pair(kKill, facts_), {kRestart, {}}}) {
+    faults_.record_begin(nemesis::event_of({}, action, fault.nodes), facts);
+    faults_.record_end(nemesis::event_of({}, action, fault.nodes), facts, "");
+  }
+  return true;
+}
+
+}  // namespace harness

@@ -1,0 +1,43 @@
+// Nodes as real processes on hosts, in real time.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <tl/expected.hpp>
+
+#include "harness/base/event_loop.h"
+#include "harness/hosts/ssh/ssh_hosts.h"
+#include "harness/run/base/hosts_thread.h"
+#include "harness/session/run_error.h"
+#include "harness/session/testbeds/testbed.h"
+#include "harness/settings/settings.h"
+
+namespace harness {
+
+// How a run with these settings logs in to its hosts, and what it copies to them.
+SshOptions ssh_options(const RunSettings& settings, const std::filesystem::path& logs);
+
+class RealTestbed : public Testbed {
+ public:
+  // The calling process must be single-threaded, because it enters the network namespace of the local hosts. The nodes'
+  // logs and the data of local nodes go to `directory`. `note` is called with warnings about hosts.
+  static tl::expected<std::unique_ptr<RealTestbed>, RunError> create(
+      const RunSettings& settings, const System& system, const std::filesystem::path& directory,
+      const std::optional<GuardPlan>& plan, OnExit on_exit, const std::function<void(const std::string&)>& note);
+  RealTestbed(std::unique_ptr<Hosts> hosts, const RunSettings& settings, const System& system, OnExit on_exit);
+
+  Environment environment() override { return {loop_, *connector_, *hosts_, worker_, &loop_}; }
+  void stop_nodes(std::chrono::milliseconds grace, const std::function<void()>& stopping) override;
+  const FileGuard& guard() const override { return *guard_; }
+
+  EventLoop& loop() { return loop_; }
+
+ private:
+  std::unique_ptr<Hosts> hosts_;
+  const FileGuard* guard_ = &no_guard_;  // that of local hosts
+  EventLoop loop_;
+  std::unique_ptr<Connector> connector_;
+  HostsThread worker_;
+};
+
+}  // namespace harness

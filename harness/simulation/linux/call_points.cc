@@ -1,0 +1,64 @@
+// Names the system calls of a node at which a schedule can make it crash (nemesis/crash_point.h).
+#include <sys/syscall.h>
+
+#include <algorithm>
+
+#include "harness/simulation/linux/kernel.h"
+#include "harness/simulation/time/calls.h"
+
+namespace harness::servers {
+namespace {
+
+using PointCall = nemesis::CrashPoint::Call;
+
+struct PointRow {
+  long number;
+  PointCall call;
+  int descriptor = kNone, path = kNone;  // the arguments that name the file
+};
+constexpr PointRow kPointRows[] = {
+    {SYS_write, PointCall::kWrite, 0},
+    {SYS_writev, PointCall::kWrite, 0},
+    {SYS_pwrite64, PointCall::kWrite, 0},
+    {SYS_pwritev, PointCall::kWrite, 0},
+    {SYS_pwritev2, PointCall::kWrite, 0},
+    {SYS_sendto, PointCall::kWrite, 0},
+    {SYS_sendmsg, PointCall::kWrite, 0},
+    {SYS_sendfile, PointCall::kWrite, 0},
+    {SYS_splice, PointCall::kWrite, 2},
+    {SYS_copy_file_range, PointCall::kWrite, 2},
+    {SYS_io_submit, PointCall::kWrite},
+    {SYS_fsync, PointCall::kSync, 0},
+    {SYS_fdatasync, PointCall::kSync, 0},
+    {SYS_syncfs, PointCall::kSync, 0},
+    {SYS_sync, PointCall::kSync},
+    {SYS_msync, PointCall::kSync},
+    {SYS_rename, PointCall::kRename, kNone, 0},
+    {SYS_renameat, PointCall::kRename, 0, 1},
+    {SYS_renameat2, PointCall::kRename, 0, 1},
+    {SYS_unlink, PointCall::kUnlink, kNone, 0},
+    {SYS_rmdir, PointCall::kUnlink, kNone, 0},
+    {SYS_unlinkat, PointCall::kUnlink, 0, 1},
+};
+
+}  // namespace
+
+std::optional<nemesis::CrashPoint> point_before(Kernel& kernel, const vtime::Call& call) {
+  const auto* row = std::ranges::find(kPointRows, call.tracee.call(), &PointRow::number);
+  if (row == std::end(kPointRows)) return std::nullopt;
+  if (row->descriptor == kNone && row->path == kNone) return nemesis::CrashPoint{.call = row->call};
+  if (row->path == kNone) {
+    const ino_t inode =
+        row->descriptor == 0 ? inode_of_socket(call.first_status()) : inode_of_socket(call.descriptor(row->descriptor));
+    if (const Socket* socket = kernel.tcp.find(inode)) {
+      if (socket->remote.ip != Network::kClients) return std::nullopt;
+      return nemesis::CrashPoint{.call = PointCall::kAnswer};
+    }
+  }
+  const std::string name = kernel.disk->name_of(
+      row->path == kNone ? call.descriptor(row->descriptor)
+                         : open_as(call, row->descriptor, call.tracee.text_at(call.tracee.argument(row->path)), false));
+  return name.empty() ? std::nullopt : std::optional(nemesis::CrashPoint{.call = row->call, .file = name});
+}
+
+}  // namespace harness::servers

@@ -1,0 +1,55 @@
+// A program in the simulated world: a node, a sidecar, a client or a command. It runs whenever one of its timers is
+// due or something has arrived for it, until all its threads wait.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/simulation/linux/kernel.h"
+#include "harness/simulation/world/clock.h"
+
+namespace harness::servers {
+
+class Program : public Io::Program {
+ public:
+  // `all` lists the programs of the world, in the order of their starts.
+  Program(Kernel kernel, const sim::Clock& clock, std::vector<Program*>& all);
+  ~Program() override;
+
+  tl::expected<void, std::string> start(const std::vector<std::string>& argv, Subprocess::Options options,
+                                        uint64_t seed);
+  bool has_ended() override { return !started_ || !started_->supervisor; }
+  Subprocess::End kill() override;
+  std::string why_not_executed() override;
+  void wake() override { wake_by(kernel_.world.time()); }
+  std::vector<std::string> describe_threads() { return started_->supervisor->describe_threads(); }
+  bool set_paused(bool paused);  // returns whether that was a change
+  void terminate();              // sends SIGTERM; an exit then counts as `killed`
+  const std::string& crashed_in() const { return kernel_.crashed_in; }
+  const std::string& endless_loop() const {
+    return endless_loop_;
+  }  // "is still busy after …", if it was ended for that
+
+  std::string account;           // to which its processor time is charged when it ends
+  std::function<void()> on_end;  // called if it ends by itself
+
+ private:
+  void reap();
+  void wake_by(Instant time);
+  void take_turn();
+  void wake_neighbours() const;
+
+  Kernel kernel_;
+  const sim::Clock& clock_;
+  std::vector<Program*>& all_;
+  std::optional<vtime::Supervisor::Started> started_;
+  Timer timer_;
+  Instant due_ = Instant::max();
+  bool paused_ = false, killed_ = false, terminated_ = false;
+  std::string endless_loop_;
+};
+
+}  // namespace harness::servers

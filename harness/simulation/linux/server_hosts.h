@@ -1,0 +1,133 @@
+// The hosts of a run in which unmodified servers, their clients and the commands of their target file all live on
+// virtual time (docs/guides/simulated-stores.md).
+//
+//   world.h     the loop, and the trace
+//   sandbox.h   the namespaces
+//   program.h   one program under harness/vtime, to whose system calls kernel.h adds
+//   network.h   the links, under tcp.h and udp.h
+//   disk.h      the disk of a host
+#pragma once
+
+#include <deque>
+#include <filesystem>
+#include <fstream>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/base/assertion_files.h"
+#include "harness/base/subprocess.h"
+#include "harness/hosts/hosts.h"
+#include "harness/hosts/kind.h"
+#include "harness/simulation/linux/program.h"
+
+namespace harness::servers {
+
+class ServerHosts : public Hosts, public Io {
+ public:
+  struct Setup {
+    std::vector<std::string> names;
+    std::filesystem::path logs;
+    faults::DiskRules disk_rules = faults::DiskRules::kLinux;
+    ProcessLimits limits = {};               // of each node
+    std::chrono::seconds recovery_time{30};  // a restarted node that computes for longer is in an endless loop
+    std::function<void(const ProcessEnd&)> on_exit;
+  };
+  ServerHosts(World& world, Sandbox sandbox, Setup setup);
+  ~ServerHosts() override;
+  std::function<void(const std::string& name)> on_output = [](const std::string&) {};  // after each write to a log
+
+  std::string describe() const override {
+    return "simulated: the store's own binaries run on virtual time, with a simulated network and disks";
+  }
+  const std::vector<Host>& hosts() const override { return hosts_; }
+  std::string why_not(nemesis::FaultEvent::Action action) const override { return kServerHosts.why_not(action); }
+  nemesis::Applied apply(const nemesis::FaultEvent& event) override;
+  Status start(const std::string& name, const std::vector<std::string>& argv) override;
+  void prepare_upgrade(const std::string& host, const std::vector<std::string>& argv) override {
+    processes_.at(host).upgraded_argv = argv;
+  }
+  void before_faults() override;
+  bool is_running(const std::string& process) const override { return processes_.at(process).runs(); }
+  void watch_calls(const CallWatcher& watcher) override { call_watcher_ = watcher; }
+  Status cut_power() override;
+  void stop_all(std::chrono::milliseconds /*grace*/) override { (void)cut_power(); }
+
+  // These act on the host of the clients.
+  Loop& loop() override { return world_; }
+  std::unique_ptr<Watch> watch(int descriptor, Ready ready, Loop::Call call) override;
+  using Hosts::watch;
+  tl::expected<Fd, int> connect(const sockaddr_in& address) override;
+  int connect_error(const Fd& socket) override { return tcp_.find(inode_of_socket(socket))->error; }
+  Started start(const std::vector<std::string>& argv, const Subprocess::Options& options) override;
+
+  // Something that a node or sidecar asked for under load, as the first of them, and did not get.
+  struct Denial {
+    std::string process, what;
+    std::chrono::nanoseconds time;  // since the main phase began
+  };
+  const std::vector<Denial>& denials() const { return denials_; }
+  // A program that cannot do without something shows that within this time.
+  static constexpr std::chrono::seconds kTimeToStumble{1};
+
+  std::filesystem::path assertions() const { return sandbox_.own_path(kAssertionsFolder); }  // as the harness sees it
+  const FileGuard& guard() const { return sandbox_.guard(); }
+  std::vector<ProtectedPath> protected_paths() const;  // those of the guard, and those on the disks
+
+ private:
+  using Action = nemesis::FaultEvent::Action;
+  struct Machine {
+    uint32_t ip;
+    std::unique_ptr<Disk> disk = nullptr;
+    sim::Clock clock = {};
+  };
+  // A node or a sidecar.
+  struct Process {
+    Machine* machine = nullptr;
+    std::vector<std::string> argv, upgraded_argv;
+    Fd log;
+    PipeEnds output;
+    std::unique_ptr<Watch> readable;
+    std::string unfinished_line;
+    std::unique_ptr<servers::Program> program;
+
+    bool runs() const { return program && !program->has_ended(); }
+  };
+
+  std::unique_ptr<servers::Program> make_program(const std::string& name, Machine& machine);
+  uint64_t seed_for(const std::string& name);
+  Status open_log(const std::string& name);
+  void copy_to_logs(const std::string& name);
+  bool note_withheld(const std::string& name, const std::string& what);
+  void note_removal(const std::string& path);
+  void add_to_timeline(const std::string& who, const std::string& line);
+  Status restart(const std::string& name);
+  void report_end(const std::string& name);
+  uint64_t kill(const std::string& name);
+  Status apply_to_node(const nemesis::FaultEvent& event, const std::string& node, nemesis::Measurements& measured);
+  std::set<Network::Link> links_of(const nemesis::FaultEvent& event) const;
+
+  World& world_;
+  const Sandbox sandbox_;
+  const Setup setup_;
+  Network network_;
+  Tcp tcp_;
+  Udp udp_;
+  std::vector<Host> hosts_;
+  std::deque<Machine> machines_;
+  Machine clients_{Network::kClients};
+  const std::shared_ptr<SocketUser> harness_;
+  std::ofstream timeline_;                  // the logs of all nodes, and the faults
+  std::map<std::string, uint64_t> starts_;  // by the name of the program
+  std::set<std::string> withheld_;
+  std::vector<Denial> denials_;
+  std::set<std::string> refused_removals_;
+  std::optional<Instant> main_began_;
+  CallWatcher call_watcher_;
+  std::vector<servers::Program*> programs_;
+  std::map<std::string, Process> processes_;
+};
+
+}  // namespace harness::servers

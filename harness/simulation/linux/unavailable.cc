@@ -1,0 +1,14 @@
+// Replaces the system calls on processors other than x86-64, where harness/simulation/time starts no program.
+#include "harness/simulation/linux/kernel.h"
+
+namespace harness::servers {
+
+const std::vector<CallRule>& Kernel::rules() const {
+  static const std::vector<CallRule> kNone;
+  return kNone;
+}
+
+Handled Kernel::handle(const vtime::Call& /*call*/) { return {}; }
+bool Kernel::write_to_signalfd(pid_t /*process*/, int /*signal*/, pid_t /*sender*/) { return false; }
+
+}  // namespace harness::servers

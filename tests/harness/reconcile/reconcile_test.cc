@@ -1,0 +1,251 @@
+// Unit tests of the reconcile search. table.py tests the whole command with real programs.
+#include <gtest/gtest.h>
+#include <sched.h>
+
+#include <future>
+
+#include "harness/reconcile/model.h"
+#include "harness/reconcile/replay.h"
+#include "harness/reconcile/search.h"
+#include "harness/reconcile/shrink.h"
+#include "harness/reconcile/story.h"
+
+namespace harness::reconcile {
+namespace {
+
+using Do = Step::Do;
+
+Coverage covered(const Rules& rules, const Drawing& drawing = {.histories = 200}) {
+  const Findings found = search(*make_node_reconciler(), rules, drawing);
+  EXPECT_FALSE(found.smallest.failure) << story_of(found.smallest);
+  EXPECT_EQ(found.histories, drawing.histories);
+  return found.coverage;
+}
+
+TEST(ReconcileCoverage, EveryReplicaMakesAFairShareOfTheUpdates) {
+  for (const int replicas : {2, 3, 7}) {
+    const Coverage coverage =
+        covered({.kind = "counter", .replicas = replicas, .local = true, .limits = {.max_updates = 10}});
+    ASSERT_EQ(coverage.updates.size(), replicas);
+    const auto [fewest, most] = std::minmax_element(coverage.updates.begin(), coverage.updates.end());
+    EXPECT_GT(*fewest, 1000 / replicas);
+    EXPECT_LT(*most, *fewest * 3 / 2);
+  }
+}
+
+TEST(ReconcileCoverage, HasConcurrencyCrashesDozensOfActorsAndLargeAmounts) {
+  const Coverage coverage = covered({.kind = "counter", .local = true});
+  EXPECT_GT(coverage.concurrent_pairs, 2000);
+  EXPECT_GT(coverage.merges, 500);
+  EXPECT_GT(coverage.crashes, 50);
+  EXPECT_GE(coverage.most_actors, 24);
+  EXPECT_LT(coverage.amounts.value().first, -(int64_t{1} << 32));
+  EXPECT_GT(coverage.amounts.value().second, int64_t{1} << 32);
+}
+
+TEST(ReconcileCoverage, HasEqualValuesAndRemovals) {
+  EXPECT_GT(covered({.kind = "values"}).equal_writes, 50);
+  EXPECT_GT(covered({.kind = "cart"}).removals, 150);
+}
+
+TEST(ReconcileCoverage, HasHundredsOfItemsAndUpdatesAndAwkwardNames) {
+  const Coverage coverage = covered({.kind = "cart"}, {.histories = 400});
+  EXPECT_GT(coverage.most_items, 512);
+  EXPECT_GT(coverage.most_updates, 256);
+  EXPECT_GT(coverage.awkward_names, 400);
+}
+
+TEST(ReconcileCoverage, MostHistoriesAreSmall) {
+  int small = 0;
+  for (int index = 0; index < 1000; ++index) {
+    int size = 0;
+    for (const Step& step : draw_history({.kind = "counter", .local = true}, {}, index)) size += step.count;
+    small += size <= 40;
+  }
+  EXPECT_GT(small, 850);
+}
+
+TEST(ReconcileCoverage, DeltasComeInTheOrderThatTheRulesAllow) {
+  const Coverage any = covered({.kind = "cart", .deltas = Deltas::kAny});
+  EXPECT_GT(any.deltas_out_of_order, 100);
+  EXPECT_GT(any.deltas_repeated, 20);
+  const Coverage causal = covered({.kind = "cart", .deltas = Deltas::kCausal});
+  EXPECT_GT(causal.deltas, 500);
+  EXPECT_EQ(causal.deltas_out_of_order + causal.deltas_repeated, 0);
+}
+
+TEST(ReconcileCoverage, LeavesOutWhatIsNotAskedFor) {
+  const Coverage coverage = covered({.kind = "cart"}, {.histories = 100, .removals = false, .crashes = false});
+  EXPECT_EQ(coverage.removals + coverage.crashes + coverage.deltas, 0);
+  EXPECT_EQ(coverage.most_actors, 3);
+}
+
+// Two updates are concurrent if neither was known to the replica that made the other.
+TEST(ReconcileCoverage, CountsConcurrentPairs) {
+  Coverage coverage;
+  replay(*make_node_reconciler(), {.kind = "counter", .local = true},
+         {{Do::kUpdate, 0}, {Do::kUpdate, 1}, {Do::kMerge, 2, 0}, {Do::kUpdate, 2}, {Do::kUpdate, 2}}, &coverage);
+  EXPECT_EQ(coverage.concurrent_pairs, 3);
+}
+
+// A faulty merge implementation: merge(a, b) just returns b. Its other operations are the same as the node's.
+class Overwriter : public Reconciler {
+ public:
+  Json describe() override { return nullptr; }
+  tl::expected<Json, NoAnswer> ask(const std::string& text) override {
+    const Json request = Json::parse(text);
+    if (request["op"] == "merge") return Json{{"state", request["b"]}};
+    return node_->ask(text);
+  }
+
+ private:
+  std::unique_ptr<Reconciler> node_ = make_node_reconciler();
+};
+
+TEST(ReconcileReplay, TellsTheHistoryAndWhatWasExpected) {
+  Overwriter overwriter;
+  const Outcome outcome =
+      replay(overwriter, {.kind = "cart"},
+             {{Do::kUpdate, 0}, {Do::kMerge, 1, 0}, {Do::kRead, 0}, {Do::kRemove, 0}, {Do::kMerge, 0, 1}});
+  EXPECT_EQ(story_of(outcome),
+            "milk is added at r1 with tag r1:1\n"
+            "r2 merges what r1 holds\n"
+            "a client is shown by r1: {milk (r1:1)}\n"
+            "milk with tags r1:1 is removed at r1\n"
+            "r1 merges what r2 holds\n"
+            "then r1 must show {}, but it shows {milk (r1:1)}\n");
+}
+
+TEST(ReconcileReplay, TellsWhatAnAuthorHadBeenShown) {
+  Overwriter overwriter;
+  const Outcome outcome =
+      replay(overwriter, {.kind = "values"},
+             {{Do::kUpdate, 0}, {Do::kRead, 0}, {Do::kMerge, 1, 0}, {Do::kUpdate, 0}, {Do::kMerge, 0, 1}});
+  EXPECT_EQ(story_of(outcome),
+            "v1 is written at r1; its author had been shown nothing\n"
+            "a client is shown by r1: {v1}\n"
+            "r2 merges what r1 holds\n"
+            "v2 is written at r1; its author had been shown {v1}\n"
+            "r1 merges what r2 holds\n"
+            "then r1 must show {v2}, but it shows {v1}\n");
+}
+
+TEST(ReconcileSearch, ShrinksToTheFirstReplicasAndTheSimplestOperation) {
+  Overwriter overwriter;
+  for (uint64_t seed = 1; seed <= 10; ++seed) {
+    EXPECT_EQ(story_of(search(overwriter, {.kind = "cart"}, {.histories = 1, .seed = seed}).smallest),
+              "milk is added at r1 with tag r1:1\n"
+              "then merge(r1, r2) must show {milk (r1:1)}, but it shows {}\n");
+  }
+}
+
+TEST(ReconcileSearch, ShrinksAwkwardNamesAndSeriesAwayIfTheFailureDoesNotNeedThem) {
+  Overwriter overwriter;
+  const Rules rules{.kind = "cart"};
+  for (int index = 50; index < 130; ++index) {
+    Outcome failed = replay(overwriter, rules, draw_history(rules, {.removals = false, .crashes = false}, index));
+    if (!failed.failure) continue;
+    const Outcome smallest = shrink(overwriter, rules, std::move(failed), [] { return false; });
+    EXPECT_TRUE(story_of(smallest).starts_with("milk is added at r")) << story_of(smallest);
+    EXPECT_LE(smallest.steps.size(), 2) << story_of(smallest);
+    EXPECT_EQ(smallest.steps[0].step.count, 1);
+  }
+}
+
+TEST(ReconcileLimits, WhatIsWrongWithThemIsSaid) {
+  const auto error_of = [](const char* json) { return parse_limits(Json::parse(json)).error(); };
+  EXPECT_EQ(error_of(R"({"max_items":-1})"), "the limit \"max_items\" must be an integer of at least 1");
+  EXPECT_EQ(error_of(R"({"min_length":5,"max_length":4})"), "the limit \"min_length\" is 5, but must be at most 4");
+  EXPECT_EQ(error_of(R"({"alphabet":"aa"})"),
+            "the limit \"alphabet\" must be a string of two or more characters, all different");
+  EXPECT_EQ(error_of(R"({"alphabet":"01","max_length":1,"reserved":["0","1"]})"),
+            "no item name satisfies these limits");
+}
+
+TEST(ReconcileFile, EveryDrawnHistoryComesBackAsItWas) {
+  const auto node = make_node_reconciler();
+  for (const char* kind : {"values", "cart", "lww-register", "laws"}) {
+    const bool local = kind_named(kind).value()->contexts == KindInfo::Contexts::kNever;
+    const Rules rules{.kind = kind, .local = local, .deltas = Deltas::kAny};
+    for (int index = 0; index < 130; index += 7) {
+      const Outcome drawn = replay(*node, rules, draw_history(rules, {}, index));
+      const auto read = parse_history(to_file({rules, steps_of(drawn)}));
+      ASSERT_TRUE(read) << read.error();
+      EXPECT_EQ(story_of(replay_exactly(*node, *read)), story_of(drawn));
+    }
+  }
+}
+
+std::string file_with(const std::string& steps) {
+  return R"({"format":"reconcile-history","version":1,"kind":"cart","replicas":2,"local":true,"steps":[)" + steps +
+         "]}";
+}
+
+TEST(ReconcileFile, WhatIsWrongWithItIsSaid) {
+  EXPECT_EQ(parse_history("[]").error(), "this is not a history saved by harness fuzz reconcile");
+  EXPECT_TRUE(parse_history("{\"format\":").error().starts_with("parse error at line 1"));
+  EXPECT_EQ(parse_history(std::string(100'000, '[')).error(), "the JSON is nested more than 1010 levels deep");
+  EXPECT_EQ(parse_history(R"({"format":"reconcile-history","version":4,"steps":[]})").error(),
+            "the file has format version 4, but this program supports only versions 1 to 3");
+  EXPECT_EQ(parse_history(
+                file_with(R"({"do":"update","at":1,"operation":1,"count":900},{"do":"update","at":1,"operation":1})"))
+                .error(),
+            "step 2: a history may have at most 900 updates");
+  EXPECT_EQ(parse_history(file_with(R"({"do":"merge","at":1,"from":3})")).error(),
+            "step 1: \"from\" must be a number from 1 to 2");
+  EXPECT_EQ(parse_history(file_with(R"({"do":"persist","at":1},{"do":"update","at":1})")).error(),
+            "step 2: \"operation\" is missing");
+}
+
+TEST(ReconcileFile, HasTheOldestVersionThatCanHoldIt) {
+  const auto version_of = [](const History& history) { return Json::parse(to_file(history))["version"]; };
+  EXPECT_EQ(version_of({{.kind = "cart"}, {{.operation = 1}}}), 1);
+  EXPECT_EQ(version_of({{.kind = "cart"}, {{.operation = 1, .count = 2}}}), 2);
+  const History limited{{.kind = "cart", .limits = {.max_items = 7, .alphabet = "xy", .reserved = {"x"}}}, {}};
+  EXPECT_EQ(version_of(limited), 2);
+  EXPECT_EQ(parse_history(to_file(limited)).value().rules.limits, limited.rules.limits);
+  EXPECT_EQ(version_of({{.kind = "cart", .limits = {.max_actors = 2}}, {}}), 3);
+  EXPECT_EQ(version_of({{.kind = "cart", .features = {.live = true}}, {}}), 3);
+  EXPECT_EQ(version_of({{.kind = "lww-register"}, {{.operation = 1, .clock = 5}}}), 3);
+}
+
+TEST(ReconcileFile, AStepThatIsNotPossibleIsNotReplacedByAnother) {
+  for (const char* step : {R"({"do":"remove","at":1,"operation":{"op":"remove","item":"milk"}})",
+                           R"({"do":"update","at":1,"operation":{"op":"add","item":7}})"}) {
+    const Outcome outcome = replay_exactly(*make_node_reconciler(), parse_history(file_with(step)).value());
+    EXPECT_EQ(outcome.failure.value().cause, Failure::Cause::kImpossible);
+  }
+}
+
+TEST(ReconcileProgram, OneThatCannotBeStartedIsNamed) {
+  EXPECT_EQ(make_program_reconciler({"/nowhere/merge"}).error(),
+            "cannot start /nowhere/merge: No such file or directory");
+}
+
+// The request is too large for the pipe, so writing it blocks until the program reads.
+TEST(ReconcileProgram, OneThatDoesNotReadTimesOut) {
+  const auto program = make_program_reconciler({"sleep", "100"}, {.timeout = std::chrono::milliseconds(100)});
+  ASSERT_TRUE(program);
+  EXPECT_TRUE((*program)->ask(Json{{"state", std::string(1 << 20, 'x')}}.dump()).error().timed_out);
+}
+
+// Eight programs share one processor. Each needs 0.15 s of it, so its answer takes twice the timeout.
+TEST(ReconcileProgram, OneThatWaitsForAProcessorDoesNotTimeOut) {
+  const std::vector<std::string> argv{
+      "taskset",
+      "-c",
+      std::to_string(sched_getcpu()),
+      "sh",
+      "-c",
+      R"(until read -r stat </proc/$$/stat; set -- $stat; [ $((${14} + ${15})) -ge 15 ]; do :; done; echo {})"};
+  const auto answers = [&argv] {
+    const auto program = make_program_reconciler(argv, {.timeout = std::chrono::milliseconds(600), .describes = false});
+    return program.value()->ask("{}").has_value();
+  };
+  std::vector<std::future<bool>> all(8);
+  for (auto& each : all) each = std::async(std::launch::async, answers);
+  for (auto& each : all) EXPECT_TRUE(each.get());
+}
+
+}  // namespace
+}  // namespace harness::reconcile
