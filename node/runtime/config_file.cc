@@ -13,6 +13,8 @@
 #include <string_view>
 #include <vector>
 
+#include "node/runtime/toml_depth.h"
+
 namespace node {
 
 namespace {
@@ -110,6 +112,7 @@ std::optional<Entries> read_ini(CLI::App& app, const std::string& text) {
 
 tl::expected<Entries, std::string> read_settings(CLI::App& app, const std::string& text) {
   if (text.find('\0') != std::string::npos) return Wrong("it is no text in UTF-8; is it UTF-16? Save it as UTF-8");
+  if (const std::string why = why_toml_is_too_deep(text); !why.empty()) return Wrong(why);
   try {
     Entries settings;
     if (auto collected = collect(toml::parse(text), settings); !collected) return Wrong(collected.error());

@@ -102,6 +102,13 @@ TEST_F(ConfigFile, ItMayComeFromWindows) {
   EXPECT_EQ(refusal(std::string("\xFF\xFEn\0a\0", 6)), "it is no text in UTF-8; is it UTF-16? Save it as UTF-8");
 }
 
+TEST_F(ConfigFile, AKeyOfAHundredThousandPartsIsRefused) {
+  std::string key = "a";
+  for (int part = 1; part < 100'000; ++part) key += ".a";
+  EXPECT_EQ(refusal("\n" + key + " = 1\n"),
+            "line 2: keys have too many parts: a file may have 2000 dots outside strings and comments");
+}
+
 // Earlier versions read the config file as INI, so INI files must keep working.
 TEST_F(ConfigFile, WordsMayStandWithoutQuotesIfAllIsIni) {
   const CommandLine line = parsed(R"([default]

@@ -138,6 +138,20 @@ TEST_F(TargetFileTest, LimitsTheTimeOfClientsAndTheMemoryOfNodes) {
   EXPECT_EQ(error_of("memory_mb = -1"), "line 1: memory_mb: expected a whole number from 0 to 1048576");
 }
 
+TEST_F(TargetFileTest, KeysHaveALimitedNumberOfParts) {
+  const std::string too_many =
+      "line 2: keys have too many parts: a file may have 2000 dots outside strings and comments";
+  for (const char* part : {".a", R"(."=#")", R"(."\"")", R"(.'\')"}) {
+    std::string key = "a";
+    for (int i = 1; i < 100'000; ++i) key += part;
+    EXPECT_EQ(error_of("x = '''a''''\n" + key + " = 1"), too_many) << part;
+    EXPECT_EQ(error_of("# it's\n[" + key + "]"), too_many) << part;
+  }
+  const std::string dots(3'000, '.');
+  EXPECT_EQ(error_of("# " + dots + "\nmemory_mb = '" + dots + "'"),
+            "line 2: memory_mb: expected a whole number from 0 to 1048576");
+}
+
 TEST_F(TargetFileTest, IsReadAsEditorsSaveIt) {
   std::string with_returns = "\xEF\xBB\xBF";
   for (const char c : std::string(kWhole)) with_returns += c == '\n' ? std::string("\r\n") : std::string(1, c);
