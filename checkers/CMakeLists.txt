@@ -4,6 +4,7 @@ add_subdirectory(formats)
 add_library(checkers STATIC
   all.cc
   collections/cart.cc
+  collections/cart_contents.cc
   collections/cart_history.cc
   collections/growing_set.cc
   collections/member_removals.cc
@@ -20,9 +21,10 @@ add_library(checkers STATIC
   counter/counter_interval.cc
   counter/counter_pairs.cc
   counter/traceable.cc
-  datatypes/types.cc
+  datatypes/kind_rules.cc
+  datatypes/recognition.cc
+  kinds/all.cc
   judge/shapes.cc
-  linear/budget.cc
   linear/container_check.cc
   linear/container_model.cc
   linear/containers.cc
@@ -31,14 +33,10 @@ add_library(checkers STATIC
   linear/from_operations.cc
   linear/key_value.cc
   linear/key_value_call.cc
-  linear/likely_orders.cc
-  linear/linearizability.cc
   linear/linearizable.cc
   linear/list_append.cc
   linear/log_register.cc
   linear/mismatches.cc
-  linear/model.cc
-  linear/search.cc
   linear/step_check.cc
   linear/step_table.cc
   linear/table_model.cc
@@ -68,6 +66,7 @@ add_library(checkers STATIC
   transactions/registers.cc
   transactions/steps.cc
   transactions/weak_levels.cc)
+inner_sources(checkers linear/budget.cc linear/likely_orders.cc linear/linearizability.cc linear/model.cc linear/search.cc)
 warm_sources(checkers
   cluster/answers.cc
   cluster/assertions.cc
@@ -81,6 +80,8 @@ warm_sources(checkers
   cluster/messages.cc
   cluster/stats.cc
   collections/bank.cc
+  collections/cart_tally.cc
+  collections/cart_words.cc
   collections/echo.cc
   collections/etcd.cc
   collections/kafka.cc
@@ -115,6 +116,21 @@ warm_sources(checkers
   judge/judge.cc
   judge/other_readings.cc
   judge/promises.cc
+  kinds/bank.cc
+  kinds/counter.cc
+  kinds/election.cc
+  kinds/items.cc
+  kinds/kafka.cc
+  kinds/key_writes.cc
+  kinds/lock.cc
+  kinds/log.cc
+  kinds/other.cc
+  kinds/queue.cc
+  kinds/register.cc
+  kinds/services.cc
+  kinds/shared.cc
+  kinds/transactions.cc
+  kinds/watch.cc
   linear/container_proofs.cc
   linear/could_have_held.cc
   linear/finding.cc
@@ -150,5 +166,5 @@ warm_sources(checkers
 cold_sources(checkers findings/anomaly.cc findings/proof.cc findings/results.cc findings/stored.cc findings/text.cc
   findings/verdict.cc datatypes/semantics.cc)
 target_link_libraries(checkers PUBLIC history_formats)
-# all.cc holds the table of checkers. It is an object file of its own, so that a program can link a different table.
-set_source_files_properties(all.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+# The tables of checkers and of kinds are object files of their own, so that a program can link different ones.
+set_source_files_properties(all.cc kinds/all.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "checkers/data_kind.h"
 #include "checkers/earlier_names.h"
 #include "checkers/history.h"
 
@@ -19,6 +20,7 @@ struct DataType {
   // options that may help.
   std::string why;
   bool reads_have_argument = false;  // which the data type of these operations does not expect
+  DataKind kind = DataKind::kOther;  // if `name` is empty, the kind that the operations come closest to
 };
 
 // Returns the data type of the history. A non-empty `model` is returned as given. Otherwise the type is the row of this

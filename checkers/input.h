@@ -81,7 +81,7 @@ struct CheckerInput {
         promises(settings_of(h, options)),
         operations(h, options),
         sweep(operations, packed, Defaults(settings_of(h, options)), options),
-        data_type(data_type_of(h, operations.names(), options.model)),
+        data_type(operations.data_type()),
         lost_disks(options.lost_disks_excuse
                        ? LostDisks(h, operations.faults(), promises.replicas, promises.kill_loses_disk)
                        : LostDisks()) {}

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "checkers/check_options.h"
+#include "checkers/data_type.h"
 #include "checkers/history.h"
 
 namespace checkers {
@@ -42,10 +43,11 @@ struct Operation {
   uint32_t name_number = 0;   // position of f() in Operations::names()
   int r = 0;                  // `r` and `w` are the operation's own quorums if it names any, else the cluster's
   int w = 0;
-  bool strict = false;
+  bool strict : 1 = false;
+  bool may_be_final : 1 = true;  // false spares final() its search of the fields
   Outcome outcome = Outcome::kInfo;
-  bool may_be_final = true;  // false spares final() its search of the fields
   Op op = Op::kOther;
+  DataKind kind = DataKind::kOther;  // that of the whole history
 
   bool is(std::same_as<Op> auto... any) const { return ((op == any) || ...); }
 
@@ -83,10 +85,11 @@ struct Defaults {
   int w = 1;
   bool strict = false;
   bool fixed = false;  // operations cannot specify their own
+  DataKind kind = DataKind::kOther;
 };
 
-// Fills in `op`, `returned`, `outcome`, the quorums and the mode of `operation` from its invocation and, if any, its
-// completion.
+// Fills in `op`, `kind`, `returned`, `outcome`, the quorums and the mode of `operation` from its invocation and, if
+// any, its completion.
 void settle(Operation& operation, const Defaults& defaults);
 
 // All operations of one key, in order of invocation.
@@ -111,6 +114,7 @@ class Operations {
   const std::vector<std::string_view>& names() const { return names_; }  // the distinct values of f: read, write …
   const std::vector<const Event*>& faults() const { return faults_; }    // the events of the nemesis
   const Event* last_record(std::string_view f) const;                    // the last of them named `f`, or null
+  const DataType& data_type() const { return data_type_; }
 
  private:
   uint32_t number_of(std::string_view name);
@@ -122,6 +126,7 @@ class Operations {
   std::vector<std::string_view> names_;
   std::vector<const Event*> faults_;
   uint32_t clients_ = 0;
+  DataType data_type_;
 };
 
 // True if both operations use strict quorums and R + W > N, so that the read must see the write.

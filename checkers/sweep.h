@@ -16,7 +16,9 @@ class OperationSweep {
   // Iterates over `packed` or, if that is null, over `operations`. All arguments but `defaults` must outlive the sweep.
   OperationSweep(const Operations& operations, const PackedOperations* packed, const Defaults& defaults,
                  const CheckOptions& options)
-      : operations_(operations), packed_(packed), defaults_(defaults), options_(options) {}
+      : operations_(operations), packed_(packed), defaults_(defaults), options_(options) {
+    defaults_.kind = operations.data_type().kind;
+  }
 
   size_t size() const { return packed_ != nullptr ? packed_->size() : operations_.all().size(); }
 

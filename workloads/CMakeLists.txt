@@ -1,5 +1,6 @@
 add_library(workloads STATIC
   all.cc
+  answers.cc
   bank.cc
   broadcast.cc
   cart.cc
@@ -8,6 +9,7 @@ add_library(workloads STATIC
   echo.cc
   election.cc
   key_pool.cc
+  kinds.cc
   lin_kv.cc
   lock.cc
   log.cc
@@ -24,5 +26,5 @@ add_library(workloads STATIC
   workload.cc
   kafka.cc)
 target_link_libraries(workloads PUBLIC checkers)
-# all.cc holds the table of workloads. It is an object file of its own, so that a program can link a different table.
-set_source_files_properties(all.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+# The tables of workloads and of kinds are object files of their own, so that a program can link different ones.
+set_source_files_properties(all.cc kinds.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -92,7 +92,9 @@ WorkloadInfo broadcast() {
           .data = Operation::Kind::kSet,
           .make = [](const Load& load) -> std::unique_ptr<Workload> {
             return std::make_unique<Broadcast>(load, "broadcast");
-          }};
+          },
+          .gossips = true,
+          .only_for_maelstrom = true};
 }
 
 // The workload `broadcast` under the name that Maelstrom uses for a grow-only set.
@@ -103,7 +105,8 @@ WorkloadInfo g_set() {
           .make = [](const Load& load) -> std::unique_ptr<Workload> {
             if (load.many_sets) return std::make_unique<GrowingSets>(load);
             return std::make_unique<Broadcast>(load, "g-set");
-          }};
+          },
+          .gossips = true};
 }
 
 }  // namespace workloads

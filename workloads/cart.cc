@@ -3,13 +3,16 @@
 // If a removal lists no tags, the node first reads the cart to find them.
 #include <algorithm>
 #include <iterator>
+#include <map>
 #include <set>
 #include <string_view>
 #include <utility>
 
+#include "checkers/datatypes/entries.h"
 #include "workloads/common.h"
 #include "workloads/key_log.h"
 #include "workloads/key_pool.h"
+#include "workloads/kind_usage.h"
 #include "workloads/memory.h"
 
 namespace workloads {
@@ -272,4 +275,118 @@ WorkloadInfo set() {
           .removes = true};
 }
 
+namespace kinds {
+namespace {
+
+using checkers::List;
+using checkers::Map;
+using checkers::Value;
+
+// Groups the additions that a cart holds by their items.
+Answer read_additions(const Value& answer) {
+  constexpr std::string_view kForm = R"(a list of {"item","quantity","tag"})";
+  if (!answer.is_list() && !answer.is_null()) return expected_value(kForm, answer);
+  std::map<std::string, std::map<std::string, int64_t>> items;
+  for (const Value& addition : answer.list()) {
+    const Value quantity = with_integers(addition["quantity"]);
+    if (!addition["item"].is_string() || !addition["tag"].is_string() || !quantity.is_int() ||
+        !std::in_range<int32_t>(quantity.integer()))
+      return expected_value(kForm, addition);
+    if (!items[addition["item"].string()].emplace(addition["tag"].string(), quantity.integer()).second)
+      return expected_value("each addition once", addition);
+  }
+  List cart;
+  for (const auto& [item, tags] : items) {
+    int64_t sum = 0;
+    for (const auto& [tag, quantity] : tags) sum += quantity;
+    cart.emplace_back(
+        Map{{"item", item}, {"quantity", std::max<int64_t>(0, sum)}, {"tags", Map(tags.begin(), tags.end())}});
+  }
+  return Value(std::move(cart));
+}
+
+Answer read_members(const Value& answer) {
+  if (!answer.is_list() && !answer.is_null()) return expected_value("a list of strings", answer);
+  List members;
+  for (const Value& member : answer.list()) {
+    if (!as_text(member).is_string()) return expected_value("a list of strings", answer);
+    members.emplace_back(Map{{"member", as_text(member)}});
+  }
+  return Value(std::move(members));
+}
+
+bool parse_cart_addition(Words operands, Operation& addition) {
+  const int64_t quantity = operands.size() == 2 ? number_in(operands[1]).value_or(0) : 0;
+  if (quantity != 0) addition.value = Map{{"item", operands[0]}, {"quantity", quantity}};
+  return quantity != 0;
+}
+
+// With `unseen`, a removal names no tags, and the node reads the key first.
+bool parse_item(const char* field, Words operands, Operation& change) {
+  change.has_observed = change.f == "remove" && !take_flag(operands, "unseen");
+  if (operands.size() == 1) change.value = Map{{field, operands[0]}};
+  return operands.size() == 1;
+}
+bool parse_cart_removal(Words operands, Operation& removal) { return parse_item("item", std::move(operands), removal); }
+bool parse_member(Words operands, Operation& change) { return parse_item("member", std::move(operands), change); }
+
+Words print_item(const Operation& change) {
+  Words words = {checkers::item_of(change.value).string()};
+  if (change.f == "remove" && !change.has_observed) words.emplace_back("unseen");
+  if (change.f == "add" && change.value["quantity"].is_int()) words.push_back(to_json(change.value["quantity"]));
+  return words;
+}
+
+// A table with a primary key refuses a member that its set already has.
+bool probe_with_member(Operation& operation, bool must_be_new, Random& random) {
+  constexpr uint64_t kFirstUnused = 1'000'000'000;
+  if (!must_be_new) return true;
+  if (operation.f == "add") operation.value.set("member", std::to_string(kFirstUnused + random.below(kFirstUnused)));
+  return operation.f == "add";
+}
+
+void change_quietly(const QuietWrite& write, Operation& change) {
+  change.f = write.takes_away ? "remove" : "add";
+  change.has_observed = write.takes_away;
+}
+
+}  // namespace
+
+KindUsage cart() {
+  return {.operations = {{"add", "ITEM QUANTITY", parse_cart_addition, print_item},
+                         {"remove", "ITEM [unseen]", parse_cart_removal, print_item},
+                         read_form([](const Operation&, const Value& answer) { return read_additions(answer); })},
+          .held = read_additions,
+          .probe = Probe{[](Operation& operation, bool, Random&) { return operation.f == "add"; }},
+          .write_quietly =
+              [](const QuietWrite& write, Operation& change) {
+                change_quietly(write, change);
+                change.value.set("item", write.step == 0 ? "milk" : "flowers");
+                if (!write.takes_away) change.value.set("quantity", 2);
+              },
+          .has_items = true,
+          .has_tags = true};
+}
+
+KindUsage set() {
+  return {.operations = {{"add", "MEMBER", parse_member, print_item},
+                         {.f = "remove",
+                          .operands = "MEMBER [unseen]",
+                          .parse = parse_member,
+                          .print = print_item,
+                          .remark = whether_found},
+                         read_form([](const Operation&, const Value& answer) { return read_members(answer); })},
+          .argument = [](const Operation& operation) -> const Value& { return operation.value["member"]; },
+          .held = read_members,
+          .probe = Probe{.accepts = probe_with_member, .may_be_known = true},
+          .write_quietly =
+              [](const QuietWrite& write, Operation& change) {
+                change_quietly(write, change);
+                change.value.set("member", write.member);
+              },
+          .has_items = true,
+          .has_strings = true};
+}
+
+}  // namespace kinds
 }  // namespace workloads

@@ -9,6 +9,7 @@
 #include "workloads/common.h"
 #include "workloads/key_log.h"
 #include "workloads/key_pool.h"
+#include "workloads/kind_usage.h"
 #include "workloads/memory.h"
 
 namespace workloads {
@@ -121,4 +122,42 @@ WorkloadInfo counter() {
           .make = [](const Load& load) -> std::unique_ptr<Workload> { return std::make_unique<Counter>(load); }};
 }
 
+namespace kinds {
+namespace {
+
+using checkers::Value;
+
+bool parse_increment(Words operands, Operation& increment) {
+  increment.unidentified = take_flag(operands, "unidentified");
+  const std::optional<int64_t> amount = operands.size() == 1 ? number_in(operands[0]) : std::nullopt;
+  if (amount) increment.value = *amount;
+  return amount.has_value();
+}
+
+Words print_increment(const Operation& increment) {
+  Words words = {std::to_string(increment.value.integer())};
+  if (increment.unidentified) words.emplace_back("unidentified");
+  return words;
+}
+
+Answer read_sum(const Value& answer) {
+  const Value sum = answer.is_null() ? Value(0) : with_integers(answer);
+  return sum.is_int() ? Answer(sum) : expected_value("a whole number", answer);
+}
+
+}  // namespace
+
+KindUsage counter() {
+  return {.operations = {{"add", "AMOUNT [unidentified]", parse_increment, print_increment},
+                         read_form([](const Operation&, const Value& answer) { return read_sum(answer); })},
+          .held = read_sum,
+          .write_quietly =
+              [](const QuietWrite& write, Operation& increment) {
+                increment.f = "add";
+                increment.value = write.takes_away ? -4 : static_cast<int64_t>(write.step) + 1;
+              },
+          .has_increments = true};
+}
+
+}  // namespace kinds
 }  // namespace workloads

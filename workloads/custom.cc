@@ -2,7 +2,9 @@
 #include <map>
 
 #include "checkers/explain.h"
+#include "checkers/formats/syntax/json.h"
 #include "workloads/key_log.h"
+#include "workloads/kind_usage.h"
 #include "workloads/workload.h"
 
 namespace workloads {
@@ -83,4 +85,43 @@ WorkloadInfo custom() {
       .order = checkers::Guarantees::Order::kLinearizable};
 }
 
+namespace kinds {
+namespace {
+
+using checkers::List;
+using checkers::Value;
+
+bool parse_call(Words operands, Operation& operation) {
+  const List call = checkers::parse_json(operands.size() == 1 ? operands[0] : "").value_or(Value()).list();
+  if (call.size() != 3 || call[0].string().empty() || !call[1].is_string()) return false;
+  operation.f = call[0].string();
+  operation.key = call[1].string();
+  operation.value = call[2];
+  return true;
+}
+
+Words print_call(const Operation& operation) {
+  std::string word;
+  for (const char c : to_json(List{operation.f, operation.key, operation.value}))
+    word += c == ' ' ? "\\u0020" : std::string(1, c);
+  return {word};
+}
+
+}  // namespace
+
+KindUsage custom() {
+  return {.operations = {{.f = "",
+                          .operands = "[F,KEY,INPUT] as JSON without spaces",
+                          .parse = parse_call,
+                          .print = print_call,
+                          .answer = any_answer,
+                          .writes = [](const Operation& operation) { return operation.f != "read"; },
+                          .keyed = false}},
+          .probe = std::nullopt};
+}
+
+// No workload has this kind.
+KindUsage other() { return {}; }
+
+}  // namespace kinds
 }  // namespace workloads

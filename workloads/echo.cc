@@ -1,4 +1,5 @@
 // The workload `echo`: each message must come back unchanged.
+#include "workloads/kind_usage.h"
 #include "workloads/workload.h"
 
 namespace workloads {
@@ -44,4 +45,13 @@ WorkloadInfo echo() {
           .make = [](const Load& /*load*/) -> std::unique_ptr<Workload> { return std::make_unique<Echo>(); }};
 }
 
+namespace kinds {
+
+KindUsage echo() {
+  return {.operations = {{.f = "echo", .answer = any_answer, .writes = only_reads}},
+          .ping = checkers::Map{{"f", "echo"}, {"key", "echo:ping"}, {"value", "ping"}},
+          .probe = std::nullopt};
+}
+
+}  // namespace kinds
 }  // namespace workloads

@@ -1,5 +1,6 @@
 // The workload `election`: clients ask the nodes for their term, and who leads in it.
 #include "workloads/common.h"
+#include "workloads/kind_usage.h"
 
 namespace workloads {
 namespace {
@@ -24,7 +25,13 @@ WorkloadInfo election() {
   return {.name = "election",
           .what = "asks each node for its term and leader; a term has at most one, and a majority elects one",
           .data = Operation::Kind::kElection,
-          .make = [](const Load& /*load*/) -> std::unique_ptr<Workload> { return std::make_unique<Election>(); }};
+          .make = [](const Load& /*load*/) -> std::unique_ptr<Workload> { return std::make_unique<Election>(); },
+          .only_for_maelstrom = true};
 }
 
+namespace kinds {
+
+KindUsage election() { return {.operations = {read_form(any_answer)}, .probe = std::nullopt}; }
+
+}  // namespace kinds
 }  // namespace workloads

@@ -7,6 +7,7 @@
 #include "workloads/common.h"
 #include "workloads/key_log.h"
 #include "workloads/key_picker.h"
+#include "workloads/kind_usage.h"
 
 namespace workloads {
 namespace {
@@ -150,7 +151,62 @@ WorkloadInfo kafka() {
           .data = Operation::Kind::kKafka,
           .make = [](const Load& load) -> std::unique_ptr<Workload> { return std::make_unique<Kafka>(load); },
           .keys_per_client = 1,
-          .least_keys = 3};
+          .least_keys = 3,
+          .only_for_maelstrom = true};
 }
 
+namespace kinds {
+namespace {
+
+using checkers::Map;
+using checkers::Value;
+
+// A schedule names only the logs. Messages and offsets are filled in later, by Workload::bind().
+bool parse_send(Words logs, Operation& send) {
+  if (logs.size() == 1) send.value = Map{{"key", std::move(logs[0])}};
+  return logs.size() == 1;
+}
+
+OperationForm form_on_logs(std::string_view f, bool writes) {
+  OperationForm form = {.f = f, .operands = "KEY …", .keyed = false};
+  form.parse = [](Words logs, Operation& operation) {
+    operation.value = Map{};
+    for (std::string& log : logs) operation.value.set(std::move(log), 0);
+    return true;
+  };
+  form.print = [](const Operation& operation) {
+    Words logs;
+    for (const auto& [log, offset] : operation.value.map()) logs.push_back(log);
+    return logs;
+  };
+  if (!writes) {
+    form.answer = any_answer;
+    form.writes = only_reads;
+  }
+  return form;
+}
+
+// Only Maelstrom's nodes run this workload, and the form of their answers is checked where they arrive.
+Answer read_sent(const Operation& send, const Value& offset) {
+  Value sent = send.value;
+  sent.set("offset", offset);
+  return sent;
+}
+
+}  // namespace
+
+KindUsage kafka() {
+  return {.operations = {{.f = "send",
+                          .operands = "KEY",
+                          .parse = parse_send,
+                          .print = [](const Operation& send) { return Words{send.value["key"].string()}; },
+                          .answer = read_sent,
+                          .keyed = false},
+                         form_on_logs("poll", false),
+                         form_on_logs("commit", true),
+                         form_on_logs("assign", false)},
+          .has_logs = true};
+}
+
+}  // namespace kinds
 }  // namespace workloads

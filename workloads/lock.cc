@@ -11,6 +11,7 @@
 #include "workloads/common.h"
 #include "workloads/key_log.h"
 #include "workloads/key_pool.h"
+#include "workloads/kind_usage.h"
 
 namespace workloads {
 namespace {
@@ -114,4 +115,13 @@ WorkloadInfo lock() {
           .least_keys = 5};
 }
 
+namespace kinds {
+
+KindUsage lock() {
+  return {.operations = {{"acquire"}, {"release"}},
+          .ping = checkers::Map{{"f", "release"}, {"key", "lock:ping"}, {"value", "ping"}},
+          .probe = std::nullopt};
+}
+
+}  // namespace kinds
 }  // namespace workloads

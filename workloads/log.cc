@@ -6,6 +6,7 @@
 #include "workloads/common.h"
 #include "workloads/key_log.h"
 #include "workloads/key_pool.h"
+#include "workloads/kind_usage.h"
 
 namespace workloads {
 namespace {
@@ -54,4 +55,40 @@ WorkloadInfo logs() {
       .least_keys = 2};
 }
 
+namespace kinds {
+namespace {
+
+using checkers::List;
+using checkers::Map;
+using checkers::Value;
+
+// Parses a log into a list of [offset, record]. If the records have no offsets, they are numbered from 1.
+Answer read_log(const Operation&, const Value& answer) {
+  constexpr std::string_view kForm = "a list of [offset, string] pairs, or a list of strings";
+  if (!answer.is_list() && !answer.is_null()) return expected_value(kForm, answer);
+  List log;
+  for (const Value& entry : answer.list()) {
+    const bool bare = answer.list().front().is_string();
+    List pair = bare ? List{static_cast<int64_t>(log.size()) + 1, entry} : entry.list();
+    if (pair.size() == 2) pair = List{with_integers(pair[0]), pair[1]};
+    if (pair.size() != 2 || !pair[0].is_int() || !pair[1].is_string()) return expected_value(kForm, entry);
+    log.emplace_back(std::move(pair));
+  }
+  return Value(std::move(log));
+}
+
+// A store need not say where in a log it put the record.
+Answer read_offset(const Value& answer) {
+  if (answer.is_null()) return Value();
+  const Value offset = with_integers(answer);
+  return offset.is_int() ? Answer(Map{{"offset", offset}}) : expected_value("a whole number or null", answer);
+}
+
+}  // namespace
+
+KindUsage log() {
+  return {.operations = {{.f = "append", .remark = read_offset}, read_form(read_log)}, .has_strings = true};
+}
+
+}  // namespace kinds
 }  // namespace workloads

@@ -61,14 +61,16 @@ WorkloadInfo g_counter() {
   return {.name = "g-counter",
           .what = "a single grow-only counter",
           .data = Operation::Kind::kCounter,
-          .make = make<OneCounter::Kind::kGrows>};
+          .make = make<OneCounter::Kind::kGrows>,
+          .only_for_maelstrom = true};
 }
 
 WorkloadInfo pn_counter() {
   return {.name = "pn-counter",
           .what = "a single counter with increments and decrements",
           .data = Operation::Kind::kCounter,
-          .make = make<OneCounter::Kind::kShrinks>};
+          .make = make<OneCounter::Kind::kShrinks>,
+          .only_for_maelstrom = true};
 }
 
 WorkloadInfo retried_counter() {
@@ -76,7 +78,8 @@ WorkloadInfo retried_counter() {
           .what = "a single grow-only counter; unanswered increments are retried and must count once",
           .data = Operation::Kind::kCounter,
           .make = make<OneCounter::Kind::kRetried>,
-          .retried = true};
+          .retried = true,
+          .only_for_maelstrom = true};
 }
 
 }  // namespace workloads

@@ -5,6 +5,7 @@
 #include "workloads/common.h"
 #include "workloads/key_log.h"
 #include "workloads/key_pool.h"
+#include "workloads/kind_usage.h"
 
 namespace workloads {
 namespace {
@@ -71,4 +72,13 @@ WorkloadInfo queue() {
       .make = [](const Load& load) -> std::unique_ptr<Workload> { return std::make_unique<Queue>(load); }};
 }
 
+namespace kinds {
+
+KindUsage queue() {
+  return {.operations = {{"enqueue"}, {.f = "dequeue", .answer = string_or_null}},
+          .ping = checkers::Map{{"f", "dequeue"}, {"key", "queue:ping"}},
+          .has_strings = true};
+}
+
+}  // namespace kinds
 }  // namespace workloads

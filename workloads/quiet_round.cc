@@ -11,6 +11,7 @@
 #include "checkers/common/deletions.h"
 #include "checkers/quiet/quiet_writes.h"
 #include "workloads/common.h"
+#include "workloads/kind_usage.h"
 
 namespace workloads {
 namespace {
@@ -69,10 +70,13 @@ bool QuietRound::run() {
   return has_result_ || !is_essential_;
 }
 
+// Without tags, only the name of an addition tells it from the earlier ones.
+bool QuietRound::has_members() const { return usage_of(kind_).has_items && !usage_of(kind_).has_tags; }
+
 // Returns the keys on which a write went wrong. The keys take each step together, so that they share the waits.
 QuietRound::Keys QuietRound::write_all(Keys keys, bool with_full_waits) {
   Keys wrong;
-  const bool tests_removals = deletes_ || (kind_ == Operation::Kind::kSet && !only_grows_);
+  const bool tests_removals = deletes_ || (has_members() && !only_grows_);
   const Nanos last_step =
       is_essential_ || tests_removals || with_full_waits ? Nanos::max() : client_.now() + kSpareTime;
   for (size_t step = 0; step < kQuietSteps && !keys.empty() && client_.now() < last_step; ++step) {
@@ -143,20 +147,8 @@ Operation QuietRound::write_of(Key& key, size_t step) {
   Operation operation;
   operation.kind = kind_;
   operation.key = key.name;
-  operation.f = kind_ != Operation::Kind::kRegister ? "add" : takes_away && deletes_ ? "delete" : "write";
-  if (kind_ == Operation::Kind::kCounter) operation.value = takes_away ? -4 : static_cast<int64_t>(step) + 1;
-  if (kind_ == Operation::Kind::kSet) {
-    if (step < kRemovalStep || only_grows_) key.last_added = std::to_string(unused_number_++);
-    operation.value.set("member", key.last_added);
-  }
-  if (kind_ == Operation::Kind::kCart) {
-    operation.value.set("item", step == 0 ? "milk" : "flowers");
-    if (!takes_away) operation.value.set("quantity", 2);
-  }
-  if (takes_away && operation.value.is_map()) {
-    operation.f = "remove";
-    operation.has_observed = true;
-  }
+  if (has_members() && (step < kRemovalStep || only_grows_)) key.last_added = std::to_string(unused_number_++);
+  usage_of(kind_).write_quietly({step, takes_away, deletes_, key.last_added}, operation);
   return operation;
 }
 

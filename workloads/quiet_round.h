@@ -55,6 +55,7 @@ class QuietRound {
   bool shows_expected(Key& key, bool asks_all);
   bool write(Key& key, size_t step);
   Operation write_of(Key& key, size_t step);
+  bool has_members() const;
 
   QuietClient& client_;
   const std::vector<size_t> nodes_;

@@ -5,11 +5,13 @@
 // writer. A cold register gets a few writes without a context, which all remain as siblings.
 //
 // If the store keeps no siblings, a register has one value: a write is a SET, and a read is a GET.
+#include <algorithm>
 #include <utility>
 
 #include "workloads/common.h"
 #include "workloads/key_log.h"
 #include "workloads/key_pool.h"
+#include "workloads/kind_usage.h"
 #include "workloads/memory.h"
 #include "workloads/written_once.h"
 
@@ -126,6 +128,7 @@ WorkloadInfo registers() {
 WorkloadInfo quorum_kv() {
   WorkloadInfo info = registers();
   info.name = "quorum-kv";
+  info.only_for_maelstrom = true;
   info.what =
       "registers whose reads must reflect all earlier acknowledged writes: like the workload named register, with "
       "majority quorums";
@@ -134,4 +137,56 @@ WorkloadInfo quorum_kv() {
   return info;
 }
 
+namespace kinds {
+namespace {
+
+using checkers::List;
+using checkers::Value;
+
+bool parse_register_write(Words operands, Operation& write) {
+  write.identified = write.f == "write" && take_flag(operands, "identified");
+  write.blind = take_flag(operands, "blind");
+  return operands.empty();
+}
+
+Words print_register_write(const Operation& write) {
+  Words words;
+  if (write.blind) words.emplace_back("blind");
+  if (write.identified && write.f == "write") words.emplace_back("identified");
+  return words;
+}
+
+// A history has the list of siblings even if there can be only one.
+Answer read_one_value(const Operation&, const Value& answer) {
+  if (answer.is_null()) return Value(List{});
+  return as_text(answer).is_string() ? Answer(Value(List{as_text(answer)}))
+                                     : expected_value("a string or null", answer);
+}
+
+Answer read_siblings(const Value& value) {
+  const Value all = value.is_list() || value.is_null() ? value : Value(List(1, value));
+  List siblings;
+  for (const Value& each : all.list()) {
+    if (!as_text(each).is_string()) return expected_value("a list of strings", value);
+    if (std::ranges::count(siblings, as_text(each)) == 0) siblings.push_back(as_text(each));
+  }
+  return Value(std::move(siblings));
+}
+
+}  // namespace
+
+KindUsage registers() {
+  return {.operations = {{"write", "[blind] [identified]", parse_register_write, print_register_write},
+                         read_form(read_one_value),
+                         {"cas", "[blind]", parse_register_write, print_register_write},
+                         {.f = "delete", .remark = whether_found}},
+          .held = read_siblings,
+          .write_quietly =
+              [](const QuietWrite& write, Operation& operation) {
+                operation.f = write.takes_away && write.deletes ? "delete" : "write";
+              },
+          .has_strings = true};
+}
+
+}  // namespace kinds
 }  // namespace workloads

@@ -1,5 +1,7 @@
 // The transaction workloads: a few steps on a few keys, which are lists (append, read) or registers (write, read). Keys
 // and values are integers. Each value is written to a key only once, so that a read shows which write it saw.
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <map>
 #include <utility>
@@ -7,8 +9,8 @@
 #include "workloads/common.h"
 #include "workloads/key_log.h"
 #include "workloads/key_picker.h"
+#include "workloads/kind_usage.h"
 #include "workloads/recent_writes.h"
-#include "workloads/writes.h"
 #include "workloads/written_once.h"
 
 namespace workloads {
@@ -16,6 +18,9 @@ namespace {
 
 using checkers::List;
 using checkers::Value;
+
+// True unless `step`, which is [f, key, value], is a read.
+bool is_write_step(const Value& step) { return step.list()[0].string() != "r"; }
 
 constexpr uint64_t kDrawnSteps = 4;
 constexpr int kTxnReadPercent = 50;
@@ -169,6 +174,7 @@ WorkloadInfo txn_register() {
 WorkloadInfo txn_list_append() {
   WorkloadInfo info = append();
   info.name = "txn-list-append";
+  info.only_for_maelstrom = true;
   info.what = "Maelstrom's name for the workload append";
   return info;
 }
@@ -176,8 +182,91 @@ WorkloadInfo txn_list_append() {
 WorkloadInfo txn_rw_register() {
   WorkloadInfo info = txn_register();
   info.name = "txn-rw-register";
+  info.only_for_maelstrom = true;
   info.what = "Maelstrom's name for the workload txn-register";
   return info;
 }
 
+namespace kinds {
+namespace {
+
+using checkers::List;
+using checkers::Map;
+using checkers::Value;
+
+// Parses steps like "r 1 append 2". Their values are filled in later, by Workload::bind().
+template <bool on_lists>
+bool parse_steps(Words words, Operation& transaction) {
+  constexpr size_t kMaxSteps = 100;
+  List steps;
+  for (size_t i = 0; i + 1 < words.size(); i += 2) {
+    const std::optional<int64_t> key = number_in(words[i + 1]);
+    if (!key || *key < 0 || (words[i] != "r" && words[i] != (on_lists ? "append" : "w"))) return false;
+    steps.push_back(List{words[i], *key, Value()});
+  }
+  if (words.size() % 2 != 0 || steps.empty() || steps.size() > kMaxSteps) return false;
+  transaction.value = std::move(steps);
+  return true;
+}
+
+Words print_steps(const Operation& transaction) {
+  Words words;
+  for (const Value& step : transaction.value.list())
+    words.insert(words.end(), {step.list()[0].string(), to_json(step.list()[1])});
+  return words;
+}
+
+// Checks that the answer to a transaction lists the same steps as the request did. Returns the steps, with the results
+// of the reads filled in.
+template <bool on_lists>
+Answer read_steps(const Operation& operation, const Value& given) {
+  const Value answer = with_integers(given);
+  const List& sent = operation.value.list();
+  if (answer.list().size() != sent.size())
+    return expected_value(fmt::format("a list of {} steps", sent.size()), answer);
+  List steps;
+  for (size_t i = 0; i < sent.size(); ++i) {
+    const List &step = sent[i].list(), &answered = answer.list()[i].list();
+    const bool reads = step[0].string() == "r";
+    if (answered.size() != step.size() || !(answered[0] == step[0]) || !(answered[1] == step[1]) ||
+        (!reads && !(answered[2] == step[2]))) {
+      return expected_value("the step " + to_json(sent[i]), answer.list()[i]);
+    }
+    const Value& seen = answered[2];
+    const bool fits = on_lists ? seen.is_list() && std::ranges::all_of(seen.list(), &Value::is_int) : seen.is_int();
+    if (reads && !seen.is_null() && !fits) {
+      return expected_value(on_lists ? "a list of whole numbers, or null" : "a whole number, or null",
+                            answer.list()[i]);
+    }
+    steps.push_back(answer.list()[i]);
+  }
+  return Value(std::move(steps));
+}
+
+template <bool on_lists>
+KindUsage usage_of_transactions(std::string_view operands) {
+  const Value on = on_lists ? "lists" : "registers";
+  return {
+      .operations = {{.f = "txn",
+                      .operands = operands,
+                      .parse = parse_steps<on_lists>,
+                      .print = print_steps,
+                      .answer = read_steps<on_lists>,
+                      .writes =
+                          [](const Operation& each) { return std::ranges::any_of(each.value.list(), is_write_step); },
+                      .keyed = false}},
+      .ping = Map{{"f", "txn"}, {"on", on}, {"value", List(1, List{"r", 0, Value()})}},
+      .request_fields = {{"on", on}}};
+}
+
+}  // namespace
+
+KindUsage append() {
+  return usage_of_transactions<true>("up to 100 operations, each r KEY or append KEY, where KEY is 0 or more");
+}
+KindUsage txn_register() {
+  return usage_of_transactions<false>("up to 100 operations, each r KEY or w KEY, where KEY is 0 or more");
+}
+
+}  // namespace kinds
 }  // namespace workloads

@@ -1,4 +1,5 @@
 // The workload `unique-ids`: clients ask for ids, and no id may be handed out twice.
+#include "workloads/kind_usage.h"
 #include "workloads/workload.h"
 
 namespace workloads {
@@ -34,4 +35,16 @@ WorkloadInfo unique_ids() {
           .make = [](const Load& /*load*/) -> std::unique_ptr<Workload> { return std::make_unique<UniqueIds>(); }};
 }
 
+namespace kinds {
+
+KindUsage unique_ids() {
+  const auto read_id = [](const Operation&, const checkers::Value& id) {
+    return id.is_null() ? expected_value("an id", id) : Answer(id);
+  };
+  return {.operations = {{.f = "generate", .answer = read_id}},
+          .ping = checkers::Map{{"f", "generate"}, {"key", "unique-ids:ping"}},
+          .probe = std::nullopt};
+}
+
+}  // namespace kinds
 }  // namespace workloads

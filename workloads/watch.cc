@@ -7,6 +7,7 @@
 #include "workloads/common.h"
 #include "workloads/key_log.h"
 #include "workloads/key_pool.h"
+#include "workloads/kind_usage.h"
 
 namespace workloads {
 namespace {
@@ -92,4 +93,59 @@ WorkloadInfo watch() {
           .keys_per_client = 0.5};
 }
 
+namespace kinds {
+namespace {
+
+using checkers::List;
+using checkers::Map;
+using checkers::Value;
+
+bool is_revision(const Value& value) { return value.integer() > 0 && value.integer() < INT64_MAX; }
+
+// A deletion that finds nothing to delete need not make a revision.
+Answer read_revision(const Operation& operation, const Value& answer) {
+  const Value revision = with_integers(answer);
+  if (is_revision(revision) || (answer.is_null() && operation.f == "delete")) return Value(Map{{"revision", revision}});
+  return expected_value("a revision, which is a whole number from 1 on", answer);
+}
+
+Answer read_events(const Operation&, const Value& answer) {
+  constexpr std::string_view kForm = R"({"events": a list of [revision, string or null]})";
+  const auto is_events = [](const auto& field) {
+    return field.first == "events" && (field.second.is_list() || field.second.is_null());
+  };
+  if (std::ranges::none_of(answer.map(), is_events)) return expected_value(kForm, answer);
+  List events;
+  for (const Value& event : answer["events"].list()) {
+    const List& pair = event.list();
+    if (pair.size() != 2 || !is_revision(with_integers(pair[0])) || !(pair[1].is_string() || pair[1].is_null()))
+      return expected_value(kForm, event);
+    events.emplace_back(List{with_integers(pair[0]), pair[1]});
+  }
+  Value read = Map{{"events", std::move(events)}};
+  const Value compacted = with_integers(answer["compacted"]);
+  if (!compacted.is_null() && !compacted.is_int()) return expected_value("a revision in \"compacted\"", compacted);
+  if (is_revision(compacted)) read.set("compacted", compacted);
+  return read;
+}
+
+}  // namespace
+
+KindUsage watch() {
+  return {.operations = {{.f = "write", .answer = read_revision},
+                         {.f = "delete", .answer = read_revision},
+                         {.f = "watch",
+                          .operands = "[again]",
+                          .parse =
+                              [](Words operands, Operation& watch) {
+                                watch.blind = take_flag(operands, "again");
+                                return operands.empty();
+                              },
+                          .print = [](const Operation& watch) { return watch.blind ? Words{"again"} : Words(); },
+                          .answer = read_events,
+                          .writes = only_reads}},
+          .ping = Map{{"f", "watch"}, {"key", "watch:ping"}, {"value", Map{{"from", 1}, {"until", 0}}}}};
+}
+
+}  // namespace kinds
 }  // namespace workloads

@@ -12,44 +12,6 @@ const WorkloadInfo* find_workload(std::string_view name) {
   return found == all.end() ? nullptr : &*found;
 }
 
-std::string_view name_of(Operation::Kind data) {
-  switch (data) {
-    case Operation::Kind::kCart:
-      return "cart";
-    case Operation::Kind::kCounter:
-      return "counter";
-    case Operation::Kind::kRegister:
-      return "register";
-    case Operation::Kind::kSet:
-      return "set";
-    case Operation::Kind::kEcho:
-      return "echo";
-    case Operation::Kind::kUniqueIds:
-      return "unique-ids";
-    case Operation::Kind::kLock:
-      return "lock";
-    case Operation::Kind::kQueue:
-      return "queue";
-    case Operation::Kind::kAppend:
-      return "append";
-    case Operation::Kind::kTxnRegister:
-      return "txn-register";
-    case Operation::Kind::kBank:
-      return "bank";
-    case Operation::Kind::kKafka:
-      return "kafka";
-    case Operation::Kind::kCustom:
-      return "custom";
-    case Operation::Kind::kLog:
-      return "log";
-    case Operation::Kind::kWatch:
-      return "watch";
-    case Operation::Kind::kElection:
-      return "election";
-  }
-  return "";
-}
-
 std::optional<Operation::Kind> kind_of(std::string_view workload) {
   const WorkloadInfo* info = find_workload(workload);
   return info == nullptr ? std::nullopt : std::optional(info->data);

@@ -28,6 +28,7 @@
 #include <tl/expected.hpp>
 #include <vector>
 
+#include "checkers/data_kind.h"
 #include "checkers/history.h"
 
 namespace workloads {
@@ -35,25 +36,8 @@ namespace workloads {
 // One logical operation, before it is sent. `f` and `value` have the form that the history uses
 // (docs/reference/files.md).
 struct Operation {
-  // The data type of the operation's key.
-  enum class Kind {
-    kCart,
-    kCounter,
-    kRegister,
-    kSet,
-    kEcho,
-    kUniqueIds,
-    kLock,
-    kQueue,
-    kAppend,
-    kTxnRegister,
-    kBank,
-    kKafka,
-    kLog,
-    kWatch,
-    kElection,
-    kCustom
-  } kind = Kind::kRegister;
+  using Kind = checkers::DataKind;
+  Kind kind = Kind::kRegister;
   std::string f;
   std::string key;  // empty if the operation has several keys, which `value` names
   checkers::Value value;
@@ -142,24 +126,7 @@ enum class CartLayout { kObject, kSegregated };
 
 // Converts an operation to and from its text in a schedule. The text holds only the randomly chosen fields, not those
 // that bind() adds.
-//
-//   cart.add KEY ITEM QUANTITY      cart.remove KEY ITEM [unseen]      cart.read KEY
-//   set.add KEY MEMBER              set.remove KEY MEMBER [unseen]     set.read KEY
-//   counter.add KEY AMOUNT [unidentified]               counter.read KEY
-//   register.write KEY [blind] [identified]             register.read KEY  register.cas KEY [blind]
-//   register.delete KEY
-//   log.append KEY                  log.read KEY
-//   watch.write KEY                 watch.delete KEY                   watch.watch KEY [again]
-//   queue.enqueue KEY               queue.dequeue KEY
-//   lock.acquire KEY                lock.release KEY
-//   echo.echo KEY                   unique-ids.generate KEY            election.read KEY
-//   append.txn r KEY append KEY …   txn-register.txn r KEY w KEY …      a transaction of these steps
-//   bank.transfer FROM TO AMOUNT    bank.read
-//   kafka.send KEY                  kafka.poll KEY …   kafka.commit KEY …   kafka.assign KEY …
-//   custom.call [F,KEY,INPUT]       as JSON
-//
-// A read that ends in `ahead` is sent without waiting for the client's previous reply. With `unseen`, a removal names
-// no tags, and the node reads the cart first. A parse error says what was expected.
+// A parse error says what was expected. Each kind of data lists its words (kind_usage.h).
 std::string to_words(const Operation& operation);
 tl::expected<Operation, std::string> parse_operation(const std::vector<std::string>& words);
 
@@ -216,10 +183,12 @@ struct WorkloadInfo {
   bool removes = false;  // it has early_removal()
   // If true, a store runs it only if it lists this name. Otherwise the name of the data type is enough.
   bool by_name_only = false;
+  bool gossips = false;             // Maelstrom measures how long its elements take to reach every node
+  bool only_for_maelstrom = false;  // a target file cannot list it
 };
 const std::vector<WorkloadInfo>& all_workloads();
 const WorkloadInfo* find_workload(std::string_view name);  // null if there is no such workload
-std::string_view name_of(Operation::Kind data);            // the name of a data type: cart, counter, register …
+using checkers::name_of;
 // The data type of a workload's keys; nullopt if there is no such workload.
 std::optional<Operation::Kind> kind_of(std::string_view workload);
 // The same, but a name that is no workload counts as kCustom, about which nothing is assumed.

@@ -6,6 +6,7 @@
 
 #include "checkers/collections/checks.h"
 #include "checkers/common/looks.h"
+#include "checkers/datatypes/kind_rules.h"
 #include "checkers/explain.h"
 #include "checkers/input.h"
 
@@ -44,8 +45,9 @@ Result check_messages(const CheckerInput& input) {
   result.summary = fmt::format("the servers sent each other {:.2f} messages per client operation", per_operation);
   const bool sampled = std::any_of(
       all.begin(), all.end(), [](const Operation& each) { return each.is(Op::kRead) && each.ok() && !each.final(); });
-  const Value stable =
-      input.history.test.workload == "set" && sampled ? check_set_full(input).details["stable_after_ns"] : Value();
+  const Value stable = collection_of(input.history.test) == Collection::kSet && sampled
+                           ? check_set_full(input).details["stable_after_ns"]
+                           : Value();
   if (!stable.is_null()) {
     result.details.set("stable_latencies_ns", stable);
     result.summary += fmt::format("; time until a new element is visible to all reads: median {}, max {}",

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "checkers/collections/checks.h"
+#include "checkers/datatypes/kind_rules.h"
 #include "checkers/explain.h"
 #include "checkers/input.h"
 
@@ -127,7 +128,7 @@ bool Banks::judge(const KeyOperations& key) {
     } else {
       const Accounts accounts(operation->result());
       unfit_ = accounts.unfit();
-      if (!unfit_.empty() && input_.history.test.workload != "bank") return false;
+      if (!unfit_.empty() && kind_of(input_.history.test) != DataKind::kBank) return false;
       ++reads_;
       compared_ += moved && total_.has_value();
       judge_read(*operation, accounts);

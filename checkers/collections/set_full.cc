@@ -9,6 +9,7 @@
 #include "checkers/collections/growing_set.h"
 #include "checkers/collections/removed_members.h"
 #include "checkers/common/seen_too_early.h"
+#include "checkers/datatypes/kind_rules.h"
 #include "checkers/explain.h"
 #include "checkers/formats/syntax/value_ids.h"
 #include "checkers/input.h"
@@ -23,7 +24,7 @@ class GrowingSets {
   GrowingSets(const CheckerInput& input, std::string name, bool strong)
       : input_(input),
         strong_(strong),
-        members_(input.history.test.workload == "set"),
+        members_(collection_of(input.history.test) == Collection::kSet),
         result_(result_of(std::move(name), "")) {
     result_.promise =
         strong ? "sets are linearizable: each read returns the contents of the set at some moment during that read"

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "checkers/datatypes/kind_rules.h"
 #include "checkers/formats/events/jepsen_operation.h"
 #include "checkers/numbering.h"
 #include "checkers/store_model.h"
@@ -34,6 +35,13 @@ void keep_last_final_reads(const History& history, std::vector<Operation>& opera
   if (rounds.size() < 2 && !history.phase_time("early-reads")) return;
   for (Operation& operation : operations)
     operation.may_be_final &= !rounds.empty() && operation.start() >= rounds.back();
+}
+
+std::optional<DataKind> kind_meant_by(const std::vector<std::string>& checkers) {
+  for (const std::string& checker : checkers) {
+    if (const std::optional<DataKind> kind = kind_read_by(checker)) return kind;
+  }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -93,7 +101,7 @@ TestInfo settings_of(const History& history, const CheckOptions& options) {
   return test;
 }
 
-Defaults::Defaults(const TestInfo& test) : fixed(test.guarantees.has_value()) {
+Defaults::Defaults(const TestInfo& test) : fixed(test.guarantees.has_value()), kind(kind_of(test)) {
   strict = test.guarantees ? test.guarantees->order != Guarantees::Order::kEventual : is_strict(test.mode);
   if (fixed) return;
   r = test.read_quorum;
@@ -103,6 +111,7 @@ Defaults::Defaults(const TestInfo& test) : fixed(test.guarantees.has_value()) {
 void settle(Operation& operation, const Defaults& defaults) {
   operation.invoked = operation.invocation->index;
   operation.op = op_named(operation.f());
+  operation.kind = defaults.kind;
   operation.outcome = outcome_of(operation);
   if (operation.outcome != Outcome::kInfo && operation.completion != nullptr)
     operation.returned = operation.completion->index;
@@ -174,6 +183,8 @@ Operations::Operations(const History& history, const CheckOptions& options, Part
     if (position != kNone) settle(all_[position], defaults);
   }
   keep_last_final_reads(history, all_);
+  data_type_ = data_type_of(history, names_, options.model);
+  if (history.test.workload.empty()) data_type_.kind = kind_meant_by(options.only).value_or(data_type_.kind);
   group_by_key(keys);
 }
 
@@ -194,7 +205,10 @@ void Operations::group_by_key(const std::vector<std::string_view>& keys) {
   for (const Operation& operation : all_) ++end[operation.key_number + 1];
   for (size_t key = 0; key < keys.size(); ++key) end[key + 1] += end[key];
   grouped_.resize(all_.size());
-  for (const Operation& operation : all_) grouped_[end[operation.key_number]++] = &operation;
+  for (Operation& operation : all_) {
+    operation.kind = data_type_.kind;  // of an imported history, it is known only now
+    grouped_[end[operation.key_number]++] = &operation;
+  }
   size_t begin = 0;
   for (size_t key = 0; key < keys.size(); ++key) {
     by_key_.push_back({keys[key], {grouped_.data() + begin, end[key] - begin}});

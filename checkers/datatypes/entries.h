@@ -9,15 +9,14 @@
 namespace checkers {
 
 enum class Collection { kCart, kSet };
-inline Collection collection_of(const TestInfo& test) {
-  return test.workload == "set" ? Collection::kSet : Collection::kCart;
-}
 
 // The item or member that an entry names, or null.
 inline const Value& item_of(const Value& entry) {
   const Value& item = entry["item"];
   return item.is_null() ? entry["member"] : item;
 }
+
+inline bool names_item(const Value& entry) { return item_of(entry).is_string(); }
 
 // Calls visit(tag, quantity) for each addition listed in `entry`, one item of a cart or set.
 template <typename Visit>

@@ -3,6 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+
+#include "checkers/datatypes/kind_rules.h"
+#include "checkers/datatypes/register_writes.h"
 #include "checkers/store_model.h"
 
 namespace checkers {
@@ -113,6 +116,32 @@ std::string Semantics::shown(const Operation& read, const std::vector<std::strin
   for (size_t i = 0; i < named; ++i) names.push_back(text_of_element(*elements[i]));
   if (named < elements.size()) names.push_back(fmt::format("{} more", elements.size() - named));
   return all_of(names);
+}
+
+const Semantics& semantics_of(const Operation& operation) {
+  const auto describe = rules_of(operation.kind).describe;
+  return describe != nullptr ? describe(operation) : kSemantics<Semantics>;
+}
+
+std::optional<Value> value_written(const Operation& operation) {
+  return access_of(operation) == Access::kReplace ? std::optional(new_value(operation)) : std::nullopt;
+}
+
+std::optional<Value> value_required(const Operation& operation) {
+  return is_cas(operation) ? std::optional(operation.argument().list()[0]) : std::nullopt;
+}
+
+std::vector<std::string> tags_of(const Operation& write) {
+  std::vector<std::string> tags;
+  if (write.is(Op::kAdd) && write.argument()["tag"].is_string()) tags.push_back(write.argument()["tag"].string());
+  for (const Value& tag : write.result()["removed"].list()) tags.push_back(tag.string());
+  return tags;
+}
+
+bool takes_away(const Operation& write) { return write.is(Op::kRemove) || write.argument()["quantity"].integer() < 0; }
+
+bool is_requested_as(const Operation& operation, std::string_view message_type) {
+  return message_type == operation.f() || (operation.is(Op::kAdd) && op_named(message_type) == Op::kBroadcast);
 }
 
 std::string plain_text(const Value& value) {

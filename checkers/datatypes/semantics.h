@@ -1,5 +1,5 @@
-// What operations mean, and how they are put into words. Each data type has one object (types.cc), so that proofs and
-// stories need no knowledge of workloads. The base class stands for a data type of which nothing is known.
+// What operations mean, and how they are put into words. Each kind of data brings its own (checkers/kinds/), so that
+// proofs and stories need no knowledge of workloads. The base class has the generic words.
 #pragma once
 
 #include <optional>
@@ -42,7 +42,17 @@ class Semantics {
   virtual Words remark(Anomaly, const Others& /*cited*/, const Others& /*all*/) const { return ""; }
 };
 
-// Chosen by the name and the form of the operation, because an imported history names no workload.
+template <typename Type>
+inline const Type kSemantics;
+
+// For KindRules::describe: `Type` describes these operations, and the others get the generic words.
+template <typename Type, Op... operations>
+const Semantics& describe_as(const Operation& operation) {
+  if (operation.is(operations...)) return kSemantics<Type>;
+  return kSemantics<Semantics>;
+}
+
+// By the kind of the operation's history.
 const Semantics& semantics_of(const Operation& operation);
 
 inline bool is_read(const Operation& operation) { return operation.is(Op::kRead, Op::kGet); }

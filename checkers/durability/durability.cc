@@ -9,37 +9,26 @@
 #include "checkers/common/clocks.h"
 #include "checkers/common/effects.h"
 #include "checkers/common/starved.h"
+#include "checkers/datatypes/kind_rules.h"
 #include "checkers/durability/tally.h"
 
 namespace checkers {
 namespace {
 
-// Returns the text of the durability guarantee for a workload. Empty if another checker judges the workload's
-// durability.
-std::string_view durability_rule(const std::string& workload, const Promises& promises) {
-  if (workload == "append")
-    return "each append of a committed transaction appears exactly once in the final reads, and no append of a failed "
-           "one appears";
-  if (workload == "bank")
-    return "the final balances result from all acknowledged transfers, plus some of those of unknown outcome";
-  if (workload == "txn-register" || (workload == "register" && !promises.contexts))
-    return "final reads show the last acknowledged write of each register, or one that overlaps or follows it";
-  return "";
+// Null if another checker looks for the losses of this run.
+const DurabilityRule* durability_rule(const TestInfo& test, const Promises& promises) {
+  const KindRules& rules = rules_of(test);
+  return !rules.durability || (rules.siblings && promises.contexts) ? nullptr : &*rules.durability;
 }
 
 std::string durability_summary(const DurabilityTally& tally) {
-  const bool bank = tally.input.history.test.workload == "bank";
   if (!tally.unfit.empty()) return tally.unfit;
   if (tally.final_reads == 0) return "no final read succeeded";
   if (tally.acknowledged == 0) return "no write was acknowledged";
   if (tally.judged + tally.findings.count() == 0)
     return "nothing was checked: no write had to survive (each was unacknowledged, possibly overwritten, or on a wiped "
            "node)";
-  if (bank) {
-    return fmt::format("the final balances {} {}",
-                       tally.findings.count() == 0 ? "follow from" : "do not follow from the",
-                       count(tally.judged, "acknowledged transfer"));
-  }
+  if (!tally.conclusion.empty()) return tally.conclusion;
   std::string summary = lost_of(tally.lost, tally.judged, "write");
   if (!tally.losers.empty() && (*tally.losers.begin())->is(Op::kTxn))
     summary += " (from " + count(static_cast<int64_t>(tally.losers.size()), "committed transaction") + ")";
@@ -156,16 +145,28 @@ void DurabilityTally::add_phantom(const std::string& key, const Operation* write
   });
 }
 
+void judge_each_end(DurabilityTally& tally, KeyRule judge_end, bool must_agree) {
+  for (const auto& [key, end] : key_ends(tally.input)) {
+    tally.final_reads += std::ssize(end.reads);
+    tally.acknowledged +=
+        std::ranges::count_if(end.writes, [](const KeyEnd::Access& write) { return write.operation->ok(); });
+    if (end.reads.empty()) continue;  // keys without a final read are reported by the checker `recovery`
+    const int64_t known = tally.findings.count();
+    judge_end(key, end, tally);
+    if (must_agree && tally.findings.count() == known) judge_agreement(key, end, tally);
+  }
+}
+
 std::vector<Promise> durability_promises(const TestInfo& test, const Promises& promises) {
   using enum Promise::Status;
-  const std::string rule(durability_rule(test.workload, promises));
-  if (rule.empty()) return {};
+  const DurabilityRule* rule = durability_rule(test, promises);
+  if (rule == nullptr) return {};
   if (!promises.finals_complete) {
     return {{"durability", kExpected,
              "final reads may miss acknowledged writes, because lagging replicas are not repaired; such writes are "
              "counted"}};
   }
-  std::vector<Promise> rows = {{"durability", kPromised, rule}};
+  std::vector<Promise> rows = {{"durability", kPromised, std::string(rule->promise)}};
   if (promises.kill_loses_disk && expects(test, Effect::kDown)) {
     rows.push_back({"durability", kNotJudged,
                     "writes that may be lost when a node is killed, because nodes keep nothing on disk"});
@@ -180,13 +181,13 @@ std::vector<Promise> durability_promises(const TestInfo& test, const Promises& p
         {"durability", kExpected,
          "some nodes may miss a write that others show: Maelstrom's transaction workloads do not require convergence"});
   }
-  if (test.workload != "append" && test.workload != "bank" && promises.by_clock &&
-      (promises.store.states_guarantees || expects(test, Effect::kClockOff))) {
+  const bool clocks_decide = rules_of(test).overwrites && promises.by_clock;
+  if (clocks_decide && (promises.store.states_guarantees || expects(test, Effect::kClockOff))) {
     rows.push_back(
         {"durability", kExpected,
          "with clock skew, an earlier write may win over a later one; such losses are counted but are not violations"});
   }
-  if (test.workload != "append" && test.workload != "bank" && promises.by_clock && promises.guarantees.logical_clocks) {
+  if (clocks_decide && promises.guarantees.logical_clocks) {
     rows.push_back({"durability", kExpected,
                     "an earlier write may win over a later one that had not seen it; such losses are counted but are "
                     "not violations"});
@@ -195,12 +196,10 @@ std::vector<Promise> durability_promises(const TestInfo& test, const Promises& p
 }
 
 bool has_durability_to_judge(const CheckerInput& input) {
-  return !durability_rule(input.history.test.workload, input.promises).empty() &&
-         has_final_reads_or_row(input, "durability");
+  return durability_rule(input.history.test, input.promises) != nullptr && has_final_reads_or_row(input, "durability");
 }
 
 Result check_durability(const CheckerInput& input) {
-  const std::string& workload = input.history.test.workload;
   const std::vector<Promise> rows = durability_promises(input.history.test, input.promises);
   Result result =
       result_of("durability", rows.empty() ? "final reads show every acknowledged write" : rows.front().text);
@@ -211,19 +210,7 @@ Result check_durability(const CheckerInput& input) {
          "a bank"});
   }
   DurabilityTally tally(input);
-  if (workload == "bank") {
-    judge_bank_end(tally);
-  } else {
-    for (const auto& [key, end] : key_ends(input)) {
-      tally.final_reads += static_cast<int64_t>(end.reads.size());
-      tally.acknowledged += std::count_if(end.writes.begin(), end.writes.end(),
-                                          [](const KeyEnd::Access& write) { return write.operation->ok(); });
-      if (end.reads.empty()) continue;  // keys without a final read are reported by the checker `recovery`
-      const int64_t known = tally.findings.count();
-      workload == "append" ? judge_list_end(key, end, tally) : judge_register_end(key, end, tally);
-      if (workload != "register" && tally.findings.count() == known) judge_agreement(key, end, tally);
-    }
-  }
+  durability_rule(input.history.test, input.promises)->check(tally);
 
   result.evidence = {{"acknowledged writes", tally.acknowledged},
                      {"writes that must be there at the end", tally.judged},

@@ -11,6 +11,7 @@
 #include "checkers/common/looks.h"
 #include "checkers/common/members.h"
 #include "checkers/common/starved.h"
+#include "checkers/datatypes/kind_rules.h"
 #include "checkers/durability/key_ends.h"
 #include "checkers/explain.h"
 #include "checkers/input.h"
@@ -191,22 +192,19 @@ void note_unread(const CheckerInput& input, const std::set<std::string>& answeri
     if (restart != faults.end() && std::none_of(input.operations.all().begin(), input.operations.all().end(), follows))
       result.leave_out(Gap::kWritesAfterRestart, std::ssize((*restart)->value["nodes"].list()));
   }
-  if (input.history.test.workload == "custom") result.leave_out(Gap::kWritesAfterFaults, std::ssize(answering));
+  const KindRules& rules = rules_of(input.history.test);
+  if (rules.opaque) result.leave_out(Gap::kWritesAfterFaults, std::ssize(answering));
   result.leave_out(Gap::kSettleTime, std::ssize(input.history.final_read_rounds()) - 1);
-  // For a lock, nodes without an answer are normal: only the first node that is asked can grant the lock.
-  if (input.history.test.workload == "lock") return result.leave_out(Gap::kHeldLocks, other_keys);
+  if (rules.exclusive) return result.leave_out(Gap::kHeldLocks, other_keys);
   std::vector<std::string> idle = members_at_end(input.history);
   std::erase_if(idle, [&answering](const std::string& node) { return answering.contains(node); });
   if (!idle.empty()) result.summary += "; no final read was answered by " + join(idle);
   result.leave_out(Gap::kUnreadNodes, std::ssize(idle), join(idle));
 }
 
-void note_keys(const TestInfo& test, const Operation& operation, std::map<std::string, KeyRecovery>& keys) {
-  if (test.workload == "kafka") {  // in this workload the keys are inside the values
-    if (operation.is(Op::kSend)) keys[operation.argument()["key"].string()].note(operation);
-    for (const auto& [key, offset] : operation.argument().map()) {
-      if (operation.final()) keys[key].note(operation);
-    }
+void note_keys(const Operation& operation, std::map<std::string, KeyRecovery>& keys) {
+  if (const auto keys_in_value = rules_of(operation.kind).keys_in_value) {
+    for (const std::string& key : keys_in_value(operation)) keys[key].note(operation);
     return;
   }
   if (!operation.is(Op::kTxn)) keys[operation.key()].note(operation);
@@ -235,7 +233,7 @@ Result check_recovery(const CheckerInput& input) {
   for (const Operation& operation : input.operations.all()) {
     if (!progress.advance()) return result;
     if (operation.final() && operation.ok()) answering.insert(operation.node());
-    note_keys(input.history.test, operation, keys);
+    note_keys(operation, keys);
   }
 
   const std::vector<std::string> nodes = members_at_end(input.history);

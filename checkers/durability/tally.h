@@ -45,7 +45,15 @@ struct DurabilityTally {
   std::string_view rule_to_suggest;   // a value of --conflicts under which a lost write would be allowed
   std::set<const Operation*> losers;  // the operations with at least one lost write
   std::string unfit;                  // why nothing can be judged; empty if judging is possible
+  std::string conclusion;             // if not empty, it replaces the summary of lost writes
 };
+
+inline constexpr std::string_view kRegisterDurability =
+    "final reads show the last acknowledged write of each register, or one that overlaps or follows it";
+
+// Applies a rule to each key that has final reads. With `must_agree`, those reads must also return the same value.
+using KeyRule = void (*)(const std::string& key, const KeyEnd& end, DurabilityTally& tally);
+void judge_each_end(DurabilityTally& tally, KeyRule judge_end, bool must_agree);
 
 void judge_register_end(const std::string& key, const KeyEnd& end, DurabilityTally& tally);
 void judge_list_end(const std::string& key, const KeyEnd& end, DurabilityTally& tally);

@@ -1,34 +1,28 @@
 // One row of the table of checkers. A new checker is one source file and one row in all.cc:
 //
-//   {.info = {"echo", "each answer is what was sent"}, .workloads = {"echo"}, .check = check_echo},
+//   {.info = {"echo", "each answer is what was sent"}, .check = check_echo},
 //
 // docs/inside/write-a-checker.md builds a whole one.
 #pragma once
 
-#include <algorithm>
-#include <string_view>
+#include <cstdint>
 #include <vector>
 
 #include "checkers/input.h"
 
 namespace checkers {
 
-// A special entry for Checker::workloads: the checker applies only to imported histories, never to the harness's own
-// runs.
-inline constexpr std::string_view kElsewhere = "-";
-// The workloads whose data is stored on replicas and can be read back.
-inline constexpr std::string_view kStored[] = {"cart", "counter", "register", "set"};
-inline bool is_stored(std::string_view workload) { return std::ranges::count(kStored, workload) > 0; }
-inline constexpr std::string_view kAny = "*";  // a wildcard for Checker::data_types: matches every data type
-
 struct Checker {
+  // The histories that a checker gets without being named.
+  enum class Scope : uint8_t {
+    kOfKinds,   // those whose kind of data lists it (datatypes/kind_rules.h); if none does, it runs only by name
+    kEveryRun,  // it must then reach a verdict on every workload
+    kEveryHistory,
+  };
+
   CheckerInfo info;
-  // The workloads whose runs this checker judges: cart, counter, register, set … An empty list means all workloads; the
-  // checker must then reach a verdict on every workload.
-  std::vector<std::string_view> workloads = {};
   Result (*check)(const CheckerInput&) = nullptr;
-  // The data types (data_type.h) for which the checker judges imported histories.
-  std::vector<std::string_view> data_types = {};
+  Scope scope = Scope::kOfKinds;
   bool only_linearizable = false;  // the checker judges only runs of linearizable stores
   bool only_by_name = false;       // the checker runs only if the user names it
   // Says whether the history has anything for the checker to judge. If not, the checker runs only if the user names it.
@@ -40,5 +34,8 @@ struct Checker {
 
 // All checkers, in the order in which they are run and listed.
 const std::vector<Checker>& table_of_checkers();
+
+// False if the checker is only for imported histories.
+bool checks_runs(const Checker& checker);
 
 }  // namespace checkers

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "checkers/datatypes/kind_rules.h"
 #include "checkers/explain.h"
 #include "checkers/findings/stored.h"
 #include "checkers/judge/advice.h"
@@ -23,11 +24,14 @@ bool wanted(const Checker& checker, const CheckerInput& input) {
   if (!input.options.only.empty()) return contains(input.options.only, checker.info.name);
   if (is_left_out(input.history.test, checker.info.name)) return false;
   if (checker.only_by_name || (checker.has_material != nullptr && !checker.has_material(input))) return false;
-  const std::string& workload = input.history.test.workload;
-  // An imported history names no workload, so select the checkers by the history's data type.
-  if (workload.empty()) return contains(checker.data_types, kAny) || contains(checker.data_types, input.data_type.name);
+  if (checker.scope == Checker::Scope::kEveryHistory) return true;
+  if (input.history.test.workload.empty()) {
+    const ImportedModel* model = find_model(input.data_type.name);
+    return model != nullptr && contains(model->checkers, checker.info.name);
+  }
   if (checker.only_linearizable && !input.promises.guarantees.linearizable()) return false;
-  return checker.workloads.empty() || contains(checker.workloads, workload);
+  return checker.scope == Checker::Scope::kEveryRun ||
+         contains(rules_of(input.data_type.kind).checkers, checker.info.name);
 }
 
 Obstacle obstacle_of(const Misfit& misfit) {
@@ -182,6 +186,11 @@ std::vector<int64_t> specimens_of(const PackedOperations& operations) {
 
 }  // namespace
 
+bool checks_runs(const Checker& checker) {
+  const auto lists_it = [&checker](DataKind kind) { return contains(rules_of(kind).checkers, checker.info.name); };
+  return checker.scope != Checker::Scope::kOfKinds || std::ranges::any_of(all_kinds(), lists_it);
+}
+
 const std::vector<CheckerInfo>& all_checkers() {
   static const std::vector<CheckerInfo> infos = [] {
     std::vector<CheckerInfo> list;
@@ -195,13 +204,12 @@ Judgement judge(const History& history, const CheckOptions& how) { return run_ch
 
 std::optional<Judgement> judge_packed(const PackedHistory& packed, const CheckOptions& how) {
   // Infer the data type from a few sample operations. That is reliable for registers, but not for locks or transactions
-  // (common/data_type.cc).
+  // (ImportedModel::packs).
   const History specimens = extract(packed, specimens_of(packed.operations));
   const CheckerInput input(specimens, how, &packed.operations);
   if (has_undeclared_excuse(input)) return std::nullopt;
-  const std::string& data_type = input.data_type.name;
-  if (data_type != "register" && data_type != "cas-register" && data_type != "kv" && data_type != "program")
-    return std::nullopt;
+  const ImportedModel* model = find_model(input.data_type.name);
+  if (model == nullptr || !model->packs) return std::nullopt;
   for (const Checker& checker : table_of_checkers()) {
     if (!checker.sweeps && wanted(checker, input)) return std::nullopt;
   }

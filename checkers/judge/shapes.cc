@@ -7,7 +7,7 @@
 #include <set>
 
 #include "checkers/base/spelling.h"
-#include "checkers/datatypes/entries.h"
+#include "checkers/datatypes/kind_rules.h"
 #include "checkers/explain.h"
 #include "checkers/linear/fields.h"
 
@@ -17,99 +17,9 @@ namespace shapes {
 
 using linear::is_blank;
 
-struct Form {
-  std::string_view words = {};
-  bool (*fits)(const Value&) = [](const Value&) { return true; };
-};
-
-bool is_int_or_null(const Value& value) { return value.is_int() || value.is_null(); }
-bool is_numbered_list(const Value& value) {
-  const auto is_entry = [](const Value& pair) { return pair.list().size() == 2 && pair.list()[0].is_int(); };
-  return (value.is_list() || value.is_null()) && std::ranges::all_of(value.list(), is_entry);
-}
-bool is_answer_of_watch(const Value& value) {
-  return std::ranges::count(value.map(), "events", [](const auto& field) { return field.first; }) > 0 &&
-         is_numbered_list(value["events"]) && is_int_or_null(value["compacted"]);
-}
-bool is_answer_of_election(const Value& value) {
-  return value["term"].is_int() &&
-         (value["leader"].is_string() ||
-          (value["leader"].is_null() && std::ranges::all_of(value.map(), [](const auto& field) {
-             return is_word_of(field.first, " term leader ");
-           })));
-}
-// Jepsen's steps are lists, which the checker reads strictly.
-bool is_answer_of_poll(const Value& value) {
-  return (value.is_list() || value.is_map() || value.is_null()) &&
-         std::ranges::all_of(value.map(), [](const auto& log) { return is_numbered_list(log.second); });
-}
-bool names_item(const Value& entry) { return item_of(entry).is_string(); }
-
-constexpr Form kAnything = {};
-constexpr Form kSomething = {"a value", [](const Value& v) { return !v.is_null(); }};
-constexpr Form kAmount = {"a 64-bit integer", [](const Value& v) { return v.is_int(); }};
-constexpr Form kSum = {kAmount.words, is_int_or_null};
-constexpr Form kOldAndNew = {"[old, new]", [](const Value& v) { return v.list().size() == 2; }};
-constexpr Form kRevision = {R"({"revision": 7})", [](const Value& v) { return v["revision"].is_int(); }};
-constexpr Form kDeletion = {kRevision.words, [](const Value& v) {
-                              return kRevision.fits(v) || is_blank(v) || v == Value(Map{{"revision", Value()}});
-                            }};
-constexpr Form kRange = {R"({"from": 5, "until": 9})",
-                         [](const Value& v) { return v["from"].is_int() && is_int_or_null(v["until"]); }};
-constexpr Form kEvents = {R"({"events": [[7, "a"], [9, null]]})", is_answer_of_watch};
-constexpr Form kRecords = {"a list of [offset, record]", is_numbered_list};
-constexpr Form kLeader = {R"({"term": 3, "leader": "n1"})", is_answer_of_election};
-constexpr Form kMessage = {R"({"key": "k", "msg": 5})",
-                           [](const Value& v) { return v.is_list() || (v["key"].is_string() && !v["msg"].is_null()); }};
-constexpr Form kOffset = {R"({"offset": 7})", [](const Value& v) { return v.is_list() || v["offset"].is_int(); }};
-constexpr Form kPolled = {R"({"k": [[offset, message]]})", is_answer_of_poll};
-constexpr Form kItem = {R"({"item": "a"})", names_item};
-constexpr Form kItems = {R"([{"item": "a"}])", [](const Value& v) {
-                           return (v.is_list() || v.is_null()) && std::ranges::all_of(v.list(), names_item);
-                         }};
-constexpr std::optional<Form> kUnread = std::nullopt;  // the answer may only acknowledge the operation
-
-struct Shape {
-  std::string_view checkers, operations;  // lists for is_word_of(); no operations stand for all others
-  Form input = kAnything;
-  std::optional<Form> output = kAnything;
-};
-
-// A checker that has rows here knows no other operations. The models of `linearizable`, the transactions and `etcd`
-// have none: they translate every operation, and refuse what they cannot translate.
-constexpr std::string_view kOfRegisters =
-    " regular safe staleness sessions causal causal-convergent siblings register ";
-constexpr std::string_view kOfSets = " set set-full strong-set ", kOfQueues = " queue total-queue ";
-constexpr Shape kShapes[] = {
-    {kOfRegisters, " write put delete ", kAnything, kUnread},
-    {kOfRegisters, " cas ", kOldAndNew, kUnread},
-    {kOfRegisters, " read get "},
-    {" counter ", " add ", kAmount, kUnread},
-    {" counter ", " read ", kAnything, kSum},
-    {kOfSets, " add broadcast write ", kSomething, kUnread},
-    {kOfSets, " read remove "},
-    {" cart ", " add remove ", kItem},
-    {" cart ", " read ", kAnything, kItems},
-    {kOfQueues, " enqueue ", kSomething, kUnread},
-    {kOfQueues, " dequeue drain "},
-    {" bank ", " transfer ", kAnything, kUnread},
-    {" bank ", " read "},
-    {" echo ", " echo ", kSomething},
-    {" unique-ids ", " generate "},
-    {" log ", " append ", kSomething, kUnread},
-    {" log ", " read ", kAnything, kRecords},
-    {" watch ", " write ", kSomething, kRevision},
-    {" watch ", " delete ", kAnything, kDeletion},
-    {" watch ", " watch ", kRange, kEvents},
-    {" election ", " read ", kAnything, kLeader},
-    {" kafka ", " send ", kMessage, kOffset},
-    {" kafka ", " poll ", kAnything, kPolled},
-    {" kafka ", ""},
-};
-
 Text named(const Operation& operation) { return Text("the {} at {}", operation.f(), moment(operation.invoked)); }
 
-Misfit wrong_form(const Operation& operation, std::string_view part, const Value& value, const Form& form) {
+Misfit wrong_form(const Operation& operation, std::string_view part, const Value& value, const ValueForm& form) {
   return {Text("{} has the {} {}, but the checker needs {}", named(operation), part, value, form.words),
           fmt::format("record it in that form, or name the field that has it with --field {}=NAME", part)};
 }
@@ -131,15 +41,15 @@ Misfit unread_answer(const Operation& write) {
 }
 
 // A field that only writes have may be their answer.
-std::optional<Misfit> field_of_writes(const Operations& operations, const std::vector<const Shape*>& shapes) {
+std::optional<Misfit> field_of_writes(const Operations& operations, const std::vector<const OperationShape*>& shapes) {
   linear::FieldNames names;
   std::map<std::string, const Operation*> of_writes;
   std::set<std::string> of_others;
   for (const Operation& each : operations.all()) {
-    const Shape& shape = *shapes[each.name_number];
+    const OperationShape& shape = *shapes[each.name_number];
     for (const auto& [name, value] : names.telling_fields(each)) {
       if (shape.output) of_others.insert(name);
-      const bool is_read = shape.checkers == " log " && name == "offset" && value.is_int();
+      const bool is_read = name == shape.number_field && value.is_int();
       if (!shape.output && each.ok() && !is_read) of_writes.try_emplace(name, &each);
     }
   }
@@ -149,22 +59,23 @@ std::optional<Misfit> field_of_writes(const Operations& operations, const std::v
   return std::nullopt;
 }
 
-std::optional<Misfit> by_table(const std::string& checker, const Operations& operations) {
-  const auto is_own = [&checker](const Shape& shape) { return is_word_of(checker, shape.checkers); };
-  if (std::ranges::none_of(kShapes, is_own)) return std::nullopt;
-  std::vector<const Shape*> shapes;  // by the number of the name
+// Checkers that read shapes know no other operations.
+std::optional<Misfit> by_shapes(std::string_view checker, const KindRules& rules, const Operations& operations) {
+  if (rules.shapes.empty()) return std::nullopt;
+  std::vector<const OperationShape*> shapes;  // by the number of the name
   for (const std::string_view f : operations.names()) {
-    shapes.push_back(std::ranges::find_if(kShapes, [&](const Shape& shape) {
-      return is_own(shape) && (shape.operations.empty() || is_word_of(std::string(f), shape.operations));
-    }));
-    if (shapes.back() == std::end(kShapes))
+    const auto shape = std::ranges::find_if(rules.shapes, [f](const OperationShape& each) {
+      return each.names.empty() || is_word_of(std::string(f), each.names);
+    });
+    if (shape == rules.shapes.end())
       return Misfit{fmt::format("this checker does not apply to operations named \"{}\"", f),
                     "choose another checker with --checker, rename them with --operation NAME=F, or leave them out "
                     "with --skip NAME"};
+    shapes.push_back(&*shape);
   }
   std::optional<Misfit> unread;
   for (const Operation& each : operations.all()) {
-    const Shape& shape = *shapes[each.name_number];
+    const OperationShape& shape = *shapes[each.name_number];
     const Value &input = each.argument(), &output = each.result();
     if (!each.failed() && !shape.input.fits(input)) return wrong_form(each, "input", input, shape.input);
     if (!each.ok()) continue;
@@ -258,15 +169,21 @@ std::optional<Misfit> failures_with_answers(const Operations& operations) {
 
 std::optional<Misfit> find_misfit(std::string_view checker, const CheckerInput& input) {
   if (!input.history.test.workload.empty() || input.options.step_model) return std::nullopt;
-  const std::string& data = input.data_type.name;
-  const std::string name(checker == "quorum-reads" ? data : checker);
-  const bool has_model = is_word_of(name, " linearizable rw-register list-append ");
-  if (has_model && is_word_of(data, " multi-register list-append "))
-    return shapes::steps_without_values(input.operations);
-  if (has_model || is_word_of(name, shapes::kOfRegisters)) {
-    if (auto misfit = shapes::writes_without_values(input.operations)) return misfit;
+  const std::optional<DataKind> of_model = kind_of_model(input.data_type.name);
+  // These translate every operation into their model, and refuse what they cannot translate.
+  if (is_word_of(std::string(checker), " linearizable rw-register list-append ")) {
+    if (of_model && rules_of(*of_model).transactions) return shapes::steps_without_values(input.operations);
+    const std::optional<Misfit> misfit = shapes::writes_without_values(input.operations);
+    return misfit ? misfit : shapes::failures_with_answers(input.operations);
   }
-  return has_model ? shapes::failures_with_answers(input.operations) : shapes::by_table(name, input.operations);
+  const ImportedModel* model = find_model(input.data_type.name);
+  const bool follows_model = checker == "quorum-reads" && model != nullptr && model->quorum_reads;
+  const std::optional<DataKind> kind = follows_model ? of_model : kind_read_by(checker);
+  if (!kind) return std::nullopt;
+  const KindRules& rules = rules_of(*kind);
+  const std::optional<Misfit> misfit =
+      rules.overwrites ? shapes::writes_without_values(input.operations) : std::nullopt;
+  return misfit ? misfit : shapes::by_shapes(checker, rules, input.operations);
 }
 
 std::vector<int64_t> samples_for_shapes(const PackedOperations& operations) {

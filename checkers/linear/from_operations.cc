@@ -7,6 +7,7 @@
 #include <span>
 #include <unordered_map>
 
+#include "checkers/datatypes/kind_rules.h"
 #include "checkers/datatypes/register_writes.h"
 #include "checkers/formats/events/jepsen_operation.h"
 #include "checkers/formats/syntax/value_ids.h"
@@ -242,7 +243,7 @@ class Translator {
   bool fill_read(const Source& source, Operation& operation) {
     const checkers::Value* result = &source.result();
     // In the harness's own runs, a read returns the list of all siblings.
-    if (result->is_list() && input_.history.test.workload == "register") {
+    if (result->is_list() && reads_siblings_) {
       static const checkers::Value kNothing;
       const List& siblings = result->list();
       if (siblings.size() > 1) {
@@ -338,6 +339,7 @@ class Translator {
   const std::string_view model_;
   const bool transactions_;
   std::vector<std::optional<Nanos>> ends_;  // the cut-off time of each key; empty if the history has none
+  const bool reads_siblings_ = rules_of(input_.history.test).siblings;
   const bool imported_ = input_.history.test.workload.empty();
   FieldNames field_names_;
   bool cas_says_true_ = false, cas_says_null_ = false;

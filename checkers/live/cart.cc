@@ -15,6 +15,7 @@
 #include <unordered_map>
 
 #include "checkers/datatypes/entries.h"
+#include "checkers/datatypes/kind_rules.h"
 #include "checkers/explain.h"
 #include "checkers/live/live.h"
 
@@ -32,7 +33,7 @@ std::pair<std::string, int64_t> parse_tag(const std::string& tag) {
 class LiveCart : public LiveChecker {
  public:
   explicit LiveCart(const TestInfo& test)
-      : LiveChecker(test.workload == "set" ? "set" : "cart"),
+      : LiveChecker(test.workload),
         collection_(collection_of(test)),
         replicas_(Promises(test).replicas),
         strict_(Promises(test).quorum_reads.status == Promise::Status::kPromised),
@@ -280,8 +281,7 @@ size_t LiveCart::remembered() const {
 }  // namespace
 
 std::unique_ptr<LiveChecker> live_cart(const TestInfo& test) {
-  const bool judged = (test.workload == "cart" || test.workload == "set") && test.has("operation-ids");
-  return judged ? std::make_unique<LiveCart>(test) : nullptr;
+  return test.has("operation-ids") ? std::make_unique<LiveCart>(test) : nullptr;
 }
 
 }  // namespace checkers

@@ -182,8 +182,8 @@ void LiveContextReads::forget(Key& key) {
 
 std::unique_ptr<LiveChecker> live_context_reads(const TestInfo& test) {
   const Promises promises(test);
-  const bool judged = test.workload == "register" && promises.contexts && promises.strict &&
-                      promises.quorum_reads.status == Promise::Status::kPromised;
+  const bool judged =
+      promises.contexts && promises.strict && promises.quorum_reads.status == Promise::Status::kPromised;
   return judged ? std::make_unique<LiveContextReads>(test) : nullptr;
 }
 

@@ -104,8 +104,6 @@ void LiveCounter::judge(const Operation& read, const Key& key, const CounterSums
 
 }  // namespace
 
-std::unique_ptr<LiveChecker> live_counter(const TestInfo& test) {
-  return test.workload == "counter" ? std::make_unique<LiveCounter>(test) : nullptr;
-}
+std::unique_ptr<LiveChecker> live_counter(const TestInfo& test) { return std::make_unique<LiveCounter>(test); }
 
 }  // namespace checkers

@@ -150,7 +150,7 @@ void LiveLinearizable::forget(Key& key) {
 
 std::unique_ptr<LiveChecker> live_linearizable(const TestInfo& test) {
   const Promises promises(test);
-  const bool judged = test.workload == "register" && promises.linearizable.status == Promise::Status::kPromised;
+  const bool judged = promises.linearizable.status == Promise::Status::kPromised;
   return judged ? std::make_unique<LiveLinearizable>() : nullptr;
 }
 

@@ -4,13 +4,13 @@
 
 #include "checkers/common/deletions.h"
 #include "checkers/common/effects.h"
+#include "checkers/datatypes/kind_rules.h"
 
 namespace checkers {
 
 LiveJudge::LiveJudge(const TestInfo& test) : defaults_(test), promises_(test) {
   if (deletes_keys(test)) return;  // the live checkers of registers know only reads and writes
-  for (const auto make :
-       {live_counter, live_cart, live_register, live_siblings, live_context_reads, live_sessions, live_linearizable}) {
+  for (const auto make : rules_of(test).live_checkers) {
     if (std::unique_ptr<LiveChecker> checker = make(test)) checkers_.push_back(std::move(checker));
   }
 }

@@ -6,7 +6,7 @@
 // that depends on the outcome of open operations, on final reads or on dumps is left to the end of the run. After a
 // disk is lost, live checkers skip the checks that the lost data could make fail.
 //
-// A new one derives from LiveChecker, and LiveJudge's constructor makes it. Most of its work is in end():
+// A new one derives from LiveChecker, and is listed by its kind of data. Most of its work is in end():
 //
 //   void end(const Operation& echo) override {
 //     if (!echo.ok()) return;
@@ -85,7 +85,7 @@ class LiveJudge {
   const LiveChecker* failed_checker_ = nullptr;
 };
 
-// The individual live checkers, for tests. Each function returns null if its checker does not apply to the run.
+// For KindRules::live_checkers. Each function returns null if its checker does not fit the settings of the run.
 std::unique_ptr<LiveChecker> live_counter(const TestInfo& test);
 std::unique_ptr<LiveChecker> live_cart(const TestInfo& test);  // for carts and sets
 // Checks that single-valued registers are regular (no stale reads).

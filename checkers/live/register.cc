@@ -131,8 +131,8 @@ void LiveRegister::forget(Key& key) {
 
 std::unique_ptr<LiveChecker> live_register(const TestInfo& test) {
   const Promises promises(test);
-  const bool judged = test.workload == "register" && !promises.contexts && promises.strict &&
-                      promises.quorum_reads.status == Promise::Status::kPromised;
+  const bool judged =
+      !promises.contexts && promises.strict && promises.quorum_reads.status == Promise::Status::kPromised;
   return judged ? std::make_unique<LiveRegister>(test) : nullptr;
 }
 

@@ -123,8 +123,7 @@ void LiveSessions::judge(const Operation& read, Key& key, Session& session) {
 
 std::unique_ptr<LiveChecker> live_sessions(const TestInfo& test) {
   const Promises promises(test);
-  const bool judged =
-      test.workload == "register" && !promises.contexts && promises.sessions.status == Promise::Status::kPromised;
+  const bool judged = !promises.contexts && promises.sessions.status == Promise::Status::kPromised;
   return judged ? std::make_unique<LiveSessions>() : nullptr;
 }
 

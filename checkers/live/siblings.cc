@@ -106,7 +106,7 @@ void LiveSiblings::judge(const Operation& read, Key& key) {
 }  // namespace
 
 std::unique_ptr<LiveChecker> live_siblings(const TestInfo& test) {
-  return test.workload == "register" ? std::make_unique<LiveSiblings>(Promises(test)) : nullptr;
+  return std::make_unique<LiveSiblings>(Promises(test));
 }
 
 }  // namespace checkers

@@ -10,6 +10,7 @@
 #include "checkers/common/clocks.h"
 #include "checkers/common/starved.h"
 #include "checkers/datatypes/entries.h"
+#include "checkers/datatypes/kind_rules.h"
 #include "checkers/explain.h"
 #include "checkers/quiet/contents.h"
 
@@ -226,9 +227,8 @@ bool has_settled(const KeyOperations& key, const LostDisks& lost_disks) {
 }  // namespace
 
 bool may_undo_writes(const TestInfo& test) {
-  const Promises promises(test);
-  if (test.workload == "register") return promises.by_clock;
-  return (test.workload == "cart" || test.workload == "set") && promises.merge != Guarantees().merge;
+  const auto may_undo = rules_of(test).may_undo_writes;
+  return may_undo != nullptr && may_undo(Promises(test));
 }
 
 std::vector<std::string> settled_keys(const CheckerInput& input, size_t max_keys) {

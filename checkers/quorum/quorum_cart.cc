@@ -16,6 +16,7 @@
 #include "checkers/collections/member_removals.h"
 #include "checkers/collections/merges.h"
 #include "checkers/common/seen_too_early.h"
+#include "checkers/datatypes/kind_rules.h"
 #include "checkers/quorum/quorum_reads.h"
 
 namespace checkers {

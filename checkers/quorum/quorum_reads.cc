@@ -1,6 +1,7 @@
 // The checker `quorum-reads`. A stale read is a violation if the quorums of the read and the missed write overlap, or
 // if no replica can have been behind. Other stale reads are exempted, and appear in the statistics.
 #include "checkers/quorum/quorum_reads.h"
+#include "checkers/datatypes/kind_rules.h"
 #include "checkers/quorum/checks.h"
 
 #include <fmt/format.h>
@@ -74,14 +75,12 @@ Result check_quorum_reads(const CheckerInput& input) {
   const Promise& promise = input.promises.quorum_reads;
   Result result = result_of("quorum-reads", promise.text);
   QuorumTally tally(input);
-  const std::string& workload = input.history.test.workload;
-  const bool imported = workload.empty();
-  const std::string& data = imported ? input.data_type.name : workload;
-  if (data == "register") judge_register_reads(input, tally);
-  if (data == "counter") judge_counter_reads(input, tally);
-  if (workload == "cart" || workload == "set") judge_cart_reads(input, tally);
-  if (imported && data != "register" && data != "counter")
+  const bool imported = input.history.test.workload.empty();
+  const ImportedModel* model = find_model(input.data_type.name);
+  if (imported && (model == nullptr || !model->quorum_reads))
     return result.refuse({Unknown::kOtherData, "the data is neither a register nor a counter; " + input.data_type.why});
+  const DataKind kind = imported ? *kind_of_model(model->name) : input.data_type.kind;
+  if (const auto check = rules_of(kind).check_stale_reads) check(input, tally);
   const bool quorums_known = !imported || input.options.quorums.has_value();
   if (!quorums_known)
     result.promise = "stale reads are only reported, because N, R and W are unknown (pass --quorums N,R,W)";

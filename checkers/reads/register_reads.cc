@@ -8,6 +8,7 @@
 
 #include "checkers/common/acknowledged_writes.h"
 #include "checkers/common/seen_too_early.h"
+#include "checkers/datatypes/kind_rules.h"
 #include "checkers/datatypes/register_writes.h"
 #include "checkers/datatypes/semantics.h"
 
@@ -73,7 +74,8 @@ class Key {
   void find_shown(const Operation& read, ReadFacts& facts) {
     shown_until_ = std::numeric_limits<int64_t>::min();
     const Value& result = read.result();
-    const bool siblings = result.is_list() && input_.history.test.workload == "register";
+    const bool siblings =
+        result.is_list() && !input_.history.test.workload.empty() && rules_of(input_.data_type.kind).siblings;
     if (!siblings || result.list().empty()) consider(siblings ? Value() : result, read, facts);
     if (siblings) {
       for (const Value& value : result.list()) consider(value, read, facts);

@@ -7,6 +7,7 @@
 #include <unordered_map>
 
 #include "checkers/datatypes/entries.h"
+#include "checkers/datatypes/kind_rules.h"
 #include "checkers/operations.h"
 #include "checkers/store_model.h"
 #include "checkers/verdict.h"
@@ -69,8 +70,7 @@ bool RightlyGone::operator()(std::string_view key, const Value& update) {
   if (history_.test.guarantees) return true;
   // Under last-write-wins, any update may legally be missing. The nodes' wall clocks decide which updates are dropped,
   // and the history does not record those clocks.
-  const std::string& workload = history_.test.workload;
-  if ((workload == "cart" || workload == "set") && StoreModel(history_.test).merges_by_time()) return true;
+  if (rules_of(history_.test).collection && StoreModel(history_.test).merges_by_time()) return true;
   if (!built_) build();
   const auto has = [&](Gone::Kind kind, std::string_view what) {
     return std::binary_search(gone_.begin(), gone_.end(), Gone{key, kind, what});
@@ -278,7 +278,7 @@ std::string describe_versions(const Record& record) {
 }
 
 Text where_held(const History& history, std::string_view key, std::string_view name) {
-  if (history.test.guarantees && history.test.workload == "set") return "";  // its dumps have no tags
+  if (history.test.guarantees && collection_of(history.test) == Collection::kSet) return "";  // its dumps have no tags
   std::string holders;
   bool dumped = false;
   for (const Dump& dump : history.dumps) {

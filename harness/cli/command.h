@@ -62,10 +62,11 @@ void add_run_flags(CLI::App& app, TypedFlags& typed, const std::function<bool(co
 tl::expected<std::vector<std::string>, std::string> with_schedule_header(std::vector<std::string> arguments);
 
 // Carries out one run with these flags, and returns the run's exit code. `json` gets the text of results.json, if the
-// run produced that file.
-int run_command(const TypedFlags& flags, SteadyClock::time_point began, std::string* json = nullptr);
+// run produced that file. `typed_command` is for RunSettings.
+int run_command(const TypedFlags& flags, SteadyClock::time_point began, std::string* json = nullptr,
+                const std::string& typed_command = "");
 // The same in a child process, which ctrl-C reaches as it would reach this one. Its results are those of results.json.
-ChildResult run_command_in_child(const TypedFlags& flags, bool captured);
+ChildResult run_command_in_child(const TypedFlags& flags, bool captured, const std::string& typed_command = "");
 TypedFlags as_typed(const std::vector<Flag>& flags);
 
 // Creates the store that --target names. The default is maelstrom if there is a --bin, else dynamo.

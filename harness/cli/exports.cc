@@ -72,7 +72,7 @@ Export export_asked_for(const checkers::CheckOptions& how) {
   const auto& table = checkers::table_of_checkers();
   const bool of_a_run = std::any_of(table.begin(), table.end(), [&how](const checkers::Checker& checker) {
     const bool named = std::find(how.only.begin(), how.only.end(), checker.info.name) != how.only.end();
-    return named && checker.workloads != std::vector{checkers::kElsewhere};
+    return named && checks_runs(checker);
   });
   return how.model.empty() && (how.only.empty() || of_a_run) ? Export::kAsRun : Export::kAsJepsens;
 }

@@ -74,7 +74,7 @@ std::vector<Variant> modes_of(const System& system) {
     if (!has(system.traits().data, workload)) continue;
     const ClusterSettings& own = system.settings_for(workload);
     for (const std::string merge : {"last-write-wins", "union", "observed-remove"}) {
-      if (workload == "cart" && has(passed, "merge") && merge != to_string(own.merge))
+      if (usage_of(workloads::data_of(workload)).has_tags && has(passed, "merge") && merge != to_string(own.merge))
         all.push_back({workload, merge, {{"merge", merge}}});
     }
     for (const int quorum : std::set{1, majority(own.replicas)}) {

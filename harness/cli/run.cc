@@ -134,11 +134,13 @@ tl::expected<std::unique_ptr<System>, std::string> system_of(const TypedFlags& f
   return make_system(flags.contains("target") ? flags.at("target") : implied, node_program());
 }
 
-int run_command(const TypedFlags& flags, SteadyClock::time_point began, std::string* json) {
+int run_command(const TypedFlags& flags, SteadyClock::time_point began, std::string* json,
+                const std::string& typed_command) {
   auto system = system_of(flags);
   if (!system) return complain(kBadArguments, system.error());
   auto settings = settings_of(flags, **system);
   if (!settings) return complain(kBadArguments, settings.error());
+  settings->typed_command = typed_command;
 
   Signals signals;
   Terminal terminal(settings->json ? stderr : stdout);
@@ -154,10 +156,10 @@ int run_command(const TypedFlags& flags, SteadyClock::time_point began, std::str
   }
 }
 
-ChildResult run_command_in_child(const TypedFlags& flags, bool captured) {
-  const auto work = [&flags](const Report& report) {
+ChildResult run_command_in_child(const TypedFlags& flags, bool captured, const std::string& typed_command) {
+  const auto work = [&](const Report& report) {
     std::string json;
-    const int exit_code = run_command(flags, SteadyClock::now(), &json);
+    const int exit_code = run_command(flags, SteadyClock::now(), &json, typed_command);
     if (const auto results = checkers::parse_json(json)) report(*results);
     return exit_code;
   };

@@ -32,16 +32,16 @@ struct EndedRun {
   Value results = {};  // as in results.json; null if there was no verdict
 };
 
-EndedRun run_here(const TypedFlags& flags, SteadyClock::time_point began) {
+EndedRun run_here(const TypedFlags& flags, const Series& series, SteadyClock::time_point began) {
   std::string json;
-  EndedRun run{.exit_code = run_command(flags, began, &json)};
+  EndedRun run{.exit_code = run_command(flags, began, &json, series.typed_command)};
   run.results = checkers::parse_json(json).value_or(Value());
   return run;
 }
 
-EndedRun run_one_of_many(TypedFlags flags, uint64_t seed) {
+EndedRun run_one_of_many(TypedFlags flags, const Series& series, uint64_t seed) {
   flags["seed"] = std::to_string(seed);
-  const ChildResult run = run_command_in_child(flags, /*captured=*/false);
+  const ChildResult run = run_command_in_child(flags, /*captured=*/false, series.typed_command);
   if (run.signal != 0) return {seed, complain(kHarnessFailed, fmt::format("a run ended with signal {}", run.signal))};
   if (!run.errors.empty()) return {seed, complain(kHarnessFailed, run.errors)};
   return {seed, run.exit_code, run.results};
@@ -81,13 +81,13 @@ const EndedRun& worst_of(const std::vector<EndedRun>& runs) {
                            [&](const auto& a, const auto& b) { return severity(a) < severity(b); });
 }
 
-void print_summary(Terminal& terminal, const std::vector<EndedRun>& runs, int planned) {
+void print_summary(Terminal& terminal, const std::vector<EndedRun>& runs, const Series& series) {
   const auto valid = std::count_if(runs.begin(), runs.end(), [](const EndedRun& run) { return run.exit_code == 0; });
   const auto lossy = std::count_if(runs.begin(), runs.end(), is_valid_with_losses);
   const Value worst = worst_of(runs).exit_code == 0 ? Value() : worst_of(runs).results["run"];
   const std::string& directory = worst["directory"].string();
   terminal.print_line("\n" + terminal.paint(Colour::kBold, fmt::format("{} of {} runs, from seed {}", runs.size(),
-                                                                       planned, runs.front().seed)));
+                                                                       series.count, runs.front().seed)));
   print_facts(
       terminal,
       {{"valid", fmt::format("{}{}", valid, lossy == 0 ? "" : fmt::format(", of which {} with allowed losses", lossy))},
@@ -96,7 +96,9 @@ void print_summary(Terminal& terminal, const std::vector<EndedRun>& runs, int pl
        {"error", runs_with(runs, kHarnessFailed)},
        {"report", directory.empty() ? "" : shown(std::filesystem::path(directory) / "report.html")},
        shrink_fact(directory, worst_of(runs).exit_code == 1),
-       {"again", worst["command"].string()}});
+       {"again", series.typed_command.empty() || worst.is_null()
+                     ? worst["command"].string()
+                     : fmt::format("{} --seed {}", series.typed_command, worst_of(runs).seed)}});
 }
 
 std::vector<JunitSuite> suites_of(const std::vector<EndedRun>& runs, const TypedFlags& flags) {
@@ -122,7 +124,7 @@ std::vector<EndedRun> run_all(const TypedFlags& flags, const Series& series, uin
   const Signals signals;
   std::vector<EndedRun> runs;
   for (bool go_on = true; go_on; ++seed) {
-    runs.push_back(run_one_of_many(flags, seed));
+    runs.push_back(run_one_of_many(flags, series, seed));
     const int code = runs.back().exit_code;
     const bool failed = code >= kBadArguments || (code != 0 && series.stop_at_failure);
     go_on = std::ssize(runs) < series.count && !failed && !Signals::interrupted();
@@ -141,10 +143,10 @@ int run_series(const TypedFlags& flags, const Series& series, SteadyClock::time_
     return complain(kBadArguments, why);
 
   const std::vector<EndedRun> runs =
-      series.count == 1 ? std::vector{run_here(flags, began)} : run_all(flags, series, *seed);
+      series.count == 1 ? std::vector{run_here(flags, series, began)} : run_all(flags, series, *seed);
   const int worst = worst_of(runs).exit_code;
   Terminal terminal(flags.contains("json") ? stderr : stdout);
-  if (series.count > 1 && worst != kBadArguments) print_summary(terminal, runs, series.count);
+  if (series.count > 1 && worst != kBadArguments) print_summary(terminal, runs, series);
   if (!series.junit.empty()) {
     if (const auto written = write_file(series.junit, junit_xml(suites_of(runs, flags))); !written)
       return complain(kHarnessFailed, "--junit: " + written.error());

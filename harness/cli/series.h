@@ -9,8 +9,9 @@ namespace harness {
 
 struct Series {
   int count = 1;
-  bool stop_at_failure = false;  // end after the first run that is not valid
-  std::string junit = {};        // the file to write, or empty
+  bool stop_at_failure = false;    // end after the first run that is not valid
+  std::string junit = {};          // the file to write, or empty
+  std::string typed_command = {};  // as in RunSettings
 };
 
 // Runs `harness run` with these flags `series.count` times, with consecutive seeds. Prints a summary if there is more

@@ -168,7 +168,7 @@ class TargetCheck {
                              .cas = check.system_.can(Capability::kCas),
                              .many_sets = true,
                              .draw = start_draws(run.workload, check.system_.traits().workload_program)})),
-          model(data_of(run) == DataType::kCustom ? start_model(check.system_.traits().model_program) : nullptr),
+          model(rules_of(data_of(run)).opaque ? start_model(check.system_.traits().model_program) : nullptr),
           recorder(test_info(run, check.system_), loop),
           operations(*workload, static_cast<size_t>(run.nodes)),
           clients(loop, check.session_.environment().connector, check.system_, check.hosts_.hosts(), *workload,

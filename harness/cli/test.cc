@@ -30,7 +30,7 @@ constexpr const char* kTestExamples = R"(Examples
     --test-count 20
       Simulate twenty tests on virtual time; each can be repeated exactly.
 
-Each test prints the equivalent harness run command, which has more options.
+results.json has the equivalent harness run command, which has more options.
 docs/guides/maelstrom.md lists the differences from Maelstrom.
 )";
 
@@ -43,6 +43,15 @@ bool means_the_same(const RunFlag& flag) {
 }
 
 std::string as_milliseconds(double seconds) { return fmt::format("{}ms", std::llround(seconds * 1000)); }
+
+// --bin and its arguments, as one command.
+std::string command_of_node(const TestFlags& flags) {
+  std::error_code ignored;
+  std::vector<std::string> command =
+      std::filesystem::exists(flags.bin, ignored) ? std::vector{flags.bin} : words_of(flags.bin);
+  command.insert(command.end(), flags.arguments.begin(), flags.arguments.end());
+  return command_of(command);
+}
 
 // Returns the names of the nodes: n0, n1, … for a count, otherwise those of --nodes, and by default n1 to n5.
 tl::expected<std::vector<std::string>, std::string> nodes_of(const TestFlags& flags) {
@@ -70,7 +79,8 @@ void add_nemesis(const TestFlags& flags, size_t nodes, TypedFlags& run) {
   run["nemesis"] = fmt::format("{}", fmt::join(nemeses, ","));
   // Uses the same partition shapes as Maelstrom, except that gossip workloads get no ring partition. In a ring all
   // nodes can still reach each other indirectly, so even gossip without retries would pass.
-  const bool gossips = flags.workload == "broadcast" || flags.workload == "g-set";
+  const workloads::WorkloadInfo* workload = workloads::find_workload(flags.workload);
+  const bool gossips = workload != nullptr && workload->gossips;
   if (std::count(nemeses.begin(), nemeses.end(), "partition") > 0)
     run["partition"] = gossips ? "isolate-one,halves" : "isolate-one,halves,majorities-ring";
   run["nemesis-interval"] = as_milliseconds(std::min(2 * flags.nemesis_interval, flags.time_limit));
@@ -94,15 +104,36 @@ tl::expected<void, std::string> add_workload(const TestFlags& flags, int nodes, 
     run["request-timeout"] = to_flag(std::clamp(10 * typed.programs.latency, Millis(1'000), Millis(60'000)));
     run["keys"] = std::to_string(std::max(1, *clients / (2 * nodes)));
   }
-  if (workload.starts_with("txn-")) {
+  const DataType data = workloads::data_of(workload);
+  if (is_transactional(data)) {
     run["model"] = *model;
     run["max-txn-length"] = std::to_string(flags.max_txn_length);
   }
-  if (workload.starts_with("txn-") || workload == "kafka") {
+  if (is_transactional(data) || usage_of(data).has_logs) {
     run["keys"] = std::to_string(flags.key_count.value_or(3));
     run["max-writes-per-key"] = std::to_string(flags.max_writes_per_key);
   }
   return {};
+}
+
+// The command as it was typed, without the flags that concern a series of tests or their output.
+std::string typed_command_of(const CLI::App& app, const TestFlags& flags) {
+  constexpr std::string_view kLeftOut[] = {"--bin",   "--seed", "--test-count", "--fail-fast",
+                                           "--junit", "--json", "--store"};
+  std::string line = fmt::format("{} test --bin {}", program_name(), shell_quoted(command_of_node(flags)));
+  for (const CLI::Option* option : app.get_options()) {
+    const std::string name = option->get_name();
+    if (option->empty() || option->get_positional() || option->get_group().empty() ||
+        std::ranges::count(kLeftOut, name) > 0)
+      continue;
+    line += " " + name;
+    if (option->get_expected_min() == 0) continue;
+    const std::string value = name == "--nemesis"               ? flags.nemesis
+                              : option->get_delimiter() != '\0' ? fmt::format("{}", fmt::join(option->results(), ","))
+                                                                : option->results().back();
+    line += " " + shell_quoted(value);
+  }
+  return line;
 }
 
 int test_command(const TestFlags& flags, SteadyClock::time_point began) {
@@ -128,7 +159,7 @@ void add_test_flags(CLI::App& app, TestFlags& f) {
       ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);
   add("--concurrency", f.concurrency, "COUNT", "number of clients; 2n means two per node (default 1n)");
   add("--time-limit", f.time_limit, "TIME", "how long the workload runs (default 60s)")->transform(as_seconds);
-  add("--rate", f.rate, "RATE", "total operations per second (default 5)");
+  add("--rate", f.rate, "RATE", "total operations per second; 0 sends none (default 5)");
   add_nemesis_flag(app, "faults to inject, such as partition; see harness list nemeses (default: none)",
                    [&f](const std::string& list) { f.nemesis = list; })
       ->type_name("LIST");
@@ -173,24 +204,19 @@ std::string as_seconds(const std::string& text) {
 }
 
 tl::expected<TypedFlags, std::string> run_flags_of_test(const TestFlags& flags) {
-  if (flags.rate == 0)
-    return tl::unexpected(std::string("--rate 0 would send no operations, so there would be nothing to check"));
   const auto nodes = nodes_of(flags);
   if (!nodes) return tl::unexpected(nodes.error());
-  std::error_code ignored;
-  std::vector<std::string> command =
-      std::filesystem::exists(flags.bin, ignored) ? std::vector{flags.bin} : words_of(flags.bin);
-  command.insert(command.end(), flags.arguments.begin(), flags.arguments.end());
   TypedFlags run = flags.same;
   run.insert({{"target", "maelstrom"},
               {"as-maelstrom", ""},
-              {"bin", command_of(command)},
+              {"bin", command_of_node(flags)},
               {"nodes", std::to_string(nodes->size())},
               {"first-node", nodes->front().substr(1)},
               {"time-limit", as_milliseconds(flags.time_limit)},
-              {"rate", fmt::format("{}", flags.rate)},
               {"convergence-limit", "10s"},
               {"sim-latency", "100us-300us"}});
+  // For Maelstrom a rate of 0 means no operations, and for `harness run` it means no limit.
+  run.insert(flags.rate == 0 ? std::pair("no-load", std::string()) : std::pair("rate", fmt::format("{}", flags.rate)));
   if (!flags.availability.empty()) run["require-availability"] = flags.availability;
   add_nemesis(flags, nodes->size(), run);
   if (auto added = add_workload(flags, static_cast<int>(nodes->size()), run); !added)
@@ -202,7 +228,10 @@ CarryOut add_test(CLI::App& app, SteadyClock::time_point began) {
   auto flags = std::make_shared<TestFlags>();
   app.footer(kTestExamples);
   add_test_flags(app, *flags);
-  return [flags, began] { return test_command(*flags, began); };
+  return [&app, flags, began] {
+    flags->series.typed_command = typed_command_of(app, *flags);
+    return test_command(*flags, began);
+  };
 }
 
 }  // namespace harness

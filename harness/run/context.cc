@@ -22,7 +22,7 @@ namespace {
 
 std::unique_ptr<Operations> operations_of(const RunContext& run, const nemesis::Schedule& schedule) {
   const RunSettings& settings = run.settings;
-  if (settings.schedule) {
+  if (settings.schedule || settings.no_load) {
     return std::make_unique<ListedOperations>(
         *run.workload, schedule.operations, settings.concurrency,
         node_names(settings.nodes + settings.cluster.spares, settings.programs.first_node));

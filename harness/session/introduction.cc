@@ -37,6 +37,7 @@ std::string cluster_text(const RunSettings& settings, const System& system) {
 }
 
 std::string rate_text(const RunSettings& settings) {
+  if (settings.no_load) return "no operations";
   return settings.rate > 0 ? fmt::format("{} operations a second in total", settings.rate)
                            : "as fast as they are answered";
 }

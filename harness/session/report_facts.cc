@@ -48,7 +48,7 @@ ReportFacts report_facts(const RunSettings& settings, const System& system,
   std::vector<std::string> program = settings.cluster.program;
   for (std::string& word : program) word = std::filesystem::path(word).filename();
   facts.store = program.empty() ? std::string(system.name()) : fmt::to_string(fmt::join(program, " "));
-  facts.facts = {{"again", command_line(settings, system)}, {"seed", std::to_string(settings.cluster.seed)}};
+  facts.facts = {{"again", again_line(settings, system)}, {"seed", std::to_string(settings.cluster.seed)}};
   facts.schedule = nemesis::to_text(faults);
   facts.ring = ring_of(settings, system);
   facts.places = places_of(system, judgement);

@@ -243,7 +243,7 @@ tl::expected<RunResult, RunError> Run::conclude(const Fallback& fallback) {
        shrink_fact(directory_, judgement.verdict == Verdict::kInvalid),
        {"trace", trace_hash()},
        {"messages", messages},
-       {"again", command_line(settings(), system_)}});
+       {"again", again_line(settings(), system_)}});
   return result;
 }
 

@@ -43,9 +43,10 @@ RunPlan run_plan(const RunSettings& settings, const System& system) {
   if (!test.has(checkers::kQuietRound)) std::erase(plan.recovery, RecoveryStep::kQuietRound);
   // In a sum, two wrong increments can hide each other, unless dumps name them. Registers bring their own single
   // writes.
-  const bool hides_losses = data_of(settings) == DataType::kCounter ? test.guarantees && test.has(checkers::kQuietRound)
-                                                                    : checkers::may_undo_writes(test);
-  plan.load.single_writes = hides_losses && data_of(settings) != DataType::kRegister;
+  const bool hides_losses = usage_of(data_of(settings)).has_increments
+                                ? test.guarantees && test.has(checkers::kQuietRound)
+                                : checkers::may_undo_writes(test);
+  plan.load.single_writes = hides_losses && !rules_of(test).overwrites;
   if (!has_final_reads(settings)) {
     plan.settling.clear();
     plan.recovery.clear();

@@ -219,7 +219,7 @@ checkers::Judgement Session::judge(const checkers::History& history, size_t thre
   Workers workers(threads);
   lend_machine(how, workers);
   how.time_budget = settings_.time_budget;
-  if (data_of(settings_) == DataType::kCustom) how.step_model = start_model(system_.traits().model_program);
+  if (rules_of(data_of(settings_)).opaque) how.step_model = start_model(system_.traits().model_program);
   // If ctrl-C has ended the run, the checkers must still run on its history.
   if (Signals::interrupted()) how.stop = nullptr;
   checkers::Judgement judgement = checkers::judge(history, how);

@@ -225,7 +225,7 @@ Checked check_schedule(const RunSettings& s, const System& system) {
     if (auto fits = check(operation, operation.node); !fits) return fits;
     if (operation.operation.kind != workloads::kind_of(s.workload))
       return refuse(operation, " is not an operation of the workload " + s.workload);
-    if (operation.operation.f == "delete" && data_of(s) == DataType::kRegister && s.workload != "register-delete")
+    if (operation.operation.f == "delete" && rules_of(data_of(s)).siblings && s.workload != "register-delete")
       return refuse(operation, " needs --workload register-delete");
     if (operation.operation.f == "cas" && (s.workload != "lin-kv" || !system.can(Capability::kCas)))
       return refuse(operation, " needs --workload lin-kv, and a store with compare-and-set");

@@ -43,9 +43,9 @@ Checked check_typed_flags(const TypedFlags& typed, const RunSettings& s, const S
       return tl::unexpected(std::string("with --key-life 1, no key is both written and read: use 2 or more"));
     if (flag == "fault-length" && s.nemeses == std::vector<std::string>{"none"})
       return tl::unexpected(std::string("--fault-length has no effect without a --nemesis"));
+    if (flag == "rate" && s.no_load) return tl::unexpected(std::string("--rate has no effect with --no-load"));
     if (flag == "conflicts") {
-      const bool registers = data_of(s) == DataType::kRegister || data_of(s) == DataType::kTxnRegister;
-      if (registers && held.last_write_wins) continue;
+      if (rules_of(data_of(s)).overwrites && held.last_write_wins) continue;
       return tl::unexpected(std::string(
           "--conflicts has no effect: it applies only to the registers of an external store that allows stale reads"));
     }

@@ -43,17 +43,18 @@ Checked check_shape(const RunSettings& s) {
     return tl::unexpected(fmt::format("--{} {} has no effect: the workload is {}, {}", flag, value, s.workload, why));
   };
   const DataType data = data_of(s);
-  const bool numbered = has_transactions(s) || data == DataType::kBank;
-  if (auto fits = only_if(!numbered, "keys-a-slot", s.shape.keys_a_slot, "whose keys are numbers"); !fits) return fits;
-  if (data == DataType::kBank && (s.keys != 0 || s.shape.key_life != 0)) {
+  const workloads::KindUsage& usage = usage_of(data);
+  if (auto fits = only_if(!has_isolation(data), "keys-a-slot", s.shape.keys_a_slot, "whose keys are numbers"); !fits)
+    return fits;
+  if (usage.has_accounts && (s.keys != 0 || s.shape.key_life != 0)) {
     return tl::unexpected(std::string("--keys and --key-life have no effect: a bank always has the same accounts"));
   }
   return first_error(
       {only_if(has_items(data), "items", s.shape.items, "and only carts and sets have items"),
-       only_if(data == DataType::kCounter, "unidentified", s.shape.unidentified_percent,
+       only_if(usage.has_increments, "unidentified", s.shape.unidentified_percent,
                "and this flag is only for counters"),
        only_if(has_transactions(s), "max-txn-length", s.shape.txn_length, "and this flag is only for transactions"),
-       only_if(has_transactions(s) || data == DataType::kKafka, "max-writes-per-key", s.shape.writes_per_key,
+       only_if(has_transactions(s) || usage.has_logs, "max-writes-per-key", s.shape.writes_per_key,
                "and this flag is only for transactions and kafka"),
        check_range("max-txn-length", s.shape.txn_length, 0, 100),
        check_range("max-writes-per-key", s.shape.writes_per_key, 0, 1'000'000),
@@ -77,23 +78,28 @@ Checked check_coordination(const RunSettings& s, const System& system) {
 }
 
 Checked check_cart_layout(const RunSettings& s) {
-  if (data_of(s) == DataType::kCart || s.cluster.cart_layout == workloads::CartLayout::kObject) return {};
+  if (usage_of(data_of(s)).has_tags || s.cluster.cart_layout == workloads::CartLayout::kObject) return {};
   return tl::unexpected(
       fmt::format("--cart-layout {} has no effect: the workload is {}", to_string(s.cluster.cart_layout), s.workload));
 }
 
 Checked check_padding(const RunSettings& s, const System& system) {
-  constexpr DataType kOfStrings[] = {DataType::kRegister, DataType::kSet, DataType::kLog, DataType::kQueue};
   if (s.cluster.value_padding == 0) return {};
   if (system.traits().folder.empty()) {
     const int room = system.traits().max_value_bytes - kLongestValue;
-    if (room > 0 && data_of(s) == DataType::kRegister)
+    if (room > 0 && rules_of(data_of(s)).siblings)
       return check_range("value-padding", s.cluster.value_padding, 0, room);
     return tl::unexpected(std::string("--value-padding needs a target file, or registers of the built-in store"));
   }
-  if (std::ranges::count(kOfStrings, data_of(s)) == 0)
+  if (!usage_of(data_of(s)).has_strings)
     return tl::unexpected(std::string("--value-padding needs a workload of registers, sets, logs or queues"));
   return check_range("value-padding", s.cluster.value_padding, 0, 1 << 20);
+}
+
+Checked check_no_load(const RunSettings& s) {
+  if (!s.no_load || (s.programs.scenario.empty() && (!s.schedule || s.schedule->operations.empty()))) return {};
+  return tl::unexpected(
+      std::string("--no-load cannot be combined with a scenario, or a schedule that lists operations"));
 }
 
 Checked check_rate(double rate) {
@@ -111,6 +117,9 @@ std::vector<RunFlag> load_flags() {
                      &RunSettings::time_limit),
       rows::number({"rate", "OPS", kLoadFlags, "total operations per second; 0 is unlimited (default 200)"},
                    &RunSettings::rate, rows::kAlwaysWritten),
+      rows::choice({"no-load", "", kLoadFlags,
+                    "send no operations before the final reads, to watch what the nodes do by themselves"},
+                   &RunSettings::no_load, true),
       {.name = "concurrency",
        .argument = "COUNT",
        .group = kLoadFlags,
@@ -147,8 +156,9 @@ std::vector<RunFlag> load_flags() {
 Checked check_load(const RunSettings& s, const System& system) {
   return first_error({check_cart_layout(s), check_time("time-limit", s.time_limit, Millis(100), kMaxTimeLimit),
                       check_range("concurrency", s.concurrency, 1, kMaxConcurrency),
-                      check_range("send-ahead", s.send_ahead, 0, 100), check_rate(s.rate), check_padding(s, system),
-                      check_shape(s), check_retries(s, system), check_coordination(s, system)});
+                      check_range("send-ahead", s.send_ahead, 0, 100), check_rate(s.rate), check_no_load(s),
+                      check_padding(s, system), check_shape(s), check_retries(s, system),
+                      check_coordination(s, system)});
 }
 
 tl::expected<int, std::string> parse_concurrency(const std::string& text, int nodes) {

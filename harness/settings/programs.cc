@@ -96,8 +96,7 @@ Checked check_programs(const RunSettings& s, const System& system) {
         std::string("--scenario chooses the operations and faults, so the schedule must not list any"));
   if (p.checks_failed_cas && s.workload != "lin-kv")
     return tl::unexpected(fmt::format("--check-failed-cas applies only to the workload lin-kv, not to {}", s.workload));
-  const bool has_latencies = s.workload == "broadcast" || s.workload == "g-set";
-  if (!has_latencies && std::max(p.most_median_latency, p.most_latency) > Millis(0)) {
+  if (!workloads::find_workload(s.workload)->gossips && std::max(p.most_median_latency, p.most_latency) > Millis(0)) {
     return tl::unexpected(
         fmt::format("latency limits apply only to the workloads broadcast and g-set, not to {}", s.workload));
   }

@@ -202,6 +202,11 @@ std::string command_line(const RunSettings& settings, const System& system) {
   return line;
 }
 
+std::string again_line(const RunSettings& settings, const System& system) {
+  if (settings.typed_command.empty()) return command_line(settings, system);
+  return fmt::format("{} --seed {}", settings.typed_command, settings.cluster.seed);
+}
+
 std::string header_of(const std::vector<Flag>& flags) {
   std::string line;
   for (const Flag& flag : flags) {

@@ -41,6 +41,8 @@ std::vector<Flag> telling_flags(const RunSettings& settings, const System& syste
 std::string place_arguments(const RunSettings& settings);
 // The command with all these, such as "harness run --workload cart … --seed 7".
 std::string command_line(const RunSettings& settings, const System& system);
+// The same, but in the words of the command that the user typed.
+std::string again_line(const RunSettings& settings, const System& system);
 std::string header_of(const std::vector<Flag>& flags);  // of a schedule: "workload=cart nodes=5 … seed=7"
 std::string schedule_header(const RunSettings& settings);
 

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "checkers/judge/checker.h"
 #include "harness/base/duration.h"
 #include "harness/settings/subjects.h"
 #include "harness/systems/dumps.h"
@@ -90,7 +89,7 @@ bool compares_replicas(const RunSettings& settings, const System& system) {
   const Dumps* dumps = system.traits().dumps;
   if (dumps != nullptr && !dumps->covers(data_of(settings))) return false;
   return system.can(Capability::kDump) && settings.cluster.replicas >= system.traits().min_dumped_replicas &&
-         checkers::is_stored(name_of(data_of(settings)));
+         rules_of(data_of(settings)).replicated;
 }
 
 workloads::Registers registers(const ClusterSettings& cluster) {

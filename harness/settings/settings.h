@@ -65,6 +65,7 @@ struct RunSettings {
   ClusterSettings cluster;                      // the settings of the store itself, and the seed
   Millis time_limit{20'000};                    // length of the main phase
   double rate = 200;                            // operations per second over all clients; 0: unlimited
+  bool no_load = false;                         // clients send nothing in the main phase, whatever the rate
   Coordination coordination = Coordination::kServer;
   int concurrency = 10;  // the number of clients, each with one open operation
   int send_ahead = 0;    // percent of additions that are followed by a pipelined read of their key (operations.h)
@@ -103,6 +104,7 @@ struct RunSettings {
   bool live = false;       // run the live checkers while the run goes on
   bool fail_fast = false;  // end the run when a live checker finds a violation
   bool verbose = false;
+  std::string typed_command;  // a command other than `run` that has started the run, without its seed; or empty
 };
 
 inline constexpr int kClientsPerNode = 2;  // the default of --concurrency

@@ -5,7 +5,6 @@
 
 #include "checkers/common/deletions.h"
 #include "checkers/common/effects.h"
-#include "checkers/judge/checker.h"
 #include "checkers/judge/coverage.h"
 #include "checkers/promises.h"
 #include "checkers/transactions/models.h"
@@ -55,7 +54,7 @@ std::vector<std::string> effects_of(const RunSettings& s) {
 // keep to their own operations, except for the one that target files can declare a merge for.
 bool has_quiet_round(const checkers::TestInfo& test, const Procedure& procedure) {
   const checkers::Promises promises(test);
-  return std::ranges::count(procedure.recovery, RecoveryStep::kQuietRound) > 0 && checkers::is_stored(test.workload) &&
+  return std::ranges::count(procedure.recovery, RecoveryStep::kQuietRound) > 0 && rules_of(test).replicated &&
          (test.drawn_by.empty() || test.drawn_by == "g-set" || checkers::deletes_keys(test)) &&
          !promises.guarantees.linearizable() && promises.mended && !test.has(checkers::kNoFinalReads);
 }

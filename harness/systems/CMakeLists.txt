@@ -14,7 +14,6 @@ add_library(harness_systems STATIC
   program/maelstrom.cc
   program/client_channel.cc
   program/json_script.cc
-  program/json_values.cc
   program/program_client.cc
   program/redirects.cc
   program/requests.cc

@@ -9,15 +9,17 @@
 #include <string_view>
 #include <vector>
 
+#include "checkers/datatypes/kind_rules.h"
 #include "checkers/guarantees.h"
 #include "harness/base/named_enum.h"
 #include "harness/base/subprocess.h"
 #include "nemesis/nemesis.h"
-#include "workloads/workload.h"
+#include "workloads/kind_usage.h"
 
 namespace harness {
 
 using DataType = workloads::Operation::Kind;
+using workloads::usage_of;
 using Order = checkers::Guarantees::Order;
 
 // Sloppy quorums, strict quorums, or linearizable registers, which use majorities whatever R and W are.
@@ -108,8 +110,10 @@ struct ClusterSettings {
 Order order_of(const ClusterSettings& settings);
 
 inline int majority(int replicas) { return replicas / 2 + 1; }
-inline bool has_items(DataType data) { return data == DataType::kCart || data == DataType::kSet; }
-inline bool is_transactional(DataType data) { return data == DataType::kAppend || data == DataType::kTxnRegister; }
+inline bool has_items(DataType data) { return usage_of(data).has_items; }
+inline bool is_transactional(DataType data) { return rules_of(data).transactions; }
+// Transfers are transactions too, but have no steps that the settings could shape.
+inline bool has_isolation(DataType data) { return is_transactional(data) || usage_of(data).has_accounts; }
 
 }  // namespace harness
 

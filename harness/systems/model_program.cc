@@ -5,6 +5,7 @@
 #include <set>
 #include <span>
 
+#include "checkers/datatypes/kind_rules.h"
 #include "checkers/formats/syntax/json.h"
 #include "harness/base/line_program.h"
 #include "harness/base/shell.h"
@@ -93,7 +94,7 @@ std::shared_ptr<checkers::StepModel> start_model(const std::vector<std::string>&
 }
 
 workloads::Draw start_draws(const std::string& workload, const std::vector<std::string>& command) {
-  if (workloads::kind_of(workload) != workloads::Operation::Kind::kCustom) return nullptr;
+  if (!rules_of(workloads::data_of(workload)).opaque) return nullptr;
   return
       [program = start_model(command)](const checkers::List& arguments) -> tl::expected<checkers::Value, std::string> {
         const auto results = program->call("draw", checkers::List(1, arguments));

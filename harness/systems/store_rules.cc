@@ -163,9 +163,9 @@ std::string_view StoreRules::why_idle(std::string_view flag, bool passed, const 
   if (is("no-hints", "no-anti-entropy", "background-repair", "rare-paths", "cart-layout", "unidentified"))
     return "is not the built-in store";
   if (is("storage")) return "chooses its own storage";
-  if (is("keys", "keys-a-slot", "key-life", "items") && run.data == DataType::kCustom)
+  if (is("keys", "keys-a-slot", "key-life", "items") && rules_of(run.data).opaque)
     return "generates its own operations";
-  if (is("plain") && run.data != DataType::kRegister) return "has no registers in this workload";
+  if (is("plain") && !rules_of(run.data).siblings) return "has no registers in this workload";
   const bool idle_mode =
       (is("strict") && order_of(c) == Order::kEventual) || (is("sloppy") && c.mode() != Mode::kSloppy);
   return idle_mode ? kOwnQuorums : "";

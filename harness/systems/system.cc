@@ -49,7 +49,7 @@ Procedure System::procedure(const ClusterSettings& settings) const {
 }
 
 void System::adapt(workloads::Operation& operation) const {
-  if (operation.kind != workloads::Operation::Kind::kCart) operation.has_observed = false;
+  if (!usage_of(operation.kind).has_tags) operation.has_observed = false;
 }
 
 std::optional<Completion> System::on_garbled(const workloads::Operation& operation, const std::string& why) const {
@@ -78,8 +78,7 @@ Checked System::check_faults(const ClusterSettings& /*settings*/, const std::vec
 System::Description System::describe(const ClusterSettings& settings, DataType data) const {
   constexpr std::string_view kOrders[] = {"eventual consistency", "no stale reads", "linearizability"};
   std::string_view promise = kOrders[static_cast<size_t>(order_of(settings))];
-  const bool transactions = is_transactional(data) || data == DataType::kBank;
-  if (transactions && !settings.isolation.empty()) promise = settings.isolation;
+  if (has_isolation(data) && !settings.isolation.empty()) promise = settings.isolation;
   return {{"cluster", fmt::format("{}expected to guarantee {}{}", settings.rules->describe(settings), promise,
                                   promise.ends_with("serializable") ? " isolation" : "")}};
 }

@@ -345,6 +345,27 @@ TEST_F(HarnessTest, RepeatsAndPrintsLogs) {
     EXPECT_NE(ended.output.find(text), std::string::npos) << text;
 }
 
+TEST_F(HarnessTest, AtRateZeroTheNodesRunWithoutOperations) {
+  const Ended ended = flood({"--rate", "0", "--log-stderr", "--log-net-recv"});
+  EXPECT_EQ(ended.exit_code, 2) << ended.output << ended.errors;
+  EXPECT_THAT(ended.output, HasSubstr("n3: I am n3"));
+  EXPECT_THAT(ended.output, Not(HasSubstr(R"("type":"broadcast")")));
+}
+
+TEST_F(HarnessTest, TheLineToRunItAgainIsTheSameCommand) {
+  const auto line_of = [](const Ended& run, const std::string& name) {
+    const size_t start = run.output.find_first_not_of(' ', run.output.rfind("\n  " + name + " ") + name.size() + 3);
+    return run.output.substr(start, run.output.find('\n', start) - start);
+  };
+  const Ended ended =
+      flood({"--nemesis", "partition", "--nemesis-interval", "1", "--topology=line", "--test-count", "1"});
+  std::vector<std::string> words = harness::words_of(line_of(ended, "again"));
+  words.erase(words.begin());
+  EXPECT_EQ(words.front(), "test");
+  EXPECT_THAT(words, Not(testing::Contains("--test-count")));
+  EXPECT_EQ(line_of(workshop_.run(words), "trace"), line_of(ended, "trace"));
+}
+
 TEST_F(HarnessTest, KafkaRunsByThePublishedLineAndAgainByItsSchedule) {
   const Ended ended =
       test(example("kafka.py"), {"-w", "kafka", "--node-count", "2", "--concurrency", "2n", "--nemesis", "partition"});
@@ -379,7 +400,7 @@ TEST_F(HarnessTest, BadFlagsAreNamed) {
       {{"--topology", "ring"}, "unknown topology \"ring\""},
       {{"--latency-dist", "normal"}, "constant, uniform, exponential"},
       {{"--latency", "soon"}, "--latency"},
-      {{"--rate", "0"}, "--rate 0"},
+      {{"--rate", "-1"}, "rate must be at least 0"},
       {{"--availability", "most"}, "a fraction from 0 to 1"},
       {{"--consistency-models", "strong"}, "unknown model \"strong\""},
       {{"-w", "echo", "--require-max-latency", "5"}, "latency limits apply only"},

@@ -128,6 +128,22 @@ void bank_to_jepsen(Event& event) {
   event.value = Notation{Notation::Kind::kMap, {}, event.value, std::move(accounts)};
 }
 
+// The kinds of data whose operations Jepsen records in another form than the harness does.
+struct JepsenForm {
+  std::string_view workload;
+  void (*to_jepsen)(Event&);
+  void (*to_own)(Event&);
+};
+constexpr JepsenForm kJepsenForms[] = {{"register", register_to_jepsen, register_to_own},
+                                       {"set", set_to_jepsen, set_to_own},
+                                       {"queue", queue_to_jepsen, queue_to_own},
+                                       {"bank", bank_to_jepsen, [](Event&) {}}};
+
+const JepsenForm* jepsen_form_of(const Event& event, std::string_view workload) {
+  const auto* form = std::ranges::find(kJepsenForms, workload, &JepsenForm::workload);
+  return form == std::end(kJepsenForms) || event.process == kNemesisProcess ? nullptr : form;
+}
+
 }  // namespace
 
 std::optional<int64_t> process_number(std::string_view name) {
@@ -204,20 +220,14 @@ bool is_supplied(const Event& event) {
 Event in_jepsen_form(Event event, std::string_view workload) {
   if (event.process == kNemesisProcess) return event;
   if (event.f == "txn" && is_list_of_steps(event.value)) steps_to_jepsen(event);
-  if (workload == "register") register_to_jepsen(event);
-  if (workload == "set") set_to_jepsen(event);
-  if (workload == "queue") queue_to_jepsen(event);
-  if (workload == "bank") bank_to_jepsen(event);
+  if (const JepsenForm* form = jepsen_form_of(event, workload)) form->to_jepsen(event);
   return event;
 }
 
 Event in_own_form(Event event, std::string_view workload) {
-  const bool of_client = event.process != kNemesisProcess;
-  if (of_client && workload == "queue") queue_to_own(event);  // must run before as_in_json() turns :empty into a string
+  if (const JepsenForm* form = jepsen_form_of(event, workload)) form->to_own(event);
   event.value = as_in_json(event.value);
   event.fields = as_in_json(event.fields);
-  if (of_client && workload == "register") register_to_own(event);
-  if (of_client && workload == "set") set_to_own(event);
   return event;
 }
 

@@ -9,6 +9,7 @@
 #include <unordered_set>
 
 #include "checkers/cluster/assertions.h"
+#include "checkers/datatypes/kind_rules.h"
 #include "harness/browser/pages/page.h"
 #include "harness/report/fault_bands.h"
 #include "harness/report/findings.h"
@@ -72,7 +73,7 @@ Value dumps_of(const History& history, const Axis& axis) {
     if (event.process != checkers::kNemesisProcess) keys.insert(event.key);
   }
   const auto of_clients = [&keys](const Record& record) { return keys.count(record.key) > 0; };
-  const bool has_siblings = history.test.workload == "register" && history.test.has("contexts");
+  const bool has_siblings = rules_of(history.test).siblings && history.test.has("contexts");
   List dumps;
   for (const Dump& dump : history.dumps) {
     std::map<std::string, int64_t> hints;

@@ -146,9 +146,10 @@ void tell_operations(Draft& draft) {
 
 }  // namespace
 
-Background::Background(const checkers::History& all, const std::filesystem::path& run, Nanos zero)
+Background::Background(const checkers::History& all, const std::filesystem::path& run, Nanos zero,
+                       const checkers::CheckOptions& how)
     : history(all),
-      operations(all),
+      operations(all, how),
       quiet_round(all, {}, checkers::Operations::Part::kQuiet),
       nodes(nodes_of(all)),
       bands(fault_bands(all)),

@@ -119,8 +119,9 @@ inline constexpr size_t kMaxStates = 500;
 // A history plus precomputed data about it, shared by all timelines (stories) that are built from that history.
 struct Background {
   // `run`: the run's folder, which may hold a log of messages and the nodes' logs. `zero`: the start of the history, on
-  // the nodes' clock.
-  Background(const checkers::History& history, const std::filesystem::path& run, checkers::Nanos zero);
+  // the nodes' clock. `how` matters only for an imported history, whose kind of data it may decide.
+  Background(const checkers::History& history, const std::filesystem::path& run, checkers::Nanos zero,
+             const checkers::CheckOptions& how = {});
   const checkers::History& history;
   const checkers::Operations operations, quiet_round;
   const std::vector<std::string> nodes;

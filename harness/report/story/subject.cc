@@ -101,7 +101,9 @@ std::vector<WitnessStory> tell_witnesses(const checkers::History& history, const
   }
   std::vector<WitnessStory> stories;
   if (witness_keys.empty()) return stories;
-  Background background(history, run, zero);
+  checkers::CheckOptions how;
+  for (const checkers::Result& result : judgement.results) how.only.push_back(result.checker);
+  Background background(history, run, zero, how);
   background.needed_faults = needed_faults;
   for (const std::string& key : witness_keys) keys.merge(stored_keys(background, key));
   const auto lives = read_lives(run, keys, zero);

@@ -116,9 +116,8 @@ class QuietRunClient : public workloads::QuietClient {
   // Asks only checkers that need nothing from the rest of the run.
   bool has_violation() {
     const checkers::History& history = run_.recorder.settled();
-    const std::string& data = history.test.workload;
-    const checkers::CheckOptions how{
-        .only = {"convergence", "quorum-reads", "durability", "quiet-writes", data == "register" ? "siblings" : data}};
+    const std::string of_values(rules_of(history.test).checkers.front());
+    const checkers::CheckOptions how{.only = {"convergence", "quorum-reads", "durability", "quiet-writes", of_values}};
     return judge(history, how).verdict == checkers::Verdict::kInvalid;
   }
 
@@ -145,8 +144,9 @@ void write_quietly(Aftermath& after) {
 
 void probe_write(Aftermath& after) {
   RunContext& run = after.run;
-  if (!after.all_keys_read || !WriteProbe::is_needed(*workloads::kind_of(run.settings.workload))) return;
-  WriteProbe probe(run);
+  const std::optional<workloads::Probe>& how = usage_of(data_of(run.settings)).probe;
+  if (!after.all_keys_read || !how) return;
+  WriteProbe probe(run, *how);
   retry_until_recovery_limit(after, "no node accepts writes", [&probe] { return probe.run(); });
   if (!run.ended()) run.recorder.add(probe.record());
 }

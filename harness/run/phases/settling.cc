@@ -98,7 +98,7 @@ void take_step(SettlingStep step, Aftermath& after) {
 
 bool may_lag(const RunSettings& settings) {
   return !settings.cluster.linearizable() && settings.convergence_limit > Millis(0) &&
-         data_of(settings) != DataType::kLock;
+         !rules_of(data_of(settings)).exclusive;
 }
 
 void pass_time_idly(RunContext& run, Millis time) { run.sleep_until(run.loop.now() + time); }

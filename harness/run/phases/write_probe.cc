@@ -7,15 +7,8 @@
 
 #include "checkers/common/looks.h"
 #include "harness/run/clients/clients.h"
-#include "workloads/writes.h"
 
 namespace harness {
-
-bool WriteProbe::is_needed(workloads::Operation::Kind data) {
-  using Kind = workloads::Operation::Kind;
-  return data != Kind::kLock && data != Kind::kUniqueIds && data != Kind::kEcho && data != Kind::kElection &&
-         data != Kind::kCustom;
-}
 
 workloads::Operation WriteProbe::draw_write() {
   // No client has this process id, so the probe's write has a session of its own.
@@ -24,11 +17,7 @@ workloads::Operation WriteProbe::draw_write() {
   const bool needs_new = writes_++ >= rules.workload_members;
   for (;;) {
     workloads::Operation drawn = unused_->next(kProcess, random_);
-    if (drawn.kind == workloads::Operation::Kind::kCart && drawn.f != "add") continue;
-    if (drawn.kind == workloads::Operation::Kind::kSet && needs_new) {
-      if (drawn.f != "add") continue;
-      drawn.value.set("member", std::to_string(kProcess + random_.below(kProcess)));
-    }
+    if (!probe_.accepts(drawn, needs_new, random_)) continue;
     workloads::Operation operation = run_.workload->bind(kProcess, std::move(drawn));
     if (workloads::writes(operation) && std::ranges::count(rules.never, operation.f) == 0) return operation;
   }
@@ -72,9 +61,7 @@ bool WriteProbe::run() {
       return true;
     }
     errors.emplace_back(host.name, completion.fields["error"]);
-    if (write.kind == workloads::Operation::Kind::kSet &&
-        std::ssize(errors) % run_.plan.probe_writes.nodes_per_member == 0)
-      write = draw_write();
+    if (probe_.may_be_known && std::ssize(errors) % run_.plan.probe_writes.nodes_per_member == 0) write = draw_write();
   }
   outcome_.set("errors", std::move(errors));
   return false;

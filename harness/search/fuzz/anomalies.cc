@@ -39,7 +39,7 @@ AnomalyCounts count_anomalies(const Played& played, const RunSettings& settings)
   for (const Result& result : played.judgement.results) count_in(result, counts);
   // Count violations of linearizability even in consistency modes that do not guarantee it. Skip registers that may
   // hold siblings (concurrent values).
-  if (data_of(settings) == DataType::kRegister && settings.cluster.one_value()) {
+  if (rules_of(data_of(settings)).siblings && settings.cluster.one_value()) {
     checkers::CheckOptions how;
     how.only = {"linearizable"};
     for (const Result& result : checkers::judge(played.history, how).results) count_in(result, counts);

@@ -42,7 +42,7 @@ void draw_cluster(RunSettings& s, const SwarmFrame& frame, Random& random) {
   c.read_quorum = random.chance(50) ? majority(c.replicas) : static_cast<int>(1 + random.below(replicas));
   c.write_quorum = random.chance(50) ? majority(c.replicas) : static_cast<int>(1 + random.below(replicas));
   c.set_mode(frame.mode ? *frame.mode : random.chance(50) ? Mode::kSloppy : Mode::kStrict);
-  const bool linear = !frame.mode && data_of(s) == DataType::kRegister && random.chance(50);
+  const bool linear = !frame.mode && rules_of(data_of(s)).siblings && random.chance(50);
   if (linear) c.set_mode(Mode::kLin);
   follow_workload(s);
   if (by_majorities(s)) c.read_quorum = c.write_quorum = majority(c.replicas);
@@ -50,7 +50,7 @@ void draw_cluster(RunSettings& s, const SwarmFrame& frame, Random& random) {
   c.merge = merge == 0 ? Merge::kUnion : merge == 1 ? Merge::kLastWriteWins : Merge::kObservedRemove;
   c.storage = random.chance(80) ? Storage::kLmdb : Storage::kMemory;
   c.dynamo.hints = !random.chance(20);
-  if (data_of(s) == DataType::kCart && random.chance(20)) c.cart_layout = workloads::CartLayout::kSegregated;
+  if (usage_of(data_of(s)).has_tags && random.chance(20)) c.cart_layout = workloads::CartLayout::kSegregated;
   if (random.chance(20)) c.dynamo.ring = "equal:256";
   draw_latencies(s, random);
   if (random.chance(50)) c.dynamo.rare_paths = 1 + random.below(1'000'000);
@@ -88,7 +88,7 @@ void draw_large_values(RunSettings& s, const System& system, Random& random) {
 
 // Some runs on registers also delete them, and some have values of up to the store's limit.
 void vary_registers(RunSettings& s, const SwarmFrame& frame, const System& system, Random& random) {
-  if (data_of(s) != DataType::kRegister || s.schedule || !frame.plugin_file.empty()) return;
+  if (!rules_of(data_of(s)).siblings || s.schedule || !frame.plugin_file.empty()) return;
   RunSettings varied = s;
   if (frame.workload.empty() && random.chance(30)) varied.workload = "register-delete";
   if (varied.workload == "register-delete" && !s.cluster.linearizable() && random.chance(50))

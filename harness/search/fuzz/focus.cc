@@ -143,7 +143,7 @@ void draw_hints_alone(RunSettings& s, Random& random) {
   s.time_limit = 6s;
   s.rate = 50;
   s.keys = between(2, 8, random);
-  if (s.workload == "counter") s.shape.unidentified_percent = 70;
+  if (usage_of(data_of(s)).has_increments) s.shape.unidentified_percent = 70;
 }
 
 // Each key is written once and is not read, and there are no hints. So many keys share a slot that its tree branches.

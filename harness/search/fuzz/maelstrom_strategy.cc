@@ -67,10 +67,10 @@ Millis some_elections(Millis election, Random& random) {
 void draw_light_load(int operations, RunSettings& s, Random& random) {
   spread_over_the_run(operations, s);
   // Many clients go on while some wait. But a client of kafka begins by choosing its logs, and would get no further.
-  s.concurrency = s.nodes * (s.workload == "kafka" ? 1 : 7);
+  s.concurrency = s.nodes * (usage_of(data_of(s)).has_logs ? 1 : 7);
   s.keys = between(1, 2, random);
   // No later write hides the loss of one that has a key to itself.
-  if (data_of(s) == DataType::kRegister && random.chance(60)) s.shape.key_life = 4;
+  if (rules_of(data_of(s)).siblings && random.chance(60)) s.shape.key_life = 4;
 }
 
 void draw_faults_at_takeovers(RunSettings& s, const SwarmFrame& frame, Random& random) {
@@ -144,7 +144,7 @@ bool needs_a_kill(const FoundClass& found, const CampaignSettings& settings, con
   return without && std::count(without->failures.begin(), without->failures.end(), found.failure) == 0;
 }
 
-bool has_carts(const SwarmFrame& frame) { return frame.workload == "cart"; }
+bool has_carts(const SwarmFrame& frame) { return usage_of(workloads::data_of(frame.workload)).has_tags; }
 
 class MaelstromStrategy : public SearchStrategy {
  public:

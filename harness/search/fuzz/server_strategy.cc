@@ -121,7 +121,7 @@ void choose_faults(const SwarmFrame& frame, const System& system, RunSettings& s
 
 // Each trait of the load is switched on by itself.
 void choose_load(const SwarmFrame& frame, const System& system, RunSettings& s, Random& random) {
-  const bool is_fixed = s.workload == "custom" || data_of(s) == DataType::kBank;
+  const bool is_fixed = rules_of(data_of(s)).opaque || usage_of(data_of(s)).has_accounts;
   const bool is_only_load = frame.nemeses.empty() && uses(s, "none");
   const int least_keys = workloads::find_workload(s.workload)->least_keys;
   int operations = between(80, 240, random);
@@ -154,7 +154,7 @@ void choose_load(const SwarmFrame& frame, const System& system, RunSettings& s, 
   }
   // Large values. A read of a set or a log returns many of them.
   if (const int room = system.traits().max_value_bytes - kLongestValue; room > 0 && random.chance(25)) {
-    const int bytes_in_all = (data_of(s) == DataType::kRegister ? 16 : 1) << 20;
+    const int bytes_in_all = (rules_of(data_of(s)).overwrites ? 16 : 1) << 20;
     s.cluster.value_padding = between(1, std::min(room, bytes_in_all / operations), random);
   }
   spread_over_the_run(operations, s);

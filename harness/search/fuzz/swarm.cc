@@ -36,7 +36,7 @@ void draw_keys(RunSettings& s, const SwarmFrame& frame, Random& random) {
     s.rate = 10 * between(3, 6, random);
   }
   if (bags && (key_mix == 6 || random.chance(25))) s.shape.items = between(1, 2, random);
-  if (data_of(s) == DataType::kCounter && random.chance(40)) s.shape.unidentified_percent = between(10, 100, random);
+  if (usage_of(data_of(s)).has_increments && random.chance(40)) s.shape.unidentified_percent = between(10, 100, random);
 }
 
 RunSettings draw_candidate(const SearchStrategy& strategy, const SwarmFrame& frame, uint64_t seed, Random& random) {

@@ -13,7 +13,7 @@ namespace harness {
 namespace {
 
 checkers::Map quorums_in_init(const RunSettings& settings) {
-  if (data_of(settings) != DataType::kCart) return {};
+  if (!usage_of(data_of(settings)).has_tags) return {};
   const ClusterSettings& c = settings.cluster;
   return {{"n", c.replicas}, {"r", c.read_quorum}, {"w", c.write_quorum}, {"sloppy", c.mode() == Mode::kSloppy}};
 }

@@ -2,21 +2,13 @@
 
 #include "checkers/formats/syntax/json.h"
 #include "checkers/replicas/replicas.h"
-#include "harness/systems/program/json_values.h"
+#include "workloads/kind_usage.h"
 
 namespace harness {
 namespace {
 
 using checkers::List;
 using checkers::Value;
-using Kind = workloads::Operation::Kind;
-
-Parsed<List> versions_in(Kind kind, const Value& held) {
-  workloads::Operation read;
-  read.kind = kind;
-  return (kind == Kind::kRegister ? siblings_of_answer(held) : value_of_answer(read, held))
-      .map(checkers::versions_shown);
-}
 
 class JsonDumps : public Dumps {
  public:
@@ -27,10 +19,11 @@ class JsonDumps : public Dumps {
     if (answer["type"].string() != "ok" || !answer["value"].is_map())
       return tl::unexpected("expected \"ok\" with an object of all keys, got " + beginning_of(reply.text));
     for (const auto& [key, held] : answer["value"].map()) {
-      for (const Kind kind : {Kind::kCart, Kind::kCounter, Kind::kRegister, Kind::kSet}) {
+      for (const checkers::DataKind kind : checkers::all_kinds()) {
+        const auto read_held = workloads::usage_of(kind).held;
         const std::string name(workloads::name_of(kind));
-        if (!key.starts_with(name + ":") && !key.starts_with("{" + name)) continue;
-        Parsed<List> versions = versions_in(kind, held);
+        if (read_held == nullptr || (!key.starts_with(name + ":") && !key.starts_with("{" + name))) continue;
+        Parsed<List> versions = read_held(held).map(checkers::versions_shown);
         if (!versions) return tl::unexpected(beginning_of(key) + ": " + versions.error());
         dump.records.push_back({key, std::move(*versions), "", ""});
       }
@@ -40,7 +33,7 @@ class JsonDumps : public Dumps {
 };
 
 class CartDumps : public JsonDumps {
-  bool covers(Kind data) const override { return data == Kind::kCart; }
+  bool covers(checkers::DataKind data) const override { return workloads::usage_of(data).has_tags; }
 };
 
 }  // namespace

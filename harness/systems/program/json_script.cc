@@ -3,14 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <iterator>
 #include <utility>
 
 #include "checkers/formats/syntax/json.h"
 #include "harness/systems/attempts.h"
 #include "harness/systems/padding.h"
-#include "harness/systems/program/json_values.h"
-#include "workloads/writes.h"
+#include "workloads/kind_usage.h"
 
 namespace harness {
 namespace {
@@ -20,21 +18,8 @@ using checkers::List;
 using checkers::Map;
 using checkers::Value;
 using workloads::Operation;
-using Kind = Operation::Kind;
 
 constexpr int kAttempts = 3;  // the most attempts at an increment; it carries a request id, so it can be retried
-
-// True if the operation returns a value; false if it is only acknowledged.
-bool asks(const Operation& operation) {
-  constexpr std::string_view kAsking[] = {"read", "dequeue", "generate", "echo", "txn", "send", "poll", "assign"};
-  return operation.kind == Kind::kCustom || operation.kind == Kind::kWatch ||
-         std::find(std::begin(kAsking), std::end(kAsking), operation.f) != std::end(kAsking);
-}
-
-// True for a removal that names only its target, so that its answer may say whether it found that.
-bool takes_out(const Operation& operation) {
-  return operation.kind == Kind::kSet ? operation.f == "remove" : operation.f == "delete";
-}
 
 // For a line that is no JSON: true if it is one answer `ok` all the same, whose value the client has passed on, such as
 // NaN.
@@ -58,8 +43,9 @@ class JsonScript : public RetryingScript {
   Request next_request() const override {
     Value line(Map{{"f", operation_.f}});
     if (!operation_.key.empty()) line.set("key", operation_.key);
-    if (operation_.f == "txn") line.set("on", operation_.kind == Kind::kAppend ? "lists" : "registers");
-    const Value& value = operation_.kind == Kind::kSet ? operation_.value["member"] : operation_.value;
+    const workloads::KindUsage& usage = usage_of(operation_.kind);
+    for (const auto& [name, field] : usage.request_fields) line.set(name, field);
+    const Value& value = usage.argument != nullptr ? usage.argument(operation_) : operation_.value;
     if (!value.is_null()) line.set("value", padding_.added(value));
     if (!context().is_null()) line.set("context", context());
     if (operation_.retried) line.set("request_id", fmt::format("{}.{}", operation_.session, operation_.seq));
@@ -103,16 +89,13 @@ class JsonScript : public RetryingScript {
 
  private:
   Parsed<Completion> succeeded(const Value& value) const {
-    // A store need not say where in a log it put the record.
-    if (operation_.kind == Kind::kLog && operation_.f == "append" && !value.is_null()) {
-      return offset_of_answer(value).map([this](const Value& offset) {
-        return Completion{EventType::kOk, operation_.value, Map{{"offset", offset}}};
+    const workloads::OperationForm& form = workloads::form_of(operation_);
+    if (form.answer == nullptr) {
+      return (form.remark != nullptr ? form.remark(value) : Value()).map([this](Value fields) {
+        return Completion{EventType::kOk, operation_.value, std::move(fields)};
       });
     }
-    const bool has_found = takes_out(operation_) && value == Value(true);
-    if (!asks(operation_))
-      return Completion{EventType::kOk, operation_.value, has_found ? Map{{"found", true}} : Value()};
-    return (context_ ? siblings_of_answer(value) : value_of_answer(operation_, value)).map([](Value read) {
+    return (context_ ? usage_of(operation_.kind).held(value) : form.answer(operation_, value)).map([](Value read) {
       return Completion{EventType::kOk, std::move(read), {}};
     });
   }
@@ -125,7 +108,7 @@ class JsonScript : public RetryingScript {
 };
 
 std::unique_ptr<JsonScript> with_context(Operation operation, Value context = {}) {
-  if (operation.kind == Kind::kCart) return std::make_unique<JsonScript>(std::move(operation));
+  if (usage_of(operation.kind).has_tags) return std::make_unique<JsonScript>(std::move(operation));
   return std::make_unique<JsonScript>(std::move(operation), std::move(context));
 }
 
@@ -160,7 +143,7 @@ class ReplacingWrite : public Script {
   Completion give_up(const std::string& why) override { return completed(step_->give_up(why)); }
 
  private:
-  bool removes() const { return operation_.kind == Kind::kCart; }
+  bool removes() const { return usage_of(operation_.kind).has_tags; }
 
   List tags_in(const Value& cart) const {
     List tags;
@@ -203,19 +186,8 @@ std::unique_ptr<Script> context_script(const Operation& operation) {
 }
 
 Request json_ping(DataType data) {
-  if (data == DataType::kAppend) return {R"({"f":"txn","on":"lists","value":[["r",0,null]]})"};
-  if (data == DataType::kTxnRegister) return {R"({"f":"txn","on":"registers","value":[["r",0,null]]})"};
-  if (data == DataType::kWatch) return {R"({"f":"watch","key":"watch:ping","value":{"from":1,"until":0}})"};
-  constexpr std::pair<DataType, std::string_view> kHarmless[] = {{DataType::kQueue, "dequeue"},
-                                                                 {DataType::kLock, "release"},
-                                                                 {DataType::kUniqueIds, "generate"},
-                                                                 {DataType::kEcho, "echo"}};
-  const auto* known =
-      std::find_if(std::begin(kHarmless), std::end(kHarmless), [data](const auto& each) { return each.first == data; });
-  const bool reads = known == std::end(kHarmless);
-  Value line(Map{{"f", reads ? "read" : known->second}, {"key", fmt::format("{}:ping", name_of(data))}});
-  if (data == DataType::kLock || data == DataType::kEcho) line.set("value", "ping");
-  return {to_json(line)};
+  const Value& own = usage_of(data).ping;
+  return {to_json(own.is_null() ? Map{{"f", "read"}, {"key", fmt::format("{}:ping", name_of(data))}} : own)};
 }
 
 bool is_alive(const Reply& reply) {

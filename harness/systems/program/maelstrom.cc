@@ -104,7 +104,7 @@ class Maelstrom : public System {
     return {command};
   }
   std::unique_ptr<Script> script(const workloads::Operation& operation) const override {
-    return operation.kind == DataType::kCart ? context_script(operation) : json_script(operation);
+    return usage_of(operation.kind).has_tags ? context_script(operation) : json_script(operation);
   }
   Procedure procedure(const ClusterSettings& /*settings*/) const override {
     return {.settling = {SettlingStep::kAwaitReadyUnlessSilent, SettlingStep::kWaitWholeTime},
@@ -124,7 +124,7 @@ class Maelstrom : public System {
  private:
   tl::expected<void, std::string> check_settings(const ClusterSettings& settings, DataType data,
                                                  int /*nodes*/) const override {
-    if (data == DataType::kCart && settings.one_value())
+    if (usage_of(data).has_tags && settings.one_value())
       return tl::unexpected(std::string("a cart cannot be checked as linearizable or as a single value: use --strict"));
     if (settings.program.empty()) return {};  // settings_of() reports the missing --bin
     const std::string program = path_of_node(settings.program.front());

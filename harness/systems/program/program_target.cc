@@ -88,7 +88,7 @@ Words passed_flags(const TargetFile& target) {
 
 // True if writes to this kind of data name what they replace.
 bool has_contexts(const TargetFile& target, DataType data) {
-  return data == DataType::kCart || (data == DataType::kRegister && target.siblings);
+  return usage_of(data).has_tags || (rules_of(data).siblings && target.siblings);
 }
 
 // The default settings of a run of this workload.
@@ -98,7 +98,7 @@ ClusterSettings settings_for_workload(const std::string& workload, const TargetF
   ClusterSettings settings = target.settings;
   checkers::Guarantees& declared = settings.declared;
   // No checker judges a cart as one linearizable object.
-  declared.order = data == DataType::kCart ? std::min(promise.order, Order::kReadAfterWrite) : promise.order;
+  declared.order = usage_of(data).has_tags ? std::min(promise.order, Order::kReadAfterWrite) : promise.order;
   if (promise.linearizable()) declared.last_write_wins = false;
   settings.rules = &settings.rules->promising(declared.order);
   settings.rules->derive_quorums(settings, {.nodes = target.nodes, .by_majorities = declared.linearizable()}, {});
@@ -198,7 +198,7 @@ class ProgramTarget : public System {
   Procedure procedure(const ClusterSettings& settings) const override {
     Procedure procedure = System::procedure(settings);
     // A store of locks is pinged with a release, which every node may refuse.
-    if (first_data() != DataType::kLock) procedure.serves_within = traits_.starts_within;
+    if (!rules_of(first_data()).exclusive) procedure.serves_within = traits_.starts_within;
     return procedure;
   }
   // If the harness talks to the node directly, without a client program, any answer shows that the node is running.
@@ -226,7 +226,7 @@ class ProgramTarget : public System {
 
  private:
   Status check_settings(const ClusterSettings& settings, DataType data, int /*nodes*/) const override {
-    const bool picks_one = data == DataType::kRegister && settings.declared.last_write_wins;
+    const bool picks_one = rules_of(data).siblings && settings.declared.last_write_wins;
     if (!has_contexts(target_, data) || !(settings.one_value() || picks_one)) return {};
     return tl::unexpected(fmt::format(
         "{} keeps concurrent writes of a {} as siblings, so it cannot be checked as linearizable or as a single value",

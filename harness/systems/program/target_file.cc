@@ -26,10 +26,15 @@ using Problem = tl::unexpected<std::string>;
 constexpr int kMostNodes = 50;
 constexpr int kMostMemoryMb = 1 << 20;
 constexpr int kMaxOutageSeconds = 365 * 24 * 3600;
-constexpr std::string_view kWorkloads[] = {
-    "counter", "register", "lin-kv",       "set",  "g-set",  "log",  "queue", "lock",           "unique-ids",
-    "echo",    "append",   "txn-register", "bank", "custom", "cart", "watch", "register-delete"};
 constexpr std::string_view kLinearizable = "linearizable", kEventual = "eventual", kReadAfterWrite = "read-after-write";
+
+std::vector<std::string_view> workloads_of_target_files() {
+  std::vector<std::string_view> names;
+  for (const workloads::WorkloadInfo& workload : workloads::all_workloads()) {
+    if (!workload.only_for_maelstrom) names.push_back(workload.name);
+  }
+  return names;
+}
 
 // The value of the placeholder `name`, or nothing if there is no such placeholder.
 std::optional<std::string> value_of(const std::string& name, const Placeholders& known) {
@@ -303,7 +308,7 @@ std::string read_needs(Fields& needs, TargetFile& target) {
 std::string what_is_missing(const TargetFile& target) {
   if (target.workloads.empty())
     return fmt::format("workloads is missing: list the workloads that the store supports, out of {}",
-                       fmt::join(kWorkloads, ", "));
+                       fmt::join(workloads_of_target_files(), ", "));
   for (const std::string& workload : target.workloads) {
     const DataType data = workloads::data_of(workload);
     if (is_transactional(data) && target.promises.at(workload).isolation.empty())
@@ -461,9 +466,10 @@ std::string read(const toml::table& table, TargetFile& target) {
   top.text("name", target.name);
   top.number("nodes", 1, kMostNodes, target.nodes);
   top.words("workloads", target.workloads);
+  const std::vector<std::string_view> possible = workloads_of_target_files();
   for (const std::string& workload : target.workloads) {
-    if (std::find(std::begin(kWorkloads), std::end(kWorkloads), workload) == std::end(kWorkloads))
-      top.refuse("workloads", fmt::format("\"{}\" is not one of {}", workload, fmt::join(kWorkloads, ", ")));
+    if (std::ranges::count(possible, workload) == 0)
+      top.refuse("workloads", fmt::format("\"{}\" is not one of {}", workload, fmt::join(possible, ", ")));
   }
   if (!top.error_so_far().empty()) return top.error_so_far();
   if (std::string error = read_promises(table, top, target); !error.empty()) return error;
