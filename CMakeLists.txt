@@ -27,7 +27,7 @@ compile_as(warm ${warm} harness-faults)
 foreach(library ${hot} ${warm} harness_bench)
   link_first(${library})
 endforeach()
-link_first(harness_cli ${hot}) # or the warm libraries, which use the hot ones, would precede them
+link_first(harness_cli checkers_inner ${hot}) # or the warm libraries, which use the hot ones, would precede them
 inline_eagerly(node_core node_runtime history_formats harness_world)
 
 if(DYNAMOCS_SANITIZE)

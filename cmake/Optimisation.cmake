@@ -1,5 +1,6 @@
-# Spends the compiler's time where the programs spend theirs. Code has one of three temperatures:
+# Spends the compiler's time where the programs spend theirs. Code has one of four temperatures:
 #
+#   inner the search for a linearization, which takes 1.7 times as long with the flags of hot code
 #   hot   the inner loops that profiles of `bin/bench checkers`, `formats` and `sim` show
 #   warm  runs for each operation, but mostly waits for hot code or the kernel; clang needs 0.7 of the time for it
 #   cold  runs once per command or per run, like flags, set-up and wording; clang needs 0.45 of the time for it
@@ -26,14 +27,17 @@ function(compile_as temperature)
   set_property(TARGET ${ARGN} APPEND PROPERTY COMPILE_OPTIONS ${${temperature}_flags})
 endfunction()
 
-# cold_sources(LIBRARY FILE…), warm_sources(LIBRARY FILE…): like target_sources(), for files that are cooler than the others.
+# cold_sources(LIBRARY FILE…) and its siblings: like target_sources(), for files of another temperature than their library.
 function(cold_sources library)
-  add_cooler_part(${library} cold ${ARGN})
+  add_part(${library} cold ${ARGN})
 endfunction()
 function(warm_sources library)
-  add_cooler_part(${library} warm ${ARGN})
+  add_part(${library} warm ${ARGN})
 endfunction()
-function(add_cooler_part library temperature)
+function(inner_sources library)
+  add_part(${library} inner ${ARGN})
+endfunction()
+function(add_part library temperature)
   set(part ${library}_${temperature})
   if(NOT TARGET ${part})
     add_library(${part} OBJECT)
@@ -47,14 +51,14 @@ endfunction()
 
 # link_first(LIBRARY [PART…]): where several files use the same template, the linker keeps the first copy that it meets. So
 # every program that uses LIBRARY gets the files of these parts as link options, which precede even the program's own files.
-# The default is the library's optimised files. all.cc is left out, because a program may bring its own table instead.
+# The default is the library's optimised files. Tables are left out, because a program may bring its own instead.
 function(link_first library)
   if(NOT ARGN)
-    set(ARGN ${library} ${library}_warm)
+    set(ARGN ${library}_inner ${library} ${library}_warm)
   endif()
   foreach(part IN LISTS ARGN)
     if(DYNAMOCS_BUILD_SOONER AND TARGET ${part})
-      target_link_options(${library} INTERFACE "$<BUILD_INTERFACE:$<FILTER:$<TARGET_OBJECTS:${part}>,EXCLUDE,/all.cc>>")
+      target_link_options(${library} INTERFACE "$<BUILD_INTERFACE:$<FILTER:$<TARGET_OBJECTS:${part}>,EXCLUDE,/(all|kinds).cc>>")
     endif()
   endforeach()
 endfunction()
