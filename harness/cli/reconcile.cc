@@ -220,23 +220,23 @@ class ReconcileCommand {
   }
 
   Reports search_all() {
-    const auto plan =
-        wishes().and_then([this](const auto& wishes) { return reconcile::make_plan(*reconciler_, wishes); });
-    if (!plan) return tl::unexpected(plan.error());
-    if (flags_.pure && plan->searches.at(0).features.live) return tl::unexpected<std::string>(kPureAndLive);
+    const auto selection =
+        wishes().and_then([this](const auto& wishes) { return reconcile::select_searches(*reconciler_, wishes); });
+    if (!selection) return tl::unexpected(selection.error());
+    if (flags_.pure && selection->searches.at(0).features.live) return tl::unexpected<std::string>(kPureAndLive);
     const auto timed = [](const reconcile::Rules& rules) { return reconcile::has_times(rules.kind); };
     if (flags_.wishes.rising_times && !reconciler_->description_is_late() && !stopped() &&
-        std::none_of(plan->searches.begin(), plan->searches.end(), timed))
+        std::none_of(selection->searches.begin(), selection->searches.end(), timed))
       return tl::unexpected<std::string>("--rising-times has no effect: only lww-register and lww-map use timestamps");
     std::vector<KindReport> reports;
-    for (const reconcile::Rules& rules : plan->searches) {
+    for (const reconcile::Rules& rules : selection->searches) {
       // Each kind of data gets an equal share of the time that is left.
-      const auto kinds_left = static_cast<int>(plan->searches.size() - reports.size());
+      const auto kinds_left = static_cast<int>(selection->searches.size() - reports.size());
       deadline_ = Clock::now() + (end_ - Clock::now()) / kinds_left;
       print_search(terminal_, reports.emplace_back(search(rules)));
       if (Signals::interrupted() || reconciler_->description_is_late()) break;
     }
-    for (const std::string& kind : plan->lacking) {
+    for (const std::string& kind : selection->lacking) {
       terminal_.print_line(
           fmt::format("  - {}: not tested, because the program can neither read nor update this type", kind));
     }

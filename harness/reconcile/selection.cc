@@ -148,7 +148,7 @@ std::string check_rules(const Rules& rules) {
   return "";
 }
 
-tl::expected<Plan, std::string> make_plan(Reconciler& reconciler, const Wishes& wishes) {
+tl::expected<Selection, std::string> select_searches(Reconciler& reconciler, const Wishes& wishes) {
   for (const std::string& kind : wishes.kinds) {
     const auto known = kind_named(kind);
     if (!known) return tl::unexpected(fmt::format("--kind \"{}\": {}, all", kind, known.error()));
@@ -161,7 +161,7 @@ tl::expected<Plan, std::string> make_plan(Reconciler& reconciler, const Wishes& 
   if (!program) return tl::unexpected(program.error());
   const std::vector<std::string>& described = program->kinds;
 
-  Plan plan;
+  Selection selection;
   std::vector<Rules> all;
   for (const std::string& kind : wanted_kinds(wishes, described)) {
     const auto rules = rules_for(kind, wishes, *program);
@@ -171,9 +171,9 @@ tl::expected<Plan, std::string> make_plan(Reconciler& reconciler, const Wishes& 
                                            : std::count(described.begin(), described.end(), kind) > 0;
     if (!certain) reconciler.expect_failures(true);
     if (certain || has_kind(reconciler, *rules)) {
-      plan.searches.push_back(*rules);
+      selection.searches.push_back(*rules);
     } else if (described.empty()) {
-      plan.lacking.push_back(kind);
+      selection.lacking.push_back(kind);
     } else {
       return tl::unexpected(fmt::format("--kind {0}: the program does not implement {0}; it implements {1}", kind,
                                         fmt::join(described, ", ")));
@@ -182,7 +182,7 @@ tl::expected<Plan, std::string> make_plan(Reconciler& reconciler, const Wishes& 
   reconciler.expect_failures(false);
   // If the program seems to support no kind of CRDT, it is broken. Search all kinds anyway, so that the user sees the
   // failures.
-  return plan.searches.empty() ? Plan{all, {}} : plan;
+  return selection.searches.empty() ? Selection{all, {}} : selection;
 }
 
 }  // namespace harness::reconcile

@@ -23,7 +23,7 @@ struct Wishes {
   std::optional<Limits> limits = {};
 };
 
-struct Plan {
+struct Selection {
   std::vector<Rules> searches;
   // The kinds of CRDT that the program turned out not to support. Filled only if the program does not list its own
   // kinds.
@@ -35,6 +35,6 @@ std::string check_rules(const Rules& rules);
 
 // Decides which kinds of CRDT to search. Returns an error if the command line or the program's self-description is
 // invalid.
-tl::expected<Plan, std::string> make_plan(Reconciler& reconciler, const Wishes& wishes);
+tl::expected<Selection, std::string> select_searches(Reconciler& reconciler, const Wishes& wishes);
 
 }  // namespace harness::reconcile

@@ -68,8 +68,8 @@ std::string ports_text(const Hosts& hosts) {
   return ports.empty() ? "" : fmt::format("redis-cli -p PORT   ({})", fmt::join(ports, ", "));
 }
 
-void print_plan(Terminal& terminal, const RunSettings& settings, const System& system, const Hosts& hosts,
-                const std::filesystem::path& directory) {
+void print_introduction(Terminal& terminal, const RunSettings& settings, const System& system, const Hosts& hosts,
+                        const std::filesystem::path& directory) {
   const ClusterSettings& c = settings.cluster;
   terminal.print_line("");
   terminal.print_line(terminal.paint(Colour::kBold, title_of(settings)) + fmt::format(", seed {}", c.seed));

@@ -14,8 +14,8 @@ std::string title_of(const RunSettings& settings);  // "cart under partition, ki
 
 // Prints a description of the cluster and the load. With -v, also prints the nodes' ports, the run's folder, and the
 // guarantees that will be checked.
-void print_plan(Terminal& terminal, const RunSettings& settings, const System& system, const Hosts& hosts,
-                const std::filesystem::path& directory);
+void print_introduction(Terminal& terminal, const RunSettings& settings, const System& system, const Hosts& hosts,
+                        const std::filesystem::path& directory);
 
 // "5 nodes of dynamo, N=3 R=2 W=2, sloppy quorums, storage lmdb"
 std::string cluster_text(const RunSettings& settings, const System& system);

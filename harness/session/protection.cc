@@ -32,12 +32,12 @@ std::filesystem::path beside_log(const Host& host, const char* extension) {
 
 }  // namespace
 
-std::optional<GuardPlan> guard_plan(const System& system, const std::filesystem::path& results) {
-  // Returns early because making a plan reads the file system, and a search makes thousands of runs.
+std::optional<GuardScope> guard_scope(const System& system, const std::filesystem::path& results) {
+  // Returns early because making a scope reads the file system, and a search makes thousands of runs.
   if (std::ranges::count(system.traits().may_change, "/") > 0) return std::nullopt;
-  GuardPlan plan = GuardPlan::of(system.traits().may_change, results, {system.traits().folder});
-  if (std::ranges::count(plan.may_change, "/") > 0) return std::nullopt;
-  return plan;
+  GuardScope scope = GuardScope::of(system.traits().may_change, results, {system.traits().folder});
+  if (std::ranges::count(scope.may_change, "/") > 0) return std::nullopt;
+  return scope;
 }
 
 std::string unprotected_warning(const FileGuard& guard) {
@@ -46,9 +46,9 @@ std::string unprotected_warning(const FileGuard& guard) {
 }
 
 std::string unprotected_warning(const System& system) {
-  const std::optional<GuardPlan> plan = guard_plan(system, {});
-  if (!plan) return "";
-  const auto sandbox = servers::Sandbox::create({}, plan);
+  const std::optional<GuardScope> scope = guard_scope(system, {});
+  if (!scope) return "";
+  const auto sandbox = servers::Sandbox::create({}, scope);
   return sandbox ? unprotected_warning(sandbox->guard()) : unprotected_warning(FileGuard::unavailable(sandbox.error()));
 }
 

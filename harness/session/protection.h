@@ -14,7 +14,7 @@
 namespace harness {
 
 // Returns nothing for a store that may change everything, as the built-in store and Maelstrom's nodes may.
-std::optional<GuardPlan> guard_plan(const System& system, const std::filesystem::path& results);
+std::optional<GuardScope> guard_scope(const System& system, const std::filesystem::path& results);
 
 // Returns the line that warns of an unprotected run, or "" if `guard` works or is not wanted.
 std::string unprotected_warning(const FileGuard& guard);

@@ -141,7 +141,7 @@ Session::Status Run::prepare(const RunSettings& asked) {
     program_output_.emplace(*session_, *programs, directory_,
                             [this](const std::string& line) { progress_.note(line); });
 
-  print_plan(terminal_, settings(), system_, session_->environment().hosts, directory_);
+  print_introduction(terminal_, settings(), system_, session_->environment().hosts, directory_);
   if (session_->dashboard()) print_facts(terminal_, {{"dashboard", session_->dashboard()->url()}});
   return {};
 }

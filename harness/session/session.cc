@@ -48,7 +48,7 @@ Session::Status Session::make_testbed(const Options& options) {
     return made->attach(settings_, options.nodes, on_exit).map([&] { keep(std::move(made)); });
   };
   const std::filesystem::path results = options.history.parent_path();
-  std::optional<GuardPlan> plan = guard_plan(system_, results.empty() ? options.nodes : results);
+  std::optional<GuardScope> plan = guard_scope(system_, results.empty() ? options.nodes : results);
   if (plan) plan->run_folder = results.empty() ? options.run_folder : [folder = results] { return folder; };
   switch (world_of(settings_, system_).testbed) {
     case TestbedKind::kBuiltIn:

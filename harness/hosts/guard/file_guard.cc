@@ -97,7 +97,7 @@ FileGuard FileGuard::unavailable(std::string why) {
   return guard;
 }
 
-FileGuard FileGuard::adopt(pid_t maker, const std::string& descriptors, const GuardPlan& plan) {
+FileGuard FileGuard::adopt(pid_t maker, const std::string& descriptors, const GuardScope& scope) {
   std::vector<Fd> copies;
   std::istringstream numbers(descriptors);
   for (std::string number; numbers >> number;) {
@@ -108,7 +108,7 @@ FileGuard FileGuard::adopt(pid_t maker, const std::string& descriptors, const Gu
   guard.view_ = {std::move(copies.at(0)), std::move(copies.at(1)), {}};
   for (size_t i = 2; i < copies.size(); i += 2)
     guard.view_.of_nodes.push_back({std::move(copies[i]), std::move(copies.at(i + 1))});
-  guard.plan_ = plan;
+  guard.scope_ = scope;
   ::clock_gettime(CLOCK_REALTIME, &guard.began_);
   return guard;
 }
@@ -135,7 +135,7 @@ std::vector<FileGuard::Overlay> FileGuard::overlays() const {
 // Parallel runs of one store create the same files. That one of them was faster is no damage by the other.
 bool FileGuard::is_new_on_machine(const std::filesystem::path& path) const {
   struct statx status {};
-  return !is_within(path, plan_.results) &&
+  return !is_within(path, scope_.results) &&
          ::statx(AT_FDCWD, path.c_str(), AT_SYMLINK_NOFOLLOW, STATX_BTIME, &status) == 0 &&
          (status.stx_mask & STATX_BTIME) != 0 &&
          std::tuple<int64_t, int64_t>(status.stx_btime.tv_sec, status.stx_btime.tv_nsec) >
@@ -175,7 +175,7 @@ bool FileGuard::nodes_see(const std::filesystem::path& path) const {
 
 const std::filesystem::path& FileGuard::saved_in() const {
   if (saved_in_) return *saved_in_;
-  const std::filesystem::path folder = plan_.run_folder ? plan_.run_folder() : "";
+  const std::filesystem::path folder = scope_.run_folder ? scope_.run_folder() : "";
   return saved_in_.emplace(folder.empty() ? folder : folder / "outside-data");
 }
 
@@ -190,7 +190,7 @@ void FileGuard::close() const {
 bool FileGuard::copy_to_machine() const {
   LayerCopy copy;
   for (const Overlay& overlay : overlays()) {
-    for (const std::filesystem::path& kept : plan_.kept) {
+    for (const std::filesystem::path& kept : scope_.kept) {
       const bool is_part = is_within(kept, overlay.path) && kept != overlay.path;
       if (!is_part && !is_within(overlay.path, kept)) continue;
       const Overlay from = is_part ? Overlay{overlay.upper / kept.lexically_relative(overlay.path), kept} : overlay;

@@ -36,7 +36,7 @@ class FileGuard {
   FileGuard() = default;  // protects nothing, because nobody asked for it
   static FileGuard unavailable(std::string why);
   // Shares the view that the process `maker` has created. `descriptors` is its View::descriptors().
-  static FileGuard adopt(pid_t maker, const std::string& descriptors, const GuardPlan& plan);
+  static FileGuard adopt(pid_t maker, const std::string& descriptors, const GuardScope& scope);
   FileGuard(FileGuard&&) = default;
   FileGuard& operator=(FileGuard&&) = default;
   ~FileGuard() { close(); }
@@ -51,7 +51,7 @@ class FileGuard {
   // Commits close() to saving, and returns where, for the caller to tell the user; empty if the run has no folder.
   // Without this call, close() itself says so on standard error, where it also prints failures.
   const std::filesystem::path& saved_in() const;
-  // Copies the new files in GuardPlan::kept to the machine and names them on standard error. If there are protected
+  // Copies the new files in GuardScope::kept to the machine and names them on standard error. If there are protected
   // paths, it saves all written files instead. No program may be writing. Only the first call counts.
   void close() const;
 
@@ -67,7 +67,7 @@ class FileGuard {
   void save() const;
 
   View view_;
-  GuardPlan plan_;
+  GuardScope scope_;
   mutable std::optional<std::filesystem::path> saved_in_;
   mutable bool closed_ = false;
   timespec began_ = {};

@@ -43,13 +43,13 @@ void search_foreign(const std::filesystem::path& start, int levels, const std::s
 
 }  // namespace
 
-std::vector<std::filesystem::path> find_writable_among_foreign(const GuardPlan& plan) {
+std::vector<std::filesystem::path> find_writable_among_foreign(const GuardScope& scope) {
   std::set<std::filesystem::path> skipped = {"/dev", "/etc", "/proc", "/sys", "/usr"};
   for (const auto& [point, mount] : read_mounts()) {
-    if (mount.type == "autofs" || plan.is_silent(point)) skipped.insert(point);  // listing the former would mount it
+    if (mount.type == "autofs" || scope.is_silent(point)) skipped.insert(point);  // listing the former would mount it
   }
-  std::vector<std::filesystem::path> found = plan.used;
-  for (const std::filesystem::path& folder : plan.used) search_foreign(folder, 1, skipped, found);
+  std::vector<std::filesystem::path> found = scope.used;
+  for (const std::filesystem::path& folder : scope.used) search_foreign(folder, 1, skipped, found);
   search_foreign("/", kSearchedLevels, skipped, found);
   return found;
 }

@@ -11,7 +11,7 @@
 namespace harness {
 
 // Returns what this user may write, although it or the folder above it belongs to another user or group. The search
-// is bounded: it covers the folders GuardPlan::used, and the top three levels of the machine.
-std::vector<std::filesystem::path> find_writable_among_foreign(const GuardPlan& plan);
+// is bounded: it covers the folders GuardScope::used, and the top three levels of the machine.
+std::vector<std::filesystem::path> find_writable_among_foreign(const GuardScope& scope);
 
 }  // namespace harness

@@ -11,8 +11,8 @@
 namespace harness {
 namespace {
 
-GuardPlan::Paths resolve_existing(const GuardPlan::Paths& paths, const GuardPlan& plan) {
-  const auto unless_silent = [&plan](const std::filesystem::path& path) { return plan.is_silent(path) ? "" : path; };
+GuardScope::Paths resolve_existing(const GuardScope::Paths& paths, const GuardScope& scope) {
+  const auto unless_silent = [&scope](const std::filesystem::path& path) { return scope.is_silent(path) ? "" : path; };
   std::set<std::filesystem::path> existing;
   for (const std::filesystem::path& path : paths) {
     std::error_code ignored;
@@ -22,13 +22,13 @@ GuardPlan::Paths resolve_existing(const GuardPlan::Paths& paths, const GuardPlan
   return {existing.begin(), existing.end()};
 }
 
-GuardPlan::Paths bound_unix_sockets(const GuardPlan& plan) {
-  GuardPlan::Paths sockets;
+GuardScope::Paths bound_unix_sockets(const GuardScope& scope) {
+  GuardScope::Paths sockets;
   std::ifstream table("/proc/net/unix");
   for (std::string line; std::getline(table, line);) {
     if (const size_t before = line.find(" /"); before != std::string::npos) sockets.emplace_back(&line[before + 1]);
   }
-  sockets = resolve_existing(sockets, plan);
+  sockets = resolve_existing(sockets, scope);
   std::error_code ignored;
   std::erase_if(sockets, [&ignored](const std::filesystem::path& path) { return !is_socket(path, ignored); });
   return sockets;
@@ -36,22 +36,22 @@ GuardPlan::Paths bound_unix_sockets(const GuardPlan& plan) {
 
 }  // namespace
 
-GuardPlan GuardPlan::of(const Paths& may_change, const std::filesystem::path& results, Paths used) {
+GuardScope GuardScope::of(const Paths& may_change, const std::filesystem::path& results, Paths used) {
   used.insert(used.end(), {".", results});
-  GuardPlan plan;
-  plan.may_change = resolve_existing(may_change, plan);
-  plan.silent = find_silent_mounts(resolve_existing(used, plan));
+  GuardScope scope;
+  scope.may_change = resolve_existing(may_change, scope);
+  scope.silent = find_silent_mounts(resolve_existing(used, scope));
   for (const char* variable : {"HOME", "TMPDIR"}) {
     if (const char* folder = std::getenv(variable)) used.emplace_back(folder);
   }
   std::error_code ignored;
-  plan.results = std::filesystem::canonical(results, ignored);
-  plan.used = resolve_existing(used, plan);
-  plan.sockets = bound_unix_sockets(plan);
-  return plan;
+  scope.results = std::filesystem::canonical(results, ignored);
+  scope.used = resolve_existing(used, scope);
+  scope.sockets = bound_unix_sockets(scope);
+  return scope;
 }
 
-bool GuardPlan::is_silent(const std::filesystem::path& path) const {
+bool GuardScope::is_silent(const std::filesystem::path& path) const {
   return std::ranges::any_of(silent, [&path](const std::filesystem::path& mount) { return is_within(path, mount); });
 }
 

@@ -10,7 +10,7 @@
 namespace harness {
 
 // All paths are absolute, exist, and contain no symbolic links.
-struct GuardPlan {
+struct GuardScope {
   using Paths = std::vector<std::filesystem::path>;
   Paths may_change;               // these are not protected
   std::filesystem::path results;  // protected even inside `may_change`; empty if the run stores nothing
@@ -26,7 +26,7 @@ struct GuardPlan {
 
   // Resolves the paths, drops those that do not exist, and adds what the machine itself tells. Call it before this
   // process leaves the machine's network namespace.
-  static GuardPlan of(const Paths& may_change, const std::filesystem::path& results, Paths used);
+  static GuardScope of(const Paths& may_change, const std::filesystem::path& results, Paths used);
 };
 
 }  // namespace harness

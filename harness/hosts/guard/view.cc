@@ -57,23 +57,23 @@ std::map<fs::path, Cover> read_mount_points() {
 
 class ViewBuilder {
  public:
-  explicit ViewBuilder(const GuardPlan& plan) : plan_(plan), mount_points_(read_mount_points()) {}
+  explicit ViewBuilder(const GuardScope& scope) : scope_(scope), mount_points_(read_mount_points()) {}
 
   // Moves this process into the view, and returns the root of the layers.
-  tl::expected<Fd, std::string> build(const GuardPlan::Paths& of_nodes) {
-    const GuardPlan::Paths foreign = knows_other_users() ? GuardPlan::Paths() : find_writable_among_foreign(plan_);
+  tl::expected<Fd, std::string> build(const GuardScope::Paths& of_nodes) {
+    const GuardScope::Paths foreign = knows_other_users() ? GuardScope::Paths() : find_writable_among_foreign(scope_);
     if (Status entered = enter_layers(); !entered) return tl::unexpected(entered.error());
     Fd layers = open_to_read("/");
     privileged_ = ::setxattr("/", "trusted.probe", "", 0, 0) == 0;
     for (const fs::path& path : foreign) make_stand_in(path);
     Status done = cover("/");
-    for (const fs::path& path : plan_.may_change) done = done.and_then([&] { return pass(path); });
-    if (std::ranges::any_of(plan_.may_change, [&](const fs::path& path) { return is_within(plan_.results, path); }))
-      done = done.and_then([&] { return cover(plan_.results); });
-    for (const fs::path& path : plan_.outputs) done = done.and_then([&] { return pass(path); });
+    for (const fs::path& path : scope_.may_change) done = done.and_then([&] { return pass(path); });
+    if (std::ranges::any_of(scope_.may_change, [&](const fs::path& path) { return is_within(scope_.results, path); }))
+      done = done.and_then([&] { return cover(scope_.results); });
+    for (const fs::path& path : scope_.outputs) done = done.and_then([&] { return pass(path); });
     for (const fs::path& path : of_nodes) done = done.and_then([&] { return pass(path); });
     // No connection reaches a socket through an overlay.
-    for (const fs::path& path : plan_.sockets) done = done.and_then([&] { return pass_read_only(path); });
+    for (const fs::path& path : scope_.sockets) done = done.and_then([&] { return pass_read_only(path); });
     if (!done) return tl::unexpected(done.error());
     if (::chdir("/view") != 0 || ::syscall(SYS_pivot_root, ".", ".") != 0 || ::umount2(".", MNT_DETACH) != 0)
       return errno_error("entering the overlays");
@@ -109,8 +109,8 @@ class ViewBuilder {
   }
 
   // The mount points below `folder` that have no other one between.
-  GuardPlan::Paths mounts_below(const fs::path& folder) const {
-    GuardPlan::Paths below;
+  GuardScope::Paths mounts_below(const fs::path& folder) const {
+    GuardScope::Paths below;
     for (auto each = mount_points_.upper_bound(folder); each != mount_points_.end(); ++each) {
       if (!is_within(each->first, folder)) break;
       if (below.empty() || !is_within(each->first, below.back())) below.push_back(each->first);
@@ -134,13 +134,13 @@ class ViewBuilder {
 
   // Shows `path` and all below it in the view, protected.
   Status cover(const fs::path& path) {
-    if (plan_.is_silent(path)) return pass_read_only(path);
+    if (scope_.is_silent(path)) return pass_read_only(path);
     const auto listed = mount_points_.find(path);
     const Cover how = listed == mount_points_.end() ? Cover::kOverlay : listed->second;
     const auto status = entry_status(on_machine(path));
     if (!status) return {};
     if (how == Cover::kNone) return pass(path);
-    GuardPlan::Paths below = mounts_below(path);
+    GuardScope::Paths below = mounts_below(path);
     Status done;
     if (how == Cover::kReadOnly || !S_ISDIR(status->st_mode)) {
       done = pass_read_only(path);
@@ -150,23 +150,23 @@ class ViewBuilder {
       if (!whole) below = make_stand_ins_in(path, below);
       done = mount_overlay(path, whole);
       const auto is_inside = [&path](const fs::path& used) { return is_within(used, path); };
-      if (!done && std::ranges::none_of(plan_.used, is_inside)) done = pass_read_only(path);
+      if (!done && std::ranges::none_of(scope_.used, is_inside)) done = pass_read_only(path);
     }
     for (const fs::path& each : below) done = done.and_then([&] { return cover(each); });
     return done;
   }
 
   // Makes stand-ins for all entries of `folder`. Returns those that are only mount points, and have yet to be covered.
-  GuardPlan::Paths make_stand_ins_in(const fs::path& folder, GuardPlan::Paths known) const {
+  GuardScope::Paths make_stand_ins_in(const fs::path& folder, GuardScope::Paths known) const {
     std::set<fs::path> entries;
     for (const std::string& name : entry_names(on_machine(folder))) entries.insert(folder / name);
-    known.insert(known.end(), plan_.used.begin(), plan_.used.end());  // this user may be unable to list the folder
+    known.insert(known.end(), scope_.used.begin(), scope_.used.end());  // this user may be unable to list the folder
     for (const fs::path& path : known) {
       if (path != folder && is_within(path, folder)) entries.insert(folder / *path.lexically_relative(folder).begin());
     }
-    GuardPlan::Paths left;
+    GuardScope::Paths left;
     for (const fs::path& path : entries) {
-      if (plan_.is_silent(path) && make_stand_in(folder)) ::mkdir(stand_in_of(path).c_str(), 0755);
+      if (scope_.is_silent(path) && make_stand_in(folder)) ::mkdir(stand_in_of(path).c_str(), 0755);
       const bool copied = make_stand_in(path);
       if (!copied) ::mknod(stand_in_of(path).c_str(), S_IFREG, 0);
       if (std::error_code ignored; !copied || is_directory(symlink_status(stand_in_of(path), ignored)))
@@ -194,14 +194,14 @@ class ViewBuilder {
     return {};
   }
 
-  const GuardPlan& plan_;
+  const GuardScope& scope_;
   const std::map<fs::path, Cover> mount_points_;
   bool privileged_ = false;  // root of the machine, not just of a user namespace
   int overlays_ = 0;
 };
 
-tl::expected<View, std::string> enter_new_view(const GuardPlan& plan, const View::Nodes& nodes) {
-  auto layers = ViewBuilder(plan).build(nodes.prepare ? GuardPlan::Paths() : nodes.folders);
+tl::expected<View, std::string> enter_new_view(const GuardScope& scope, const View::Nodes& nodes) {
+  auto layers = ViewBuilder(scope).build(nodes.prepare ? GuardScope::Paths() : nodes.folders);
   if (!layers) return tl::unexpected(layers.error());
   if (Status prepared = nodes.prepare ? nodes.prepare() : Status(); !prepared) return tl::unexpected(prepared.error());
   View view{std::move(*layers), open_own_mounts(), {}};
@@ -217,7 +217,7 @@ tl::expected<View, std::string> enter_new_view(const GuardPlan& plan, const View
 
 }  // namespace
 
-tl::expected<View, std::string> View::create(const GuardPlan& plan, const Nodes& nodes) {
+tl::expected<View, std::string> View::create(const GuardScope& scope, const Nodes& nodes) {
   const Fd home = open_own_mounts(), working_directory(::open(".", O_PATH | O_CLOEXEC));
   const Fd root(::open("/", O_PATH | O_CLOEXEC));
   // setns(2) also leaves a chroot.
@@ -227,7 +227,7 @@ tl::expected<View, std::string> View::create(const GuardPlan& plan, const Nodes&
     return back;
   };
   if (!go_home()) return errno_error("entering a mount namespace");
-  auto view = enter_new_view(plan, nodes);
+  auto view = enter_new_view(scope, nodes);
   if (!go_home()) return errno_error("leaving the overlays");
   return view;
 }

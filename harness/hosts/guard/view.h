@@ -38,12 +38,12 @@ struct View {
 
   // `folders` has the folder of each node. Those that `prepare` does not mount are taken from the machine.
   struct Nodes {
-    GuardPlan::Paths folders;
+    GuardScope::Paths folders;
     std::function<Status()> prepare = nullptr;     // runs once, in the view
     std::function<bool()> prepare_each = nullptr;  // runs in the namespace of each node; a failure sets errno
   };
   // The caller is back in its own namespace afterwards.
-  static tl::expected<View, std::string> create(const GuardPlan& plan, const Nodes& nodes);
+  static tl::expected<View, std::string> create(const GuardScope& scope, const Nodes& nodes);
 
   std::string descriptors() const;  // their numbers, for FileGuard::adopt()
 };

@@ -37,7 +37,7 @@ class LocalHosts : public RealHosts {
     // For each node, and separately for its storage server. The kill of a node that uses more counts as an unexpected
     // end, which ProcessEnd::why and the node's log explain.
     ProcessLimits limits = {};
-    std::optional<GuardPlan> guard = std::nullopt;  // protects the machine's files from the nodes, if that is possible
+    std::optional<GuardScope> guard = std::nullopt;  // protects the machine's files from the nodes, if that is possible
   };
   // The error says why no way worked, and names the remedy.
   static tl::expected<std::unique_ptr<LocalHosts>, std::string> create(const Options& options);

@@ -38,7 +38,7 @@ class NamespaceHost {
     const std::vector<Host>& hosts;
     std::string folder;    // for logs
     ProcessLimits limits;  // of each node
-    const std::optional<GuardPlan>& guard;
+    const std::optional<GuardScope>& guard;
   };
   // Starts the namespace host, and returns when the network of the hosts is ready. The calling process must have one
   // thread. The namespace host dies with that thread, so the thread must outlive all others.

@@ -68,13 +68,13 @@ SshOptions ssh_options(const RunSettings& settings, const std::filesystem::path&
 
 tl::expected<std::unique_ptr<RealTestbed>, RunError> RealTestbed::create(
     const RunSettings& settings, const System& system, const std::filesystem::path& directory,
-    const std::optional<GuardPlan>& plan, OnExit on_exit, const std::function<void(const std::string&)>& note) {
+    const std::optional<GuardScope>& plan, OnExit on_exit, const std::function<void(const std::string&)>& note) {
   tl::expected<std::unique_ptr<RealHosts>, std::string> hosts;
   const FileGuard* guard = nullptr;
   std::filesystem::path assertions;
   if (settings.ssh.hosts.empty()) {
     if (!system.traits().folder.empty()) assertions = create_assertions_folder(directory);
-    std::optional<GuardPlan> with_outputs = plan;
+    std::optional<GuardScope> with_outputs = plan;
     if (with_outputs && !assertions.empty()) with_outputs->outputs = {assertions};
     auto local = LocalHosts::create({.count = settings.nodes + settings.cluster.spares,
                                      .directory = directory,

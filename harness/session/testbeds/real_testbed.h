@@ -23,7 +23,7 @@ class RealTestbed : public Testbed {
   // logs and the data of local nodes go to `directory`. `note` is called with warnings about hosts.
   static tl::expected<std::unique_ptr<RealTestbed>, RunError> create(
       const RunSettings& settings, const System& system, const std::filesystem::path& directory,
-      const std::optional<GuardPlan>& plan, OnExit on_exit, const std::function<void(const std::string&)>& note);
+      const std::optional<GuardScope>& plan, OnExit on_exit, const std::function<void(const std::string&)>& note);
   RealTestbed(std::unique_ptr<Hosts> hosts, const RunSettings& settings, const System& system, OnExit on_exit);
 
   Environment environment() override { return {loop_, *connector_, *hosts_, worker_, &loop_}; }

@@ -82,7 +82,7 @@ class ServerTestbed : public Testbed {
 
 tl::expected<std::unique_ptr<Testbed>, RunError> make_server_testbed(const RunSettings& settings, const System& system,
                                                                      const std::filesystem::path& directory,
-                                                                     const std::optional<GuardPlan>& plan,
+                                                                     const std::optional<GuardScope>& plan,
                                                                      Testbed::OnExit on_exit) {
   if (const std::string& why = vtime::why_unavailable(); !why.empty())
     return tl::unexpected(RunError{kBadArguments, "--sim: " + why});
@@ -97,7 +97,7 @@ tl::expected<std::unique_ptr<Testbed>, RunError> make_server_testbed(const RunSe
   std::error_code ignored;  // a folder that is missing is noticed when its files are opened
   std::filesystem::create_directory(setup.logs, ignored);
   // What a store leaves in /tmp or in the home folder would change its next seed.
-  std::optional<GuardPlan> forgetful = plan;
+  std::optional<GuardScope> forgetful = plan;
   if (forgetful) forgetful->kept = {std::filesystem::canonical(system.traits().folder, ignored), plan->results};
   auto sandbox = servers::Sandbox::create(setup.names, forgetful);
   if (!sandbox) return tl::unexpected(RunError{kBadArguments, "--sim: " + sandbox.error()});

@@ -12,7 +12,7 @@ namespace harness {
 // The logs of the nodes go to `directory`. If that is empty, they are not kept.
 tl::expected<std::unique_ptr<Testbed>, RunError> make_server_testbed(const RunSettings& settings, const System& system,
                                                                      const std::filesystem::path& directory,
-                                                                     const std::optional<GuardPlan>& plan,
+                                                                     const std::optional<GuardScope>& plan,
                                                                      Testbed::OnExit on_exit);
 
 }  // namespace harness

@@ -84,11 +84,11 @@ Told hear(const Fd& socket) {
 }
 
 // Ends in the mount namespace of the clients. It tells the harness about the view, and then about the disks.
-int make_mounts(const Fd& harness, const std::vector<std::string>& hosts, const std::optional<GuardPlan>& plan) {
+int make_mounts(const Fd& harness, const std::vector<std::string>& hosts, const std::optional<GuardScope>& scope) {
   View::Nodes nodes{.folders = {},
                     .prepare = [&hosts] { return mount_disks(hosts).map([&] { make_files_up(hosts); }); }};
   for (const std::string& host : hosts) nodes.folders.push_back(std::filesystem::path(Sandbox::kFolder) / host);
-  const auto view = plan ? View::create(*plan, nodes) : tl::unexpected(std::string());
+  const auto view = scope ? View::create(*scope, nodes) : tl::unexpected(std::string());
   tell(harness, view.map(&View::descriptors));
   const Status ready = !view                                               ? nodes.prepare()
                        : ::setns(view->of_clients.get(), CLONE_NEWNS) == 0 ? Status()
@@ -99,7 +99,7 @@ int make_mounts(const Fd& harness, const std::vector<std::string>& hosts, const 
 
 // Runs in a copy of the harness, which is killed when the harness has opened its namespaces.
 int make_namespaces(const Fd& harness, bool rootless, const std::vector<std::string>& hosts,
-                    const std::optional<GuardPlan>& plan) {
+                    const std::optional<GuardScope>& scope) {
   const uid_t user = ::geteuid();
   const gid_t group = ::getegid();
   const bool made = ::unshare((rootless ? CLONE_NEWUSER : 0) | CLONE_NEWNS | CLONE_NEWNET | CLONE_NEWIPC) == 0;
@@ -108,7 +108,7 @@ int make_namespaces(const Fd& harness, bool rootless, const std::vector<std::str
   const Status is_root = rootless ? become_root_inside(user, group) : Status();
   tell(harness, is_root ? Told() : tl::unexpected(is_root.error()));
   give_an_address();
-  return is_root ? make_mounts(harness, hosts, plan) : 1;
+  return is_root ? make_mounts(harness, hosts, scope) : 1;
 }
 
 sockaddr_un address_of(const std::filesystem::path& file) {
@@ -120,11 +120,11 @@ sockaddr_un address_of(const std::filesystem::path& file) {
 }  // namespace
 
 tl::expected<Sandbox, std::string> Sandbox::create(const std::vector<std::string>& hosts,
-                                                   const std::optional<GuardPlan>& plan) {
+                                                   const std::optional<GuardScope>& scope) {
   auto ends = open_socket_pair(SOCK_SEQPACKET);
   if (!ends) return tl::unexpected(ends.error());
   const bool rootless = !may_make_networks();
-  auto maker = Subprocess::start_copy([&] { return make_namespaces(ends->theirs, rootless, hosts, plan); }, {});
+  auto maker = Subprocess::start_copy([&] { return make_namespaces(ends->theirs, rootless, hosts, scope); }, {});
   if (!maker) return tl::unexpected(maker.error());
   ends->theirs.close();
   const pid_t id = maker->started().value_or(0);
@@ -138,7 +138,7 @@ tl::expected<Sandbox, std::string> Sandbox::create(const std::vector<std::string
   if (const Told disks = hear(ends->ours); !disks) return tl::unexpected(disks.error());
 
   Sandbox sandbox;
-  sandbox.guard_ = view ? FileGuard::adopt(id, *view, *plan) : FileGuard::unavailable(view.error());
+  sandbox.guard_ = view ? FileGuard::adopt(id, *view, *scope) : FileGuard::unavailable(view.error());
   for (const std::string_view kind : {"user", "mnt", "net", "ipc"}) {
     if (kind == "user" && !rootless) continue;
     const std::string file = fmt::format("/proc/{}/ns/{}", id, kind);

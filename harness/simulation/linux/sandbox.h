@@ -25,7 +25,7 @@ class Sandbox {
 
   // Each of `hosts` gets the folder kFolder/NAME, and a line in /etc/hosts.
   static tl::expected<Sandbox, std::string> create(const std::vector<std::string>& hosts,
-                                                   const std::optional<GuardPlan>& plan);
+                                                   const std::optional<GuardScope>& scope);
   static bool makes_up(const std::string& file);  // such as /proc/meminfo
   // Writes a file, or a folder of files, that programs can read, and returns their path to it. The keys of `files` are
   // what follows that path. It lasts until many others have been written, and serves again meanwhile.
