@@ -112,7 +112,7 @@ ACMakeProjectFetchesTheCheckers() {
   git -C "$origin" init --quiet --initial-branch main
   git -C "$origin" add .
   git -C "$origin" -c user.name=test -c user.email=test@localhost commit --quiet --message all
-  code '# by FetchContent' | sed "s|https://[^ ]*|file://$origin|" >"$project/fetch.cmake"
+  code '# by FetchContent' | sed "s|/path/to/dynamocs|$origin|" >"$project/fetch.cmake"
   code '# CMakeLists.txt' | sed 's/^find_package.*/include(guarded.cmake)/' >"$project/CMakeLists.txt"
   cat >"$project/guarded.cmake" <<'CMAKE'
 # Fetching the library must not change the parent project's variables, or clash with its target names.
