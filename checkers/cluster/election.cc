@@ -39,9 +39,9 @@ class LowestTerms {
 };
 
 // The periods in which no fault began or ended.
-class QuietPeriods {
+class StablePeriods {
  public:
-  explicit QuietPeriods(const CheckerInput& input)
+  explicit StablePeriods(const CheckerInput& input)
       : nodes_(input.history.test.nodes), faults_(disturbances_in(input.operations.faults())) {
     for (const Disturbance& each : faults_) changes_.insert({each.fault->time, each.undone});
   }
@@ -150,7 +150,7 @@ class ElectionRules {
 
   // Returns the number of periods that were long enough to demand a leader.
   int64_t check_majorities_elect() {
-    const QuietPeriods periods(input_);
+    const StablePeriods periods(input_);
     const Nanos patience = input_.history.test.convergence_limit;
     std::map<Nanos, Beliefs> settled;  // by the beginning of their period
     for (const Operation* read : all_) {

@@ -1,4 +1,4 @@
-// The checker `etcd`: the operations and watches in a report of etcd's robustness tests (docs/reference/checkers.md).
+// The checker `etcd`: the operations and watches in a report of etcd's robustness tests (checkers/rules.md).
 #pragma once
 
 #include <string_view>

@@ -1,4 +1,4 @@
-// The checker `kafka`: logs of messages at offsets, which consumers poll and commit (docs/reference/checkers.md).
+// The checker `kafka`: logs of messages at offsets, which consumers poll and commit (checkers/rules.md).
 #pragma once
 
 #include <string_view>

@@ -1,4 +1,4 @@
-// The checker `log`: logs that clients append to and read whole (docs/reference/checkers.md).
+// The checker `log`: logs that clients append to and read whole (checkers/rules.md).
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-// The checker `watch`: keys that clients write, delete and watch (docs/reference/checkers.md).
+// The checker `watch`: keys that clients write, delete and watch (checkers/rules.md).
 #pragma once
 
 #include <string_view>
