@@ -110,8 +110,10 @@ warm_sources(checkers
   durability/recovery.cc
   durability/register_end.cc
   judge/advice.cc
+  judge/conclusion.cc
   judge/coverage.cc
   judge/doubts.cc
+  judge/exports.cc
   judge/first_values.cc
   judge/judge.cc
   judge/other_readings.cc

@@ -1,5 +1,6 @@
 // The checker `stats`. It reports counts and latencies per kind of operation. If some kind of operation never
-// succeeded, the verdict is unknown, because that kind was not tested.
+// succeeded, the verdict is unknown, because that kind was not tested. This holds for runs and imported histories
+// alike.
 //
 // In Jepsen, the verdict in that case is invalid. This checker follows Jepsen only if the history is imported and the
 // user selects the checker by name.
@@ -8,6 +9,7 @@
 #include <algorithm>
 #include <map>
 
+#include "checkers/base/spelling.h"
 #include "checkers/cluster/checks.h"
 #include "checkers/datatypes/register_writes.h"
 #include "checkers/explain.h"
@@ -18,11 +20,26 @@ namespace {
 
 struct OutcomeCounts {
   int64_t ok = 0, fail = 0, info = 0;
+  int64_t refused = 0;  // those that are ok, and whose answer says that their condition did not hold
+  bool is_cas = false;
   std::vector<int64_t> latencies;  // the latencies of the ok operations, in nanoseconds
   uint32_t first = 0;              // the position of the first operation that is counted here
 
   int64_t all() const { return ok + fail + info; }
 };
+
+// Jepsen records a compare-and-set whose condition was false as failed. Other recorders call it ok, with such an
+// answer.
+bool answers_no(const Operation& write) {
+  const Value& answer = write.result();
+  const bool shows_held = answer.map().size() == 1 && answer.map()[0].first == "held";
+  return answer != write.argument() && (answer == Value(false) || answer == Value(0) || shows_held);
+}
+
+// In Jepsen's test of Kafka, `crash` tells a client to crash. It never completes.
+bool never_succeeded(const std::string& f, const OutcomeCounts& counts) {
+  return counts.ok == counts.refused && f != "crash";
+}
 
 Value to_value(OutcomeCounts& counts) {
   Value out;
@@ -34,6 +51,16 @@ Value to_value(OutcomeCounts& counts) {
   return out;
 }
 
+// If nothing succeeded in an imported history, add_advice() says more.
+std::string advice_on_untested_kind(const CheckerInput& input, int64_t ok) {
+  if (!input.history.test.workload.empty())
+    return "look in the report for why one kind of operation never succeeded; if it was rarely tried, raise "
+           "--time-limit";
+  if (ok == 0) return "";
+  return "record a history in which every kind of operation succeeds at least once, or name a checker with --checker "
+         "to check only what did succeed";
+}
+
 }  // namespace
 
 Result check_stats(const CheckerInput& input) {
@@ -41,13 +68,18 @@ Result check_stats(const CheckerInput& input) {
   int64_t ok = 0, refused_cas = 0, mismatches = 0;
   std::vector<OutcomeCounts*> by_number;
   const bool all_seen = input.sweep.each("stats", [&](uint32_t position, const Operation& operation) {
-    if (operation.name_number == by_number.size()) by_number.emplace_back(&by_f[operation.f()])->first = position;
+    if (operation.name_number == by_number.size()) {
+      by_number.emplace_back(&by_f[operation.f()])->first = position;
+      // Only the user's own model knows what the answers that it gets mean.
+      by_number.back()->is_cas = key_value_verb(operation.f()) == KeyValueVerb::kCas && !input.options.step_model;
+    }
     OutcomeCounts& counts = *by_number[operation.name_number];
     // Count the recorded type, not Operation::outcome, which treats an unanswered read as failed.
     const EventType type = operation.completion != nullptr ? operation.completion->type : EventType::kInfo;
     if (type == EventType::kOk) {
       ++ok;
       ++counts.ok;
+      counts.refused += counts.is_cas && answers_no(operation);
       counts.latencies.push_back((operation.end() - operation.start()).count());
     } else {
       ++(type == EventType::kFail ? counts.fail : counts.info);
@@ -69,7 +101,7 @@ Result check_stats(const CheckerInput& input) {
   Findings findings;
   std::string never;
   for (auto& [f, counts] : by_f) {
-    if (counts.ok == 0) {
+    if (never_succeeded(f, counts)) {
       never += fmt::format("no {0} succeeded, so that kind of operation was not tested; ", f);
       if (asked && ok > 0 && all_seen)
         findings.add([&input, &name = f, &seen = counts] {
@@ -92,9 +124,7 @@ Result check_stats(const CheckerInput& input) {
   if (input.history.test.has(kNoFinalReads) && by_f.contains("txn"))
     result.leave_out(Gap::kDurabilityOfCommits, by_f["txn"].ok);
   if (ok > 0) result.summary.insert(0, never);
-  if (!never.empty() && !input.history.test.workload.empty())
-    result.doubt(
-        "look in the report for why one kind of operation never succeeded; if it was rarely tried, raise --time-limit");
+  if (!never.empty()) result.doubt(advice_on_untested_kind(input, ok));
   findings.move_into(result);
   return result;
 }

@@ -38,10 +38,18 @@ struct OperationShape {
   std::string_view number_field = {};  // a field in which the answer may have an integer that the checkers read
 };
 
+// What becomes of a value that a key holds before the history begins (judge/first_values.h).
+enum class FirstValue : uint8_t { kNone, kReplaced, kAppendedTo, kAddedTo, kKeepsElements };
+
+// When every store must satisfy a model, whatever its settings are (judge/exports.h).
+enum class Holds : uint8_t { kIfLinearizable, kWithoutFaults, kAlways };
+
 // A variety of the kind that imported histories have. Its name is that of DataType and of --model.
 struct ImportedModel {
   std::string_view name;
   std::vector<std::string_view> checkers;
+  FirstValue first_value = FirstValue::kNone;
+  Holds holds = Holds::kIfLinearizable;
   bool packs = false;         // a few operations suffice to recognise it, so it can be checked in packed form
   bool quorum_reads = false;  // the checker `quorum-reads` understands it
 };

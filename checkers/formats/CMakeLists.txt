@@ -8,6 +8,7 @@ add_library(history_formats STATIC
   ../base/value.cc
   events/history_builder.cc
   events/jepsen_operation.cc
+  events/keys.cc
   jepsen/edn_history.cc
   jepsen/edn_operation.cc
   jepsen/log.cc
@@ -24,8 +25,11 @@ add_library(history_formats STATIC
   syntax/value_ids.cc
   write.cc)
 warm_sources(history_formats
+  events/event_flags.cc
   events/intervals.cc
   events/line_order.cc
+  events/reading_flags.cc
+  events/value_flags.cc
   jepsen/exported_run.cc
   rows/csv.cc
   rows/edn_rows.cc
@@ -35,7 +39,6 @@ warm_sources(history_formats
   rows/row_names.cc
   rows/row_outcomes.cc
   rows/row_places.cc
-  rows/row_reading.cc
   rows/row_table.cc
   rows/row_times.cc
   rows/row_values.cc

@@ -1,4 +1,8 @@
-// Detects the format of a history file, and calls the reader for it.
+// Detects the format of a history file, and takes the file to a history. A format only parses:
+//
+//   events (EDN, logs, JSON lines) ─► --skip, --operation, --ignore ─┐
+//                                                                    ├─► keys (keys.h) ─► values (value_flags.h)
+//   rows (JSON, CSV) ─► the same flags, and the roles of the fields ─┘
 #include "checkers/formats/read.h"
 
 #include <fmt/format.h>
@@ -8,6 +12,7 @@
 #include <memory>
 
 #include "checkers/formats/events/history_builder.h"
+#include "checkers/formats/events/jepsen_operation.h"
 #include "checkers/formats/rows/rows.h"
 #include "checkers/formats/sessions.h"
 #include "checkers/formats/syntax/characters.h"
@@ -26,7 +31,8 @@ constexpr Packed kPacked[] = {{"\x1F\x8B", "gzip", "zcat"},          {"\x28\xB5\
 constexpr std::string_view kJepsenStore = "JEPSEN";
 
 using Reader = tl::expected<PackedHistory, ReadError> (*)(TextInput&, const Reading&);
-using RowParser = std::optional<ReadError> (*)(RowTable&, std::string_view, const RowReading&, const Reading&);
+using EventParser = std::optional<ReadError> (*)(HistoryBuilder&, TextInput&, const Reading&);
+using RowParser = std::optional<ReadError> (*)(RowTable&, std::string_view, const GivenReading&, const Reading&);
 
 // True if `head` starts with a JSON object, possibly inside an array. After the opening brace, JSON has a quoted name,
 // whereas EDN has a keyword.
@@ -62,22 +68,22 @@ bool looks_like_timed_edn(std::string_view head) {
 
 // Tries to read the file as a Jepsen log, after format detection has failed. Detection looks only at the start of the
 // file, but a log's first operation may come after many lines of cluster setup.
-tl::expected<PackedHistory, ReadError> read_late_log(TextInput& in, const Reading& how) {
+std::optional<ReadError> add_late_log_events(HistoryBuilder& builder, TextInput& in, const Reading& how) {
   const ReadError none{1, 1,
                        "no line of the file is an operation; expected JSON, EDN, a Jepsen log, or CSV with a header "
                        "that includes f (the operation) and start (its start time)"};
-  if (in.head().find('\0') != std::string_view::npos) return tl::unexpected(none);
-  auto log = read_log(in, how);
-  if (log && log->events == 0) return tl::unexpected(none);
-  return log;
+  if (in.head().find('\0') != std::string_view::npos) return none;
+  if (auto error = add_log_events(builder, in, how)) return error;
+  return builder.events() == 0 ? std::optional(none) : std::nullopt;
 }
 
 struct Known {
   HistoryFormat format;
   bool (*looks_like)(std::string_view head);  // detects the format; null if another format's detector also matches it
-  Reader read;
-  std::string_view example;      // a good line
-  RowParser add_rows = nullptr;  // in place of `read`, if that is null or if flags correct the reading
+  std::string_view example;                   // a good line
+  EventParser add_events = nullptr;
+  RowParser add_rows = nullptr;  // if there is no `add_events`, or if the file's fields are not Jepsen's
+  Reader read = nullptr;         // for a format that has neither fields nor keys, and so takes no flags
 };
 
 constexpr std::string_view kGoodRow =
@@ -85,46 +91,43 @@ constexpr std::string_view kGoodRow =
 
 // Where several formats fit the start of a file, the first counts.
 const Known kKnown[] = {
-    {{"dbcop", "transactions in dbcop's bincode, JSON or text"},
-     looks_like_dbcop,
-     read_dbcop,
-     R"([[{"events":[{"Write":{"variable":0,"version":1}}],"committed":true}]])"},
-    {{"plume", "transactions in the text of Plume and PolySI: w(KEY,VALUE,SESSION,TRANSACTION)"},
-     looks_like_plume,
-     read_plume,
-     "w(7,1,0,12)"},
-    {{"operations", "a JSON object for each operation, with its start and end"},
-     looks_like_json_rows,
-     nullptr,
-     kGoodRow,
-     add_json_rows},
-    {{"csv", "one row per operation, with its start and end"},
-     looks_like_csv,
-     nullptr,
-     "0,put,k,a,,12,15 below the header process,f,key,input,output,start,end",
-     add_csv_rows},
-    {{"timed-edn", "operation maps in EDN, whose times have a fraction"},
-     looks_like_timed_edn,
-     nullptr,
-     "12.5 {:process 0, :type :invoke, :f :write, :value 1}",
-     add_edn_rows},
-    {{"jsonl", "history.jsonl of this harness, or any JSON objects with type, process, f and value"},
-     looks_like_json,
-     read_json_lines,
-     R"({"process":0,"type":"invoke","f":"put","key":"k","value":"a"})"},
-    {{"jepsen-log", "lines of Jepsen's log or history.txt: PROCESS :TYPE :F VALUE"},
-     looks_like_log,
-     read_log,
-     "0 :invoke :write 1"},
-    {{"edn", "operation maps in Jepsen's EDN"},
-     looks_like_edn,
-     read_edn,
-     "{:process 0, :type :invoke, :f :write, :value 1}",
-     add_edn_rows},
-    {{"kv", "EDN operation maps that each have a :key, as in Porcupine's key-value tests"},
-     nullptr,
-     read_edn,
-     R"({:process 0, :type :invoke, :f :put, :key "k", :value "a"})"},
+    {.format = {"dbcop", "transactions in dbcop's bincode, JSON or text"},
+     .looks_like = looks_like_dbcop,
+     .example = R"([[{"events":[{"Write":{"variable":0,"version":1}}],"committed":true}]])",
+     .read = read_dbcop},
+    {.format = {"plume", "transactions in the text of Plume and PolySI: w(KEY,VALUE,SESSION,TRANSACTION)"},
+     .looks_like = looks_like_plume,
+     .example = "w(7,1,0,12)",
+     .read = read_plume},
+    {.format = {"operations", "a JSON object for each operation, with its start and end"},
+     .looks_like = looks_like_json_rows,
+     .example = kGoodRow,
+     .add_rows = add_json_rows},
+    {.format = {"csv", "one row per operation, with its start and end"},
+     .looks_like = looks_like_csv,
+     .example = "0,put,k,a,,12,15 below the header process,f,key,input,output,start,end",
+     .add_rows = add_csv_rows},
+    {.format = {"timed-edn", "operation maps in EDN, whose times have a fraction"},
+     .looks_like = looks_like_timed_edn,
+     .example = "12.5 {:process 0, :type :invoke, :f :write, :value 1}",
+     .add_rows = add_edn_rows},
+    {.format = {"jsonl", "history.jsonl of this harness, or any JSON objects with type, process, f and value"},
+     .looks_like = looks_like_json,
+     .example = R"({"process":0,"type":"invoke","f":"put","key":"k","value":"a"})",
+     .add_events = add_json_events},
+    {.format = {"jepsen-log", "lines of Jepsen's log or history.txt: PROCESS :TYPE :F VALUE"},
+     .looks_like = looks_like_log,
+     .example = "0 :invoke :write 1",
+     .add_events = add_log_events},
+    {.format = {"edn", "operation maps in Jepsen's EDN"},
+     .looks_like = looks_like_edn,
+     .example = "{:process 0, :type :invoke, :f :write, :value 1}",
+     .add_events = add_edn_events,
+     .add_rows = add_edn_rows},
+    {.format = {"kv", "EDN operation maps that each have a :key, as in Porcupine's key-value tests"},
+     .looks_like = nullptr,
+     .example = R"({:process 0, :type :invoke, :f :put, :key "k", :value "a"})",
+     .add_events = add_edn_events},
 };
 
 // The fields of the first object tell the formats in JSON apart, and they may follow a large value.
@@ -144,13 +147,51 @@ const Known* format_for(const std::string& format, std::string_view head) {
   return nullptr;
 }
 
-// Flags that correct a reading are about rows, whatever the file looks like without them.
-const Known* format_for(const Reading& how, const RowReading& given, std::string_view head) {
-  if (!given.has_flags || !how.format.empty()) return format_for(how.format, head);
+// True if `head` begins with maps that the parsers of events would refuse, because a field of Jepsen's is missing.
+bool lacks_jepsens_fields(std::string_view head) {
+  constexpr int kLookedAt = 100;
+  const bool is_json = looks_like_json(head);
+  JsonReader json(head);
+  EdnReader edn(head);
+  json.skip('[');
+  if (!edn.skip('[')) edn.skip('(');
+  for (int i = 0; i < kLookedAt; ++i) {
+    Value map;
+    if (is_json) {
+      json.skip(',');
+      if (!json.read_data(map)) return false;
+    } else {
+      edn.time_before_map();
+      map = edn.read().value_or(Value());
+    }
+    if (!map.is_map() || map["type"].string() == "test") return false;
+    const std::optional<EventType> type = event_type(map["type"].string());
+    const bool has_names = !map["process"].is_null() && (type != EventType::kInvoke || !map["f"].is_null());
+    if (!type || (!has_names && !is_list_of_steps(map["value"]))) return true;
+  }
+  return false;
+}
+
+// A file of events stays one under any flag that does not contradict that. Other maps are rows, once a flag is given.
+bool needs_table(const GivenReading& given, std::string_view head) {
+  return given.changes_layout() || (given.has_flags && lacks_jepsens_fields(head));
+}
+
+const Known* format_for(const Reading& how, const GivenReading& given, std::string_view head) {
+  if (!how.format.empty() || !needs_table(given, head)) return format_for(how.format, head);
   if (!given.columns.empty()) return format_for("csv", head);
   if (looks_like_json(head)) return format_for("operations", head);
   const Known* known = format_for("", head);
   return known != nullptr ? known : format_for("csv", head);
+}
+
+tl::expected<PackedHistory, ReadError> read_events(EventParser add_events, TextInput& text, const Reading& how,
+                                                   ReadingAccount& account) {
+  HistoryBuilder builder(how, account.given);
+  if (auto error = add_events(builder, text, how)) return tl::unexpected(std::move(*error));
+  auto history = builder.finish();
+  if (history) apply_flags_to_answers(*history, account);
+  return history;
 }
 
 tl::expected<PackedHistory, ReadError> read_table(RowParser add_rows, TextInput& text, const Reading& how,
@@ -162,6 +203,20 @@ tl::expected<PackedHistory, ReadError> read_table(RowParser add_rows, TextInput&
   return read_rows(rows, how).map_error([&](const RowError& error) {
     return ReadError{table->rows()[error.row].line, 1, error.reason};
   });
+}
+
+tl::expected<PackedHistory, ReadError> read_format(const Known* known, TextInput& text, const Reading& how,
+                                                   RowAccount& rows) {
+  const auto refuse = [known](std::string_view flags) {
+    return tl::unexpected(ReadError{1, 1, fmt::format("{} do not apply to the format {}", flags, known->format.name)});
+  };
+  if (known == nullptr) return read_events(add_late_log_events, text, how, rows);
+  if (known->read != nullptr)
+    return rows.given.has_flags ? refuse("flags that change how fields are interpreted") : known->read(text, how);
+  if (known->add_rows != nullptr && (known->add_events == nullptr || needs_table(rows.given, text.head())))
+    return read_table(known->add_rows, text, how, rows);
+  if (rows.given.changes_layout()) return refuse("flags that give fields other roles, such as --field,");
+  return read_events(known->add_events, text, how, rows);
 }
 
 tl::expected<PackedHistory, ReadError> parse_as(const Known* known, TextInput& text, const Reading& how,
@@ -183,13 +238,7 @@ tl::expected<PackedHistory, ReadError> parse_as(const Known* known, TextInput& t
     return tl::unexpected(
         ReadError{1, 1, "this looks like the log of a single Cobra client: pass the folder that contains it"});
   if (known == nullptr && !how.format.empty()) return tl::unexpected(ReadError{1, 1, "unknown format " + how.format});
-  const RowParser add_rows =
-      known != nullptr && (known->read == nullptr || rows.given.has_flags) ? known->add_rows : nullptr;
-  if (add_rows == nullptr && rows.given.has_flags)
-    return tl::unexpected(ReadError{
-        1, 1, "flags that change how fields are interpreted apply only to the formats operations, csv and edn"});
-  auto history = add_rows != nullptr ? read_table(add_rows, text, how, rows)
-                                     : (known != nullptr ? known->read : read_late_log)(text, how);
+  auto history = read_format(known, text, how, rows);
   if (history) {
     for (std::string& note : history->rest.notes) note = clipped(std::move(note));
   } else {
@@ -249,8 +298,8 @@ tl::expected<PackedHistory, std::string> read_named(std::istream& in, const std:
   TextInput text(in);
   const Known* known = format_for(how, rows.given, telling_head(text));
   // JSON without an invocation was probably meant to have a line for each operation.
-  const bool unrecognized =
-      known == nullptr || (known->read == read_json_lines && text.head().find("\"invoke\"") == std::string_view::npos);
+  const bool unrecognized = known == nullptr || (known->add_events == add_json_events &&
+                                                 text.head().find("\"invoke\"") == std::string_view::npos);
   const std::string_view first_line = text.head().substr(0, text.head().find('\n'));
   const bool may_be_csv = known == nullptr && first_line.find_first_of(",;\t| ") != std::string_view::npos;
   return read_as(known, text, how, rows).map_error([&](const ReadError& error) {

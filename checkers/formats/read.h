@@ -1,8 +1,7 @@
 // Reads histories for a command. An error is the whole message: the file, the place, the reason, and a good line.
 //
-// A new format is a reader that feeds a HistoryBuilder, and one row of the table in read.cc:
-//
-//   {{"plume", "transactions in the text of Plume"}, looks_like_plume, read_plume, "w(1,1,0,0)"},
+// A new format is a parser that feeds a HistoryBuilder or a RowTable, and one row of the table in read.cc. It knows
+// nothing of keys in values, or of the flags that correct a reading.
 #pragma once
 
 #include <iosfwd>

@@ -40,7 +40,7 @@ tl::expected<PackedHistory, ReadError> history_of_sessions(const SessionLogs& se
   }
   if (order.empty()) return tl::unexpected(ReadError{1, 1, "expected transactions that were executed, found none"});
   std::sort(order.begin(), order.end());
-  HistoryBuilder builder(HistoryBuilder::Clock::kSeveral, {});
+  HistoryBuilder builder(HistoryBuilder::Clock::kSeveral);
   ProgressMeter progress(how, "transactions read", order.size());
   for (const auto& [share, session, transaction] : order) {
     if (!progress.advance()) return tl::unexpected(ReadError{1, 1, "interrupted while it was read"});

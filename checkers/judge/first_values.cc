@@ -7,6 +7,7 @@
 #include <set>
 
 #include "checkers/base/spelling.h"
+#include "checkers/datatypes/kind_rules.h"
 #include "checkers/explain.h"
 #include "checkers/formats/syntax/edn.h"
 #include "checkers/formats/syntax/value_ids.h"
@@ -18,15 +19,18 @@ namespace checkers {
 namespace {
 
 class FirstValues {
+  using enum FirstValue;
+
  public:
-  FirstValues(const OperationSweep& sweep, std::string_view data_type, const RowAccount& rows) : data_type_(data_type) {
+  FirstValues(const OperationSweep& sweep, std::string_view model, const GivenReading& given)
+      : first_(find_model(model)->first_value), transactions_(rules_of(*kind_of_model(model)).transactions) {
     find_early(sweep);
     if (std::ranges::all_of(early_, [](const auto& key) { return key.second.seen.empty(); })) return;
     each_access(sweep, [this](const Operation&, const std::string&, const Value& value, bool writes) {
       if (const uint32_t id = writes ? seen_.find(value) : kNoNumber; id != kNoNumber) written_.insert(id);
     });
     for (const auto& [key, early] : early_) {
-      if (!settle(key, early, rows)) {
+      if (!settle(key, early, given)) {
         example_ = Value();
         return;
       }
@@ -35,15 +39,15 @@ class FirstValues {
 
   bool any() const { return !example_.is_null(); }
 
-  void confirm(const History& history, CheckOptions how, Judgement& judgement) const {
+  void confirm(const History& history, CheckOptions how, Draft& draft) const {
     const bool alike = std::ranges::all_of(by_key_, [this](const auto& key) { return key.second == example_; });
-    const bool has_flag = alike || data_type_ == "multi-register";
+    const bool has_flag = alike || transactions_;
     how.initial = alike || !has_flag ? example_ : Value(Map(by_key_.begin(), by_key_.end()));
-    if (has_flag ? judge(history, how).verdict == Verdict::kInvalid : is_invalid_in_parts(history, how)) return;
+    if (has_flag ? run_checkers(history, how).overall() == Verdict::kInvalid : is_invalid_in_parts(history, how))
+      return;
     std::string first;
     append_edn(first, *how.initial);
-    judgement.verdict = Verdict::kUnknown;
-    for (Result& result : judgement.results) {
+    for (Result& result : draft.results) {
       if (result.verdict != Verdict::kInvalid) continue;
       result.withdraw(Unknown::kUnclearMeaning, "");
       result.summary = fmt::format("a key held {} before its first write; if keys started empty, {}",
@@ -75,7 +79,7 @@ class FirstValues {
     sweep.each("looking for initial values", [&](uint32_t, const Operation& each) {
       if (each.name_number == verbs.size()) verbs.push_back(key_value_verb(each.f()));
       const Value &input = each.argument(), &output = each.result();
-      if (data_type_ == "multi-register") {
+      if (transactions_) {
         for (const Value& step : (each.ok() ? output : input).list()) {
           const List& parts = step.list();
           if (parts.size() != 3) continue;
@@ -100,35 +104,35 @@ class FirstValues {
       Early& early = early_[key];
       if (writes && took_effect(each)) early.until = std::min(early.until, each.returned);
       // A sum that is read after any increment has ended may be a wrong count of that increment.
-      if (writes && data_type_ == "counter" && each.completion != nullptr)
+      if (writes && first_ == kAddedTo && each.completion != nullptr)
         early.until = std::min(early.until, each.completion->index);
       if (writes || each.invoked > early.until) return;
-      if (data_type_ == "set") {
+      if (first_ == kKeepsElements) {
         early.empty |= value.list().empty();
         for (const Value& element : value.list()) early.seen.emplace(seen_.id(element), element);
-      } else if (linear::is_blank(value) || (data_type_ == "counter" && value == Value(0))) {
+      } else if (linear::is_blank(value) || (first_ == kAddedTo && value == Value(0))) {
         early.empty = true;
-      } else if (early.seen.empty() || (data_type_ != "counter" && data_type_ != "kv")) {  // their writes build on it
+      } else if (early.seen.empty() || first_ == kReplaced) {  // other writes build on the first value
         early.seen.emplace(seen_.id(value), value);
       }
     });
   }
 
   // Returns false if no first value explains what was seen of the key.
-  bool settle(const std::string& key, const Early& early, const RowAccount& rows) {
+  bool settle(const std::string& key, const Early& early, const GivenReading& given) {
     List unwritten;
     for (const auto& [id, value] : early.seen) {
-      const auto calls_it_wrong = [text = text_of_cell(value)](const RowReading::Rule& rule) {
+      const auto calls_it_wrong = [text = text_of_cell(value)](const GivenReading::Rule& rule) {
         return rule.meaning == Meaning::kOk && rule.text == text;
       };
-      // Recorders of rows have no common word for "absent", and their numbers start at 0 even if 0 is written too.
-      const bool is_default = rows.table && value == Value(0) && data_type_ != "set" && !early.empty;
-      if ((!written_.contains(id) || is_default) && std::ranges::none_of(rows.given.rules, calls_it_wrong))
+      // Many tests create their keys with 0, or show an absent key as 0, and write 0 later too.
+      const bool is_default = text_of_cell(value) == "0" && first_ != kKeepsElements && !early.empty;
+      if ((!written_.contains(id) || is_default) && std::ranges::none_of(given.rules, calls_it_wrong))
         unwritten.push_back(value);
     }
     if (early.empty) by_key_[key] = Value();
     if (unwritten.empty()) return true;
-    example_ = by_key_[key] = data_type_ == "set" ? Value(unwritten) : unwritten.front();
+    example_ = by_key_[key] = first_ == kKeepsElements ? Value(unwritten) : unwritten.front();
     return !early.empty;
   }
 
@@ -142,17 +146,18 @@ class FirstValues {
       initial = first;
       part.events.push_back(event);
     }
-    if (how.only.empty() && data_type_ != "counter" && data_type_ != "set")
+    if (how.only.empty() && (first_ == kReplaced || first_ == kAppendedTo))
       how.model = "kv";  // a part may have only reads
     const Nanos deadline = how.now() + how.time_budget;
     return std::ranges::any_of(parts, [&](const auto& part) {
       how.initial = part.second.first;
       how.time_budget = std::max(deadline - how.now(), Nanos(1));
-      return judge(part.second.second, how).verdict == Verdict::kInvalid;
+      return run_checkers(part.second.second, how).overall() == Verdict::kInvalid;
     });
   }
 
-  const std::string_view data_type_;
+  const FirstValue first_;
+  const bool transactions_;
   std::map<std::string, Early> early_;
   ValueIds seen_;
   std::set<uint32_t> written_;           // those of `seen_` that somebody tried to write, to any key
@@ -160,24 +165,24 @@ class FirstValues {
   Value example_;
 };
 
-bool may_rest_on_empty_start(const History& history, const CheckOptions& how, const Judgement& judgement) {
-  return judgement.verdict == Verdict::kInvalid && history.test.workload.empty() && !how.initial &&
-         is_word_of(judgement.data_type.name, " register cas-register multi-register kv counter set ");
+bool may_rest_on_empty_start(const History& history, const CheckOptions& how, const Draft& draft) {
+  const ImportedModel* model = find_model(draft.data_type.name);
+  return draft.overall() == Verdict::kInvalid && history.test.workload.empty() && !how.initial && model != nullptr &&
+         model->first_value != FirstValue::kNone;
 }
 
 }  // namespace
 
-void confirm_first_values(const History& history, const RowAccount& rows, const CheckOptions& how,
-                          Judgement& judgement) {
-  if (!may_rest_on_empty_start(history, how, judgement)) return;
-  const FirstValues values(CheckerInput(history, how).sweep, judgement.data_type.name, rows);
-  if (values.any()) values.confirm(history, how, judgement);
+void confirm_first_values(const History& history, const GivenReading& given, const CheckOptions& how, Draft& draft) {
+  if (!may_rest_on_empty_start(history, how, draft)) return;
+  const FirstValues values(CheckerInput(history, how).sweep, draft.data_type.name, given);
+  if (values.any()) values.confirm(history, how, draft);
 }
 
-void confirm_first_values(PackedHistory packed, const RowAccount& rows, const CheckOptions& how, Judgement& judgement) {
-  if (!may_rest_on_empty_start(packed.rest, how, judgement)) return;
-  const FirstValues values(CheckerInput(packed.rest, how, &packed.operations).sweep, judgement.data_type.name, rows);
-  if (values.any()) values.confirm(unpack(std::move(packed)), how, judgement);
+void confirm_first_values(PackedHistory packed, const GivenReading& given, const CheckOptions& how, Draft& draft) {
+  if (!may_rest_on_empty_start(packed.rest, how, draft)) return;
+  const FirstValues values(CheckerInput(packed.rest, how, &packed.operations).sweep, draft.data_type.name, given);
+  if (values.any()) values.confirm(unpack(std::move(packed)), how, draft);
 }
 
 }  // namespace checkers

@@ -1,4 +1,4 @@
-// Selects the checkers that fit a history, runs them, and combines their verdicts.
+// Selects the checkers that fit a history, and runs them. conclusion.cc makes the verdict.
 #include <algorithm>
 #include <utility>
 
@@ -9,7 +9,7 @@
 #include "checkers/judge/checker.h"
 #include "checkers/judge/coverage.h"
 #include "checkers/judge/doubts.h"
-#include "checkers/judge/overall.h"
+#include "checkers/judge/draft.h"
 #include "checkers/judge/shapes.h"
 
 namespace checkers {
@@ -135,28 +135,24 @@ Result run_checker(const Checker& checker, const CheckerInput& input, const std:
   return result;
 }
 
-Judgement run_checkers(const CheckerInput& input) {
+Draft run_wanted(const CheckerInput& input) {
   std::optional<CheckerInput> unexcused;
   if (has_undeclared_excuse(input)) {
     CheckOptions how = input.options;
     how.lost_disks_excuse = false;
     unexcused.emplace(input.history, std::move(how));
   }
-  Judgement judgement;
-  judgement.data_type = input.data_type;
-  judgement.subject = input.data_type;  // earlier name
-  judgement.nemeses_left_out = input.history.test.nemeses_left_out;
+  Draft draft{input.data_type, {}};
   for (const Checker& checker : table_of_checkers()) {
-    if (wanted(checker, input)) judgement.results.push_back(run_checker(checker, input, unexcused));
+    if (wanted(checker, input)) draft.results.push_back(run_checker(checker, input, unexcused));
   }
   const TestInfo& test = input.history.test;
-  if (input.options.only.empty() && !test.workload.empty()) demand_every_promise(test, judgement.results);
-  for (Result& result : judgement.results) {
+  if (input.options.only.empty() && !test.workload.empty()) demand_every_promise(test, draft.results);
+  for (Result& result : draft.results) {
     complete(result);
     add_advice(input, result);
   }
-  judgement.verdict = overall(judgement.results);
-  return judgement;
+  return draft;
 }
 
 // Picks sample events and returns their indices. For each kind of operation, it picks the first invocation and the
@@ -200,9 +196,9 @@ const std::vector<CheckerInfo>& all_checkers() {
   return infos;
 }
 
-Judgement judge(const History& history, const CheckOptions& how) { return run_checkers(CheckerInput(history, how)); }
+Draft run_checkers(const History& history, const CheckOptions& how) { return run_wanted(CheckerInput(history, how)); }
 
-std::optional<Judgement> judge_packed(const PackedHistory& packed, const CheckOptions& how) {
+std::optional<Draft> run_checkers(const PackedHistory& packed, const CheckOptions& how) {
   // Infer the data type from a few sample operations. That is reliable for registers, but not for locks or transactions
   // (ImportedModel::packs).
   const History specimens = extract(packed, specimens_of(packed.operations));
@@ -213,7 +209,7 @@ std::optional<Judgement> judge_packed(const PackedHistory& packed, const CheckOp
   for (const Checker& checker : table_of_checkers()) {
     if (!checker.sweeps && wanted(checker, input)) return std::nullopt;
   }
-  return run_checkers(input);
+  return run_wanted(input);
 }
 
 }  // namespace checkers

@@ -23,11 +23,23 @@ ReadingFlags flags_of(const ReadingDoubts& doubts, ReadingFlags ReadingDoubt::*s
   return flags;
 }
 
+// Readings are compared by what they show about the store, even if under one of them some kind of operation never
+// succeeded.
+Verdict verdict_on_data(const Draft& draft) {
+  Draft rest;
+  for (const Result& result : draft.results) {
+    if (result.checker != "stats" || result.verdict != Verdict::kUnknown)
+      rest.results.emplace_back().verdict = result.verdict;
+  }
+  return rest.overall();
+}
+
 class OtherReadings {
  public:
   struct Other {
     ReadingDoubts doubts;
-    Judgement judgement = {};
+    Draft draft = {};
+    Verdict verdict = verdict_on_data(draft);
   };
 
   OtherReadings(const RowAccount& account, const Reading& reading, const CheckOptions& how, Verdict verdict)
@@ -45,9 +57,9 @@ class OtherReadings {
       if (doubt.effect == kRescue && !valid) alone.push_back(&doubt);
     }
     if (!together.empty()) extreme = judged(together);
-    if (extreme && extreme->judgement.verdict != verdict_) {
+    if (extreme && extreme->verdict != verdict_) {
       for (size_t i = 0; together.size() > 1 && i < std::min(together.size(), kMaxTries); ++i) {
-        if (auto one = judged({together[i]}); one && one->judgement.verdict == extreme->judgement.verdict) return one;
+        if (auto one = judged({together[i]}); one && one->verdict == extreme->verdict) return one;
       }
       return extreme;
     }
@@ -57,9 +69,7 @@ class OtherReadings {
                     [&](const ReadingDoubt* each) { return as_typed(each->as_read) == as_typed(alone[i]->as_read); });
       doubts.push_back(alone[i]);
       auto one = judged(doubts);
-      if (one && (alone[i]->effect == kRescue ? one->judgement.verdict == Verdict::kValid
-                                              : one->judgement.verdict != verdict_))
-        return one;
+      if (one && (alone[i]->effect == kRescue ? one->verdict == Verdict::kValid : one->verdict != verdict_)) return one;
     }
     return std::nullopt;
   }
@@ -83,13 +93,12 @@ class OtherReadings {
     if (!packed) return std::nullopt;
     CheckOptions how = how_;
     how.time_budget = std::max(deadline_ - how_.now(), how_.time_budget / 100);
-    std::optional<Judgement> judgement = judge_packed(*packed, how);
-    if (!judgement) judgement = judge(unpack(std::move(*packed)), how);
-
-    if (verdict_ == Verdict::kValid && judgement->verdict == Verdict::kUnknown &&
-        std::ranges::any_of(judgement->results, &Result::refused))
+    std::optional<Draft> draft = run_checkers(*packed, how);
+    if (!draft) draft = run_checkers(unpack(std::move(*packed)), how);
+    if (verdict_ == Verdict::kValid && verdict_on_data(*draft) == Verdict::kUnknown &&
+        std::ranges::any_of(draft->results, &Result::refused))
       return std::nullopt;
-    return Other{doubts, std::move(*judgement)};
+    return Other{doubts, std::move(*draft)};
   }
 
   const RowAccount& account_;
@@ -100,8 +109,8 @@ class OtherReadings {
 };
 
 // For a verdict that is unknown anyway: the flags that may help, or "".
-std::string advice_on_reading(const RowAccount& account, const Judgement& judgement) {
-  if (judgement.data_type.name.empty() && !account.suggested.empty())
+std::string advice_on_reading(const RowAccount& account, const Draft& draft) {
+  if (draft.data_type.name.empty() && !account.suggested.empty())
     return fmt::format(
         "specify what the operations mean, for example with {}; check in the program that wrote the history whether "
         "each is get, put, append, delete or cas (--skip NAME leaves one out)",
@@ -112,17 +121,17 @@ std::string advice_on_reading(const RowAccount& account, const Judgement& judgem
       return result.obstacle.field == name || result.obstacle.field.ends_with("_" + name);
     };
     const bool may_be_key = !account.fields.has(FieldRole::kKey) && std::cmp_greater_equal(rows, account.pairs.size());
-    if (std::ranges::any_of(judgement.results, names_it))
+    if (std::ranges::any_of(draft.results, names_it))
       return fmt::format("pass {} if that field does not matter, or give it a role, as in {}",
                          as_typed({{"ignore", path}}), as_typed({{"field", (may_be_key ? "key=" : "output=") + path}}));
   }
-  if (account.fields.has(FieldRole::kKey) && judgement.data_type.reads_have_argument)
+  if (account.fields.has(FieldRole::kKey) && draft.data_type.reads_have_argument)
     return "if the store does not use the value that your reads carry, pass " + as_typed({{"ignore", kInputOfReads}});
   const auto lacks_meaning = [](const Result& result) { return result.obstacle.kind == Unknown::kUnreadAnswer; };
-  if (std::ranges::any_of(judgement.results, lacks_meaning))
+  if (std::ranges::any_of(draft.results, lacks_meaning))
     return "specify what that answer means: --refused TEXT if the store rejected the operation, --failed TEXT or "
            "--unknown TEXT for an error (in TEXT, * stands for anything, as in '*conflict*')";
-  if (judgement.data_type.name.empty() && !account.ignored.empty())
+  if (draft.data_type.name.empty() && !account.ignored.empty())
     return "name the fields that are written and read with --field input=PATH and --field output=PATH, and the "
            "operations with --operation NAME=get, put, append, delete or cas; to use your own model, pass --model "
            "./PROGRAM";
@@ -131,35 +140,34 @@ std::string advice_on_reading(const RowAccount& account, const Judgement& judgem
                                           : fmt::format("{}: if so, pass {}", stricter->why, as_typed(stricter->other));
 }
 
-void advise(const RowAccount& account, Judgement& judgement) {
-  const std::string advice = advice_on_reading(account, judgement);
+void advise(const RowAccount& account, Draft& draft) {
+  const std::string advice = advice_on_reading(account, draft);
   if (advice.empty()) return;
-  const auto unknown = std::ranges::find(judgement.results, Verdict::kUnknown, &Result::verdict);
-  if (unknown != judgement.results.end()) {
+  const auto unknown = std::ranges::find(draft.results, Verdict::kUnknown, &Result::verdict);
+  if (unknown != draft.results.end()) {
     const bool replaces = unknown->advice.empty() || unknown->refused;
     unknown->advice = advice + (replaces ? "" : "; or " + unknown->advice);
     return;
   }
-  Result& result = judgement.results.emplace_back(result_of(kReadingResult, kReadingPromise));
+  Result& result = draft.results.emplace_back(result_of(kReadingResult, kReadingPromise));
   result.summary =
       "some fields in the history file were not recognised, and may affect the verdict; see the next step below";
   result.doubt(Unknown::kUnreadField, advice);
 }
 
-void withhold_verdict(const OtherReadings::Other& other, Judgement& judgement) {
+void withhold_verdict(const OtherReadings::Other& other, Draft& draft) {
   std::vector<std::string> reasons;
   for (const ReadingDoubt* doubt : other.doubts) reasons.push_back(doubt->why);
   const std::string flags = as_typed(flags_of(other.doubts, &ReadingDoubt::as_read));
   const std::string other_flags = as_typed(flags_of(other.doubts, &ReadingDoubt::other));
-  const std::string_view verdict = to_string(judgement.verdict), other_verdict = to_string(other.judgement.verdict);
-  for (Result& each : judgement.results) {
+  const std::string_view verdict = to_string(draft.overall()), other_verdict = to_string(other.draft.overall());
+  for (Result& each : draft.results) {
     if (each.verdict != Verdict::kValid && each.verdict != Verdict::kInvalid) continue;
     each.withdraw(Unknown::kUnclearMeaning, "");
     each.summary =
         "the meaning of a value or field in the file is unclear (see below); with one meaning, " + each.summary;
   }
-  judgement.verdict = Verdict::kUnknown;
-  Result& result = judgement.results.emplace_back(result_of(kReadingResult, kReadingPromise));
+  Result& result = draft.results.emplace_back(result_of(kReadingResult, kReadingPromise));
   result.summary = fmt::format("{}. The verdict depends on how the file is read: it is {} with {}, and {} with {}",
                                excerpt(join(reasons, "; ")), verdict, flags, other_verdict, other_flags);
   result.advice = fmt::format(
@@ -171,9 +179,9 @@ void withhold_verdict(const OtherReadings::Other& other, Judgement& judgement) {
                                          Map{{"flags", other_flags}, {"verdict", other_verdict}}}}};
 }
 
-std::vector<int64_t> ends_of_proofs(const Judgement& judgement) {
+std::vector<int64_t> ends_of_proofs(const Draft& draft) {
   std::vector<int64_t> events;
-  for (const Result& result : judgement.results) {
+  for (const Result& result : draft.results) {
     for (const Witness& witness : result.witnesses)
       events.push_back(witness.events.empty() ? 0 : witness.events.back());
   }
@@ -182,24 +190,27 @@ std::vector<int64_t> ends_of_proofs(const Judgement& judgement) {
 
 // A proof must not rest on a guess either. Those of the laxest reading hold in all, and number their events alike
 // unless it has other times.
-void prefer_proofs_of(OtherReadings::Other laxest, Judgement& judgement) {
+void prefer_proofs_of(OtherReadings::Other laxest, Draft& draft) {
   const ReadingFlags flags = flags_of(laxest.doubts, &ReadingDoubt::other);
   if (std::ranges::count(flags, "times", &ReadingFlag::name) > 0 ||
-      ends_of_proofs(laxest.judgement) == ends_of_proofs(judgement))
+      ends_of_proofs(laxest.draft) == ends_of_proofs(draft))
     return;
-  judgement = std::move(laxest.judgement);
-  for (Result& result : judgement.results) {
+  draft = std::move(laxest.draft);
+  for (Result& result : draft.results) {
     if (result.verdict == Verdict::kInvalid) result.summary += ", even with " + as_typed(flags);
   }
 }
 
 }  // namespace
 
-void confirm_reading(const RowAccount& account, const Reading& reading, const CheckOptions& how, Judgement& judgement) {
-  if (judgement.verdict == Verdict::kUnknown) return advise(account, judgement);
-  OtherReadings others(account, reading, how, judgement.verdict);
-  if (const auto other = others.find()) return withhold_verdict(*other, judgement);
-  if (others.extreme && judgement.verdict == Verdict::kInvalid) prefer_proofs_of(std::move(*others.extreme), judgement);
+void confirm_reading(const RowAccount& account, const Reading& reading, const CheckOptions& how, Draft& draft) {
+  if (!account.table) return;
+  if (const Verdict verdict = verdict_on_data(draft); verdict != Verdict::kUnknown) {
+    OtherReadings others(account, reading, how, verdict);
+    if (const auto other = others.find()) return withhold_verdict(*other, draft);
+    if (others.extreme && verdict == Verdict::kInvalid) prefer_proofs_of(std::move(*others.extreme), draft);
+  }
+  if (draft.overall() == Verdict::kUnknown) advise(account, draft);
 }
 
 }  // namespace checkers

@@ -46,7 +46,7 @@ KindRules bank() {
                   "the final balances result from all acknowledged transfers, plus some of those of unknown outcome",
                   judge_balances},
           .recognise = recognise_bank,
-          .imported = {{"bank", {"bank"}}},
+          .imported = {{.name = "bank", .checkers = {"bank"}, .holds = Holds::kAlways}},
           .readers = {"bank"},
           .shapes = {{" transfer ", kAnything, kUnread}, {" read "}}};
 }

@@ -66,7 +66,11 @@ KindRules counter() {
           .define_promises = define_counter_promises,
           .adapt_promises = adapt_counter_promises,
           .recognise = recognise_counter,
-          .imported = {{.name = "counter", .checkers = {"counter"}, .quorum_reads = true}},
+          .imported = {{.name = "counter",
+                        .checkers = {"counter"},
+                        .first_value = FirstValue::kAddedTo,
+                        .holds = Holds::kWithoutFaults,
+                        .quorum_reads = true}},
           .readers = {"counter"},
           .shapes = {{" add ", kAmount, kUnread}, {" read ", kAnything, kSum}},
           .replicated = true};

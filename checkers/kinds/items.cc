@@ -230,7 +230,7 @@ KindRules set() {
           },
       .may_undo_writes = may_undo_items,
       .recognise = recognise_set,
-      .imported = {{"set", {"set-full"}}},
+      .imported = {{"set", {"set-full"}, FirstValue::kKeepsElements, Holds::kWithoutFaults}},
       .readers = {"set", "set-full", "strong-set"},
       .shapes = {{" add broadcast write ", kSomething, kUnread}, {" read remove "}},
       .collection = Collection::kSet,

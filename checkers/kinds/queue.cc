@@ -75,19 +75,20 @@ std::optional<Recognition> recognise_queue(const Samples& samples) {
 }  // namespace
 
 KindRules queue() {
-  return {
-      .name = "queue",
-      .describe = describe_as<Enqueuing, Op::kEnqueue>,
-      .checkers = {"queue", "total-queue"},
-      .promises =
-          [](const TestInfo&, const Promises& promises, const PromiseLimits&) {
-            return std::vector{promises.elements_once, promises.elements_kept};
-          },
-      .define_promises = define_queue_promises,
-      .recognise = recognise_queue,
-      .imported = {{"queue", {"queue", "total-queue"}}, {"fifo-queue", {"linearizable"}}, {"stack", {"linearizable"}}},
-      .readers = {"queue", "total-queue"},
-      .shapes = {{" enqueue ", kSomething, kUnread}, {" dequeue drain "}}};
+  return {.name = "queue",
+          .describe = describe_as<Enqueuing, Op::kEnqueue>,
+          .checkers = {"queue", "total-queue"},
+          .promises =
+              [](const TestInfo&, const Promises& promises, const PromiseLimits&) {
+                return std::vector{promises.elements_once, promises.elements_kept};
+              },
+          .define_promises = define_queue_promises,
+          .recognise = recognise_queue,
+          .imported = {{.name = "queue", .checkers = {"queue", "total-queue"}, .holds = Holds::kWithoutFaults},
+                       {"fifo-queue", {"linearizable"}},
+                       {"stack", {"linearizable"}}},
+          .readers = {"queue", "total-queue"},
+          .shapes = {{" enqueue ", kSomething, kUnread}, {" dequeue drain "}}};
 }
 
 }  // namespace checkers::kinds

@@ -36,7 +36,7 @@ KindRules echo() {
           .describe = describe_as<ServiceCall, Op::kEcho>,
           .checkers = {"echo"},
           .recognise = recognise_echo,
-          .imported = {{"echo", {"echo"}}},
+          .imported = {{.name = "echo", .checkers = {"echo"}, .holds = Holds::kAlways}},
           .readers = {"echo"},
           .shapes = {{" echo ", kSomething}}};
 }
@@ -46,7 +46,7 @@ KindRules unique_ids() {
           .describe = describe_as<ServiceCall, Op::kGenerate>,
           .checkers = {"unique-ids"},
           .recognise = recognise_ids,
-          .imported = {{"unique-ids", {"unique-ids"}}},
+          .imported = {{.name = "unique-ids", .checkers = {"unique-ids"}, .holds = Holds::kAlways}},
           .readers = {"unique-ids"},
           .shapes = {{" generate "}}};
 }

@@ -183,7 +183,7 @@ KindRules txn_register() {
           .promises = only_isolation,
           .define_promises = define_isolation,
           .recognise = recognise_transactions<false>,
-          .imported = {{"multi-register", {"rw-register"}}},
+          .imported = {{"multi-register", {"rw-register"}, FirstValue::kReplaced}},
           .overwrites = true,
           .transactions = true};
 }

@@ -4,7 +4,6 @@ target_sources(harness_cli PRIVATE
   completion.cc
   convert.cc
   explore.cc
-  exports.cc
   fuzz.cc
   fuzz_merge.cc
   fuzz_recheck.cc

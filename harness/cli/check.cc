@@ -10,14 +10,13 @@
 
 #include "checkers/formats/events/jepsen_operation.h"
 #include "checkers/formats/rows/row_places.h"
-#include "checkers/judge/first_values.h"
+#include "checkers/judge/conclusion.h"
 #include "checkers/judge/other_readings.h"
 #include "checkers/step_model.h"
 #include "checkers/verdict.h"
 #include "harness/base/duration.h"
 #include "harness/base/signals.h"
 #include "harness/cli/command.h"
-#include "harness/cli/exports.h"
 #include "harness/cli/results.h"
 #include "harness/cli/run_argument.h"
 #include "harness/cli/series.h"
@@ -35,8 +34,6 @@
 namespace harness {
 
 namespace {
-
-constexpr int kUnknown = 2;
 
 constexpr const char* kCheckExamples = R"(Examples
   harness check
@@ -81,26 +78,6 @@ std::string extent_of(const Source& source) {
                      has_keys ? fmt::format(", {} key{}", with_commas(keys), keys == 1 ? "" : "s") : "");
 }
 
-// Leaves `source.packed` empty if the history had to be unpacked.
-JudgedHistory judge_for(const CheckFlags& flags, Source& source, const checkers::CheckOptions& how) {
-  checkers::PackedHistory& packed = source.packed;
-  const bool whole = flags.report || source.lacks != checkers::Lacks::kNothing;
-  auto judgement = whole ? std::nullopt : checkers::judge_packed(packed, how);
-  if (!judgement) {
-    checkers::History history = unpack(std::exchange(packed, {}));
-    JudgedHistory judged{checkers::judge(history, how), std::move(history)};
-    allow_for_export(source.lacks, how, judged);
-    return judged;
-  }
-  std::vector<int64_t> shown;
-  for (const checkers::Result& result : judgement->results) {
-    for (const checkers::Witness& witness : result.witnesses) {
-      if (flags.explain) shown.insert(shown.end(), witness.events.begin(), witness.events.end());
-    }
-  }
-  return {std::move(*judgement), extract(packed, std::move(shown))};
-}
-
 // Removes synthetic invocations from the history and from the reported violations. The parser adds one for each
 // completion that has no invocation. They must not be shown, because reports quote only lines that are in the file.
 void hide_supplied_invocations(checkers::History& history, checkers::Judgement& judgement) {
@@ -111,10 +88,9 @@ void hide_supplied_invocations(checkers::History& history, checkers::Judgement& 
   }
 }
 
-// Makes the verdict on a file of rows independent of guesses, and its proofs point into the file.
-void relate_to_file(const Source& source, const checkers::CheckOptions& how, checkers::Judgement& judgement) {
-  checkers::confirm_reading(source.rows, source.how, how, judgement);
-  const auto point = [&source](checkers::Text& text) { point_into_file(source.rows, text); };
+// Makes the proofs cite the lines of a file of rows.
+void point_into_rows(const checkers::RowAccount& rows, checkers::Judgement& judgement) {
+  const auto point = [&rows](checkers::Text& text) { point_into_file(rows, text); };
   for (checkers::Result& result : judgement.results) {
     const std::string passage = result.obstacle.why.str();
     point(result.obstacle.why);
@@ -158,7 +134,8 @@ void print_subject(Terminal& terminal, std::vector<Fact> facts, const checkers::
   facts.push_back({"took", fmt::format("{} to read, {} to check", to_text(reading), to_text(judging))});
   std::vector<std::string_view> ran;
   for (const checkers::Result& result : judgement.results) {
-    if (result.checker != checkers::kReadingResult) ran.push_back(result.checker);
+    if (result.checker != checkers::kReadingResult && result.checker != checkers::kCompletionResult)
+      ran.push_back(result.checker);
   }
   if (history.test.workload.empty()) {
     const checkers::DataType& data_type = judgement.data_type;
@@ -181,14 +158,14 @@ std::string why_no_output(std::string_view flag, const std::string& file, const 
 // Names a flag that played no part in the judgement, or returns "".
 std::string why_flags_are_idle(const checkers::CheckOptions& how, const checkers::TestInfo& test,
                                const checkers::Judgement& judgement) {
-  const std::string& data_type = judgement.data_type.name;
-  const bool transactions = data_type == "list-append" || data_type == "multi-register";
+  const std::optional<checkers::DataKind> kind = checkers::kind_of_model(judgement.data_type.name);
+  const bool transactions = kind && is_transactional(*kind);
   if (!how.isolation.empty() && !transactions)
     return fmt::format("--model {} applies to transactions, but none were recognised in this history: {}",
                        how.isolation, judgement.data_type.why);
   if (test.workload.empty()) return "";
   if (how.quorums) return "--quorums has no effect: a history recorded by the harness already contains N, R and W";
-  if (how.negative_balances && test.workload != "bank")
+  if (how.negative_balances && !usage_of(kind_of(test)).has_accounts)
     return "--negative-balances has no effect: the workload is " + test.workload;
   const bool searched = std::any_of(judgement.results.begin(), judgement.results.end(),
                                     [](const checkers::Result& result) { return result.checker == "linearizable"; });
@@ -228,14 +205,13 @@ int check_command(CheckFlags flags, const std::string& junit) {
   const auto read = SteadyClock::now();
   const std::vector<Fact> facts = facts_of(*source);
   const std::string name = std::filesystem::path(source->name).filename().string();
-  auto [judgement, history] = judge_for(flags, *source, *how);
+  using enum checkers::Keep;
+  auto [judgement, history] = checkers::judge_file(std::move(source->packed), *source, *how,
+                                                   flags.report    ? kAll
+                                                   : flags.explain ? kWitnesses
+                                                                   : kNone);
   const checkers::RowAccount& rows = source->rows;
-  if (rows.table) relate_to_file(*source, *how, judgement);
-  if (source->packed.events > 0) {
-    checkers::confirm_first_values(std::move(source->packed), rows, *how, judgement);
-  } else {
-    checkers::confirm_first_values(history, rows, *how, judgement);
-  }
+  if (rows.table) point_into_rows(rows, judgement);
   const auto judged = SteadyClock::now();
   progress.clear();
 
@@ -246,10 +222,9 @@ int check_command(CheckFlags flags, const std::string& junit) {
 
   std::vector<std::string> notes = history.notes;
   int exit_code = checkers::exit_code(judgement.verdict);
-  if (Signals::interrupted()) {
+  // A signal that comes after a valid verdict has interrupted nothing.
+  if (Signals::interrupted() && judgement.verdict != checkers::Verdict::kValid)
     notes.push_back(fmt::format("interrupted by {}: these results are incomplete", Signals::name()));
-    if (judgement.verdict != checkers::Verdict::kInvalid) exit_code = kUnknown;
-  }
   Terminal terminal(flags.json ? stderr : stdout);
   print_subject(terminal, facts, history, judgement, flags, read - began, judged - read);
   // The verdict of a whole run is as brief as the run printed it.
@@ -314,7 +289,7 @@ void add_source(CLI::App& app, SourceFlags& flags) {
     app.add_option_function<std::string>(fmt::format("--{}", name), add, std::string(meaning))
         ->trigger_on_parse()
         ->type_name(std::string(argument))
-        ->group("Reading CSV and JSON from other recorders");
+        ->group("Reading histories from other recorders");
   }
 }
 

@@ -54,7 +54,7 @@ std::string help_entry(const CLI::App& command, const CLI::Option& option) {
   return help_entry(option.get_name(false, true) + (takes_value(option) ? " " + value_name(option) : ""), text);
 }
 
-std::string usage_of(const CLI::App& command) {
+std::string usage_line_of(const CLI::App& command) {
   std::string usage = full_name(command) + " [OPTIONS]";
   const auto add = [&usage](const std::string& word, bool required) {
     usage += required ? " " + word : " [" + word + "]";
@@ -124,7 +124,7 @@ std::string entries_of(const CLI::App& command, const std::function<std::string(
 std::string top_of_help(const CLI::App& command, const Footer& footer) {
   return fmt::format("{}\n\nExamples\n{}\nUsage: {}\n",
                      wrap(full_name(command) + ": " + command.get_description(), 0, kHelpWidth), footer.examples,
-                     usage_of(command));
+                     usage_line_of(command));
 }
 
 }  // namespace

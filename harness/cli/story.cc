@@ -114,9 +114,17 @@ int story_command(StoryFlags flags) {
   Workers workers(0);
   auto source = read_source({flags.run}, workers, {});
   if (!source) return complain(kBadArguments, source.error().message);
-  const checkers::History history = unpack(std::move(source->packed));
   checkers::Value results = recorded_results(flags.run);
-  if (results.is_null()) results = checkers::to_value(checkers::judge(history));
+  checkers::History history;
+  if (results.is_null()) {
+    checkers::CheckOptions how;
+    lend_machine(how, workers);
+    auto judged = checkers::judge_file(std::move(source->packed), *source, how, checkers::Keep::kAll);
+    results = checkers::to_value(judged.judgement);
+    history = std::move(judged.history);
+  } else {
+    history = unpack(std::move(source->packed));
+  }
   Background background(history, flags.run, clock_zero(results));
   for (const checkers::Value& event : results["run"]["needed_faults"].list())
     background.needed_faults.push_back(event.integer());

@@ -14,6 +14,7 @@
 #include "checkers/formats/syntax/edn.h"
 #include "checkers/formats/syntax/json.h"
 #include "checkers/formats/syntax/text_input.h"
+#include "checkers/judge/checker.h"
 #include "checkers/transactions/models.h"
 #include "checkers/verdict.h"
 #include "harness/base/checks.h"
@@ -240,6 +241,15 @@ tl::expected<CheckOptions, std::string> check_options_of(const CheckFlags& flags
   }
   lend_machine(how, workers);
   return how;
+}
+
+Export export_asked_for(const checkers::CheckOptions& how) {
+  const auto& table = checkers::table_of_checkers();
+  const bool of_a_run = std::any_of(table.begin(), table.end(), [&how](const checkers::Checker& checker) {
+    const bool named = std::find(how.only.begin(), how.only.end(), checker.info.name) != how.only.end();
+    return named && checks_runs(checker);
+  });
+  return how.model.empty() && (how.only.empty() || of_a_run) ? Export::kAsRun : Export::kAsJepsens;
 }
 
 tl::expected<Source, RunError> read_source(const SourceFlags& flags, Workers& workers,

@@ -9,9 +9,8 @@
 #include <vector>
 
 #include "checkers/check_options.h"
-#include "checkers/formats/jepsen/exported_run.h"
-#include "checkers/formats/rows/rows.h"
 #include "checkers/history_file.h"
+#include "checkers/judge/conclusion.h"
 #include "checkers/packed_history.h"
 #include "harness/session/parallel/workers.h"
 #include "harness/session/run_error.h"
@@ -56,18 +55,17 @@ tl::expected<checkers::Quorums, std::string> parse_quorums(const std::string& te
 tl::expected<checkers::CheckOptions, std::string> check_options_of(const CheckFlags& flags, Workers& workers);
 
 // A history from a file, from the folder of a run (of this harness or of Jepsen), or from standard input ("-").
-struct Source {
+struct Source : checkers::HistoryOrigin {
   std::string name;  // the name of the source in messages
   checkers::PackedHistory packed;
-  checkers::Lacks lacks = checkers::Lacks::kNothing;  // the information that an EDN export lacks
-  checkers::Reading how;
-  checkers::RowAccount rows;  // has a table only if the file has rows
 };
 // The readers of JSON and CSV take 1.0 for 1, and that of EDN does not. Returns --initial as the history would hold it.
 checkers::Value initial_for(const Source& source, const checkers::Value& initial);
 // How to check a run that was exported as EDN. kAsRun checks the guarantees recorded for that run. kAsJepsens checks it
 // like any Jepsen history.
 enum class Export { kAsRun, kAsJepsens };
+// The latter if the user names a consistency model, or names only checkers that are meant for other tools' histories.
+Export export_asked_for(const checkers::CheckOptions& how);
 // After ctrl-C the error has the exit code of an unknown verdict.
 tl::expected<Source, RunError> read_source(const SourceFlags& flags, Workers& workers,
                                            checkers::ProgressMeter::Progress progress, Export as = Export::kAsRun,

@@ -3,11 +3,12 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <functional>
 #include <future>
 #include <memory>
 #include <optional>
 
-#include <functional>
+#include "checkers/judge/conclusion.h"
 #include "harness/base/duration.h"
 #include "harness/base/program.h"
 #include "harness/base/shell.h"
@@ -183,9 +184,6 @@ checkers::Judgement Run::judge(const checkers::History& history) {
   checkers::CheckOptions how{.progress = std::bind_front(&CheckProgress::update, &progress)};
   how.memory_budget_bytes = std::min(how.memory_budget_bytes, static_cast<size_t>(memory_state().left / 2));
   checkers::Judgement judgement = session_->judge(history, 0, std::move(how));
-  // A replay is meant to show what its whole schedule does.
-  if (settings().schedule && memory_.has_ended_load() && judgement.verdict == Verdict::kValid)
-    judgement.verdict = Verdict::kUnknown;
   const auto bug = std::ranges::find(all_bugs(), history.test.bug, &BugInfo::name);
   if (bug != all_bugs().end() && judgement.verdict != Verdict::kInvalid && !judgement.results.empty()) {
     judgement.results.front().leave_out(checkers::Gap::kPlantedBug, 1,
@@ -196,6 +194,9 @@ checkers::Judgement Run::judge(const checkers::History& history) {
 
 tl::expected<RunResult, RunError> Run::conclude(const Fallback& fallback) {
   if (program_output_) program_output_->print_new_logs();
+  // A replay is meant to show what its whole schedule does.
+  if (settings().schedule && memory_.has_ended_load() && session_->is_complete())
+    session_->recorder().phase(std::string(checkers::kStoppedEarly));
   const auto history = session_->finish();
   if (!history) return tl::unexpected(history.error());
   protected_ = session_->testbed().protected_paths();

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "checkers/durability/recovery.h"
+#include "checkers/judge/conclusion.h"
 #include "checkers/judge/doubts.h"
 #include "harness/base/signals.h"
 #include "harness/browser/dashboard/dashboard.h"
@@ -204,7 +205,9 @@ tl::expected<checkers::History, RunError> Session::finish() {
   record_late_crash_reports();
   if (assertions_) assertions_->finish();
   for (checkers::Event& event : testbed_->closing_events()) recorder_->add(std::move(event));
-  if (phases_->ended() && !complete_) recorder_->phase(std::string(checkers::kCutShort));
+  // The verdict depends on how the run ended, and `harness check` must find the same from the history alone.
+  if (!complete_) recorder_->phase(std::string(phases_->ended() ? checkers::kCutShort : checkers::kStoppedEarly));
+  if (!lost_.empty()) recorder_->phase(std::string(checkers::kLostHost));
   if (!failed_moves_.note().empty()) recorder_->phase(std::string(checkers::kFailedMove));
   recorder_->phase("end");
   recorder_->note_hindrances(testbed_->withheld(recorder_->settled()));
@@ -222,13 +225,7 @@ checkers::Judgement Session::judge(const checkers::History& history, size_t thre
   if (rules_of(data_of(settings_)).opaque) how.step_model = start_model(system_.traits().model_program);
   // If ctrl-C has ended the run, the checkers must still run on its history.
   if (Signals::interrupted()) how.stop = nullptr;
-  checkers::Judgement judgement = checkers::judge(history, how);
-  const bool cut_short = !complete_ || how.stopped();
-  if (cut_short && judgement.verdict == checkers::Verdict::kValid) judgement.verdict = checkers::Verdict::kUnknown;
-  // If the harness lost contact with a host, the verdict is unknown even if a violation was found. The violation may be
-  // false: the node on that host looks as if it never recovered.
-  if (!lost_.empty()) judgement.verdict = checkers::Verdict::kUnknown;
-  return judgement;
+  return checkers::judge(history, how);
 }
 
 void Session::node_ended(const ProcessEnd& end) {

@@ -53,10 +53,11 @@ class Session {
   // An interrupted run is not an error.
   Status run_phases();
   void stop_nodes();
-  // Closes and returns the history. Node exits after this call are reported to the watcher, but not recorded.
+  // Closes and returns the history, which records whether the run was complete. Node exits after this call are reported
+  // to the watcher, but not recorded.
   tl::expected<checkers::History, RunError> finish();
-  // Checks the history as `harness check` does, until the time budget is used up or ctrl-C is pressed. An incomplete
-  // run is never judged valid. If `threads` is 0, one thread per processor is used.
+  // Checks the history as `harness check` does, until the time budget is used up or ctrl-C is pressed. If `threads` is
+  // 0, one thread per processor is used.
   checkers::Judgement judge(const checkers::History& history, size_t threads, checkers::CheckOptions how = {}) const;
 
   // The settings of the run. They may list fewer nemeses than were asked for, because leave_out_impossible() removes

@@ -30,7 +30,7 @@ add_library(architecture_planted STATIC planted/chance.cc planted/clock.cc plant
 set_target_properties(architecture_planted PROPERTIES UNITY_BUILD OFF)
 
 add_executable(architecture_test documents_test.cc includes.cc includes_test.cc processes_test.cc symbols.cc symbols_test.cc
-  generators_test.cc kinds_test.cc)
+  generators_test.cc kinds_test.cc verdicts_test.cc)
 target_compile_definitions(architecture_test PRIVATE
   SOURCE_ROOT="${CMAKE_SOURCE_DIR}"
   NM="${NM}"

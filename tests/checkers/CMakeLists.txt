@@ -12,6 +12,7 @@ add_executable(checkers_test
   figures_test.cc
   formats/edn_history_test.cc
   formats/edn_test.cc
+  formats/every_format_test.cc
   formats/json_lines_test.cc
   formats/json_test.cc
   formats/log_test.cc
@@ -20,6 +21,7 @@ add_executable(checkers_test
   from_elsewhere_test.cc
   jepsen_cases_test.cc
   findings/findings_test.cc
+  judge/conclusion_test.cc
   judge/judge_test.cc
   known_verdicts_test.cc
   linear/brute_force.cc

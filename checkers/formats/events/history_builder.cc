@@ -4,27 +4,13 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <iterator>
 
 #include "checkers/formats/events/intervals.h"
 #include "checkers/formats/events/jepsen_operation.h"
 #include "checkers/formats/events/line_order.h"
-#include "checkers/formats/syntax/edn.h"
 
 namespace checkers {
-namespace {
-
-// Returns the key from a value of the form [key value] or, for a cas, [key old new]. Null if the value has neither
-// form.
-const Value* key_in(const Event& event) {
-  const List& list = event.value.list();
-  if (list.size() != 2 && !(event.f == "cas" && list.size() == 3)) return nullptr;
-  return list[0].is_list() || list[0].is_map() || list[0].is_null() ? nullptr : &list[0];
-}
-
-// Turns [key value] into value, and [key old new] into [old new].
-Value without_key(const List& keyed) { return keyed.size() == 2 ? Value(keyed[1]) : Value(List{keyed[1], keyed[2]}); }
-
-}  // namespace
 
 std::optional<EventType> event_type(std::string_view name) {
   if (name == "invoke") return EventType::kInvoke;
@@ -34,20 +20,20 @@ std::optional<EventType> event_type(std::string_view name) {
   return std::nullopt;
 }
 
-uint32_t KeyTexts::number(const Value& written) {
-  if (const uint32_t known = numbers_.find(written); known != kNoNumber) return known;
-  std::string text = written.string();
-  if (!written.is_string()) text = canonical_text(written);
-  for (;; text += '\'') {  // keys like 5 and "5" have the same text; append ' to make it unique
-    const auto [entry, fresh] = history_.keys.emplace(text, written);
-    if (!fresh) continue;
-    texts_.push_back(&entry->first);
-    return numbers_.id(entry->second);
-  }
+HistoryBuilder::HistoryBuilder(const Reading& how, const GivenReading& given)
+    : clock_(Clock::kSeveral), keyed_(how.keyed), keys_(history) {
+  if (how.keyed || !how.detects_keys) detection_.rule_out();
+  if (given.has_flags) flags_.emplace(given);
 }
 
 std::optional<std::string> HistoryBuilder::add(Event&& event, int64_t line) {
+  if (event.fields.map().size() > kMaxFieldsOfOperation) return too_many_fields();
+  const bool skipped = flags_ && flags_->skips(event);
   if (event.process == kNamedProcess) number_name(event);
+  if (flags_) {
+    flags_->correct(event);
+    if (leave_out(event, skipped)) return std::nullopt;
+  }
   if (event.f.empty()) {
     const Event* open = event.type != EventType::kInvoke ? open_of(event.process) : nullptr;
     if (open == nullptr && !completions_alone_ && !is_list_of_steps(event.value))
@@ -94,6 +80,32 @@ std::optional<std::string> HistoryBuilder::add(Event&& event, int64_t line) {
   return std::nullopt;
 }
 
+// Returns true if the event belongs to an operation that --skip leaves out, for its invocation or for its completion.
+bool HistoryBuilder::leave_out(const Event& event, bool skipped) {
+  const bool invokes = event.type == EventType::kInvoke;
+  const Event* open = open_of(event.process);
+  const bool ends_skipped = skipping_.erase(event.process) > 0 && !invokes;
+  if (!skipped && !ends_skipped) return false;
+  skipped_ += !ends_skipped;
+  if (invokes && open == nullptr) skipping_.insert(event.process);
+  if (!invokes && open != nullptr && (event.f.empty() || event.f == open->f)) {
+    Open& withdrawn = close(event.process);
+    withdrawn_.push_back(withdrawn.pair.invoked_at);
+    withdrawn.pair.completed_at = events_;  // so that finish() does not take it for an open operation
+    withdrawn.pair.completion = {};
+    operations_.put(withdrawn.position, withdrawn.pair);
+  }
+  // Proofs count the events of a file without indices, including those that are skipped.
+  if (event.index == kMissing && last_index_ < std::numeric_limits<int64_t>::max()) ++last_index_;
+  return true;
+}
+
+// Frees the slot of the process's open operation. The result is valid until the next invocation.
+HistoryBuilder::Open& HistoryBuilder::close(int64_t process) {
+  free_slots_.push_back(std::exchange(slots_[processes_.find(process)], kNoNumber));
+  return open_[free_slots_.back()];
+}
+
 // Creates an invocation for `event` if the history records only completions. That is assumed if the first client event
 // of an imported history is the completion of a transaction.
 std::optional<std::string> HistoryBuilder::supply_invocation(const Event& event) {
@@ -124,16 +136,15 @@ const Event* HistoryBuilder::open_of(int64_t process) const {
 
 std::optional<std::string> HistoryBuilder::split(Event& event) {
   if (!event.key.empty()) return std::nullopt;
-  const List& list = event.value.list();
-  if (list.size() == 2 || (event.f == "cas" && list.size() == 3)) {
-    event.key = key_of(list[0]);
-    event.value = without_key(list);
+  if (has_room_for_key(event.f, event.value)) {
+    split_key(event, keys_);
     return std::nullopt;
   }
   // A failed operation often has its error in place of its value.
-  const bool told_nothing = event.type == EventType::kFail || event.type == EventType::kInfo;
-  if (told_nothing && open_of(event.process) != nullptr) return std::nullopt;
-  return fmt::format("expected a value [key value], found {}", to_json(event.value));
+  const bool needs_key =
+      event.type == EventType::kInvoke || (event.type == EventType::kOk && !is_bare_answer(event.value));
+  if (!needs_key && open_of(event.process) != nullptr) return std::nullopt;
+  return expected_a_pair(event.value);
 }
 
 std::optional<std::string> HistoryBuilder::invoke(Event& event) {
@@ -141,7 +152,7 @@ std::optional<std::string> HistoryBuilder::invoke(Event& event) {
     return fmt::format("process {} invokes {} while its {} of index {} is still open", shown_process(event.process),
                        event.f, open->f, open->index);
   }
-  if (all_pairs_) note_pair(event, nullptr);
+  if (detection_.is_possible()) detection_.note_invocation(event);
   highest_process_ = std::max(highest_process_, event.process);
   const uint32_t number = processes_.number(event.process, static_cast<uint32_t>(slots_.size()));
   if (number == slots_.size()) slots_.emplace_back();
@@ -173,9 +184,8 @@ std::optional<std::string> HistoryBuilder::complete(Event& event) {
     return fmt::format("process {} completes {} of key {}, but its open operation of index {} is of key {}",
                        shown_process(event.process), event.f, event.key, invocation->index, invocation->key);
   }
-  if (all_pairs_) note_pair(event, invocation);
-  free_slots_.push_back(std::exchange(slots_[processes_.find(event.process)], kNoNumber));
-  Open& open = open_[free_slots_.back()];
+  if (detection_.is_possible() && event.type == EventType::kOk) detection_.note_answer(*invocation, event.value);
+  Open& open = close(event.process);
   open.pair.completion = std::move(event);
   open.pair.completed_at = events_;
   operations_.put(open.position, open.pair);
@@ -203,25 +213,41 @@ tl::expected<PackedHistory, ReadError> HistoryBuilder::finish() {
                                 highest_process_)});
     note_names();
   }
-  if (!names_.empty() || split_at_finish_) revise();
+  if (flags_) std::ranges::move(flags_->notes(), std::back_inserter(history.notes));
+  if (skipped_ > 0)
+    history.notes.push_back(fmt::format("--skip leaves out {} operation{}", skipped_, skipped_ == 1 ? "" : "s"));
+  if (!names_.empty() || !withdrawn_.empty() || detection_.found_pairs()) revise();
   PackedHistory packed{std::move(history), std::move(operations_), events_};
   if (completions_alone_ || (backwards_ == 0 && times.field.empty())) return packed;
   return settle_order(std::move(packed), times);
 }
 
 // Rewrites the stored operations once the whole file is read. Processes that the file identifies by name get their
-// final numeric ids. Values of the form [key value] are split if split_keys() decided so.
+// final numeric ids, detected keys are split, and operations whose completion was skipped are removed.
 void HistoryBuilder::revise() {
+  std::ranges::sort(withdrawn_);
+  const auto close_gaps = [this](size_t& at) {
+    at -= static_cast<size_t>(std::ranges::lower_bound(withdrawn_, at) - withdrawn_.begin());
+  };
   PackedOperations revised;
   EventPair pair;
   for (size_t position = 0; position < operations_.size(); ++position) {
     operations_.take(position, pair);
+    if (!withdrawn_.empty()) {
+      if (std::ranges::binary_search(withdrawn_, pair.invoked_at)) continue;
+      close_gaps(pair.invoked_at);
+      close_gaps(pair.completed_at);
+    }
     int64_t& process = pair.invocation.process;
     if (process <= kNamedProcess) process = highest_process_ + 1 + (kNamedProcess - process);
-    if (split_at_finish_) split_key(pair);
+    if (detection_.found_pairs()) {
+      if (pair.completed()) remove_repeated_key(pair.invocation, pair.completion.value);
+      split_key(pair.invocation, keys_);
+    }
     revised.put(revised.make_room(), pair);
   }
   operations_ = std::move(revised);
+  events_ -= withdrawn_.size();
 }
 
 void HistoryBuilder::note_broken_off(int64_t line) {
@@ -253,29 +279,6 @@ void HistoryBuilder::note_names() {
   }
   history.notes.push_back(fmt::format("named processes are shown as numbers: {}{}", fmt::join(told, ", "),
                                       names_.size() > kMostTold ? ", …" : ""));
-}
-
-void HistoryBuilder::note_pair(const Event& event, const Event* invocation) {
-  const List& list = event.value.list();
-  // A cas with the value [old new] is a pair, but not a [key value] pair.
-  const bool two_values = event.f == "cas" && list.size() == 2 && list[1].list().size() != 2;
-  const Value* key = two_values ? nullptr : key_in(event);
-  if (invocation == nullptr) {
-    all_pairs_ = key != nullptr && event.key.empty();
-    // Only ok completions count: a failed one often has its error in place of its value.
-  } else if (event.type == EventType::kOk) {
-    all_pairs_ = key != nullptr && *key == invocation->value.list()[0];
-  }
-}
-
-void HistoryBuilder::split_key(EventPair& pair) {
-  const uint32_t key = keys_.number(pair.invocation.value.list()[0]);
-  pair.invocation.key = keys_.text(key);
-  pair.invocation.value = without_key(pair.invocation.value.list());
-  pair.completion.f = pair.invocation.f;
-  const Value* written = pair.completed() ? key_in(pair.completion) : nullptr;
-  if (written != nullptr && keys_.find(*written) == key)
-    pair.completion.value = without_key(pair.completion.value.list());
 }
 
 }  // namespace checkers

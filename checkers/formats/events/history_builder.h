@@ -1,37 +1,24 @@
 // The part of reading a history that all file formats share. The builder turns events, in file order, into a
-// PackedHistory, and rejects sequences of events that no run can have recorded.
+// PackedHistory, and rejects sequences of events that no run can have recorded. On the way it applies the flags that
+// select events and fields (event_flags.h), and then splits the keys (keys.h).
 #pragma once
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <tl/expected.hpp>
 #include <vector>
 
+#include "checkers/formats/events/event_flags.h"
+#include "checkers/formats/events/keys.h"
 #include "checkers/formats/syntax/text_input.h"
-#include "checkers/formats/syntax/value_ids.h"
 #include "checkers/history.h"
 #include "checkers/history_file.h"
 #include "checkers/numbering.h"
 #include "checkers/packed_history.h"
 
 namespace checkers {
-
-// Maps keys of any type to the strings that Event::key holds. History::keys keeps the original form of each key.
-class KeyTexts {
- public:
-  explicit KeyTexts(History& history) : history_(history) {}
-
-  // Returns the key's id. Ids count from 0 without gaps, and equal keys get the same id.
-  uint32_t number(const Value& written);
-  uint32_t find(const Value& written) const { return numbers_.find(written); }  // kNoNumber if the key is new
-  const std::string& text(uint32_t number) const { return *texts_[number]; }
-
- private:
-  History& history_;
-  ValueIds numbers_;
-  std::vector<const std::string*> texts_;  // the text of each key, by id; the strings are in History::keys
-};
 
 class HistoryBuilder {
  public:
@@ -40,7 +27,10 @@ class HistoryBuilder {
   // - kSeveral: times may run backwards, because Jepsen takes timestamps on several threads, or because logs were
   //   joined. finish() then decides which order counts (line_order.h).
   enum class Clock { kOne, kSeveral };
-  HistoryBuilder(Clock clock, const Reading& how) : clock_(clock), keyed_(how.keyed), keys_(history) {}
+  // For events whose keys and fields are final.
+  explicit HistoryBuilder(Clock clock) : clock_(clock), keys_(history) { detection_.rule_out(); }
+  // For events as a file has them. `given` must outlive the builder.
+  HistoryBuilder(const Reading& how, const GivenReading& given);
 
   // Marks an event's index or time as not given in the file.
   static constexpr int64_t kMissing = std::numeric_limits<int64_t>::min();
@@ -65,17 +55,13 @@ class HistoryBuilder {
   }
 
   // The string for Event::key that represents `written`.
-  const std::string& key_of(const Value& written) { return keys_.text(keys_.number(written)); }
+  const std::string& key_of(const Value& written) { return keys_.text_of(written); }
 
   // Notes that the last line of the file was ignored, because that line has no newline and may be cut off.
   void note_broken_off(int64_t line);
 
-  // Makes finish() split each operation's value into a key and a value. This happens only if the value of every client
-  // operation is a pair [key value] or, for a cas, [key [old new]] or [key old new].
-  //
-  // A history without keys is not split by mistake: its reads are invoked with nil, and its transactions are lists of
-  // lists.
-  void split_keys() { split_at_finish_ = all_pairs_; }
+  // Says that the file has a field for keys, so that its values are not taken for pairs [key value].
+  void expect_keys_apart() { detection_.rule_out(); }
 
   size_t events() const { return events_; }
 
@@ -91,6 +77,8 @@ class HistoryBuilder {
     size_t position = 0;
   };
 
+  bool leave_out(const Event& event, bool skipped);
+  Open& close(int64_t process);
   std::optional<std::string> supply_invocation(const Event& event);
   std::optional<std::string> invoke(Event& event);
   std::optional<std::string> complete(Event& event);
@@ -98,14 +86,17 @@ class HistoryBuilder {
   const Event* open_of(int64_t process) const;
   void number_name(Event& event);
   void note_names();
-  void split_key(EventPair& pair);
   void revise();
   std::string shown_process(int64_t process) const;
-  void note_pair(const Event& event, const Event* invocation);
 
   Clock clock_;
-  const bool keyed_;
+  const bool keyed_ = false;
   KeyTexts keys_;
+  KeyDetection detection_;
+  std::optional<EventFlags> flags_;
+  std::set<int64_t> skipping_;     // the processes whose last invocation was skipped
+  std::vector<size_t> withdrawn_;  // the positions among all events of invocations whose completion was skipped
+  int64_t skipped_ = 0;            // operations and faults
   IntegerTable processes_;
   // Maps each process name to an index n. Until finish() runs, the process is stored under the temporary id
   // `kNamedProcess - n`.
@@ -122,8 +113,6 @@ class HistoryBuilder {
   Nanos most_backwards_{0};
   size_t timed_ = 0, untimed_ = 0;  // invocations and answers with and without a time
   std::string time_field_;          // the other name under which each of the latter has its time so far, or empty
-  bool all_pairs_ = true;           // so far every client operation has a value [key value]
-  bool split_at_finish_ = false;
   bool completions_alone_ = false;
 };
 
@@ -137,9 +126,10 @@ ReadError error_in(std::string_view text, size_t offset, std::string reason, int
 // Parses the name of an event type, such as "invoke".
 std::optional<EventType> event_type(std::string_view name);
 
-tl::expected<PackedHistory, ReadError> read_json_lines(TextInput& in, const Reading& how);
-tl::expected<PackedHistory, ReadError> read_edn(TextInput& in, const Reading& how);
-tl::expected<PackedHistory, ReadError> read_log(TextInput& in, const Reading& how);
+// Each of these adds all events of a file to `builder`, or returns the first error.
+std::optional<ReadError> add_json_events(HistoryBuilder& builder, TextInput& in, const Reading& how);
+std::optional<ReadError> add_edn_events(HistoryBuilder& builder, TextInput& in, const Reading& how);
+std::optional<ReadError> add_log_events(HistoryBuilder& builder, TextInput& in, const Reading& how);
 bool looks_like_log(std::string_view head);
 
 }  // namespace checkers

@@ -113,7 +113,7 @@ tl::expected<PackedHistory, ReadError> ordered_by_times(PackedHistory packed, co
     interval.output = std::move(pair.completion.value);
     interval.fields = std::move(pair.completion.fields);
   }
-  HistoryBuilder builder(HistoryBuilder::Clock::kOne, {});
+  HistoryBuilder builder(HistoryBuilder::Clock::kOne);
   builder.history = std::move(packed.rest);
   builder.history.notes.emplace_back(
       "the lines are not in order of time, as in logs that were joined: events are ordered and numbered by their "

@@ -72,10 +72,10 @@ void EdnPiece::read() {
 
 class EdnHistory {
  public:
-  explicit EdnHistory(const Reading& how)
-      : how_(how), builder_(HistoryBuilder::Clock::kSeveral, how), plain_(how.for_each && how.format != "kv") {}
+  EdnHistory(HistoryBuilder& builder, const Reading& how)
+      : how_(how), builder_(builder), plain_(how.for_each && how.format != "kv") {}
 
-  tl::expected<PackedHistory, ReadError> read(TextInput& in);
+  std::optional<ReadError> read(TextInput& in);
 
  private:
   // The reader's position in the file:
@@ -101,9 +101,8 @@ class EdnHistory {
   tl::expected<bool, ReadError> read_pieces(std::string_view text, size_t& offset, int64_t& line);
 
   const Reading& how_;
-  HistoryBuilder builder_;
+  HistoryBuilder& builder_;
   Around around_ = Around::kBegin;
-  bool keys_apart_ = false;         // whether some operation had a separate `:key` field
   bool without_processes_ = false;  // the first operation had no `:process`
   Event event_;                     // the event that is being read
   unsigned has_ = 0;                // the EdnField bits of the fields of `event_` read so far
@@ -120,7 +119,7 @@ tl::expected<void, Reason> EdnHistory::set(Event& event, std::string_view name, 
   has_ |= field;
   if (field != EdnField::kKey) return set_field(event, field, name, std::move(value));
   event.key = builder_.key_of(value);
-  keys_apart_ = true;
+  builder_.expect_keys_apart();
   return {};
 }
 
@@ -128,6 +127,7 @@ tl::expected<void, Reason> EdnHistory::read_form(const Value& form, Event& event
   const bool tagged = form.notation() != nullptr && form.notation()->kind == Notation::Kind::kTag;
   const Value& map = tagged ? form.notation()->plain : form;  // the map may have a tag, as in #jepsen.history.Op{…}
   if (!map.is_map()) return tl::unexpected(fmt::format("expected the map of an operation, found {}", to_json(map)));
+  if (map.map().size() > kMaxFieldsOfOperation) return tl::unexpected(too_many_fields());
   for (const auto& [name, value] : map.map()) {
     if (auto done = set(event, name, value); !done) return done;
   }
@@ -242,7 +242,7 @@ tl::expected<bool, ReadError> EdnHistory::read_pieces(std::string_view text, siz
 }
 
 // Reads block by block, so that memory holds only one block of text, or one operation if that is longer.
-tl::expected<PackedHistory, ReadError> EdnHistory::read(TextInput& in) {
+std::optional<ReadError> EdnHistory::read(TextInput& in) {
   std::string text, block;
   ProgressMeter progress(how_, "bytes read", in.size());
   size_t wanted = 1;
@@ -258,36 +258,37 @@ tl::expected<PackedHistory, ReadError> EdnHistory::read(TextInput& in) {
     }
     if (const size_t bad = find_no_utf8(std::string_view(text).substr(held)); bad != std::string::npos) {
       const auto byte = static_cast<unsigned char>(text[held + bad]);
-      return tl::unexpected(error_in(text, held + bad, fmt::format("byte 0x{:02x} is not UTF-8", byte), line));
+      return error_in(text, held + bad, fmt::format("byte 0x{:02x} is not UTF-8", byte), line);
     }
     reader = EdnReader(text, line, offset, &repeats_);
-    if (!progress.advance(text.size() - held)) return tl::unexpected(reader.error("interrupted while it was read"));
-    const size_t known = builder_.events();
+    if (!progress.advance(text.size() - held)) return reader.error("interrupted while it was read");
+    const auto place = [&reader] { return std::pair(reader.line(), reader.offset() - reader.line_start()); };
+    const auto began = place();
     if (plain_ && enter(reader)) {
       size_t at = reader.offset();
       int64_t line_there = reader.line();
       const auto all = read_pieces(text, at, line_there);
-      if (!all) return tl::unexpected(all.error());
+      if (!all) return all.error();
       plain_ = *all;
       const size_t start = line_start(text, at);
       text.erase(0, start);
       reader = EdnReader(text, line_there, at - start, &repeats_);
     }
-    if (auto done = read_text(reader, last, text.ends_with('\n')); !done) return tl::unexpected(done.error());
-    const size_t read = builder_.events();
+    if (auto done = read_text(reader, last, text.ends_with('\n')); !done) return done.error();
     // If nothing was read, the next operation is longer than the text so far. In that case, double the amount of text.
-    wanted = read == known ? text.size() : 1;
+    wanted = place() == began ? text.size() : 1;
   }
   if (around_ == Around::kVector || around_ == Around::kList) {
-    return tl::unexpected(
-        reader.error(fmt::format("expected '{}', found the end of the file", around_ == Around::kVector ? ']' : ')')));
+    return reader.error(
+        fmt::format("expected '{}', found the end of the file", around_ == Around::kVector ? ']' : ')'));
   }
-  if (!keys_apart_ && !how_.keyed && how_.detects_keys) builder_.split_keys();
-  return builder_.finish();
+  return std::nullopt;
 }
 
 }  // namespace
 
-tl::expected<PackedHistory, ReadError> read_edn(TextInput& in, const Reading& how) { return EdnHistory(how).read(in); }
+std::optional<ReadError> add_edn_events(HistoryBuilder& builder, TextInput& in, const Reading& how) {
+  return EdnHistory(builder, how).read(in);
+}
 
 }  // namespace checkers

@@ -71,7 +71,7 @@ bool PlainOperation::read(EdnReader& reader, Event& event) {
     const EdnField::Name field = EdnField::of(*name);
     if (field != EdnField::kOther) {
       if ((has & field) != 0) return false;
-    } else if (std::find(others_.begin(), others_.end(), *name) != others_.end()) {
+    } else if (others_.size() == kMaxFieldsOfOperation || std::ranges::find(others_, *name) != others_.end()) {
       return false;
     } else {
       others_.push_back(*name);

@@ -59,26 +59,24 @@ bool may_go_on(std::string_view line) {
 
 class LogReader {
  public:
-  explicit LogReader(const Reading& how) : how_(how), builder_(HistoryBuilder::Clock::kSeveral, how) {}
+  LogReader(HistoryBuilder& builder, const Reading& how) : how_(how), builder_(builder) {}
 
-  tl::expected<PackedHistory, ReadError> read(TextInput& in) {
+  std::optional<ReadError> read(TextInput& in) {
     ProgressMeter progress(how_, "bytes read", in.size());
     std::string block;
     while (in.next(block)) {
-      if (!progress.advance(block.size())) return tl::unexpected(error(0, "interrupted while it was read"));
+      if (!progress.advance(block.size())) return error(0, "interrupted while it was read");
       std::string_view text = block;
       while (!text.empty()) {
         const size_t newline = text.find('\n');
         std::string_view line = text.substr(0, newline);
         text.remove_prefix(std::min(line.size() + 1, text.size()));
         if (!line.empty() && line.back() == '\r') line.remove_suffix(1);
-        if (auto failure = read_line(line, newline != std::string_view::npos))
-          return tl::unexpected(std::move(*failure));
+        if (auto failure = read_line(line, newline != std::string_view::npos)) return failure;
         ++line_;
       }
     }
-    if (!how_.keyed && how_.detects_keys) builder_.split_keys();
-    return builder_.finish();
+    return std::nullopt;
   }
 
  private:
@@ -157,7 +155,7 @@ class LogReader {
   }
 
   const Reading& how_;
-  HistoryBuilder builder_;
+  HistoryBuilder& builder_;
   Repeats repeats_;
   int64_t line_ = 1;
   Event event_;  // the event that is being read
@@ -178,6 +176,8 @@ bool looks_like_log(std::string_view head) {
   return false;
 }
 
-tl::expected<PackedHistory, ReadError> read_log(TextInput& in, const Reading& how) { return LogReader(how).read(in); }
+std::optional<ReadError> add_log_events(HistoryBuilder& builder, TextInput& in, const Reading& how) {
+  return LogReader(builder, how).read(in);
+}
 
 }  // namespace checkers

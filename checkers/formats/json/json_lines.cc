@@ -96,16 +96,11 @@ void Piece::read_lines() {
 
 class JsonHistory {
  public:
-  explicit JsonHistory(const Reading& how) : how_(how), builder_(HistoryBuilder::Clock::kSeveral, how) {}
+  JsonHistory(HistoryBuilder& builder, const Reading& how) : how_(how), builder_(builder) {}
 
-  tl::expected<PackedHistory, ReadError> read(TextInput& in) {
+  std::optional<ReadError> read(TextInput& in) {
     ProgressMeter progress(how_, "bytes read", in.size());
-    if (auto error = has_an_object_a_line(in.head()) ? read_lines(in, progress) : read_objects(in, progress))
-      return tl::unexpected(std::move(*error));
-    // In third-party histories, each value may be a pair [key value], as in Jepsen's EDN. The harness's own histories
-    // have a separate field for the key.
-    if (!ours_ && !has_keys_ && !how_.keyed && how_.detects_keys) builder_.split_keys();
-    return builder_.finish();
+    return has_an_object_a_line(in.head()) ? read_lines(in, progress) : read_objects(in, progress);
   }
 
  private:
@@ -127,12 +122,10 @@ class JsonHistory {
   void go_on_behind(std::string_view text);
 
   const Reading& how_;
-  HistoryBuilder builder_;
+  HistoryBuilder& builder_;
   std::deque<Repeats> repeats_;    // the caches of repeated values, one per chunk that is parsed in parallel
   int64_t line_ = 1, column_ = 1;  // the position in the file at which the current text begins
   bool first_ = true;
-  bool ours_ = false;      // the file begins with the harness's test record
-  bool has_keys_ = false;  // an operation had the field "key"
   enum class Around { kBegin, kObjects, kArray, kEnd } around_ = Around::kBegin;
 };
 
@@ -253,7 +246,7 @@ std::optional<ReadError> JsonHistory::read_objects(TextInput& in, ProgressMeter&
 }
 
 std::optional<ReadError> JsonHistory::add(Piece& piece) {
-  has_keys_ = has_keys_ || piece.has_keys;
+  if (piece.has_keys) builder_.expect_keys_apart();
   auto other = piece.others.begin();
   for (size_t i = 0; i <= piece.events.size(); ++i) {
     for (; other != piece.others.end() && other->events_before == i; ++other) {
@@ -264,7 +257,7 @@ std::optional<ReadError> JsonHistory::add(Piece& piece) {
         return error_at(piece.text, other->offset + (field != std::string_view::npos ? field : 0), bad->reason);
       }
       if (first_ && other->record["type"].string() == "test") {
-        ours_ = true;
+        builder_.expect_keys_apart();
         builder_.expect_one_clock();
       }
       first_ = false;
@@ -282,8 +275,8 @@ std::optional<ReadError> JsonHistory::add(Piece& piece) {
 
 }  // namespace
 
-tl::expected<PackedHistory, ReadError> read_json_lines(TextInput& in, const Reading& how) {
-  return JsonHistory(how).read(in);
+std::optional<ReadError> add_json_events(HistoryBuilder& builder, TextInput& in, const Reading& how) {
+  return JsonHistory(builder, how).read(in);
 }
 
 }  // namespace checkers

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <ranges>
 #include <utility>
 
 #include "checkers/base/names.h"
@@ -104,11 +105,12 @@ struct CsvHeader {
   bool has(FieldRole role) const { return place(role) < roles.size(); }
 };
 
-void find_roles(CsvHeader& header, const RowReading& given) {
+void find_roles(CsvHeader& header, const GivenReading& given) {
   std::vector<std::string> names;
-  for (const auto& column : header.row) names.push_back(column.first);
+  // A wider header is refused, once it is known to be the header.
+  for (const auto& column : header.row | std::views::take(kMaxFieldsOfOperation)) names.push_back(column.first);
   const RowFields fields = guess_fields(names, given);
-  header.roles.assign(names.size(), FieldRole::kIgnored);
+  header.roles.assign(header.row.size(), FieldRole::kIgnored);
   for (size_t role = 0; role < kRoleCount; ++role) {
     for (const uint32_t column : fields[static_cast<FieldRole>(role)])
       header.roles[column] = static_cast<FieldRole>(role);
@@ -116,7 +118,7 @@ void find_roles(CsvHeader& header, const RowReading& given) {
 }
 
 // Reads all log lines once, because any of them may name another column.
-tl::expected<CsvHeader, ReadError> header_of_log_lines(std::string_view text, const RowReading& given) {
+tl::expected<CsvHeader, ReadError> header_of_log_lines(std::string_view text, const GivenReading& given) {
   CsvCursor log{.text = text, .separator = ' ', .names = given.columns, .plain_columns = given.columns.size()};
   CsvHeader header{log};
   bool has_last_column = false;
@@ -135,7 +137,7 @@ tl::expected<CsvHeader, ReadError> header_of_log_lines(std::string_view text, co
 }
 
 // For a file without a header. Its separator is the one that gives the first row a cell for each name.
-std::optional<CsvHeader> given_header(std::string_view text, const RowReading& given) {
+std::optional<CsvHeader> given_header(std::string_view text, const GivenReading& given) {
   for (const char separator : {',', ';', '\t', '|'}) {
     CsvCursor first{text, separator};
     if (!first.next()) continue;
@@ -150,7 +152,7 @@ std::optional<CsvHeader> given_header(std::string_view text, const RowReading& g
 }
 
 // The header is the first line that names a time and what was done. A title may stand above it.
-std::optional<CsvHeader> csv_header(std::string_view text, const RowReading& given) {
+std::optional<CsvHeader> csv_header(std::string_view text, const GivenReading& given) {
   using enum FieldRole;
   constexpr int64_t kMostLines = 20;
   for (int64_t line = 1; line <= kMostLines; ++line) {
@@ -218,11 +220,15 @@ Value with_plain_integers(const Value& value) {
     for (const Value& each : value.list()) elements.push_back(with_plain_integers(each));
     return elements;
   }
+  if (value.is_map()) {
+    Map parts;
+    for (const auto& [name, part] : value.map()) parts.emplace_back(name, with_plain_integers(part));
+    return parts;
+  }
   Value plain = value;
-  for (const auto& [name, part] : value.map()) plain.set(name, with_plain_integers(part));
   if (value.is_string() || value.is_double())
     plain = cell_value(value.is_string() ? value.string() : to_json(value), false);
-  return plain.is_int() || value.is_map() ? plain : value;
+  return plain.is_int() ? plain : value;
 }
 
 // True for a value that has been turned into a fraction: a long integer, or in a file with appends a text of digits.
@@ -298,7 +304,7 @@ std::string fill_row(CsvHeader& header, CsvCursor& csv, bool appends, Repeats& r
 
 bool looks_like_csv(std::string_view head) { return csv_header(head, {}).has_value(); }
 
-std::optional<ReadError> add_csv_rows(RowTable& table, std::string_view text, const RowReading& given,
+std::optional<ReadError> add_csv_rows(RowTable& table, std::string_view text, const GivenReading& given,
                                       const Reading& how) {
   if (const size_t bad = find_no_utf8(text); bad != std::string::npos)
     return error_in(text, bad, "this is not UTF-8: save the file as CSV UTF-8");
@@ -310,9 +316,10 @@ std::optional<ReadError> add_csv_rows(RowTable& table, std::string_view text, co
   }
   if (!header)
     return ReadError{1, 1, "expected a header with the columns f and start, or with those that --field names for them"};
+  const int64_t header_line = std::max<int64_t>(1, header->below.line - 1);
+  if (header->row.size() > kMaxFieldsOfOperation) return ReadError{header_line, 1, too_many_fields()};
   if (const std::string_view twice = name_twice(header->row); twice.data() != nullptr)
-    return ReadError{std::max<int64_t>(1, header->below.line - 1), 1,
-                     fmt::format("column \"{}\" appears twice", twice)};
+    return ReadError{header_line, 1, fmt::format("column \"{}\" appears twice", twice)};
   const bool appends = has_appends(*header);
   Repeats repeats;
   ProgressMeter progress(how, "bytes read", text.size());

@@ -5,7 +5,7 @@
 
 namespace checkers {
 
-std::optional<ReadError> add_edn_rows(RowTable& table, std::string_view text, const RowReading& /*given*/,
+std::optional<ReadError> add_edn_rows(RowTable& table, std::string_view text, const GivenReading& /*given*/,
                                       const Reading& how) {
   EdnReader edn(text);
   ProgressMeter progress(how, "bytes read", text.size());
@@ -21,6 +21,7 @@ std::optional<ReadError> add_edn_rows(RowTable& table, std::string_view text, co
     if (!row || !row->is_map()) return no_map;
     if (!time.is_null()) table.add("time", time);
     for (const auto& [name, value] : row->map()) table.add(name, value);
+    if (table.is_too_wide()) return ReadError{no_map.line, no_map.column, too_many_fields()};
     table.end_row(no_map.line);
     if (!progress.advance(edn.offset() - from)) return edn.error("interrupted while it was read");
   }

@@ -130,6 +130,7 @@ std::optional<ReadError> add_objects(RowTable& table, std::string_view text, siz
       Value value;
       if (!json.expect(':') || !json.read_data(value)) return error(json.reason());
       if (!table.add(name, std::move(value))) return error(fmt::format("field \"{}\" appears twice", name));
+      if (table.is_too_wide()) return error(too_many_fields());
     }
     if (!json.skip('}') && !json.expected("',' or '}'")) return error(json.reason());
     table.end_row(line);
@@ -137,7 +138,7 @@ std::optional<ReadError> add_objects(RowTable& table, std::string_view text, siz
   return in_array ? std::optional(error("expected ']', found the end of the file")) : std::nullopt;
 }
 
-std::optional<ReadError> add_wrapped(RowTable& table, std::string_view text, const RowReading& given,
+std::optional<ReadError> add_wrapped(RowTable& table, std::string_view text, const GivenReading& given,
                                      const Reading& how) {
   Wrapper wrapper(text);
   if (!wrapper.whole && !wrapper.json.reason().empty())
@@ -192,7 +193,7 @@ bool looks_like_json_rows(std::string_view head) {
          (first["type"].is_null() && first["process"].is_null() && is_row(fields_of_next(json)));
 }
 
-std::optional<ReadError> add_json_rows(RowTable& table, std::string_view text, const RowReading& given,
+std::optional<ReadError> add_json_rows(RowTable& table, std::string_view text, const GivenReading& given,
                                        const Reading& how) {
   if (given.rows || is_wrapped(text.substr(0, TextInput::kBlock))) return add_wrapped(table, text, given, how);
   return add_objects(table, text, 0, how);

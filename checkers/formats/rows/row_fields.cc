@@ -57,17 +57,17 @@ std::pair<std::string, int64_t> stem_and_unit(const std::string& name) {
 
 class FieldGuess {
  public:
-  FieldGuess(const RowTable& table, const RowReading& given)
+  FieldGuess(const RowTable& table, const GivenReading& given)
       : table_(table), columns_(table.columns()), given_(given), claimed_(columns_.size()) {}
 
-  // Returns the first of the user's paths that no row has, or "".
+  // Returns the first of the user's paths that has a role and that no row has, or "".
   std::string take_given() {
     std::string missing;
     for (const auto& [role, paths] : given_.fields) {
       for (const std::string& path : paths) {
         const uint32_t column = table_.column_at(path);
         if (column != RowTable::kTop) claim(role, column);
-        if (column == RowTable::kTop && missing.empty()) missing = path;
+        if (column == RowTable::kTop && role != kIgnored && missing.empty()) missing = path;
       }
     }
     return missing;
@@ -395,6 +395,12 @@ class FieldGuess {
     if (list.lists == 0 || first == RowTable::kTop || second == RowTable::kTop ||
         columns_[first].filled != table_.rows().size() || !is_of_store())
       return;
+    // If answers repeat the key, the values are pairs [key value], which are split later.
+    const auto repeats_key = [&](const RowTable::Row& row) {
+      const List& output = fields_.value(row, kOutput).list();
+      return output.size() >= 2 && output[0] == row[first] && row.find(second) != nullptr;
+    };
+    if (std::ranges::any_of(table_.rows(), repeats_key)) return;
     fields_[kKey] = {first};
     fields_[kInput] = {second};
     if (const uint32_t third = table_.column_at(list.path + ".2"); third != RowTable::kTop && some_row(is_cas)) {
@@ -405,7 +411,7 @@ class FieldGuess {
 
   const RowTable& table_;
   const std::vector<Column>& columns_;
-  const RowReading& given_;
+  const GivenReading& given_;
   std::vector<bool> claimed_;
   RowFields fields_;
   uint32_t input_struct_ = RowTable::kTop;
@@ -435,7 +441,7 @@ std::string RowFields::operation(const RowTable::Row& row) const {
   return name.map().size() == 1 ? name.map()[0].first : text_of_cell(name);
 }
 
-tl::expected<RowFields, std::string> guess_fields(const RowTable& table, const RowReading& given) {
+tl::expected<RowFields, std::string> guess_fields(const RowTable& table, const GivenReading& given) {
   FieldGuess guess(table, given);
   const std::string missing = guess.take_given();
   if (missing.empty()) return guess.guess();
@@ -445,7 +451,7 @@ tl::expected<RowFields, std::string> guess_fields(const RowTable& table, const R
       fmt::format("no row has the field \"{}\": the available fields are {}", missing, fmt::join(paths, ", ")));
 }
 
-RowFields guess_fields(const std::vector<std::string>& names, const RowReading& given) {
+RowFields guess_fields(const std::vector<std::string>& names, const GivenReading& given) {
   RowTable header;
   for (const std::string& name : names) header.add(name, Value());
   header.end_row(1);

@@ -6,7 +6,7 @@
 #include <tl/expected.hpp>
 #include <vector>
 
-#include "checkers/formats/rows/row_reading.h"
+#include "checkers/formats/events/reading_flags.h"
 #include "checkers/formats/rows/row_table.h"
 
 namespace checkers {
@@ -27,9 +27,9 @@ class RowFields {
 };
 
 // Fails if `given` names a field that no row has.
-tl::expected<RowFields, std::string> guess_fields(const RowTable& table, const RowReading& given);
+tl::expected<RowFields, std::string> guess_fields(const RowTable& table, const GivenReading& given);
 // The same from the names in a header. Column i has names[i], if they all differ.
-RowFields guess_fields(const std::vector<std::string>& names, const RowReading& given);
+RowFields guess_fields(const std::vector<std::string>& names, const GivenReading& given);
 
 int64_t unit_in_name(const std::string& name);  // in nanoseconds, from a name such as start_ms; or 0
 bool is_call_word(const Value& event);

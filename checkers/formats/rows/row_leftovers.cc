@@ -110,12 +110,14 @@ std::string name_in_events(const RowTable::Column& column) {
   return is_word_of(column.name, " type index time process f key value test ") ? "other_" + column.name : column.name;
 }
 
-void account_for_leftovers(RowAccount& account, const std::vector<int64_t>& rows, std::deque<Interval>& intervals) {
+void account_for_leftovers(RowAccount& account, const std::vector<int64_t>& rows, std::deque<Interval>& intervals,
+                           const Reading& how) {
   const bool reads_are_blank = std::ranges::all_of(intervals, [](const Interval& interval) {
     return says_nothing(interval.output) || key_value_verb(interval.invocation.f) != KeyValueVerb::kGet;
   });
   for (size_t i = 0; i < rows.size(); ++i) {
     if (rows[i] == 0) continue;
+    if (how.stop && how.stop()) return;
     const RowTable::Column& column = account.table->columns()[i];
     account.ignored[column.path] = rows[i];
     // The model of key-value stores uses a version itself.

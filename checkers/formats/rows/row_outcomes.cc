@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "checkers/formats/events/value_flags.h"
 #include "checkers/formats/syntax/characters.h"
 
 namespace checkers {
@@ -36,11 +37,6 @@ bool has_not_found_clause(const std::string& error) {
   return false;
 }
 
-// What the operation's "no" is called, if it can answer so.
-std::optional<Meaning> negative_answer(Verb verb) {
-  if (!verb || verb == KeyValueVerb::kPut || verb == KeyValueVerb::kAppend) return std::nullopt;
-  return verb == KeyValueVerb::kGet ? Meaning::kAbsent : Meaning::kRefused;
-}
 bool is_conditional(Verb verb) { return verb == KeyValueVerb::kCas || verb == KeyValueVerb::kPutIfAbsent; }
 bool is_set(const Value& flag) { return flag.boolean() || flag.integer() == 1 || flag.string() == "true"; }
 
@@ -160,10 +156,7 @@ void RowOutcomes::survey_flags() {
 }
 
 bool RowOutcomes::fits(const FieldRule& rule, const RowTable::Row& row) const {
-  if (rule.column != RowTable::kTop) {
-    const Value& value = row[rule.column];
-    return says_nothing(value) ? rule.pattern.empty() : matches(rule.pattern, text_of_cell(value));
-  }
+  if (rule.column != RowTable::kTop) return matches_field(rule.pattern, row[rule.column]);
   const auto says_it = [&](uint32_t column) {
     return !says_nothing(row[column]) && matches(rule.pattern, text_of_cell(row[column]));
   };
@@ -179,8 +172,7 @@ bool RowOutcomes::is_skipped(const RowTable::Row& row) const {
 
 std::optional<RowOutcomes::Outcome> RowOutcomes::by_rules(const RowTable::Row& row, Verb verb) const {
   for (const FieldRule& rule : rules_) {
-    const bool negative = rule.meaning == Meaning::kAbsent || rule.meaning == Meaning::kRefused;
-    if ((negative && verb && negative_answer(verb) != rule.meaning) || !fits(rule, row)) continue;
+    if (!can_mean(verb, rule.meaning) || !fits(rule, row)) continue;
     const auto flag = flags_.find(rule.column);
     if (flag != flags_.end() && flag->second.conditions_only && verb && !is_conditional(verb)) continue;
     return Outcome{rule.meaning, rule.column == RowTable::kTop

@@ -8,10 +8,6 @@
 
 namespace checkers {
 
-std::string text_of_cell(const Value& value) {
-  return value.is_string() || value.is_null() ? value.string() : to_json(value);
-}
-
 const RowTable::Cell* RowTable::Row::find(uint32_t column) const {
   for (const Cell& cell : cells) {
     if (cell.column == column) return &cell;
@@ -36,6 +32,7 @@ uint32_t RowTable::column_of(uint32_t parent, std::string_view name) {
   if (fresh) {
     columns_.push_back({text, parent == kTop ? text : columns_[parent].path + "." + text, parent});
     last_rows_.push_back(0);
+    top_columns_ += parent == kTop;
   }
   return entry->second;
 }

@@ -8,15 +8,10 @@
 #include <string_view>
 #include <vector>
 
+#include "checkers/formats/events/reading_flags.h"
 #include "checkers/value.h"
 
 namespace checkers {
-
-// A string as it is, null as "", and any other value as JSON.
-std::string text_of_cell(const Value& value);
-inline bool says_nothing(const Value& value) {
-  return value.is_null() || (value.is_string() && value.string().empty());
-}
 
 class RowTable {
  public:
@@ -50,6 +45,7 @@ class RowTable {
 
   // Adds a field to the next row. Returns false if that row has it already.
   bool add(std::string_view name, Value value);
+  bool is_too_wide() const { return top_columns_ > kMaxFieldsOfOperation; }  // the reader must stop then
   void end_row(int64_t line);
   void begin_file(std::string name) { files_[rows_.size()] = std::move(name); }
 
@@ -68,6 +64,7 @@ class RowTable {
   void add_cell(uint32_t column, Value value, int depth);
 
   std::vector<Column> columns_;
+  size_t top_columns_ = 0;
   std::map<std::pair<uint32_t, std::string>, uint32_t> numbers_;
   std::vector<size_t> last_rows_;  // for each column, the last row that has it, counted from 1
   std::vector<Cell> next_;

@@ -241,7 +241,7 @@ class RowTimes {
     }
     const bool is_date = clock_ != Stamp::Kind::kNumber;
     const auto tick = std::min<int64_t>(std::max(start_tick_.size, end_tick_.size), is_date ? 1'000'000'000 : 1);
-    if (account_.given.times == RowReading::Times::kRounded) {
+    if (account_.given.times == GivenReading::Times::kRounded) {
       for (Interval& interval : intervals_)
         (from_ == FieldRole::kEnd ? interval.start : interval.end) += from_ == FieldRole::kEnd ? -tick : tick;
     } else if (!account_.given.times && tick * (is_date ? 1 : unit_) > 1) {

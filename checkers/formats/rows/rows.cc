@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "checkers/formats/events/jepsen_operation.h"
+#include "checkers/formats/events/value_flags.h"
 #include "checkers/formats/rows/row_outcomes.h"
 
 namespace checkers {
@@ -166,18 +167,22 @@ class RowInterpreter {
         table_(*account.table),
         fields_(account.fields),
         how_(how),
-        builder_(HistoryBuilder::Clock::kOne, how) {}
+        builder_(HistoryBuilder::Clock::kOne) {}
 
   tl::expected<PackedHistory, RowError> read() {
     if (auto error = find_pairs()) return tl::unexpected(std::move(*error));
     name_operations(account_);
     if (auto error = read_operations()) return tl::unexpected(std::move(*error));
+    if (auto error = split_keys()) return tl::unexpected(std::move(*error));
     if (auto error = why_reads_cannot_match_writes()) return tl::unexpected(std::move(*error));
     if (!named_.empty()) number_names();
+    for (const std::string& path : account_.given.ignored()) {
+      if (table_.column_at(path) == RowTable::kTop) builder_.history.notes.push_back(note_on_missing_field(path));
+    }
     long double unit = 1;
     if (auto error = read_times(account_, intervals_, unit)) return tl::unexpected(std::move(*error));
     read_values(account_, intervals_, std::move(refusals_));
-    account_for_leftovers(account_, left_, intervals_);
+    account_for_leftovers(account_, left_, intervals_, how_);
     account_.meanings[Meaning::kOk][""] = std::ranges::count(intervals_, EventType::kOk, &Interval::outcome);
     return history_of(std::move(intervals_), unit, builder_, how_, &account_.origins)
         .map_error([](const ReadError& error) {
@@ -252,15 +257,13 @@ class RowInterpreter {
         ++account_.meanings[Meaning::kUnknown]["no return"];
       } else {
         RowOutcomes::Outcome outcome = outcomes.of(table_.rows()[pair.answer], name.verb, interval.invocation.key);
-        const bool conditional = name.verb == KeyValueVerb::kCas || name.verb == KeyValueVerb::kPutIfAbsent;
-        const bool repeats = name.verb == KeyValueVerb::kCas && interval.output == interval.invocation.value;
-        if (conditional && outcome.meaning != Meaning::kOk && !repeats)
+        if (outcome.meaning != Meaning::kOk && may_show_held_value(interval, name.verb))
           refusals_[intervals_.size() - 1] = std::exchange(interval.output, Value());
         apply(std::move(outcome), interval);
       }
     }
     outcomes.add_doubts();
-    if (delete_refused_ && !fields_.has(kFound) && !account_.given.for_program) mark_deletes_as_found();
+    if (delete_refused_ && !fields_.has(kFound) && !account_.given.for_program) mark_deletes_as_found(intervals_);
     left_ = cells.left();
     return std::nullopt;
   }
@@ -290,17 +293,37 @@ class RowInterpreter {
     return std::nullopt;
   }
 
-  // In a store that refuses to delete an absent key, a successful delete shows that the key existed.
-  void mark_deletes_as_found() {
-    for (Interval& interval : intervals_) {
-      if (interval.outcome == EventType::kOk && is_delete(interval) &&
-          (says_nothing(interval.output) || folded(interval.output.string()) == "ok"))
-        interval.output = true;
+  // Splits values [key value] by the same rules as HistoryBuilder does, but before anything is guessed from them.
+  std::optional<RowError> split_keys() {
+    if (!how_.keyed && !has_pairs()) return std::nullopt;
+    KeyTexts keys(builder_.history);
+    for (size_t i = 0; i < intervals_.size(); ++i) {
+      Event& call = intervals_[i].invocation;
+      Value& output = intervals_[i].output;
+      if (call.process == kNemesisProcess || !call.key.empty()) continue;
+      if (call.value.is_null() && output.list().size() == 2) call.value = List{output.list()[0], Value()};
+      if (!has_room_for_key(call.f, call.value)) return RowError{account_.pairs[i].call, expected_a_pair(call.value)};
+      if (intervals_[i].outcome == EventType::kOk && !is_bare_answer(output) &&
+          (!has_room_for_key(call.f, output) || output.list()[0] != call.value.list()[0]))
+        return RowError{account_.pairs[i].answer, expected_a_pair(output)};
+      remove_repeated_key(call, output);
+      if (const auto refusal = refusals_.find(i); refusal != refusals_.end())
+        remove_repeated_key(call, refusal->second);
+      split_key(call, keys);
     }
+    account_.conventions.emplace_back("values are pairs [key value]");
+    return std::nullopt;
   }
 
-  static bool is_delete(const Interval& interval) {
-    return key_value_verb(interval.invocation.f) == KeyValueVerb::kDelete;
+  bool has_pairs() const {
+    if (!how_.detects_keys || fields_.has(kKey) || account_.given.fields.contains(kKey)) return false;
+    KeyDetection detection;
+    for (auto each = intervals_.begin(); each != intervals_.end() && detection.is_possible(); ++each) {
+      if (each->invocation.process == kNemesisProcess) continue;
+      detection.note_invocation(each->invocation);
+      if (each->outcome == EventType::kOk) detection.note_answer(each->invocation, each->output);
+    }
+    return detection.found_pairs();
   }
 
   const Name& read_call(const RowTable::Row& row, Interval& interval) {
@@ -356,7 +379,9 @@ class RowInterpreter {
       const RowTable::Row& answer = table_.rows()[pair.answer];
       cells.begin(answer);
       interval.output = cells.take(fields_.cell(answer, kOutput) != nullptr ? kOutput : kValue);
-      if (name.value_is_output && call.value == interval.output && !is_list_of_steps(call.value)) call.value = Value();
+      const bool may_be_key = call.value.list().size() == 2 && call.value.list()[1].is_null();
+      if (name.value_is_output && call.value == interval.output && !may_be_key && !is_list_of_steps(call.value))
+        call.value = Value();
       for (const FieldRole repeated : {kInput, kExpected, kNew}) cells.take(repeated);
       const Value& beside = fields_.value(answer, kValue);
       if (says_nothing(beside) || beside == Value(0) || beside == interval.output || beside == call.value ||
@@ -370,17 +395,13 @@ class RowInterpreter {
 
   void apply(RowOutcomes::Outcome outcome, Interval& interval) {
     using enum Meaning;
-    interval.outcome = outcome.meaning == kFailed    ? EventType::kFail
-                       : outcome.meaning == kUnknown ? EventType::kInfo
-                                                     : EventType::kOk;
     if (outcome.error_is_answer) {
       interval.output = std::move(outcome.error);
     } else if (!outcome.error.is_null()) {
       interval.fields.set("error", std::move(outcome.error));
     }
-    if (outcome.meaning == kAbsent) interval.output = Value();
-    if (outcome.meaning == kRefused) interval.output = false;
-    delete_refused_ |= outcome.meaning == kRefused && is_delete(interval);
+    set_meaning(interval, outcome.meaning);
+    delete_refused_ |= outcome.meaning == kRefused && key_value_verb(interval.invocation.f) == KeyValueVerb::kDelete;
     // Beside a flag that says yes, the value that a compare-and-set expected or left is no news.
     if (outcome.says_yes &&
         (interval.output.is_null() || std::ranges::count(interval.invocation.value.list(), interval.output) > 0))

@@ -18,19 +18,15 @@ struct RowPair {
   uint32_t call = 0, answer = 0;
 };
 
-// How a table was read.
-struct RowAccount {
+// How a table was read. For a file of events, there is no table, and only the base class is filled in.
+struct RowAccount : ReadingAccount {
   std::shared_ptr<const RowTable> table;
-  RowReading given;
   RowFields fields;
   std::vector<RowPair> pairs;        // by interval
   std::vector<EventOrigin> origins;  // by the index of the event
 
-  // The rows, by what they say.
-  std::map<Meaning, std::map<std::string, int64_t>> meanings;
   std::map<std::string, std::string> renamed;  // operations
   std::map<std::string, int64_t> ignored;      // fields, with the number of rows that have them
-  std::vector<std::string> conventions;        // such as "values are compared as text"
   std::vector<ReadingDoubt> doubts;
   ReadingFlags suggested;  // for operations whose names mean nothing to the checkers
 
@@ -49,12 +45,12 @@ tl::expected<PackedHistory, RowError> read_rows(RowAccount& account, const Readi
 
 bool looks_like_json_rows(std::string_view head);
 // Adds objects that follow one another or stand in arrays, or in one array inside an object.
-std::optional<ReadError> add_json_rows(RowTable& table, std::string_view text, const RowReading& given,
+std::optional<ReadError> add_json_rows(RowTable& table, std::string_view text, const GivenReading& given,
                                        const Reading& how);
-std::optional<ReadError> add_edn_rows(RowTable& table, std::string_view text, const RowReading& given,
+std::optional<ReadError> add_edn_rows(RowTable& table, std::string_view text, const GivenReading& given,
                                       const Reading& how);
 bool looks_like_csv(std::string_view head);
-std::optional<ReadError> add_csv_rows(RowTable& table, std::string_view text, const RowReading& given,
+std::optional<ReadError> add_csv_rows(RowTable& table, std::string_view text, const GivenReading& given,
                                       const Reading& how);
 
 // The steps of read_rows(), in its order. intervals[i] belongs to account.pairs[i].
@@ -65,7 +61,8 @@ std::optional<RowError> read_times(RowAccount& account, std::deque<Interval>& in
 void read_values(RowAccount& account, std::deque<Interval>& intervals, std::map<size_t, Value> refusals);
 // In row_leftovers.cc. A field without a role must not take a name that an event has for itself.
 std::string name_in_events(const RowTable::Column& column);
-// `rows` counts, for each column, the rows in which it had no role.
-void account_for_leftovers(RowAccount& account, const std::vector<int64_t>& rows, std::deque<Interval>& intervals);
+// `rows` counts, for each column, the rows in which it had no role. It ends early if `how` asks to stop.
+void account_for_leftovers(RowAccount& account, const std::vector<int64_t>& rows, std::deque<Interval>& intervals,
+                           const Reading& how);
 
 }  // namespace checkers

@@ -138,14 +138,14 @@ class TestOperations(Case):
                 self.expect(code, table(rows, delimiter=";", quoting=csv.QUOTE_ALL).replace(".", ",").encode("utf-16"))
 
     def test_an_unknown_outcome_may_take_effect_late(self) -> None:
-        reads = [row(0, "read", None, 5, 6), row(0, "read", 1, 7, 8)]
+        later = [row(0, "read", None, 5, 6), row(0, "read", 1, 7, 8), row(0, "write", 2, 9, 10)]
         cases: list[tuple[int, Row]] = [
             (INVALID, {}), (VALID, {"end": None}), (VALID, {"end": 0}), (VALID, {"end": 2**63 - 1}), (VALID, {"error": "EOF"}),
             (VALID, {"status": "info"}), (INVALID, {"outcome": "fail", "end": None}), (REFUSED, {"outcome": "so-so"}),
             (VALID, {"end": float("nan")}), (VALID, {"status": "failed", "error": "timed out"}),
             (INVALID, {"status": "failed", "error": "no leader"})]
         for code, change in cases:
-            self.expect(code, lines([row(0, "write", 1, 1, 2) | change, *reads]))
+            self.expect(code, lines([row(0, "write", 1, 1, 2) | change, *later]))
 
     def test_other_names_and_notations(self) -> None:
         for code, seen in ((VALID, 2), (INVALID, 1)):
@@ -154,8 +154,8 @@ class TestOperations(Case):
                  "Return": at + 1} for f, asked, got, at in (("put", "2", "", 1), ("get", "", str(seen), 3))))
             self.expect(code, lines([row(0, "write", 2, 1, 2), row(0, "read", float(seen), 3, 4)]))
             header = ",Client ID,Op,Value,Start (ms),End (ms)\n"
-            self.expect(code, f'Run 7\n\n{header}0,0,cas,"(None, 2)",1,NaN\n,,,,,\n{header}0,1,read,{seen}.0,3,4.0\n',
-                        "", "--initial=null")
+            self.expect(code, f'Run 7\n\n{header}0,0,cas,"(None, 2)",1,NaN\n,,,,,\n{header}0,1,read,{seen}.0,3,4.0\n'
+                        f'0,1,cas,"({seen}, 3)",5,6\n', "", "--initial=null")
             self.expect(code, f"op,key,value,call,return\nput,k,1,1,2\nappend,k,2,3,4\nget,k,1{seen},5,6")
 
     def test_a_refusal_shows_a_good_line(self) -> None:
@@ -254,10 +254,12 @@ class TestReadings(Case):
         swap = {"op": "cas", "key": "x", "expected": "z", "value": "c", "applied": False, "outcome": "ok"}
         for code, last in ((VALID, "b"), (INVALID, "a"), (INVALID, "c")):
             writes = [put(value, applied=True, outcome="ok") for value in "ab"]
-            self.expect(code, lines(calls(*writes, swap, get(last, applied=False, outcome="ok"))))
+            swapped = swap | {"expected": "b", "applied": True}
+            self.expect(code, lines(calls(*writes, swap, get(last, applied=False, outcome="ok"), swapped)))
 
     def test_an_answer_without_a_meaning_gets_advice(self) -> None:
-        history = lines(calls(put("a"), {"op": "cas", "expected": "z", "new": "c", "output": "mismatch"}, get("a")))
+        history = lines(calls(put("a"), {"op": "cas", "expected": "z", "new": "c", "output": "mismatch"}, get("a"),
+                              {"op": "cas", "expected": "a", "new": "c", "output": True}))
         self.expect(UNKNOWN, history, "--refused TEXT")
         self.expect(VALID, history, "", "--refused", "mismatch")
 
@@ -282,7 +284,8 @@ class TestReadings(Case):
             self.expect(UNKNOWN, lines(calls(*written, {**missed, detail: "404"})), "--refused 404")
         written = put("a", status="ok"), get("a", status="ok")
         self.expect(UNKNOWN, lines(calls(*written, {"op": "delete", "status": "MISSING"})), "--refused MISSING")
-        self.expect(VALID, lines(calls(*written, {"op": "delete", "status": "LATER"}, put("b", status="LATER"))))
+        self.expect(VALID, lines(calls(*written, {"op": "delete", "status": "LATER"}, put("b", status="LATER"),
+                                       {"op": "delete", "status": "ok"})))
 
     def test_log_lines_need_their_columns_named(self) -> None:
         for columns, log in (
@@ -342,7 +345,7 @@ class TestReadings(Case):
                      calls(put("a"), get("a"), get(error="no entry x in shard 12"), get(error="timeout")),
                      calls(put("a"), get("a"), get(ok=False)),
                      calls(put("a"), put("b", status="stored"), get("a", status="ok")),
-                     calls(put("a", status="failed"), get("a")),
+                     calls(put("a", status="failed"), get("a"), put("b", status="ok")),
                      calls(get(-1), put(1), get(1)),
                      calls(put(1), get(1), get("1")),
                      calls(get(-1), put(1), get(1), get("1")),
@@ -376,7 +379,8 @@ class TestReadings(Case):
         for says, flag in (("no row has the field", "--field=key=k"), ("the roles are", "--field=keys=key"),
                            ("no such array", "--rows=a"), ("exact or text", "--values=7"), ("ns, us, ms or s", "--unit=start=days")):
             self.expect(REFUSED, plain, says, flag)
-        self.expect(REFUSED, "0 :invoke :read nil\n", "apply only to", "--absent=0")
+        self.expect(REFUSED, "0 :invoke :read nil\n", "do not apply to the format jepsen-log", "--field=key=k")
+        self.expect(REFUSED, "w(1,1,0,0)\n", "do not apply to the format plume", "--absent=0")
         self.expect(REFUSED, json.dumps({"a": calls(put("a")), "b": calls(get("a"))}), "--rows a, --rows b")
         self.expect(UNKNOWN, lines({"op": f, "input": asked, "output": got, "start": at, "end": at}
                                    for f, asked, got, at in (("store", 1, None, 1), ("load", None, 1, 2))),
@@ -569,7 +573,8 @@ class TestCorrections(Case):
 
     def test_a_refusal_that_a_flag_misses_is_no_success(self) -> None:
         history = lines([row(0, "cas", ["x", "y"], 1, 2) | {"output": {"mismatch": None}}, row(0, "write", "a", 3, 4),
-                         row(0, "cas", ["x", "y"], 5, 6) | {"output": {"mismatch": "a"}}, row(0, "read", "a", 7, 8)])
+                         row(0, "cas", ["x", "y"], 5, 6) | {"output": {"mismatch": "a"}}, row(0, "read", "a", 7, 8),
+                         row(0, "cas", ["a", "y"], 9, 10) | {"output": True}])
         self.expect(UNKNOWN, history, "--model ./PROGRAM", "--refused", "output.mismatch=*")
         self.expect(VALID, history, "", "--refused", "*mismatch*")
 
@@ -584,7 +589,8 @@ class TestCorrections(Case):
         for success, code in ("false", VALID), ("true", INVALID):
             history = "".join(f'{{:process 0, :type :invoke, :key "k", :f {call}}}\n{{:process 0, :type :ok, :key "k", :f {answer}}}\n'
                               for call, answer in ((':set, :value "a"', ":set"), (":get", ':get, :value "a"'),
-                                                   (':cas, :value "c", :oldValue "b"', f':cas, :success "{success}"')))
+                                                   (':cas, :value "c", :oldValue "b"', f':cas, :success "{success}"'),
+                                                   (':cas, :value "d", :oldValue "a"', ':cas, :success "true"')))
             self.expect(UNKNOWN, history, "--field ROLE=NAME")
             self.expect(code, history, "", "--field", "expected=oldValue")
             self.expect(code, f"[{history}]", "", "--field", "expected=oldValue")
@@ -733,7 +739,9 @@ class TestWhatWasNotRead(Case):
         refusals: list[Row] = [{"op": "cas", "old": "z", "new": "c", "swapped": False}, {"op": "setnx", "value": "c", "applied": False},
                                {"op": "cas", "old": "z", "new": "c", "outcome": "fail", "error": "mismatch"}]
         for refusal in refusals:
-            fresh, stale = (lines(calls(put("a"), put("b"), get("b"), refusal | {"output": held})) for held in "ba")
+            success = {name: {"z": "b", "fail": "ok", False: True}.get(value, value) for name, value in refusal.items()}
+            success |= {"error": None} if refusal["op"] == "cas" else {"key": "y"}
+            fresh, stale = (lines(calls(put("a"), put("b"), get("b"), refusal | {"output": held}, success)) for held in "ba")
             self.expect(VALID, fresh)
             self.expect(UNKNOWN, stale, "invalid with --cas-output exact")
             self.expect(INVALID, stale, "", "--cas-output=exact")

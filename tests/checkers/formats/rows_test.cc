@@ -33,7 +33,8 @@ TEST(Rows, MayBeginWithAMissingKeyOfAVersionedStore) {
 
 TEST(Rows, ThatTellOfAFailureInAnotherColumnProveNoLoss) {
   const auto counter = [](const std::string& column, const std::string& cell, const std::string& shown) {
-    return verdict_on_rows("f,value,start,end," + column + "\nadd,1,1,2," + cell + "\nread," + shown + ",3,4,\n");
+    return verdict_on_rows("f,value,start,end," + column + "\nadd,1,1,2," + cell + "\nread," + shown +
+                           ",3,4,\nadd,1,5,6,\n");
   };
   EXPECT_EQ(counter("status", "503", "0"), Verdict::kValid);
   EXPECT_EQ(counter("Success", "false", "0"), Verdict::kValid);

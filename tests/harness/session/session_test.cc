@@ -8,6 +8,7 @@
 #include <mutex>
 
 #include "checkers/history_file.h"
+#include "checkers/judge/conclusion.h"
 #include "harness/base/signals.h"
 #include "harness/systems/dynamo/dynamo.h"
 
@@ -60,7 +61,9 @@ TEST_F(SessionTest, CtrlCWhileItJudgesGivesUnknown) {
 TEST_F(SessionTest, ARunThatWasCutShortIsNotValid) {
   const auto session = Session::create(settings_, *dynamo_, {}).value();
   ASSERT_TRUE(session->start_nodes());
-  EXPECT_EQ(searched_by(*session), Verdict::kUnknown);
+  const checkers::History history = session->finish().value();
+  EXPECT_TRUE(history.phase_time(checkers::kStoppedEarly));
+  EXPECT_EQ(session->judge(history, 1).verdict, Verdict::kUnknown);
 }
 
 }  // namespace

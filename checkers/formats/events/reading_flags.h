@@ -1,6 +1,6 @@
-// A reading of a file of rows: which field is what, and what its words mean (docs/reference/reading-histories.md).
+// A reading of a history file: which field is what, and what its words mean (docs/reference/reading-histories.md).
 //
-// Flags fill in a part of it, and the rest is guessed from the file. Where a guess could be wrong, a ReadingDoubt has
+// Flags fill in a part of it. In a file of rows the rest is guessed. Where a guess could be wrong, a ReadingDoubt has
 // the flags for the other choice, and judge/other_readings.h tries them.
 #pragma once
 
@@ -11,7 +11,19 @@
 #include <string_view>
 #include <vector>
 
+#include "checkers/value.h"
+
 namespace checkers {
+
+// Readers and checkers look a field up by comparing names, so the time for an operation grows with the square of this.
+inline constexpr size_t kMaxFieldsOfOperation = 1000;
+std::string too_many_fields();  // the error
+
+// A string as it is, null as "", and any other value as JSON.
+std::string text_of_cell(const Value& value);
+inline bool says_nothing(const Value& value) {
+  return value.is_null() || (value.is_string() && value.string().empty());
+}
 
 // What a field is for. A guess hands out the roles in this order.
 enum class FieldRole {
@@ -55,7 +67,8 @@ std::span<const ReadingFlagHelp> reading_flags();
 
 inline constexpr const char* kInputOfReads = "input-of-reads";  // for --ignore, in place of a path
 
-struct RowReading {
+// What the flags say.
+struct GivenReading {
   struct Rule {
     std::string text;  // TEXT or FIELD=TEXT, in which * stands for anything
     Meaning meaning = Meaning::kOk;
@@ -78,9 +91,21 @@ struct RowReading {
 
   // Returns why the flag is refused, or "".
   std::string set(const ReadingFlag& flag);
+  std::span<const std::string> ignored() const;  // the paths of --ignore
+  // True if the flags say that the fields are not Jepsen's type, process, f, key and value.
+  bool changes_layout() const;
 };
 
+// The flags, and what they did to the operations.
+struct ReadingAccount {
+  GivenReading given;
+  std::map<Meaning, std::map<std::string, int64_t>> meanings;  // the operations, by what they say
+  std::vector<std::string> conventions;                        // such as "values are compared as text"
+};
+
+std::string note_on_missing_field(const std::string& path);  // which --ignore names
 bool matches(std::string_view pattern, std::string_view text);
+bool matches_field(std::string_view pattern, const Value& field);  // only an empty pattern matches an empty field
 int64_t nanos_in(std::string_view unit);  // of "ms", "micros" and the like; 0 for any other word
 
 struct ReadingDoubt {

@@ -1,4 +1,4 @@
-#include "checkers/formats/rows/row_reading.h"
+#include "checkers/formats/events/reading_flags.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -67,7 +67,7 @@ std::vector<std::string> paths_in(std::string_view list) {
 }
 
 // Sets a flag whose argument is LEFT=RIGHT.
-std::string set_pair(RowReading& reading, const ReadingFlag& flag) {
+std::string set_pair(GivenReading& reading, const ReadingFlag& flag) {
   const size_t equals = flag.argument.find('=');
   if (equals == std::string::npos) return "expected NAME=MEANING";
   const std::string left = flag.argument.substr(0, equals), right = flag.argument.substr(equals + 1);
@@ -89,6 +89,15 @@ std::string set_pair(RowReading& reading, const ReadingFlag& flag) {
 
 }  // namespace
 
+std::string too_many_fields() {
+  return fmt::format("the operations have more than {} different fields: keep data inside one field, such as value",
+                     kMaxFieldsOfOperation);
+}
+
+std::string text_of_cell(const Value& value) {
+  return value.is_string() || value.is_null() ? value.string() : to_json(value);
+}
+
 std::string_view name_of(FieldRole role) { return kRoleNames[static_cast<size_t>(role)]; }
 std::string_view name_of(Meaning meaning) { return kMeaningNames[static_cast<size_t>(meaning)]; }
 std::span<const ReadingFlagHelp> reading_flags() { return kReadingFlags; }
@@ -108,7 +117,7 @@ std::string as_typed(const ReadingFlags& flags) {
   return fmt::format("{}", fmt::join(words, " "));
 }
 
-std::string RowReading::set(const ReadingFlag& flag) {
+std::string GivenReading::set(const ReadingFlag& flag) {
   const auto& [name, argument] = flag;
   has_flags = true;
   std::string why;
@@ -138,6 +147,25 @@ std::string RowReading::set(const ReadingFlag& flag) {
     why = set_pair(*this, flag);
   }
   return why.empty() ? why : as_typed({flag}) + ": " + why;
+}
+
+std::span<const std::string> GivenReading::ignored() const {
+  const auto paths = fields.find(FieldRole::kIgnored);
+  return paths != fields.end() ? paths->second : std::span<const std::string>();
+}
+
+bool GivenReading::changes_layout() const {
+  const auto has_role = [](const std::string& path) { return is_word_of(path, " type process f key value "); };
+  return rows || !columns.empty() || fields.size() > fields.count(FieldRole::kIgnored) ||
+         std::ranges::count(rules, Meaning::kCall, &Rule::meaning) > 0 || std::ranges::any_of(ignored(), has_role);
+}
+
+std::string note_on_missing_field(const std::string& path) {
+  return fmt::format("{} changes nothing: no operation has that field", as_typed({{"ignore", path}}));
+}
+
+bool matches_field(std::string_view pattern, const Value& field) {
+  return says_nothing(field) ? pattern.empty() : matches(pattern, text_of_cell(field));
 }
 
 bool matches(std::string_view pattern, std::string_view text) {
