@@ -58,6 +58,7 @@ Recipe recipe_of(Kind kind) {
     case Kind::kBank:
       return {transactions, ":f :read, :value {1 ", "read", nullptr, json::parse(R"({"1":1})")};
     case Kind::kCustom:
+    case Kind::kOther:
       break;
     case Kind::kLog:
       return {"redis-everysec/redis-everysec.toml", ":f :append", "read", nullptr,

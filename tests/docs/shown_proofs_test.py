@@ -1,7 +1,7 @@
 """Each history in docs/reference/checkers.md is invalid, and the page shows the proof that `harness check` prints for it.
 
 A history is a block of `csv` or `json`, and its proof is the next block, of `text`.
-`pytest tests/docs/proofs_test.py --renew` rewrites the proofs.
+`pytest tests/docs/shown_proofs_test.py --renew` rewrites the proofs.
 """
 
 import difflib
@@ -43,4 +43,4 @@ def test_the_page_shows_the_proof_that_is_printed(harness, pytestconfig, heading
     elif printed != example["proof"]:
         difference = difflib.unified_diff(
             example["proof"].splitlines(True), printed.splitlines(True), f"{PAGE.name}, {heading}", "harness check")
-        pytest.fail(f"{''.join(difference)}\nto renew the page: pytest tests/docs/proofs_test.py --renew", pytrace=False)
+        pytest.fail(f"{''.join(difference)}\nto renew the page: pytest tests/docs/shown_proofs_test.py --renew", pytrace=False)
