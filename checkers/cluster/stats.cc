@@ -1,6 +1,5 @@
 // The checker `stats`. It reports counts and latencies per kind of operation. If some kind of operation never
-// succeeded, the verdict is unknown, because that kind was not tested. This holds for runs and imported histories
-// alike.
+// succeeded, the verdict is unknown, because that kind was not tested. This holds for imported histories too.
 //
 // In Jepsen, the verdict in that case is invalid. This checker follows Jepsen only if the history is imported and the
 // user selects the checker by name.
@@ -28,8 +27,7 @@ struct OutcomeCounts {
   int64_t all() const { return ok + fail + info; }
 };
 
-// Jepsen records a compare-and-set whose condition was false as failed. Other recorders call it ok, with such an
-// answer.
+// Jepsen records a compare-and-set whose condition was false as failed. Others call it ok, with such an answer.
 bool answers_no(const Operation& write) {
   const Value& answer = write.result();
   const bool shows_held = answer.map().size() == 1 && answer.map()[0].first == "held";
@@ -57,8 +55,8 @@ std::string advice_on_untested_kind(const CheckerInput& input, int64_t ok) {
     return "look in the report for why one kind of operation never succeeded; if it was rarely tried, raise "
            "--time-limit";
   if (ok == 0) return "";
-  return "record a history in which every kind of operation succeeds at least once, or name a checker with --checker "
-         "to check only what did succeed";
+  return "record a history in which every kind of operation succeeds at least once, or name a checker with "
+         "--checker to check only what did succeed";
 }
 
 }  // namespace
@@ -103,7 +101,7 @@ Result check_stats(const CheckerInput& input) {
   for (auto& [f, counts] : by_f) {
     if (never_succeeded(f, counts)) {
       never += fmt::format("no {0} succeeded, so that kind of operation was not tested; ", f);
-      if (asked && ok > 0 && all_seen)
+      if (asked && counts.ok == 0 && ok > 0 && all_seen)
         findings.add([&input, &name = f, &seen = counts] {
           const Operation& first = input.sweep.at(seen.first);
           return prove(Anomaly::kNeverSucceeded, {},

@@ -55,10 +55,10 @@ Text Semantics::argument(const Operation& operation) const {
 
 std::string Semantics::target(const Operation& operation) const {
   using enum Op;
-  const char* word = operation.is(kRead, kGet, kDrain)        ? "of"
-                     : operation.is(kAcquire, kRelease, kCas) ? "on"
-                     : operation.is(kRemove, kDequeue)        ? "from"
-                                                              : "to";
+  const char* word = operation.is(kRead, kGet, kDrain)                           ? "of"
+                     : operation.is(kAcquire, kRelease, kCas)                    ? "on"
+                     : operation.is(kRemove, kDequeue) || operation.f() == "pop" ? "from"
+                                                                                 : "to";
   return operation.key().empty() ? "" : fmt::format(" {} \"{}\"", word, operation.key());
 }
 

@@ -69,9 +69,9 @@ bool looks_like_timed_edn(std::string_view head) {
 // Tries to read the file as a Jepsen log, after format detection has failed. Detection looks only at the start of the
 // file, but a log's first operation may come after many lines of cluster setup.
 std::optional<ReadError> add_late_log_events(HistoryBuilder& builder, TextInput& in, const Reading& how) {
-  const ReadError none{1, 1,
-                       "no line of the file is an operation; expected JSON, EDN, a Jepsen log, or CSV with a header "
-                       "that includes f (the operation) and start (its start time)"};
+  ReadError none{1, 1,
+                 "no line of the file is an operation; expected JSON, EDN, a Jepsen log, or CSV with a header "
+                 "that includes f (the operation) and start (its start time)"};
   if (in.head().find('\0') != std::string_view::npos) return none;
   if (auto error = add_log_events(builder, in, how)) return error;
   return builder.events() == 0 ? std::optional(none) : std::nullopt;

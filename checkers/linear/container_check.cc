@@ -313,7 +313,8 @@ Result check_container(const CheckerInput& input, std::optional<Nanos> end) {
   const bool stack = input.data_type.name == "stack";
   Result result = check_as(stack ? Container::kStack : Container::kQueue, input, calls);
   // Many queues also call their operations push and pop.
-  if (stack && input.options.model.empty() && result.verdict == Verdict::kInvalid &&
+  const bool is_guess = input.options.model.empty() && input.history.test.workload.empty();
+  if (stack && is_guess && result.verdict == Verdict::kInvalid &&
       check_as(Container::kQueue, input, calls).verdict != Verdict::kInvalid) {
     return under_two_readings(std::move(result), "there is no violation if this is a FIFO queue and not a stack",
                               "choose the data type with --model stack or --model queue");

@@ -17,6 +17,8 @@ EXAMPLES = {
     "nemesis/faults/loose_cable.cc",
     "tests/checkers/growing_ids_test.cc",
     "workloads/likes.cc",
+    "checkers/kinds/stack.cc",
+    "workloads/stack.cc",
 }
 
 

@@ -214,9 +214,8 @@ TEST_F(TargetFileTest, ErrorsNameTheLineAndWhatWasExpected) {
             "strong-session-read-committed, read-committed, strong-read-uncommitted, strong-session-read-uncommitted, "
             "read-uncommitted, not \"all\"");
   EXPECT_EQ(error_of("workloads = [\"tree\"]" + std::string(kWhole).substr(20)),
-            "line 1: workloads: \"tree\" is not one of counter, register, lin-kv, set, g-set, log, queue, lock, "
-            "unique-ids, echo, append, "
-            "txn-register, bank, custom, cart, watch, register-delete");
+            "line 1: workloads: \"tree\" is not one of cart, counter, register, register-delete, set, g-set, lin-kv, "
+            "echo, unique-ids, lock, queue, append, txn-register, bank, log, watch, custom");
   EXPECT_EQ(error_of("[node]\ncomand = [\"a\"]"), "line 2: unknown field node.comand: did you mean command?");
   EXPECT_EQ(error_of("node = \"a\""), "line 1: node: expected a section [node]");
   EXPECT_EQ(error_of("name = ").substr(0, 7), "line 1:");
