@@ -24,6 +24,7 @@ add_library(checkers STATIC
   datatypes/kind_rules.cc
   datatypes/recognition.cc
   kinds/all.cc
+  findings/text.cc
   judge/shapes.cc
   linear/container_check.cc
   linear/container_model.cc
@@ -109,6 +110,8 @@ warm_sources(checkers
   durability/list_end.cc
   durability/recovery.cc
   durability/register_end.cc
+  findings/anomaly.cc
+  findings/proof.cc
   judge/advice.cc
   judge/conclusion.cc
   judge/coverage.cc
@@ -165,8 +168,7 @@ warm_sources(checkers
   transactions/account.cc
   transactions/models.cc
   transactions/proofs.cc)
-cold_sources(checkers findings/anomaly.cc findings/proof.cc findings/results.cc findings/stored.cc findings/text.cc
-  findings/verdict.cc datatypes/semantics.cc)
+cold_sources(checkers findings/results.cc findings/stored.cc findings/verdict.cc datatypes/semantics.cc)
 target_link_libraries(checkers PUBLIC history_formats)
 # The tables of checkers and of kinds are object files of their own, so that a program can link different ones.
 set_source_files_properties(all.cc kinds/all.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
