@@ -36,7 +36,27 @@ bool is_removed(const faults::OpenFile& file) {
   return ::fstat(file.fd.get(), &status) == 0 && status.st_nlink == 0;
 }
 
+ino_t inode_at(const fs::path& path) {
+  struct stat status {};
+  return ::lstat(path.c_str(), &status) == 0 ? status.st_ino : 0;
+}
+
+std::map<ino_t, fs::path> paths_by_inode(const fs::path& folder) {
+  std::map<ino_t, fs::path> paths = {{inode_at(folder), folder}};
+  std::error_code ignored;
+  for (const fs::directory_entry& entry :
+       fs::recursive_directory_iterator(folder, fs::directory_options::skip_permission_denied, ignored))
+    paths.emplace(inode_at(entry.path()), entry.path());
+  return paths;
+}
+
 }  // namespace
+
+uint64_t mount_of(const Fd& descriptor) {
+  struct statx status {};
+  ::statx(descriptor.get(), "", AT_EMPTY_PATH, STATX_MNT_ID, &status);
+  return status.stx_mnt_id;
+}
 
 Disk::Disk(World& world, const fs::path& root, faults::DiskRules rules)
     : world_(world),
@@ -45,6 +65,7 @@ Disk::Disk(World& world, const fs::path& root, faults::DiskRules rules)
       unsynced_(root, rules, [&world] { return world.now(); }) {
   ::mkdir(data_.c_str(), 0755);
   if (struct stat status{}; ::stat(data_.c_str(), &status) == 0) device_ = status.st_dev;
+  mount_ = mount_of(open_to_read(data_.c_str()));
 }
 
 faults::Unsynced& Disk::unsynced() {
@@ -103,6 +124,13 @@ Fd Disk::reopen(const Fd& descriptor, int mode) {
   return own;
 }
 
+fs::path Disk::path_behind_mount(const Fd& descriptor) const {
+  const std::optional<ino_t> inode = inode_of(descriptor);
+  if (!inode || mount_of(descriptor) == mount_) return {};
+  if (inode_at(paths_[*inode]) != *inode) paths_ = paths_by_inode(data_);
+  return paths_[*inode];
+}
+
 faults::SharedFile Disk::file_of(const Fd& descriptor) {
   struct stat status {};
   if (::fstat(descriptor.get(), &status) != 0 || status.st_dev != device_) return nullptr;
@@ -110,7 +138,8 @@ faults::SharedFile Disk::file_of(const Fd& descriptor) {
   if (faults::SharedFile known = open_[status.st_ino].lock()) return known;
   // Opened anew, because the program's descriptor may append, or hold a lock. Not for writing, or nobody could execute
   // it.
-  Fd own = reopen(descriptor, O_RDONLY);
+  const fs::path folder = S_ISDIR(status.st_mode) ? path_behind_mount(descriptor) : fs::path();
+  Fd own = folder.empty() ? reopen(descriptor, O_RDONLY) : Fd(::open(folder.c_str(), O_PATH | O_CLOEXEC));
   auto file = std::make_shared<faults::OpenFile>(faults::OpenFile{status.st_ino, std::move(own)});
   open_[status.st_ino] = file;
   return file;
@@ -124,6 +153,7 @@ std::optional<ino_t> Disk::inode_of(const Fd& descriptor) const {
 
 std::string Disk::name_of(const Fd& descriptor) const {
   if (!inode_of(descriptor)) return "";
+  if (const fs::path own = path_behind_mount(descriptor); !own.empty()) return own.lexically_relative(data_);
   std::error_code ignored;
   const fs::path path = fs::read_symlink(fmt::format("/proc/self/fd/{}", descriptor.get()), ignored),
                  folder = Sandbox::kFolder / data_.parent_path().filename() / kData;

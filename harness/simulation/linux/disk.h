@@ -14,6 +14,9 @@
 
 namespace harness::servers {
 
+// Identifies the mount through which a file was opened. It is 0 before Linux 5.8.
+uint64_t mount_of(const Fd& descriptor);
+
 class Disk {
  public:
   using Condition = nemesis::FaultEvent::Action;  // kGoodDisk, or the fault in force
@@ -27,7 +30,8 @@ class Disk {
   faults::Unsynced& unsynced();
   // As in Unsynced, but also right for a file that is mapped.
   void before_change(const faults::SharedFile& file, off_t offset, off_t length, bool truncates = false);
-  // The file or folder behind a descriptor, opened for the log. Null if it is elsewhere.
+  // The file or folder behind a descriptor, opened for the log. Null if it is elsewhere. All folders are opened through
+  // one mount, whichever the node uses, because the log moves files between them.
   faults::SharedFile file_of(const Fd& descriptor);
   std::optional<ino_t> inode_of(const Fd& descriptor) const;
   std::string name_of(const Fd& descriptor) const;  // relative to the node's folder; empty if it is not in there
@@ -58,12 +62,17 @@ class Disk {
 
  private:
   Fd reopen(const Fd& descriptor, int mode);
+  // The harness's path to what a node has opened through a mount of its own. Empty for other descriptors, and if it is
+  // no longer in the node's folder.
+  std::filesystem::path path_behind_mount(const Fd& descriptor) const;
 
   World& world_;
   const std::filesystem::path data_;
   const uint64_t identity_;
   dev_t device_ = 0;
-  const time_t made_ = ::time(nullptr);  // real time, years after any virtual one
+  uint64_t mount_ = 0;
+  mutable std::map<ino_t, std::filesystem::path> paths_;  // for path_behind_mount(); may be outdated
+  const time_t made_ = ::time(nullptr);                   // real time, years after any virtual one
   faults::Unsynced unsynced_;
   Instant next_write_back_{0};
   std::map<ino_t, std::weak_ptr<faults::OpenFile>> open_;

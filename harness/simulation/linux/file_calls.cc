@@ -4,6 +4,7 @@
 #include <linux/openat2.h>
 #include <sys/stat.h>
 #include <sys/statfs.h>
+#include <sys/statvfs.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
 #include <unistd.h>
@@ -153,6 +154,8 @@ std::string path_in(const Call& call, int argument) { return call.tracee.text_at
 struct Entry : faults::Name {
   struct stat status = {};      // zeros if it does not exist
   bool must_be_folder = false;  // the path ends in a slash
+  uint64_t mount = 0;           // through which the node sees the folder
+  bool is_read_only = false;    // that mount
 
   Entry(Disk& disk, const Call& call, int folder_argument, int path_argument) {
     std::string given = path_in(call, path_argument);
@@ -160,7 +163,12 @@ struct Entry : faults::Name {
     const std::filesystem::path path = given.erase(given.find_last_not_of('/') + 1);
     name = path.filename();
     if (name.empty() || name == "." || name == "..") return;
-    folder = disk.file_of(open_as(call, folder_argument, path.parent_path()));
+    const Fd seen = open_as(call, folder_argument, path.parent_path());
+    folder = disk.file_of(seen);
+    if (!folder) return;
+    struct statvfs about {};
+    is_read_only = ::fstatvfs(seen.get(), &about) == 0 && (about.f_flag & ST_RDONLY) != 0;
+    mount = mount_of(seen);
     look();
   }
 
@@ -220,6 +228,7 @@ Handled on_remove(Kernel& kernel, const Call& call) {
     note_removal_of_disk(kernel, open_as(call, kFolder, path_in(call, kPath), false));
   const bool of_folder = call.tracee.call() == SYS_rmdir || (argument_or(call, kFlags, 0) & AT_REMOVEDIR) != 0;
   if (!entry.exists() || entry.is_folder() != of_folder || (entry.must_be_folder && !of_folder)) return {};
+  if (entry.is_read_only) return {};
   touch(*kernel.disk, call, entry.folder->inode);
   if (!kernel.disk->logs()) return {};
   return call.answer(-kernel.disk->unsynced().remove(entry, of_folder));
@@ -246,6 +255,7 @@ Handled on_rename(Kernel& kernel, const Call& call) {
   if (!from.folder || !to.folder) announce_move(kernel, call);
   if (!from.exists() || !to.folder || from.status.st_ino == to.status.st_ino) return {};
   if ((from.must_be_folder || to.must_be_folder) && !from.is_folder()) return {};
+  if (from.mount != to.mount || from.is_read_only) return {};
   for (const Entry* entry : {&from, &to}) touch(*kernel.disk, call, entry->folder->inode);
   if (!kernel.disk->logs()) return {};
   if (flags > RENAME_NOREPLACE) return kernel.refuse("exchanges the names of two files");

@@ -50,6 +50,13 @@ class TestSchedules(Compacting):
             assert self.faults()[0]["value"]["point"] == point
             assert crash in (self.latest / "schedule.txt").read_text()
 
+    def test_files_keep_their_names_behind_a_mount_of_the_node(self) -> None:
+        bind = ("import ctypes; c = ctypes.CDLL(None); CLONE_NEWNS, BIND = 0x20000, 4096; "
+                "assert c.unshare(CLONE_NEWNS) == 0 == c.mount(b'.', b'/mnt', None, BIND, None); "
+                f"os.chdir('/mnt'); {self.LOOK}")
+        self.carry_out(self.store_that(self.STEPS, bind), f"@0s kill n1 before unlink d/b; @0.1s {WRITE}; @0.5s restart n1")
+        assert self.faults()[0]["value"]["point"] == "just before n1 could remove d/b"
+
     def test_an_answer_reaches_its_client_before_the_crash(self) -> None:
         for crash in "kill", "cut-power":
             for bug, code in ("answers-first", INVALID), ("none", VALID):

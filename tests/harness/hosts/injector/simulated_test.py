@@ -217,6 +217,21 @@ class TestDisk(Simulated):
         self.after_a_cut(steps + "print('links', os.fstat(f).st_nlink, os.stat('e/a').st_nlink, flush=True)", "other")
         assert "links 0 1" in self.log("n1")
 
+    def test_a_node_may_see_its_folder_through_a_mount_of_its_own(self) -> None:
+        bind = ("c = ctypes.CDLL(None); CLONE_NEWNS, BIND, REMOUNT_READ_ONLY = 0x20000, 4096, 39; "
+                "assert c.unshare(CLONE_NEWNS) == 0 == c.mount(b'd', b'/mnt', None, BIND, None); "
+                "outside = os.getcwd(); os.chdir('/mnt'); put('new', b'n'); sync('new'); ")
+        read_only = "assert c.mount(None, b'/mnt', None, BIND | REMOUNT_READ_ONLY, None) == 0; "
+        for steps, found in (
+            ("os.remove('a')", b"a"),
+            ("os.remove('a'); sync('.')", False),
+            ("os.rename('new', 'a')", b"a"),
+            ("os.rename('new', 'a'); sync('.')", b"n"),
+            ("c.rename(b'a', (outside + '/b').encode()); sync('.')", b"a"),
+            (read_only + "c.unlink(b'a'); sync('.')", b"a"),
+        ):
+            assert self.after_a_cut(bind + steps, "d/a") == repr(found), steps
+
     def test_a_full_disk_has_no_free_space(self) -> None:
         reserve = "ctypes.CDLL(None).fallocate(os.open('other', os.O_RDWR), 1, ctypes.c_long(0), ctypes.c_long(9))"
         self.after_a_cut(f"print('space', os.statvfs('.').f_bavail, {reserve}, flush=True)", "other", "@0.3s fill-disk n1; ")
