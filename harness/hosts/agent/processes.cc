@@ -68,7 +68,22 @@ Status NamedProcesses::finish(const std::string& name, std::chrono::milliseconds
 
 pid_t NamedProcesses::pid(const std::string& name) const {
   const auto found = running_.find(name);
-  return found == running_.end() ? 0 : found->second.pid;
+  if (found == running_.end()) return 0;
+  const Process& process = found->second;
+  return process.told_to_stop ? process.subprocess.subreaper() : process.pid;  // the subreaper is the last to end
+}
+
+std::vector<pid_t> NamedProcesses::tree(const std::string& name) const {
+  const auto found = running_.find(name);
+  return found == running_.end() ? std::vector<pid_t>() : found->second.subprocess.processes();
+}
+
+bool NamedProcesses::Process::has_ended() {
+  if (!subprocess.has_ended()) return false;
+  // The descriptor becomes readable again when no descendant is left, or when they are killed for using too much
+  // memory.
+  pollfd change{.fd = subprocess.fd(), .events = POLLIN, .revents = 0};
+  return !told_to_stop || poll(&change, 1, 0) > 0;
 }
 
 std::vector<pollfd> NamedProcesses::changes() const {
@@ -82,7 +97,7 @@ std::vector<pollfd> NamedProcesses::changes() const {
 void NamedProcesses::collect() {
   std::vector<std::string> ended;
   for (auto& [name, process] : running_) {
-    if (process.subprocess.has_ended()) ended.push_back(name);
+    if (process.has_ended()) ended.push_back(name);
   }
   for (const std::string& name : ended) (void)remove(name);
 }

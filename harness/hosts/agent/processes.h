@@ -32,10 +32,12 @@ class NamedProcesses {
   tl::expected<uint64_t, std::string> signal(const std::string& name, Machine::Signal signal);
   Status finish(const std::string& name, std::chrono::milliseconds grace);
   pid_t pid(const std::string& name) const;
+  std::vector<pid_t> tree(const std::string& name) const;  // the process and its descendants
 
   // The descriptors to pass to poll(2). Call collect() when any of them is readable.
   std::vector<pollfd> changes() const;
-  // Reports the programs that have ended, and kills their remaining descendants.
+  // Reports the programs that have ended, and kills their remaining descendants. After SIGTERM the descendants
+  // are awaited instead, because the program may be only a wrapper around a server that is still shutting down.
   void collect();
 
  private:
@@ -45,6 +47,8 @@ class NamedProcesses {
     std::string log;
     bool told_to_die = false;
     bool told_to_stop = false;
+
+    bool has_ended();
   };
   Status remove(const std::string& name);
 

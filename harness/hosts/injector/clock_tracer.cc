@@ -14,6 +14,7 @@
 #include <cstdlib>
 #include <map>
 #include <memory>
+#include <optional>
 #include <utility>
 
 #include "harness/hosts/injector/deadlines.h"
@@ -57,23 +58,32 @@ tl::expected<pid_t, std::string> start_traced(const std::function<int()>& execut
   return child;
 }
 
+// The tracer blocks all signals, so a SIGTERM stays pending.
+bool is_told_to_stop() {
+  sigset_t pending;
+  return sigpending(&pending) == 0 && sigismember(&pending, SIGTERM) == 1;
+}
+
 class ClockTracer {
  public:
   ClockTracer(const Fd& file, std::shared_ptr<const ClockErrorPage> page, Address kernel_function)
       : file_(file), page_(std::move(page)), kernel_function_(kernel_function) {}
 
   tl::expected<int, std::string> follow(pid_t program) {
+    std::optional<int> end;  // of the program
     while (true) {
       const auto [id, status] = Tracee::await_any();
+      if (id < 0 && end) return *end;
       if (id < 0) return errno_error("waitpid");
       if (WIFSTOPPED(status)) {
         Tracee thread(id);
         if (const Status handled = handle_stop(thread, status); !handled) return tl::make_unexpected(handled.error());
-      } else if (id == program) {
-        return status;
-      } else {
-        forget(id);
+        continue;
       }
+      forget(id);
+      if (id != program || end) continue;
+      if (!is_told_to_stop()) return status;
+      end = status;  // it may be a wrapper, whose server is still shutting down
     }
   }
 

@@ -15,7 +15,8 @@
 namespace harness::faults {
 
 // Calls `execute` in a traced child process. `execute` must call exec or return an exit code. Returns the child's
-// status, as waitpid(2) reports it. Remaining descendants die when this process ends.
+// status, as waitpid(2) reports it. Remaining descendants die when this process ends; if it has received SIGTERM, it
+// waits for them first.
 tl::expected<int, std::string> run_with_clock(const Fd& clock_file, const std::function<int()>& execute);
 
 }  // namespace harness::faults

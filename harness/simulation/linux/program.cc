@@ -101,7 +101,9 @@ void Program::take_turn() {
   kernel_.user->busy_until = clock_.when(rest.reached);
   if (kernel_.is_at_crash_point) kernel_.aio_contexts.clear();
   if (kernel_.calls != calls) wake_neighbours();
-  if (rest.is_busy || !started_->supervisor->is_alive()) {
+  // SIGTERM may end a wrapper at once, while its server is still shutting down.
+  const bool runs = terminated_ ? started_->supervisor->has_processes() : started_->supervisor->is_alive();
+  if (rest.is_busy || !runs) {
     kill();
     if (on_end) on_end();
   } else if (rest.until && *rest.until < monotonic + 2 * World::kLongestWait) {

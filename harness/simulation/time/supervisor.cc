@@ -139,6 +139,7 @@ class PtraceSupervisor final : public Supervisor {
     scheduler_.note_signal();
   }
   bool is_alive() override { return scheduler_.find_process(first_) != nullptr; }
+  bool has_processes() override { return !scheduler_.processes().empty(); }
 
   std::string describe_last_thread() override {
     const auto is_last = [this](const Thread& each) { return each.tracee.id() == last_thread_; };

@@ -90,6 +90,7 @@ class Supervisor {
 
   // Whether the process that start() launched still exists.
   virtual bool is_alive() = 0;
+  virtual bool has_processes() = 0;  // that one, or any descendant
 };
 
 }  // namespace harness::vtime
