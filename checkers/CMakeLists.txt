@@ -76,6 +76,7 @@ warm_sources(checkers
   cluster/disk_exits.cc
   cluster/election.cc
   cluster/fault_effects.cc
+  common/missed_faults.cc
   cluster/logs.cc
   cluster/messages.cc
   cluster/stats.cc

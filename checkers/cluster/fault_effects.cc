@@ -5,11 +5,13 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <optional>
 #include <set>
 
 #include "checkers/common/effects.h"
 #include "checkers/common/looks.h"
 #include "checkers/common/members.h"
+#include "checkers/common/missed_faults.h"
 #include "checkers/explain.h"
 #include "checkers/input.h"
 
@@ -69,6 +71,9 @@ struct FaultEffects {
   std::map<std::string, int64_t> in_vain;  // by name, how many faults had no effect or never began
   std::set<std::string> struck;            // the names of the other faults
 
+  int64_t behind_sidecars = 0;   // faults during which a sidecar kept a node's address open
+  int64_t empty_power_cuts = 0;  // those that found no file in {data}
+
   int64_t effective() const { return measured + unmeasured - std::ssize(idle); }
 };
 
@@ -97,8 +102,8 @@ std::string fault_name(const Event& begin) {
 std::string idle_fault_text(const Event& begin, const FaultMeasure& measure) {
   std::vector<std::string> nodes;
   for (const Value& node : begin.value["nodes"].list()) nodes.push_back(node.string());
-  return fmt::format("{}{} at {}: no {}", fault_name(begin), nodes.empty() ? "" : " of " + join(nodes, " "),
-                     seconds(begin.time), measure.words);
+  return fmt::format("{}{} at {}: {}", fault_name(begin), nodes.empty() ? "" : " of " + join(nodes, " "),
+                     seconds(begin.time), has_missed(begin) ? "it missed" : fmt::format("no {}", measure.words));
 }
 
 // `open` lists the active faults. Removes those that the event `end` ends, and returns the first of them, or null.
@@ -137,7 +142,10 @@ FaultEffects effects_in(const std::vector<const Event*>& records) {
     const Event* begin = deciding->comes_at_the_end() ? take_ended(open, *event, *deciding) : event;
     if (begin == nullptr) continue;  // the record ended no fault; for example, it healed a network that was not cut
     ++effects.measured;
-    if (event->value[deciding->field].integer() <= 0) {
+    const bool is_idle = event->value[deciding->field].integer() <= 0;
+    effects.behind_sidecars += event->value[kListeningSidecars].integer() > 0 ? 1 : 0;
+    effects.empty_power_cuts += is_idle && deciding->field == kExposedFiles ? 1 : 0;
+    if (is_idle || has_missed(*begin)) {
       effects.idle.push_back({event->index, idle_fault_text(*begin, *deciding)});
       ++effects.in_vain[fault_name(*begin)];
     } else {
@@ -172,12 +180,25 @@ std::string summary_of_effects(const FaultEffects& effects) {
   return text;
 }
 
+// A power cut undoes nothing that the store keeps outside {data}.
+int64_t idle_power_cuts(const CheckerInput& input, const FaultEffects& effects) {
+  const auto total = [&effects](std::string_view field) -> std::optional<int64_t> {
+    for (const auto& [measure, sum] : effects.totals) {
+      if (measure->field == field) return sum;
+    }
+    return std::nullopt;
+  };
+  if (!input.promises.store.has_target_file()) return 0;
+  const bool disks_were_idle = total(kUnsyncedChanges) == 0 && total(kDisturbedWrites).value_or(0) == 0;
+  return disks_were_idle ? std::ssize(input.history.test.nodes) : effects.empty_power_cuts;
+}
+
 }  // namespace
 
 bool has_measured_faults(const CheckerInput& input) {
   const std::vector<const Event*>& records = input.operations.faults();
   return input.history.test.needs_faults || std::any_of(records.begin(), records.end(), [](const Event* record) {
-           return deciding_measure(*record) != nullptr;
+           return deciding_measure(*record) != nullptr || has_missed(*record);
          });
 }
 
@@ -190,7 +211,12 @@ Result check_fault_effects(const CheckerInput& input) {
     if (!effects.struck.contains(name)) result.leave_out(Gap::kFaultWithoutEffect, times, name);
   }
   result.leave_out(Gap::kFailedFaults, std::ssize(effects.not_begun));
+  result.leave_out("whether faults silenced the nodes whose address a sidecar serves", effects.behind_sidecars);
   result.summary = summary_of_effects(effects);
+  if (const std::optional<MissedFault> missed = first_missed_fault(input.operations.faults())) {
+    result.summary = fmt::format("{}; {}", missed->why, result.summary);
+    result.doubt(Unknown::kSetUp, missed->advice);
+  }
   for (const Event* record : input.operations.faults()) {
     if (record->f == kSkippedRecord && record->value["required"].boolean())
       result.doubt(Unknown::kSetUp,
@@ -203,8 +229,6 @@ Result check_fault_effects(const CheckerInput& input) {
   }
   if (result.verdict == Verdict::kUnknown)
     result.doubt("choose a --nemesis that can affect this store, or raise --time-limit or --rate");
-  const bool disks_were_used = std::ranges::any_of(
-      effects.totals, [](const auto& total) { return total.first->field == kDisturbedWrites && total.second > 0; });
   List idle;
   for (const FaultEffects::Idle& fault : effects.idle) {
     if (idle.size() < kListed) idle.emplace_back(Map{{"event", fault.event}, {"text", fault.text}});
@@ -219,8 +243,7 @@ Result check_fault_effects(const CheckerInput& input) {
     result.evidence.push_back({std::string(measure->words), total});
     result.details.set(std::string(measure->field), total);
     if (measure->field == kKeptMappedFiles) result.leave_out(Gap::kMappedFiles, total);
-    if (input.promises.store.has_target_file() && measure->field == kUnsyncedChanges && total == 0 && !disks_were_used)
-      result.leave_out(Gap::kIdlePowerCuts, std::ssize(input.history.test.nodes));
+    if (measure->field == kUnsyncedChanges) result.leave_out(Gap::kIdlePowerCuts, idle_power_cuts(input, effects));
   }
   return result;
 }

@@ -1,4 +1,5 @@
-// The checker `faults`. It reports what the faults of a run did. If none had an effect, the run is unknown.
+// The checker `faults`. It reports what the faults of a run did. If none had an effect, or one missed the store
+// (common/missed_faults.h), the run is unknown.
 //
 // A new measurement is a name below, and one row of the table in fault_effects.cc:
 //
@@ -46,6 +47,7 @@ inline constexpr std::string_view kEvictions = "evictions";
 // - A fault had an effect if its main measurement, such as the number of dropped packets, is above 0. So wiping an
 //   empty disk counts as no effect, even though the node was killed.
 // - Faults that one event ends together count as one fault, such as several partitions followed by one heal.
+// - A fault that missed a node had no effect.
 // - A fault that was skipped, or that ended in an error, never began.
 bool has_measured_faults(const CheckerInput& input);
 Result check_fault_effects(const CheckerInput& input);

@@ -6,6 +6,7 @@
 #include "checkers/common/exemptions.h"
 #include "checkers/common/looks.h"
 #include "checkers/common/members.h"
+#include "checkers/common/missed_faults.h"
 #include "checkers/durability/recovery.h"
 
 namespace checkers {
@@ -67,12 +68,20 @@ std::optional<Doubt> failures_in_fields(const CheckerInput& input) {
 
 }  // namespace
 
-std::optional<Doubt> doubt_about(const CheckerInput& input) {
+std::optional<Doubt> doubt_about_everything(const CheckerInput& input) {
   if (input.history.phase_time(kFailedMove)) {
     return Doubt{Unknown::kSetUp, std::nullopt, "the harness made a node's rename or link fail",
                  "keep the files that the store renames or links inside {data}; or set may_change = [\"/\"] in the "
                  "target file, and run without --sim and disk faults"};
   }
+  // A server that outlives its kill keeps its successor from starting, and a power cut changes the files under it.
+  if (const std::optional<MissedFault> missed = first_missed_fault(input.operations.faults()))
+    return Doubt{Unknown::kSetUp, std::nullopt, missed->why, missed->advice};
+  return std::nullopt;
+}
+
+std::optional<Doubt> doubt_about(const CheckerInput& input) {
+  if (std::optional<Doubt> doubt = doubt_about_everything(input)) return doubt;
   return input.history.test.workload.empty() ? failures_in_fields(input) : fault_in_force(input);
 }
 

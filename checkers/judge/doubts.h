@@ -22,5 +22,7 @@ struct Doubt {
 };
 
 std::optional<Doubt> doubt_about(const CheckerInput& input);
+// Only those doubts that leave nothing certain, and so need no second reading.
+std::optional<Doubt> doubt_about_everything(const CheckerInput& input);
 
 }  // namespace checkers

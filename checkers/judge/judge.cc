@@ -86,8 +86,8 @@ Result check_without_excuse(const Checker& checker, const CheckerInput& input, c
 // Keeps only those violations of `result` that are certain (doubts.h). A checker that sweeps may have no history to
 // read again, and needs none: it knows no final reads, and refuses fields that it would ignore.
 void confirm(const Checker& checker, const CheckerInput& input, Result& result) {
-  if (result.verdict != Verdict::kInvalid || (checker.sweeps && !input.history.phase_time(kFailedMove))) return;
-  const std::optional<Doubt> doubt = doubt_about(input);
+  if (result.verdict != Verdict::kInvalid) return;
+  const std::optional<Doubt> doubt = checker.sweeps ? doubt_about_everything(input) : doubt_about(input);
   if (!doubt || doubt->spares == checker.info.name) return;
   if (Result certain = doubt->lenient ? checker.check(CheckerInput(*doubt->lenient, input.options)) : Result();
       certain.verdict == Verdict::kInvalid) {

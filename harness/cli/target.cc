@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 
+#include "checkers/common/missed_faults.h"
 #include "harness/base/scratch.h"
 #include "harness/base/shell.h"
 #include "harness/base/signals.h"
@@ -137,7 +138,8 @@ class TargetCheck {
                                session_.first_crashed()));
   }
 
-  // Tries the section [leader], if the target has one. It comes last, because it may need keys that are in use.
+  // Tries the section [leader], if the target has one. It follows the workloads, because it may need keys that are in
+  // use.
   Tried try_leader(Terminal& terminal) {
     LeaderSearch search(session_.environment(), system_, workloads_.front().cluster);
     if (!search.is_possible()) return {};
@@ -146,6 +148,28 @@ class TargetCheck {
     loop_.run_until([&] { return leader.has_value(); });
     if (leader->empty()) return trouble(kBadArguments, search.why_not_found());
     terminal.print_line(fmt::format("  {}  {}", pad("[leader]", 12), *leader));
+    return {};
+  }
+
+  // Pauses the first node, and then kills it. It stays down, so this comes last.
+  Tried try_faults(Terminal& terminal) {
+    using enum nemesis::FaultEvent::Action;
+    const Host& host = hosts_.hosts().front();
+    bool has_proxy = false;
+    for (const auto action : {kPause, kKill}) {
+      nemesis::Applied applied;
+      session_.environment().worker.run_and_wait([&](Hosts& hosts) { applied = hosts.apply_to(action, {host.name}); });
+      const std::string fault = fmt::format("the {} of {}", nemesis::to_string(action), host.name);
+      if (!applied) return trouble(kHarnessFailed, fmt::format("{} failed: {}", fault, applied.error()));
+      if (applied->contains(std::string(checkers::kMissedNodes))) {
+        return trouble(kBadArguments, fmt::format("{} missed: {}:{} still accepts connections. To fix that, {}", fault,
+                                                  host.ip, host.port, checkers::kAdviceForMissedSignals));
+      }
+      has_proxy = has_proxy || applied->contains(std::string(checkers::kListeningSidecars));
+    }
+    terminal.print_line(fmt::format("  {}  {} {}", pad("pause, kill", 12),
+                                    has_proxy ? "not tested: a sidecar serves the address of" : "each silences",
+                                    host.name));
     return {};
   }
 
@@ -391,6 +415,8 @@ int check_target(const std::string& file, TypedFlags typed, const std::filesyste
     tried = check.try_workloads(terminal);
   }
   if (tried && !Signals::interrupted()) tried = check.try_leader(terminal);
+  // No program outside the simulation can listen in its network.
+  if (tried && !Signals::interrupted() && !first.sim) tried = check.try_faults(terminal);
   if (const auto why = (*session)->testbed().refusal(); !why.empty()) tried = trouble(kBadArguments, std::string(why));
   if (const std::string move = (*session)->failed_moves().note(); !tried && started && !move.empty())
     tried = trouble(kBadArguments, tried.error().message + "\n" + move);

@@ -2,6 +2,7 @@ add_library(harness_hosts STATIC
   agent/agent.cc
   agent/agent_machine.cc
   agent/channel.cc
+  agent/listeners.cc
   agent/network.cc
   agent/processes.cc
   actions/all.cc
@@ -24,6 +25,7 @@ add_library(harness_hosts STATIC
   local/local_hosts.cc
   local/namespace_host.cc
   local/star.cc
+  missed_faults.cc
   nftables.cc
   real_hosts.cc
   guard/mounts.cc)

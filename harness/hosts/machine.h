@@ -14,6 +14,7 @@
 #include <cstdint>
 #include <string>
 #include <tl/expected.hpp>
+#include <utility>
 #include <vector>
 
 namespace harness {
@@ -37,6 +38,9 @@ class Machine {
   using Result = tl::expected<T, std::string>;
   using Words = std::vector<std::string>;
   enum class Signal { kPause, kResume, kTerminate, kKill };
+  // Who accepts connections at a node's address: nobody, the node, its storage server or sidecar, or a process that the
+  // harness has not started.
+  enum class Listener { kNone, kNode, kStorage, kOther };
 
   static constexpr std::chrono::seconds kRunLimit{120};
   static constexpr size_t kLargestPiece = 1 << 20;  // the most bytes that one fetch() returns
@@ -57,7 +61,8 @@ class Machine {
   virtual Result<uint64_t> signal(const std::string& process, Signal signal) = 0;
   // Waits up to `grace` for the process to end, then kills it and its descendants. Returns when all of them are gone.
   virtual Result<void> finish(const std::string& process, std::chrono::milliseconds grace) = 0;
-  virtual Result<pid_t> pid(const std::string& process) = 0;  // 0 if the process does not run
+  // 0 if the process does not run. After kTerminate it runs until its last descendant has ended.
+  virtual Result<pid_t> pid(const std::string& process) = 0;
   // The processes that have ended since the last call.
   virtual std::vector<ProcessEnd> reap() = 0;
 
@@ -70,6 +75,13 @@ class Machine {
   // Returns up to kLargestPiece bytes of a file, starting at `offset`. Returns "" at the end of the file, or if there
   // is no such file.
   virtual Result<std::string> fetch(const std::string& path, uint64_t offset) = 0;
+
+  // ---- The network, as this machine's node sees it
+
+  virtual Result<Listener> listener(const std::string& ip, uint16_t port) = 0;
+  // As in agent/network.h.
+  using Routes = std::vector<std::pair<std::string, std::string>>;
+  virtual Result<std::vector<int>> try_routes(const Routes& routes, uint16_t port, std::chrono::milliseconds limit) = 0;
 };
 
 }  // namespace harness

@@ -7,9 +7,18 @@
 #include <future>
 
 #include "harness/hosts/kind.h"
+#include "harness/hosts/missed_faults.h"
 #include "harness/hosts/real_fault.h"
 
 namespace harness {
+namespace {
+
+bool silences_at_once(nemesis::FaultEvent::Action action) {
+  using Action = nemesis::FaultEvent::Action;
+  return action == Action::kPause || (nemesis::info(action).undo == Action::kRestart && action != Action::kTerminate);
+}
+
+}  // namespace
 
 Status in_parallel(size_t count, const std::function<Status(size_t)>& work) {
   std::vector<std::future<Status>> others;
@@ -63,8 +72,16 @@ nemesis::Applied RealHosts::apply(const nemesis::FaultEvent& event) {
   }
   const RealFaultInfo* info = find_real_fault(event.action);
   const std::string why = why_not(event.action);
-  if (info != nullptr && why.empty()) return faults_.at(info)->apply(event);
-  return tl::unexpected(fmt::format("these hosts cannot do {}: {}", nemesis::to_string(event.action), why));
+  if (info == nullptr || !why.empty())
+    return tl::unexpected(fmt::format("these hosts cannot do {}: {}", nemesis::to_string(event.action), why));
+  nemesis::Applied applied = faults_.at(info)->apply(event);
+  if (applied && silences_at_once(event.action)) count_missed_nodes(*this, event.nodes, *applied);
+  return applied;
+}
+
+// A server that a daemon has started gets its time to shut down too. If it does not end, the kill that follows misses.
+bool RealHosts::is_running(const std::string& process) const {
+  return pid(process) != 0 || is_served_from_outside(site_of(process));
 }
 
 Status RealHosts::check_name(const std::string& process) const {

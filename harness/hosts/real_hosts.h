@@ -55,7 +55,7 @@ class RealHosts : public Hosts {
   Status start(const std::string& process, const std::vector<std::string>& argv) override;
   void prepare_upgrade(const std::string& host, const std::vector<std::string>& argv) override;
   void before_faults() override;
-  bool is_running(const std::string& process) const override { return pid(process) != 0; }
+  bool is_running(const std::string& process) const override;
   std::vector<ProcessEnd> reap() override;
   Status cut_power() override;
   void stop_all(std::chrono::milliseconds grace) override;

@@ -7,6 +7,7 @@
 
 #include "checkers/cluster/fault_effects.h"
 #include "harness/hosts/actions/injector.h"
+#include "harness/hosts/missed_faults.h"
 #include "harness/hosts/real_fault.h"
 #include "harness/hosts/real_hosts.h"
 
@@ -15,7 +16,7 @@ namespace {
 
 class FirewallFaults : public RealFault {
  public:
-  explicit FirewallFaults(RealHosts& hosts) : hosts_(hosts) {
+  explicit FirewallFaults(RealHosts& hosts) : hosts_(hosts), trials_(hosts) {
     for (const RealHosts::Site& site : hosts.sites()) {
       if (why_no_cuts_.empty()) why_no_cuts_ = site.why_no_cuts;
       counted_[std::string(checkers::kDroppedPackets)] += site.dropped_before_run;
@@ -45,7 +46,8 @@ class FirewallFaults : public RealFault {
     const bool cuts = event.action == Action::kPartition || event.action == Action::kHeal;
     const Status set = cuts ? cut(event.cuts) : lose_replies(event.nodes);
     if (!set) return tl::unexpected(set.error());
-    if (event.action == Action::kHeal) return measure(checkers::kDroppedPackets, &Firewall::dropped_packets);
+    if (event.action == Action::kPartition) return trials_.count_missed_nodes(event.cuts);
+    if (event.action == Action::kHeal) return measure_dropped();
     if (event.action == Action::kPassAcks) return measure(checkers::kLostReplies, &Firewall::lost_replies);
     return nemesis::Measurements();
   }
@@ -98,6 +100,15 @@ class FirewallFaults : public RealFault {
     return admits ? measure(checkers::kBlockedPackets, &Firewall::blocked_packets) : nemesis::Measurements();
   }
 
+  // The harness's own packets do not show that the store was affected.
+  nemesis::Applied measure_dropped() {
+    nemesis::Applied measured = measure(checkers::kDroppedPackets, &Firewall::dropped_packets);
+    if (!measured) return measured;
+    uint64_t& dropped = measured->at(std::string(checkers::kDroppedPackets));
+    dropped -= std::min(dropped, trials_.take_dropped_packets());
+    return measured;
+  }
+
   // Sums a counter over all firewalls, and returns the increase since the last measurement.
   nemesis::Applied measure(std::string_view name, Machine::Result<uint64_t> (Firewall::*counter)() const) {
     std::atomic<uint64_t> total = 0;
@@ -110,6 +121,7 @@ class FirewallFaults : public RealFault {
   }
 
   RealHosts& hosts_;
+  CutTrials trials_;
   std::vector<Firewall*> firewalls_;
   std::string why_no_firewall_;
   std::string why_no_cuts_;

@@ -4,15 +4,18 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <poll.h>
+#include <sched.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
+#include <cstdlib>
 #include <filesystem>
 #include <stdexcept>
 
 #include "harness/base/assertion_files.h"
 #include "harness/base/command.h"
+#include "harness/hosts/agent/listeners.h"
 #include "harness/hosts/agent/network.h"
 #include "harness/hosts/agent/processes.h"
 #include "harness/hosts/hosts.h"
@@ -104,9 +107,9 @@ class Agent {
         setup_.lease);
   }
 
-  AgentAnswer answer_to(const Message& request) {
+  AgentAnswer answer_to(const Message& request, AgentAnswer (Agent::*handle)(const Message&) = &Agent::execute) {
     try {
-      return execute(request);
+      return (this->*handle)(request);
     } catch (const std::logic_error&) {  // from at() and stoi()
       return tl::unexpected(fmt::format("the request \"{}\" is malformed", request.front()));
     }
@@ -129,7 +132,16 @@ class Agent {
     if (verb == "run") return run(request, place);
     if (verb == "put") return write_piece(request.at(2), number(3), static_cast<mode_t>(number(4)), request.at(5));
     if (verb == "fetch") return read_piece(request.at(2), number(3));
-    return try_network(request);
+    return place.network_namespace < 0 ? try_network(request) : try_network_in(place.network_namespace, request);
+  }
+
+  AgentAnswer try_network_in(int network_namespace, const Message& request) {
+    const Fd own = open_to_read("/proc/self/ns/net");
+    if (!own || setns(network_namespace, CLONE_NEWNET) != 0)
+      return errno_error("entering the network of " + request[1]);
+    AgentAnswer answer = answer_to(request, &Agent::try_network);
+    if (setns(own.get(), CLONE_NEWNET) != 0) std::abort();  // or the rules of partitions would go to a node's network
+    return answer;
   }
 
   AgentAnswer try_network(const Message& request) {
@@ -141,6 +153,11 @@ class Agent {
       std::vector<std::pair<std::string, std::string>> routes;
       for (size_t i = 4; i < request.size(); i += 2) routes.emplace_back(request[i], request.at(i + 1));
       return spaced(try_routes(routes, port(2), std::chrono::milliseconds(std::stoll(request.at(3)))));
+    }
+    if (verb == "listener") {
+      const Machine::Listener listener =
+          find_listener(request.at(2), port(3), processes_.tree(request[1]), processes_.tree(storage_of(request[1])));
+      return std::to_string(static_cast<int>(listener));
     }
     if (verb == "listen") {
       auto listener = listen_at(request.at(2), port(3));

@@ -8,11 +8,12 @@
 //   finish MACHINE PROCESS MILLISECONDS              fetch  MACHINE PATH OFFSET             ok BYTES
 //   pid    MACHINE PROCESS                ok PID     clocks MACHINE                         ok "STEADY WALL" (ns)
 //
-// These try the network in which the agent itself runs (network.h):
+// These try the machine's network (network.h, listeners.h):
 //
 //   addresses MACHINE                                        ok "ADDRESS…"
 //   listen    MACHINE ADDRESS PORT                           until: unlisten MACHINE
 //   connect   MACHINE PORT MILLISECONDS (FROM TO)…           ok "ERRNO…"
+//   listener  MACHINE ADDRESS PORT                           ok LISTENER
 //
 // Before or between answers, the agent reports process exits: {"ended", PROCESS, CODE, SIGNAL, EXPECTED, WHY}.
 #pragma once

@@ -3,6 +3,7 @@
 #include <signal.h>
 
 #include <cstdlib>
+#include <sstream>
 
 #include "harness/base/subprocess.h"
 
@@ -114,6 +115,24 @@ Machine::Result<void> AgentMachine::put(const std::string& path, const std::stri
 
 Machine::Result<std::string> AgentMachine::fetch(const std::string& path, uint64_t offset) {
   return link_->request({"fetch", name_, path, std::to_string(offset)});
+}
+
+Machine::Result<Machine::Listener> AgentMachine::listener(const std::string& ip, uint16_t port) {
+  return link_->request({"listener", name_, ip, std::to_string(port)}).map([](const std::string& answer) {
+    return static_cast<Listener>(int_in(answer));
+  });
+}
+
+Machine::Result<std::vector<int>> AgentMachine::try_routes(const Routes& routes, uint16_t port,
+                                                           std::chrono::milliseconds limit) {
+  Message request = {"connect", name_, std::to_string(port), std::to_string(limit.count())};
+  for (const auto& [from, to] : routes) request.insert(request.end(), {from, to});
+  return link_->request(request, limit).map([&routes](const std::string& answer) {
+    std::istringstream words(answer);
+    std::vector<int> errors(routes.size());
+    for (int& error : errors) words >> error;
+    return errors;
+  });
 }
 
 }  // namespace harness

@@ -61,6 +61,8 @@ class AgentMachine : public Machine {
   Result<std::string> run(const Words& argv, const std::string& input = "") override;
   Result<void> put(const std::string& path, const std::string& content, bool executable = false) override;
   Result<std::string> fetch(const std::string& path, uint64_t offset) override;
+  Result<Listener> listener(const std::string& ip, uint16_t port) override;
+  Result<std::vector<int>> try_routes(const Routes& routes, uint16_t port, std::chrono::milliseconds limit) override;
 
  private:
   const std::shared_ptr<AgentLink> link_;

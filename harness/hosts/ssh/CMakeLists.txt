@@ -5,7 +5,7 @@ target_sources(harness_hosts PRIVATE host_list.cc login.cc nf_tables.cc own_rule
 # without sanitizers, which cannot be linked statically.
 set(base ${PROJECT_SOURCE_DIR}/harness/base)
 add_executable(harness-agent agent_main.cc nf_tables.cc own_rules.cc ../agent/agent.cc ../agent/channel.cc
-  ../agent/network.cc ../agent/processes.cc
+  ../agent/listeners.cc ../agent/network.cc ../agent/processes.cc
   ${base}/command.cc ${base}/signals.cc ${base}/subreaper.cc ${base}/process_tree.cc ${base}/subprocess.cc
   ${base}/system_calls.cc)
 foreach(property COMPILE_OPTIONS LINK_OPTIONS)

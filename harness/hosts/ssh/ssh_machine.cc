@@ -93,18 +93,6 @@ Machine::Result<void> SshMachine::stop_listening() {
   return link_->request({"unlisten", options_.name}).map([](const std::string&) {});
 }
 
-Machine::Result<std::vector<int>> SshMachine::try_routes(const std::vector<AddressPair>& routes, uint16_t port,
-                                                         std::chrono::milliseconds limit) {
-  Message request = {"connect", options_.name, std::to_string(port), std::to_string(limit.count())};
-  for (const auto& [from, to] : routes) request.insert(request.end(), {from, to});
-  return link_->request(request, limit).map([&routes](const std::string& answer) {
-    std::istringstream words(answer);
-    std::vector<int> errors(routes.size());
-    for (int& error : errors) words >> error;
-    return errors;
-  });
-}
-
 void SshMachine::follow(const std::string& file) {
   const std::lock_guard lock(copying_);
   if (copied_.emplace(file, 0).second) std::ofstream(options_.logs / file, std::ios::app);

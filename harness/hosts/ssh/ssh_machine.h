@@ -15,7 +15,6 @@
 #include <vector>
 
 #include "harness/hosts/agent/agent_machine.h"
-#include "harness/hosts/firewall.h"
 #include "harness/hosts/ssh/login.h"
 #include "harness/hosts/ssh/shipping.h"
 
@@ -48,6 +47,10 @@ class SshMachine : public Machine {
     return agent_.put(path, content, executable);
   }
   Result<std::string> fetch(const std::string& path, uint64_t offset) override { return agent_.fetch(path, offset); }
+  Result<Listener> listener(const std::string& ip, uint16_t port) override { return agent_.listener(ip, port); }
+  Result<std::vector<int>> try_routes(const Routes& routes, uint16_t port, std::chrono::milliseconds limit) override {
+    return agent_.try_routes(routes, port, limit);
+  }
 
   // How far the host's clocks are ahead of this machine's. The measurement is accurate to half a round trip.
   struct ClockOffsets {
@@ -60,8 +63,6 @@ class SshMachine : public Machine {
   Result<std::set<std::string>> addresses();
   Result<void> listen(const std::string& address, uint16_t port);
   Result<void> stop_listening();
-  Result<std::vector<int>> try_routes(const std::vector<AddressPair>& routes, uint16_t port,
-                                      std::chrono::milliseconds limit);
 
  private:
   void follow(const std::string& file);

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "checkers/common/missed_faults.h"
+
 namespace harness {
 
 Shutdown::Shutdown(const Environment& environment, std::vector<std::string> nodes, std::chrono::milliseconds grace,
@@ -19,10 +21,17 @@ Shutdown::Shutdown(const Environment& environment, std::vector<std::string> node
 void Shutdown::look() {
   environment_.worker.run(
       [this, is_late = environment_.loop.now() >= deadline_](Hosts& hosts) {
-        if (is_late) (void)hosts.apply_to(nemesis::FaultEvent::Action::kKill, nodes_);
+        if (is_late) kill(hosts);
         any_runs_ = !is_late && std::ranges::any_of(nodes_, std::bind_front(&Hosts::is_running, &hosts));
       },
       [this] { any_runs_ ? timer_.arm(std::chrono::milliseconds(10)) : std::exchange(done_, nullptr)(signalled_); });
+}
+
+void Shutdown::kill(Hosts& hosts) {
+  const nemesis::Applied killed = hosts.apply_to(nemesis::FaultEvent::Action::kKill, nodes_);
+  if (!killed || !signalled_) return;
+  if (const auto missed = killed->find(std::string(checkers::kMissedNodes)); missed != killed->end())
+    signalled_->insert(*missed);
 }
 
 bool Terminations::take(const nemesis::FaultEvent& fault) {

@@ -13,12 +13,14 @@ namespace harness {
 
 class Shutdown {
  public:
-  // `done` is called when all nodes are gone, with the result of SIGTERM. This object must live until then.
+  // `done` is called when all nodes are gone, with the result of SIGTERM and the number of nodes that SIGKILL missed.
+  // This object must live until then.
   using Done = std::function<void(const nemesis::Applied&)>;
   Shutdown(const Environment& environment, std::vector<std::string> nodes, std::chrono::milliseconds grace, Done done);
 
  private:
   void look();
+  void kill(Hosts& hosts);
 
   const Environment& environment_;
   const std::vector<std::string> nodes_;

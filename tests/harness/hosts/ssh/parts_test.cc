@@ -89,6 +89,8 @@ class MachineThatKeepsFiles : public Machine {
   std::vector<ProcessEnd> reap() override { return {}; }
   Result<std::string> run(const Words&, const std::string&) override { return ""; }
   Result<std::string> fetch(const std::string&, uint64_t) override { return ""; }
+  Result<Listener> listener(const std::string&, uint16_t) override { return Listener::kNone; }
+  Result<std::vector<int>> try_routes(const Routes&, uint16_t, std::chrono::milliseconds) override { return {}; }
   Result<void> put(const std::string&, const std::string& content, bool) override {
     received.push_back(content);
     return {};

@@ -14,6 +14,7 @@ from typing import Any
 import pytest
 
 from cluster import NAMESPACES, NEEDED, Cluster, await_true, sh
+from support.plain_store import HTTP, TARGET, Daemon, store_command
 from support.programs import HARNESS, TREE, expect_exit, needs_program
 
 pytestmark = pytest.mark.isolated(*NAMESPACES[1:])
@@ -343,6 +344,46 @@ def test_a_cut_holds_for_all_addresses_of_a_host(lab: Lab) -> None:
         for prefix in ("10.77.0.", "10.77.0.10", "fd77::"):
             assert connects("db1", f"{prefix}1", f"{prefix}{n}") == (n == 5), (prefix, n)
     assert connects("db2", "172.17.0.1", "172.17.0.1"), "an address that all hosts have is not cut"
+
+
+def run_plain_store(lab: Lab, code: int, target: str, faults: str) -> None:
+    (lab.folder / "store").mkdir(exist_ok=True)
+    (lab.folder / "store/store.toml").write_text(f"{TARGET}nodes = {len(lab.names)}\n{target}{HTTP}")
+    (lab.folder / "schedule.txt").write_text(f"@0s p0 register.write x via n1\n{faults}\n@0.9s p0 register.read x via n1\n")
+    flags = "--target store/store.toml --schedule schedule.txt --time-limit 1s --request-timeout 5s"
+    lab.finish(lab.start("run", *lab.flags(), *flags.split()), code)
+
+
+@on_hosts(1, tier=pytest.mark.slow)
+def test_a_kill_misses_the_server_of_a_daemon_and_a_wrapped_server_has_time_to_stop(lab: Lab, resources) -> None:
+    daemon = Daemon(lab.folder / "daemon")
+    resources.callback(daemon.close)
+    daemon.path.chmod(0o777)
+    node = store_command("attach", "{ip}", "{port}", daemon.path)
+    wrapped = ["sh", "-c", '"$@"; echo stopped', "sh", *json.loads(store_command("serve", "{ip}", "{port}", "{data}/saved"))]
+    run_plain_store(lab, 0, f"stop_seconds = 20\nnode.command = {json.dumps(wrapped)}", "@0.3s terminate n1\n@0.4s restart n1")
+    run_plain_store(lab, 2, f"node.command = {node}", "@0.3s kill n1\n@0.4s restart n1")
+    assert lab.measured("missed_nodes") > 0
+
+
+@on_hosts(2, tier=pytest.mark.slow)
+def test_a_partition_misses_a_server_to_which_its_host_forwards(lab: Lab) -> None:
+    """n2 runs as in a container with a published port. Signals reach it, and its host's firewall does not."""
+    sh("ip", "netns", "add", "box")
+    lab.on("db2", "sh", "-ec", "ip link add box up type veth peer name eth0 netns box; ip address add 172.30.0.1/24 dev box;"
+                               "echo 1 > /proc/sys/net/ipv4/ip_forward")
+    lab.on("box", "sh", "-ec", "ip link set eth0 up; ip address add 172.30.0.2/24 dev eth0; ip route add default via 172.30.0.1")
+    node = ["sh", "-ec", """PATH=$PATH:/usr/sbin:/sbin
+        [ {name} = n2 ] || exec "$@"
+        for chain in PREROUTING OUTPUT; do iptables -t nat -A $chain -d {ip} -p tcp --dport {port} -j DNAT --to 172.30.0.2; done
+        exec ip netns exec box "$@"
+        """, "sh", *json.loads(store_command("serve", "0.0.0.0", "{port}"))]
+    faults = "@0.1s pause n2\n@0.2s resume n2\n@0.3s partition one-way %s\n@0.7s heal"
+    for cut, missed in ("n2>n1", 0), ("n1>n2", 1):
+        lab.on("db2", "iptables", "-t", "nat", "-F")
+        # The nodes share no data, so the final reads differ.
+        run_plain_store(lab, 2 if missed else 1, f"node.command = {json.dumps(node)}", faults % cut)
+        assert (lab.measured("missed_nodes"), lab.measured("dropped_packets")) == (missed, 0)
 
 
 @on_hosts(5)
