@@ -6,7 +6,7 @@ include(CMakePackageConfigHelpers)
 set(scripts ${PROJECT_SOURCE_DIR}/cmake)
 set(package_folder ${CMAKE_INSTALL_LIBDIR}/cmake/dynamocs)
 
-set(programs harness harness-agent harness-faults harness-lab harness-bench dynamo-node)
+set(programs harness harness-agent harness-faults harness-image harness-lab harness-bench dynamo-node)
 add_custom_target(programs DEPENDS ${programs})
 install(TARGETS ${programs} RUNTIME COMPONENT programs)
 install(DIRECTORY docs/examples/models DESTINATION share/dynamocs USE_SOURCE_PERMISSIONS COMPONENT programs)

@@ -59,9 +59,10 @@ if(missing)
     "or use the conda environment cmake/environment.yml:\n  ${missing}")
 endif()
 
-# Without one of these, only its feature is refused: faults of real disks, faults of real links, and charts.
+# Without one of these, only its feature is refused: faults of real disks, faults of real links, archives of images, and charts.
 pkg_check_modules(fuse3 IMPORTED_TARGET fuse3)
 pkg_check_modules(netfilter_queue IMPORTED_TARGET libnetfilter_queue)
+pkg_check_modules(libarchive IMPORTED_TARGET libarchive)
 find_file(DYGRAPHS dygraph.min.js PATH_SUFFIXES share/javascript/dygraphs lib/node_modules/dygraphs/dist
   CMAKE_FIND_ROOT_PATH_BOTH)
 

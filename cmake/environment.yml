@@ -15,6 +15,7 @@ dependencies:
   - cpp-expected
   - fmt
   - jemalloc
+  - libarchive
   - libboost-headers
   - libevent
   - libhiredis

@@ -4,8 +4,8 @@ set -euo pipefail
 build=$1 folder=$2
 # The newest versions of glibc and libstdc++ that Ubuntu 22.04 has.
 newest=(GLIBC_2.35 GLIBCXX_3.4.30)
-# These come from the user's system. Debian's libevent is among them because it needs a newer glibc.
-from_system='^(libc|libm|libpthread|libdl|librt|libgcc_s|libstdc\+\+|libevent[-_a-z0-9.]*)\.so'
+# These come from the user's system. Debian's libevent and libarchive are among them because they need a newer glibc.
+from_system='^(libc|libm|libpthread|libdl|librt|libgcc_s|libstdc\+\+|libarchive|libevent[-_a-z0-9.]*)\.so'
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -16,8 +16,10 @@ mkdir -p "$libraries" "$top/share/doc/dynamocs/licences"
 
 while read -r -d '' program; do
   ldd "$program" >"$work/needed" 2>/dev/null || continue # it is linked statically, or a script
+  # A library that comes from the system brings its own dependencies.
+  of_archive=$(awk '$1 ~ /^libarchive/ { print $3 }' "$work/needed" | xargs --no-run-if-empty ldd)
   while read -r library _ path _; do
-    [[ $path == /* && ! $library =~ $from_system ]] || continue
+    [[ $path == /* && ! $library =~ $from_system && $of_archive != *"$library"* ]] || continue
     cp --dereference "$path" "$libraries/$library"
     package=$(dpkg-query --search "*/$library" | head -1 | cut -d: -f1)
     cp "/usr/share/doc/$package/copyright" "$top/share/doc/dynamocs/licences/$package"

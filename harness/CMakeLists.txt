@@ -35,7 +35,7 @@ function(add_harness name)
   add_executable(${name} ${ARGN})
   target_link_libraries(${name} PRIVATE harness_cli)
   allocate_by_jemalloc(${name})
-  add_dependencies(${name} harness-faults)
+  add_dependencies(${name} harness-faults harness-image)
 endfunction()
 
 add_harness(harness main.cc)

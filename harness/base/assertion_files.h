@@ -7,11 +7,12 @@
 namespace harness {
 
 inline constexpr char kAssertionsFolder[] = "assertions";  // beside the logs of real nodes
+inline constexpr char kAssertionVariable[] = "ANTITHESIS_SDK_LOCAL_OUTPUT";
 
 // An SDK empties its file when it starts, so each start of a process needs another `number`.
 inline std::string assertion_variable(const std::filesystem::path& folder, const std::string& process,
                                       uint64_t number) {
-  return "ANTITHESIS_SDK_LOCAL_OUTPUT=" + (folder / process).string() + "." + std::to_string(number);
+  return std::string(kAssertionVariable) + "=" + (folder / process).string() + "." + std::to_string(number);
 }
 
 }  // namespace harness

@@ -50,7 +50,10 @@ uint64_t mount_id_of(const fs::path& path, const std::string& root = "") {
 class MovingThread {
  public:
   MovingThread(const seccomp_notif& call, const fs::path& disk)
-      : call_(call), disk_(disk), own_(fmt::format("/proc/{}", call.pid)), root_(own_ + "/root") {}
+      : call_(call), disk_(disk), own_(fmt::format("/proc/{}", call.pid)), root_(own_ + "/root") {
+    std::error_code no_image;
+    disk_in_image_ = fs::read_symlink(root_ + kLinkToData, no_image);
+  }
 
   // The source (0) or the destination (1). It is not absolute if it cannot be read.
   fs::path operand(const MoveCall& kind, size_t which) const {
@@ -63,6 +66,7 @@ class MovingThread {
     if (!path.has_filename()) path = path.parent_path();
     const auto place_of = [this](const fs::path& part) -> fs::path {
       if (is_within(part, "/proc/self")) return own_ / part.lexically_relative("/proc/self");
+      if (is_within(part, disk_in_image_)) return disk_ / part.lexically_relative(disk_in_image_);
       return is_within(part, disk_) ? part.native() : root_ + part.native();
     };
     const bool follows = !kind.renames && kind.has_folders && call_.data.args[4] != 0 && which == 0;
@@ -72,6 +76,10 @@ class MovingThread {
   bool is_refused_only_here(const fs::path& from, const fs::path& to, bool renames) const {
     // A mount point itself cannot be renamed or replaced either.
     const fs::path ends[] = {from, from.parent_path(), to, to.parent_path()};
+    if (!disk_in_image_.empty()) {  // the image's paths mean nothing on the machine
+      const auto is_in_data = [this](const fs::path& path) { return is_within(path, disk_in_image_); };
+      return std::ranges::any_of(ends, is_in_data) && !std::ranges::all_of(ends, is_in_data);
+    }
     const auto is_one_mount = [&ends](const auto& mount_of) {
       return std::ranges::count(ends, mount_of(ends[0]), mount_of) == std::ssize(ends);
     };
@@ -97,6 +105,7 @@ class MovingThread {
   const seccomp_notif& call_;
   const fs::path& disk_;
   const std::string own_, root_;
+  fs::path disk_in_image_;
 };
 
 void answer_moves(const Fd& listener, const fs::path& data, const Fd& others) {

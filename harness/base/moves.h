@@ -18,6 +18,9 @@ namespace harness {
 // exists while the node's latest move is one that a signal interrupted as it waited for watch_moves().
 inline constexpr char kRefusedMoves[] = ".refused-moves", kInterruptedMove[] = ".interrupted-move";
 
+// In the root of a node that runs from an image: a link to the place where its folder is mounted.
+inline constexpr char kLinkToData[] = "/.harness/data";
+
 // Compiles a filter that hands moves, and the calls `also`, to a listener.
 tl::expected<FilterCode, std::string> compile_move_filter(std::vector<CallRule> also = {});
 // Installs such a filter, and returns its listener; a process can have only one. It allocates no memory.

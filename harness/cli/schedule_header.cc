@@ -50,6 +50,12 @@ std::string commands_of_target(const std::string& name) {
                           file->join,        file->leave,  file->old_node, file->integrity};
   for (const auto& [fault_name, fault] : file->faults)
     commands.insert(commands.end(), {fault.begin, fault.end, fault.restart_with});
+  for (const auto& [node, own] : file->single_nodes)
+    commands.insert(commands.end(), {own.environment, own.command, own.ready});
+  for (const TargetImage* image : {&file->node_image, &file->client_image}) {
+    if (!image->source.empty()) commands.push_back({"image", image->source});
+    if (image->entry_point) commands.push_back(*image->entry_point);
+  }
   std::string lines;
   for (const std::vector<std::string>& command : commands) {
     if (!command.empty()) lines += "      " + on_one_line(command_of(command)) + "\n";

@@ -26,10 +26,12 @@ add_library(harness_hosts STATIC
   local/namespace_host.cc
   local/star.cc
   missed_faults.cc
+  names.cc
   nftables.cc
   real_hosts.cc
   guard/mounts.cc)
 target_link_libraries(harness_hosts PUBLIC harness_base nemesis fmt::fmt Threads::Threads)
 compile_as(cold harness_hosts)
+add_subdirectory(images)
 add_subdirectory(injector)
 add_subdirectory(ssh)

@@ -13,17 +13,22 @@
 namespace harness {
 namespace {
 
-// Returns a clause such as "remove /a, /b and 3 more", or "".
-std::string protected_clause(const std::vector<ProtectedPath>& paths, bool removed) {
+// Returns a list such as "/a, /b and 3 more".
+std::string first_paths(const std::vector<std::string>& paths) {
   constexpr size_t kMaxShown = 10;
   std::vector<std::string> names;
+  for (size_t i = 0; i < std::min(paths.size(), kMaxShown); ++i) names.push_back(on_one_line(paths[i]));
+  const std::string more = paths.size() > kMaxShown ? fmt::format(" and {} more", paths.size() - kMaxShown) : "";
+  return fmt::format("{}{}", fmt::join(names, ", "), more);
+}
+
+// Returns a clause such as "remove /a, /b and 3 more", or "".
+std::string protected_clause(const std::vector<ProtectedPath>& paths, bool removed) {
+  std::vector<std::string> names;
   for (const ProtectedPath& each : paths) {
-    if (each.removed == removed) names.push_back(on_one_line(each.path));
+    if (each.removed == removed) names.push_back(each.path);
   }
-  if (names.empty()) return "";
-  const std::string more = names.size() > kMaxShown ? fmt::format(" and {} more", names.size() - kMaxShown) : "";
-  names.resize(std::min(names.size(), kMaxShown));
-  return fmt::format("{} {}{}", removed ? "remove" : "change", fmt::join(names, ", "), more);
+  return names.empty() ? "" : fmt::format("{} {}", removed ? "remove" : "change", first_paths(names));
 }
 
 std::filesystem::path beside_log(const Host& host, const char* extension) {
@@ -37,6 +42,7 @@ std::optional<GuardScope> guard_scope(const System& system, const std::filesyste
   if (std::ranges::count(system.traits().may_change, "/") > 0) return std::nullopt;
   GuardScope scope = GuardScope::of(system.traits().may_change, results, {system.traits().folder});
   if (std::ranges::count(scope.may_change, "/") > 0) return std::nullopt;
+  if (system.traits().images) scope.images = system.traits().images->roots();
   return scope;
 }
 
@@ -77,6 +83,30 @@ void add_protected(checkers::Value& run, const std::vector<ProtectedPath>& paths
     list.emplace_back(checkers::Map{{"path", defused(path)}, {"attempt", removed ? "remove" : "change"}});
   run.set("protected", std::move(list));
   run.set("saved_files", saved.string());
+}
+
+std::vector<std::string> files_beyond_disk(const System& system, const Testbed& testbed) {
+  if (!system.traits().images) return {};
+  return files_in_layers(*system.traits().images, testbed.image_places());
+}
+
+std::string note_on_files_beyond_disk(const std::vector<std::string>& files) {
+  if (files.empty()) return "";
+  return fmt::format(
+      "The nodes wrote {} outside their data folder, where power cuts and other disk faults do not reach. If the store "
+      "keeps data there, correct data under [node] in the target file.",
+      first_paths(files));
+}
+
+void leave_out_files_beyond_disk(checkers::Judgement& judgement, const std::vector<std::string>& files,
+                                 const std::vector<nemesis::FaultEvent>& faults) {
+  const auto result = std::ranges::find(judgement.results, "faults", &checkers::Result::checker);
+  if (files.empty() || result == judgement.results.end() ||
+      std::ranges::count(faults, nemesis::FaultEvent::Action::kCutPower, &nemesis::FaultEvent::action) == 0)
+    return;
+  result->leave_out("files outside the data folder, which power cuts do not reach (" + on_one_line(files.front()) +
+                        (files.size() > 1 ? " and others)" : ")"),
+                    std::ssize(files));
 }
 
 FailedMoves::FailedMoves(std::vector<Host> hosts) : hosts_(std::move(hosts)) {

@@ -92,6 +92,7 @@ class Run {
   std::filesystem::path directory_;
   std::unique_ptr<Session> session_;
   std::optional<ProgramOutput> program_output_;
+  std::vector<std::string> beyond_disk_;
   std::vector<ProtectedPath> protected_;
 };
 
@@ -200,6 +201,7 @@ tl::expected<RunResult, RunError> Run::conclude(const Fallback& fallback) {
   const auto history = session_->finish();
   if (!history) return tl::unexpected(history.error());
   protected_ = session_->testbed().protected_paths();
+  beyond_disk_ = files_beyond_disk(system_, session_->testbed());
   // Flush messages.jsonl before the report reads it.
   const std::string messages = program_output_ ? program_output_->finish() : "";
   // The exports do not depend on the verdict, so another thread writes them meanwhile.
@@ -277,6 +279,11 @@ Value Run::facts(const checkers::History& history) const {
   value.set("hosts", session_->environment().hosts.describe());
   if (const auto& lost = session_->lost(); !lost.empty()) value.set("lost", checkers::List(lost.begin(), lost.end()));
   if (!protected_.empty()) add_protected(value, protected_, session_->testbed().guard().saved_in());
+  if (!beyond_disk_.empty()) {
+    checkers::List files;
+    for (const std::string& file : beyond_disk_) files.emplace_back(defused(file));
+    value.set("outside_data", std::move(files));
+  }
   if (const std::string& why = session_->testbed().guard().why_unavailable(); !why.empty())
     value.set("unprotected", why);
   value.set("complete", session_->is_complete());
@@ -305,6 +312,7 @@ std::vector<std::string> Run::notes() const {
   if (memory_.has_ended_load()) notes.push_back(memory_.note(load_length()));
   for (const std::string& lost : session_->lost()) notes.push_back("The verdict is unknown, because " + lost);
   if (!protected_.empty()) notes.push_back(protection_note(protected_, session_->testbed().guard().saved_in()));
+  if (!beyond_disk_.empty()) notes.push_back(note_on_files_beyond_disk(beyond_disk_));
   if (std::string move = session_->failed_moves().note(); !move.empty()) notes.push_back(std::move(move));
   if (session_->testbed().over_budget()) {
     notes.emplace_back(

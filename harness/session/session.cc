@@ -11,6 +11,7 @@
 #include "checkers/judge/doubts.h"
 #include "harness/base/signals.h"
 #include "harness/browser/dashboard/dashboard.h"
+#include "harness/hosts/images/roots.h"
 #include "harness/run/base/node_log.h"
 #include "harness/session/introduction.h"
 #include "harness/session/monitors.h"
@@ -166,9 +167,11 @@ Session::Status Session::start_nodes() {
   failed_moves_.nodes_have_started(testbed_->guard());
   if (const std::string move = failed_moves_.note(); !started && !move.empty())
     return tl::unexpected(RunError{kBadArguments, started.error() + "\n" + move});
-  if (!started)
-    return tl::unexpected(
-        failure(started.error() + (Signals::interrupted() ? "" : testbed_->advice_for_failed_start())));
+  if (!started) {
+    const auto& images = system_.traits().images;
+    const std::string advice = (images ? images->advice : "") + testbed_->advice_for_failed_start();
+    return tl::unexpected(failure(started.error() + (Signals::interrupted() ? "" : advice)));
+  }
   if (!testbed_->refusal().empty()) return tl::unexpected(failure(""));
   return {};
 }
@@ -225,7 +228,9 @@ checkers::Judgement Session::judge(const checkers::History& history, size_t thre
   if (rules_of(data_of(settings_)).opaque) how.step_model = start_model(system_.traits().model_program);
   // If ctrl-C has ended the run, the checkers must still run on its history.
   if (Signals::interrupted()) how.stop = nullptr;
-  return checkers::judge(history, how);
+  checkers::Judgement judgement = checkers::judge(history, how);
+  leave_out_files_beyond_disk(judgement, files_beyond_disk(system_, *testbed_), phases_->faults().executed());
+  return judgement;
 }
 
 void Session::node_ended(const ProcessEnd& end) {

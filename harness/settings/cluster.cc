@@ -85,12 +85,17 @@ Checked check_members(const RunSettings& s, const System& system) {
   return check_range("the number of nodes, including those that join,", s.nodes + s.cluster.spares, 1, kMaxNodes);
 }
 
-Checked check_hosts(const RunSettings& s) {
+Checked check_hosts(const RunSettings& s, const System& system) {
   const SshSettings& ssh = s.ssh;
   if (ssh.hosts.empty()) {
     if (ssh.config.empty() && ssh.lease == SshSettings().lease) return {};
     return tl::unexpected(
         fmt::format("{} has no effect without --hosts", ssh.config.empty() ? "--ssh-lease" : "--ssh-config"));
+  }
+  if (system.traits().images) {
+    return tl::unexpected(fmt::format(
+        "{} names an image, and ssh hosts cannot run images: run it on this machine, or install the store on the hosts",
+        s.target));
   }
   if (!ssh.config.empty() && access(ssh.config.c_str(), R_OK) != 0) {
     return errno_error("--ssh-config " + ssh.config);
@@ -208,7 +213,7 @@ Checked check_cluster(const RunSettings& s, const System& system) {
   return first_error({check_range("nodes", s.nodes, 1, kMaxNodes), check_quorums(s),
                       check_time("request-timeout", s.cluster.request_timeout, Millis(10), Millis(60'000)),
                       check_range("memory-mb", s.cluster.limits.memory_mb, 0, 1 << 20), check_world(s, system),
-                      check_upgrade(s), check_members(s, system), check_hosts(s)});
+                      check_upgrade(s), check_members(s, system), check_hosts(s, system)});
 }
 
 std::vector<std::string> storage_server(const RunSettings& settings, const System& system) {

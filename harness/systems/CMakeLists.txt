@@ -34,6 +34,7 @@ cold_sources(harness_systems
   program/json_dumps.cc
   program/program_target.cc
   program/target_file.cc
+  program/target_images.cc
   program/toml_fields.cc
   store_rules.cc)
 target_link_libraries(harness_systems

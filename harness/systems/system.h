@@ -43,6 +43,7 @@ class Io;
 class Membership;
 class RingLayout;
 class Routing;
+struct ImageSetup;
 
 // The facts about a store that no setting changes.
 struct Traits {
@@ -81,6 +82,7 @@ struct Traits {
   std::vector<std::string> log_findings = {};  // a node's log line that contains one of these texts is a violation
   std::filesystem::path folder = {};           // that of the target file
   std::vector<std::filesystem::path> may_change = {};  // what nodes may remove and overwrite besides their data
+  std::shared_ptr<const ImageSetup> images = nullptr;  // if nodes or clients run from container images
   // The commands that draw and judge the operations of the workload `custom`.
   std::vector<std::string> workload_program = {}, model_program = {};
   std::vector<std::string> never_logged = {}, sometimes_logged = {};  // regular expressions for lines of logs

@@ -14,7 +14,7 @@ FillsAnEmptyFolder() {
   rm -rf "$installed"
   cmake --install "$build" --prefix "$installed" >/dev/null
   local file
-  for file in bin/{harness,harness-agent,harness-faults,harness-lab,harness-bench,dynamo-node} share/man/man1/{harness,dynamo-node}.1 \
+  for file in bin/{harness,harness-agent,harness-faults,harness-image,harness-lab,harness-bench,dynamo-node} share/man/man1/{harness,dynamo-node}.1 \
     share/doc/dynamocs/docs/start/install.md share/dynamocs/targets/etcd/{etcd.toml,client.py} \
     share/bash-completion/completions/harness share/zsh/site-functions/_harness; do
     [[ -s $installed/$file ]] || fail "not installed: $file"

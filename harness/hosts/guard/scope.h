@@ -21,6 +21,7 @@ struct GuardScope {
   // Returns the folder that keeps the run's results, and creates it if necessary. Null if there is none.
   std::function<std::filesystem::path()> run_folder = nullptr;
   Paths outputs = {};  // folders in `results` that programs write and the harness reads
+  Paths images = {};   // the roots of container images; see mount_places()
 
   bool is_silent(const std::filesystem::path& path) const;
 

@@ -71,6 +71,7 @@ class ViewBuilder {
     if (std::ranges::any_of(scope_.may_change, [&](const fs::path& path) { return is_within(scope_.results, path); }))
       done = done.and_then([&] { return cover(scope_.results); });
     for (const fs::path& path : scope_.outputs) done = done.and_then([&] { return pass(path); });
+    for (const fs::path& path : scope_.images) done = done.and_then([&] { return pass(path); });
     for (const fs::path& path : of_nodes) done = done.and_then([&] { return pass(path); });
     // No connection reaches a socket through an overlay.
     for (const fs::path& path : scope_.sockets) done = done.and_then([&] { return pass_read_only(path); });
@@ -201,7 +202,7 @@ class ViewBuilder {
 };
 
 tl::expected<View, std::string> enter_new_view(const GuardScope& scope, const View::Nodes& nodes) {
-  auto layers = ViewBuilder(scope).build(nodes.prepare ? GuardScope::Paths() : nodes.folders);
+  auto layers = ViewBuilder(scope).build(nodes.are_on_machine ? nodes.folders : GuardScope::Paths());
   if (!layers) return tl::unexpected(layers.error());
   if (Status prepared = nodes.prepare ? nodes.prepare() : Status(); !prepared) return tl::unexpected(prepared.error());
   View view{std::move(*layers), open_own_mounts(), {}};

@@ -36,9 +36,9 @@ struct View {
   };
   std::vector<OfNode> of_nodes;
 
-  // `folders` has the folder of each node. Those that `prepare` does not mount are taken from the machine.
   struct Nodes {
-    GuardScope::Paths folders;
+    GuardScope::Paths folders;                     // that of each node
+    bool are_on_machine = true;                    // or else `prepare` mounts them
     std::function<Status()> prepare = nullptr;     // runs once, in the view
     std::function<bool()> prepare_each = nullptr;  // runs in the namespace of each node; a failure sets errno
   };

@@ -26,8 +26,9 @@ constexpr int kBacklog = 128;
 
 std::vector<Way> ways_to_try(const LocalHosts::Options& options) {
   if (options.way) return {*options.way};
-  if (may_make_networks()) return {Way::kRoot, Way::kRootless, Way::kLoopback};
-  return {Way::kRootless, Way::kLoopback};
+  std::vector<Way> ways = may_make_networks() ? std::vector{Way::kRoot, Way::kRootless} : std::vector{Way::kRootless};
+  if (options.images.roots().empty()) ways.push_back(Way::kLoopback);  // images need namespaces
+  return ways;
 }
 
 // A TCP socket bound to a free port of `ip`, and that port.
@@ -51,6 +52,7 @@ tl::expected<std::vector<Host>, std::string> prepare_hosts(const LocalHosts::Opt
                                                            std::vector<Fd>& listeners) {
   std::error_code error;
   const auto root = std::filesystem::absolute(options.directory, error);
+  if (!options.images.roots().empty()) std::filesystem::create_directories(root / kPlacesFolder, error);
   std::vector<Host> hosts;
   for (int i = 1; i <= options.count; ++i) {
     Host host;
@@ -73,13 +75,13 @@ tl::expected<std::vector<Host>, std::string> prepare_hosts(const LocalHosts::Opt
   return hosts;
 }
 
-Status give_addresses(Way way, std::vector<Host>& hosts) {
+Status give_addresses(Way way, uint16_t node_port, std::vector<Host>& hosts) {
   std::vector<Fd> held;  // kept open until every host has a port, so that no two get the same
   for (size_t i = 0; i < hosts.size(); ++i) {
     Host& host = hosts[i];
     if (way != Way::kLoopback) {
       host.ip = fmt::format("10.0.0.{}", i + 1);
-      host.port = kNodePort;
+      host.port = node_port != 0 ? node_port : kNodePort;
       host.storage_ip = "127.0.0.1";
       host.storage_port = kStoragePort;
       continue;
@@ -106,9 +108,10 @@ std::string description_of(Way way, size_t count, const Firewall* firewall) {
 tl::expected<std::unique_ptr<LocalHosts>, std::string> make_this_way(Way way, std::vector<Host> hosts,
                                                                      const LocalHosts::Options& options,
                                                                      const std::string& refused) {
-  if (const Status given = give_addresses(way, hosts); !given) return tl::make_unexpected(given.error());
+  if (const Status given = give_addresses(way, options.images.port, hosts); !given)
+    return tl::make_unexpected(given.error());
   const std::string folder = hosts.front().directory.parent_path();
-  auto namespace_host = NamespaceHost::spawn({way, hosts, folder, options.limits, options.guard});
+  auto namespace_host = NamespaceHost::spawn({way, hosts, folder, options.limits, options.guard, options.images});
   if (!namespace_host) return tl::make_unexpected(namespace_host.error());
   const auto link = std::make_shared<AgentLink>((*namespace_host)->channel(), std::nullopt, [](Channel::Failure) {
     return "the process that manages the hosts has exited, and all nodes with it";
@@ -150,6 +153,14 @@ LocalHosts::LocalHosts(std::vector<Site> sites, std::string description, std::un
 LocalHosts::~LocalHosts() = default;
 
 const FileGuard& LocalHosts::guard() const { return namespace_host_->guard; }
+
+int LocalHosts::mounts_of_clients() const {
+  return (guard() ? guard().view().of_clients : namespace_host_->unguarded_mounts).get();
+}
+
+std::filesystem::path LocalHosts::image_places() const {
+  return fmt::format("/proc/self/fd/{}", namespace_host_->image_places.get());
+}
 
 tl::expected<std::unique_ptr<LocalHosts>, std::string> LocalHosts::create(const Options& options) {
   if (options.count < 1 || options.count > kMaxHosts) {

@@ -19,6 +19,7 @@
 
 #include "harness/base/subprocess.h"
 #include "harness/hosts/guard/file_guard.h"
+#include "harness/hosts/images/roots.h"
 #include "harness/hosts/real_hosts.h"
 
 namespace harness {
@@ -38,6 +39,7 @@ class LocalHosts : public RealHosts {
     // end, which ProcessEnd::why and the node's log explain.
     ProcessLimits limits = {};
     std::optional<GuardScope> guard = std::nullopt;  // protects the machine's files from the nodes, if that is possible
+    ImageSetup images = {};
   };
   // The error says why no way worked, and names the remedy.
   static tl::expected<std::unique_ptr<LocalHosts>, std::string> create(const Options& options);
@@ -46,6 +48,9 @@ class LocalHosts : public RealHosts {
   ~LocalHosts() override;
 
   const FileGuard& guard() const;
+  // The mount namespace in which clients and commands find the names and images of the nodes; -1 if there is none.
+  int mounts_of_clients() const;
+  std::filesystem::path image_places() const;  // by which this process reaches them (harness/hosts/images/roots.h)
 
  private:
   const std::unique_ptr<NamespaceHost> namespace_host_;

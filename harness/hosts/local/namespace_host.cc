@@ -7,6 +7,7 @@
 #include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -21,6 +22,7 @@
 #include "harness/base/privileges.h"
 #include "harness/hosts/agent/agent.h"
 #include "harness/hosts/local/star.h"
+#include "harness/hosts/names.h"
 
 namespace harness {
 namespace {
@@ -52,6 +54,17 @@ bool unshare_mounts() {
   return unshare(CLONE_NEWNS) == 0 && mount("none", "/", nullptr, MS_REC | MS_SLAVE, nullptr) == 0;
 }
 
+// Returns this process's mount namespace, unless entering it would lead out of a chroot.
+Fd open_mounts_with_same_root() {
+  Fd mounts = open_to_read("/proc/self/ns/mnt");
+  const Fd root = open_to_read("/"), working_directory(open(".", O_PATH | O_CLOEXEC));
+  struct stat before {
+  }, after{};
+  const bool entered = stat("/", &before) == 0 && setns(mounts.get(), CLONE_NEWNS) == 0 && stat("/", &after) == 0;
+  (void)!(fchdir(root.get()) == 0 && chroot(".") == 0 && fchdir(working_directory.get()) == 0);
+  return entered && before.st_dev == after.st_dev && before.st_ino == after.st_ino ? std::move(mounts) : Fd();
+}
+
 // Mounts a /proc for the caller's PID namespace.
 bool mount_own_proc() { return mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr) == 0; }
 
@@ -73,9 +86,10 @@ class NamespaceHostProcess {
   [[noreturn]] void run(uid_t user, gid_t group) {
     const Channel channel(socket_, socket_);
     const Status ready = settle_down(user, group);
-    const auto told = channel.send(!ready  ? Message{"error", ready.error()}
-                                   : view_ ? Message{"guarded", view_->descriptors()}
-                                           : Message{"unguarded", view_.error()});
+    const auto told =
+        channel.send(!ready ? Message{"error", ready.error()}
+                            : Message{view_ ? "guarded" : "unguarded", view_ ? view_->descriptors() : view_.error(),
+                                      std::to_string(unguarded_mounts_.get()), std::to_string(image_places_.get())});
     if (ready && told) serve_harness(channel, agent_setup());
     _exit(0);
   }
@@ -90,19 +104,58 @@ class NamespaceHostProcess {
     }
     const bool has_own_mounts = unshare_mounts();
     if (setup_.guard) view_ = has_own_mounts ? make_view() : errno_error("creating a mount namespace");
+    if (Status shown = view_ ? Status() : show_without_view(has_own_mounts); !shown) return shown;
+    std::error_code ignored;
+    const std::filesystem::path from_outside = std::filesystem::canonical("/proc/self", ignored);
     if (process_namespace_) {
       outside_proc_ = open_to_read("/proc");
       if (!has_own_mounts || !mount_own_proc()) return tl::make_unexpected(kNoProc);
     }
     if (view_) start_watching_moves();
-    return setup_.way == Way::kLoopback ? Status() : build_network();
+    return setup_.way == Way::kLoopback ? Status() : build_network().map([&] { link_networks(from_outside); });
+  }
+
+  // Mounts the names and the images of the hosts. If the machine refuses the names, a run can still do without them.
+  Status show_names_and_images(bool in_view) {
+    std::vector<NamedAddress> addresses;
+    std::vector<std::string> nodes;
+    for (const Host& host : setup_.hosts) {
+      addresses.push_back({host.ip, setup_.images.names_of(host.name)});
+      nodes.push_back(host.name);
+    }
+    if (setup_.way != Way::kLoopback) (void)cover_hosts_file(addresses);
+    const std::filesystem::path places = place_of(setup_.hosts.front(), "");
+    return mount_places(setup_.images, nodes, places, in_view).map([&] {
+      image_places_ = open_to_read(places.c_str());
+    });
+  }
+
+  // Clients keep this mount namespace, since the one of the nodes gets another /proc.
+  Status show_without_view(bool has_own_mounts) {
+    if (has_own_mounts && setup_.way != Way::kLoopback) {
+      if (Status shown = show_names_and_images(false); !shown) return shown;
+      unguarded_mounts_ = open_mounts_with_same_root();
+      if (!unshare_mounts()) return errno_error("creating a mount namespace");
+    }
+    if (unguarded_mounts_ || setup_.images.roots().empty()) return {};
+    return tl::unexpected("images need a mount namespace, which cannot be created here" +
+                          container_remedy("--security-opt apparmor=unconfined"));
+  }
+
+  // Commands that run in a node's image join its network. `own` is this process in the machine's /proc.
+  void link_networks(const std::filesystem::path& own) const {
+    for (size_t i = 0; !setup_.images.of_nodes.empty() && i < namespaces_.size(); ++i) {
+      (void)!symlinkat((own / "fd" / std::to_string(namespaces_[i].get())).c_str(), image_places_.get(),
+                       (setup_.hosts[i].name + "/" + kNetworkInPlace).c_str());
+    }
   }
 
   // Clients and commands are outside the PID namespace, so they keep the machine's /proc.
-  tl::expected<View, std::string> make_view() const {
+  tl::expected<View, std::string> make_view() {
     View::Nodes nodes;
     std::error_code ignored;
     for (const Host& host : setup_.hosts) nodes.folders.push_back(canonical(host.directory, ignored));
+    nodes.prepare = [this] { return show_names_and_images(true); };
     if (process_namespace_) nodes.prepare_each = mount_own_proc;
     return View::create(*setup_.guard, nodes);
   }
@@ -135,11 +188,15 @@ class NamespaceHostProcess {
   AgentSetup agent_setup() const {
     AgentSetup agent{.machines = {{kHub, {}}}, .folder = setup_.folder, .limits = setup_.limits};
     for (size_t i = 0; i < setup_.hosts.size(); ++i) {
-      agent.machines[setup_.hosts[i].name] = {
-          .network_namespace = namespaces_.empty() ? -1 : namespaces_[i].get(),
-          .listen_fd = setup_.hosts[i].listen_fd,
-          .mount_namespace = view_ ? view_->of_nodes[i].mounts.get() : -1,
-          .before_exec = std::bind_front(&NamespaceHostProcess::hand_moves_to_watcher, this, setup_.hosts[i].name)};
+      const std::string& node = setup_.hosts[i].name;
+      const auto before_exec = [this, node, host_name = setup_.images.names_of(node).front()](const auto& argv) {
+        if (setup_.way != Way::kLoopback) take_host_name(host_name);  // as with /etc/hosts, a run can do without
+        return hand_moves_to_watcher(node, argv);
+      };
+      agent.machines[node] = {.network_namespace = namespaces_.empty() ? -1 : namespaces_[i].get(),
+                              .listen_fd = setup_.hosts[i].listen_fd,
+                              .mount_namespace = view_ ? view_->of_nodes[i].mounts.get() : -1,
+                              .before_exec = before_exec};
     }
     if (process_namespace_) agent.outside_pid = [this](pid_t pid) { return pid_in(outside_proc_, pid); };
     return agent;
@@ -173,6 +230,7 @@ class NamespaceHostProcess {
     // iptables-legacy locks a file in /run, which an ordinary user may not create. No other program changes this
     // namespace's rules, so any lock file will do.
     setenv("XTABLES_LOCKFILE", "/dev/null", 1);
+    unsetenv("HOSTNAME");  // the machine's, which a node's shell would take for its own
     std::vector<std::string> addresses;
     for (const Host& host : setup_.hosts) addresses.push_back(host.ip);
     auto namespaces = build_star(addresses);
@@ -184,7 +242,7 @@ class NamespaceHostProcess {
   const NamespaceHost::Setup& setup_;
   const bool process_namespace_;
   const int socket_;
-  Fd outside_proc_;
+  Fd outside_proc_, unguarded_mounts_, image_places_;
   tl::expected<View, std::string> view_ = tl::unexpected(std::string());  // without an error if none is wanted
   std::vector<Fd> namespaces_;
   struct MoveWatcher {
@@ -217,6 +275,11 @@ tl::expected<std::unique_ptr<NamespaceHost>, std::string> fork_namespace_host(co
   if (ready->at(0) == "error") return tl::make_unexpected(ready->at(1));
   child->guard = ready->at(0) == "guarded" ? FileGuard::adopt(pid, ready->at(1), *setup.guard)
                                            : FileGuard::unavailable(ready->at(1));
+  const auto borrow = [pid](const std::string& fd) {
+    return open_to_read(fmt::format("/proc/{}/fd/{}", pid, fd).c_str());
+  };
+  child->unguarded_mounts = borrow(ready->at(2));
+  child->image_places = borrow(ready->at(3));
   return child;
 }
 

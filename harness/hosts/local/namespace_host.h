@@ -39,6 +39,7 @@ class NamespaceHost {
     std::string folder;    // for logs
     ProcessLimits limits;  // of each node
     const std::optional<GuardScope>& guard;
+    const ImageSetup& images;
   };
   // Starts the namespace host, and returns when the network of the hosts is ready. The calling process must have one
   // thread. The namespace host dies with that thread, so the thread must outlive all others.
@@ -54,6 +55,8 @@ class NamespaceHost {
   Status enter_hub(LocalHosts::Way way) const;
 
   FileGuard guard;
+  Fd unguarded_mounts;  // the mount namespace for clients, if there is no guard
+  Fd image_places;
 
  private:
   const pid_t pid_;

@@ -70,7 +70,7 @@ tl::expected<std::unique_ptr<RealTestbed>, RunError> RealTestbed::create(
     const RunSettings& settings, const System& system, const std::filesystem::path& directory,
     const std::optional<GuardScope>& plan, OnExit on_exit, const std::function<void(const std::string&)>& note) {
   tl::expected<std::unique_ptr<RealHosts>, std::string> hosts;
-  const FileGuard* guard = nullptr;
+  const LocalHosts* on_this_machine = nullptr;
   std::filesystem::path assertions;
   if (settings.ssh.hosts.empty()) {
     if (!system.traits().folder.empty()) assertions = create_assertions_folder(directory);
@@ -79,8 +79,9 @@ tl::expected<std::unique_ptr<RealTestbed>, RunError> RealTestbed::create(
     auto local = LocalHosts::create({.count = settings.nodes + settings.cluster.spares,
                                      .directory = directory,
                                      .limits = settings.cluster.limits,
-                                     .guard = with_outputs});
-    if (local) guard = &(*local)->guard();
+                                     .guard = with_outputs,
+                                     .images = system.traits().images ? *system.traits().images : ImageSetup()});
+    if (local) on_this_machine = local->get();
     hosts = std::move(local);
   } else {
     SshOptions options = ssh_options(settings, directory);
@@ -92,9 +93,10 @@ tl::expected<std::unique_ptr<RealTestbed>, RunError> RealTestbed::create(
   if (!settings.disk_rules.empty()) (*hosts)->set_disk_rules(settings.disk_rules);
   auto testbed = std::make_unique<RealTestbed>(std::move(*hosts), settings, system, std::move(on_exit));
   testbed->assertions_ = assertions;
-  if (guard != nullptr) {
-    testbed->guard_ = guard;
-    testbed->loop_.start_programs_in(guard->view().of_clients.get());
+  if (on_this_machine != nullptr) {
+    testbed->guard_ = &on_this_machine->guard();
+    testbed->image_places_ = on_this_machine->image_places();
+    testbed->loop_.start_programs_in(on_this_machine->mounts_of_clients());
   } else if (plan) {
     testbed->no_guard_ = FileGuard::unavailable("they run on ssh hosts");
   }

@@ -37,6 +37,7 @@ class ServerTestbed : public Testbed {
         worker_(hosts_, world_) {
     add_logs_of(hosts_);
     assertions_ = hosts_.assertions();
+    image_places_ = hosts_.image_places();
     hosts_.on_output = [this](const std::string& name) { on_output(name); };
     world_.tracer = std::bind_front(&ServerTestbed::note, this);
   }
@@ -93,13 +94,14 @@ tl::expected<std::unique_ptr<Testbed>, RunError> make_server_testbed(const RunSe
       .disk_rules = faults::kDiskRulesByName.at(settings.disk_rules.empty() ? "linux" : settings.disk_rules),
       .limits = settings.cluster.limits,
       .recovery_time = std::chrono::ceil<std::chrono::seconds>(system.traits().starts_within),
-      .on_exit = std::move(on_exit)};
+      .on_exit = std::move(on_exit),
+      .images = system.traits().images ? *system.traits().images : ImageSetup()};
   std::error_code ignored;  // a folder that is missing is noticed when its files are opened
   std::filesystem::create_directory(setup.logs, ignored);
   // What a store leaves in /tmp or in the home folder would change its next seed.
   std::optional<GuardScope> forgetful = plan;
   if (forgetful) forgetful->kept = {std::filesystem::canonical(system.traits().folder, ignored), plan->results};
-  auto sandbox = servers::Sandbox::create(setup.names, forgetful);
+  auto sandbox = servers::Sandbox::create(setup.names, forgetful, setup.images);
   if (!sandbox) return tl::unexpected(RunError{kBadArguments, "--sim: " + sandbox.error()});
   return std::make_unique<ServerTestbed>(settings, system, std::move(*sandbox), std::move(setup), std::move(scratch));
 }

@@ -74,6 +74,9 @@ class Testbed {
   virtual const FileGuard& guard() const { return no_guard_; }
   virtual std::vector<ProtectedPath> protected_paths() const { return guard().protected_paths(); }
 
+  // The harness's path to the root folders of programs that run from images (harness/hosts/images/roots.h).
+  const std::filesystem::path& image_places() const { return image_places_; }
+
   // Of a simulated world: the hash of all events, what programs have sent (or null), and the file of --trace.
   virtual std::optional<uint64_t> trace_hash() const { return std::nullopt; }
   virtual const std::vector<maelstrom::Said>* said() const { return nullptr; }
@@ -100,7 +103,7 @@ class Testbed {
   }
 
   std::map<std::string, std::filesystem::path> logs_;
-  std::filesystem::path assertions_;
+  std::filesystem::path assertions_, image_places_;
   std::ofstream trace_;
   FileGuard no_guard_;
 };

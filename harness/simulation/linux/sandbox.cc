@@ -23,6 +23,7 @@
 
 #include "harness/base/privileges.h"
 #include "harness/base/subprocess.h"
+#include "harness/hosts/names.h"
 
 namespace harness::servers {
 namespace {
@@ -50,15 +51,17 @@ const std::map<std::string, std::string> kMadeUpFiles = {
     {"/sys/devices/system/cpu/possible", "0\n"}};
 
 // A file that this machine lacks stays missing.
-void make_files_up(const std::vector<std::string>& hosts) {
+void make_files_up(const std::vector<std::string>& hosts, const ImageSetup& images) {
   char machine[HOST_NAME_MAX + 1] = {};
   ::gethostname(machine, HOST_NAME_MAX);
   auto files = kMadeUpFiles;
-  for (size_t i = 0; i < hosts.size(); ++i) files["/etc/hosts"] += fmt::format("{} {}\n", Sandbox::ip_of(i), hosts[i]);
+  for (size_t i = 0; i < hosts.size(); ++i)
+    files["/etc/hosts"] += hosts_table({{Sandbox::ip_of(i), images.names_of(hosts[i])}});
   files["/etc/hosts"] += fmt::format("127.0.0.1 localhost {}\n", machine);
   for (const auto& [path, text] : files) {
     const std::string own = fmt::format("{}/.{}", Sandbox::kFolder, path.substr(path.rfind('/') + 1));
     std::ofstream(own) << text;
+    ::chmod(own.c_str(), 0644);  // a program may change its user
     ::mount(own.c_str(), path.c_str(), nullptr, MS_BIND, nullptr);
   }
 }
@@ -84,13 +87,19 @@ Told hear(const Fd& socket) {
 }
 
 // Ends in the mount namespace of the clients. It tells the harness about the view, and then about the disks.
-int make_mounts(const Fd& harness, const std::vector<std::string>& hosts, const std::optional<GuardScope>& scope) {
-  View::Nodes nodes{.folders = {},
-                    .prepare = [&hosts] { return mount_disks(hosts).map([&] { make_files_up(hosts); }); }};
+int make_mounts(const Fd& harness, const std::vector<std::string>& hosts, const std::optional<GuardScope>& scope,
+                const ImageSetup& images) {
+  const auto prepare = [&](bool in_view) {
+    return mount_disks(hosts).and_then([&] {
+      make_files_up(hosts, images);
+      return mount_places(images, hosts, std::filesystem::path(Sandbox::kFolder) / kPlacesFolder, in_view);
+    });
+  };
+  View::Nodes nodes{.folders = {}, .are_on_machine = false, .prepare = [&prepare] { return prepare(true); }};
   for (const std::string& host : hosts) nodes.folders.push_back(std::filesystem::path(Sandbox::kFolder) / host);
   const auto view = scope ? View::create(*scope, nodes) : tl::unexpected(std::string());
   tell(harness, view.map(&View::descriptors));
-  const Status ready = !view                                               ? nodes.prepare()
+  const Status ready = !view                                               ? prepare(false)
                        : ::setns(view->of_clients.get(), CLONE_NEWNS) == 0 ? Status()
                                                                            : errno_error("entering the overlays");
   tell(harness, ready ? Told() : tl::unexpected(ready.error()));
@@ -99,7 +108,7 @@ int make_mounts(const Fd& harness, const std::vector<std::string>& hosts, const 
 
 // Runs in a copy of the harness, which is killed when the harness has opened its namespaces.
 int make_namespaces(const Fd& harness, bool rootless, const std::vector<std::string>& hosts,
-                    const std::optional<GuardScope>& scope) {
+                    const std::optional<GuardScope>& scope, const ImageSetup& images) {
   const uid_t user = ::geteuid();
   const gid_t group = ::getegid();
   const bool made = ::unshare((rootless ? CLONE_NEWUSER : 0) | CLONE_NEWNS | CLONE_NEWNET | CLONE_NEWIPC) == 0;
@@ -108,7 +117,7 @@ int make_namespaces(const Fd& harness, bool rootless, const std::vector<std::str
   const Status is_root = rootless ? become_root_inside(user, group) : Status();
   tell(harness, is_root ? Told() : tl::unexpected(is_root.error()));
   give_an_address();
-  return is_root ? make_mounts(harness, hosts, scope) : 1;
+  return is_root ? make_mounts(harness, hosts, scope, images) : 1;
 }
 
 sockaddr_un address_of(const std::filesystem::path& file) {
@@ -120,11 +129,12 @@ sockaddr_un address_of(const std::filesystem::path& file) {
 }  // namespace
 
 tl::expected<Sandbox, std::string> Sandbox::create(const std::vector<std::string>& hosts,
-                                                   const std::optional<GuardScope>& scope) {
+                                                   const std::optional<GuardScope>& scope, const ImageSetup& images) {
   auto ends = open_socket_pair(SOCK_SEQPACKET);
   if (!ends) return tl::unexpected(ends.error());
   const bool rootless = !may_make_networks();
-  auto maker = Subprocess::start_copy([&] { return make_namespaces(ends->theirs, rootless, hosts, scope); }, {});
+  auto maker =
+      Subprocess::start_copy([&] { return make_namespaces(ends->theirs, rootless, hosts, scope, images); }, {});
   if (!maker) return tl::unexpected(maker.error());
   ends->theirs.close();
   const pid_t id = maker->started().value_or(0);
@@ -144,6 +154,7 @@ tl::expected<Sandbox, std::string> Sandbox::create(const std::vector<std::string
     const std::string file = fmt::format("/proc/{}/ns/{}", id, kind);
     if (!sandbox.namespaces_.emplace_back(open_to_read(file.c_str()))) return errno_error(file);
   }
+  for (const std::string& host : hosts) sandbox.host_names_.push_back(images.names_of(host).front());
   sandbox.working_directory_ = std::filesystem::current_path();
   sandbox.folder_ = open_to_read(fmt::format("/proc/{}/root{}", id, kFolder).c_str());
   for (const int type : {SOCK_STREAM, SOCK_SEQPACKET}) {
@@ -182,7 +193,8 @@ std::string Sandbox::show(const std::map<std::string, std::string>& files) const
 bool Sandbox::enter(std::optional<size_t> host) const {
   if (!std::ranges::all_of(namespaces_, [](const Fd& each) { return ::setns(each.get(), 0) == 0; })) return false;
   if (host && guard_ && ::setns(guard_.view().of_nodes[*host].mounts.get(), CLONE_NEWNS) != 0) return false;
-  (void)!::chdir(working_directory_.c_str());  // else it is /
+  if (host) take_host_name(host_names_[*host]);  // if the machine refuses, a run can still do without
+  (void)!::chdir(working_directory_.c_str());    // else it is /
   // Servers size their tables by this limit.
   rlimit files{};
   ::getrlimit(RLIMIT_NOFILE, &files);

@@ -14,6 +14,7 @@
 
 #include "harness/base/system_calls.h"
 #include "harness/hosts/guard/file_guard.h"
+#include "harness/hosts/images/roots.h"
 
 namespace harness::servers {
 
@@ -23,9 +24,10 @@ class Sandbox {
   static constexpr uint32_t kInterfaceAddress = 0x7f000002;  // 127.0.0.2
   static std::string ip_of(size_t host) { return "10.0.0." + std::to_string(host + 1); }
 
-  // Each of `hosts` gets the folder kFolder/NAME, and a line in /etc/hosts.
+  // Each of `hosts` gets the folder kFolder/NAME, its host name, and a line in /etc/hosts.
   static tl::expected<Sandbox, std::string> create(const std::vector<std::string>& hosts,
-                                                   const std::optional<GuardScope>& scope);
+                                                   const std::optional<GuardScope>& scope,
+                                                   const ImageSetup& images = {});
   static bool makes_up(const std::string& file);  // such as /proc/meminfo
   // Writes a file, or a folder of files, that programs can read, and returns their path to it. The keys of `files` are
   // what follows that path. It lasts until many others have been written, and serves again meanwhile.
@@ -52,6 +54,7 @@ class Sandbox {
   };
   std::map<int, Door> doors_;  // by the type of socket
   std::string working_directory_;
+  std::vector<std::string> host_names_;
 };
 
 }  // namespace harness::servers

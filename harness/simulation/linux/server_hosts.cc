@@ -12,6 +12,7 @@
 
 #include "checkers/cluster/fault_effects.h"
 #include "checkers/findings/stored.h"
+#include "harness/hosts/images/launcher.h"
 #include "nemesis/schedule.h"
 
 namespace harness::servers {
@@ -34,7 +35,7 @@ ServerHosts::ServerHosts(World& world, Sandbox sandbox, Setup setup)
     Host& host = hosts_.emplace_back();
     host.name = name;
     host.ip = Sandbox::ip_of(hosts_.size() - 1);
-    host.port = 7000;
+    host.port = setup_.images.port != 0 ? setup_.images.port : 7000;
     host.assertions = std::filesystem::path(Sandbox::kFolder) / kAssertionsFolder;
     host.directory = std::filesystem::path(Sandbox::kFolder) / name / Disk::kData;
     host.log = setup_.logs / (name + ".log");
@@ -73,7 +74,10 @@ uint64_t ServerHosts::seed_for(const std::string& name) { return world_.draw({ha
 
 Io::Started ServerHosts::start(const std::vector<std::string>& argv, const Subprocess::Options& options) {
   const std::string name = std::filesystem::path(argv.front()).filename();
-  auto program = make_program(name, clients_);
+  // A command in a node's image runs on that node's host, as a sidecar does.
+  const std::optional<ImageLaunch> launch = ImageLaunch::parse(argv);
+  const std::string beside = launch && launch->joins_node ? storage_of(launch->place.filename()) : "";
+  auto program = beside.empty() ? make_program(name, clients_) : make_program(beside, *processes_.at(beside).machine);
   const auto script = std::find_if(argv.begin() + 1, argv.end(), [](const std::string& word) {
     return word.starts_with('/') && ::access(word.c_str(), R_OK) == 0;
   });
@@ -97,7 +101,7 @@ Hosts::Status ServerHosts::start(const std::string& name, const std::vector<std:
                                 {.input = nothing.get(),
                                  .output = output,
                                  .errors = output,
-                                 .environment = {variable},
+                                 .environment = {variable, "HOSTNAME"},
                                  .search_path = true,
                                  .limits = setup_.limits},
                                 seed_for(name));

@@ -34,6 +34,7 @@ class ServerHosts : public Hosts, public Io {
     ProcessLimits limits = {};               // of each node
     std::chrono::seconds recovery_time{30};  // a restarted node that computes for longer is in an endless loop
     std::function<void(const ProcessEnd&)> on_exit;
+    ImageSetup images = {};
   };
   ServerHosts(World& world, Sandbox sandbox, Setup setup);
   ~ServerHosts() override;
@@ -74,6 +75,7 @@ class ServerHosts : public Hosts, public Io {
 
   std::filesystem::path assertions() const { return sandbox_.own_path(kAssertionsFolder); }  // as the harness sees it
   const FileGuard& guard() const { return sandbox_.guard(); }
+  std::filesystem::path image_places() const { return sandbox_.own_path(kPlacesFolder); }
   std::vector<ProtectedPath> protected_paths() const;  // those of the guard, and those on the disks
 
  private:

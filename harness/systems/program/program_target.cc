@@ -14,6 +14,7 @@
 #include "harness/systems/program/program_client.h"
 #include "harness/systems/program/replaced.h"
 #include "harness/systems/program/target_file.h"
+#include "harness/systems/program/target_images.h"
 #include "harness/systems/store_rules.h"
 
 namespace harness {
@@ -79,6 +80,8 @@ Words passed_flags(const TargetFile& target) {
   std::string text;
   for (const Words* words : {&target.node, &target.sidecar, &target.initialise, &target.client, &target.environment})
     text += fmt::format("{} ", fmt::join(*words, " "));
+  for (const auto& [name, own] : target.single_nodes)
+    text += fmt::format("{} {} ", fmt::join(own.command, " "), fmt::join(own.environment, " "));
   Words flags = {"replicas", "read-quorum", "write-quorum", "merge"};
   std::erase_if(flags, [&text](const std::string& flag) {
     return text.find("{" + replaced(flag, "-", "_") + "}") == std::string::npos;
@@ -157,24 +160,37 @@ Traits traits_of(const TargetFile& target) {
 
 class ProgramTarget : public System {
  public:
-  ProgramTarget(TargetFile target, Words become)
-      : System(traits_of(target)), target_(std::move(target)), become_(std::move(become)) {}
+  ProgramTarget(TargetFile target, TargetImages images, Words become)
+      : System(traits_of(target)), target_(std::move(target)), images_(std::move(images)), become_(std::move(become)) {
+    traits_.images = images_.setup();
+  }
 
   Launch launch(const ClusterSettings& settings, const std::vector<Host>& hosts, size_t index) const override {
     const Placeholders known = node_placeholders(target_, settings, hosts, hosts[index]);
     const bool is_newcomer = index >= known.peers.size() && !target_.newcomer.empty();
     const auto filled = [&known](const Words& words) { return *fill_in(words, known); };
-    Launch launch{.node = on_host(filled(is_newcomer ? target_.newcomer : target_.node), filled(target_.environment)),
-                  .sidecar = on_host(filled(target_.sidecar), filled(target_.environment)),
-                  .ready = filled(target_.ready),
-                  .initialise = filled(target_.initialise),
+    // The node itself, and the commands that run in its image, may see its folders under other paths.
+    const Placeholders of_node = images_.runs_nodes() ? images_.inside(known) : known;
+    const auto for_node = [&of_node](const Words& words) { return *fill_in(words, of_node); };
+    const SingleNode own = target_.settings_of(hosts[index].name);
+    const auto as_node = [&](const Words& words) {
+      if (images_.runs_nodes()) return images_.node(hosts[index], for_node(words), for_node(own.environment));
+      return on_host(for_node(words), for_node(own.environment));
+    };
+    const auto as_command = [&](const Words& words, bool in_image) {
+      return in_image ? images_.command_on(hosts[index], for_node(words), for_node(own.environment)) : filled(words);
+    };
+    Launch launch{.node = as_node(is_newcomer ? target_.newcomer : own.command),
+                  .sidecar = on_host(filled(target_.sidecar), filled(own.environment)),
+                  .ready = as_command(own.ready, target_.ready_in_image),
+                  .initialise = as_command(target_.initialise, target_.initialise_in_image),
                   .is_leader = filled(target_.leader),
                   .join = filled(target_.join),
                   .leave = filled(target_.leave),
-                  .old_node = on_host(filled(target_.old_node), filled(target_.environment)),
-                  .integrity = on_host(filled(target_.integrity), filled(target_.environment))};
+                  .old_node = target_.old_node.empty() ? Words() : as_node(target_.old_node),
+                  .integrity = on_host(filled(target_.integrity), filled(own.environment))};
     for (const auto& [name, fault] : target_.faults) {
-      Words restart = filled(fault.restart_with);
+      Words restart = for_node(fault.restart_with);
       if (!restart.empty()) restart.insert(restart.begin(), launch.node.begin(), launch.node.end());
       launch.faults[name] = {filled(fault.begin), filled(fault.end), fault.node == "wiped", std::move(restart)};
     }
@@ -187,8 +203,10 @@ class ProgramTarget : public System {
     if (protocol != Protocol::kNone)
       return std::make_unique<SocketConnector>(
           io, protocol == Protocol::kHttp ? http_wire(target_.requests.headers) : resp_wire());
-    return std::make_unique<ProgramConnector>(io,
-                                              *fill_in(target_.client, client_placeholders(target_, settings, hosts)));
+    const Placeholders known = client_placeholders(target_, settings, hosts);
+    return std::make_unique<ProgramConnector>(
+        io, images_.runs_clients() ? images_.client(hosts.front(), *fill_in(target_.client, images_.inside(known)))
+                                   : *fill_in(target_.client, known));
   }
   std::unique_ptr<Script> script(const workloads::Operation& operation) const override {
     if (has_contexts(target_, operation.kind)) return context_script(operation);
@@ -245,8 +263,18 @@ class ProgramTarget : public System {
   }
 
   const TargetFile target_;
+  const TargetImages images_;
   const Words become_;
 };
+
+// True if the program of this field, such as "ready.command", is that of an image.
+bool runs_in_image(const std::string& field, const TargetFile& target) {
+  if (field == "client.command") return !target.client_image.source.empty();
+  if (field == "initialise.command") return target.initialise_in_image;
+  if (field == "ready.command" || field.ends_with(".ready")) return target.ready_in_image;
+  const bool starts_node = field.starts_with("node.") || field == "members.start" || field == "upgrade.from";
+  return starts_node && !target.node_image.source.empty();
+}
 
 }  // namespace
 
@@ -279,6 +307,12 @@ tl::expected<std::unique_ptr<System>, std::string> make_program_target(const std
     if (auto filled = fill_in(fault.restart_with, host); !filled)
       return bad(fmt::format("fault.{}.restart_with", name), filled.error());
   }
+  for (auto& [name, own] : target->single_nodes) {
+    commands.emplace_back(fmt::format("node.{}.command", name), &own.command);
+    commands.emplace_back(fmt::format("node.{}.ready", name), &own.ready);
+    if (auto filled = fill_in(own.environment, host); !filled)
+      return bad(fmt::format("node.{}.environment", name), filled.error());
+  }
   if (auto filled = fill_in(target->environment, host); !filled) return bad("environment", filled.error());
   for (const auto& [field, command] : commands) {
     if (command->empty()) continue;
@@ -287,14 +321,17 @@ tl::expected<std::unique_ptr<System>, std::string> make_program_target(const std
     auto filled = fill_in(*command, is_client ? client : knows_no_hosts ? folder : host);
     if (!filled) return bad(field, filled.error());
     if (knows_no_hosts) *command = std::move(*filled);
+    if (runs_in_image(field, *target)) continue;
     const auto name = fill_in({command->front()}, folder);
     auto program = find_program_of(target->file.parent_path(), name ? name->front() : command->front());
     if (!program) return bad(field, program.error());
     command->front() = *program;
   }
-  auto become = become_user(target->user);
+  auto images = TargetImages::load(*target);
+  if (!images) return bad(images.error().field, images.error().why);
+  auto become = become_user(images->runs_nodes() ? "" : target->user);
   if (!become) return bad("user", become.error());
-  return std::make_unique<ProgramTarget>(std::move(*target), std::move(*become));
+  return std::make_unique<ProgramTarget>(std::move(*target), std::move(*images), std::move(*become));
 }
 
 }  // namespace harness

@@ -184,15 +184,97 @@ std::string read_headers(Fields& client, Requests& requests) {
   return fields.error();
 }
 
-std::string read_environment(Fields& fields, TargetFile& target) {
+std::string read_variables(Fields& fields, Words& environment, TargetFile& target) {
   for (const auto& [key, value] : fields.table()) {
     std::string text;
     fields.text(key.str(), text);
-    if (!is_plain_name(key.str()) || key.str().front() == '-')
+    if (!is_plain_name(replaced(std::string(key.str()), ".", "_")) || key.str().front() == '-')
       fields.refuse(key.str(), "this is not a valid name for an environment variable");
-    target.environment.push_back(fmt::format("{}={}", key.str(), text));
+    environment.push_back(fmt::format("{}={}", key.str(), text));
   }
-  target.lines["environment"] = static_cast<int>(fields.table().source().begin.line);
+  const std::string prefix = fields.full_name("");
+  target.lines[prefix.substr(0, prefix.size() - 1)] = static_cast<int>(fields.table().source().begin.line);
+  return fields.error();
+}
+
+std::string read_environment(Fields& fields, TargetFile& target) {
+  return read_variables(fields, target.environment, target);
+}
+
+void refuse_without_image(Fields& fields, const TargetImage& image, std::string_view section,
+                          std::initializer_list<std::string_view> names) {
+  for (const std::string_view name : names) {
+    if (image.source.empty() && fields.has(name))
+      fields.refuse(name, fmt::format("this field applies only if [{}] names an image", section));
+  }
+}
+
+void read_image(Fields& fields, std::string_view section, TargetImage& image, TargetFile& target) {
+  fields.text("image", image.source);
+  if (fields.has("image")) target.lines[fields.full_name("image")] = fields.line_of("image");
+  if (fields.has("image") && image.source.empty()) fields.refuse("image", "expected the name or the path of an image");
+  fields.may_have("entrypoint");
+  if (fields.has("entrypoint")) fields.codes("entrypoint", image.entry_point.emplace());
+  refuse_without_image(fields, image, section, {"entrypoint"});
+}
+
+// Reads [ready] or [initialise].
+template <Words TargetFile::*command, bool TargetFile::*in_image>
+std::string read_start_command(Fields& fields, TargetFile& target) {
+  fields.boolean("in_image", target.*in_image);
+  if (target.*in_image) target.lines[fields.full_name("in_image")] = fields.line_of("in_image");
+  refuse_without_image(fields, target.node_image, "node", {"in_image"});
+  return read_command<command>(fields, target);
+}
+
+// Refuses what is no host name, or already the name of another node.
+void check_host_name(Fields& fields, std::string_view field, const std::string& name, const std::string& node,
+                     const TargetFile& target) {
+  constexpr size_t kMaxLength = 64;
+  if (!is_plain_name(replaced(name, ".", "-")) || name.size() > kMaxLength)
+    fields.refuse(field, fmt::format("\"{}\" is not a host name of up to 64 letters, digits, -, _ and dots", name));
+  for (int number = 1; number <= kMostNodes; ++number) {
+    const std::string other = fmt::format("n{}", number);
+    const SingleNode theirs = target.settings_of(other);
+    if (other != node && (name == other || name == theirs.host_name || std::ranges::count(theirs.aliases, name) > 0))
+      fields.refuse(field, fmt::format("{} is already a name of {}", name, other));
+  }
+}
+
+std::string read_single_node(const std::string& name, const toml::table& section, TargetFile& target) {
+  SingleNode& node = target.single_nodes[name];
+  Fields fields(section, fmt::format("node.{}.", name));
+  read_words(fields, "command", node.command, target);
+  read_words(fields, "ready", node.ready, target);
+  fields.text("hostname", node.host_name);
+  fields.words("aliases", node.aliases);
+  refuse_without_image(fields, target.node_image, "node", {"hostname", "aliases"});
+  if (fields.has("hostname")) check_host_name(fields, "hostname", node.host_name, name, target);
+  for (const std::string& alias : node.aliases) check_host_name(fields, "aliases", alias, name, target);
+  const toml::table* environment = fields.section("environment");
+  if (std::string error = fields.error(); !error.empty() || environment == nullptr) return error;
+  Fields variables(*environment, fields.full_name("environment."));
+  return read_variables(variables, node.environment, target);
+}
+
+std::string read_node(Fields& fields, TargetFile& target) {
+  read_words(fields, "command", target.node, target);
+  read_image(fields, "node", target.node_image, target);
+  fields.text("data", target.data);
+  if (fields.has("data") && !target.data.starts_with('/'))
+    fields.refuse("data", "expected an absolute path in the image, such as \"/data\"");
+  fields.number("port", 1, UINT16_MAX, target.port);
+  refuse_without_image(fields, target.node_image, "node", {"data", "port"});
+  for (const auto& [key, value] : fields.table()) {
+    const std::string name(key.str());
+    const int number = std::atoi(name.substr(std::min<size_t>(1, name.size()), 3).c_str());
+    if (number < 1 || name != fmt::format("n{}", number)) continue;
+    const toml::table* section = fields.section(key.str());
+    if (number > target.nodes)
+      fields.refuse(name, fmt::format("there is no such node, since nodes = {}", target.nodes));
+    if (!fields.error_so_far().empty()) break;
+    if (std::string error = read_single_node(name, *section, target); !error.empty()) return error;
+  }
   return fields.error();
 }
 
@@ -259,8 +341,11 @@ void read_errors(Fields& client, std::string_view field, Requests::Protocol prot
 std::string read_client(Fields& client, TargetFile& target) {
   for (const std::string& workload : target.workloads) client.may_have(name_of(workloads::data_of(workload)));
   read_words(client, "command", target.client, target);
+  read_image(client, "client", target.client_image, target);
   std::string protocol;
   client.one_of("protocol", {"http", "redis"}, protocol);
+  if (!protocol.empty() && !target.client_image.source.empty())
+    client.refuse("protocol", "this field cannot be combined with a client image");
   if (!protocol.empty() && !target.client.empty())
     client.refuse("protocol", "this field cannot be combined with a client command");
   if (!protocol.empty()) {
@@ -322,8 +407,10 @@ std::string what_is_missing(const TargetFile& target) {
            "missing";
   if (custom && !target.promises.at("custom").linearizable()) return "promises: custom needs \"linearizable\"";
   if (target.repair_seconds > 0 && !target.dumps) return "repair_seconds needs dumps = true in [client]";
-  if (target.node.empty()) return "[node] command is missing: give the command that starts a node";
-  if (target.client.empty() && target.requests.protocol == Requests::Protocol::kNone) {
+  if (target.node.empty() && target.node_image.source.empty())
+    return "[node] command is missing: give the command that starts a node";
+  if (target.client.empty() && target.client_image.source.empty() &&
+      target.requests.protocol == Requests::Protocol::kNone) {
     return "[client] command is missing: give the program that talks to the nodes, or set protocol to http or redis";
   }
   return "";
@@ -412,10 +499,10 @@ void read_may_change(Fields& top, TargetFile& target) {
 // The sections of a target file, in the order in which they are read.
 constexpr std::pair<std::string_view, std::string (*)(Fields&, TargetFile&)> kSections[] = {
     {"needs", read_needs},
-    {"node", read_command<&TargetFile::node>},
+    {"node", read_node},
     {"sidecar", read_command<&TargetFile::sidecar>},
-    {"initialise", read_command<&TargetFile::initialise>},
-    {"ready", read_command<&TargetFile::ready>},
+    {"initialise", read_start_command<&TargetFile::initialise, &TargetFile::initialise_in_image>},
+    {"ready", read_start_command<&TargetFile::ready, &TargetFile::ready_in_image>},
     {"workload", read_command<&TargetFile::workload>},
     {"model", read_command<&TargetFile::model>},
     {"client", read_client},
@@ -505,6 +592,14 @@ std::string read(const toml::table& table, TargetFile& target) {
 
 }  // namespace
 
+SingleNode TargetFile::settings_of(const std::string& node_name) const {
+  SingleNode own = single_nodes.contains(node_name) ? single_nodes.at(node_name) : SingleNode();
+  if (own.command.empty()) own.command = node;
+  if (own.ready.empty()) own.ready = ready;
+  own.environment.insert(own.environment.begin(), environment.begin(), environment.end());
+  return own;
+}
+
 tl::expected<TargetFile, std::string> read_target_file(const fs::path& file) {
   TargetFile target;
   target.file = fs::absolute(file);
@@ -523,6 +618,11 @@ tl::expected<Words, std::string> fill_in(const Words& command, const Placeholder
       if (open == std::string::npos || close == std::string::npos) {
         out += word.substr(at);
         break;
+      }
+      if (word[open + 1] == '{') {
+        out += word.substr(at, open + 1 - at);
+        at = open + 2;
+        continue;
       }
       const std::string name = word.substr(open + 1, close - open - 1);
       const std::optional<std::string> value = value_of(name, known);

@@ -4,6 +4,7 @@
 
 #include <filesystem>
 #include <map>
+#include <optional>
 #include <string>
 #include <tl/expected.hpp>
 #include <vector>
@@ -28,6 +29,19 @@ struct TargetPromise {
   bool linearizable() const { return order == Order::kLinearizable; }
 };
 
+// A container image that nodes or clients run from.
+struct TargetImage {
+  std::string source;                                   // empty if they run on the machine
+  std::optional<std::vector<std::string>> entry_point;  // replaces the image's own
+};
+
+// What differs for one node: a section such as [node.n2]. Each field may be empty.
+struct SingleNode {
+  std::vector<std::string> command, ready, environment;
+  std::string host_name;
+  std::vector<std::string> aliases;  // further names of its host
+};
+
 struct TargetFile {
   std::string name;  // the store's name in reports; by default the name of the file
   std::filesystem::path file;
@@ -46,8 +60,8 @@ struct TargetFile {
   int max_outage_seconds = 0;  // the longest time for which a node may be away; 0: not declared
   bool one_by_one = false;     // each node starts when the one before it is ready
   std::string user;            // the user that nodes appear to run as; empty: our own
-  // Command lines, with placeholders. `node` is always required. `client` is required unless the file has request
-  // templates. The other commands are optional.
+  // Command lines, with placeholders. `node` is required unless there is an image. So is `client`, unless the file has
+  // request templates. The other commands are optional.
   std::vector<std::string> node;
   std::vector<std::string> sidecar;      // a second program on every host
   std::vector<std::string> initialise;   // joins the running nodes into a cluster
@@ -67,8 +81,15 @@ struct TargetFile {
   std::vector<std::string> log_findings;          // a log line that contains one of these texts is a violation
   std::vector<std::filesystem::path> may_change;  // what nodes may remove and overwrite besides {data}
   Requests requests;                              // request templates, for a store that speaks HTTP or Redis' protocol
+  TargetImage node_image, client_image;
+  std::string data;  // where the nodes' image has their folder; empty: at its only volume
+  int port = 0;      // on which the nodes' image listens; 0: on its only exposed port
+  bool ready_in_image = false, initialise_in_image = false;
+  std::map<std::string, SingleNode> single_nodes;  // by name
   // The line number of each field of the file, such as "user" or "node.command", for error messages.
   std::map<std::string, int> lines;
+
+  SingleNode settings_of(const std::string& node_name) const;  // the node's own, completed with those of all nodes
 };
 
 // Reads a target file, and checks that the programs and files it needs are installed. The error names the file, the
@@ -84,7 +105,7 @@ struct Placeholders {
   std::vector<Peer> peers =
       {};  // {peers:TEMPLATE} fills in NAME, IP and PORT for each peer, and joins the results with commas
 };
-// Returns `command` with its placeholders filled in. The error names an unknown placeholder.
+// Returns `command` with its placeholders filled in. {{ stands for {. The error names an unknown placeholder.
 tl::expected<std::vector<std::string>, std::string> fill_in(const std::vector<std::string>& command,
                                                             const Placeholders& known);
 

@@ -1,0 +1,11 @@
+// Takes the place of extract.cc in a build without libarchive.
+#include "harness/hosts/images/extract.h"
+
+namespace harness {
+
+Status extract_layer(const std::filesystem::path& /*file*/, const std::filesystem::path& /*folder*/) {
+  return tl::unexpected(
+      std::string("this harness was built without libarchive: install libarchive-dev, and build again"));
+}
+
+}  // namespace harness

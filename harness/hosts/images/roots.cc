@@ -1,0 +1,94 @@
+#include "harness/hosts/images/roots.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/mount.h>
+#include <sys/stat.h>
+#include <sys/xattr.h>
+
+#include <fstream>
+#include <set>
+
+#include "harness/base/privileges.h"
+#include "harness/hosts/guard/entries.h"
+
+namespace harness {
+namespace {
+
+constexpr char kLayerInPlace[] = "layer";
+
+Status mount_root(const std::filesystem::path& image, const std::filesystem::path& place) {
+  for (const char* name : {"", kRootInPlace, kLayerInPlace, "work"}) ::mkdir((place / name).c_str(), 0755);
+  ::chmod((place / kLayerInPlace).c_str(), 0755);  // the mode of the root, whatever the umask is
+  // Descriptors name the folders, because a path may contain the separators of the options.
+  const Fd lower(::open(image.c_str(), O_PATH | O_CLOEXEC)), own(::open(place.c_str(), O_PATH | O_CLOEXEC));
+  if (!lower) return errno_error("opening the image " + image.string());
+  const bool privileged = ::setxattr(place.c_str(), "trusted.probe", "", 0, 0) == 0;
+  const std::string options = fmt::format(
+      "lowerdir=/proc/self/fd/{0},upperdir=/proc/self/fd/{1}/{2},workdir=/proc/self/fd/{1}/work,index=off,metacopy=off,"
+      "xino=on,{3}",
+      lower.get(), own.get(), kLayerInPlace, privileged ? "redirect_dir=on" : "userxattr");
+  if (::mount("image", (place / kRootInPlace).c_str(), "overlay", 0, options.c_str()) == 0) return {};
+  return errno_error(fmt::format("mounting an overlay of the image {}, which needs Linux 5.12", image.string()));
+}
+
+// Empty files hold no data. A file of the image is also copied to the layer if only its owner or mode changes.
+void find_written_files(const std::filesystem::path& layer, const std::filesystem::path& image,
+                        const std::filesystem::path& path, std::set<std::string>& found) {
+  for (const std::string& name : entry_names(layer / path)) {
+    const auto now = entry_status(layer / path / name), before = entry_status(image / path / name);
+    if (now && S_ISDIR(now->st_mode)) find_written_files(layer, image, path / name, found);
+    if (!now || !S_ISREG(now->st_mode) || now->st_size == 0) continue;
+    if (!before || before->st_size != now->st_size || before->st_mtime != now->st_mtime)
+      found.insert("/" / path / name);
+  }
+}
+
+}  // namespace
+
+std::vector<std::filesystem::path> ImageSetup::roots() const {
+  std::vector<std::filesystem::path> all;
+  if (!of_nodes.empty()) all.push_back(of_nodes);
+  if (!of_clients.empty() && of_clients != of_nodes) all.push_back(of_clients);
+  return all;
+}
+
+std::vector<std::string> ImageSetup::names_of(const std::string& node) const {
+  return names.contains(node) ? names.at(node) : std::vector{node};
+}
+
+std::filesystem::path place_of(const Host& host, const std::string& name) {
+  return host.assertions.parent_path() / kPlacesFolder / name;
+}
+
+Status mount_places(const ImageSetup& images, const std::vector<std::string>& nodes,
+                    const std::filesystem::path& places, bool in_view) {
+  if (images.roots().empty()) return {};
+  ::mkdir(places.c_str(), 0755);
+  if (::mount("images", places.c_str(), "tmpfs", 0, "mode=700") != 0) {
+    return tl::unexpected(errno_text("mounting a tmpfs for the images") +
+                          container_remedy("--security-opt apparmor=unconfined"));
+  }
+  Status mounted = images.of_clients.empty() ? Status() : mount_root(images.of_clients, places / kPlaceOfClients);
+  for (size_t i = 0; mounted && !images.of_nodes.empty() && i < nodes.size(); ++i) {
+    mounted = mount_root(images.of_nodes, places / nodes[i]);
+    const std::filesystem::path host_name = places / nodes[i] / kHostNameInPlace;
+    std::ofstream(host_name) << images.names_of(nodes[i]).front() << '\n';
+    ::chmod(host_name.c_str(), 0644);
+  }
+  for (const std::filesystem::path& root : images.roots()) {
+    if (in_view) ::umount2(root.c_str(), MNT_DETACH);
+  }
+  return mounted;
+}
+
+std::vector<std::string> files_in_layers(const ImageSetup& images, const std::filesystem::path& places) {
+  if (images.of_nodes.empty()) return {};
+  std::set<std::string> found;
+  for (const std::string& name : entry_names(places)) {
+    if (name != kPlaceOfClients) find_written_files(places / name / kLayerInPlace, images.of_nodes, "", found);
+  }
+  return {found.begin(), found.end()};
+}
+
+}  // namespace harness

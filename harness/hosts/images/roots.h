@@ -1,0 +1,49 @@
+// The root folders of the programs that run from images. They are mounted once for a run, so a node's writable layer
+// outlives its restarts, and the commands that run in its image share that layer.
+//
+// One file system in memory has a place for each node, and one for all clients:
+//
+//   NAME/root       an overlay of the image and NAME/layer
+//   NAME/hostname   the node's host name
+//   NAME/network    on real hosts: a link to the node's network namespace
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "harness/base/system_calls.h"
+#include "harness/hosts/hosts.h"
+
+namespace harness {
+
+inline constexpr char kPlacesFolder[] = "images", kPlaceOfClients[] = "clients";
+inline constexpr char kRootInPlace[] = "root", kHostNameInPlace[] = "hostname", kNetworkInPlace[] = "network";
+
+// What hosts must know about the images of a store. By default there are none.
+struct ImageSetup {
+  std::filesystem::path of_nodes = {}, of_clients = {};  // Image::root
+  std::string data = {};                                 // where nodes see their folder
+  uint16_t port = 0;                                     // on which nodes listen; 0: the hosts choose
+  // By node: its host name, and then its other names. A node that is missing has only its own name.
+  std::map<std::string, std::vector<std::string>> names = {};
+  std::string advice = {};  // a line for the error if nodes do not start, with its line break before it
+
+  std::vector<std::filesystem::path> roots() const;  // those that are not empty
+  std::vector<std::string> names_of(const std::string& node) const;
+};
+
+// The place `name`, as the programs of a run on `host` see it.
+std::filesystem::path place_of(const Host& host, const std::string& name);
+
+// Mounts the places on the folder `places`. The caller must have a mount namespace of its own. Since only two overlays
+// can be stacked, a view (harness/hosts/guard/view.h) shows the images unprotected; `in_view` ends that afterwards.
+Status mount_places(const ImageSetup& images, const std::vector<std::string>& nodes,
+                    const std::filesystem::path& places, bool in_view);
+
+// Returns the sorted paths of the files that any node has written to its layer, which no disk fault reaches.
+std::vector<std::string> files_in_layers(const ImageSetup& images, const std::filesystem::path& places);
+
+}  // namespace harness

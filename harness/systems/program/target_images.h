@@ -1,0 +1,58 @@
+// The container images of a target file (docs/guides/images.md): completes the file with what they declare, and writes
+// the command lines that run inside them.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <tl/expected.hpp>
+#include <vector>
+
+#include "harness/hosts/images/launcher.h"
+#include "harness/hosts/images/roots.h"
+#include "harness/systems/program/target_file.h"
+
+namespace harness {
+
+// What is wrong with a field of a target file, such as "node.image".
+struct FieldError {
+  std::string field, why;
+};
+
+class TargetImages {
+ public:
+  using Words = std::vector<std::string>;
+
+  // Unpacks the images that `target` names, if it names any.
+  static tl::expected<TargetImages, FieldError> load(const TargetFile& target);
+
+  bool runs_nodes() const { return node_.has_value(); }
+  bool runs_clients() const { return client_.has_value(); }
+  std::shared_ptr<const ImageSetup> setup() const;  // null without images
+
+  // Returns `known` with the folders as programs inside an image see them.
+  Placeholders inside(Placeholders known) const;
+  // Each returns a command line for the harness to start. The placeholders of its arguments are already filled in.
+  // The command of a node or client follows the entry point; if it is empty, the image's own does.
+  Words node(const Host& host, const Words& command, const Words& environment) const;
+  Words command_on(const Host& host, const Words& command, const Words& environment) const;
+  Words client(const Host& any, const Words& command) const;
+
+ private:
+  struct Loaded {
+    Image image;
+    ImageUser user;
+  };
+  static tl::expected<Loaded, FieldError> load_one(const TargetFile& target, const std::string& section,
+                                                   const TargetImage& named);
+  ImageLaunch launch_in(const Loaded& loaded, const Words& command) const;
+  ImageLaunch launch_on(const Host& host, const Words& command, const Words& environment) const;
+  std::optional<FieldError> complete_setup(const TargetFile& target);
+  std::optional<FieldError> find_programs(const TargetFile& target) const;
+
+  std::optional<Loaded> node_, client_;
+  ImageSetup setup_;
+  std::filesystem::path folder_;
+};
+
+}  // namespace harness
