@@ -2,6 +2,7 @@ target_sources(harness_cli PRIVATE
   check.cc
   command_line.cc
   completion.cc
+  compose.cc
   convert.cc
   explore.cc
   fuzz.cc
@@ -28,6 +29,8 @@ target_sources(harness_cli PRIVATE
   spellings.cc
   story.cc
   target.cc
+  target_draft.cc
+  target_new.cc
   test.cc
   text.cc
   up.cc)

@@ -64,7 +64,7 @@ std::vector<CommandRow> all_commands(SteadyClock::time_point began) {
       {"story", "explain a violation step by step", add_story},
       {"convert", "convert a history to another format", add_convert},
       {"up", "start a cluster with an interactive dashboard", add_up},
-      {"target", "validate the TOML file that describes your own store", add_target},
+      {"target", "write or validate the TOML file that describes your own store", add_target},
       {"serve", "browse saved runs and fuzz failures", add_serve},
       {"lab", "work on the included exercises for students, or grade them", nullptr},
       {"list", "list the workloads, nemeses, checkers and more", add_list},

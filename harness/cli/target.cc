@@ -12,6 +12,7 @@
 #include "harness/base/signals.h"
 #include "harness/cli/command.h"
 #include "harness/cli/results.h"
+#include "harness/cli/target_new.h"
 #include "harness/report/terminal.h"
 #include "harness/report/wording.h"
 #include "harness/run/base/node_log.h"
@@ -450,7 +451,9 @@ CarryOut add_target(CLI::App& app) {
   auto file = std::make_shared<std::string>();
   auto store = std::make_shared<std::string>("store");
   app.require_subcommand(1);
-  app.footer("Examples\n  harness target check ./mystore.toml\n");
+  app.footer("Examples\n  harness target new redis.toml --image redis:7\n  harness target check ./mystore.toml\n");
+  CLI::App* draft = app.add_subcommand("new", "write a target file for an image, a compose file or a command");
+  const CarryOut write_draft = add_target_new(*draft);
   CLI::App* check = app.add_subcommand("check", "start the nodes, try every kind of operation, and report any problem");
   check->footer(R"(Examples
   harness target check ./mystore.toml
@@ -475,7 +478,9 @@ Exit codes
   });
   const CLI::Option* json =
       check->add_flag("--json")->description("print the results as JSON; other output goes to stderr");
-  return [file, typed, store, json] { return check_target(*file, *typed, *store, json->count() > 0); };
+  return [file, typed, store, json, draft, write_draft] {
+    return draft->parsed() ? write_draft() : check_target(*file, *typed, *store, json->count() > 0);
+  };
 }
 
 }  // namespace harness

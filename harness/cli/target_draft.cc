@@ -1,0 +1,173 @@
+#include "harness/cli/target_draft.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "harness/base/printable.h"
+
+namespace harness {
+namespace {
+
+std::string toml_string(const std::string& text) {
+  std::string quoted = "\"";
+  for (const char letter : text) {
+    const auto code = static_cast<unsigned char>(letter);
+    if (letter == '"' || letter == '\\') quoted += '\\';
+    quoted += letter == '\n'               ? "\\n"
+              : code < ' ' || code == 0x7f ? fmt::format("\\u{:04x}", code)
+                                           : std::string(1, letter);
+  }
+  return quoted + "\"";
+}
+
+std::string toml_list(TargetDraft::Words words) {
+  constexpr size_t kMaxLine = 110;
+  for (std::string& word : words) word = toml_string(word);
+  const std::string line = fmt::format("[{}]", fmt::join(words, ", "));
+  return line.size() <= kMaxLine ? line : fmt::format("[\n  {},\n]", fmt::join(words, ",\n  "));
+}
+
+std::string variables_section(const std::string& name, const std::map<std::string, std::string>& variables) {
+  std::string text = variables.empty() ? "" : fmt::format("\n[{}]\n", name);
+  for (const auto& [variable, value] : variables) {
+    const bool is_bare =
+        std::ranges::all_of(variable, [](unsigned char c) { return std::isalnum(c) != 0 || c == '_'; });
+    text += fmt::format("{} = {}\n", is_bare ? variable : toml_string(variable), toml_string(value));
+  }
+  return text;
+}
+
+TargetDraft::Node common_to(const std::vector<TargetDraft::Node>& nodes) {
+  TargetDraft::Node common{nodes.front().command, nodes.front().ready, nodes.front().environment};
+  for (const TargetDraft::Node& node : nodes) {
+    if (node.command != common.command) common.command.clear();
+    if (node.ready != common.ready) common.ready.clear();
+    std::erase_if(common.environment, [&node](const auto& each) {
+      return !node.environment.contains(each.first) || node.environment.at(each.first) != each.second;
+    });
+  }
+  return common;
+}
+
+std::string draft_head(const TargetDraft& draft) {
+  std::string text = "# `harness target check FILE` tries this file. docs/guides/targets.md explains all fields.\n";
+  if (!draft.left_out.empty()) text += "#\n# Left out of the compose file:\n";
+  for (const std::string& each : draft.left_out) text += fmt::format("#   {}\n", on_one_line(each));
+  text += fmt::format(R"(nodes = {}
+workloads = ["register"]  # also "counter", "set", "lin-kv" and others, if the client has their operations
+promises = "{}"  # what the store guarantees: "eventual", "read-after-write" or "linearizable"
+# survives = "nothing"  # if a node that is killed may lose acknowledged writes
+# survives_power_loss = false  # if it acknowledges writes before it has synced them
+)",
+                      draft.nodes.size(), draft.nodes.size() == 1 ? "linearizable" : "eventual");
+  if (!draft.user.empty()) return text + fmt::format("user = {}\n", toml_string(draft.user));
+  return draft.image.empty() ? text
+                             : text + "# user = \"NAME\"  # without root: the user that the entry point switches to\n";
+}
+
+std::string draft_node_section(const TargetDraft& draft, const TargetDraft::Node& common) {
+  std::string text = "\n[node]\n";
+  if (!draft.image.empty()) {
+    text += fmt::format("image = {}\ndata = {}  # {}\nport = {}  # {}\n", toml_string(draft.image),
+                        toml_string(draft.data), on_one_line(draft.about_data), draft.port, draft.about_port);
+  }
+  if (draft.entry_point) text += fmt::format("entrypoint = {}\n", toml_list(*draft.entry_point));
+  text += draft.image.empty()
+              ? "# The node must stay in the foreground, listen on {ip}:{port}, and keep its files in {data}.\n"
+              : "# A command follows the image's entry point. Every node is reached by its name.\n";
+  text += "# {name} is n1, n2 and so on, and {peers:NAME=IP:PORT} lists all nodes.\n";
+  return common.command.empty() ? text : text + fmt::format("command = {}\n", toml_list(common.command));
+}
+
+std::string draft_single_node(size_t number, TargetDraft::Node node, const TargetDraft::Node& common) {
+  std::string fields;
+  if (!node.host_name.empty()) fields += fmt::format("hostname = {}\n", toml_string(node.host_name));
+  if (!node.aliases.empty()) fields += fmt::format("aliases = {}\n", toml_list(node.aliases));
+  if (node.command != common.command) fields += fmt::format("command = {}\n", toml_list(node.command));
+  if (node.ready != common.ready) fields += fmt::format("ready = {}\n", toml_list(node.ready));
+  for (const auto& [name, value] : common.environment) node.environment.erase(name);
+  return (fields.empty() ? "" : fmt::format("\n[node.n{}]\n{}", number, fields)) +
+         variables_section(fmt::format("node.n{}.environment", number), node.environment);
+}
+
+std::string draft_client_section(const TargetDraft& draft) {
+  if (draft.protocol.empty()) {
+    const std::string program = "{folder}/" + without_placeholders(draft.client_program);
+    return fmt::format("\n[client]\ncommand = {}\n", toml_list({"python3", program, "{timeout}"}));
+  }
+  const std::string text = fmt::format("\n[client]\nprotocol = \"{}\"\n", draft.protocol);
+  return draft.protocol != "http" ? text : text + R"(
+[client.register]  # replace these with the store's requests
+read = "GET /{key}"
+write = "PUT /{key} {value}"
+)";
+}
+
+}  // namespace
+
+std::string without_placeholders(const std::string& text) {
+  std::string escaped;
+  for (size_t at = 0; at < text.size(); ++at)
+    escaped.append(text[at] == '{' && text.find('}', at) != std::string::npos ? 2 : 1, text[at]);
+  return escaped;
+}
+
+std::string target_file_text(const TargetDraft& draft) {
+  const TargetDraft::Node common = common_to(draft.nodes);
+  std::string text = draft_head(draft) + draft_node_section(draft, common);
+  text += variables_section("environment", common.environment);
+  for (size_t i = 0; i < draft.nodes.size(); ++i) text += draft_single_node(i + 1, draft.nodes[i], common);
+  if (std::ranges::any_of(draft.nodes, [](const TargetDraft::Node& node) { return !node.ready.empty(); })) {
+    text += "\n[ready]  # the health check\nin_image = true\n";
+    if (!common.ready.empty()) text += fmt::format("command = {}\n", toml_list(common.ready));
+  }
+  return text + draft_client_section(draft);
+}
+
+std::string client_program_text() {
+  return R"py("""A client of the store. It reads one operation per line, and prints one outcome per line (docs/guides/targets.md)."""
+
+import json
+import sys
+from typing import Any, Optional
+
+TIMEOUT = float(sys.argv[1])  # seconds for one operation
+
+
+class Refused(Exception):
+    """Raise this only if the operation definitely had no effect."""
+
+
+def read(host: str, port: int, key: str) -> Optional[str]:
+    """Returns the key's value at this node, or None if it has none."""
+    raise NotImplementedError("read")
+
+
+def write(host: str, port: int, key: str, value: str) -> None:
+    """Returns when this node has acknowledged the write. It must not retry."""
+    raise NotImplementedError("write")
+
+
+def carry_out(operation: dict[str, Any]) -> dict[str, Any]:
+    host, port = operation["address"].split(":")
+    try:
+        if operation["f"] == "read":
+            return {"type": "ok", "value": read(host, int(port), operation["key"])}
+        write(host, int(port), operation["key"], operation["value"])
+        return {"type": "ok"}
+    except NotImplementedError as missing:
+        sys.exit(f"fill in the function {missing} in {sys.argv[0]}")
+    except Refused as error:
+        return {"type": "fail", "refused": True, "error": str(error)}
+    except Exception as error:  # it may have had an effect
+        return {"type": "info", "error": repr(error)}
+
+
+for line in sys.stdin:
+    print(json.dumps(carry_out(json.loads(line))), flush=True)
+)py";
+}
+
+}  // namespace harness
