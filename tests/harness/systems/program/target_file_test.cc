@@ -216,7 +216,9 @@ TEST_F(TargetFileTest, ErrorsNameTheLineAndWhatWasExpected) {
   EXPECT_EQ(error_of("workloads = [\"tree\"]" + std::string(kWhole).substr(20)),
             "line 1: workloads: \"tree\" is not one of cart, counter, register, register-delete, set, g-set, lin-kv, "
             "echo, unique-ids, lock, queue, append, txn-register, bank, log, watch, custom");
-  EXPECT_EQ(error_of("[node]\ncomand = [\"a\"]"), "line 2: unknown field node.comand: did you mean command?");
+  EXPECT_EQ(error_of("[node]\ncomand = [\"a\"]"),
+            "line 2: unknown field node.comand: did you mean command? Otherwise choose from command, image, "
+            "entrypoint, data, port");
   EXPECT_EQ(error_of("node = \"a\""), "line 1: node: expected a section [node]");
   EXPECT_EQ(error_of("name = ").substr(0, 7), "line 1:");
   EXPECT_EQ(error_of("[needs]\n\"/no/where\" = \"some-package\""),
@@ -230,6 +232,7 @@ TEST(Placeholders, AreFilledInAndOthersRefused) {
   const Placeholders values = {{{"ip", "10.0.0.1"}, {"port", "7001"}}};
   EXPECT_EQ(*fill_in({"a", "{ip}:{port}", "x{", "{ip}{ip}"}, values),
             (std::vector<std::string>{"a", "10.0.0.1:7001", "x{", "10.0.0.110.0.0.1"}));
+  EXPECT_EQ(*fill_in({"${{HOME}:{port}", "x{{"}, values), (std::vector<std::string>{"${HOME}:7001", "x{{"}));
   EXPECT_EQ(fill_in({"{prot}"}, values).error(), "{prot} is not a placeholder: choose from ip, port");
   EXPECT_EQ(fill_in({"{peers}"}, values).error(), "{peers} is not a placeholder: choose from ip, port");
 }
