@@ -43,8 +43,12 @@ struct Guarantees {
   // fault. If a store of several nodes does not say, kNtpError applies.
   std::optional<std::chrono::nanoseconds> clock_error = {};
   static constexpr std::chrono::nanoseconds kNtpError = std::chrono::milliseconds(100);
+  // Without `survives_power_loss`: a power cut may undo the writes of this last stretch of time, and no others.
+  std::optional<std::chrono::nanoseconds> may_lose = {};
+  bool may_lose_at_kill = false;  // so may a kill, because the store holds those writes in its own memory
 
   bool linearizable() const { return order == Order::kLinearizable; }
+  bool may_lose_all_at_power_cut() const { return !survives_power_loss && !may_lose; }
   // Up to how many lost disks a loss is a violation. Unless the store says more, that is a minority if its reads are
   // never stale and every node holds every key, and else none.
   int spare_disks(int nodes) const {

@@ -42,6 +42,8 @@ class LostDisks {
   // True if enough disks were lost by `until` that `write` may legally be gone. If the reply did not name the nodes
   // that acknowledged the write, every node counts as having acknowledged it.
   bool excuse(const Operation& write, Nanos until) const;
+  // The same for any write from `first` on. It differs if a power cut can undo only the latest writes.
+  bool excuse_since(const Operation& first, Nanos until) const { return excuse(first, Nanos::max(), until); }
   bool any() const { return !losses_.empty(); }
   // Returns the first time at which more than `nodes` distinct nodes had lost their disks, or nullopt if that never
   // happened.
@@ -54,7 +56,9 @@ class LostDisks {
   std::vector<const Operation*> while_kept(const KeyOperations& key) const;
 
   // True if the nodes of a target file may differ on what was written since `first`: it promises no repair of a loss.
-  bool excuse_difference(const Operation& first, Nanos until) const { return of_target_file_ && excuse(first, until); }
+  bool excuse_difference(const Operation& first, Nanos until) const {
+    return of_target_file_ && excuse_since(first, until);
+  }
 
   // Earlier names of three gaps (gaps.def), for Result::leave_out().
   static constexpr const char* kExcusedWrites = "acknowledged writes that nodes may have lost with their data";
@@ -66,10 +70,18 @@ class LostDisks {
       "fewer disks, or lower --key-life (operations per key) so that fresh keys are used afterwards";
 
  private:
+  struct Loss {
+    Nanos time;
+    std::string node;
+    Nanos reach = Nanos::min();  // it spares the writes that were acknowledged before this time
+    friend auto operator<=>(const Loss&, const Loss&) = default;
+  };
+  bool excuse(const Operation& write, Nanos acknowledged, Nanos until) const;
+
   int replicas_ = 0;
   bool of_target_file_ = false;
-  std::optional<int> spare_;                           // set if the store declares its guarantees
-  std::vector<std::pair<Nanos, std::string>> losses_;  // (time, node), sorted
+  std::optional<int> spare_;  // set if the store declares its guarantees
+  std::vector<Loss> losses_;  // sorted
 };
 
 struct CheckerInput {

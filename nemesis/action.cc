@@ -160,6 +160,7 @@ std::vector<Action> make_actions() {
       takes_down(Id::kKill, "kill", Effect::kDown),
       takes_down(Id::kTerminate, "terminate", Effect::kDown),
       {.id = Id::kKillAtStart, .name = "kill-at-start", .operands = Operands::kNodes, .by_runner = true},
+      {.id = Id::kCutPowerAtStart, .name = "cut-power-at-start", .operands = Operands::kNodes, .by_runner = true},
       takes_down(Id::kUnplug, "unplug", Effect::kDown),
       takes_down(Id::kLoseDisk, "lose-disk", Effect::kDiskLost),
       {.id = Id::kCopyDisk, .name = "copy-disk", .operands = Operands::kNodes},
@@ -260,10 +261,13 @@ bool only_ends_a_fault(Id action) {
                              [action](const Action& other) { return !other.in_force.empty() && other.undo == action; });
 }
 
+bool is_at_start(Id action) { return action == Id::kKillAtStart || action == Id::kCutPowerAtStart; }
 bool changes_members(Id action) { return info(action).operands == Operands::kMembers; }
 bool kills(Id action) { return info(action).effect == Effect::kDown || action == Id::kKillAckers; }
 
-bool loses_unsynced(Id action) { return action == Id::kCutPower || action == Id::kTearDisk; }
+bool loses_unsynced(Id action) {
+  return action == Id::kCutPower || action == Id::kCutPowerAtStart || action == Id::kTearDisk;
+}
 
 bool sets_clock_wrong(Id action) { return info(action).effect == Effect::kClockOff; }
 

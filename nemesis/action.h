@@ -89,16 +89,17 @@ struct FaultEvent {
     kLazyStorage,   // Redis restarts with no-appendfsync-on-rewrite yes
     kTightStorage,  // Redis restarts with too little memory for two copies of the node's data
     kGoodStorage,
-    kEvictStorage,  // Redis drops its largest table, once
-    kUpgrade,       // the node runs the new program from its next start on
-    kKill,          // SIGKILL to all named nodes at once; they keep their disks
-    kTerminate,     // SIGTERM, and SIGKILL when the store's time to stop is over
-    kKillAtStart,   // kills a node at a system call of its very first start, and restarts it at once
-    kUnplug,        // the node's host loses power, so Redis never sees the node's connection close
-    kLoseDisk,      // kills nodes and storage servers, and wipes their disks
-    kCopyDisk,      // backs up the disks, in the state that a kill would leave
-    kOldDisk,       // like kLoseDisk, then restores the latest copies that kCopyDisk made
-    kCutPower,      // kills nodes and storage servers, and undoes what they have not synced
+    kEvictStorage,     // Redis drops its largest table, once
+    kUpgrade,          // the node runs the new program from its next start on
+    kKill,             // SIGKILL to all named nodes at once; they keep their disks
+    kTerminate,        // SIGTERM, and SIGKILL when the store's time to stop is over
+    kKillAtStart,      // kills a node at a system call of its very first start, and restarts it at once
+    kCutPowerAtStart,  // the same with a power cut
+    kUnplug,           // the node's host loses power, so Redis never sees the node's connection close
+    kLoseDisk,         // kills nodes and storage servers, and wipes their disks
+    kCopyDisk,         // backs up the disks, in the state that a kill would leave
+    kOldDisk,          // like kLoseDisk, then restores the latest copies that kCopyDisk made
+    kCutPower,         // kills nodes and storage servers, and undoes what they have not synced
     // Kills nodes and storage servers, and flips a bit in one file per node. The file is restored when the node is
     // restarted for the second time.
     kFlipBit,
@@ -193,6 +194,7 @@ bool aims_at_leader(const FaultEvent& event);
 // Puts `node` in the place of `placeholder`. A partition of that shape cuts it off from the rest of `all`.
 void take_aim(FaultEvent& event, std::string_view placeholder, const std::string& node, std::vector<std::string> all);
 bool only_ends_a_fault(FaultEvent::Action action);
+bool is_at_start(FaultEvent::Action action);  // whether it takes place before the history begins
 bool changes_members(FaultEvent::Action action);
 bool kills(FaultEvent::Action action);           // whether the action kills nodes but leaves their disks alone
 bool loses_unsynced(FaultEvent::Action action);  // whether it may undo writes that were not synced

@@ -48,8 +48,11 @@ struct Settings {
   std::vector<CustomFault> custom_faults = {};
   // If not empty, the first kill or power cut waits for the first of these, and each later one for any of them.
   std::vector<CrashSite> crash_sites = {};
-  std::optional<CrashPoint> first_start_crash = {};  // one node is killed there
-  bool ends_with_restart = false;                    // all nodes are killed and restarted after the last fault
+  std::optional<CrashPoint> first_start_crash = {};  // one node crashes there
+  FaultEvent::Action first_start_action = FaultEvent::Action::kKillAtStart;
+  bool partitions_reset = false;   // partitions end with reset connections, so what TCP has buffered is lost
+  Millis held_link{0};             // if not 0, `slow-links` delays just one link, by this much
+  bool ends_with_restart = false;  // all nodes are killed and restarted after the last fault
   // The most nodes that may be killed at once if nodes store in memory, where a kill loses their data. A fault-free
   // time for recovery then follows each kill. 0 with any other storage.
   int max_lost_disks = 0;

@@ -249,10 +249,11 @@ Parsed parse_event(Words words) {
     auto point = take_crash_point(words);
     if (!point) return tl::unexpected(point.error());
     event.point = std::move(*point);
-    const bool is_at_start = event.action == Id::kKillAtStart;
-    if (is_at_start && (!event.point || event.at != Millis(0) || words.size() != 3 || words[2] == kLeader))
-      return expected(words[1], "the time 0, one node and a system call, as in: @0s kill-at-start n1 before 2nd write");
-    if (event.point && !is_at_start && event.action != Id::kKill && event.action != Id::kCutPower)
+    if (is_at_start(event.action) &&
+        (!event.point || event.at != Millis(0) || words.size() != 3 || words[2] == kLeader))
+      return expected(
+          words[1], fmt::format("the time 0, one node and a system call, as in: @0s {} n1 before 2nd write", words[1]));
+    if (event.point && !is_at_start(event.action) && event.action != Id::kKill && event.action != Id::kCutPower)
       return tl::unexpected(fmt::format("{} cannot wait for a system call; only kill and cut-power can", words[1]));
   }
   const Words operands(words.begin() + 2, words.end());

@@ -62,7 +62,7 @@ void ScheduleBuilder::add_maintenance(const Strike& strike, const std::string& n
 void ScheduleBuilder::add_first_and_last_crash() {
   if (settings.first_start_crash) {
     workloads::Random random = random_of("first start", settings.seed);
-    faults_.emplace_back(event_of({}, Id::kKillAtStart, choose(settings.nodes, 1, random))).point =
+    faults_.emplace_back(event_of({}, settings.first_start_action, choose(settings.nodes, 1, random))).point =
         settings.first_start_crash;
   }
   const Millis end = settings.time_limit - Millis(1);

@@ -37,7 +37,7 @@ bool names_node(const Event& fault, const std::string& node) {
 bool is_explained_by_disk(const NodeExit& exit, const CheckerInput& input) {
   // A node and its storage server (named NODE-storage) share one disk.
   const std::string node = exit.node.substr(0, exit.node.rfind("-storage"));
-  if (!input.promises.guarantees.survives_power_loss) {
+  if (input.promises.guarantees.may_lose_all_at_power_cut()) {
     for (const auto& [time, victim] : power_cuts_in(input.operations.faults())) {
       if (victim == node && time < exit.time && !exit.expected) return true;
     }

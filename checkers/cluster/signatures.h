@@ -10,6 +10,10 @@
 
 namespace checkers {
 
+// Leaves out what differs between two messages from one place in a program: folders, and words with digits, such as
+// times and addresses.
+std::string stable_words(const std::string& message);
+
 // As with Findings, the first few witnesses are kept. So is the first of each signature, or a frequent bug would hide a
 // rare one.
 inline void add_by_signature(std::vector<Witness> witnesses, Result& result) {

@@ -50,7 +50,7 @@ struct LogTally {
 struct JudgedPart : LogHistory {
   JudgedPart(const KeyOperations& of_key, const LostDisks& lost_disks) {
     for (const Operation* operation : of_key.operations) {
-      const bool too_late = lost_disks.excuse(*of_key.operations.front(), operation->end());
+      const bool too_late = lost_disks.excuse_since(*of_key.operations.front(), operation->end());
       const bool answered = operation->ok() && !too_late;
       is_cut_short = is_cut_short || too_late;
       if (operation->is(Op::kAppend)) {
@@ -83,6 +83,9 @@ class WholeLogJudge {
     find_known_records();
     for (const LogHistory::Read& read : log_.reads) {
       if (read.operation->final()) note_final_read(read);
+    }
+    for (const LogHistory::Read& read : log_.late_reads) {
+      if (read.operation->final() && input_.promises.guarantees.may_lose) note_late_final_read(read);
     }
     judge_end();
     offsets_.judge_append_order(linearizable_);
@@ -127,6 +130,17 @@ class WholeLogJudge {
     final_records_.insert(shown.begin(), shown.end());
     for (Known& known : known_) {
       if (known.by->returned > read.operation->invoked) break;
+      ++known.final_reads;
+      if (!shown.contains(known.append->record)) known.missed_by.push_back(read.operation);
+    }
+  }
+
+  // A power cut that can undo only the latest writes leaves the older records in the log.
+  void note_late_final_read(const LogHistory::Read& read) {
+    const auto shown = records_of(read);
+    final_records_.insert(shown.begin(), shown.end());
+    for (Known& known : known_) {
+      if (input_.lost_disks.excuse(*known.append->operation, read.operation->end())) continue;
       ++known.final_reads;
       if (!shown.contains(known.append->record)) known.missed_by.push_back(read.operation);
     }

@@ -45,6 +45,10 @@ class GrowingSets {
   // because some tests write rows to a table and read the table as a set.
   static bool adds(const Operation& operation) { return operation.is(Op::kAdd, Op::kBroadcast, Op::kWrite); }
   const Value& element_in(const Value& value) const { return members_ ? value["member"] : value; }
+  bool may_be_undone(const Value& value) const {
+    return input_.promises.guarantees.may_lose && undone_.find(element_in(value)) != kNoNumber;
+  }
+  std::vector<const Operation*> kept_part(const KeyOperations& key);
   std::vector<const Operation*> judged_part(const KeyOperations& key);
   bool fits(const KeyOperations& key);
   void load(const KeyOperations& key);
@@ -71,6 +75,7 @@ class GrowingSets {
   std::vector<const Operation*> reads_;
   GrowingSet set_;
   RemovedMembers removed_;
+  ValueIds undone_;  // the members that a power cut may have changed
 
   std::string unfit_;
   int64_t late_reads_ = 0, removed_judged_ = 0, undecided_ = 0;
@@ -87,6 +92,23 @@ void GrowingSets::name(std::string_view list, const Value& value) {
   if (found->second.size() < kListed) found->second.push_back(value);
 }
 
+// What lost disks cannot have changed. If a power cut can undo only the latest writes, that is all other members.
+std::vector<const Operation*> GrowingSets::kept_part(const KeyOperations& key) {
+  if (!input_.promises.guarantees.may_lose) {
+    std::vector<const Operation*> part = input_.lost_disks.while_kept(key);
+    late_reads_ += std::ssize(key.operations) - std::ssize(part);
+    return part;
+  }
+  undone_ = {};
+  std::vector<const Operation*> part(key.operations.begin(), key.operations.end());
+  for (const Operation* each : part) {
+    if (!each->is(Op::kRead) && input_.lost_disks.excuse(*each, Nanos::max())) undone_.id(element_in(each->argument()));
+  }
+  std::erase_if(part,
+                [this](const Operation* each) { return !each->is(Op::kRead) && may_be_undone(each->argument()); });
+  return part;
+}
+
 // The operations that are judged as a set that only grows. Judges the members with removals on the way.
 std::vector<const Operation*> GrowingSets::judged_part(const KeyOperations& key) {
   std::vector<const Operation*> part(key.operations.begin(), key.operations.end());
@@ -97,8 +119,7 @@ std::vector<const Operation*> GrowingSets::judged_part(const KeyOperations& key)
     std::erase_if(part, [&](const Operation* each) { return is_answered_read(each) && each != last; });
   }
   if (!members_ || !strong_) return part;
-  part = input_.lost_disks.while_kept(key);
-  late_reads_ += std::ssize(key.operations) - std::ssize(part);
+  part = kept_part(key);
   CheckOptions search = input_.options;
   search.time_budget -= input_.options.now() - began_;  // all sets share one budget
   search.progress = nullptr;
@@ -175,7 +196,7 @@ void GrowingSets::load_read(const Operation& read) {
   loaded.shown = Bitmap(set_.adds.size());
   Bitmap twice(set_.adds.size());
   for (const Value& shown : read.result().list()) {
-    if (removed_.has(shown)) continue;
+    if (removed_.has(shown) || may_be_undone(shown)) continue;
     const Value& value = element_in(shown);
     const uint32_t id = ids_.find(value);
     const size_t place = id != kNoNumber ? places_[id] : elements_.size();

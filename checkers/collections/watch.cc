@@ -68,7 +68,7 @@ class WatchedKey {
   WatchedKey(const CheckerInput& input, const KeyOperations& of_key, WatchTally& tally)
       : input_(input), name_(excerpt(to_json(of_key.key))), tally_(tally), feed_(describe_with_node, tally.findings) {
     for (const Operation* each : of_key.operations) {
-      const bool late = input.lost_disks.excuse(*of_key.operations.front(), each->end());
+      const bool late = input.lost_disks.excuse_since(*of_key.operations.front(), each->end());
       tally.late += late;
       if (each->is(Op::kWrite)) writes_[to_json(each->argument())].operation = each;
       if (each->ok() && !late) {

@@ -1,7 +1,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <iterator>
 #include <map>
 #include <set>
 
@@ -20,19 +19,51 @@ constexpr Nanos kStarted = std::chrono::seconds(10);
 
 using NodeFaults = std::vector<const Event*>;  // the faults of one node, in order
 
+// Whether the nemesis keeps a node from its work.
+struct Hindrance {
+  bool paused = false, disk_bad = false, down = false;
+
+  void follow(const Event& fault) {
+    const Effect effect = effect_of(fault);
+    paused = effect == Effect::kPaused || (paused && effect != Effect::kResumed && effect != Effect::kDown);
+    disk_bad = effect == Effect::kDiskBad || (disk_bad && effect != Effect::kDiskGood);
+    down = effect == Effect::kDown || (down && effect != Effect::kUp);
+  }
+  friend bool operator==(const Hindrance&, const Hindrance&) = default;
+};
+
 // Returns the time by which a node has surely finished a task that starts at `from` and needs the duration `takes`.
 // Time during which the node is paused or has a disk fault does not count.
 Nanos surely_done(const NodeFaults& faults, Nanos from, Nanos takes) {
-  bool paused = false, disk_bad = false;
+  Hindrance now;
   Nanos done = from + takes;
   for (const Event* fault : faults) {
-    if (paused || disk_bad) done = std::max(done, fault->time + takes);
+    if (now.paused || now.disk_bad) done = std::max(done, fault->time + takes);
     if (fault->time > done) return done;
-    const Effect effect = effect_of(*fault);
-    paused = effect == Effect::kPaused || (paused && effect != Effect::kResumed && effect != Effect::kDown);
-    disk_bad = effect == Effect::kDiskBad || (disk_bad && effect != Effect::kDiskGood);
+    now.follow(*fault);
   }
-  return paused || disk_bad ? Nanos::max() : done;
+  return now.paused || now.disk_bad ? Nanos::max() : done;
+}
+
+// The time of the oldest write that a power cut at `cut` may undo. A node needs `may_lose` in one piece to sync its
+// writes, so a fault that hinders it also puts at risk what it had not synced before that fault.
+Nanos reach_of_cut(const NodeFaults& faults, Nanos cut, Nanos may_lose) {
+  Hindrance now;
+  Nanos reach = -may_lose, since{0};
+  const auto pass_until = [&](Nanos time) {
+    if (!now.paused && !now.disk_bad && !now.down && time - since >= may_lose) reach = time - may_lose;
+    since = time;
+  };
+  for (const Event* fault : faults) {
+    if (fault->time >= cut) break;
+    Hindrance after = now;
+    after.follow(*fault);
+    if (after == now) continue;
+    pass_until(fault->time);
+    now = after;
+  }
+  pass_until(cut);
+  return reach;
 }
 
 // Like surely_done(), but the task starts when the nemesis confirms a fault with `effect`. Uses the first such
@@ -43,6 +74,17 @@ Nanos done_after(const NodeFaults& faults, Nanos since, Effect effect, Nanos tak
     if (begins) return surely_done(faults, fault->time, takes);
   }
   return Nanos::max();
+}
+
+// When nodes were brought down, and when they exited.
+std::vector<std::pair<Nanos, std::string>> ends_in(const History& history, const std::vector<const Event*>& faults) {
+  std::vector<std::pair<Nanos, std::string>> ends;
+  for (const NodeExit& exit : history.exits) ends.emplace_back(exit.time, exit.node);
+  for (const Event* fault : faults) {
+    if (effect_of(*fault) != Effect::kDown) continue;
+    for (const Value& node : fault->value["nodes"].list()) ends.emplace_back(fault->time, node.string());
+  }
+  return ends;
 }
 
 // A node of a target file that has left holds nothing that could be lost. It may exit as soon as it is told to leave.
@@ -85,10 +127,8 @@ LostDisks::LostDisks(const History& history, const std::vector<const Event*>& fa
   for (const NodeExit& exit : history.exits) {
     if (is_absent(absences, exit.node, &Absence::told, exit.time)) continue;
     ends[exit.node].push_back(exit.time);
-    if (kill_loses_disk) losses_.emplace_back(exit.time, exit.node);
+    if (kill_loses_disk) losses_.push_back({exit.time, exit.node});
   }
-  if (history.test.guarantees && !history.test.guarantees->survives_power_loss)
-    std::ranges::copy(power_cuts_in(faults), std::back_inserter(losses_));
   std::map<std::string, NodeFaults> faults_of;
   std::vector<std::pair<Nanos, std::string>> emptied;  // (time, node) for each storage server that lost its data
   for (const Event* fault : faults) {
@@ -98,9 +138,15 @@ LostDisks::LostDisks(const History& history, const std::vector<const Event*>& fa
         effect == Effect::kDiskLost || effect == Effect::kRemoved || (effect == Effect::kDown && kill_loses_disk);
     for (const Value& name : event.value["nodes"].list()) {
       const std::string& node = name.string();
-      if (lost && !is_absent(absences, node, &Absence::left, event.time)) losses_.emplace_back(event.time, node);
+      if (lost && !is_absent(absences, node, &Absence::left, event.time)) losses_.push_back({event.time, node});
       if (effect == Effect::kStorageLost) emptied.emplace_back(event.time, node);
       faults_of[node].push_back(fault);
+    }
+  }
+  if (const auto& declared = history.test.guarantees; declared && !declared->survives_power_loss) {
+    for (const auto& [time, node] : declared->may_lose_at_kill ? ends_in(history, faults) : power_cuts_in(faults)) {
+      const Nanos reach = declared->may_lose ? reach_of_cut(faults_of[node], time, *declared->may_lose) : Nanos::min();
+      losses_.push_back({time, node, reach});
     }
   }
   // An emptied storage server counts as a lost disk, unless its node stayed up long enough to write the data back from
@@ -110,22 +156,26 @@ LostDisks::LostDisks(const History& history, const std::vector<const Event*>& fa
     std::optional<Nanos> before;  // the node's last exit before its storage server was emptied
     for (const Nanos end : ends[node]) {
       if (end < since) before = end;
-      if (end >= since && end <= written) losses_.emplace_back(end, node);
+      if (end >= since && end <= written) losses_.push_back({end, node});
     }
     if (before && since <= done_after(faults_of[node], *before, Effect::kUp, kStarted))
-      losses_.emplace_back(since, node);
+      losses_.push_back({since, node});
   }
   std::sort(losses_.begin(), losses_.end());
 }
 
 std::optional<Nanos> LostDisks::beyond(int nodes, Nanos since) const {
   std::set<std::string_view> lost;
-  for (const auto& [time, node] : losses_) {
+  for (const auto& [time, node, reach] : losses_) {
     if (time < since) continue;
     lost.insert(node);
     if (static_cast<int>(lost.size()) > nodes) return time;
   }
   return std::nullopt;
+}
+
+bool LostDisks::excuse(const Operation& write, Nanos until) const {
+  return excuse(write, write.ok() ? write.end() : Nanos::max(), until);
 }
 
 // True if the disks lost between the start of `write` and `until` may have held all its copies. For a store that
@@ -134,19 +184,18 @@ std::optional<Nanos> LostDisks::beyond(int nodes, Nanos since) const {
 // - Any W nodes lost their disks, and it is unknown which nodes hold the write. That is unknown if the write used
 //   hinted handoff or has no field `acks`.
 // - Any N nodes lost their disks. Those may have been all the replicas of the key.
-bool LostDisks::excuse(const Operation& write, Nanos until) const {
+bool LostDisks::excuse(const Operation& write, Nanos acknowledged, Nanos until) const {
   if (losses_.empty()) return false;
-  auto loss = std::lower_bound(losses_.begin(), losses_.end(), std::pair(write.start(), std::string()));
-  if (loss == losses_.end() || loss->first > until) return write.w <= 0;
+  auto loss = std::ranges::lower_bound(losses_, write.start(), {}, &Loss::time);
+  if (loss == losses_.end() || loss->time > until) return write.w <= 0;
   const auto count = [](const auto& nodes) { return static_cast<int>(nodes.size()); };
   const List& acks = write.field("acks").list();
   std::set<std::string_view> lost;
   int lost_acks = 0;
-  for (; loss != losses_.end() && loss->first <= until; ++loss) {
-    if (!lost.insert(loss->second).second) continue;
+  for (; loss != losses_.end() && loss->time <= until; ++loss) {
+    if (acknowledged < loss->reach || !lost.insert(loss->node).second) continue;
     if (count(lost) > spare_.value_or(replicas_ - 1)) return true;
-    lost_acks +=
-        std::any_of(acks.begin(), acks.end(), [&](const Value& node) { return node.string() == loss->second; });
+    lost_acks += std::any_of(acks.begin(), acks.end(), [&](const Value& node) { return node.string() == loss->node; });
   }
   const bool anywhere = acks.empty() || write.field("hints").integer() > 0;
   return !spare_ && (anywhere ? count(lost) : lost_acks) >= write.w;
@@ -159,8 +208,8 @@ std::optional<Nanos> LostDisks::end_of_key(const Operation& first, int nodes) co
 std::string LostDisks::describe(const Operation& write) const {
   std::vector<std::string> words;
   std::set<std::string_view> named;
-  for (const auto& [time, node] : losses_) {
-    if (time < write.start() || !named.insert(node).second) continue;
+  for (const auto& [time, node, reach] : losses_) {
+    if (time < write.start() || write.end() < reach || !named.insert(node).second) continue;
     words.push_back(fmt::format("{} at {}", node, seconds(time)));
     if (excuse(write, time)) break;
   }
@@ -169,8 +218,9 @@ std::string LostDisks::describe(const Operation& write) const {
 
 std::vector<const Operation*> LostDisks::while_kept(const KeyOperations& key) const {
   std::vector<const Operation*> kept(key.operations.begin(), key.operations.end());
-  std::erase_if(
-      kept, [&](const Operation* each) { return each->is(Op::kRead) && excuse(*key.operations.front(), each->end()); });
+  std::erase_if(kept, [&](const Operation* each) {
+    return each->is(Op::kRead) && excuse_since(*key.operations.front(), each->end());
+  });
   return kept;
 }
 

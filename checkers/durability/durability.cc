@@ -172,9 +172,10 @@ std::vector<Promise> durability_promises(const TestInfo& test, const Promises& p
                     "writes that may be lost when a node is killed, because nodes keep nothing on disk"});
   } else if (expects(test, Effect::kDiskLost)) {
     rows.push_back({"durability", kNotJudged,
-                    promises.guarantees.survives_power_loss
-                        ? "writes that may be lost when disks are lost"
-                        : "writes that may be lost in a power cut or when disks are lost"});
+                    promises.guarantees.survives_power_loss ? "writes that may be lost when disks are lost"
+                    : promises.guarantees.may_lose ? "the last writes before a crash, as far as may_lose_seconds "
+                                                     "allows, and those that may be lost when disks are lost"
+                                                   : "writes that may be lost in a power cut or when disks are lost"});
   }
   if (!promises.guarantees.converges) {
     rows.push_back(

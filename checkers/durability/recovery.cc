@@ -161,8 +161,9 @@ std::optional<Excuse> excuse_for_silence(const CheckerInput& input, Nanos limit,
     return each.ok() && !each.is(Op::kRead) && !input.lost_disks.beyond(0, each.start());
   };
   const bool is_as_new = input.promises.kill_loses_disk && members_ever(input.history).size() == 1;
+  const bool must_bear_it = is_as_new || input.promises.guarantees.may_lose;
   if (std::ranges::none_of(input.operations.faults(), damages) &&
-      (is_as_new || (all_silent && std::ranges::any_of(input.operations.all(), follows_last_loss))))
+      (must_bear_it || (all_silent && std::ranges::any_of(input.operations.all(), follows_last_loss))))
     return std::nullopt;
   const std::optional<Guarantees>& declared = input.history.test.guarantees;
   const std::optional<Nanos> lost = input.lost_disks.beyond(declared ? declared->survives_lost_disks.value_or(0) : 0);

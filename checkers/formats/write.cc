@@ -82,6 +82,8 @@ Value declaration_of(const Guarantees& guarantees) {
   out.set("survives_kill", guarantees.survives_kill);
   if (guarantees.survives_lost_disks) out.set("survives_lost_disks", *guarantees.survives_lost_disks);
   if (!guarantees.survives_power_loss) out.set("survives_power_loss", false);
+  if (guarantees.may_lose) out.set("may_lose_ns", static_cast<int64_t>(guarantees.may_lose->count()));
+  if (guarantees.may_lose_at_kill) out.set("may_lose_at_kill", true);
   out.set("last_write_wins", guarantees.last_write_wins);
   if (guarantees.logical_clocks) out.set("logical_clocks", true);
   if (guarantees.clock_error) out.set("clock_error_ns", static_cast<int64_t>(guarantees.clock_error->count()));

@@ -169,6 +169,10 @@ std::string limit_of_writes(const TestInfo& test, const Promises& promises) {
   if (!kills && !expects(test, Effect::kDiskLost)) return "";
   const int64_t survived = promises.guarantees.spare_disks(nodes_of(test));
   if (promises.store.is_external() && kills && survived == 0) return kUntilAKill;
+  if (const std::optional<Nanos> time = promises.guarantees.may_lose)
+    return fmt::format(" (a {} may undo the writes of the last {:g} s)",
+                       promises.guarantees.may_lose_at_kill ? "crash" : "power cut",
+                       std::chrono::duration<double>(*time).count());
   if (promises.store.is_external()) {
     return fmt::format(" (this holds while fewer than {} have {})", count(survived + 1, "node"),
                        kills ? "been killed, since nodes keep nothing on disk" : "lost their disks");
@@ -181,9 +185,9 @@ std::string limit_of_writes(const TestInfo& test, const Promises& promises) {
 // Returns the clause that limits a guarantee about the whole history, such as linearizability.
 std::string limit_of_history(const Promises& promises) {
   const bool one = promises.spare_disks <= 1;
-  const char* what = promises.store.is_external() && promises.kill_loses_disk
-                         ? (one ? "is killed" : "are killed")
-                         : (one ? "loses its disk" : "lose their disks");
+  const char* what = promises.store.is_external() && promises.kill_loses_disk ? (one ? "is killed" : "are killed")
+                     : promises.guarantees.may_lose ? (one ? "loses any writes" : "lose any writes")
+                                                    : (one ? "loses its disk" : "lose their disks");
   return fmt::format(", as long as {} {}",
                      promises.spare_disks == 0 ? "no node" : "at most " + count(promises.spare_disks, "node"), what);
 }

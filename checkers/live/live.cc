@@ -23,7 +23,8 @@ void LiveJudge::add(const Event& event) {
   if (event.process == kNemesisProcess) {
     const Effect effect = effect_of(event);
     if (effect == Effect::kDiskLost || effect == Effect::kStorageLost ||
-        (effect == Effect::kDown && promises_.kill_loses_disk)) {
+        (effect == Effect::kDown && (promises_.kill_loses_disk || promises_.guarantees.may_lose_at_kill)) ||
+        ((event.f == "cut-power" || event.f == "tear-disk") && !promises_.guarantees.survives_power_loss)) {
       lost_disk();
     }
     return;

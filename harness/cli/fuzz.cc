@@ -53,7 +53,8 @@ struct FuzzFlags {
   std::string time;
   int jobs = 0;  // how many seeds run at once; 0: one for each processor
   uint64_t seed = 1;
-  bool first_only = false;
+  std::string from;
+  bool first_only = false, independent = false;
   std::string shrink_time;  // empty: SearchStrategy::shrink_time()
   std::string store = "store";
   std::string known, junit;
@@ -218,6 +219,10 @@ tl::expected<CampaignSettings, std::string> campaign_of(const FuzzFlags& flags, 
     if (auto fits = complete_frame(alone, flags, strategy); !fits) return tl::unexpected(fits.error());
   }
   if (auto completed = complete_frame(frame, flags, strategy); !completed) return tl::unexpected(completed.error());
+  settings.independent = flags.independent;
+  const auto from = parse_origin(flags.from);
+  if (!from) return tl::unexpected("--from: " + defused(from.error()));
+  settings.from = *from;
   return settings;
 }
 
@@ -249,6 +254,8 @@ void add_seed_flags(CLI::App& app, FuzzFlags& f) {
   app.add_option("--require-availability", f.require_availability,
                  "fraction of operations that must be answered in every run, 0 to 1 (default: none)")
       ->type_name("SHARE");
+  app.add_flag("--independent", f.independent,
+               "with a target file: no seed continues the run of an earlier one, so each depends only on its number");
   add_run_flags(app, f.of_runs, is_for_all_seeds);
   add_challenge_flags(app, f);
 }
@@ -269,6 +276,7 @@ std::vector<std::string> seed_arguments(const FuzzFlags& flags) {
   add("--mend", &FuzzFlags::plugin_file);
   add("--time-limit", &FuzzFlags::time_limit);
   add("--require-availability", &FuzzFlags::require_availability);
+  if (flags.independent) arguments.emplace_back("--independent");
   for (const auto& [flag, value] : flags.of_runs) {
     arguments.push_back("--" + flag);
     if (!value.empty()) arguments.push_back(value);
@@ -331,6 +339,10 @@ void print_speed(Terminal& terminal, const CampaignState& state, const CampaignS
                                   simulated_time(state), to_text(state.search_time), settings.jobs,
                                   settings.jobs == 1 ? "process" : "processes",
                                   speed < 1 ? fmt::format("{:.2f}", speed) : with_commas(static_cast<int64_t>(speed))));
+  if (state.continued_seeds > 0) {
+    terminal.print_line(fmt::format("  {} of them went on from a rare call, log line or assertion of an earlier seed",
+                                    with_commas(state.continued_seeds)));
+  }
   print_processor_times(terminal, state);
 }
 
@@ -372,6 +384,8 @@ int fuzz_command(const FuzzFlags& flags) {
   if (const std::string warning = strategy.warning(); !warning.empty()) terminal.print_line(wrap(warning, 0));
   if (const std::string warning = unprotected_warning(*setup->system); !warning.empty()) terminal.print_line(warning);
   settings.frame.pace = strategy.pace(settings.frame);
+  if (const auto run = settings_of_seed(settings.frame, strategy, settings.first_seed, settings.from); !run)
+    return complain(kBadArguments, "--from: " + run.error());
   print_pace(terminal, settings.frame.pace);
   const CampaignState state = run_campaign(settings, strategy, progress_on(terminal));
   terminal.clear_status();
@@ -470,6 +484,10 @@ the results with harness fuzz merge.
       ->type_name("COUNT")
       ->check(CLI::Range(1, 256));
   app.add_option("--seed", f.seed, "the first seed")->type_name("NUMBER")->capture_default_str();
+  app.add_option("--from", f.from,
+                 "with a target file: the first seed replays another up to a fault, and goes on from there, as in "
+                 "'12 @3.250s kill n1'; a search prints this flag where a finding needs it")
+      ->type_name("ORIGIN");
   app.add_flag("--first-only", f.first_only, "stop at the first failing seed, and report only one of its violations");
   app.add_option("--shrink-time", f.shrink_time,
                  "time to shrink each kind of failure; 0s turns shrinking off (default 30s, or 3m with a target file)")

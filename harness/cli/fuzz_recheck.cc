@@ -72,7 +72,7 @@ tl::expected<RecheckTask, std::string> recheck_task(const std::filesystem::path&
   const checkers::Value results = recorded_results(path);
   std::vector<FailureClass> failures = classes_of(checkers::stored_judgement(results));
   std::ranges::stable_partition(
-      failures, [&](const FailureClass& each) { return to_text(each) == results["run"]["finding"].string(); });
+      failures, [&](const FailureClass& each) { return has_name(each, results["run"]["finding"].string()); });
   return RecheckTask{path, std::move(*system), {*settings, failures}};
 }
 

@@ -68,7 +68,8 @@ void print_class(Terminal& terminal, const FoundClass& found, const CampaignStat
   } else if (!found.problem.empty()) {
     terminal.print_line("    not shrunk: " + found.problem);
   } else {
-    terminal.print_line("    not shrunk; to shrink it  " + fuzz_command_line(arguments, found.first_seed, 1));
+    terminal.print_line("    not shrunk; to shrink it  " +
+                        fuzz_command_line(arguments, found.first_seed, 1, found.from));
   }
   print_files_of_finding(terminal, found.folder, "    ");
 }
@@ -156,6 +157,8 @@ checkers::Value class_to_value(const FoundClass& found) {
   value.set("anomaly", found.failure.anomaly);
   value.set("name", to_text(found.failure));
   value.set("signature", found.failure.signature);
+  if (!found.failure.needs.empty()) value.set("needs", found.failure.needs);
+  if (!found.from.empty()) value.set("from", found.from);
   value.set("seeds", found.seeds.size());
   value.set("first_seed", std::to_string(found.first_seed));
   value.set("found_after", found.found_after);
@@ -223,7 +226,7 @@ void print_findings(Terminal& terminal, const CampaignState& state, const std::v
     terminal.print_line(fmt::format(
         "\n  {}  {} ended with an error\n    {}\n    again  {}", terminal.paint(Colour::kYellow, "no verdict"),
         seeds_in_words(state.aborted_seeds.size()), wrap(defused(state.why_aborted), 4, terminal.width()),
-        fuzz_command_line(arguments, state.aborted_seeds.ranges().begin()->first, 1)));
+        fuzz_command_line(arguments, state.aborted_seeds.ranges().begin()->first, 1, state.aborted_from)));
   }
   if (!state.known.empty()) terminal.print_line("");
   for (const FoundClass& known : state.known)
@@ -260,9 +263,9 @@ std::vector<JunitCase> junit_cases(const CampaignState& state, checkers::Verdict
     const std::string schedule = found.smallest ? nemesis::to_text(found.smallest->schedule) : "";
     const std::string explanation =
         found.folder.empty() ? found.crash : read_file(found.folder / "explanation.txt").value_or("");
-    cases.push_back(
-        {to_text(found.failure), "invalid", "found in " + seeds_in_words(found.seeds.size()),
-         fmt::format("{}\n{}\nagain: {}", explanation, schedule, fuzz_command_line(arguments, found.first_seed, 1))});
+    cases.push_back({to_text(found.failure), "invalid", "found in " + seeds_in_words(found.seeds.size()),
+                     fmt::format("{}\n{}\nagain: {}", explanation, schedule,
+                                 fuzz_command_line(arguments, found.first_seed, 1, found.from))});
   }
   for (const FoundClass& known : state.known)
     cases.push_back({to_text(known.failure), "reported", "known; found in " + seeds_in_words(known.seeds.size())});
@@ -288,6 +291,7 @@ checkers::Value to_value(const CampaignState& state, uint64_t first_seed, checke
   value.set("first_seed", std::to_string(first_seed));
   value.set("failed_seeds", state.failed_seeds);
   value.set("unknown_seeds", state.unknown_seeds.size());
+  value.set("not_tested", checkers::Map(state.not_tested.begin(), state.not_tested.end()));
   value.set("untested", untested_to_value(state.evidence));
   value.set("seconds", std::chrono::duration<double>(state.search_time).count());
   value.set("simulated_seconds", std::chrono::duration<double>(state.virtual_time).count());

@@ -85,7 +85,7 @@ checkers::Value real_violation(const Task& task, const std::string& checker) {
 std::optional<FailureClass> chosen(const std::vector<FailureClass>& failures, const std::string& wanted) {
   for (const FailureClass& each : failures) {
     const bool named = wanted.empty() || wanted == each.checker || wanted == each.checker + ":" + each.anomaly ||
-                       wanted == to_folder(each) || wanted == to_text(each) ||
+                       wanted == to_folder(each) || has_name(each, wanted) ||
                        wanted == each.checker + ":" + checkers::title_of_anomaly(each.anomaly);
     if (named) return each;
   }
@@ -132,7 +132,7 @@ std::optional<int> shrink_simulated(const Task& task, Terminal& terminal) {
   // The run of a finding may have other failures too.
   const std::string recorded = recorded_results(task.run)["run"]["finding"].string();
   std::ranges::stable_partition(first->failures,
-                                [&recorded](const FailureClass& each) { return to_text(each) == recorded; });
+                                [&recorded](const FailureClass& each) { return has_name(each, recorded); });
   const std::optional<FailureClass> failure = chosen(first->failures, task.flags.failure);
   if (!failure && was_real) return {};
   if (!failure)

@@ -59,7 +59,7 @@ std::string draft_head(const TargetDraft& draft) {
 workloads = ["register"]  # also "counter", "set", "lin-kv" and others, if the client has their operations
 promises = "{}"  # what the store guarantees: "eventual", "read-after-write" or "linearizable"
 # survives = "nothing"  # if a node that is killed may lose acknowledged writes
-# survives_power_loss = false  # if it acknowledges writes before it has synced them
+# may_lose_seconds = 2  # if it acknowledges writes at once, and syncs them within this time
 )",
                       draft.nodes.size(), draft.nodes.size() == 1 ? "linearizable" : "eventual");
   if (!draft.user.empty()) return text + fmt::format("user = {}\n", toml_string(draft.user));

@@ -66,6 +66,8 @@ class Hosts : public nemesis::FaultTarget {
   virtual void prepare_upgrade(const std::string& /*host*/, const std::vector<std::string>& /*argv*/) {}
   // Call it when the cluster is ready, before the first fault. What nodes have written until then counts as synced.
   virtual void before_faults() {}
+  // Lets a power cut before that time undo what this node writes from now on. Only hosts with crash points can.
+  virtual void track_unsynced(const std::string& /*node*/) {}
   // Only hosts that can do the action `terminate` need this.
   virtual bool is_running(const std::string& /*process*/) const { return false; }
   // The processes that have ended since the last call. Simulated hosts report ends by a callback instead.
@@ -83,6 +85,12 @@ class Hosts : public nemesis::FaultTarget {
   // Heals the network, then ends the nodes, then their storage servers. Each process gets SIGTERM, and SIGKILL after
   // `grace`. The destructor, in contrast, kills all processes at once.
   virtual void stop_all(std::chrono::milliseconds grace) = 0;
+};
+
+// Sees what the processes of a simulated database do, and changes nothing. Either function may be null.
+struct NodeObserver {
+  std::function<void(const std::string& node, const nemesis::CrashPoint&)> on_call = nullptr;
+  std::function<void(const std::string& process, const std::string& line)> on_line = nullptr;  // of its log
 };
 
 }  // namespace harness

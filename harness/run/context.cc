@@ -61,8 +61,7 @@ void add_fault_handlers(RunContext& run) {
   if (std::ranges::any_of(faults.scheduled(), [](const auto& fault) { return fault.trigger.has_value(); }))
     faults.add(std::make_unique<Triggers>(faults, run.loop, run.environment.hosts));
   const bool is_replay = run.settings.schedule.has_value();
-  const auto at_start =
-      std::ranges::find(faults.scheduled(), nemesis::FaultEvent::Action::kKillAtStart, &nemesis::FaultEvent::action);
+  const auto at_start = std::ranges::find_if(faults.scheduled(), nemesis::is_at_start, &nemesis::FaultEvent::action);
   if (at_start != faults.scheduled().end())
     faults.add(std::make_unique<FirstStartCrash>(faults, run.loop, run.environment.hosts, *at_start, is_replay,
                                                  run.killed_at_start));

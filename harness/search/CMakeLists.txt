@@ -11,6 +11,7 @@ target_sources(harness_search PRIVATE
 cold_sources(harness_search
   fuzz/built_in_strategy.cc
   fuzz/campaign.cc
+  fuzz/causes.cc
   fuzz/coverage.cc
   fuzz/crash_sites.cc
   fuzz/evidence.cc
@@ -18,7 +19,10 @@ cold_sources(harness_search
   fuzz/focus.cc
   fuzz/known.cc
   fuzz/maelstrom_strategy.cc
+  fuzz/memory.cc
   fuzz/merge.cc
+  fuzz/moments.cc
+  fuzz/origin.cc
   fuzz/outages.cc
   fuzz/pace.cc
   fuzz/recheck.cc

@@ -21,7 +21,9 @@ std::vector<std::string> nemeses_that_draw(nemesis::FaultEvent::Action action, s
 }  // namespace
 
 tl::expected<nemesis::Schedule, std::string> schedule_of(const RunSettings& settings) {
-  return settings.schedule ? *settings.schedule : nemesis::draw_schedule(nemesis_settings(settings));
+  if (settings.schedule) return *settings.schedule;
+  if (settings.given_faults) return nemesis::Schedule{"", *settings.given_faults, {}};
+  return nemesis::draw_schedule(nemesis_settings(settings));
 }
 
 tl::expected<std::vector<std::string>, std::string> leave_out_impossible(RunSettings& settings,

@@ -40,7 +40,7 @@ CalmStart calm_start_of(const RunSettings& settings) {
 
 nemesis::Schedule delayed_by(const CalmStart& calm, nemesis::Schedule drawn) {
   for (nemesis::FaultEvent& fault : drawn.faults) {
-    if (fault.action != nemesis::FaultEvent::Action::kKillAtStart) fault.at += calm.fault_delay;
+    if (!nemesis::is_at_start(fault.action)) fault.at += calm.fault_delay;
   }
   return drawn;
 }

@@ -234,7 +234,7 @@ Checked check_schedule(const RunSettings& s, const System& system) {
 }
 
 bool destroys_too_much(const nemesis::Nemesis& nemesis, const RunSettings& s) {
-  if (!s.cluster.declared.survives_power_loss && std::ranges::any_of(nemesis.actions, nemesis::loses_unsynced))
+  if (s.cluster.declared.may_lose_all_at_power_cut() && std::ranges::any_of(nemesis.actions, nemesis::loses_unsynced))
     return true;
   return s.cluster.rules->loses_too_much(s.cluster, conditions_of(s), nemesis);
 }
@@ -301,6 +301,9 @@ nemesis::Settings nemesis_settings(const RunSettings& settings) {
   out.in_rounds = settings.in_rounds;
   out.crash_sites = settings.crash_sites;
   out.first_start_crash = settings.first_start_crash;
+  out.first_start_action = settings.first_start_action;
+  out.partitions_reset = settings.partitions_reset;
+  out.held_link = settings.held_link;
   out.ends_with_restart = settings.ends_with_restart;
   out.takeover = settings.takeover;
   if (!out.fault_length && out.aim == nemesis::kLeader && settings.cluster.faults.elects_within > Millis(0)) {

@@ -83,10 +83,13 @@ struct RunSettings {
   std::vector<std::string> message_types;       // the same
   std::vector<nemesis::TakeoverStep> takeover;  // the same
   std::vector<nemesis::CrashSite> crash_sites;  // the same
-  std::optional<nemesis::CrashPoint> first_start_crash;  // the same
-  bool ends_with_restart = false;                        // the same
-  std::string upgrade_from;                              // the old version that nodes run until upgraded, or empty
-  Millis convergence_limit{30'000};                      // the time that replicas get to converge after the last fault
+  std::optional<nemesis::CrashPoint> first_start_crash;                                        // the same
+  nemesis::FaultEvent::Action first_start_action = nemesis::FaultEvent::Action::kKillAtStart;  // the same
+  bool partitions_reset = false;                                                               // the same
+  Millis held_link{0};                                                                         // the same
+  bool ends_with_restart = false;                                                              // the same
+  std::string upgrade_from;                    // the old version that nodes run until upgraded, or empty
+  Millis convergence_limit{30'000};            // the time that replicas get to converge after the last fault
   Millis time_budget{60'000};                  // the time limit for expensive checkers, such as linearizability
   std::optional<double> require_availability;  // least share (0 to 1) of operations that must be answered
   std::filesystem::path store = "store";       // runs are kept in store/<workload>-<nemesis>/<time>/
@@ -95,10 +98,12 @@ struct RunSettings {
   SshSettings ssh;
   ProgramSettings programs;
   std::optional<nemesis::Schedule> schedule;  // if set, replayed instead of random operations and faults
-  std::filesystem::path schedule_file;        // where the schedule was read from
-  std::filesystem::path trace;                // the file to which a simulated run writes a line per event
-  bool json = false;                          // results on standard output, all else on standard error
-  bool keep_running = false;                  // leave the cluster up after the verdict until ctrl-C
+  // Set only by a search: these replace the faults that the nemeses would generate. Operations are still generated.
+  std::optional<std::vector<nemesis::FaultEvent>> given_faults;
+  std::filesystem::path schedule_file;  // where the schedule was read from
+  std::filesystem::path trace;          // the file to which a simulated run writes a line per event
+  bool json = false;                    // results on standard output, all else on standard error
+  bool keep_running = false;            // leave the cluster up after the verdict until ctrl-C
   // If set, the run is shown in a browser at this address. An empty string means the default address.
   std::optional<std::string> dashboard;
   bool live = false;       // run the live checkers while the run goes on

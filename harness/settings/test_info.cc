@@ -45,7 +45,8 @@ std::vector<std::string> effects_of(const RunSettings& s) {
   }
   std::vector<std::string> effects;
   if (kills) effects.emplace_back(checkers::to_string(Effect::kDown));
-  if (wipes) effects.emplace_back(checkers::to_string(Effect::kDiskLost));
+  if (wipes || (kills && s.cluster.declared.may_lose_at_kill))
+    effects.emplace_back(checkers::to_string(Effect::kDiskLost));
   if (run.wrong_clocks) effects.emplace_back(checkers::to_string(Effect::kClockOff));
   return effects;
 }

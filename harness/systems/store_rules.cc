@@ -118,7 +118,7 @@ std::optional<Guarantees> StoreRules::guarantees(const Cluster& c, const RunCond
   held.order = order_of(c);
   held.survives_kill = c.survives_kill();
   held.survives_lost_disks = spare_disks(c, run);
-  if (!held.survives_kill || (run.power_cuts && !held.survives_power_loss))
+  if (!held.survives_kill || held.may_lose_at_kill || (run.power_cuts && !held.survives_power_loss))
     held.survives_lost_disks = held.survives_lost_disks.value_or(0);
   held.last_write_wins = held.last_write_wins && !held.linearizable();
   held.logical_clocks = held.logical_clocks && held.last_write_wins;

@@ -48,7 +48,11 @@ void draw_partitions(ScheduleBuilder& builder) {
     start.shape = shape;
     start.cuts = std::move(partition.cuts);
     start.sides = std::move(partition.sides);
+    const Nodes cut_off = start.cuts.empty()    ? Nodes{start.shape}
+                          : start.sides.empty() ? Nodes{start.cuts.front().from}
+                                                : start.sides.front();
     builder.add(std::move(start));
+    if (settings.partitions_reset) builder.add(event_of(span->to, Id::kResetConnections, cut_off));
     builder.add(event_of(span->to, Id::kHeal));
   }
 }

@@ -30,6 +30,8 @@ STORES = (
 parser = argparse.ArgumentParser(prog="bin/bench real-bugs", description=__doc__)
 parser.add_argument("--only", default="", metavar="REGEX", help="the bugs whose name matches")
 parser.add_argument("--time", type=int, default=600, metavar="SECONDS", help="of processor time for each search (600)")
+parser.add_argument("--seed", type=int, default=1, metavar="NUMBER", help="the first seed of each search (1)")
+parser.add_argument("--independent", action="store_true", help="no seed continues another")
 parser.add_argument("--shrink-time", default="3m", metavar="TIME", help="for each finding (3m, as in a search)")
 parser.add_argument("--store", default=ROOT / "store", metavar="FOLDER", help="where the shrunk findings are kept")
 parser.add_argument("--harness", default=PROGRAMS / "harness", metavar="PROGRAM", help="another version")
@@ -39,6 +41,7 @@ flags = parser.parse_args()
 def search_of(store: Store) -> Search:
     target, *own_flags = store.target.split()
     path = f"{ROOT}/build/conda/{store.conda}/bin:" * bool(store.conda) + os.environ["PATH"]
+    own_flags += ["--independent"] * flags.independent
     return Search(flags.harness, ["--target", ROOT / f"docs/examples/{target}.toml", *own_flags], {"PATH": path})
 
 
@@ -55,7 +58,7 @@ def print_hit(search: Search, bug: str, found: Any) -> None:
 def find(store: Store, wanted: dict[str, str], limit: float) -> float:
     """Searches until all wanted bugs are found. Returns the processor seconds that this took."""
     search = search_of(store)
-    findings = search.findings(limit)
+    findings = search.findings(limit, flags.seed)
     while wanted and (found := next(findings, None)):
         if bug := next((name for name in wanted if re.search(wanted[name], name_of(found))), None):
             print_hit(search, bug, found)

@@ -38,7 +38,8 @@ class Search:
         return sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - before, json.loads(done.stdout)
 
     def findings(self, max_seconds: float, first_seed: int = 1) -> Iterator[Any]:
-        """Yields the findings of one failing seed after another, without shrinking them."""
+        """Yields the findings of one failing seed after another, without shrinking them. After each, the search starts
+        again, and has forgotten what it had learnt."""
         while self.seconds < max_seconds:  # --time is wall time, of which a busy machine needs more
             left = f"{max_seconds - self.seconds + 1:.0f}s"
             spent, results = self.run("--first-only", "--shrink-time=0s", "--seed", first_seed + self.seeds, "--time", left)
@@ -48,5 +49,6 @@ class Search:
 
     def shrink(self, found: Any, time: str, store: Path | None = None) -> tuple[float, Any]:
         """Returns the processor seconds and the shrunk finding, which is None if the seed does not fail again."""
-        spent, results = self.run("--first-only", "--seed", found["first_seed"], "--runs=1", "--shrink-time", time, store=store)
+        seed = ["--seed", found["first_seed"], *(["--from", found["from"]] if "from" in found else [])]
+        spent, results = self.run("--first-only", *seed, "--runs=1", "--shrink-time", time, store=store)
         return spent, next(iter(results["found"]), None)

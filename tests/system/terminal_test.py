@@ -162,8 +162,11 @@ class TestTerminal(InFolder):
 
         (self.folder / "echo.py").write_text(ECHO)
         echo = "--bin 'python3 echo.py' -w echo --sim --time-limit 1500ms --seed 1"
-        own = self.harness(f"test {echo} --node-count 2 --test-count 1 --availability total")
-        assert self.harness(f"test {echo} --nodes 2 --runs 1 --require-availability 1").fact("again") == own.fact("again")
+        self.harness(f"test {echo} --node-count 2 --test-count 1 --availability total")
+        schedule = self.folder / "store/latest/schedule.txt"
+        own = schedule.read_text()
+        self.harness(f"test {echo} --nodes 2 --runs 1 --require-availability 1")
+        assert schedule.read_text() == own
         assert "--target maelstrom" in self.harness(f"run {echo} --nodes 1").fact("again")
         assert 'unknown workload "--runs"' in self.harness("run -w --runs", 254).text, "a value is never respelled"
 

@@ -123,6 +123,10 @@ Guarantees read_guarantees(Fields& test, const Value& declared) {
   guarantees.copies = optional_count("copies", 1, "copies");
   fields.optional_text("merge", guarantees.merge);
   fields.optional_bool("survives_power_loss", guarantees.survives_power_loss);
+  if (!declared["may_lose_ns"].is_null()) guarantees.may_lose = Nanos(fields.integer("may_lose_ns"));
+  if (guarantees.may_lose && (*guarantees.may_lose < Nanos(0) || guarantees.survives_power_loss))
+    fields.fail("may_lose_ns", "this time cannot be negative, and needs \"survives_power_loss\": false");
+  if (guarantees.may_lose) fields.optional_bool("may_lose_at_kill", guarantees.may_lose_at_kill);
   fields.optional_bool("last_write_wins", guarantees.last_write_wins);
   fields.optional_bool("logical_clocks", guarantees.logical_clocks);
   if (!declared["clock_error_ns"].is_null()) guarantees.clock_error = Nanos(fields.integer("clock_error_ns"));

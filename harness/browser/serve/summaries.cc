@@ -116,7 +116,7 @@ List findings_of(const fs::path& folder, const SearchFile& search) {
                               {"report", has_report(folder / name)},
                               {"seeds", found.seeds.size()},
                               {"first_seed", std::to_string(found.first_seed)},
-                              {"command", fuzz_command_line(search.task.arguments, found.first_seed, 1)}});
+                              {"command", fuzz_command_line(search.task.arguments, found.first_seed, 1, found.from)}});
   }
   return findings;
 }

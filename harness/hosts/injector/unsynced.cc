@@ -230,6 +230,7 @@ void Unsynced::write_back_file(ino_t inode, Number before) {
 }
 
 uint64_t Unsynced::cut_power(sim::Random* torn) {
+  write_back_old();
   // A journal commits names in order. Often it has them all, so that new files are there to be torn.
   if (torn != nullptr && !names_.empty()) {
     const size_t kept = !files_.empty() && torn->chance(50) ? names_.size() : torn->below(names_.size());

@@ -9,6 +9,8 @@ FirstStartCrash::FirstStartCrash(Faults& faults, Loop& loop, Hosts& hosts, nemes
     : faults_(faults),
       hosts_(hosts),
       line_(std::move(line)),
+      crash_(nemesis::loses_unsynced(line_.action) ? nemesis::FaultEvent::Action::kCutPower
+                                                   : nemesis::FaultEvent::Action::kKill),
       is_required_(is_required),
       has_crashed_(has_crashed),
       timer_(loop, std::bind_front(&FirstStartCrash::kill_and_restart, this), Faults::kRank) {
@@ -16,7 +18,10 @@ FirstStartCrash::FirstStartCrash(Faults& faults, Loop& loop, Hosts& hosts, nemes
 }
 
 bool FirstStartCrash::see(const std::string& node, const nemesis::CrashPoint& point) {
-  if (node != line_.nodes.front() || !line_.point->matches(point) || ++calls_ != line_.point->nth) return false;
+  if (node != line_.nodes.front() || has_crashed_) return false;
+  // Scripts and tools have installed the store by now, and they need not sync what they write.
+  if (nemesis::loses_unsynced(crash_)) hosts_.track_unsynced(node);
+  if (!line_.point->matches(point) || ++calls_ != line_.point->nth) return false;
   facts_.set("point", on_one_line(nemesis::describe(point, node)) + " during its first start");
   facts_.set("site", nemesis::CrashSite{*line_.point, "", nemesis::CrashSite::Stage::kFirstStart}.name());
   timer_.arm({});
@@ -25,14 +30,13 @@ bool FirstStartCrash::see(const std::string& node, const nemesis::CrashPoint& po
 
 void FirstStartCrash::kill_and_restart() {
   has_crashed_ = true;
-  add_measurements(facts_,
-                   hosts_.apply_to(nemesis::FaultEvent::Action::kKill, line_.nodes).value_or(nemesis::Measurements()));
+  add_measurements(facts_, hosts_.apply_to(crash_, line_.nodes).value_or(nemesis::Measurements()));
   (void)hosts_.apply_to(nemesis::FaultEvent::Action::kRestart, line_.nodes);  // an error also ends the simulation
 }
 
 bool FirstStartCrash::take(const nemesis::FaultEvent& fault) {
   using enum nemesis::FaultEvent::Action;
-  if (fault.action != kKillAtStart) return false;
+  if (!nemesis::is_at_start(fault.action)) return false;
   if (fault != line_ || !has_crashed_) {
     faults_.report_failure(
         fault, fault == line_ ? "that call was not made during the first start" : "a run can have only one such line",
@@ -40,7 +44,7 @@ bool FirstStartCrash::take(const nemesis::FaultEvent& fault) {
     return true;
   }
   faults_.announce(fault);
-  for (const auto& [action, facts] : {std::pair(kKill, facts_), {kRestart, {}}}) {
+  for (const auto& [action, facts] : {std::pair(crash_, facts_), {kRestart, {}}}) {
     faults_.record_begin(nemesis::event_of({}, action, fault.nodes), facts);
     faults_.record_end(nemesis::event_of({}, action, fault.nodes), facts, "");
   }

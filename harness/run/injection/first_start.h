@@ -1,5 +1,5 @@
-// Handles the action `kill-at-start`. That takes place before the history begins, which records it as a kill and a
-// restart at the time 0.
+// Handles the actions `kill-at-start` and `cut-power-at-start`. They take place before the history begins, which
+// records a kill or a power cut, and a restart, at the time 0.
 #pragma once
 
 #include <string>
@@ -27,6 +27,7 @@ class FirstStartCrash : public FaultHandler {
   Faults& faults_;
   Hosts& hosts_;
   const nemesis::FaultEvent line_;
+  const nemesis::FaultEvent::Action crash_;  // what the hosts do
   const bool is_required_;
   bool& has_crashed_;
   int calls_ = 0;

@@ -9,7 +9,9 @@
 #include <utility>
 
 #include "harness/base/signals.h"
+#include "harness/search/fuzz/causes.h"
 #include "harness/search/fuzz/finding.h"
+#include "harness/search/fuzz/memory.h"
 #include "harness/search/fuzz/repeatable.h"
 #include "harness/search/fuzz/seed_report.h"
 #include "harness/session/parallel/children.h"
@@ -28,16 +30,21 @@ using std::chrono::milliseconds;
 constexpr milliseconds kPollInterval{100};
 constexpr milliseconds kSaveInterval{5'000};
 
-// The work of one worker process: every `settings.jobs`th seed from `first` on.
-int search_seeds(const CampaignSettings& settings, const SearchStrategy& strategy, uint64_t first,
+bool is_in_range(uint64_t seed, const CampaignSettings& settings) {
+  return settings.runs == 0 || seed - settings.first_seed < static_cast<uint64_t>(settings.runs);
+}
+
+// The work of one worker process: every `settings.jobs`th seed from `first` on. If the strategy learns, it runs only
+// that seed, because the next one depends on what all workers have reported by then.
+int search_seeds(const CampaignSettings& settings, const SearchStrategy& strategy, uint64_t first, const Origin& origin,
                  const Report& report) {
-  const auto step = static_cast<uint64_t>(settings.jobs), runs = static_cast<uint64_t>(settings.runs);
   std::set<FailureClass> seen;
-  for (uint64_t seed = first; runs == 0 || seed - settings.first_seed < runs; seed += step) {
-    report(to_value(SeedReport{seed, SeedReport::Stage::kBegun}));
-    const SeedReport ended = run_seed(settings.frame, strategy, seed, seed == settings.first_seed, seen);
-    report(to_value(ended));
-    if (ended.stage == SeedReport::Stage::kInterrupted) break;
+  const auto send = [&report](const SeedReport& each) { report(to_value(each)); };
+  for (uint64_t seed = first; is_in_range(seed, settings); seed += static_cast<uint64_t>(settings.jobs)) {
+    send({seed, SeedReport::Stage::kBegun});
+    const SeedReport ended = run_seed(settings.frame, strategy, seed, origin, seed == settings.first_seed, seen, send);
+    send(ended);
+    if (ended.stage == SeedReport::Stage::kInterrupted || strategy.learns()) break;
   }
   return 0;
 }
@@ -46,11 +53,13 @@ int search_seeds(const CampaignSettings& settings, const SearchStrategy& strateg
 class SeedSearch {
  public:
   SeedSearch(const CampaignSettings& settings, const SearchStrategy& strategy, const CampaignProgress& progress)
-      : settings_(settings), strategy_(strategy), progress_(progress) {}
+      : settings_(settings), strategy_(strategy), progress_(progress) {
+    if (strategy.learns() && !settings.independent) memory_.emplace(settings.frame, strategy);
+  }
 
   CampaignState run() {
     for (const std::string& goal : strategy_.goals(settings_.frame)) state_.coverage[goal] = 0;
-    for (int i = 0; i < settings_.jobs; ++i) start_job(settings_.first_seed + static_cast<uint64_t>(i));
+    for (int i = 0; i < settings_.jobs; ++i) start_job(next_seed_++);
     while (children_.any_running() && !must_stop()) {
       for (const Children::Event& event : children_.poll(kPollInterval)) handle(event);
       state_.search_time = Clock::now() - began_;
@@ -59,6 +68,9 @@ class SeedSearch {
       if (Clock::now() - saved_ >= kSaveInterval) save();
     }
     children_.kill_all();
+    for (const Job& job : jobs_) {
+      if (job.unnamed && (state_.found.empty() || !settings_.first_only)) seed_done(*job.unnamed, job.origin);
+    }
     if (cannot_run(1)) {
       CampaignState failed;
       failed.error = state_.why_aborted;
@@ -74,6 +86,8 @@ class SeedSearch {
     uint64_t seed = 0;  // the seed that the worker runs now, or will run next
     bool playing = false;
     std::string earlier_crash = {};  // if the worker runs `seed` again to confirm a crash: how the first one ended
+    Origin origin = {};
+    std::shared_ptr<SeedReport> unnamed = nullptr;  // while it finds out which faults the failures of `seed` need
   };
 
   // Returns true if a seed below the lowest failing seed is unfinished. The search must then go on, so that its result
@@ -85,12 +99,14 @@ class SeedSearch {
   // If only some seeds end with an error, the others are still worth running.
   bool cannot_run(int64_t tries) const { return state_.seeds >= tries && state_.aborted_seeds.size() == state_.seeds; }
 
+  bool is_late() const { return settings_.time.count() > 0 && Clock::now() - began_ >= settings_.time; }
+
   bool must_stop() const {
     constexpr int64_t kTries = 3;
     if (cannot_run(kTries) && state_.consecutive_seeds >= kTries) return true;
-    const bool late = settings_.time.count() > 0 && Clock::now() - began_ >= settings_.time;
-    const bool confirming = std::ranges::any_of(jobs_, [](const Job& job) { return !job.earlier_crash.empty(); });
-    return (late && !confirming) || Signals::interrupted() || state_.interrupted || !state_.error.empty();
+    const auto is_confirming = [](const Job& job) { return !job.earlier_crash.empty() || job.unnamed; };
+    return (is_late() && std::ranges::none_of(jobs_, is_confirming)) || Signals::interrupted() || state_.interrupted ||
+           !state_.error.empty();
   }
 
   void save() {
@@ -100,8 +116,10 @@ class SeedSearch {
   }
 
   void start_job(uint64_t seed, const std::string& earlier_crash = "") {
-    children_.start([&](const Report& report) { return search_seeds(settings_, strategy_, seed, report); });
-    jobs_.push_back({seed, false, earlier_crash});
+    if (!is_in_range(seed, settings_)) return;
+    const Origin origin = seed == settings_.first_seed ? settings_.from : memory_ ? memory_->choose(seed) : Origin();
+    children_.start([&](const Report& report) { return search_seeds(settings_, strategy_, seed, origin, report); });
+    jobs_.push_back({seed, false, earlier_crash, origin});
   }
 
   void handle(const Children::Event& event) {
@@ -110,30 +128,36 @@ class SeedSearch {
     if (event.ended) return worker_exited(std::exchange(job, {}), *event.ended);
     const SeedReport report = seed_report_in(event.report);
     job.seed = report.seed;
-    job.playing = report.stage == kBegun;
+    job.playing = report.stage == kBegun || report.stage == kNaming;
+    if (report.stage != kInterrupted)
+      job.unnamed = report.stage == kNaming ? std::make_shared<SeedReport>(report) : nullptr;
     if (report.stage == kInterrupted) {
       state_.interrupted = true;
     } else if (report.stage == kFailed || report.stage == kRefused) {
-      seed_aborted(report);
+      seed_aborted(report, job.origin);
     } else if (report.stage == kDone) {
       if (!job.earlier_crash.empty()) return lose_worker(job.earlier_crash, job.seed);
-      seed_done(report);
+      seed_done(report, job.origin);
     }
   }
 
-  void seed_aborted(const SeedReport& report) {
+  void seed_aborted(const SeedReport& report, const Origin& origin) {
     count_seed(report.seed, false);
     state_.aborted_seeds.add(report.seed);
     if (state_.aborted_seeds.ranges().begin()->first != report.seed) return;
     is_refused_ = report.stage == SeedReport::Stage::kRefused;
     state_.why_aborted = fmt::format("seed {}: {}", report.seed, report.error);
+    state_.aborted_from = to_text(origin);
   }
 
-  void seed_done(const SeedReport& report) {
+  void seed_done(const SeedReport& report, const Origin& origin) {
     const uint64_t seed = report.seed;
     count_seed(seed, !std::ranges::all_of(report.failures, std::bind_front(&KnownFindings::has, &settings_.known)));
     for (size_t rank = 0; rank < report.failures.size(); ++rank)
-      count_failure(report.failures[rank], seed, rank, "", report.crashes.empty() ? "" : report.crashes[rank]);
+      count_failure(report.failures[rank], seed, rank, "", report.crashes.empty() ? "" : report.crashes[rank],
+                    to_text(origin));
+    state_.continued_seeds += origin.empty() ? 0 : 1;
+    if (memory_) memory_->learn(seed, origin, report.moments, report.coverage);
     for (const auto& [goal, seeds] : report.coverage) state_.coverage[goal] += seeds;
     state_.virtual_time += report.virtual_time;
     for (const auto& [account, time] : report.processor_times) {
@@ -160,7 +184,12 @@ class SeedSearch {
   // An exit in the middle of a seed is a failure of the store if the store can cause it, and if the seed ends a second
   // worker in the same way. A new worker then continues with the seeds after it.
   void worker_exited(const Job& job, const ChildResult& worker) {
-    if (worker.end == ChildResult::End::kInterrupted || (!job.playing && worker.signal == 0)) return;
+    if (job.unnamed) seed_done(*job.unnamed, job.origin);
+    if (worker.end == ChildResult::End::kInterrupted) return;
+    if (!job.playing && worker.signal == 0) {
+      if (strategy_.learns() && !is_late()) start_job(next_seed_++);
+      return;
+    }
     const std::string how = worker.signal == 0 ? "exit" : signal_name(worker.signal);
     const std::optional<FailureClass> crash = strategy_.failure_of(worker);
     const bool differs = !job.earlier_crash.empty() && job.earlier_crash != how;
@@ -189,8 +218,8 @@ class SeedSearch {
   }
 
   void count_failure(const FailureClass& failure, uint64_t seed, size_t rank, const std::string& problem,
-                     const std::string& crash = "") {
-    FoundClass found{failure, {}, seed, rank, state_.seeds, std::nullopt, problem, {}, crash};
+                     const std::string& crash = "", const std::string& from = "") {
+    FoundClass found{failure, {}, seed, rank, state_.seeds, std::nullopt, problem, {}, crash, from};
     found.seeds.add(seed);
     add_found(settings_.known.has(failure) ? state_.known : state_.found, found);
   }
@@ -200,6 +229,8 @@ class SeedSearch {
   const CampaignProgress& progress_;
   const Clock::time_point began_ = Clock::now();
   Clock::time_point saved_ = began_;
+  std::optional<SearchMemory> memory_;
+  uint64_t next_seed_ = settings_.first_seed;  // for a new worker
   Children children_;
   std::vector<Job> jobs_;    // the job of each worker process, indexed by the worker's id
   SeedSet finished_;         // the finished seeds, stored as offsets from the first seed
@@ -237,14 +268,33 @@ Smallest smallest_in(const checkers::Value& report) {
           nemesis::parse_schedule(report["schedule"].string()).value_or(nemesis::Schedule{})};
 }
 
+tl::expected<RunSettings, std::string> first_run_of(const FoundClass& found, const CampaignSettings& settings,
+                                                    const SearchStrategy& strategy) {
+  return parse_origin(found.from).and_then([&](const Origin& origin) {
+    return settings_of_seed(settings.frame, strategy, found.first_seed, origin);
+  });
+}
+
+// Shrinking must not end at another bug with the same anomaly, so it gets only the faults that this one needs.
+RunSettings with_needed_faults(const RunSettings& run, const FailureClass& failure, const System& system) {
+  if (failure.needs.empty()) return run;
+  const auto played = play(run, system);
+  for (const NamedFinding& finding : played ? findings_of(run, system, *played) : std::vector<NamedFinding>()) {
+    if (finding.failure == failure) return finding.run;
+  }
+  return run;
+}
+
 // Runs in a child process, and shrinks one class of failure. Reports each smaller schedule, and may end with a text
 // that says what went wrong. Every schedule but the last is marked as interrupted, because it is what remains if this
 // process is killed.
 void shrink_and_report(const FoundClass& found, const CampaignSettings& settings, const SearchStrategy& strategy,
                        const Report& report) {
-  const auto result =
-      shrink_run(draw_swarm(settings.frame, strategy, found.first_seed), strategy, found.failure, settings.shrink_time,
-                 found.folder, [&](const Smallest& so_far) { report(report_of(so_far, true)); });
+  const auto result = first_run_of(found, settings, strategy).and_then([&](const RunSettings& run) {
+    return shrink_run(with_needed_faults(run, found.failure, strategy.system()), strategy, found.failure,
+                      settings.shrink_time, found.folder,
+                      [&](const Smallest& so_far) { report(report_of(so_far, true)); });
+  });
   if (result) return report(report_of(result->smallest, result->smallest.interrupted));
   if (!Signals::interrupted()) report(result.error());
 }
@@ -252,10 +302,10 @@ void shrink_and_report(const FoundClass& found, const CampaignSettings& settings
 // A program that does not repeat itself cannot be shrunk. Keeps a whole run instead, if one of a few fails again.
 void keep_unshrunk(const FoundClass& found, const CampaignSettings& settings, const SearchStrategy& strategy) {
   constexpr int kTries = 3;
-  for (int i = 0; i < kTries && !found.folder.empty(); ++i) {
-    const auto played = play_and_keep(draw_swarm(settings.frame, strategy, found.first_seed), strategy.system(),
-                                      found.failure, found.folder);
-    if (played && std::count(played->failures.begin(), played->failures.end(), found.failure) > 0) return;
+  const auto run = first_run_of(found, settings, strategy);
+  for (int i = 0; i < kTries && run && !found.folder.empty(); ++i) {
+    const auto played = play_and_keep(*run, strategy.system(), found.failure, found.folder);
+    if (played && std::ranges::count(played->failures, found.failure.symptom()) > 0) return;
     std::error_code ignored;
     std::filesystem::remove_all(found.folder, ignored);
   }
@@ -324,7 +374,8 @@ void add_found(std::vector<FoundClass>& all, const FoundClass& found) {
   } else {
     known->seeds.add(found.seeds);
     if (before(found, *known))
-      std::tie(known->first_seed, known->rank, known->crash) = std::tie(found.first_seed, found.rank, found.crash);
+      std::tie(known->first_seed, known->rank, known->crash, known->from) =
+          std::tie(found.first_seed, found.rank, found.crash, found.from);
   }
   std::stable_sort(all.begin(), all.end(), before);
 }
@@ -365,7 +416,7 @@ tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, c
   const System& system = strategy.system();
   auto first = play(failing, system);
   if (!first) return tl::unexpected(first.error().message);
-  if (std::ranges::count(first->failures, failure) == 0 && !first->said.empty()) {
+  if (std::ranges::count(first->failures, failure.symptom()) == 0 && !first->said.empty()) {
     const std::string difference =
         first_difference(failing, system, first->said, after_real_time(std::chrono::hours(1)));
     if (!difference.empty())
@@ -373,9 +424,7 @@ tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, c
   }
   if (first->failures.empty())
     return tl::unexpected(std::string("the run does not fail, so there is nothing to shrink"));
-  const auto fails = [&](const Played& played) {
-    return std::find(played.failures.begin(), played.failures.end(), failure) != played.failures.end();
-  };
+  const auto fails = [&](const Played& played) { return std::ranges::count(played.failures, failure.symptom()) > 0; };
   if (!fails(*first)) return tl::unexpected(fmt::format("the run does not reproduce the failure {}", to_text(failure)));
 
   const checkers::Witness witness = first_witness(failure, first->judgement);

@@ -16,6 +16,7 @@
 #include "harness/search/fuzz/coverage.h"
 #include "harness/search/fuzz/evidence.h"
 #include "harness/search/fuzz/known.h"
+#include "harness/search/fuzz/origin.h"
 #include "harness/search/fuzz/play.h"
 #include "harness/search/fuzz/seed_set.h"
 #include "harness/search/fuzz/strategy.h"
@@ -39,6 +40,7 @@ struct FoundClass {
   std::string problem;  // why the failure could not be shrunk, or no further; or empty
   std::filesystem::path folder;
   std::string crash = {};  // how a node of a user's program ended in `first_seed`, with the end of its log
+  std::string from = {};   // the origin of `first_seed`, as for --from
 };
 
 // Adds `found` to `all`. If `all` has that class already, the two are joined.
@@ -65,8 +67,9 @@ struct CampaignState {
   std::vector<FoundClass> found;   // sorted by first seed, then by rank
   std::vector<FoundClass> known;   // these are only counted
   SearchCoverage coverage;
-  SeedSet aborted_seeds;    // those that ended with an error instead of a verdict
-  std::string why_aborted;  // for the lowest of them
+  SeedSet aborted_seeds;                  // those that ended with an error instead of a verdict
+  std::string why_aborted, aborted_from;  // for the lowest of them: its error and its origin
+  int64_t continued_seeds = 0;            // those that had an origin
   // Describes how two runs of the same seed differed; empty if none did. Failures of a nondeterministic program cannot
   // be shrunk.
   std::string difference;
@@ -80,6 +83,8 @@ struct CampaignSettings {
   SwarmFrame frame;
   KnownFindings known;
   uint64_t first_seed = 1;
+  Origin from;                                    // of the first seed
+  bool independent = false;                       // no seed continues another, even if the strategy learns
   int64_t runs = 0;                               // how many seeds to try; 0: no limit
   std::chrono::milliseconds time{0};              // how long to search; 0: no limit
   int jobs = 1;                                   // how many worker processes search at once

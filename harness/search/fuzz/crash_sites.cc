@@ -49,6 +49,15 @@ std::map<nemesis::CrashSite, int> count_calls(const std::vector<SeenCall>& calls
 
 }  // namespace
 
+std::vector<nemesis::FaultEvent::Action> survivable_crashes(const SwarmFrame& frame, const RunSettings& settings) {
+  std::vector<nemesis::FaultEvent::Action> crashes;
+  if (!settings.cluster.survives_kill()) return crashes;
+  if (allows(frame, "kill")) crashes.push_back(nemesis::FaultEvent::Action::kKill);
+  if (allows(frame, "power-loss") && !settings.cluster.declared.may_lose_all_at_power_cut())
+    crashes.push_back(nemesis::FaultEvent::Action::kCutPower);
+  return crashes;
+}
+
 std::vector<nemesis::CrashSite> learn_crash_sites(RunSettings settings, const System& system) {
   const auto operations = settings.custom.empty() ? 0 : 1 + std::ranges::count(settings.custom, ',');
   settings.nemeses = {operations > 0 ? "custom" : "none"};
@@ -69,7 +78,10 @@ std::vector<nemesis::CrashSite> learn_crash_sites(RunSettings settings, const Sy
   const auto note = [&](std::optional<checkers::Nanos> time, const std::string& node,
                         const nemesis::CrashPoint& point) {
     const bool is_answer = point.call == nemesis::CrashPoint::Call::kAnswer;
-    answers[node] += is_answer ? 1 : 0;
+    answers[node] += is_answer && point.is_after ? 1 : 0;
+    if (time && !calls.empty() && calls.back().time == *time && calls.back().node == node &&
+        calls.back().point.leads_to(point))
+      calls.pop_back();
     if (!time) {
       if (answers[node] == 0) calls.push_back({{}, node, point, kFirstStart});
     } else if (*time < restarts_at) {
@@ -79,22 +91,19 @@ std::vector<nemesis::CrashSite> learn_crash_sites(RunSettings settings, const Sy
       if (!has_recovered) calls.push_back({*time, node, point, kRecovery});
     }
   };
-  const auto played = play(settings, system, {.only = "stats", .on_call = note, .faults = faults});
+  settings.given_faults = faults;
+  const auto played = play(settings, system, {.only = "stats", .on_call = note});
   if (!played) return {};
 
   std::vector<nemesis::CrashSite> sites;
   for (const auto& [site, count] : count_calls(calls, *played)) {
     auto [point, maintenance, stage] = site;
-    // Nobody has learnt anything before an answer, and a crash after a write is one before the next call.
-    const bool is_answer = point.call == nemesis::CrashPoint::Call::kAnswer;
-    if (is_answer ? !point.is_after : point.is_after && point.call == nemesis::CrashPoint::Call::kWrite) continue;
+    if (stage == kFirstStart ? point.is_after : !point.is_distinct()) continue;
     // Under load alone, a line should not have to wait for more than half a second.
     point.nth = maintenance.empty() && stage == kRunning
                     ? std::max(1, static_cast<int>(count * Millis(500) / settings.time_limit))
                     : count;
-    // After a kill, the files are the same as before the next call, whether or not they were synced.
-    if (stage != kFirstStart || (!point.is_after && point.call != nemesis::CrashPoint::Call::kSync))
-      sites.push_back({point, maintenance, stage});
+    sites.push_back({point, maintenance, stage});
   }
   return sites;
 }

@@ -44,7 +44,7 @@ bool KnownFindings::matches(const std::string& line, const FailureClass& failure
   const auto fits = [&pattern](const std::string& name) {
     return ::fnmatch(pattern.c_str(), singly_spaced(name).c_str(), 0) == 0;
   };
-  return fits(to_text(failure)) ||
+  return fits(to_text(failure)) || fits(to_text(failure.symptom())) ||
          fits(failure.checker + ": " + failure.anomaly + (failure.signature.empty() ? "" : ": ") + failure.signature);
 }
 

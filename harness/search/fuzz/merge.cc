@@ -79,8 +79,12 @@ void add_evidence(SearchEvidence& sum, const SearchEvidence& evidence, const See
 void add_state(CampaignState& sum, const CampaignState& state) {
   for (const FoundClass& found : state.found) add_found(sum.found, found);
   for (const FoundClass& known : state.known) add_found(sum.known, known);
+  const auto lowest = [](const CampaignState& each) {
+    return each.aborted_seeds.empty() ? UINT64_MAX : each.aborted_seeds.ranges().begin()->first;
+  };
+  if (lowest(state) < lowest(sum))
+    std::tie(sum.why_aborted, sum.aborted_from) = std::tie(state.why_aborted, state.aborted_from);
   sum.aborted_seeds.add(state.aborted_seeds);
-  if (sum.why_aborted.empty()) sum.why_aborted = state.why_aborted;
   sum.unknown_seeds.add(state.unknown_seeds);
   if (sum.why_unknown.empty()) sum.why_unknown = state.why_unknown;
   if (sum.difference.empty()) sum.difference = state.difference;

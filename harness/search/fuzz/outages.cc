@@ -39,6 +39,7 @@ RunSettings with_long_outage(const RunSettings& s, const SwarmFrame& frame, cons
   aged.rate = operations / std::chrono::duration<double>(nemesis::kStepsWithLoad * aged.nemesis_interval).count();
   strategy.prepare_outage(aged, frame, random);
   (void)read_flags(frame.flags, aged);
+  use_disk_rules(aged, frame);
   return aged;
 }
 

@@ -17,6 +17,8 @@ namespace harness {
 
 namespace {
 
+constexpr const char* kNeeds = " (needs ";
+
 // Tells malloc not to return freed memory to the kernel. A search makes a thousand simulated runs a minute, and each
 // run can then reuse the memory of the previous one.
 bool keep_memory() {
@@ -42,6 +44,16 @@ void watch_background(Session& session, BackgroundWork& background) {
         (write.table == node::Table::kRecords && write.value && node::is_tombstone(*write.value)))
       background.tombstones.push_back(session.recorder().now());
   });
+}
+
+void observe_nodes(Session& session, const PlayOptions& options) {
+  const auto now = [&session] {
+    return session.phases().started() ? std::optional(session.recorder().now()) : std::nullopt;
+  };
+  NodeObserver observer;
+  if (options.on_call) observer.on_call = [&options, now](const auto&... what) { options.on_call(now(), what...); };
+  if (options.on_line) observer.on_line = [&options, now](const auto&... what) { options.on_line(now(), what...); };
+  session.testbed().observe(observer);
 }
 
 }  // namespace
@@ -74,7 +86,12 @@ std::vector<FailureClass> without_consequences(const Played& played) {
 
 std::string to_text(const FailureClass& failure) {
   return failure.checker + ": " + checkers::title_of_anomaly(failure.anomaly) +
-         (failure.signature.empty() ? "" : ": " + on_one_line(failure.signature));
+         (failure.signature.empty() ? "" : ": " + on_one_line(failure.signature)) +
+         (failure.needs.empty() ? "" : kNeeds + on_one_line(failure.needs) + ")");
+}
+
+bool has_name(const FailureClass& symptom, const std::string& name) {
+  return name == to_text(symptom) || name.starts_with(to_text(symptom) + kNeeds);
 }
 
 std::string to_folder(const FailureClass& failure) {
@@ -90,7 +107,6 @@ tl::expected<Played, RunError> play(const RunSettings& settings, const System& s
   [[maybe_unused]] static const bool kKept = keep_memory();
   auto schedule = schedule_of(settings);
   if (!schedule) return tl::unexpected(RunError{kBadArguments, schedule.error()});
-  if (options.faults) schedule->faults = *options.faults;
   Played played;
   const std::vector<maelstrom::Said>* said = nullptr;  // stays null if the nodes are the built-in store
   const auto enough = [&] { return said != nullptr && options.enough && options.enough(*said); };
@@ -112,12 +128,7 @@ tl::expected<Played, RunError> play(const RunSettings& settings, const System& s
   const auto failed = [&](std::string why) {
     return tl::unexpected(RunError{kHarnessFailed, std::move(why), !session.testbed().refusal().empty()});
   };
-  if (options.on_call) {
-    session.environment().hosts.watch_calls([&](const std::string& node, const nemesis::CrashPoint& point) {
-      options.on_call(session.phases().started() ? std::optional(session.recorder().now()) : std::nullopt, node, point);
-      return false;
-    });
-  }
+  observe_nodes(session, options);
   if (auto done = session.start_nodes(); !done) return failed(done.error().message);
   if (options.only.empty()) watch_background(session, played.background);
   if (auto done = session.run_phases(); !done) return failed(done.error().message);

@@ -33,14 +33,18 @@ struct FailureClass {
   std::string checker;
   std::string anomaly;
   std::string signature = {};  // Witness::signature
+  std::string needs = {};      // the faults without which a replay passes (causes.h); empty if that was not tried
+
+  FailureClass symptom() const { return {checker, anomaly, signature}; }
   friend auto operator<=>(const FailureClass&, const FailureClass&) = default;
 };
 // Each class once; the one that best explains the bug is first. A checker that names no anomaly gives the class
 // "violation". `of_programs` is false for the built-in store.
 std::vector<FailureClass> classes_of(const checkers::Judgement& judgement, bool of_programs = true);
-bool is_outage(const FailureClass& failure);         // the store does not answer, or does not converge
-std::string to_text(const FailureClass& failure);    // "cart: lost addition"
-std::string to_folder(const FailureClass& failure);  // "cart-lost-addition"
+bool is_outage(const FailureClass& failure);       // the store does not answer, or does not converge
+std::string to_text(const FailureClass& failure);  // "cart: lost addition", "set: lost addition (needs kill)"
+bool has_name(const FailureClass& symptom, const std::string& name);  // whatever faults the name says that it needs
+std::string to_folder(const FailureClass& failure);                   // "cart-lost-addition"
 
 struct Played {
   std::vector<FailureClass> failures;  // each class once; the class that best explains the bug is first
@@ -71,7 +75,9 @@ struct PlayOptions {
   // Called at each crash point that a simulated database passes, with the time of the history once that has begun.
   std::function<void(std::optional<checkers::Nanos>, const std::string& node, const nemesis::CrashPoint&)> on_call =
       nullptr;
-  std::optional<std::vector<nemesis::FaultEvent>> faults = {};  // in place of those that the nemeses would generate
+  // The same for each line that one of its processes logs.
+  std::function<void(std::optional<checkers::Nanos>, const std::string& process, const std::string& line)> on_line =
+      nullptr;
 };
 
 // Executes and checks one simulated run. `settings` must be valid settings for a simulation. A run that exceeds its

@@ -3,7 +3,9 @@
 #include <algorithm>
 
 #include "harness/base/signals.h"
+#include "harness/search/fuzz/causes.h"
 #include "harness/search/fuzz/finding.h"
+#include "harness/search/fuzz/strategy.h"
 #include "harness/search/shrink/legal.h"
 #include "nemesis/track.h"
 
@@ -15,7 +17,7 @@ void move_times(RunSettings& s, workloads::Random& random) {
   std::multimap<Millis, Millis*> times = {{s.time_limit, &s.time_limit}};
   for (auto& operation : s.schedule->operations) times.emplace(operation.at, &operation.at);
   for (auto& fault : s.schedule->faults) {
-    if (fault.action != nemesis::FaultEvent::Action::kKillAtStart) times.emplace(fault.at, &fault.at);
+    if (!nemesis::is_at_start(fault.action)) times.emplace(fault.at, &fault.at);
   }
   Millis delay(random.below(500)), previous(0);
   for (const auto& [time, place] : times) {
@@ -64,6 +66,14 @@ std::string missing_evidence(const checkers::Judgement& judgement, const std::ve
   return "";
 }
 
+// The failures have the names that a search would give them.
+std::vector<FailureClass> named_failures(const RunSettings& settings, const System& system, const Played& played) {
+  if (!search_strategy(system)->learns()) return without_consequences(played);
+  std::vector<FailureClass> failures;
+  for (const NamedFinding& finding : findings_of(settings, system, played)) failures.push_back(finding.failure);
+  return failures;
+}
+
 }  // namespace
 
 Rechecked recheck(const OldFinding& old, const System& system, int tries, const KnownFindings& known,
@@ -72,18 +82,18 @@ Rechecked recheck(const OldFinding& old, const System& system, int tries, const 
   const bool names_files = std::ranges::any_of(
       old.settings.schedule->faults, [](const auto& each) { return each.point && !each.point->file.empty(); });
   const auto is_old = [&old](const FailureClass& each) {
-    return old.failures.empty() || std::ranges::count(old.failures, each) > 0;
+    return old.failures.empty() || std::ranges::count(old.failures, each.symptom()) > 0;
   };
   Rechecked passed{kPasses}, open;
   for (int number = 0; number < tries; ++number) {
     const RunSettings settings = nearby(old.settings, number);
     const auto played = play(settings, system);
     if (!played) return {kUnknown, number, played.error().message};
-    std::vector<FailureClass> failures = without_consequences(*played);
+    std::vector<FailureClass> failures = named_failures(settings, system, *played);
     std::erase_if(failures, [&](const FailureClass& each) { return known.has(each) && !is_old(each); });
     if (!failures.empty()) {
       const FailureClass& failure = *std::ranges::min_element(failures, {}, [&](const FailureClass& each) {
-        return std::pair(known.has(each), std::ranges::find(old.failures, each));
+        return std::pair(known.has(each), std::ranges::find(old.failures, each.symptom()));
       });
       if (known.has(failure)) return {kKnown, number + 1, to_text(failure)};
       (void)play_and_keep(settings, system, failure, directory);  // the outcome stands without its files

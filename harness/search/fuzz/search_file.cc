@@ -74,6 +74,8 @@ FoundClass class_in(const SearchJson& json) {
   FoundClass found;
   found.failure = {text_field(json, "checker"), text_field(json, "anomaly")};
   if (json.contains("signature")) found.failure.signature = text_field(json, "signature");
+  if (json.contains("needs")) found.failure.needs = text_field(json, "needs");
+  if (json.contains("from")) found.from = text_field(json, "from");
   found.seeds = seeds_field(json, "seeds");
   if (found.seeds.empty()) throw BadField("\"seeds\" of a failure must not be empty");
   found.first_seed = found.seeds.ranges().begin()->first;
@@ -114,6 +116,7 @@ CampaignState state_in(const SearchJson& json) {
   state.coverage = optional_counts(json, "coverage");
   state.aborted_seeds = seeds_field(json, "aborted_seeds");
   state.why_aborted = text_field(json, "why_aborted");
+  if (json.contains("aborted_from")) state.aborted_from = text_field(json, "aborted_from");
   for (const SearchJson& known : field_of(json, "known", &SearchJson::is_array, "a list"))
     state.known.push_back(class_in(known));
   return state;
@@ -125,6 +128,8 @@ SearchJson classes_to_json(const std::vector<FoundClass>& classes) {
     list.push_back({{"checker", each.failure.checker},
                     {"anomaly", each.failure.anomaly},
                     {"signature", each.failure.signature},
+                    {"needs", each.failure.needs},
+                    {"from", each.from},
                     {"seeds", to_text(each.seeds)},
                     {"rank", each.rank},
                     {"problem", each.problem}});
@@ -176,6 +181,7 @@ tl::expected<void, std::string> write_search_file(const std::filesystem::path& p
                            {"coverage", state.coverage},
                            {"aborted_seeds", to_text(state.aborted_seeds)},
                            {"why_aborted", state.why_aborted},
+                           {"aborted_from", state.aborted_from},
                            {"unknown_seeds", to_text(state.unknown_seeds)},
                            {"why_unknown", state.why_unknown},
                            {"guarantees", guarantees},
@@ -189,9 +195,11 @@ tl::expected<void, std::string> write_search_file(const std::filesystem::path& p
   return replace_file(path, json.dump(2, ' ', false, SearchJson::error_handler_t::replace) + "\n");
 }
 
-std::string fuzz_command_line(const std::vector<std::string>& arguments, uint64_t seed, int64_t runs) {
+std::string fuzz_command_line(const std::vector<std::string>& arguments, uint64_t seed, int64_t runs,
+                              const std::string& from) {
   std::string command = program_name() + " fuzz";
   for (const std::string& argument : arguments) command += " " + shell_quoted(defused(argument));
+  if (!from.empty()) command += " --from " + shell_quoted(from);
   return command + fmt::format(" --seed {} --runs {}", seed, runs);
 }
 

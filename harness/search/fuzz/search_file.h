@@ -15,7 +15,7 @@ namespace harness {
 inline constexpr const char* kSearchFileName = "search.json";
 
 // What a search was asked to do. Given the same harness version and arguments, a seed produces the same run on every
-// machine.
+// machine, unless it continues another (origin.h).
 struct SearchTask {
   std::string harness_version;
   std::vector<std::string> arguments;  // the flags of `harness fuzz` that affect the run generated from a seed
@@ -34,8 +34,10 @@ struct SearchFile {
 tl::expected<void, std::string> write_search_file(const std::filesystem::path& path, const SearchTask& task,
                                                   const CampaignState& state, const std::string& verdict = "");
 
-// The command line that runs `runs` seeds, starting at `seed`. `arguments` is SearchTask::arguments.
-std::string fuzz_command_line(const std::vector<std::string>& arguments, uint64_t seed, int64_t runs);
+// The command line that runs `runs` seeds, starting at `seed`. `arguments` is SearchTask::arguments, and `from` the
+// origin of that seed.
+std::string fuzz_command_line(const std::vector<std::string>& arguments, uint64_t seed, int64_t runs,
+                              const std::string& from = "");
 
 // The error names the file and what is wrong with it.
 tl::expected<SearchFile, std::string> read_search_file(const std::filesystem::path& path);

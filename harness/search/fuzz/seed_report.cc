@@ -6,6 +6,8 @@
 
 #include "harness/base/printable.h"
 #include "harness/base/signals.h"
+#include "harness/search/fuzz/causes.h"
+#include "harness/search/fuzz/crash_sites.h"
 #include "harness/search/fuzz/repeatable.h"
 #include "harness/search/fuzz/strategy.h"
 
@@ -69,13 +71,17 @@ constexpr std::pair<const char*, std::vector<std::string> SeedReport::*> kListsO
 
 }  // namespace
 
-SeedReport run_seed(const SwarmFrame& frame, const SearchStrategy& strategy, uint64_t seed, bool is_first,
-                    std::set<FailureClass>& seen) {
+SeedReport run_seed(const SwarmFrame& frame, const SearchStrategy& strategy, uint64_t seed, const Origin& origin,
+                    bool is_first, std::set<FailureClass>& seen, const std::function<void(const SeedReport&)>& so_far) {
   using enum SeedReport::Stage;
   const System& system = strategy.system();
-  const RunSettings settings = draw_swarm(frame, strategy, seed);
+  const auto drawn = settings_of_seed(frame, strategy, seed, origin);
+  if (!drawn) return {seed, kFailed, drawn.error()};
+  const RunSettings& settings = *drawn;
   take_processor_times();
-  const auto played = play(settings, system);
+  MomentWatcher watcher;
+  const bool is_watched = strategy.learns() && can_be_continued(settings);
+  const auto played = play(settings, system, is_watched ? watcher.options() : PlayOptions());
   SeedReport report{.seed = seed, .stage = kDone, .processor_times = take_processor_times()};
   const size_t classes = seen.size();
   if (played) seen.insert(played->failures.begin(), played->failures.end());
@@ -94,15 +100,35 @@ SeedReport run_seed(const SwarmFrame& frame, const SearchStrategy& strategy, uin
   for (const auto& [path, removed] : played->protected_paths)
     (removed ? report.protected_from_removal : report.protected_from_change).push_back(on_one_line(without_tabs(path)));
   strategy.observe(*played, report);
+  std::ranges::copy(strategy.left_out(frame), std::back_inserter(report.not_tested));
+  if (is_watched) {
+    report.moments =
+        watcher.moments(*played, settings, origin.empty() ? Millis(0) : origin.back().fault.at + Millis(1), seed);
+    for (const RunMoment& moment : report.moments) {
+      if (moment.point && !survivable_crashes(frame, settings).empty()) report.coverage.emplace(moment.kind, 0);
+    }
+  }
+  // A seed that continues another is aimed at one moment, and need not give every checker something to check.
+  if (!origin.empty()) std::erase_if(report.evidence, [](const auto& each) { return each.second.tested == 0; });
+  if (report.failures.empty() || !strategy.learns()) return report;
+  report.moments.clear();  // a replay of its beginning might only fail again
+  report.stage = kNaming;
+  so_far(report);
+  report.failures.clear();
+  for (const NamedFinding& finding : findings_of(settings, system, *played)) report.failures.push_back(finding.failure);
+  report.crashes.resize(report.failures.size());
+  report.stage = Signals::interrupted() ? kInterrupted : kDone;
   return report;
 }
 
 checkers::Value to_value(const SeedReport& report) {
-  checkers::List failures, evidence, times;
+  checkers::List failures, evidence, times, moments;
+  for (const RunMoment& moment : report.moments) moments.push_back(to_value(moment));
   for (const auto& [account, time] : report.processor_times)
     times.push_back(checkers::List{account, time.used.count(), time.starts});
-  for (const auto& [checker, anomaly, signature] : report.failures)
-    failures.push_back(checkers::Map{{"checker", checker}, {"anomaly", anomaly}, {"signature", signature}});
+  for (const auto& [checker, anomaly, signature, needs] : report.failures)
+    failures.push_back(
+        checkers::Map{{"checker", checker}, {"anomaly", anomaly}, {"signature", signature}, {"needs", needs}});
   for (const auto& [guarantee, each] : report.evidence) {
     evidence.push_back(checkers::Map{{"workload", guarantee.workload},
                                      {"checker", guarantee.checker},
@@ -115,6 +141,7 @@ checkers::Value to_value(const SeedReport& report) {
       checkers::Map{{"seed", std::to_string(report.seed)}, {"stage", static_cast<int>(report.stage)},
                     {"failures", std::move(failures)},     {"nanoseconds", report.virtual_time.count()},
                     {"times", std::move(times)},           {"evidence", std::move(evidence)}};
+  value.set("moments", std::move(moments));
   value.set("coverage", checkers::Map(report.coverage.begin(), report.coverage.end()));
   for (const auto& [name, text] : kTextsOfSeed) value.set(name, without_tabs(report.*text));
   for (const auto& [name, list] : kListsOfSeed)
@@ -125,7 +152,9 @@ checkers::Value to_value(const SeedReport& report) {
 SeedReport seed_report_in(const checkers::Value& value) {
   SeedReport report{std::stoull(value["seed"].string()), static_cast<SeedReport::Stage>(value["stage"].integer())};
   for (const checkers::Value& each : value["failures"].list())
-    report.failures.push_back({each["checker"].string(), each["anomaly"].string(), each["signature"].string()});
+    report.failures.push_back(
+        {each["checker"].string(), each["anomaly"].string(), each["signature"].string(), each["needs"].string()});
+  for (const checkers::Value& each : value["moments"].list()) report.moments.push_back(moment_in(each));
   report.virtual_time = std::chrono::nanoseconds(value["nanoseconds"].integer());
   for (const checkers::Value& each : value["times"].list()) {
     const checkers::List& parts = each.list();

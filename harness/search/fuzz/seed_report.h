@@ -11,6 +11,8 @@
 #include "harness/base/processor_time.h"
 #include "harness/search/fuzz/coverage.h"
 #include "harness/search/fuzz/evidence.h"
+#include "harness/search/fuzz/moments.h"
+#include "harness/search/fuzz/origin.h"
 #include "harness/search/fuzz/play.h"
 #include "harness/search/fuzz/swarm.h"
 
@@ -19,6 +21,7 @@ namespace harness {
 struct SeedReport {
   enum class Stage {
     kBegun,
+    kNaming,  // like kDone, but replays will now find out which faults its failures need
     kDone,
     kFailed,       // the harness failed
     kRefused,      // the nodes cannot be simulated
@@ -37,15 +40,17 @@ struct SeedReport {
   std::string difference = {};            // how a second run of the seed differed from the first
   std::vector<std::string> crashes = {};  // for each of `failures`: how a user's program ended, or ""
   SearchCoverage coverage = {};
+  std::vector<RunMoment> moments = {};                                               // from which other seeds can go on
   std::vector<std::string> not_tested = {};                                          // what the checkers left out
   std::vector<std::string> reached = {};                                             // combinations (combinations.h)
   std::vector<std::string> protected_from_removal = {}, protected_from_change = {};  // session/protection.h
 };
 
 // Generates and runs one seed. A user's program runs twice if it `is_first`, to warn early about a nondeterministic
-// program, and if it adds a class to the failures `seen`, because shrinking needs a repeatable failure.
-SeedReport run_seed(const SwarmFrame& frame, const SearchStrategy& strategy, uint64_t seed, bool is_first,
-                    std::set<FailureClass>& seen);
+// program, and if it adds a class to the failures `seen`, because shrinking needs a repeatable failure. `so_far` gets a
+// report of the stage kNaming.
+SeedReport run_seed(const SwarmFrame& frame, const SearchStrategy& strategy, uint64_t seed, const Origin& origin,
+                    bool is_first, std::set<FailureClass>& seen, const std::function<void(const SeedReport&)>& so_far);
 
 checkers::Value to_value(const SeedReport& report);
 SeedReport seed_report_in(const checkers::Value& value);

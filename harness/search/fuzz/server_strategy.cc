@@ -19,6 +19,7 @@ namespace {
 
 using nemesis::between;
 using workloads::Random;
+using FaultAction = nemesis::FaultEvent::Action;
 using SiteStage = nemesis::CrashSite::Stage;
 
 constexpr Likely kServerNemeses[] = {{"partition", 55},  {"pause", 25},     {"power-loss", 20},
@@ -26,7 +27,19 @@ constexpr Likely kServerNemeses[] = {{"partition", 55},  {"pause", 25},     {"po
                                      {"disk", 10},       {"slow-links", 8}, {"reset-connections", 8},
                                      {"membership", 20}, {"upgrade", 25}};
 
+constexpr Millis kLongestDelay{10'000};  // of `slow-links` in a schedule
+
 bool uses(const RunSettings& s, std::string_view nemesis) { return std::ranges::count(s.nemeses, nemesis) > 0; }
+
+bool may_crash_by(FaultAction action, const SwarmFrame& frame, const RunSettings& s) {
+  return std::ranges::count(survivable_crashes(frame, s), action) > 0;
+}
+
+// After a kill, the files are the same as before the next call that changes them.
+bool needs_power_cut(const nemesis::CrashSite& site) {
+  using enum nemesis::CrashPoint::Call;
+  return site.stage == SiteStage::kFirstStart && (site.point.call == kSync || site.point.call == kAnswer);
+}
 
 // The usual nemeses, as far as they are possible. Those that the store does not survive are noted in `s`.
 std::vector<Likely> usual_nemeses(RunSettings& s, const System& system) {
@@ -34,6 +47,7 @@ std::vector<Likely> usual_nemeses(RunSettings& s, const System& system) {
   for (const Likely& each : kServerNemeses) {
     RunSettings alone = s;
     alone.nemeses = {each.nemesis};
+    alone.disk_rules.clear();
     alone.cluster.spares = spares_needed(alone);
     if (!validate(alone, system) || !nemesis::what_does_not_fit(nemesis_settings(alone)).empty()) continue;
     if (destroys_too_much(*nemesis::find_nemesis(each.nemesis), s)) {
@@ -78,13 +92,15 @@ void aim_at_calls(const SwarmFrame& frame, RunSettings& s, Random& random) {
   std::vector<nemesis::CrashSite> first, later;
   for (const nemesis::CrashSite& site : frame.pace.crash_sites)
     (site.stage == SiteStage::kFirstStart ? first : later).push_back(site);
+  const bool may_cut = may_crash_by(FaultAction::kCutPower, frame, s);
   if (!first.empty() && random.chance(30)) {
-    const nemesis::CrashPoint& point = one_of(first, random).point;
-    s.first_start_crash.emplace(point).nth = between(1, point.nth, random);
+    const nemesis::CrashSite& site = one_of(first, random);
+    s.first_start_crash.emplace(site.point).nth = between(1, site.point.nth, random);
+    if (may_cut && (needs_power_cut(site) || !allows(frame, "kill") || s.cluster.seed % 4 == 2))
+      s.first_start_action = FaultAction::kCutPowerAtStart;
   }
   if (later.empty()) return;
   s.crash_sites = sites_of_turn(later, s.cluster.seed / 2);
-  const bool may_cut = allows(frame, "power-loss") && s.cluster.declared.survives_power_loss;
   const std::string crash = !allows(frame, "kill") || (may_cut && random.chance(70)) ? "power-loss" : "kill";
   // Other faults keep the nodes from reaching the calls.
   if (frame.nemeses.empty()) std::erase_if(s.nemeses, [&random](const std::string&) { return random.chance(50); });
@@ -95,6 +111,8 @@ void aim_at_calls(const SwarmFrame& frame, RunSettings& s, Random& random) {
 void choose_faults(const SwarmFrame& frame, const System& system, RunSettings& s, Random& random) {
   s.nemeses = named_or(frame.nemeses.empty() ? usual_nemeses(s, system) : std::vector<Likely>(), frame, random);
   aim_at_calls(frame, s, random);
+  if (s.first_start_action == FaultAction::kCutPowerAtStart && !uses(s, "power-loss"))
+    s.nemeses.emplace_back("power-loss");
   if (const std::string routine = maintenance_of(frame, s);
       frame.nemeses.empty() && !routine.empty() && random.chance(45)) {
     s.nemeses.emplace_back("custom");
@@ -109,6 +127,10 @@ void choose_faults(const SwarmFrame& frame, const System& system, RunSettings& s
   // In some seeds the store settles between two faults, so that reads show which removals have found their targets.
   if (calm_start_of(s).length > Millis(0) && s.cluster.seed % 4 == 3)
     s.nemesis_interval = 2 * (2 * *s.fault_length + calm_start_of(s).settle_time);
+  // A store that may lose its last writes needs calm stretches, or a power cut might undo any write.
+  const checkers::Guarantees& declared = s.cluster.declared;
+  if (declared.may_lose && (declared.may_lose_at_kill || conditions_of(s).power_cuts))
+    s.nemesis_interval += 3 * std::chrono::ceil<Millis>(*declared.may_lose);
   int rounds =
       between(2, 3, random) * (changes_members(s) ? 2 : 1) + (at_points ? 2 : 0);  // nodes join before any leave
   if (uses(s, "upgrade")) rounds = std::max(rounds, 2 * s.nodes);
@@ -185,8 +207,12 @@ class ServerStrategy : public SearchStrategy {
     if (!s) return s;
     if (frame.mode) return mode_has_no_effect(frame);
     if (!frame.target.empty()) s->target = frame.target;
+    if (frame.nemeses.empty() && !s->disk_rules.empty() && may_crash_by(FaultAction::kCutPower, frame, *s))
+      s->nemeses = {"power-loss"};  // some seeds will have it
     return s;
   }
+
+  bool learns() const override { return true; }
 
   Pace pace(const SwarmFrame& frame) const override {
     auto calm = sample(frame, {{"sim", ""}});
@@ -194,8 +220,11 @@ class ServerStrategy : public SearchStrategy {
     calm->cluster.seed = 1;
     calm->custom = maintenance_of(frame, *calm);
     std::vector<nemesis::CrashSite> sites = learn_crash_sites(*calm, system_);
-    if (!allows(frame, "kill"))
-      std::erase_if(sites, [](const auto& site) { return site.stage == SiteStage::kFirstStart; });
+    if (!may_crash_by(FaultAction::kCutPower, frame, *calm)) {
+      std::erase_if(sites, [&frame](const nemesis::CrashSite& site) {
+        return needs_power_cut(site) || (site.stage == SiteStage::kFirstStart && !allows(frame, "kill"));
+      });
+    }
     return {.crash_sites = sites};
   }
 
@@ -212,6 +241,23 @@ class ServerStrategy : public SearchStrategy {
 
   RunSettings candidate(const SwarmFrame& frame, uint64_t seed, Random& random) const override {
     return draw_for_servers(frame, system_, seed, random);
+  }
+
+  void vary(RunSettings& s, const SwarmFrame& frame, Random& random) const override {
+    // When a partition heals, TCP delivers what it has buffered. Only without that may a follower need a snapshot.
+    s.partitions_reset = uses(s, "partition") && allows(frame, "reset-connections") && random.chance(40);
+    if (s.nodes < 2 || uses(s, "none") || !allows(frame, "slow-links") || !random.chance(10)) return;
+    RunSettings held = s;
+    const Millis election = std::max(Millis(500), s.cluster.faults.elects_within);
+    held.held_link = std::min(election * between(2, 4, random), kLongestDelay);
+    if (!uses(s, "slow-links")) held.nemeses.emplace_back("slow-links");
+    if (is_possible(held, system_)) s = held;
+  }
+
+  std::vector<std::string> left_out(const SwarmFrame& frame) const override {
+    const auto s = sample(frame, {{"sim", ""}});
+    if (!s || s->disk_rules == "strict" || !may_crash_by(FaultAction::kCutPower, frame, *s)) return {};
+    return {"power cuts that keep only what POSIX promises (--disk-rules strict)"};
   }
 
   // The store states its guarantees for its own number of nodes, and for its own time to settle.

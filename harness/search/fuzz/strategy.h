@@ -39,6 +39,12 @@ class SearchStrategy {
   // What the seeds should reach (coverage.h), as far as that is known before they run.
   virtual std::vector<std::string> goals(const SwarmFrame& /*frame*/) const { return {}; }
 
+  // What no seed tests, although other flags would.
+  virtual std::vector<std::string> left_out(const SwarmFrame& /*frame*/) const { return {}; }
+  // Whether seeds continue the rare moments of earlier ones (memory.h), and findings are named after the faults that
+  // they need (causes.h). That is worth its cost only where a run takes long.
+  virtual bool learns() const { return false; }
+
   // ---- Generating a run: the two steps of draw_swarm()
 
   // Chooses settings at random. They may contradict each other; it is then called again.

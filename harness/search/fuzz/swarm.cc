@@ -43,6 +43,7 @@ RunSettings draw_candidate(const SearchStrategy& strategy, const SwarmFrame& fra
   RunSettings s = strategy.candidate(frame, seed, random);
   if (std::ranges::count(s.nemeses, nemesis::kLongOutage) > 0) return with_long_outage(s, frame, strategy, random);
   (void)read_flags(frame.flags, s);
+  use_disk_rules(s, frame);
   s.cluster.spares = spares_needed(s);
   return s;
 }
@@ -126,6 +127,11 @@ std::vector<std::string> simulated_nemeses() {
     if (info.name != "none" && !info.needs_storage_server && !info.needs_old_program) names.emplace_back(info.name);
   }
   return names;
+}
+
+void use_disk_rules(RunSettings& s, const SwarmFrame& frame) {
+  const auto rules = frame.flags.find("disk-rules");
+  s.disk_rules = rules != frame.flags.end() && conditions_of(s).power_cuts ? rules->second : "";
 }
 
 void use_program(RunSettings& s, const SwarmFrame& frame) {

@@ -67,6 +67,8 @@ RunSettings simulated_run(const System& system, const std::string& workload = ""
 // Whether the settings are valid, and leave time for their faults.
 bool is_possible(const RunSettings& settings, const System& system);
 
+// Sets the --disk-rules of `frame` if the run has faults to which they apply, and else none.
+void use_disk_rules(RunSettings& settings, const SwarmFrame& frame);
 // Sets the program and the flags of `frame`, and what follows from them, the workload and the number of nodes.
 void use_program(RunSettings& settings, const SwarmFrame& frame);
 

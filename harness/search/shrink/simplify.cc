@@ -102,7 +102,7 @@ bool replace(Trial& trial, size_t i, Line line) {
 // Otherwise tries the first matching call, which needs the fewest operations.
 void simplify_crash_point(Trial& trial, size_t i) {
   const auto* found = std::get_if<FaultEvent>(&trial.lines()[i]);
-  if (found == nullptr || !found->point || found->action == Action::kKillAtStart) return;
+  if (found == nullptr || !found->point || nemesis::is_at_start(found->action)) return;
   FaultEvent earlier = *found, timed = *found;
   timed.point.reset();
   for (size_t next = i; next < std::min(trial.lines().size(), i + 2); ++next) {

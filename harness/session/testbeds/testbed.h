@@ -68,6 +68,7 @@ class Testbed {
   virtual Work work() const { return {}; }
   // Reports each write of a built-in node to its simulated disk.
   virtual void watch_disks(const std::function<void(const node::Persist&)>& /*watcher*/) {}
+  virtual void observe(const NodeObserver& /*observer*/) {}   // only a testbed of simulated databases can
   virtual maelstrom::Cluster* programs() { return nullptr; }  // null unless the harness carries the nodes' messages
 
   // What protects the machine's files from the nodes, and the paths that it has protected so far.

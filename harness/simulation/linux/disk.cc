@@ -81,8 +81,14 @@ faults::Unsynced& Disk::unsynced() {
 }
 
 void Disk::begin_to_log() {
-  logs_ = true;
+  if (!std::exchange(logs_, true)) log_mapped_writes();
+}
+
+void Disk::end_first_start() {
+  is_in_first_start_ = false;
+  if (!logs_) return begin_to_log();
   log_mapped_writes();
+  unsynced_.write_back();
 }
 
 void Disk::before_change(const faults::SharedFile& file, off_t offset, off_t length, bool truncates) {

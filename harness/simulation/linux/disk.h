@@ -27,6 +27,9 @@ class Disk {
   // Until then all is durable at once, as on real hosts before the first fault.
   void begin_to_log();
   bool logs() const { return logs_; }
+  // Makes all durable, and begins to log, when the cluster is ready for the first time.
+  void end_first_start();
+  bool is_in_first_start() const { return is_in_first_start_; }
   faults::Unsynced& unsynced();
   // As in Unsynced, but also right for a file that is mapped.
   void before_change(const faults::SharedFile& file, off_t offset, off_t length, bool truncates = false);
@@ -79,7 +82,7 @@ class Disk {
   std::map<ino_t, faults::SharedFile> mappable_;  // files with a shared mapping, which mprotect(2) can make writable
   std::map<ino_t, MappedFile> mapped_;            // those that were mapped for writing
   std::map<ino_t, timespec> changed_;
-  bool logs_ = false;
+  bool logs_ = false, is_in_first_start_ = true;
   Condition condition_ = Condition::kGoodDisk;
   uint64_t disturbed_ = 0, syncs_ = 0;
 };

@@ -22,7 +22,8 @@ using vtime::Outcome;
 
 // A node that asks for it at its start has shown that it can do without. Any other might fail for our reasons.
 Handled on_io_uring(Kernel& kernel, const Call& call) {
-  return kernel.withhold("io_uring") && kernel.disk->logs() ? kernel.refuse("uses io_uring") : call.answer(-ENOSYS);
+  return kernel.withhold("io_uring") && !kernel.disk->is_in_first_start() ? kernel.refuse("uses io_uring")
+                                                                          : call.answer(-ENOSYS);
 }
 
 constexpr char kSignalNotByKill[] = "uses a signalfd to read a signal that was not sent to it by kill()";
@@ -164,7 +165,7 @@ Handled Kernel::handle(const Call& call) {
   ++calls;
   const bool is_watched = !is_at_crash_point && watcher != nullptr && *watcher;
   auto point = is_watched ? point_before(*this, call) : std::nullopt;
-  if (point && !disk->logs() && is_installing(call)) point.reset();
+  if (point && disk->is_in_first_start() && is_installing(call)) point.reset();
   if (point && !is_syncing(*this, call)) is_at_crash_point = (*watcher)(user->name, *point);
   if (is_at_crash_point) return call.repeat_after({});  // it waits for good
   const Handled handled = dispatch(*this, call);

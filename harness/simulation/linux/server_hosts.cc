@@ -129,8 +129,9 @@ void ServerHosts::copy_to_logs(const std::string& name) {
   process.program->wake();
   for (const char byte : std::string_view(bytes, static_cast<size_t>(size))) {
     if (byte != '\n') process.unfinished_line += byte;
-    if (byte == '\n' || process.unfinished_line.size() == sizeof bytes)
-      add_to_timeline(name, std::exchange(process.unfinished_line, {}));
+    if (byte != '\n' && process.unfinished_line.size() < sizeof bytes) continue;
+    if (observer_.on_line) observer_.on_line(name, process.unfinished_line);
+    add_to_timeline(name, std::exchange(process.unfinished_line, {}));
   }
 }
 
@@ -217,7 +218,21 @@ tl::expected<Fd, int> ServerHosts::connect(const sockaddr_in& address) {
 
 void ServerHosts::before_faults() {
   main_began_ = world_.time();
-  for (Machine& machine : machines_) machine.disk->begin_to_log();
+  for (Machine& machine : machines_) machine.disk->end_first_start();
+}
+
+void ServerHosts::watch_calls(const CallWatcher& watcher) {
+  call_watcher_ = watcher;
+  if (!observer_.on_call) return;
+  call_watcher_ = [this, watcher](const std::string& node, const nemesis::CrashPoint& point) {
+    observer_.on_call(node, point);
+    return watcher && watcher(node, point);
+  };
+}
+
+void ServerHosts::observe(NodeObserver observer) {
+  observer_ = std::move(observer);
+  watch_calls(std::exchange(call_watcher_, nullptr));
 }
 
 Hosts::Status ServerHosts::cut_power() {

@@ -51,8 +51,10 @@ class ServerHosts : public Hosts, public Io {
     processes_.at(host).upgraded_argv = argv;
   }
   void before_faults() override;
+  void track_unsynced(const std::string& node) override { processes_.at(node).machine->disk->begin_to_log(); }
   bool is_running(const std::string& process) const override { return processes_.at(process).runs(); }
-  void watch_calls(const CallWatcher& watcher) override { call_watcher_ = watcher; }
+  void watch_calls(const CallWatcher& watcher) override;
+  void observe(NodeObserver observer);
   Status cut_power() override;
   void stop_all(std::chrono::milliseconds /*grace*/) override { (void)cut_power(); }
 
@@ -127,7 +129,8 @@ class ServerHosts : public Hosts, public Io {
   std::vector<Denial> denials_;
   std::set<std::string> refused_removals_;
   std::optional<Instant> main_began_;
-  CallWatcher call_watcher_;
+  NodeObserver observer_;
+  CallWatcher call_watcher_;  // also calls the observer
   std::vector<servers::Program*> programs_;
   std::map<std::string, Process> processes_;
 };

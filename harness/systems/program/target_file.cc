@@ -523,6 +523,19 @@ void read_guarantees(Fields& top, TargetFile& target) {
   top.boolean("survives_power_loss", guarantees.survives_power_loss);
   if (!guarantees.survives_kill && top.has("survives_power_loss") && guarantees.survives_power_loss)
     top.refuse("survives_power_loss", "a store that does not survive a kill cannot survive a power cut");
+  std::chrono::milliseconds may_lose{0};
+  top.seconds("may_lose_seconds", std::chrono::milliseconds(1), std::chrono::seconds(60), may_lose);
+  if (top.has("may_lose_seconds")) {
+    if (!guarantees.survives_kill || top.has("survives_power_loss"))
+      top.refuse("may_lose_seconds",
+                 "this says what a power cut may lose, so leave out `survives` and `survives_power_loss`");
+    guarantees.survives_power_loss = false;
+    guarantees.may_lose = may_lose;
+  }
+  std::string may_lose_at = "power-cut";
+  top.one_of("may_lose_at", {"power-cut", "kill"}, may_lose_at);
+  guarantees.may_lose_at_kill = may_lose_at == "kill";
+  if (top.has("may_lose_at") && !guarantees.may_lose) top.refuse("may_lose_at", "this needs may_lose_seconds");
   int lost_disks = 0;
   top.number("survives_lost_disks", 0, target.nodes - 1, lost_disks);
   if (top.has("survives_lost_disks")) guarantees.survives_lost_disks = lost_disks;

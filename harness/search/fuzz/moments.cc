@@ -1,0 +1,135 @@
+#include "harness/search/fuzz/moments.h"
+
+#include <algorithm>
+#include <sstream>
+
+#include "checkers/cluster/assertions.h"
+#include "checkers/cluster/signatures.h"
+#include "checkers/common/looks.h"
+#include "harness/run/base/last_words.h"
+#include "harness/search/fuzz/coverage.h"
+#include "harness/settings/calm_start.h"
+
+namespace harness {
+namespace {
+
+// What a run does after so many calls of one node, or so many log lines, is too expensive to replay.
+constexpr size_t kMaxWatched = 100'000;
+
+// The end of a line often names a key or a value, and would make every line a new kind.
+std::string kind_of_line(const std::string& line) {
+  constexpr int kWords = 6;
+  std::istringstream words(checkers::stable_words(words_of_report(line).message));
+  std::string kind = "log:", word;
+  for (int i = 0; i < kWords && words >> word; ++i) kind += " " + word;
+  return kind;
+}
+
+// The times at which the nemesis started the node after it had ended.
+std::vector<checkers::Nanos> restarts_of(const std::string& node, const checkers::History& history) {
+  std::vector<checkers::Nanos> restarts;
+  for (const checkers::Event& event : history.events) {
+    if (event.process != checkers::kNemesisProcess || event.f != "restart" || event.fields["done"].boolean() ||
+        std::ranges::count(event.value["nodes"].list(), checkers::Value(node)) == 0)
+      continue;
+    const auto has_ended = [&](const checkers::NodeExit& exit) {
+      return exit.node == node && exit.time <= event.time && (restarts.empty() || exit.time > restarts.back());
+    };
+    if (std::ranges::any_of(history.exits, has_ended)) restarts.push_back(event.time);
+  }
+  return restarts;
+}
+
+std::vector<RunMoment> reached_assertions(const checkers::History& history) {
+  std::vector<RunMoment> moments;
+  for (const checkers::Event& event : history.events) {
+    if (event.process != checkers::kNemesisProcess || event.f != checkers::kAssertionRecord) continue;
+    const auto assertion = checkers::Assertion::in(event.value);
+    if (assertion.state == checkers::Assertion::State::kReached) {
+      moments.push_back({RunMoment::Source::kAssertion, "assertion: " + assertion.name,
+                         std::chrono::ceil<Millis>(event.time), assertion.process});
+    }
+  }
+  return moments;
+}
+
+}  // namespace
+
+PlayOptions MomentWatcher::options() {
+  PlayOptions options;
+  options.on_call = [this](std::optional<checkers::Nanos> time, const std::string& node, nemesis::CrashPoint point) {
+    if (!time || !point.is_distinct() || calls_[node].size() >= kMaxWatched) return;
+    point.file = nemesis::pattern_of_file(point.file);
+    std::vector<Call>& calls = calls_[node];
+    if (!calls.empty() && calls.back().time == *time && calls.back().point.leads_to(point)) calls.pop_back();
+    calls.push_back({*time, std::move(point)});
+  };
+  options.on_line = [this](std::optional<checkers::Nanos> time, const std::string& process, const std::string& line) {
+    if (!time || line.empty() || lines_.size() >= kMaxWatched) return;
+    lines_.push_back({RunMoment::Source::kLogLine, kind_of_line(line), std::chrono::ceil<Millis>(*time), process});
+  };
+  return options;
+}
+
+std::vector<RunMoment> MomentWatcher::moments(const Played& played, const RunSettings& settings, Millis since,
+                                              uint64_t seed) const {
+  constexpr size_t kFirstFew = 3;
+  const std::vector<std::string> nodes = node_names(settings.nodes);
+  const Millis from = std::max(since, calm_start_of(settings).fault_delay), end = main_phase_length(settings);
+  std::map<std::string, std::vector<RunMoment>> by_kind;
+  const auto add = [&](RunMoment moment) {
+    // A sidecar or a client program cannot be hit alone.
+    const auto host = std::ranges::find(nodes, moment.node, storage_of);
+    if (host != nodes.end()) moment.node = *host;
+    if (moment.at < from || moment.at >= end || (moment.point && std::ranges::count(nodes, moment.node) == 0)) return;
+    if (std::ranges::count(nodes, moment.node) == 0) moment.node = nodes[seed % nodes.size()];
+    std::vector<RunMoment>& same = by_kind[moment.kind];
+    if (same.empty() || (same.size() < kFirstFew && same.back().at != moment.at)) same.push_back(std::move(moment));
+  };
+  for (const auto& [node, calls] : calls_) {
+    const std::vector<checkers::Nanos> restarts = restarts_of(node, played.history);
+    auto next_restart = restarts.begin();
+    std::optional<checkers::Nanos> recovers_since;  // until its first answer
+    for (const auto& [time, point] : calls) {
+      while (next_restart != restarts.end() && *next_restart <= time) recovers_since = *next_restart++;
+      if (point.call == nemesis::CrashPoint::Call::kAnswer) {
+        recovers_since.reset();
+        continue;  // other seeds crash after answers
+      }
+      using enum nemesis::CrashSite::Stage;
+      add({RunMoment::Source::kCall, goal_of({point, "", recovers_since ? kRecovery : kRunning}),
+           std::chrono::floor<Millis>(recovers_since.value_or(time)), node, point, recovers_since.has_value()});
+    }
+  }
+  std::ranges::for_each(lines_, add);
+  std::ranges::for_each(reached_assertions(played.history), add);
+
+  workloads::Random random(seed);
+  std::vector<RunMoment> chosen;
+  for (const auto& [kind, same] : by_kind) chosen.push_back(same[random.below(same.size())]);
+  return chosen;
+}
+
+checkers::Value to_value(const RunMoment& moment) {
+  checkers::Value value = checkers::Map{{"source", static_cast<int>(moment.source)},
+                                        {"kind", moment.kind},
+                                        {"at", static_cast<int64_t>(moment.at.count())},
+                                        {"node", moment.node},
+                                        {"recovery", moment.is_in_recovery}};
+  if (const auto& point = moment.point)
+    value.set("point", checkers::List{point->is_after, static_cast<int>(point->call), point->file});
+  return value;
+}
+
+RunMoment moment_in(const checkers::Value& value) {
+  RunMoment moment{.source = static_cast<RunMoment::Source>(value["source"].integer()),
+                   .kind = value["kind"].string(),
+                   .at = Millis(value["at"].integer()),
+                   .node = value["node"].string(),
+                   .is_in_recovery = value["recovery"].boolean()};
+  if (const checkers::List& parts = value["point"].list(); !parts.empty())
+    moment.point = {parts[0].boolean(), static_cast<nemesis::CrashPoint::Call>(parts[1].integer()), parts[2].string()};
+  return moment;
+}
+
+}  // namespace harness

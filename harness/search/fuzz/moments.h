@@ -1,0 +1,44 @@
+// The moments at which a run of a database did something worth interrupting: a call on a file, a line in a log, or an
+// assertion that was reached. A search remembers the rare ones (memory.h).
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/search/fuzz/play.h"
+
+namespace harness {
+
+struct RunMoment {
+  enum class Source { kCall, kLogLine, kAssertion };
+  Source source = Source::kCall;
+  std::string kind;  // the same in every run. Of a call, it is the goal of its crash site (coverage.h)
+  Millis at{0};      // the time for a line of a schedule; of a call during recovery, that of the restart
+  std::string node;
+  std::optional<nemesis::CrashPoint> point = {};  // of a call
+  bool is_in_recovery = false;
+};
+
+checkers::Value to_value(const RunMoment& moment);
+RunMoment moment_in(const checkers::Value& value);
+
+// Watches one run.
+class MomentWatcher {
+ public:
+  PlayOptions options();  // they refer to this object
+
+  // One moment of each kind, from `since` to the end of the main phase. The seed chooses among the first few.
+  std::vector<RunMoment> moments(const Played& played, const RunSettings& settings, Millis since, uint64_t seed) const;
+
+ private:
+  struct Call {
+    checkers::Nanos time;
+    nemesis::CrashPoint point;
+  };
+  std::map<std::string, std::vector<Call>> calls_;  // by node
+  std::vector<RunMoment> lines_;
+};
+
+}  // namespace harness

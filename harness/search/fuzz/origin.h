@@ -1,0 +1,32 @@
+// A seed that continues an earlier run: it replays that run up to some moment, injects a fault there, and goes on with
+// faults of its own. The operations are generated as in the first run of the chain, so its beginning repeats exactly.
+#pragma once
+
+#include <string>
+#include <tl/expected.hpp>
+#include <vector>
+
+#include "harness/search/fuzz/swarm.h"
+
+namespace harness {
+
+// The run of `seed` is replayed up to the time of `fault`.
+struct Branch {
+  uint64_t seed = 0;
+  nemesis::FaultEvent fault;
+};
+// The first is an independent seed, and each further one has continued the one before. Empty for an independent seed.
+using Origin = std::vector<Branch>;
+
+// As for the flag --from: "12 @3.250s kill n1 before rename new; 28 @5.100s pause n2".
+std::string to_text(const Origin& origin);
+tl::expected<Origin, std::string> parse_origin(const std::string& text);
+
+// False if the run has faults that others must keep away from, such as lost disks.
+bool can_be_continued(const RunSettings& settings);
+
+// The run of a seed. An error says why the origin does not fit this search.
+tl::expected<RunSettings, std::string> settings_of_seed(const SwarmFrame& frame, const SearchStrategy& strategy,
+                                                        uint64_t seed, const Origin& origin);
+
+}  // namespace harness
