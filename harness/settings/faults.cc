@@ -121,7 +121,7 @@ Checked check_nemeses(const RunSettings& s, const System& system) {
 
 Checked check_disk_rules(const RunSettings& s, const System& system) {
   if (s.disk_rules.empty()) return {};
-  const bool may_cut = s.all_nemeses || s.schedule || has_nemesis(s, "power-loss") || has_nemesis(s, "disk");
+  const bool may_cut = s.all_nemeses || s.schedule || conditions_of(s).power_cuts;
   if (!may_cut || !check_feature(Feature::kDiskRules, s, system)) {
     return tl::unexpected(
         fmt::format("--disk-rules {} has no effect: it needs --nemesis power-loss or disk, and either real processes "

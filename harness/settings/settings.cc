@@ -82,7 +82,7 @@ RunConditions conditions_of(const RunSettings& s) {
           .data = data_of(s),
           .by_majorities = by_majorities(s),
           .wrong_clocks = may_happen(nemesis::sets_clock_wrong),
-          .power_cuts = may_happen(nemesis::loses_unsynced)};
+          .power_cuts = may_happen(nemesis::loses_unsynced) || nemesis::loses_unsynced(s.first_start_action)};
 }
 
 bool compares_replicas(const RunSettings& settings, const System& system) {

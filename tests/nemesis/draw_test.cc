@@ -478,6 +478,26 @@ TEST(Draw, ACrashDuringRecoveryStandsBetweenAPlainKillAndARestart) {
   EXPECT_TRUE(faults[2].action == Action::kRestart && faults[3].action == Action::kRestart) << text_of(faults);
 }
 
+TEST(Draw, APartitionMayEndWithResetConnections) {
+  for (uint64_t seed = 0; seed < kSeeds; ++seed) {
+    Settings settings = settings_for({"partition"}, seed);
+    settings.partitions_reset = true;
+    const std::vector<FaultEvent> faults = drawn(settings);
+    ASSERT_GE(faults.size(), 3U);
+    EXPECT_EQ(faults[1].action, Action::kResetConnections);
+    EXPECT_GT(std::ranges::count(faults[0].cuts, faults[1].nodes.at(0), &Cut::from), 0) << text_of(faults);
+    EXPECT_TRUE(faults[2].action == Action::kHeal && faults[2].at == faults[1].at) << text_of(faults);
+  }
+}
+
+TEST(Draw, OneLinkMayBeHeldBack) {
+  Settings settings = settings_for({"slow-links"}, 1);
+  settings.held_link = Millis(6'000);
+  const FaultEvent slow = drawn(settings).at(0);
+  EXPECT_EQ(slow.cuts.size(), 1U);
+  EXPECT_EQ(slow.delay, settings.held_link);
+}
+
 TEST(Draw, ARunMayBeginAndEndWithACrash) {
   Settings settings = settings_for({"partition"}, 1);
   settings.first_start_crash = CrashPoint{.nth = 2};

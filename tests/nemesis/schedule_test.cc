@@ -168,7 +168,8 @@ TEST(Schedule, ErrorsNameTheLineAndWhatWasExpected) {
       "lose-messages, hold-messages, pass-messages, skew-clock, drift-clock, strobe-clock, true-clock, slow-disk, "
       "hang-disk, fail-disk, fill-disk, tear-disk, good-disk, pause, resume, kill-storage, lose-storage, "
       "restart-storage, stall-storage, lru-storage, lazy-storage, tight-storage, good-storage, evict-storage, upgrade, "
-      "kill, terminate, kill-at-start, unplug, lose-disk, copy-disk, old-disk, cut-power, flip-bit, truncate-file, "
+      "kill, terminate, kill-at-start, cut-power-at-start, "
+      "unplug, lose-disk, copy-disk, old-disk, cut-power, flip-bit, truncate-file, "
       "begin, end, restart, "
       "kill-ackers, restart-ackers, join, leave, remove, or a client such as p0 and its operation");
   EXPECT_EQ(error_of("@1s p3 cart.add cart:1"), "line 1: cart.add: expected KEY ITEM QUANTITY");

@@ -86,6 +86,16 @@ std::vector<nemesis::CrashSite> sites_of_turn(std::vector<nemesis::CrashSite> si
   return sites;
 }
 
+// A power cut does the most harm just before the first answer, when the store takes its files to be complete.
+void aim_at_first_start(const std::vector<nemesis::CrashSite>& sites, const SwarmFrame& frame, RunSettings& s, Random& random) {
+  if (!random.chance(50)) return;
+  const nemesis::CrashSite* site = &one_of(sites, random);
+  const bool cuts = may_crash_by(FaultAction::kCutPower, frame, s) && (needs_power_cut(*site) || !allows(frame, "kill") || random.chance(50));
+  if (cuts && sites.back().point.call == nemesis::CrashPoint::Call::kAnswer && random.chance(40)) site = &sites.back();
+  s.first_start_crash.emplace(site->point).nth = between(1, site->point.nth, random);
+  if (cuts) s.first_start_action = FaultAction::kCutPowerAtStart;
+}
+
 // In every second seed, nodes crash at system calls.
 void aim_at_calls(const SwarmFrame& frame, RunSettings& s, Random& random) {
   if (s.cluster.seed % 2 != 0 || (frame.nemeses.empty() && !s.cluster.survives_kill())) return;
@@ -93,12 +103,7 @@ void aim_at_calls(const SwarmFrame& frame, RunSettings& s, Random& random) {
   for (const nemesis::CrashSite& site : frame.pace.crash_sites)
     (site.stage == SiteStage::kFirstStart ? first : later).push_back(site);
   const bool may_cut = may_crash_by(FaultAction::kCutPower, frame, s);
-  if (!first.empty() && random.chance(30)) {
-    const nemesis::CrashSite& site = one_of(first, random);
-    s.first_start_crash.emplace(site.point).nth = between(1, site.point.nth, random);
-    if (may_cut && (needs_power_cut(site) || !allows(frame, "kill") || s.cluster.seed % 4 == 2))
-      s.first_start_action = FaultAction::kCutPowerAtStart;
-  }
+  if (!first.empty()) aim_at_first_start(first, frame, s, random);
   if (later.empty()) return;
   s.crash_sites = sites_of_turn(later, s.cluster.seed / 2);
   const std::string crash = !allows(frame, "kill") || (may_cut && random.chance(70)) ? "power-loss" : "kill";
@@ -111,8 +116,6 @@ void aim_at_calls(const SwarmFrame& frame, RunSettings& s, Random& random) {
 void choose_faults(const SwarmFrame& frame, const System& system, RunSettings& s, Random& random) {
   s.nemeses = named_or(frame.nemeses.empty() ? usual_nemeses(s, system) : std::vector<Likely>(), frame, random);
   aim_at_calls(frame, s, random);
-  if (s.first_start_action == FaultAction::kCutPowerAtStart && !uses(s, "power-loss"))
-    s.nemeses.emplace_back("power-loss");
   if (const std::string routine = maintenance_of(frame, s);
       frame.nemeses.empty() && !routine.empty() && random.chance(45)) {
     s.nemeses.emplace_back("custom");

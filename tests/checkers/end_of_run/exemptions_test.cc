@@ -249,6 +249,63 @@ TEST(LostData, APowerCutCountsOnlyIfTheStoreDoesNotSurviveOne) {
   EXPECT_EQ(outcome("kill", false), "lost addition");
 }
 
+constexpr seconds kMayLose{2};
+
+Scenario store_that_may_lose(const std::string& workload, bool at_kill = false) {
+  return store_of(workload, 1,
+                  {.order = Guarantees::Order::kLinearizable,
+                   .survives_lost_disks = 0,
+                   .survives_power_loss = false,
+                   .may_lose = kMayLose,
+                   .may_lose_at_kill = at_kill});
+}
+
+TEST(LostData, ACrashMayUndoOnlyTheDeclaredTime) {
+  const auto outcome = [](const std::string& fault, milliseconds age, bool at_kill) {
+    Scenario s = store_that_may_lose("cart", at_kill);
+    s.wait(seconds(10));
+    inject(put_in(s, "a").wait(age), fault, "down", {"n1"});
+    return ending_with(put_in(s, "b"), {"b"});
+  };
+  EXPECT_WITNESS(outcome("cut-power", milliseconds(1'900), false), "unchecked write");
+  EXPECT_EQ(outcome("cut-power", milliseconds(2'100), false), "lost addition");
+  EXPECT_EQ(outcome("kill", milliseconds(100), false), "lost addition");
+  EXPECT_WITNESS(outcome("kill", milliseconds(1'900), true), "unchecked write");
+  EXPECT_EQ(outcome("kill", milliseconds(2'100), true), "lost addition");
+}
+
+TEST(LostData, ANodeNeedsTheDeclaredTimeInOnePieceToSync) {
+  const auto outcome = [](seconds before_pause, seconds after_pause) {
+    Scenario s = store_that_may_lose("cart");
+    inject(put_in(s, "a").wait(before_pause), "pause", "paused", {"n1"});
+    inject(s.wait(seconds(10)), "resume", "resumed", {"n1"});
+    inject(s.wait(after_pause), "cut-power", "down", {"n1"});
+    return ending_with(put_in(s, "b"), {"b"});
+  };
+  EXPECT_WITNESS(outcome(seconds(1), seconds(1)), "unchecked write");
+  EXPECT_EQ(outcome(seconds(3), seconds(1)), "lost addition");
+  EXPECT_EQ(outcome(seconds(1), seconds(3)), "lost addition");
+}
+
+TEST(LostData, ALogKeepsItsOlderRecordsThroughAPowerCut) {
+  const auto verdict = [](const List& shown) {
+    Scenario s = store_that_may_lose("log");
+    s.invoke(0, "append", "k", "old").ok(0).wait(seconds(3)).invoke(0, "append", "k", "new").ok(0);
+    inject(s, "cut-power", "down", {"n1"});
+    return check(s.final_read(9, "k", "n1", shown).history, "log").verdict;
+  };
+  EXPECT_EQ(verdict(List{Value(List{0, "old"})}), Verdict::kValid);
+  EXPECT_EQ(verdict(List{}), Verdict::kInvalid);
+}
+
+TEST(Recovery, IsNotExcusedByAPowerCutThatMayUndoOnlyTheLastWrites) {
+  Scenario s = store_that_may_lose("cart");
+  inject(put_in(s, "a"), "cut-power", "down", {"n1"});
+  s.phase("heal").wait(seconds(30)).phase(std::string(kRecoveryLimit));
+  s.invoke(9, "read", "k", {}, finally_through("n1")).fail(9);
+  EXPECT_EQ(finding_of(s, "recovery"), "no recovery");
+}
+
 TEST(LostData, DoesNotReachAKeyThatIsFirstUsedLater) {
   for (const std::string key : {"old", "new"}) {
     Scenario s = store_of(

@@ -46,6 +46,16 @@ static void recover(void) {
     if (version >= 0 && read(version, out, 1) != 1) fputs("fatal: the version file is empty\n", stderr), exit(4);
     if (version < 0) must(write(creat("version", 0600), "1", 1) == 1);
   }
+  if (has("syncs-no-version")) {
+    const int version = open("version", O_RDONLY);
+    if (version >= 0 && read(version, out, 1) != 1) fputs("fatal: the version file is empty\n", stderr), exit(4);
+    if (version < 0) must(write(creat("draft", 0600), "1", 1) == 1 && !rename("draft", "version")), sync_folder();
+  }
+  if (has("rewrites-unsynced") && size > 0) {
+    fd = open("new", O_WRONLY | O_CREAT | O_TRUNC | O_APPEND, 0600);
+    must(fd >= 0 && write(fd, data, size) == size && !rename("new", name));
+    sync_folder();
+  }
   if (has("dies-of-marker") && !access("marker", F_OK)) fputs("fatal: a marker was left behind\n", stderr), exit(3);
 }
 
@@ -57,12 +67,23 @@ static const char* add(const char* key, const char* member) {
   if (written < 0 && has("null-at-full-disk")) *(volatile int*)0 = 0;
   if (written < 0 && !has("ignores-full-disk")) return "-ERR no space\r\n";
   must(written < 0 || written == length || has("ignores-short-writes"));
-  const int failed = fsync(fd);
+  const int failed = !has("never-syncs") && fsync(fd);
   if (failed && has("ignores-failed-sync")) must(!ftruncate(fd, size));
   else must(!failed);
   if (has("dies-of-marker")) unlink("marker");
   memcpy(data + size, out, length);
   size += length;
+  if (has("compacts-late") && ++additions % 40 == 0) {  // not a flaw, unless it also unlinks first
+    write_all("new");
+    if (has("unlinks-first")) unlink(name);
+    must(!rename("new", name));
+    sync_folder();
+  }
+  if (has("moves-log") && ++additions == 50) {  // for 3 ms the log is empty
+    must(!truncate(name, 0));
+    fputs("the log is being moved\n", stderr), usleep(3000);
+    must(write(fd, data, size) == size && !fsync(fd));
+  }
   return ":1\r\n";
 }
 
