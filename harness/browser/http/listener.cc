@@ -9,6 +9,7 @@
 #include <cerrno>
 #include <charconv>
 #include <optional>
+#include <string_view>
 #include <utility>
 
 namespace harness::http {
@@ -98,14 +99,11 @@ std::string Listener::url() const {
   return fmt::format("http://{}:{}/", own.bytes.ss_family == AF_INET ? "127.0.0.1" : "[::1]", port_of(own));
 }
 
-bool Listener::answers_to(const std::string& said) const {
+bool Listener::answers_to(const std::string& said) {
   const bool has_port = said.rfind(':') != std::string::npos && said.back() != ']';
   const std::string host = has_port ? said : said + ":80";  // browsers leave out port 80
-  const Address own = *parse(address_);
-  // Accept only localhost and numeric addresses. They involve no DNS lookup, so they are safe from DNS rebinding.
-  if (host == address_ || host == fmt::format("localhost:{}", port_of(own))) return true;
-  const std::optional<Address> named = parse(host);
-  return is_any(own) && named && port_of(*named) == port_of(own);
+  constexpr std::string_view kLocalhost = "localhost:";
+  return parse(host.starts_with(kLocalhost) ? "127.0.0.1:" + host.substr(kLocalhost.size()) : host).has_value();
 }
 
 }  // namespace harness::http

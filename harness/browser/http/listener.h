@@ -20,9 +20,10 @@ class Listener {
 
   const std::string& address() const { return address_; }  // includes the port that is actually used
   std::string url() const;                                 // the URL to open in a browser on this machine
-  // True if a request with this Host header (such as "127.0.0.1:8420") may be served. Other host names are refused to
-  // prevent DNS rebinding, by which another site could get access to these pages.
-  bool answers_to(const std::string& host) const;
+  // True if a request with this Host header (such as "127.0.0.1:8420") may be served: localhost and numeric
+  // addresses, with any port, since that may be forwarded. Other names are looked up in the DNS, where another site
+  // could rebind its own to this machine and then read these pages.
+  static bool answers_to(const std::string& host);
   int release() { return fd_.release(); }  // the caller now owns the socket
 
  private:

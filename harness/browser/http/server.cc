@@ -72,12 +72,18 @@ void set_headers(evhttp_request* request, const char* type) {
   }
 }
 
+bool is_head(evhttp_request* request) { return evhttp_request_get_command(request) == EVHTTP_REQ_HEAD; }
+
 void send(evhttp_request* request, const Answer& answer) {
   set_headers(request, answer.type.c_str());
   if (answer.file >= 0)
     evhttp_add_header(evhttp_request_get_output_headers(request), "Content-Security-Policy", kFilePolicy);
   evbuffer* out = evhttp_request_get_output_buffer(request);
-  if (answer.file >= 0 && (answer.size == 0 || evbuffer_add_file(out, answer.file, 0, answer.size) != 0)) {
+  if (is_head(request)) {  // libevent would send the body, but not its length
+    const int64_t size = answer.file >= 0 ? answer.size : std::ssize(answer.body);
+    evhttp_add_header(evhttp_request_get_output_headers(request), "Content-Length", std::to_string(size).c_str());
+    if (answer.file >= 0) close(answer.file);
+  } else if (answer.file >= 0 && (answer.size == 0 || evbuffer_add_file(out, answer.file, 0, answer.size) != 0)) {
     close(answer.file);
   } else if (answer.file < 0) {
     evbuffer_add(out, answer.body.data(), answer.body.size());
@@ -136,8 +142,12 @@ Server::~Server() { evhttp_free(http_); }
 
 // Checks a request's host, method and token. Returns an answer with status 200 if all three are acceptable.
 Answer Server::answer(const Request& request, bool post, const std::string& host, const std::string& token) const {
-  if (!listener_.answers_to(host)) {
-    return refusal(403, fmt::format("this server accepts requests only for {}, not for the host \"{}\"", url(), host));
+  if (!Listener::answers_to(host)) {
+    return refusal(
+        403,
+        fmt::format(
+            "this server accepts requests only for localhost or a numeric address, such as {}, not for the host \"{}\"",
+            url(), host));
   }
   if (post && token != token_) {
     return refusal(403, "the request's token is missing or out of date: reload the page");
@@ -197,6 +207,7 @@ void Server::finish(const std::shared_ptr<Exchange>& exchange, const Answer& ans
 
 void Server::begin_stream(evhttp_request* request) {
   set_headers(request, "text/event-stream");
+  if (is_head(request)) return evhttp_send_reply(request, 200, nullptr, nullptr);
   evhttp_send_reply_start(request, 200, nullptr);
   streams_.push_back(keep(request));
   for (const auto& [kind, json] : last_) send_event(request, kind, json);

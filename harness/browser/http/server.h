@@ -1,7 +1,7 @@
 // A small HTTP server for the pages of this program (libevent's evhttp), on the caller's event loop. It protects them
 // against other sites in the user's browser:
 //
-//   - every request must name the address that the server listens on (Listener::answers_to)
+//   - every request must name localhost or a numeric address (Listener::answers_to)
 //   - a request that changes something is a POST with a token that only the server's own pages know
 //   - no other site may show a page in a frame, where it could trick the user into pressing buttons
 //   - a page that comes from a file counts as another site

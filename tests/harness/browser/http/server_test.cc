@@ -1,6 +1,7 @@
 #include "harness/browser/http/server.h"
 
 #include <arpa/inet.h>
+#include <fcntl.h>
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -93,16 +94,33 @@ class HttpServer : public testing::Test {
   Reply later_;
 };
 
-TEST_F(HttpServer, AnswersUnderItsOwnAddressAlone) {
+TEST_F(HttpServer, AnswersUnderAnyPortButUnderNoOtherName) {
   EXPECT_THAT(ask(request("GET /", own_host())), StartsWith("HTTP/1.1 200"));
   const std::string port = address_.substr(address_.rfind(':'));
-  EXPECT_THAT(ask(request("GET /", "Host: localhost" + port + "\r\n")), StartsWith("HTTP/1.1 200"));
-  for (const std::string& host :
-       {"Host: shop.example" + port, std::string("Host: 127.0.0.1"), std::string("X-None: 1")}) {
+  for (const std::string host : {"localhost:9000", "localhost", "127.0.0.1", "192.0.2.7:9000", "[::1]:9000", "[::1]"})
+    EXPECT_THAT(ask(request("GET /", "Host: " + host + "\r\n")), StartsWith("HTTP/1.1 200")) << host;
+  for (const std::string& host : std::vector<std::string>{
+           "Host: shop.example" + port, "Host: shop.example", "Host: localhost.shop.example" + port,
+           "Host: 127.0.0.1.shop.example" + port, "Host: localhost:1.shop.example", "X-None: 1"}) {
     const std::string refused = ask(request("GET /", host + "\r\n"));
     EXPECT_THAT(refused, StartsWith("HTTP/1.1 403")) << host;
-    EXPECT_THAT(refused, HasSubstr("requests only for http://" + address_ + "/,"));
+    EXPECT_THAT(refused, HasSubstr("such as http://" + address_ + "/,"));
   }
+}
+
+TEST_F(HttpServer, AnswersHeadWithTheLengthButWithoutTheBody) {
+  server_.get("/file",
+              [](const Request&) { return Answer{.file = open("/bin/sh", O_RDONLY | O_CLOEXEC), .size = 20}; });
+  server_.publish("state", "1");
+  for (const auto& [path, header] : {std::pair{"/", "Content-Length: 6\r\n"},
+                                     {"/file", "Content-Length: 20\r\n"},
+                                     {"/nothing", " 404 "},
+                                     {"/events", "text/event-stream"}}) {
+    const std::string answer = ask(request(std::string("HEAD ") + path, own_host()));
+    EXPECT_THAT(answer, HasSubstr(header));
+    EXPECT_EQ(answer.find("\r\n\r\n") + 4, answer.size()) << answer;
+  }
+  EXPECT_EQ(server_.listeners(), 0u);
 }
 
 TEST_F(HttpServer, NoOtherSiteCanChangeAnything) {
