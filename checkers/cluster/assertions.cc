@@ -13,7 +13,8 @@
 namespace checkers {
 namespace {
 
-constexpr std::string_view kAssertionStates[] = {"awaited", "reached", "failed", "undecided"};
+constexpr std::string_view kAssertionStates[] = {"awaited",   "reached",    "failed",
+                                                 "undecided", "empty-file", "unreadable-file"};
 
 constexpr std::string_view kAssertionSources[] = {"", "invariant", "scenario"};
 
@@ -45,6 +46,17 @@ std::string note_open_assertion(const Assertion& assertion, Result& result) {
   return fmt::format("; \"{}\" could not be evaluated: {}", assertion.name, assertion.details);
 }
 
+void leave_out_files(const std::vector<Assertion>& files, Result& result) {
+  using enum Assertion::State;
+  for (const auto state : {kEmptyFile, kUnreadableFile}) {
+    const auto first = std::ranges::find(files, state, &Assertion::state);
+    if (first == files.end()) continue;
+    result.leave_out(state == kEmptyFile ? Gap::kEmptyAssertionFiles : Gap::kUnreadableAssertions,
+                     std::ranges::count(files, state, &Assertion::state),
+                     first->process + (first->details.empty() ? "" : ": " + first->details));
+  }
+}
+
 Witness witness_of_assertion(const Assertion& assertion, Nanos time) {
   const std::vector<std::string> nodes(assertion.process.empty() ? 0 : 1, assertion.process);
   Witness witness = prove(Anomaly::kFailedAssertion, {}, failure_of(assertion, time), {.replicas = nodes});
@@ -66,7 +78,8 @@ Value Assertion::to_value() const {
 Assertion Assertion::in(const Value& value) {
   const auto* found = std::ranges::find(kAssertionStates, value["state"].string());
   const auto* source = std::ranges::find(kAssertionSources, value["source"].string());
-  return {value["name"].string(), std::min(static_cast<State>(found - kAssertionStates), State::kUndecided),
+  return {value["name"].string(),
+          found == std::end(kAssertionStates) ? State::kUndecided : static_cast<State>(found - kAssertionStates),
           value["process"].string(), value["details"].string(),
           source == std::end(kAssertionSources) ? Source::kStore : static_cast<Source>(source - kAssertionSources)};
 }
@@ -91,10 +104,15 @@ Result check_assertions(const CheckerInput& input) {
   std::map<std::string, bool> reached;
   std::vector<Witness> witnesses;
   std::map<std::string, Assertion> open;
+  std::vector<Assertion> files;
   int64_t allowed = 0;
   for (const Event* record : input.operations.faults()) {
     if (record->f != kAssertionRecord) continue;
     const Assertion assertion = Assertion::in(record->value);
+    if (assertion.state == kEmptyFile || assertion.state == kUnreadableFile) {
+      files.push_back(assertion);
+      continue;
+    }
     reached[assertion.name] |= assertion.state == kReached || assertion.state == kFailed;
     if (assertion.state == kUndecided || assertion.state == kAwaited) open[assertion.name] = assertion;
     if (assertion.state != kFailed) continue;
@@ -111,6 +129,7 @@ Result check_assertions(const CheckerInput& input) {
   result.examined = {"assertions", std::ranges::count_if(reached, [](const auto& each) { return each.second; })};
   result.details.set("reached", Map(reached.begin(), reached.end()));
   result.leave_out(Gap::kDiskExits, allowed);
+  leave_out_files(files, result);
   add_by_signature(std::move(witnesses), result);
   result.summary = fmt::format("{} of {} reached, with {}", result.examined.count,
                                count(std::ssize(reached), "assertion"), count(result.violations, "failure"));

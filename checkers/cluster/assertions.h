@@ -18,6 +18,9 @@ struct Assertion {
     kReached,
     kFailed,
     kUndecided,  // it could not be evaluated
+    // These two are about a file of an SDK, which `name` names.
+    kEmptyFile,
+    kUnreadableFile,  // `details` has the first text that could not be read
   };
   enum class Source { kStore, kInvariant, kScenario };
   std::string name;

@@ -6,6 +6,7 @@ target_sources(harness_lib PRIVATE
   testbeds/simulated_testbed.cc
   parallel/workers.cc)
 cold_sources(harness_lib
+  assertion_sources.cc
   check_flags.cc
   parallel/children.cc
   memory_guard.cc

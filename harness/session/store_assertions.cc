@@ -1,53 +1,34 @@
 #include "harness/session/store_assertions.h"
 
-#include <fmt/format.h>
-
 #include <fstream>
 
 #include "checkers/common/looks.h"
-#include "checkers/explain.h"
-#include "checkers/formats/syntax/json.h"
 #include "harness/base/printable.h"
 
 namespace harness {
-namespace {
-
-using AssertionState = checkers::Assertion::State;
-
-// An SDK first declares an assertion, with `hit` false, and then reports when its condition is first true or false.
-std::optional<AssertionState> state_in_sdk(const checkers::Value& report) {
-  using enum AssertionState;
-  const std::string& type = report["assert_type"].string();
-  const bool must_hit = report["must_hit"].boolean();
-  if (!report["hit"].boolean()) return must_hit ? std::optional(kAwaited) : std::nullopt;
-  if (type == "reachability") return must_hit ? kReached : kFailed;
-  return report["condition"].boolean() ? kReached : type == "always" ? kFailed : kAwaited;
-}
-
-}  // namespace
-
-StoreAssertions::LogPattern::LogPattern(const std::string& text, bool forbidden)
-    : compiled(text),
-      is_forbidden(forbidden),
-      name(on_one_line(fmt::format("{} log line matches {}", forbidden ? "no" : "a", text))) {}
 
 StoreAssertions::StoreAssertions(Loop& loop, Recorder& recorder, const Testbed& testbed, const Traits& traits)
-    : recorder_(recorder), testbed_(testbed), timer_(loop, [this] {
+    : recorder_(recorder), testbed_(testbed), patterns_(traits), timer_(loop, [this] {
         look();
         timer_.arm(std::chrono::milliseconds(bytes_read_.empty() ? 100 : 10));
       }) {
-  for (const std::string& text : traits.never_logged) patterns_.emplace_back(text, true);
-  for (const std::string& text : traits.sometimes_logged) patterns_.emplace_back(text, false);
   timer_.arm({});
 }
 
 void StoreAssertions::finish() {
+  using enum checkers::Assertion::State;
   timer_.disarm();
+  // The last look reads each file from its start. Earlier ones may have begun within a line, if the file was rewritten.
   is_last_look_ = true;
+  outputs_.clear();
   look();
-  for (const LogPattern& pattern : patterns_) {
-    if (!pattern.is_forbidden) record({pattern.name});
+  for (auto& [file, output] : outputs_) {
+    record(output.read(""));
+    const std::string name = on_one_line(file.filename().string()), process = on_one_line(file.stem().string());
+    if (bytes_read_[file] == 0) record({{name, kEmptyFile, process}});
+    if (!output.first_unreadable().empty()) record({{name, kUnreadableFile, process, output.first_unreadable()}});
   }
+  record(patterns_.awaited());
   std::error_code not_empty;
   std::filesystem::remove(testbed_.assertions(), not_empty);
 }
@@ -56,11 +37,13 @@ void StoreAssertions::look() {
   std::error_code missing;
   const std::set<std::filesystem::path> files(std::filesystem::directory_iterator(testbed_.assertions(), missing),
                                               std::filesystem::directory_iterator());
-  for (const std::filesystem::path& file : files)
-    read_new_lines(file, std::bind_front(&StoreAssertions::read_sdk_line, this, file.stem().string()));
+  for (const std::filesystem::path& file : files) {
+    SdkOutput& output = outputs_.try_emplace(file, file.stem().string()).first->second;
+    read_new_lines(file, [&](const std::string& line) { record(output.read(line)); });
+  }
   if (patterns_.empty()) return;
-  for (const auto& [process, log] : testbed_.logs())
-    read_new_lines(log, std::bind_front(&StoreAssertions::read_log_line, this, process));
+  for (const auto& log : testbed_.logs())
+    read_new_lines(log.second, [&](const std::string& line) { record(patterns_.read(log.first, line)); });
 }
 
 void StoreAssertions::read_new_lines(const std::filesystem::path& file,
@@ -74,35 +57,17 @@ void StoreAssertions::read_new_lines(const std::filesystem::path& file,
   in.seekg(static_cast<std::streamoff>(read));
   for (std::string line; read < size && std::getline(in, line) && (!in.eof() || is_last_look_);) {
     read += line.size() + 1;
-    std::erase_if(line, [](char c) { return c == '\0' || c == '\r'; });
-    take(line);
-  }
-}
-
-void StoreAssertions::read_sdk_line(const std::string& process, const std::string& line) {
-  const checkers::Value report = checkers::parse_json(line).value_or(checkers::Value())["antithesis_assert"];
-  const std::optional<AssertionState> state = state_in_sdk(report);
-  if (!state) return;
-  const checkers::Value& place = report["location"];
-  const std::string details = fmt::format("{} at {}:{}", checkers::excerpt(checkers::to_json(report["details"])),
-                                          place["file"].string(), place["begin_line"].integer());
-  record({on_one_line(report["message"].string()), *state, process, on_one_line(details)});
-}
-
-void StoreAssertions::read_log_line(const std::string& process, const std::string& line) {
-  for (const LogPattern& pattern : patterns_) {
-    if (pattern.compiled.matches(line))
-      record({pattern.name, pattern.is_forbidden ? AssertionState::kFailed : AssertionState::kReached, process,
-              on_one_line(checkers::excerpt(line))});
+    take(without_padding(line));
   }
 }
 
 // A failure is recorded once for each process, and anything else only once.
-void StoreAssertions::record(const checkers::Assertion& assertion) {
-  if (recorded_
-          .emplace(assertion.name, assertion.state, assertion.state == AssertionState::kFailed ? assertion.process : "")
-          .second)
-    recorder_.add(nemesis_record(checkers::kAssertionRecord, assertion.to_value()));
+void StoreAssertions::record(const std::vector<checkers::Assertion>& assertions) {
+  for (const checkers::Assertion& each : assertions) {
+    const bool has_failed = each.state == checkers::Assertion::State::kFailed;
+    if (recorded_.emplace(each.name, each.state, has_failed ? each.process : "").second)
+      recorder_.add(nemesis_record(checkers::kAssertionRecord, each.to_value()));
+  }
 }
 
 }  // namespace harness

@@ -236,6 +236,51 @@ def test_the_assertions_of_each_start_count(store, folder, world):
     assert store.harness("check store/latest --json", expect=INVALID).violated == {"assertions"}
 
 
+def with_sdk_output(store, output, expect):
+    (store.folder / "output").write_bytes(output.encode("latin-1"))
+    return store(script='cat output >"$ANTITHESIS_SDK_LOCAL_OUTPUT"; exec ./server "$@"').replay(ADD, expect)
+
+
+def notes_on_assertions(run):
+    return [each for each in run.json["not_tested"] if each.startswith("assertions")]
+
+
+def test_assertions_are_read_in_the_dialects_of_the_sdks(store):
+    def with_details(name, details):
+        return sdk_line(name, "always").replace('"hit"', f'"details": {details}, "hit"')
+
+    odd = {"infinity": '{"a": -Infinity, "b": NaN}', "nan": '{"a":-nan,"b":inf}', "bytes": '{"key":"\xfe\x90\x7f"}',
+           "repeated": '{"1": 2, "1": 3}', "surrogate": r'"\udc80"', "huge": "1e999", "deep": "[" * 2000 + "]" * 2000,
+           "brackets": r'{"a": "}}\"{\\", "condition": true}'}
+    false = {f"false {each!r}": each for each in (0, 0.0, None, "", [], {})}
+    true = {f"true {each!r}": each for each in (3, -0.5, float("nan"), "no", [0], {"a": 0})}
+    indented = json.dumps(json.loads(sdk_line("indented", "always")), indent=2)
+    output = "".join([
+        '{"antithesis_sdk": {"language": {}}}\n{"an event": NaN}\n',
+        *(with_details(*each) for each in odd.items()),
+        *(sdk_line(name, "always", condition=each) for name, each in (false | true).items()),
+        sdk_line("one thread", "always").strip(), sdk_line("another", "always"), "\n",
+        indented, indented.replace("indented", "indented too"), "\r\n",
+        sdk_line("key", "always").replace("key", "key \xfe"), sdk_line("no line end", "always").strip()])
+    run = with_sdk_output(store, output, INVALID)
+    states = {each["value"]["name"]: each["value"]["state"] for each in store.harness.history() if each.get("f") == "assertion"}
+    failed = [*odd, *false, "one thread", "another", "indented", "indented too", r"key \xfe", "no line end"]
+    assert states == dict.fromkeys(failed, "failed") | dict.fromkeys(true, "reached")
+    assert not notes_on_assertions(run)
+
+
+def test_assertions_that_may_be_lost_are_listed_as_not_tested(store):
+    holds, fails = sdk_line("holds", "always", condition=True), sdk_line("fails", "always")
+    assert not notes_on_assertions(with_sdk_output(store, holds, VALID))
+    [note] = notes_on_assertions(with_sdk_output(store, "", VALID))
+    assert "left empty" in note and "flush" in note and "n1" in note
+    assert notes_on_assertions(store.harness("check store/latest --json")) == [note]
+    for lost in fails[:-9], fails.replace('"condition"', '"other"'), fails.replace("false", "maybe"):
+        [note] = notes_on_assertions(with_sdk_output(store, holds + lost, VALID))
+        assert "cannot be read" in note and lost[:40] in note
+    assert notes_on_assertions(with_sdk_output(store, holds[:50] + fails, INVALID))
+
+
 @WORLDS
 def test_a_client_program_has_assertions_too(store, folder, world):
     (folder / "line").write_text(sdk_line("sorted", "always"))
