@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <string_view>
 
 #include "checkers/anomaly.h"
@@ -27,6 +28,23 @@ std::string xml_text(std::string_view raw) {
     out += markup ? fmt::format("&#{};", static_cast<int>(c)) : std::string(1, c);
   }
   return out;
+}
+
+// A parser turns the line ends and tabs of an attribute into spaces, unless they are escaped.
+std::string xml_attribute(std::string_view raw) {
+  std::string out;
+  for (const char c : xml_text(raw)) out += c == '\n' ? "&#10;" : c == '\t' ? "&#9;" : std::string(1, c);
+  return out;
+}
+
+std::vector<JunitCase> with_unique_names(std::vector<JunitCase> cases) {
+  std::set<std::string> taken;
+  for (JunitCase& each : cases) {
+    const std::string name = each.name;
+    for (int number = 2; !taken.insert(xml_text(each.name)).second; ++number)
+      each.name = fmt::format("{} ({})", name, number);
+  }
+  return cases;
 }
 
 std::vector<JunitCase> cases_of(const JunitSuite& suite) {
@@ -54,20 +72,22 @@ std::vector<JunitCase> cases_of(const JunitSuite& suite) {
 
 std::string case_xml(const JunitCase& each, const JunitSuite& suite) {
   const std::string& command = suite.results["run"]["command"].string();
-  const std::string summary = xml_text(each.summary);
-  const std::string details = xml_text(each.proof + (command.empty() ? "" : "again: " + command));
+  std::string text = each.summary;
+  for (const std::string& part : {each.proof, command.empty() ? "" : "again: " + command}) {
+    if (!part.empty()) text += "\n\n" + part.substr(0, part.find_last_not_of('\n') + 1);
+  }
   const std::string_view element = each.verdict == "invalid"   ? "failure"
                                    : each.verdict == "unknown" ? "error"
                                                                : "skipped";
-  const std::string body = each.verdict == "valid"
-                               ? fmt::format("<system-out>{}</system-out>", summary)
-                               : fmt::format("<{0} message=\"{1}\">{2}</{0}>", element, summary, details);
+  const std::string body = each.verdict == "valid" ? fmt::format("<system-out>{}</system-out>", xml_text(each.summary))
+                                                   : fmt::format("<{0} message=\"{1}\">{2}</{0}>", element,
+                                                                 xml_attribute(each.summary), xml_text(text));
   return fmt::format("    <testcase classname=\"{}\" name=\"{}\">{}</testcase>\n", xml_text(suite.name),
                      xml_text(each.name), body);
 }
 
 std::string suite_xml(const JunitSuite& suite) {
-  const std::vector<JunitCase> cases = cases_of(suite);
+  const std::vector<JunitCase> cases = with_unique_names(cases_of(suite));
   const auto count = [&cases](std::string_view verdict) {
     return std::count_if(cases.begin(), cases.end(), [verdict](const auto& each) { return each.verdict == verdict; });
   };
@@ -81,7 +101,7 @@ std::string suite_xml(const JunitSuite& suite) {
 }  // namespace
 
 std::string junit_xml(const std::vector<JunitSuite>& suites) {
-  std::string xml = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"DynamoCS\">\n";
+  std::string xml(kJunitBeginning);
   for (const JunitSuite& suite : suites) xml += suite_xml(suite);
   return xml + "</testsuites>\n";
 }

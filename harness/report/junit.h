@@ -2,12 +2,16 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "checkers/history.h"
 #include "checkers/value.h"
 
 namespace harness {
+
+inline constexpr std::string_view kJunitBeginning =
+    "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"DynamoCS\">\n";
 
 struct JunitCase {
   std::string name, verdict, summary;
@@ -25,6 +29,9 @@ struct JunitSuite {
 // Returns the JUnit XML. An invalid result becomes <failure>, and an unknown result <error>. A result that does not
 // count towards the verdict becomes <skipped>. So the file is free of failures and errors exactly if all runs were
 // valid.
+//
+// GitLab shows only the text of such an element, and only one case for each name. So the text begins with the message,
+// and a name that a suite repeats gets a number: "not tested (2)".
 std::string junit_xml(const std::vector<JunitSuite>& suites);
 
 }  // namespace harness
