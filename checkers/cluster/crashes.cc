@@ -86,6 +86,10 @@ Text explained(const NodeExit& exit) {
 
 }  // namespace
 
+bool is_witness_of(const Witness& witness, const NodeExit& exit) {
+  return witness.kind() == anomaly_of(exit) && witness.signature == signature_of(exit);
+}
+
 Result check_crashes(const CheckerInput& input) {
   const History& history = input.history;
   Result result = result_of("crashes", input.promises.crashes.text);

@@ -1,4 +1,4 @@
-// Collects violations that have a Witness::signature.
+// Violations that have a Witness::signature.
 #pragma once
 
 #include <set>
@@ -9,6 +9,9 @@
 #include "checkers/verdict.h"
 
 namespace checkers {
+
+// Whether the checker `crashes` would report this exit with the anomaly and the signature of `witness` (crashes.cc).
+bool is_witness_of(const Witness& witness, const NodeExit& exit);
 
 // As with Findings, the first few witnesses are kept. So is the first of each signature, or a frequent bug would hide a
 // rare one.

@@ -4,6 +4,7 @@ target_sources(harness_cli PRIVATE
   completion.cc
   compose.cc
   convert.cc
+  debug.cc
   explore.cc
   fuzz.cc
   fuzz_merge.cc
@@ -15,6 +16,7 @@ target_sources(harness_cli PRIVATE
   manners.cc
   manual.cc
   matrix.cc
+  old_junit.cc
   own_run.cc
   placement.cc
   reconcile.cc

@@ -35,6 +35,7 @@ CarryOut add_test(CLI::App& app, SteadyClock::time_point began);
 CarryOut add_check(CLI::App& app);
 CarryOut add_analyze(CLI::App& app);
 CarryOut add_story(CLI::App& app);
+CarryOut add_debug(CLI::App& app);
 CarryOut add_convert(CLI::App& app);
 CarryOut add_list(CLI::App& app);
 CarryOut add_up(CLI::App& app);

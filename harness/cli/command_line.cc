@@ -10,6 +10,7 @@
 #include "harness/cli/command.h"
 #include "harness/cli/grammar.h"
 #include "harness/cli/help.h"
+#include "harness/cli/old_junit.h"
 #include "harness/cli/slips.h"
 #include "harness/cli/spellings.h"
 #include "harness/session/run.h"
@@ -62,6 +63,7 @@ std::vector<CommandRow> all_commands(SteadyClock::time_point began) {
       {"shrink", "reduce a failing run to a minimal schedule", add_shrink},
       {"check", "check a recorded history", add_check},
       {"story", "explain a violation step by step", add_story},
+      {"debug", "replay a finding, and open gdb on the node that fails", add_debug},
       {"convert", "convert a history to another format", add_convert},
       {"up", "start a cluster with an interactive dashboard", add_up},
       {"target", "write or validate the TOML file that describes your own store", add_target},
@@ -134,6 +136,7 @@ int harness_main(int argc, const char* const* argv, SteadyClock::time_point bega
   for (const auto& [command, carry_out] : commands) {
     if (!carry_out && command->get_name() == first) return hand_over(first, arguments);
   }
+  remove_old_junit(arguments);
   if (auto expanded = with_schedule_header(arguments)) {
     arguments = std::move(*expanded);
   } else {

@@ -1,4 +1,4 @@
-// Finds the run that `story`, `shrink` and `check` are to work on.
+// Finds the run that `story`, `shrink`, `debug` and `check` are to work on.
 #pragma once
 
 #include <string>

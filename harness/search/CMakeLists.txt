@@ -9,6 +9,10 @@ target_sources(harness_search PRIVATE
   fuzz/combinations.cc
   shrink/legal.cc)
 cold_sources(harness_search
+  debug/data_copy.cc
+  debug/failure_site.cc
+  debug/gdb.cc
+  debug/post_mortem.cc
   fuzz/built_in_strategy.cc
   fuzz/campaign.cc
   fuzz/coverage.cc

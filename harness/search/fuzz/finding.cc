@@ -10,6 +10,7 @@
 #include "harness/base/signals.h"
 #include "harness/base/system_calls.h"
 #include "harness/report/page/html_report.h"
+#include "harness/search/debug/post_mortem.h"
 #include "harness/session/protection.h"
 #include "harness/session/report_facts.h"
 #include "harness/session/results/artifacts.h"
@@ -91,7 +92,9 @@ tl::expected<Played, std::string> play_and_keep(const RunSettings& settings, con
   std::error_code error;
   if (!directory.empty()) std::filesystem::create_directories(directory, error);
   if (error) return tl::unexpected(fmt::format("cannot create {}: {}", directory.string(), error.message()));
-  auto played = play(settings, system, {.directory = directory});
+  std::vector<NodeMoment> moments;
+  servers::Inspector recorder = recorder_of_moments(system.traits(), moments);
+  auto played = play(settings, system, {.directory = directory, .inspector = directory.empty() ? nullptr : &recorder});
   if (!played) return tl::unexpected(played.error().message);
   if (directory.empty()) return std::move(*played);
   checkers::Judgement& judgement = played->judgement;
@@ -110,13 +113,19 @@ tl::expected<Played, std::string> play_and_keep(const RunSettings& settings, con
   checkers::Value run =
       checkers::Map{{"command", again}, {"clock_zero_ns", static_cast<int64_t>(played->clock_zero.count())}};
   run.set("finding", to_text(failure));
+  const checkers::Witness witness = first_witness(failure, judgement);
+  if (!witness.signature.empty()) run.set("signature", witness.signature);
   run.set("needed_faults", checkers::List(needed.begin(), needed.end()));
   add_protected(run, played->protected_paths, played->saved_files);
   results.set("run", std::move(run));
   if (kept) kept = write_file(directory / "results.json", pretty_json(results));
   if (kept) kept = write_exports(directory, settings, played->history, played->faults);
-  if (kept) kept = write_file(directory / "explanation.txt", first_witness(failure, judgement).explanation + "\n");
+  if (kept) kept = write_file(directory / "explanation.txt", witness.explanation + "\n");
   if (kept) kept = write_story(directory / "story.txt", failure, judgement, facts.stories);
+  const auto replay = [&](servers::Inspector& inspector) { (void)play(settings, system, {.inspector = &inspector}); };
+  if (kept)
+    kept =
+        keep_post_mortem({moments, played->history, played->clock_zero}, witness, system.traits(), replay, directory);
   if (!kept) return tl::unexpected(kept.error());
   return std::move(*played);
 }
@@ -129,6 +138,7 @@ tl::expected<void, std::string> keep_schedule(const nemesis::Schedule& schedule,
   for (const char* name : {"history.jsonl", "history.edn", "test.edn", "results.json", "report.html", "explanation.txt",
                            "story.txt", "messages.jsonl", "messages.svg", "nodes/timeline.txt"})
     std::filesystem::remove(directory / name, error);
+  remove_post_mortem(directory);
   return replace_file(directory / "schedule.txt", nemesis::to_text(schedule));
 }
 

@@ -103,6 +103,7 @@ tl::expected<Played, RunError> play(const RunSettings& settings, const System& s
   const auto made = Session::create(settings, system, std::move(setup));
   if (!made) return tl::unexpected(made.error());
   Session& session = **made;
+  if (options.inspector != nullptr) session.testbed().inspect(*options.inspector);
   said = session.testbed().said();
   maelstrom::Cluster* programs = session.testbed().programs();
   std::optional<ProgramOutput> output;

@@ -26,6 +26,9 @@ namespace harness {
 namespace maelstrom {
 class Cluster;
 }
+namespace servers {
+struct Inspector;
+}
 
 // A kind of failure: the checker that reported it, the anomaly, and for a crash or an assertion which one it was. Two
 // runs that fail in the same class are taken to show the same bug.
@@ -72,6 +75,7 @@ struct PlayOptions {
   std::function<void(std::optional<checkers::Nanos>, const std::string& node, const nemesis::CrashPoint&)> on_call =
       nullptr;
   std::optional<std::vector<nemesis::FaultEvent>> faults = {};  // in place of those that the nemeses would generate
+  servers::Inspector* inspector = nullptr;                      // watches the nodes of a target file, and may stop one
 };
 
 // Executes and checks one simulated run. `settings` must be valid settings for a simulation. A run that exceeds its

@@ -54,6 +54,7 @@ class ServerTestbed : public Testbed {
     return "\nIf the node starts without --sim, it may need something that the simulator lacks: see the simulator's "
            "messages (marked WORLD) in nodes/timeline.txt (docs/guides/simulated-stores.md)";
   }
+  void inspect(servers::Inspector& inspector) override { hosts_.inspect(inspector); }
   const FileGuard& guard() const override { return hosts_.guard(); }
   std::vector<ProtectedPath> protected_paths() const override { return hosts_.protected_paths(); }
   std::optional<uint64_t> trace_hash() const override { return queue_.hash(); }

@@ -27,6 +27,9 @@ namespace harness {
 namespace maelstrom {
 class Cluster;
 }
+namespace servers {
+struct Inspector;
+}
 
 class Testbed {
  public:
@@ -69,6 +72,8 @@ class Testbed {
   // Reports each write of a built-in node to its simulated disk.
   virtual void watch_disks(const std::function<void(const node::Persist&)>& /*watcher*/) {}
   virtual maelstrom::Cluster* programs() { return nullptr; }  // null unless the harness carries the nodes' messages
+  // Only the nodes of a target file, in the simulator, report to it. Call it before they start.
+  virtual void inspect(servers::Inspector& /*inspector*/) {}
 
   // What protects the machine's files from the nodes, and the paths that it has protected so far.
   virtual const FileGuard& guard() const { return no_guard_; }

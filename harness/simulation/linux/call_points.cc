@@ -1,10 +1,13 @@
-// Names the system calls of a node at which a schedule can make it crash (nemesis/crash_point.h).
+// Names the system calls of a node at which a schedule can make it crash (nemesis/crash_point.h), or an inspector can
+// stop it (inspector.h).
+#include <sys/stat.h>
 #include <sys/syscall.h>
 
 #include <algorithm>
 
 #include "harness/simulation/linux/kernel.h"
 #include "harness/simulation/time/calls.h"
+#include "harness/simulation/time/transfers.h"
 
 namespace harness::servers {
 namespace {
@@ -59,6 +62,25 @@ std::optional<nemesis::CrashPoint> point_before(Kernel& kernel, const vtime::Cal
       row->path == kNone ? call.descriptor(row->descriptor)
                          : open_as(call, row->descriptor, call.tracee.text_at(call.tracee.argument(row->path)), false));
   return name.empty() ? std::nullopt : std::optional(nemesis::CrashPoint{.call = row->call, .file = name});
+}
+
+std::optional<NodeMoment> moment_of_write(const Inspection& inspection, const vtime::Call& call) {
+  constexpr size_t kMaxPart = 1 << 20;
+  const vtime::Tracee& tracee = call.tracee;
+  if (tracee.call() != SYS_write && tracee.call() != SYS_writev && tracee.call() != SYS_pwrite64) return std::nullopt;
+  const auto goes_to = [&written = call.first_status()](const std::filesystem::path& file) {
+    struct stat status {};
+    return ::stat(file.c_str(), &status) == 0 && status.st_dev == written.st_dev && status.st_ino == written.st_ino;
+  };
+  const bool is_log = goes_to(inspection.log);
+  if (!is_log && !goes_to(inspection.assertions)) return std::nullopt;
+  NodeMoment moment{is_log ? NodeMoment::Kind::kLog : NodeMoment::Kind::kAssertions};
+  const vtime::Buffer given{tracee.argument(1), tracee.argument(2)};
+  for (const vtime::Buffer& part : tracee.call() == SYS_writev ? buffers_in(tracee, given) : std::vector{given}) {
+    std::string bytes(std::min(part.size, kMaxPart), '\0');
+    if (tracee.read(part.begin, bytes.data(), bytes.size())) moment.text += bytes;
+  }
+  return moment;
 }
 
 }  // namespace harness::servers

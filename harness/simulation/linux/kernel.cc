@@ -167,6 +167,8 @@ Handled Kernel::handle(const Call& call) {
   if (point && !disk->logs() && is_installing(call)) point.reset();
   if (point && !is_syncing(*this, call)) is_at_crash_point = (*watcher)(user->name, *point);
   if (is_at_crash_point) return call.repeat_after({});  // it waits for good
+  if (const auto write = inspection ? moment_of_write(*inspection, call) : std::nullopt; write && holds_at(*write))
+    return Outcome::kUnsupported;
   const Handled handled = dispatch(*this, call);
   if (point && handled != Outcome::kLeft) {
     point->is_after = true;  // the kernel executes a passed call before any other

@@ -18,6 +18,7 @@
 #include "harness/base/moves.h"
 #include "harness/hosts/hosts.h"
 #include "harness/simulation/linux/disk.h"
+#include "harness/simulation/linux/inspector.h"
 #include "harness/simulation/linux/tcp.h"
 #include "harness/simulation/linux/udp.h"
 #include "harness/simulation/time/supervisor.h"
@@ -38,6 +39,13 @@ struct Sync {
 
 struct AioContext;  // aio_calls.cc
 
+// How a node or a sidecar reaches the Inspector of its run.
+struct Inspection {
+  std::function<bool(NodeMoment)> stops_at;  // adds the name and the time to the moment
+  std::function<void(const vtime::Released&)> on_stop;
+  std::filesystem::path log, assertions;  // the harness's paths to the pipe and to the file
+};
+
 struct Kernel : vtime::Extension {
   Kernel(World& its_world, const Sandbox& its_sandbox, Tcp& its_tcp, Udp& its_udp, Disk* its_disk)
       : world(its_world), sandbox(its_sandbox), tcp(its_tcp), udp(its_udp), disk(its_disk) {}
@@ -53,6 +61,14 @@ struct Kernel : vtime::Extension {
     const Socket* socket = tcp.find(inode_of_socket(descriptor));
     return std::chrono::milliseconds(socket == nullptr ? 0 : socket->option(SOL_SOCKET, SO_SNDTIMEO));
   }
+  bool is_inspected() const override { return inspection.has_value(); }
+  bool holds_at_end(const std::string& program, int code, int signal) override {
+    return holds_at(
+        {signal == 0 ? NodeMoment::Kind::kExit : NodeMoment::Kind::kSignal, program, signal == 0 ? code : signal});
+  }
+  bool holds_at(NodeMoment moment) { return is_held = inspection && inspection->stops_at(std::move(moment)); }
+  std::optional<Inspection> inspection;
+  bool is_held = false;  // it is to be handed over to the inspector
 
   vtime::Outcome refuse(const std::string& what);  // "uses io_uring"
   std::string refusal;                             // to put after the program's name
@@ -106,7 +122,8 @@ std::span<const KernelHandler> aio_handlers();   // aio_calls.cc
 inline constexpr int kNone = -1;  // in place of the index of an argument that a call does not have
 // Opens a path as the program would. A link such as `current -> /dev/shm/n1/data/v2` leads elsewhere for the harness.
 Fd open_as(const vtime::Call& call, int folder_argument, const std::filesystem::path& given, bool follows = true);
-std::optional<nemesis::CrashPoint> point_before(Kernel& kernel, const vtime::Call& call);  // call_points.cc
+std::optional<nemesis::CrashPoint> point_before(Kernel& kernel, const vtime::Call& call);          // call_points.cc
+std::optional<NodeMoment> moment_of_write(const Inspection& inspection, const vtime::Call& call);  // call_points.cc
 
 // A write to a descriptor. `offset` is negative for the descriptor's own position. `flags` are those of pwritev2(2).
 struct FileWrite {

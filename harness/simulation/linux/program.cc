@@ -73,6 +73,17 @@ void Program::terminate() {
                                    [this](pid_t process) { return kernel_.write_to_signalfd(process, SIGTERM, 0); });
 }
 
+bool Program::stops_at(NodeMoment::Kind kind) {
+  if (!kernel_.holds_at({kind})) return false;
+  hand_over();
+  return true;
+}
+
+void Program::hand_over() {
+  if (!has_ended() && started_->supervisor->has_processes())
+    kernel_.inspection->on_stop(started_->supervisor->release());
+}
+
 void Program::wake_by(Instant time) {
   if (time >= due_) return;
   due_ = time;
@@ -89,6 +100,7 @@ void Program::take_turn() {
   const auto rest =
       started_->supervisor->run({monotonic, clock_.wall(world.time()) + monotonic % std::chrono::milliseconds(1)},
                                 [this] { return std::exchange(kernel_.user->has_sent, false); });
+  if (kernel_.is_held) return hand_over();
   if (!rest.refusal.empty()) {
     const std::string thread = started_->supervisor->describe_last_thread();
     const std::string why =
@@ -96,6 +108,7 @@ void Program::take_turn() {
     // Its first start has shown that it can run here. But it may rightly repeat a call until its disk works again.
     if (!rest.is_busy || !kernel_.recovery_time || kernel_.disk->has_errors())
       return world.refuse(kernel_.user->name + " " + why);
+    if (stops_at(NodeMoment::Kind::kEndlessLoop)) return;
     endless_loop_ = why;
   }
   kernel_.user->busy_until = clock_.when(rest.reached);

@@ -6,6 +6,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "harness/simulation/linux/kernel.h"
@@ -28,6 +29,9 @@ class Program : public Io::Program {
   std::vector<std::string> describe_threads() { return started_->supervisor->describe_threads(); }
   bool set_paused(bool paused);  // returns whether that was a change
   void terminate();              // sends SIGTERM; an exit then counts as `killed`
+  void inspect(Inspection inspection) { kernel_.inspection = std::move(inspection); }
+  // Tells the inspector, if there is one, and hands the program over to it if it asks for that. Returns whether it did.
+  bool stops_at(NodeMoment::Kind kind);
   const std::string& crashed_in() const { return kernel_.crashed_in; }
   const std::string& endless_loop() const {
     return endless_loop_;
@@ -40,6 +44,7 @@ class Program : public Io::Program {
   void reap();
   void wake_by(Instant time);
   void take_turn();
+  void hand_over();
   void wake_neighbours() const;
 
   Kernel kernel_;

@@ -94,6 +94,8 @@ Hosts::Status ServerHosts::start(const std::string& name, const std::vector<std:
   process.program = make_program(name, *process.machine);
   process.program->account = processes_.contains(storage_of(name)) ? "nodes" : "sidecars";
   process.program->on_end = [this, name] { report_end(name); };
+  if (inspector_ != nullptr) process.program->inspect(inspection_of(name));
+  process.program->stops_at(NodeMoment::Kind::kStart);
   const Fd nothing = open_to_read("/dev/null");
   const int output = process.output.writer.get();
   const std::string variable = assertion_variable(hosts_.front().assertions, name, starts_[name]);
@@ -105,6 +107,29 @@ Hosts::Status ServerHosts::start(const std::string& name, const std::vector<std:
                                  .search_path = true,
                                  .limits = setup_.limits},
                                 seed_for(name));
+}
+
+void ServerHosts::inspect(Inspector& inspector) {
+  inspector_ = &inspector;
+  for (size_t i = 0; i < hosts_.size(); ++i)
+    inspector.data[hosts_[i].name] = sandbox_.disk_of(i, hosts_[i].name) / Disk::kData;
+}
+
+// For the next start of this process.
+Inspection ServerHosts::inspection_of(const std::string& name) {
+  const Process& process = processes_.at(name);
+  const auto stops_at = [this, name, host = process.machine->ip - Network::kFirstNode,
+                         start = starts_[name]](NodeMoment moment) {
+    moment.process = name;
+    moment.node = hosts_[host].name;
+    moment.start = start;
+    moment.time = world_.time();
+    if (!world_.refusal().empty() || !inspector_->stops_at(moment)) return false;
+    world_.refuse(name + " was stopped for inspection");
+    return true;
+  };
+  return {stops_at, inspector_->on_stop, fmt::format("/proc/self/fd/{}", process.output.writer.get()),
+          assertion_file(assertions(), name, starts_[name])};
 }
 
 Hosts::Status ServerHosts::open_log(const std::string& name) {
@@ -179,6 +204,7 @@ void ServerHosts::report_end(const std::string& name) {
   servers::Program& program = *processes_.at(name).program;
   const Subprocess::End end = program.kill();
   copy_to_logs(name);
+  if (!end.killed) program.stops_at(NodeMoment::Kind::kCrash);
   const auto last = std::ranges::find(denials_.rbegin(), denials_.rend(), name, &Denial::process);
   const bool has_other_reason = end.killed || (end.signal == 0 && processes_.at(name).machine->disk->has_errors());
   if (!has_other_reason && last != denials_.rend() && world_.time() < *main_began_ + last->time + kTimeToStumble) {
@@ -218,6 +244,12 @@ tl::expected<Fd, int> ServerHosts::connect(const sockaddr_in& address) {
 void ServerHosts::before_faults() {
   main_began_ = world_.time();
   for (Machine& machine : machines_) machine.disk->begin_to_log();
+  if (inspector_ == nullptr || !inspector_->alarm) return;
+  world_.at(*main_began_ + *inspector_->alarm, [this] {
+    for (const auto& [name, process] : processes_) {
+      if (process.runs()) process.program->stops_at(NodeMoment::Kind::kAlarm);
+    }
+  });
 }
 
 Hosts::Status ServerHosts::cut_power() {

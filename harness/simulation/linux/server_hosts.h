@@ -6,6 +6,7 @@
 //   program.h   one program under harness/vtime, to whose system calls kernel.h adds
 //   network.h   the links, under tcp.h and udp.h
 //   disk.h      the disk of a host
+//   inspector.h stops a node for a debugger
 #pragma once
 
 #include <deque>
@@ -53,6 +54,7 @@ class ServerHosts : public Hosts, public Io {
   void before_faults() override;
   bool is_running(const std::string& process) const override { return processes_.at(process).runs(); }
   void watch_calls(const CallWatcher& watcher) override { call_watcher_ = watcher; }
+  void inspect(Inspector& inspector);  // before any node starts; it must outlive this object
   Status cut_power() override;
   void stop_all(std::chrono::milliseconds /*grace*/) override { (void)cut_power(); }
 
@@ -101,6 +103,7 @@ class ServerHosts : public Hosts, public Io {
   std::unique_ptr<servers::Program> make_program(const std::string& name, Machine& machine);
   uint64_t seed_for(const std::string& name);
   Status open_log(const std::string& name);
+  Inspection inspection_of(const std::string& name);
   void copy_to_logs(const std::string& name);
   bool note_withheld(const std::string& name, const std::string& what);
   void note_removal(const std::string& path);
@@ -128,6 +131,7 @@ class ServerHosts : public Hosts, public Io {
   std::set<std::string> refused_removals_;
   std::optional<Instant> main_began_;
   CallWatcher call_watcher_;
+  Inspector* inspector_ = nullptr;
   std::vector<servers::Program*> programs_;
   std::map<std::string, Process> processes_;
 };

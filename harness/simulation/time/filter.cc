@@ -58,7 +58,7 @@ tl::expected<FilterCode, std::string> supervising_filter(const std::vector<CallR
       rules.push_back(*given);
     } else if (!is_extended && (call == SYS_rseq || call == SYS_clone3 || call == SYS_io_uring_setup)) {
       rules.push_back({call, SCMP_ACT_ERRNO(ENOSYS)});  // libraries try these all the time, so they fail without a stop
-    } else {
+    } else if (call != SYS_exit_group) {  // that one stops, so that a debugger can see a process before it ends
       const auto passing = rules_that_pass(call, is_extended || handler_of(call) != nullptr);
       rules.insert(rules.end(), passing.begin(), passing.end());
     }

@@ -133,6 +133,12 @@ void Scheduler::reap_killed() {
   }
 }
 
+void Scheduler::forget_threads() {
+  ready_.clear();
+  waiting_.clear();
+  threads_.clear();
+}
+
 void Scheduler::leave_alone(Thread& thread) {
   const Process& process = *thread.process;
   for (auto next_one = threads_.begin(); next_one != threads_.end();) {

@@ -124,6 +124,7 @@ class Scheduler {
   // Waits for the end of a process that is dying or whose threads have all ended, and removes it.
   void reap(Process& process);
   void reap_killed();
+  void forget_threads();  // when they are no longer traced
   // Removes all other threads of this thread's process. Call this after exec, which has ended those threads.
   void leave_alone(Thread& thread);
   std::list<Process>& processes() { return processes_; }

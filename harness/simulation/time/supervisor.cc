@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <cassert>
 #include <csignal>
+#include <filesystem>
 #include <thread>
 
 #include "harness/base/printable.h"
@@ -140,6 +141,7 @@ class PtraceSupervisor final : public Supervisor {
   }
   bool is_alive() override { return scheduler_.find_process(first_) != nullptr; }
   bool has_processes() override { return !scheduler_.processes().empty(); }
+  Released release() override { return release_processes(scheduler_, last_thread_); }
 
   std::string describe_last_thread() override {
     const auto is_last = [this](const Thread& each) { return each.tracee.id() == last_thread_; };
@@ -199,7 +201,17 @@ class PtraceSupervisor final : public Supervisor {
     const uint64_t signal = signal_bit(info.si_signo) & kOfProcessor;
     if (extension_ != nullptr && signal != 0 && info.si_code > 0 &&
         (signal_state_of(thread.tracee.id()).caught & signal) == 0)
-      extension_->note_crash(function_at(thread.tracee.id(), thread.tracee.registers.rip));
+      extension_->note_crash(code_at(thread.tracee.id(), thread.tracee.registers.rip).function);
+  }
+
+  // The thread is about to exit with `code`, or to get `signal`.
+  bool is_held_at_end(const Thread& thread, int code, int signal) {
+    if (extension_ == nullptr || !extension_->is_inspected()) return false;
+    const SignalState state = signal_state_of(thread.tracee.id());
+    if (signal != 0 && ((state.caught | state.without_effect) & signal_bit(signal)) != 0) return false;
+    std::error_code ignored;
+    const auto program = std::filesystem::read_symlink("/proc/" + std::to_string(thread.tracee.id()) + "/exe", ignored);
+    return extension_->holds_at_end(program.filename(), code, signal);
   }
 
   Outcome refuse(std::string why) {
@@ -303,7 +315,9 @@ class PtraceSupervisor final : public Supervisor {
     thread.tracee.load_registers();
     switch (const int event = status >> 16) {
       case PTRACE_EVENT_SECCOMP:  // before the first exec, system calls are the harness's own, so let them through
-        return thread.process->clock == nullptr ? Outcome::kPassed : on_call({scheduler_, thread});
+        if (thread.process->clock == nullptr) return Outcome::kPassed;
+        if (thread.tracee.call() != SYS_exit_group) return on_call({scheduler_, thread});
+        return is_held_at_end(thread, thread.tracee.int_argument(0) & 0xff, 0) ? refuse("is held") : Outcome::kPassed;
       case PTRACE_EVENT_EXEC:
         return on_exec(thread);
       case PTRACE_EVENT_CLONE:
@@ -314,6 +328,7 @@ class PtraceSupervisor final : public Supervisor {
         return on_interrupt(thread);
       default:
         if (WSTOPSIG(status) == SIGSEGV && answer_rdtsc(thread.tracee)) return Outcome::kAnswered;
+        if (is_held_at_end(thread, 0, WSTOPSIG(status))) return refuse("is held");
         signal_to_deliver_ = WSTOPSIG(status);
         if (siginfo_t info{}; ::ptrace(PTRACE_GETSIGINFO, thread.tracee.id(), 0L, &info) == 0) {
           note_if_fatal(thread, info);

@@ -7,6 +7,7 @@
 //   call_table.h  passes, denies or refuses every other call, and says why; argument_table.h does that for flags
 //   scheduler.h   runs one thread at a time, until it waits; advances time when all threads wait
 //   watchdog.h    detects a thread that never waits
+//   release.h     hands the program over to a debugger
 //
 // File I/O is real. Threads are switched only at system calls, so data races between two calls never show.
 #pragma once
@@ -22,6 +23,7 @@
 
 #include "harness/base/call_filter.h"
 #include "harness/base/subprocess.h"
+#include "harness/simulation/time/release.h"
 
 namespace harness::vtime {
 
@@ -49,6 +51,11 @@ class Extension {
   virtual void note_crash(const std::string& function) = 0;  // a signal from the processor is about to end a process
   virtual std::chrono::seconds max_busy_time() const = 0;    // see watchdog.h
   virtual std::chrono::milliseconds send_timeout(const Fd& descriptor) = 0;  // 0 if it has none
+
+  // If it is inspected, holds_at_end() is called before a process of `program` exits with `code`, or dies of `signal`.
+  // Returning true keeps the process as it is, and makes run() return a refusal.
+  virtual bool is_inspected() const = 0;
+  virtual bool holds_at_end(const std::string& program, int code, int signal) = 0;
 };
 
 // Only the thread that started the program may call or destroy its Supervisor.
@@ -87,6 +94,9 @@ class Supervisor {
   // ran last, and is empty if that has ended.
   virtual std::string describe_last_thread() = 0;
   virtual std::vector<std::string> describe_threads() = 0;
+
+  // Ends the supervision. The processes are still killed when this object is destroyed. It needs has_processes().
+  virtual Released release() = 0;
 
   // Whether the process that start() launched still exists.
   virtual bool is_alive() = 0;

@@ -22,11 +22,11 @@ std::vector<Entry> elf_entries(std::istream& file, uint64_t offset, uint64_t cou
   return entries;
 }
 
-std::string symbol_at(std::ifstream file, uint64_t offset) {
+// Also sets `address` to that of the offset.
+std::string symbol_at(std::ifstream file, uint64_t offset, uint64_t& address) {
   const auto header = elf_entries<Elf64_Ehdr>(file, 0, 1);
   if (header.empty()) return "";
   const auto sections = elf_entries<Elf64_Shdr>(file, header[0].e_shoff, header[0].e_shnum);
-  uint64_t address = 0;
   for (const Elf64_Shdr& code : sections) {
     if ((code.sh_flags & SHF_EXECINSTR) != 0 && offset - code.sh_offset < code.sh_size)
       address = code.sh_addr + offset - code.sh_offset;
@@ -53,7 +53,7 @@ std::string demangled(const std::string& symbol) {
 
 }  // namespace
 
-std::string function_at(pid_t process, uint64_t address) {
+CodePlace code_at(pid_t process, uint64_t address) {
   const std::string own = "/proc/" + std::to_string(process);
   std::ifstream maps(own + "/maps");
   for (std::string line; std::getline(maps, line);) {
@@ -62,10 +62,12 @@ std::string function_at(pid_t process, uint64_t address) {
     if (std::sscanf(line.c_str(), "%lx-%lx %*s %lx", &begin, &end, &offset) != 3 || address < begin || address >= end ||
         path == std::string::npos)
       continue;
-    const std::string symbol = symbol_at(std::ifstream(own + "/root" + line.substr(path)), offset + address - begin);
-    return symbol.empty() ? line.substr(line.rfind('/') + 1) : demangled(symbol);
+    CodePlace place{"", own + "/root" + line.substr(path)};
+    const std::string symbol = symbol_at(std::ifstream(place.file), offset + address - begin, place.address);
+    place.function = symbol.empty() ? line.substr(line.rfind('/') + 1) : demangled(symbol);
+    return place;
   }
-  return "";
+  return {};
 }
 
 }  // namespace harness::vtime

@@ -8,7 +8,11 @@
 
 namespace harness::vtime {
 
-// The function at this address of the process. Without symbols it is the name of the file, and without a file "".
-std::string function_at(pid_t process, uint64_t address);
+struct CodePlace {
+  std::string function;  // without symbols it is the name of the file, and without a file ""
+  std::string file;      // our path to the program or library, while the process exists
+  uint64_t address = 0;  // as the symbols of that file count
+};
+CodePlace code_at(pid_t process, uint64_t address);
 
 }  // namespace harness::vtime
