@@ -85,6 +85,10 @@ std::string stable_words(const std::string& message) {
   return excerpt(join(kept, " "));
 }
 
+bool is_witness_of(const Witness& witness, const NodeExit& exit) {
+  return witness.kind() == anomaly_of(exit) && witness.signature == signature_of(exit);
+}
+
 Result check_crashes(const CheckerInput& input) {
   const History& history = input.history;
   Result result = result_of("crashes", input.promises.crashes.text);

@@ -1,4 +1,4 @@
-// Collects violations that have a Witness::signature.
+// Violations that have a Witness::signature.
 #pragma once
 
 #include <set>
@@ -13,6 +13,9 @@ namespace checkers {
 // Leaves out what differs between two messages from one place in a program: folders, and words with digits, such as
 // times and addresses.
 std::string stable_words(const std::string& message);
+
+// Whether the checker `crashes` would report this exit with the anomaly and the signature of `witness` (crashes.cc).
+bool is_witness_of(const Witness& witness, const NodeExit& exit);
 
 // As with Findings, the first few witnesses are kept. So is the first of each signature, or a frequent bug would hide a
 // rare one.

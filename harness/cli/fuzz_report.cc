@@ -184,10 +184,13 @@ void print_why_long(Terminal& terminal, const Smallest& smallest, const std::str
 }
 
 void print_files_of_finding(Terminal& terminal, const std::filesystem::path& folder, const std::string& indent) {
-  for (const std::filesystem::path file : {"story.txt", "report.html", "messages.svg", "nodes/timeline.txt"}) {
+  for (const std::filesystem::path file :
+       {"story.txt", "stack.txt", "report.html", "messages.svg", "nodes/timeline.txt"}) {
     if (std::error_code ignored; !folder.empty() && std::filesystem::exists(folder / file, ignored))
       terminal.print_line(fmt::format("{}{}  {}", indent, file.stem().string(), shown(folder / file)));
   }
+  if (std::error_code ignored; !folder.empty() && std::filesystem::exists(folder / "stack.txt", ignored))
+    terminal.print_line(fmt::format("{}debug  {} debug {}", indent, program_name(), shell_quoted(shown(folder))));
 }
 
 CampaignProgress progress_on(Terminal& terminal) {

@@ -87,10 +87,12 @@ std::vector<nemesis::CrashSite> sites_of_turn(std::vector<nemesis::CrashSite> si
 }
 
 // A power cut does the most harm just before the first answer, when the store takes its files to be complete.
-void aim_at_first_start(const std::vector<nemesis::CrashSite>& sites, const SwarmFrame& frame, RunSettings& s, Random& random) {
+void aim_at_first_start(const std::vector<nemesis::CrashSite>& sites, const SwarmFrame& frame, RunSettings& s,
+                        Random& random) {
   if (!random.chance(50)) return;
   const nemesis::CrashSite* site = &one_of(sites, random);
-  const bool cuts = may_crash_by(FaultAction::kCutPower, frame, s) && (needs_power_cut(*site) || !allows(frame, "kill") || random.chance(50));
+  const bool cuts = may_crash_by(FaultAction::kCutPower, frame, s) &&
+                    (needs_power_cut(*site) || !allows(frame, "kill") || random.chance(50));
   if (cuts && sites.back().point.call == nemesis::CrashPoint::Call::kAnswer && random.chance(40)) site = &sites.back();
   s.first_start_crash.emplace(site->point).nth = between(1, site->point.nth, random);
   if (cuts) s.first_start_action = FaultAction::kCutPowerAtStart;

@@ -55,6 +55,7 @@ class ServerTestbed : public Testbed {
            "messages (marked WORLD) in nodes/timeline.txt (docs/guides/simulated-stores.md)";
   }
   void observe(const NodeObserver& observer) override { hosts_.observe(observer); }
+  void inspect(servers::Inspector& inspector) override { hosts_.inspect(inspector); }
   const FileGuard& guard() const override { return hosts_.guard(); }
   std::vector<ProtectedPath> protected_paths() const override { return hosts_.protected_paths(); }
   std::optional<uint64_t> trace_hash() const override { return queue_.hash(); }

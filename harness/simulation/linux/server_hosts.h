@@ -6,6 +6,7 @@
 //   program.h   one program under harness/vtime, to whose system calls kernel.h adds
 //   network.h   the links, under tcp.h and udp.h
 //   disk.h      the disk of a host
+//   inspector.h stops a node for a debugger
 #pragma once
 
 #include <deque>
@@ -55,6 +56,7 @@ class ServerHosts : public Hosts, public Io {
   bool is_running(const std::string& process) const override { return processes_.at(process).runs(); }
   void watch_calls(const CallWatcher& watcher) override;
   void observe(NodeObserver observer);
+  void inspect(Inspector& inspector);  // before any node starts; it must outlive this object
   Status cut_power() override;
   void stop_all(std::chrono::milliseconds /*grace*/) override { (void)cut_power(); }
 
@@ -103,6 +105,7 @@ class ServerHosts : public Hosts, public Io {
   std::unique_ptr<servers::Program> make_program(const std::string& name, Machine& machine);
   uint64_t seed_for(const std::string& name);
   Status open_log(const std::string& name);
+  Inspection inspection_of(const std::string& name);
   void copy_to_logs(const std::string& name);
   bool note_withheld(const std::string& name, const std::string& what);
   void note_removal(const std::string& path);
@@ -131,6 +134,7 @@ class ServerHosts : public Hosts, public Io {
   std::optional<Instant> main_began_;
   NodeObserver observer_;
   CallWatcher call_watcher_;  // also calls the observer
+  Inspector* inspector_ = nullptr;
   std::vector<servers::Program*> programs_;
   std::map<std::string, Process> processes_;
 };

@@ -30,7 +30,7 @@ def test_a_late_compaction_is_crashed_and_its_finding_repeats_alone(store):
     [found] = store(LATE).search(flags, INVALID)["found"]
     assert found["name"] == BY_COMPACTION and "before rename new" in found["from"]
     assert store.search(flags, INVALID)["found"] == [found], "one worker's search repeats"
-    alone = f"--seed {found['first_seed']} --runs 1 --from {shlex.quote(found['from'])}"
+    alone = f"--nemesis kill --seed {found['first_seed']} --runs 1 --from {shlex.quote(found['from'])}"
     assert names(store.search(alone, INVALID)["found"]) == {BY_COMPACTION}
     merged = store.harness("fuzz merge store --target mystore.toml --shrink-time 1s --json", expect=INVALID).json
     store.harness("run --sim --schedule", merged["found"][0]["folder"], expect=INVALID)
