@@ -46,7 +46,7 @@ def search_of(store: Store) -> Search:
 
 
 def print_hit(search: Search, bug: str, found: Any) -> None:
-    print(f"{bug:24}{search.seconds:8.0f}{found['first_seed']:>7}", end="", flush=True)
+    print(f"{bug:24}{search.seconds:8.0f}{found['first_seed']:>7}{search.naming:8.0f}", end="", flush=True)
     shrinking, small = search.shrink(found, flags.shrink_time, flags.store)
     if small:
         lines = small.get("smallest", {}).get("lines_after", "-")
@@ -70,7 +70,7 @@ def find(store: Store, wanted: dict[str, str], limit: float) -> float:
     return search.seconds
 
 
-print(f"{'':24} seconds  seeds  lines  shrinking  found as")
+print(f"{'':24} seconds  seeds  naming  lines  shrinking  found as")
 for each in STORES:
     bugs = {name: pattern for name, pattern in each.bugs.items() if re.search(flags.only, name)}
     if bugs and each.conda and not (ROOT / "build/conda" / each.conda).exists():

@@ -25,7 +25,8 @@ class Search:
     flags: Sequence[object]
     environment: dict[str, str] = field(default_factory=dict)
     seconds: float = 0  # the processor time that findings() has used so far
-    seeds: int = 0  # and the seeds that it has tried
+    naming: float = 0  # not included: the replays that have found out which faults they need
+    seeds: int = 0  # that it has tried
 
     def run(self, *more: object, store: Path | None = None) -> tuple[float, Any]:
         """Returns the processor seconds and the results. Findings are kept only if there is a `store`."""
@@ -43,7 +44,9 @@ class Search:
         while self.seconds < max_seconds:  # --time is wall time, of which a busy machine needs more
             left = f"{max_seconds - self.seconds + 1:.0f}s"
             spent, results = self.run("--first-only", "--shrink-time=0s", "--seed", first_seed + self.seeds, "--time", left)
-            self.seconds += spent
+            naming = results.get("processor_seconds", {}).get("replays", 0)
+            self.seconds += spent - naming
+            self.naming += naming
             self.seeds += results["seeds"]
             yield from results["found"]
 

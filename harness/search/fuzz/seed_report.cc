@@ -114,8 +114,10 @@ SeedReport run_seed(const SwarmFrame& frame, const SearchStrategy& strategy, uin
   report.moments.clear();  // a replay of its beginning might only fail again
   report.stage = kNaming;
   so_far(report);
+  take_processor_times();
   report.failures.clear();
   for (const NamedFinding& finding : findings_of(settings, system, *played)) report.failures.push_back(finding.failure);
+  for (const auto& [account, time] : take_processor_times()) report.processor_times["replays"].used += time.used;
   report.crashes.resize(report.failures.size());
   report.stage = Signals::interrupted() ? kInterrupted : kDone;
   return report;
