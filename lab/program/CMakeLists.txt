@@ -15,6 +15,7 @@ add_harness(harness-lab
   sandbox.cc
   stages.cc
   submission.cc
+  variant.cc
   work.cc)
 target_link_libraries(harness-lab PRIVATE PkgConfig::tomlplusplus)
 compile_as(cold harness-lab)

@@ -45,6 +45,19 @@ tl::expected<Bundle, std::string> derive(const Exercise& exercise, const std::st
   return std::move(files);
 }
 
+tl::expected<Bundle, std::string> all_files_in(const fs::path& folder) {
+  Bundle files;
+  std::error_code error;
+  fs::recursive_directory_iterator entry(folder, fs::directory_options::follow_directory_symlink, error);
+  for (; !error && entry != fs::recursive_directory_iterator(); entry.increment(error)) {
+    if (std::error_code ignored; entry->is_directory(ignored)) continue;
+    if (auto added = add_file(files, entry->path().lexically_relative(folder), *entry); !added)
+      return tl::unexpected(added.error());
+  }
+  if (error) return tl::unexpected(fmt::format("{}: {}", folder.string(), error.message()));
+  return files;
+}
+
 tl::unexpected<std::string> no_starters(const Exercise& exercise) {
   return tl::unexpected(fmt::format("exercise {} has no starter: {} has no folder of a language", exercise.number,
                                     exercise.starters_folder().string()));
@@ -57,25 +70,23 @@ bool is_source_file(const fs::path& file) {
   return !file.filename().native().starts_with('.') && std::ranges::count(kExtensions, file.extension().native()) > 0;
 }
 
-tl::expected<void, std::string> write_code(const Exercise& exercise, const std::string& language, Code code,
-                                           const fs::path& to) {
+tl::expected<Bundle, std::string> read_code(const Exercise& exercise, const std::string& language, Code code) {
+  if (code == Code::kSolution && exercise.personal())
+    return tl::unexpected(
+        fmt::format("--solution: in exercise {}, each student has a different task", exercise.number));
   const std::vector<std::string> languages = exercise.languages();
   if (languages.empty()) return no_starters(exercise);
   if (std::ranges::count(languages, language) == 0) {
     return tl::unexpected(fmt::format("--language {}: exercise {} can be done in {}", language, exercise.number,
                                       fmt::join(languages, ", ")));
   }
-  if (exercise.derived())
-    return derive(exercise, language, code).and_then([&to](const Bundle& files) { return write_folder(files, to); });
+  if (exercise.derived()) return derive(exercise, language, code);
   const fs::path from = exercise.folder / (code == Code::kStarter ? "start" : "solutions") / language;
-  std::error_code error;
-  if (code == Code::kSolution && !fs::exists(from, error)) {
+  if (std::error_code ignored; code == Code::kSolution && !fs::exists(from, ignored)) {
     return tl::unexpected(fmt::format("--solution: this lab has no solution of exercise {} in {}; exports have none",
                                       exercise.number, language));
   }
-  fs::copy(from, to, fs::copy_options::recursive, error);
-  if (error) return tl::unexpected(fmt::format("{}: {}", to.string(), error.message()));
-  return {};
+  return all_files_in(from);
 }
 
 tl::expected<void, std::string> add_derived_starters(Bundle& bundle, const Exercise& exercise) {

@@ -16,9 +16,8 @@ enum class Code { kStarter, kSolution };
 // True for a Python, JavaScript, Go or C++ source file that is not hidden.
 bool is_source_file(const std::filesystem::path& file);
 
-// Writes the code in one language, with its lab.toml, into an existing folder.
-tl::expected<void, std::string> write_code(const Exercise& exercise, const std::string& language, Code code,
-                                           const std::filesystem::path& to);
+// The files of the code in one language, with its lab.toml.
+tl::expected<Bundle, std::string> read_code(const Exercise& exercise, const std::string& language, Code code);
 
 // Adds the folder start/ that students get, if the exercise derives its starters.
 tl::expected<void, std::string> add_derived_starters(Bundle& bundle, const Exercise& exercise);

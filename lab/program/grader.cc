@@ -120,7 +120,7 @@ class Grader {
     const fs::path room = fs::canonical(scratch_.path()) / std::to_string(number);
     fs::create_directory(room);
     fs::permissions(room, fs::perms::owner_all);
-    const std::string header = text_of(exercise_.folder / "start/c++" / kPartHeader);
+    const std::string header = text_of(exercise_.starters_folder() / "c++" / kPartHeader);
     const std::vector<Starter> starters = starters_of(exercise_);
     const auto checks = read_checks(exercise_);
     if (!checks) return report("error", checks.error());

@@ -24,6 +24,7 @@
 #include "lab/program/grade_formats.h"
 #include "lab/program/grader.h"
 #include "lab/program/handout.h"
+#include "lab/program/variant.h"
 
 namespace harness {
 
@@ -49,6 +50,7 @@ struct LabFlags {
   int number = 0;
   std::string language = "python";
   std::string student;
+  std::optional<std::string> variant;
   std::string to = ".";
   std::string work;
   std::vector<std::string> submissions;
@@ -131,8 +133,11 @@ int start_exercise(const LabFlags& flags) {
   const std::vector<std::string> languages = exercise->languages();
   const std::string language = languages.size() == 1 ? languages.front() : flags.language;
   const std::string student = flags.student.empty() ? usual_student() : flags.student;
-  const lab::Code code = flags.solution ? lab::Code::kSolution : lab::Code::kStarter;
-  const auto work = lab::start_work(*exercise, language, code, student, flags.to);
+  const auto code =
+      flags.variant ? lab::read_variant(*exercise, *flags.variant)
+                    : lab::read_code(*exercise, language, flags.solution ? lab::Code::kSolution : lab::Code::kStarter);
+  if (!code) return complain(kBadArguments, code.error());
+  const auto work = lab::start_work(*exercise, *code, student, flags.to);
   if (!work) return complain(kBadArguments, work.error());
   Terminal terminal(stdout);
   terminal.print_line(fmt::format("  {}  start with README.md and prediction.txt in that folder; then run",
@@ -504,6 +509,9 @@ CarryOut add_lab(CLI::App& app) {
   start->add_option("--student", f.student, "the student's name (default: the user's name; for root, a random one)")
       ->type_name("NAME");
   start->add_flag("--solution", f.solution, "for teachers: write the reference solution instead of the skeleton");
+  start->add_option("--variant", f.variant, "for teachers: write this wrong solution, such as lazy or nearly")
+      ->type_name("NAME")
+      ->excludes("--solution", "--language");
   start->add_option("--to", f.to, "where to create the new folder")->type_name("DIR")->capture_default_str();
 
   CLI::App* check = add("check", "test your solution, and show the first guarantee that it violates",

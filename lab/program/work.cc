@@ -2,12 +2,10 @@
 
 #include <fmt/format.h>
 
-#include <fstream>
 #include <sstream>
 
 #include "checkers/value.h"
 #include "harness/report/terminal.h"
-#include "harness/session/results/store.h"
 #include "harness/systems/program/toml_fields.h"
 #include "lab/program/answers.h"
 #include "lab/program/limited_run.h"
@@ -57,31 +55,28 @@ tl::expected<Work, std::string> read_work(const fs::path& folder) {
   return work;
 }
 
-tl::expected<fs::path, std::string> start_work(const Exercise& exercise, const std::string& language, Code code,
-                                               const std::string& student, const fs::path& folder) {
-  if (code == Code::kSolution && exercise.personal())
-    return tl::unexpected(
-        fmt::format("--solution: in exercise {}, each student has a different task", exercise.number));
+tl::expected<fs::path, std::string> start_work(const Exercise& exercise, Bundle code, const std::string& student,
+                                               const fs::path& folder) {
   fs::path to = (folder / exercise.name()).lexically_normal();
   std::error_code error;
   if (fs::exists(to, error)) {
     return tl::unexpected(
         fmt::format("{} already exists: continue there, or choose another folder with --to", to.string()));
   }
-  fs::create_directories(to, error);
-  if (!error) fs::copy(exercise.folder / "README.md", to, error);
-  if (const auto copied = error ? failed(to, error) : write_code(exercise, language, code, to); !copied) {
+  Bundle files = std::move(code);
+  if (auto added = add_file(files, "README.md", exercise.folder / "README.md"); !added)
+    return tl::unexpected(added.error());
+  std::string& work = files[Work::kFile];
+  work += fmt::format("lab = {}\nstudent = {}\n", checkers::to_json(exercise.folder.parent_path().string()),
+                      checkers::to_json(student));
+  if (exercise.kind == "answers" && exercise.schedule.empty()) work += fmt::format("seed = {}\n", seed_of(student));
+  files[Work::kPrediction] = question(exercise.predict);
+  if (!exercise.schedule.empty()) files[kPersonalSchedule] = schedule_for(exercise, student);
+  if (fs::create_directories(to, error); error) return failed(to, error);
+  if (const auto written = write_folder(files, to); !written) {
     fs::remove_all(to, error);
-    return tl::unexpected(copied.error());
+    return tl::unexpected(written.error());
   }
-  std::ofstream work(to / Work::kFile, std::ios::app);
-  work << "lab = " << checkers::to_json(exercise.folder.parent_path().string()) << '\n';
-  work << "student = " << checkers::to_json(student) << '\n';
-  if (exercise.kind == "answers" && exercise.schedule.empty()) work << "seed = " << seed_of(student) << '\n';
-  auto written = write_file(to / Work::kPrediction, question(exercise.predict));
-  if (written && !exercise.schedule.empty())
-    written = write_file(to / kPersonalSchedule, schedule_for(exercise, student));
-  if (!written) return tl::unexpected(written.error());
   return to;
 }
 

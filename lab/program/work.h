@@ -26,9 +26,9 @@ struct Work {
 tl::expected<Work, std::string> read_work(const std::filesystem::path& folder);
 
 // Creates the work folder `folder`/NN-name with the code, the instructions and prediction.txt. Returns an error
-// if that folder exists, or if the exercise has no such code in `language`.
-tl::expected<std::filesystem::path, std::string> start_work(const Exercise& exercise, const std::string& language,
-                                                            Code code, const std::string& student,
+// if that folder exists.
+tl::expected<std::filesystem::path, std::string> start_work(const Exercise& exercise, Bundle code,
+                                                            const std::string& student,
                                                             const std::filesystem::path& folder);
 
 // The lines of a file that are neither empty nor comments, joined into one; "" if it has none, or is missing.

@@ -43,9 +43,9 @@ def starter(exercise, language, work):
 
 
 def solution(exercise, name, work):
-    """Like starter(). `name` is a language, or another folder of the exercise's solutions/."""
-    if source_of(exercise) and name in LANGUAGES:
-        return derived(exercise, f"--language {name} --solution", work)
+    """Like starter(). `name` is a language, a variant, or another folder of the exercise's solutions/."""
+    if source_of(exercise):
+        return derived(exercise, f"--language {name} --solution" if name in LANGUAGES else f"--variant {name}", work)
     return shutil.copytree(exercise / "solutions" / name, work)
 
 

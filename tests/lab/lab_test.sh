@@ -6,9 +6,13 @@
 # The students' export is a working lab, and contains no solution.
 "$harness" lab export students --lab "$lab" >/dev/null
 [[ -z $(find students -name solutions -o -name teacher.md) ]] || fail "students see: $(find students -name solutions)"
-while IFS= read -r -d '' solution; do
-  ! find students -type f -exec cmp --quiet "$solution" {} \; -print | grep . || fail "students have $solution"
-done < <(find "$lab"/*/solutions/{python,c++} -type f ! -name lab.toml ! -name '*.h' -print0)
+for number in {2..13}; do
+  "$harness" lab start "$number" --solution --lab "$lab" --to solved >/dev/null
+done
+for solution in solved/*/*.{py,cc}; do
+  ! find students/lab -type f -name "${solution##*/}" -exec cmp --quiet "$solution" {} \; -print | grep . ||
+    fail "students have $solution"
+done
 mkdir -p own/.git && cp -rL "$lab"/01-* own && touch own/.git/HEAD own/teacher.md~
 "$harness" lab export of-own --lab own >/dev/null
 [[ $(ls -A of-own/lab) == 01-lost-milk && ! -e students/lab/program ]] || fail "students see: $(ls -A of-own/lab students/lab)"
@@ -45,7 +49,7 @@ cp -r "$scratch/one" "$scratch/copied"
 says 0 "one and copied both submitted" "$harness" lab grade 14 "$scratch"/{one,copied} --lab "$lab"
 
 # In the C++ exercises the student writes a plug-in for the node. Its source must be short enough to read in one go.
-for part in "$lab"/*/{start,solutions}/c++/part.h; do
+for part in "$scratch"/{students/lab/*/start/c++,solved/*}/part.h; do
   lines=$(cat "${part%/*}"/*.cc | wc -l)
   ((50 <= lines && lines <= 200)) || fail "${part%/*} has $lines lines"
 done

@@ -7,8 +7,8 @@ import zipfile
 
 import pytest
 
-from grading import EXERCISES, solution, source_of, starter, table_of
-from support.programs import BAD_INPUT, needs_program
+from grading import EXERCISES, languages_of, solution, source_of, starter, table_of
+from support.programs import BAD_INPUT, TREE, needs_program
 
 SOURCE = """\
 #!/bin/sh
@@ -35,11 +35,11 @@ STAGES = ["#!/bin/sh\nalways\n  stub\n\n\nlast\n",
 @pytest.fixture
 def source(folder):
     """Makes a lab of two exercises, and returns their source file."""
-    description = (EXERCISES[2] / "exercise.toml").read_text()
+    description = (EXERCISES[2] / "exercise.toml").read_text().replace(EXERCISES[2].name, "02-b")
     files = {"02-b/solutions/python/node.py": SOURCE, "02-b/solutions/python/lab.toml": 'exercise = 2\nprogram = "./node.py"\n',
              "02-b/solutions/python/built": "secret", "02-b/solutions/nearly/node.py": "secret"}
     for name in "01-a", "02-b":
-        files |= {f"{name}/README.md": "", f"{name}/exercise.toml": 'source = "02-b"\n' + description}
+        files |= {f"{name}/README.md": "", f"{name}/exercise.toml": description}
     for name, text in files.items():
         (folder / "lab" / name).parent.mkdir(parents=True, exist_ok=True)
         (folder / "lab" / name).write_text(text)
@@ -86,16 +86,64 @@ def test_a_lone_source_file_is_run(harness, folder, source):
     assert "debugging" in harness("lab grade 1 mine.py --csv").stdout
 
 
-def test_an_exercise_without_a_source_has_a_solution_too(harness, folder):
-    harness("lab start 2 --solution")
-    assert (folder / EXERCISES[2].name / "node.py").read_text() == (EXERCISES[2] / "solutions/python/node.py").read_text()
+def test_an_exercise_without_markers_is_copied(harness, folder, source):
+    start = folder / "lab/02-b/start/python"
+    (start / "more").mkdir(parents=True)
+    for name, text in {"node.py": STAGES[1], "lab.toml": "exercise = 2\n", "more/notes": "notes"}.items():
+        (start / name).write_text(text)
+    harness("lab start 2")
+    assert (folder / "02-b/node.py").read_text() == STAGES[1] and (folder / "02-b/more/notes").read_text() == "notes"
+    harness("lab start 2 --solution --to solved")
+    assert (folder / "solved/02-b/node.py").read_text() == SOURCE
+
+
+def test_a_personal_exercise_has_no_solution_to_write(harness):
     assert "different task" in harness("lab start 1 --solution", expect=BAD_INPUT).text
 
 
+def write_variant(source, of, change):
+    (source.parents[1] / "variants.toml").write_text(
+        f'[[variant]]\nname = "odd"\nlanguage = "python"\nof = "{of}"\nchange = [{change}]\n')
+
+
+@pytest.mark.parametrize("of, stage", [("starter", 1), ("solution", 2)])
+def test_a_variant_changes_the_starter_or_the_solution(folder, source, of, stage):
+    write_variant(source, of, '["outer", "inner"], ["inner\\n", "both\\n"]')
+    work = solution(folder / "lab/02-b", "odd", folder / "work")
+    assert (work / "node.py").read_text() == STAGES[stage].replace("outer", "both")
+
+
+@pytest.mark.parametrize("name, change, error", [
+    ("odd", '["secret", ""]', "line 5: the old text of this change must occur once, but occurs 0 times"),
+    ("odd", '["st", ""]', "occurs 2 times"), ("odd", '["outer"]', "[old text, new text]"), ("odd", '"outer"', "[old text"),
+    ("even", "", "the variants are odd")])
+def test_a_variant_that_does_not_fit_is_refused(harness, folder, source, name, change, error):
+    write_variant(source, "starter", change)
+    assert error in " ".join(harness(f"lab start 2 --variant {name}", expect=BAD_INPUT).text.split())
+    assert not (folder / "02-b").exists()
+
+
+def test_all_variants_of_the_course_still_apply(folder):
+    listed = [(exercise, name) for exercise in filter(source_of, EXERCISES.values())
+              for name in table_of(exercise / "solutions/points.toml") if name in ("lazy", "nearly")]
+    assert len(listed) == 24
+    for exercise, name in listed:
+        solution(exercise, name, folder / f"{exercise.name}-{name}")
+
+
 @pytest.mark.slow
-@pytest.mark.parametrize("language, command", [("go", ["gofmt", "-d"]), ("python", ["flake8", "--max-line-length=130"])])
-def test_derived_starters_are_tidy(folder, language, command):
+@pytest.mark.parametrize("language, suffix, command", [
+    ("go", ".go", ["gofmt", "-d"]), ("python", ".py", ["flake8", "--max-line-length=130"]),
+    ("python", ".py", ["mypy", "--strict"]),
+    ("c++", ".cc", ["clang-format", "--dry-run", "-Werror", f"--style=file:{TREE}/.clang-format"])])
+def test_derived_starters_are_tidy(folder, language, suffix, command):
     needs_program(command[0])
-    works = [starter(exercise, language, folder / exercise.name) for exercise in filter(source_of, EXERCISES.values())]
-    done = subprocess.run(command + works, capture_output=True, text=True)
-    assert (done.returncode, done.stdout) == (0, "")
+    files = []
+    for number, exercise in EXERCISES.items():
+        # In the two projects, lines that meet at one stage do not align their trailing comments.
+        if language in languages_of(exercise) and (language != "c++" or number < 15):
+            code, = starter(exercise, language, folder / exercise.name).glob("*" + suffix)
+            files.append(code.rename(folder / f"exercise_{number}{suffix}"))
+    done = subprocess.run(command + files, cwd=folder, capture_output=True, text=True)
+    assert (done.returncode, done.stderr) == (0, ""), done.stdout
+    assert language != "go" or not done.stdout  # gofmt exits with 0 in spite of differences

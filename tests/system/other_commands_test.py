@@ -19,8 +19,9 @@ def test_explore_finds_a_planted_bug_and_exhausts_the_correct_node(harness):
     assert harness("explore --script w --fault none --json").json["complete"]
 
 
-@pytest.mark.parametrize("work, code", [("start", INVALID), ("solutions", VALID)])
-def test_placement_tells_a_ring_from_a_remainder(harness, work, code):
-    program = TREE / "lab/06-who-keeps-a-key" / work / "python/homes.py"
+@pytest.mark.parametrize("flags, code", [("", INVALID), ("--solution", VALID)])
+def test_placement_tells_a_ring_from_a_remainder(harness, folder, flags, code):
+    harness(f"lab start 6 {flags} --lab", TREE / "lab")
+    program = folder / "06-who-keeps-a-key/homes.py"
     [result] = harness("fuzz placement --clusters 1 --keys 300 --json --program", program, expect=code).json
     assert bool(result.get("wrong")) == (code == INVALID)

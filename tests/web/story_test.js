@@ -140,7 +140,8 @@ test("draws what clients did where the history names no nodes", async () => {
 });
 
 test("tells a counter by its increments and the cut, and explains no mark that is not there", async () => {
-  const program = new URL("../../lab/03-count-once/solutions/nearly/node.py", import.meta.url).pathname;
+  harness("lab start 3 --variant nearly --to nearly");
+  const program = join(folder, "nearly/03-count-once/node.py");
   writeFileSync(
     join(folder, "counter.txt"),
     `# workload=retried-counter nemesis=partition target=maelstrom bin=${program} nodes=2 time-limit=1s seed=1\n` +
@@ -158,7 +159,8 @@ test("tells a counter by its increments and the cut, and explains no mark that i
 });
 
 test("shows the duplicate message that is the bug of exercise 3", async () => {
-  const program = new URL("../../lab/03-count-once/start/python/node.py", import.meta.url).pathname;
+  harness("lab start 3");
+  const program = join(folder, "03-count-once/node.py");
   writeFileSync(
     join(folder, "twice.txt"),
     `# workload=retried-counter target=maelstrom bin=${program} nodes=2 time-limit=1s seed=1\n` +

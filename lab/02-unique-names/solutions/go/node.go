@@ -4,24 +4,34 @@ package main
 import (
 	"bufio"
 	"encoding/json"
-	"fmt"
+	"fmt" // [2]
 	"os"
 )
 
 // One of several. Each runs this program, and each may be killed and started again.
 type node struct {
+	// [before 2] name    string
+	// [before 2] count   int
+	// [before 2] asked   int
+	// [before 2] waiting map[int]func(body)
+	// [2] begin
 	name    string
 	life    int // how often a node of this name has started
 	count   int // of the numbers handed out in this life
 	asked   int
 	waiting map[int]func(body)
+	// [2] end
 }
 
-// ---- What is asked of the node.
+// [before 2] // ---- What is asked of the node: this part is yours.
+// ---- What is asked of the node.  // [2]
 
-// A killed node has forgotten its count. So the service lin-kv keeps how often the node has started.
+// [before 2] // The first message: who am I, and who are the others? When it has answered, a node is asked for numbers.
+// A killed node has forgotten its count. So the service lin-kv keeps how often the node has started.  // [2]
 func (n *node) init(m message) {
 	n.name = m.Body["node_id"].(string)
+	// [before 2] n.reply(m, body{"type": "init_ok"})
+	// [2] begin
 	n.ask("lin-kv", body{"type": "read", "key": n.name}, func(answer body) {
 		lives, _ := answer["value"].(float64) // none: there is no such key, this is the first life
 		n.life = int(lives) + 1
@@ -29,12 +39,15 @@ func (n *node) init(m message) {
 			n.reply(m, body{"type": "init_ok"})
 		})
 	})
+	// [2] end
 }
 
-// Unique among nodes by the name, among lives by their number, within a life by the count.
+// [before 2] // Somebody wants a number that nobody else has. A text would do as well.
+// Unique among nodes by the name, among lives by their number, within a life by the count.  // [2]
 func (n *node) generate(m message) {
 	n.count++
-	n.reply(m, body{"type": "generate_ok", "id": fmt.Sprintf("%s-%d-%d", n.name, n.life, n.count)})
+	// [before 2] n.reply(m, body{"type": "generate_ok", "id": n.count})
+	n.reply(m, body{"type": "generate_ok", "id": fmt.Sprintf("%s-%d-%d", n.name, n.life, n.count)}) // [2]
 }
 
 // ---- Lines of JSON: this part is done.

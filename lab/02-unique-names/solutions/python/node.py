@@ -13,16 +13,21 @@ class Node:
 
     def __init__(self) -> None:
         self.name = ""
-        self.life = 0  # how often a node of this name has started
-        self.count = 0  # of the numbers handed out in this life
+        # [before 2] self.count = 0
+        self.life = 0  # how often a node of this name has started  # [2]
+        self.count = 0  # of the numbers handed out in this life  # [2]
         self.asked = 0
         self.waiting: dict[int, Callable[[Body], None]] = {}
 
-    # ---- What is asked of the node.
+    # [before 2] # ---- What is asked of the node: this part is yours.
+    # ---- What is asked of the node.  # [2]
 
     def init(self, message: Body) -> None:
-        """A killed node has forgotten its count. So the service lin-kv keeps how often the node has started."""
+        # [before 2] """The first message: who am I, and who are the others? When it has answered, a node is asked for numbers."""
+        """A killed node has forgotten its count. So the service lin-kv keeps how often the node has started."""  # [2]
         self.name = message["body"]["node_id"]
+        # [before 2] self.reply(message, {"type": "init_ok"})
+        # [2] begin
 
         def begin(answer: Body) -> None:
             self.life = answer.get("value", 0) + 1  # an error: there is no such key, this is the first life
@@ -32,11 +37,14 @@ class Node:
             self.reply(message, {"type": "init_ok"})
 
         self.ask("lin-kv", {"type": "read", "key": self.name}, begin)
+        # [2] end
 
     def generate(self, message: Body) -> None:
-        """Unique among nodes by the name, among lives by their number, within a life by the count."""
+        # [before 2] """Somebody wants a number that nobody else has. A text would do as well."""
+        """Unique among nodes by the name, among lives by their number, within a life by the count."""  # [2]
         self.count += 1
-        self.reply(message, {"type": "generate_ok", "id": f"{self.name}-{self.life}-{self.count}"})
+        # [before 2] self.reply(message, {"type": "generate_ok", "id": self.count})
+        self.reply(message, {"type": "generate_ok", "id": f"{self.name}-{self.life}-{self.count}"})  # [2]
 
     # ---- Lines of JSON: this part is done.
 

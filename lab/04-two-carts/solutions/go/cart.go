@@ -1,24 +1,37 @@
-// The cart remembers which additions it has heard of: those that it has heard of and does not hold were removed.
+// [before 4] // One customer's cart, kept by several replicas that meet now and then.
+// [before 4] //
+// [before 4] // Write the type Cart and its functions. A cart is whatever they need, as long as JSON can hold it. Keep nothing outside of
+// [before 4] // it: a replica may crash, and another process may answer the next request.
+// The cart remembers which additions it has heard of: those that it has heard of and does not hold were removed.  // [4]
 package main
 
 import (
 	"encoding/json"
 	"os"
+	// [4] begin
 	"sort"
 	"strconv"
 	"strings"
+	// [4] end
 )
 
+// [before 4] // Cart is what a replica keeps. Only fields with a capital letter become JSON.
+// [4] begin
 // Heard has, for each replica, [n, ...]: its additions 1 to n are known, and single ones beyond a gap.
 type Heard map[string][]int
 
 // Cart is what a replica keeps.
+// [4] end
 type Cart struct {
-	Items map[string]string // the tag of each addition that is in the cart, and its item
-	Heard Heard
+	// [before 4] Added map[string]string // the tag of each addition, and its item
+	Items map[string]string // the tag of each addition that is in the cart, and its item  // [4]
+	Heard Heard             // [4]
 }
 
+// [before 4] // empty is the cart that nobody has touched yet.
 func empty() Cart {
+	// [before 4] return Cart{Added: map[string]string{}}
+	// [4] begin
 	return Cart{Items: map[string]string{}, Heard: Heard{}}
 }
 
@@ -69,23 +82,32 @@ func compact(one, other []int) []int {
 		}
 	}
 	return append([]int{n}, rest...)
+	// [4] end
 }
 
+// [before 4] // add: a customer adds item. The tag names this addition and no other: "r1:5" is the fifth at replica r1.
 func add(cart Cart, item, tag string) Cart {
-	replica, number := parse(tag)
-	return merge(cart, Cart{map[string]string{tag: item}, Heard{replica: {0, number}}})
+	// [before 4] cart.Added[tag] = item
+	// [before 4] return cart
+	replica, number := parse(tag)                                                       // [4]
+	return merge(cart, Cart{map[string]string{tag: item}, Heard{replica: {0, number}}}) // [4]
 }
 
+// [before 4] // remove: a customer saw item with these tags, perhaps at another replica, and removes it. Other additions of it stay.
 func remove(cart Cart, item string, tags []string) Cart {
 	for _, tag := range tags {
-		replica, number := parse(tag)
-		cart = merge(cart, Cart{nil, Heard{replica: {0, number}}})
+		// [before 4] delete(cart.Added, tag)
+		replica, number := parse(tag)                              // [4]
+		cart = merge(cart, Cart{nil, Heard{replica: {0, number}}}) // [4]
 	}
 	return cart
 }
 
-// merge: an addition stays if both hold it, or if one holds it and the other has never heard of it.
+// [before 4] // merge: two replicas meet. What do both know afterwards?
+// merge: an addition stays if both hold it, or if one holds it and the other has never heard of it.  // [4]
 func merge(one, other Cart) Cart {
+	// [before 4] return other // the last one wins
+	// [4] begin
 	merged := Cart{map[string]string{}, join(one.Heard, other.Heard)}
 	keep := func(side, opposite Cart) {
 		for tag, item := range side.Items {
@@ -97,11 +119,14 @@ func merge(one, other Cart) Cart {
 	keep(one, other)
 	keep(other, one)
 	return merged
+	// [4] end
 }
 
+// [before 4] // read is what the customer is shown: each item, with the tags of its additions.
 func read(cart Cart) map[string][]string {
 	items := map[string][]string{}
-	for tag, item := range cart.Items {
+	// [before 4] for tag, item := range cart.Added {
+	for tag, item := range cart.Items { // [4]
 		items[item] = append(items[item], tag)
 	}
 	return items

@@ -1,10 +1,17 @@
 #!/usr/bin/env node
-// The cart remembers which additions it has heard of: those that it has heard of and does not hold were removed.
+// [before 4] // One customer's cart, kept by several replicas that meet now and then.
+// [before 4] //
+// [before 4] // Write the five functions below. A state is whatever they need, as long as JSON can hold it. Keep nothing outside of it:
+// [before 4] // a replica may crash, and another process may answer the next request.
+// The cart remembers which additions it has heard of: those that it has heard of and does not hold were removed.  // [4]
 "use strict";
 
-// items: the tag of each addition that is in the cart, and its item.
-// heard: for each replica [n, ...]: of its additions 1 to n, and of single ones beyond a gap.
+// [before 4] // The cart that nobody has touched yet.
+// items: the tag of each addition that is in the cart, and its item.  // [4]
+// heard: for each replica [n, ...]: of its additions 1 to n, and of single ones beyond a gap.  // [4]
 function empty() {
+  // [before 4] return { added: {} }; // the tag of each addition, and its item
+  // [4] begin
   return { items: {}, heard: {} };
 }
 
@@ -38,29 +45,42 @@ function numbersOf(tags) {
   const heard = {};
   for (const [replica, number] of tags.map(parse)) heard[replica] = [...(heard[replica] || [0]), number];
   return heard;
+  // [4] end
 }
 
+// [before 4] // A customer adds `item`. The tag names this addition and no other: "r1:5" is the fifth at replica r1.
 function add(cart, item, tag) {
-  return merge(cart, { items: { [tag]: item }, heard: numbersOf([tag]) });
+  // [before 4] cart.added[tag] = item;
+  // [before 4] return cart;
+  return merge(cart, { items: { [tag]: item }, heard: numbersOf([tag]) });  // [4]
 }
 
+// [before 4] // A customer saw `item` with these tags, perhaps at another replica, and removes it. Other additions of it stay.
 function remove(cart, item, tags) {
-  return merge(cart, { items: {}, heard: numbersOf(tags) });
+  // [before 4] for (const tag of tags) delete cart.added[tag];
+  // [before 4] return cart;
+  return merge(cart, { items: {}, heard: numbersOf(tags) });  // [4]
 }
 
-// An addition stays if both hold it, or if one holds it and the other has never heard of it.
+// [before 4] // Two replicas meet. What do both know afterwards?
+// An addition stays if both hold it, or if one holds it and the other has never heard of it.  // [4]
 function merge(one, other) {
+  // [before 4] return other; // the last one wins
+  // [4] begin
   const stays = (opposite) => ([tag]) => tag in opposite.items || !hasHeardOf(opposite, tag);
   const items = [
     ...Object.entries(one.items).filter(stays(other)),
     ...Object.entries(other.items).filter(stays(one)),
   ];
   return { items: Object.fromEntries(items), heard: join(one.heard, other.heard) };
+  // [4] end
 }
 
+// [before 4] // What the customer is shown: each item, with the tags of its additions.
 function read(cart) {
   const items = Object.create(null); // {} would already have an entry for the item "constructor"
-  for (const [tag, item] of Object.entries(cart.items)) items[item] = [...(items[item] || []), tag];
+  // [before 4] for (const [tag, item] of Object.entries(cart.added)) items[item] = [...(items[item] || []), tag];
+  for (const [tag, item] of Object.entries(cart.items)) items[item] = [...(items[item] || []), tag];  // [4]
   return items;
 }
 

@@ -1,12 +1,12 @@
 // A node that keeps a copy of every key.
-#include <algorithm>
+#include <algorithm>  // [7]
 #include <functional>
 #include <iostream>
 #include <map>
-#include <memory>
+#include <memory>  // [7]
 #include <nlohmann/json.hpp>
 #include <string>
-#include <utility>
+#include <utility>  // [7]
 #include <vector>
 
 using nlohmann::json;
@@ -14,7 +14,8 @@ using nlohmann::json;
 // One of several that keep the same. Any of them may be asked to read and to write.
 class Node {
  public:
-  // ---- What is asked of the node.
+  // [before 7] // ---- What is asked of the node: this part is yours.
+  // ---- What is asked of the node.  // [7]
 
   // The first message: who am I, and who are the others?
   void init(const json& message) {
@@ -25,8 +26,12 @@ class Node {
     reply(message, {{"type", "init_ok"}});
   }
 
-  // A majority says which versions there are, and a majority keeps a newer one.
+  // [before 7] // Somebody puts `value` under `key`.
+  // A majority says which versions there are, and a majority keeps a newer one.  // [7]
   void write(const json& message) {
+    // [before 7] values_[message["body"]["key"]] = message["body"]["value"];
+    // [before 7] reply(message, {{"type", "write_ok"}});
+    // [7] begin
     const json key = message["body"]["key"], value = message["body"]["value"];
     ask_majority({{"type", "get"}, {"key", key}}, [=, this](const Answers& answers) {
       for (const auto& [node, answer] : answers) number_ = std::max(number_, answer["version"][0].get<int>());
@@ -36,8 +41,12 @@ class Node {
         reply(message, {{"type", "write_ok"}});
       });
     });
+    // [7] end
   }
 
+  // [before 7] // What is under `key`? null: nothing was ever written.
+  // [before 7] void read(const json& message) { reply(message, {{"type", "read_ok"}, {"value", values_[message["body"]["key"]]}}); }
+  // [7] begin
   // Any majority has a node in common with the one that kept the last write.
   void read(const json& message) {
     ask_majority({{"type", "get"}, {"key", message["body"]["key"]}}, [=, this](const Answers& answers) {
@@ -84,6 +93,7 @@ class Node {
     }
     sleep(100, [=, this](const json&) { ask_again(question, answers, then, tries - 1); });
   }
+  // [7] end
 
   // Calls `then` after that time.
   void sleep(int milliseconds, std::function<void(const json&)> then) {
@@ -119,13 +129,18 @@ class Node {
 
  private:
   using Handler = void (Node::*)(const json& message);
+  // [before 7] inline static const std::map<std::string, Handler> kHandlers = {
+  // [before 7]     {"init", &Node::init}, {"write", &Node::write}, {"read", &Node::read}};
+  // [7] begin
   inline static const std::map<std::string, Handler> kHandlers = {
       {"init", &Node::init}, {"write", &Node::write}, {"read", &Node::read}, {"get", &Node::get}, {"put", &Node::put}};
+  // [7] end
 
   std::string name_;
   std::vector<std::string> others_;
-  int number_ = 0;                                       // the highest of all versions that it has heard of
-  std::map<std::string, std::pair<json, json>> values_;  // by key: version and value
+  // [before 7] std::map<std::string, json> values_;
+  int number_ = 0;                                       // the highest of all versions that it has heard of  // [7]
+  std::map<std::string, std::pair<json, json>> values_;  // by key: version and value  // [7]
   int asked_ = 0;
   std::map<int, std::function<void(const json&)>> waiting_;
 };

@@ -7,22 +7,33 @@ import (
 	"os"
 )
 
+// [7] begin
 const (
 	retryMs = 100
 	tries   = 10
 )
 
+// [7] end
+
 // One of several that keep the same. Any of them may be asked to read and to write.
 type node struct {
+	// [before 7] name    string
+	// [before 7] others  []string
+	// [before 7] values  map[string]any
+	// [before 7] asked   int
+	// [before 7] waiting map[int]func(body)
+	// [7] begin
 	name    string
 	others  []string
 	number  float64         // the highest of all versions that it has heard of
 	values  map[string]body // by key: number and author of the version, and its value
 	asked   int
 	waiting map[int]func(body)
+	// [7] end
 }
 
-// ---- What is asked of the node.
+// [before 7] // ---- What is asked of the node: this part is yours.
+// ---- What is asked of the node.  // [7]
 
 // The first message: who am I, and who are the others?
 func (n *node) init(m message) {
@@ -35,8 +46,12 @@ func (n *node) init(m message) {
 	n.reply(m, body{"type": "init_ok"})
 }
 
-// A majority says which versions there are, and a majority keeps a newer one.
+// [before 7] // Somebody puts `value` under `key`.
+// A majority says which versions there are, and a majority keeps a newer one.  // [7]
 func (n *node) write(m message) {
+	// [before 7] n.values[m.Body["key"].(string)] = m.Body["value"]
+	// [before 7] n.reply(m, body{"type": "write_ok"})
+	// [7] begin
 	question := body{"type": "get", "key": m.Body["key"]}
 	n.askMajority(question, n.held(question), func(answers []body) {
 		// No two versions are equal: each node counts its own, and adds its name.
@@ -47,10 +62,14 @@ func (n *node) write(m message) {
 		put := body{"type": "put", "key": m.Body["key"], "number": n.number, "author": n.name, "value": m.Body["value"]}
 		n.askMajority(put, n.keep(put), func([]body) { n.reply(m, body{"type": "write_ok"}) })
 	})
+	// [7] end
 }
 
-// Any majority has a node in common with the one that kept the last write.
+// [before 7] // What is under `key`? null: nothing was ever written.
+// Any majority has a node in common with the one that kept the last write.  // [7]
 func (n *node) read(m message) {
+	// [before 7] n.reply(m, body{"type": "read_ok", "value": n.values[m.Body["key"].(string)]})
+	// [7] begin
 	question := body{"type": "get", "key": m.Body["key"]}
 	n.askMajority(question, n.held(question), func(answers []body) {
 		n.reply(m, body{"type": "read_ok", "value": newest(answers)["value"]})
@@ -120,6 +139,7 @@ func (n *node) askMajority(question body, own body, then func([]body)) {
 		n.sleep(retryMs, func(body) { again(left - 1) })
 	}
 	again(tries)
+	// [7] end
 }
 
 // Calls `then` after that time.
@@ -165,8 +185,10 @@ func (n *node) ask(dest string, b body, then func(body)) {
 
 // Takes one message after another: an answer goes to who waits for it, any other to the handler of its type.
 func main() {
-	n := &node{waiting: map[int]func(body){}, values: map[string]body{}}
-	handlers := map[string]func(message){"init": n.init, "write": n.write, "read": n.read, "get": n.get, "put": n.put}
+	// [before 7] n := &node{waiting: map[int]func(body){}, values: map[string]any{}}
+	// [before 7] handlers := map[string]func(message){"init": n.init, "write": n.write, "read": n.read}
+	n := &node{waiting: map[int]func(body){}, values: map[string]body{}}                                               // [7]
+	handlers := map[string]func(message){"init": n.init, "write": n.write, "read": n.read, "get": n.get, "put": n.put} // [7]
 	lines := bufio.NewReader(os.Stdin)
 	for {
 		line, err := lines.ReadBytes('\n')

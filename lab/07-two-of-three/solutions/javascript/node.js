@@ -2,11 +2,15 @@
 // A node that keeps a copy of every key: one of several. Any of them may be asked to read and to write.
 let name = "";
 let others = [];
+// [before 7] const values = new Map();
+// [7] begin
 let number = 0; // the highest of all versions that it has heard of
 const held = new Map(); // by key: { version, value }
 const nothing = { version: [0, ""], value: null };
+// [7] end
 
-// ---- What is asked of the node.
+// [before 7] // ---- What is asked of the node: this part is yours.
+// ---- What is asked of the node.  // [7]
 
 const handlers = {
   // The first message: who am I, and who are the others?
@@ -16,18 +20,26 @@ const handlers = {
     reply(message, { type: "init_ok" });
   },
 
-  // A majority says which versions there are, and a majority keeps a newer one.
+  // [before 7] // Somebody puts `value` under `key`.
+  // A majority says which versions there are, and a majority keeps a newer one.  // [7]
   write(message) {
+    // [before 7] values.set(message.body.key, message.body.value);
+    // [before 7] reply(message, { type: "write_ok" });
+    // [7] begin
     const { key, value } = message.body;
     askMajority({ type: "get", key }, (answers) => {
       // No two versions are equal: each node counts its own, and adds its name.
       number = Math.max(number, ...answers.map(({ version }) => version[0])) + 1;
       askMajority({ type: "put", key, version: [number, name], value }, () => reply(message, { type: "write_ok" }));
     });
+    // [7] end
   },
 
-  // Any majority has a node in common with the one that kept the last write.
+  // [before 7] // What is under `key`? null: nothing was ever written.
+  // Any majority has a node in common with the one that kept the last write.  // [7]
   read(message) {
+    // [before 7] reply(message, { type: "read_ok", value: values.get(message.body.key) || null });
+    // [7] begin
     askMajority({ type: "get", key: message.body.key }, (answers) => {
       const newest = answers.reduce((a, b) => (isNewer(b.version, a.version) ? b : a));
       reply(message, { type: "read_ok", value: newest.value });
@@ -46,9 +58,11 @@ const own = {
   put({ key, version, value }) {
     if (isNewer(version, (held.get(key) || nothing).version)) held.set(key, { version, value });
     return { type: "put_ok" };
+    // [7] end
   },
 };
 
+// [7] begin
 const isNewer = ([count, node], [otherCount, otherNode]) =>
   count > otherCount || (count === otherCount && node > otherNode);
 
@@ -69,6 +83,7 @@ function askMajority(question, then) {
   };
   again(10);
 }
+// [7] end
 
 // Calls `then` after that time.
 const sleep = (milliseconds, then) => ask("clock", { type: "sleep", ms: milliseconds }, then);

@@ -3,12 +3,12 @@
 
 import json
 import sys
-from functools import partial
+from functools import partial  # [7]
 from typing import Any, Callable
 
 Body = dict[str, Any]
-RETRY_MS = 100
-TRIES = 10
+RETRY_MS = 100  # [7]
+TRIES = 10  # [7]
 
 
 class Node:
@@ -17,12 +17,14 @@ class Node:
     def __init__(self) -> None:
         self.name = ""
         self.others: list[str] = []
-        self.number = 0  # the highest of all versions that it has heard of
-        self.values: dict[str, tuple[list[Any], Any]] = {}  # by key: version and value
+        # [before 7] self.values: dict[str, Any] = {}
+        self.number = 0  # the highest of all versions that it has heard of  # [7]
+        self.values: dict[str, tuple[list[Any], Any]] = {}  # by key: version and value  # [7]
         self.asked = 0
         self.waiting: dict[int, Callable[[Body], None]] = {}
 
-    # ---- What is asked of the node.
+    # [before 7] # ---- What is asked of the node: this part is yours.
+    # ---- What is asked of the node.  # [7]
 
     def init(self, message: Body) -> None:
         """The first message: who am I, and who are the others?"""
@@ -31,6 +33,10 @@ class Node:
         self.reply(message, {"type": "init_ok"})
 
     def write(self, message: Body) -> None:
+        # [before 7] """Somebody puts `value` under `key`."""
+        # [before 7] self.values[message["body"]["key"]] = message["body"]["value"]
+        # [before 7] self.reply(message, {"type": "write_ok"})
+        # [7] begin
         """A majority says which versions there are, and a majority keeps a newer one."""
         key, value = message["body"]["key"], message["body"]["value"]
 
@@ -42,8 +48,12 @@ class Node:
 
         question = {"type": "get", "key": key}
         self.ask_majority(question, self.held(question), put)
+        # [7] end
 
     def read(self, message: Body) -> None:
+        # [before 7] """What is under `key`? null: nothing was ever written."""
+        # [before 7] self.reply(message, {"type": "read_ok", "value": self.values.get(message["body"]["key"])})
+        # [7] begin
         """Any majority has a node in common with the one that kept the last write."""
         question = {"type": "get", "key": message["body"]["key"]}
 
@@ -52,7 +62,9 @@ class Node:
             self.reply(message, {"type": "read_ok", "value": value})
 
         self.ask_majority(question, self.held(question), newest)
+        # [7] end
 
+    # [7] begin
     def get(self, message: Body) -> None:
         """Another node wants the version that is here."""
         self.reply(message, self.held(message["body"]))
@@ -93,6 +105,7 @@ class Node:
             self.sleep(RETRY_MS, partial(again, tries - 1))
 
         again(TRIES, {})
+    # [7] end
 
     def sleep(self, milliseconds: int, then: Callable[[Body], None]) -> None:
         """Calls `then` after that time."""

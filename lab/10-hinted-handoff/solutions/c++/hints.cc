@@ -33,25 +33,34 @@ class Hints : public Part {
   }
 
  private:
+  // [before 10] // At the keeper, again and again for each note.
   void offer(const Note& note) {
-    if (!node.is_up(note.home) || sent_.contains({note.home, note.key})) return;
+    // [before 10] if (sent_.contains({note.home, note.key})) return;
+    if (!node.is_up(note.home) || sent_.contains({note.home, note.key})) return;  // [10]
     sent_[{note.home, note.key}] = node.now_ms();
     node.send(note.home, {"note", note.key, note.state});
+    // [before 10] node.erase_note(note.home, note.key);  // it is in the post?
   }
 
-  // The keeper throws its copy away on our word: not before ours is on the disk.
+  // [before 10] // At the home.
+  // The keeper throws its copy away on our word: not before ours is on the disk.  // [10]
   void on_note(const Name& keeper, const Message& note) {
     node.merge(note.key, note.state);
-    const Message thanks{"thanks", note.key, "", {node.hash(note.state)}};
-    node.when_stored([this, keeper, thanks] { node.send(keeper, thanks); });
+    // [before 10] node.send(keeper, {"thanks", note.key});
+    const Message thanks{"thanks", note.key, "", {node.hash(note.state)}};    // [10]
+    node.when_stored([this, keeper, thanks] { node.send(keeper, thanks); });  // [10]
   }
 
+  // [before 10] // At the keeper again.
+  // [before 10] void on_thanks(const Name& home, const Message& thanks) { sent_.erase({home, thanks.key}); }
+  // [10] begin
   void on_thanks(const Name& home, const Message& thanks) {
     sent_.erase({home, thanks.key});
     // A write may have been added to the note while it was on its way.
     if (node.hash(node.latest_note(home, thanks.key)) != thanks.numbers.at(0)) return;
     node.erase_note(home, thanks.key);
   }
+  // [10] end
 
   std::map<std::pair<Name, Key>, int64_t> sent_;  // when; by home and key, of notes that are on their way
 };

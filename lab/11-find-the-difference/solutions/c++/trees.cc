@@ -41,14 +41,20 @@ class Trees : public Part {
     const std::vector<Key> keys = keys_of(from, branch);
     if (message.kind == "want") return send_records(from, keys);
     if (message.kind == "root") return compare(from, branch, keys, message.numbers.at(0));
+    // [11] begin
     const auto children = split(branch, keys);
     for (size_t i = 0; i < children.size(); ++i) compare(from, branch + kDigits[i], children[i], message.numbers.at(i));
+    // [11] end
   }
 
  private:
+  // [before 11] // We hold `keys` in this branch, and the peer's hash of it is `theirs`.
   void compare(const Name& peer, const Path& branch, const std::vector<Key>& keys, uint64_t theirs) {
-    constexpr size_t kFewKeys = 4;  // cheaper to send than sixteen hashes
+    constexpr size_t kFewKeys = 4;  // cheaper to send than sixteen hashes  // [11]
     if (hash_of(keys) == theirs) return;
+    // [before 11] send_records(peer, keys);  // it must be one of these
+    // [before 11] node.send(peer, {"want", branch});
+    // [11] begin
     if (keys.size() <= kFewKeys || branch.size() == kDeepest) {
       send_records(peer, keys);
       return node.send(peer, {"want", branch});
@@ -62,6 +68,7 @@ class Trees : public Part {
     std::vector<std::vector<Key>> children(kDigits.size());
     for (const Key& key : keys) children[kDigits.find(path_of(key)[branch.size()])].push_back(key);
     return children;
+    // [11] end
   }
 
   // Sixteen digits from 0 to f: the way from the root of the tree to the key.
@@ -80,10 +87,12 @@ class Trees : public Part {
     return keys;
   }
 
-  // Stands for the records of these keys, in whatever order.
+  // [before 11] // Stands for the records of these keys, in whatever order. Who has the same keys has the same?
+  // Stands for the records of these keys, in whatever order.  // [11]
   uint64_t hash_of(const std::vector<Key>& keys) const {
     uint64_t all = 0;
-    for (const Key& key : keys) all ^= node.hash(key + node.stored(key));
+    // [before 11] for (const Key& key : keys) all ^= node.hash(key);
+    for (const Key& key : keys) all ^= node.hash(key + node.stored(key));  // [11]
     return all;
   }
 

@@ -33,24 +33,33 @@ class Tombstones : public Part {
     }
   }
 
+  // [before 12] void on_message(const Name& /*from*/, const Message& message) override {
+  // [12] begin
   void on_message(const Name& from, const Message& message) override {
     if (message.kind == "ask" && agrees(message.key, message.state))
       node.send(from, {"agree", message.key, message.state});
+    // [12] end
     if (message.kind == "forget") forget(message.key, message.state);
+    // [12] begin
     const auto grave = graves_.find(message.key);
     if (message.kind == "agree" && grave != graves_.end() && grave->second.tombstone == message.state) {
       grave->second.agreed.insert(from);
     }
+    // [12] end
   }
 
  private:
   struct Grave {
     State tombstone;
     int64_t found = 0;  // when
+    // [12] begin
     std::set<Name> agreed = {};
+    // [12] end
   };
 
+  // [before 12] // At the first home, again and again. It is deleted: why keep it?
   void look_after(const Key& key, const Grave& grave) {
+    // [12] begin
     if (node.now_ms() - grave.found < kRetriesMs || !agrees(key, grave.tombstone)) return;
     bool all = true;
     for (const Name& other : node.others()) {  // not only the homes: anybody may keep a note
@@ -59,10 +68,13 @@ class Tombstones : public Part {
       all = false;
     }
     if (!all) return;
+    // [12] end
     for (const Name& home : node.homes(key)) node.send(home, {"forget", key, grave.tombstone});
     forget(key, grave.tombstone);
   }
 
+  // [before 12] // At each home. The key may have been written again since.
+  // [12] begin
   // Nothing here could bring the key back, not even after a crash.
   bool agrees(const Key& key, const State& tombstone) const {
     for (const Name& home : node.homes(key)) {
@@ -73,6 +85,7 @@ class Tombstones : public Part {
   }
 
   // The key may have been written again since.
+  // [12] end
   void forget(const Key& key, const State& tombstone) {
     if (node.latest(key) == tombstone) node.erase(key);
   }

@@ -1,1 +1,0 @@
-../../../../node/plugin/part.h
