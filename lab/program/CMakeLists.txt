@@ -5,8 +5,10 @@ add_harness(harness-lab
   bundle.cc
   cgroups.cc
   code.cc
+  copies.cc
   costs.cc
   exercise.cc
+  fingerprint.cc
   grade_formats.cc
   grader.cc
   handout.cc

@@ -59,8 +59,10 @@ tl::expected<Bundle, std::string> all_files_in(const fs::path& folder) {
 }
 
 tl::unexpected<std::string> no_starters(const Exercise& exercise) {
-  return tl::unexpected(fmt::format("exercise {} has no starter: {} has no folder of a language", exercise.number,
-                                    exercise.starters_folder().string()));
+  return tl::unexpected(fmt::format(
+      "exercise {} has no starter: {} has no folder of a language{}", exercise.number,
+      exercise.starters_folder().string(),
+      exercise.derived() ? ". An export leaves out a starter that solves an exercise which may still be due" : ""));
 }
 
 }  // namespace

@@ -11,6 +11,9 @@
 
 namespace harness::lab {
 
+// The interface of a part of the node. The grader replaces a submission's copy by the starter's.
+inline constexpr const char* kPartHeader = "part.h";
+
 enum class Code { kStarter, kSolution };
 
 // True for a Python, JavaScript, Go or C++ source file that is not hidden.

@@ -120,6 +120,11 @@ bool Exercise::derived() const {
   return !source.empty() && !fs::exists(folder / "start", ignored);
 }
 
+bool Exercise::has_solutions() const {
+  std::error_code ignored;
+  return fs::exists(derived() ? starters_folder() : folder / "solutions", ignored);
+}
+
 fs::path Exercise::starters_folder() const {
   return derived() ? folder.parent_path() / source / "solutions" : folder / "start";
 }

@@ -60,10 +60,15 @@ struct Exercise {
   std::string name() const { return folder.filename().string(); }
   // True if each student gets a different task.
   bool personal() const { return kind == "answers" || kind == "schedules"; }
+  // True if this exercise's starter is a solution of the other one.
+  bool builds_on(const Exercise& other) const {
+    return !source.empty() && source == other.source && number > other.number;
+  }
   int points() const;                          // the points of all steps, plus one for prediction.txt
   std::vector<std::string> languages() const;  // the languages that have a skeleton
   // True if the starters come from `source`. A folder start/, as an export has, overrides it.
   bool derived() const;
+  bool has_solutions() const;                     // false in an export
   std::filesystem::path starters_folder() const;  // start/, or the source's solutions/
 };
 

@@ -73,6 +73,12 @@ std::string remark_on(const Grade& grade) {
   return fmt::format("undecided points: {}{}{}", grade.undecided(), grade.problem.empty() ? "" : "; ", grade.problem);
 }
 
+std::string remark_on_copy(const Grade& grade) {
+  if (grade.copy_of.empty()) return "";
+  return fmt::format("{} has every statement of {}, apart from names, comments and literals", grade.name,
+                     grade.copy_of);
+}
+
 std::string explanation_beside_story(const Attempt& attempt) {
   return singly_spaced(attempt.story).starts_with(singly_spaced(attempt.why)) ? "" : attempt.why;
 }
@@ -88,6 +94,7 @@ std::string short_remark_on(const Grade& grade) {
 Value to_value(const Grade& grade, const Exercise& exercise, const std::string& visibility) {
   Value value = Map{{"submission", grade.name}, {"score", grade.earned()}, {"max_score", exercise.points()}};
   if (!grade.student.empty()) value.set("student", grade.student);
+  if (!grade.copy_of.empty()) value.set("copy_of", grade.copy_of);
   if (grade.undecided() > 0) value.set("undecided_points", grade.undecided());
   if (const std::string remark = remark_on(grade); !remark.empty()) value.set("output", remark);
   value.set("output_format", "text");  // otherwise Gradescope renders compiler output as HTML
@@ -113,6 +120,8 @@ Value to_autograder_results(const Grade& check, const Grade& grade, const Exerci
   if (exercise.personal() && !grade.student.empty())
     tests.push_back(test_without_points("Assigned to", true, grade.student, "visible"));
   for (const std::string& warning : warnings) tests.push_back(test_without_points("Warning", true, warning, "hidden"));
+  if (!grade.copy_of.empty())
+    tests.push_back(test_without_points("Possible copy", false, remark_on_copy(grade), "hidden"));
   const std::string usual = fmt::format(
       "These checks are the same as in `harness lab check` and carry no points. The grade, out of {} points, comes "
       "from more runs with a different seed.{}",
@@ -127,7 +136,7 @@ Value to_autograder_results(const Grade& check, const Grade& grade, const Exerci
 std::string to_csv(const std::vector<Grade>& grades, const Exercise& exercise, uint64_t seed) {
   std::string csv = "submission,student,exercise,score,max_score,prediction";
   for (size_t step = 1; step <= exercise.steps.size(); ++step) csv += fmt::format(",step_{}", step);
-  csv += ",seed,problem\r\n";
+  csv += ",seed,problem,copy_of\r\n";
   for (const Grade& grade : grades) {
     csv += fmt::format("{},{},{},{},{},{}", text_cell(grade.name), text_cell(grade.student), exercise.number,
                        grade.earned(), exercise.points(), grade.prediction.empty() ? 0 : 1);
@@ -137,7 +146,7 @@ std::string to_csv(const std::vector<Grade>& grades, const Exercise& exercise, u
     }
     constexpr int kLongestProblem = 300;
     const std::string problem = clip(short_remark_on(grade), kLongestProblem);
-    csv += fmt::format(",{},{}\r\n", seed, text_cell(problem));
+    csv += fmt::format(",{},{},{}\r\n", seed, text_cell(problem), text_cell(grade.copy_of));
   }
   // Excel reads a file as UTF-8 only if it begins with a byte order mark.
   const bool ascii = std::all_of(csv.begin(), csv.end(), [](char c) { return static_cast<unsigned char>(c) < 0x80; });

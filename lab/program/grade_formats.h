@@ -14,6 +14,9 @@ std::string remark_on(const Grade& grade);
 // For a table of marks: the first line of that, or else why no step was passed.
 std::string short_remark_on(const Grade& grade);
 
+// A sentence for the teacher about Grade::copy_of, or "".
+std::string remark_on_copy(const Grade& grade);
+
 // Returns "" if the story already begins with the explanation, as that of a failed invariant does.
 std::string explanation_beside_story(const Attempt& attempt);
 

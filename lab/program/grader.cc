@@ -21,6 +21,7 @@
 #include "harness/simulation/time/supervisor.h"
 #include "harness/systems/program/replaced.h"
 #include "lab/program/cgroups.h"
+#include "lab/program/copies.h"
 #include "lab/program/limited_run.h"
 #include "lab/program/sandbox.h"
 #include "lab/program/submission.h"
@@ -36,7 +37,6 @@ namespace {
 constexpr std::chrono::milliseconds kPollInterval{100};
 constexpr std::chrono::milliseconds kTimeToAnswer{500};
 constexpr uint64_t kGibibytes = 2;  // a submission's memory limit per processor, including its files
-constexpr const char* kPartHeader = "part.h";
 
 // Encodes a step's result for a child process to send to the grader. The child sends one report per step, or one
 // with the error that stopped it.
@@ -90,6 +90,7 @@ class Grader {
     }
     children_.kill_all();
     if (!error_.empty()) return tl::unexpected(error_);
+    if (!settings_.practice) note_copies();
     return std::move(grades_);
   }
 
@@ -101,6 +102,12 @@ class Grader {
       try_all(number, [&report](const char* what, Value value) { report(Map{{what, std::move(value)}}); });
       return 0;
     });
+  }
+
+  // This reads the solutions, so it comes last: the child processes are copies of this one, with all its memory.
+  void note_copies() {
+    const std::vector<Original> originals = originals_of(exercise_);
+    for (Grade& grade : grades_) grade.copy_of = copied_original(grade.fingerprint, originals);
   }
 
   uint64_t gibibytes() const { return kGibibytes * static_cast<uint64_t>(jobs_); }
@@ -136,7 +143,10 @@ class Grader {
 
     const auto work = open_submission(sandbox->copy, exercise_.number, starters);
     if (!work) return report("problem", as_handed_in(work.error()));
-    report("work", Map{{"prediction", read_answer(work->folder / Work::kPrediction)}, {"student", work->student}});
+    const Fingerprint fingerprint = settings_.practice ? Fingerprint() : fingerprint_of(*work);
+    report("work", Map{{"prediction", read_answer(work->folder / Work::kPrediction)},
+                       {"student", work->student},
+                       {"fingerprint", checkers::List(fingerprint.begin(), fingerprint.end())}});
     std::error_code ignored;  // an error is noticed later, when the work is built
     fs::current_path(work->folder, ignored);
     if (!header.empty()) {  // overwrite the student's copy of the plug-in API header with the original
@@ -221,6 +231,7 @@ class Grader {
     if (const Value& work = value["work"]; work.is_map()) {
       grade.prediction = work["prediction"].string();
       grade.student = work["student"].string();
+      for (const Value& hash : work["fingerprint"].list()) grade.fingerprint.push_back(hash.integer());
     }
     if (value["step"].is_map() && grade.steps.size() < steps_.size())
       add_step(grade, attempt_from_value(value["step"]));

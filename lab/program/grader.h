@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "lab/program/attempt.h"
+#include "lab/program/fingerprint.h"
 
 namespace harness::lab {
 
@@ -24,6 +25,8 @@ struct Grade {
   std::string problem;  // why not all steps could be tested, for example a compiler error
   std::string student;  // the student's name in lab.toml
   std::string prediction;
+  Fingerprint fingerprint;       // of its code; empty in practice
+  std::string copy_of;           // the name of the lab's own program that it contains (copies.h), or ""
   std::vector<StepGrade> steps;  // the steps that were tried, or ran out of time
   int earned() const;
   int undecided() const;  // the points of the undecided steps, which earned() leaves out

@@ -9,6 +9,7 @@
 #include "harness/systems/program/replaced.h"
 #include "lab/program/bundle.h"
 #include "lab/program/code.h"
+#include "lab/program/copies.h"
 
 namespace harness::lab {
 
@@ -94,7 +95,9 @@ std::string without_dead_links(std::string page, const fs::path& folder, const B
     const std::string target = page.substr(middle + 2, page.find_first_of("#)", middle) - middle - 2);
     if (target.empty() || target.find(':') != std::string::npos) continue;
     if (has_file_or_folder(bundle, (folder / target).lexically_normal())) continue;
-    page.replace(middle, end + 1 - middle, " (in the repository)").erase(begin, 1);
+    // What is missing from the lab itself is not meant for students, or not yet.
+    const bool is_manual = !(folder / target).lexically_normal().native().starts_with("lab/");
+    page.replace(middle, end + 1 - middle, is_manual ? " (in the repository)" : "").erase(begin, 1);
   }
   return page;
 }
@@ -104,21 +107,59 @@ std::string packages_for(const Exercise& exercise) {
   return exercise.kind == "plugin" ? "unzip g++" : "unzip g++ nlohmann-json3-dev python3 nodejs golang-go";
 }
 
+void remove_folder(Bundle& bundle, const fs::path& folder) {
+  const std::string prefix = folder / "";
+  std::erase_if(bundle, [&prefix](const auto& file) { return file.first.starts_with(prefix); });
+}
+
+// Completes the exercises in the bundle with their starters, and removes what is not handed out yet.
+tl::expected<Export, std::string> choose_exercises(Bundle& bundle, const std::vector<Exercise>& all,
+                                                   const std::vector<int>& through) {
+  std::vector<Exercise> reached;
+  for (const int number : through) {
+    const auto found = std::ranges::find(all, number, &Exercise::number);
+    if (found == all.end()) return tl::unexpected(fmt::format("--through {0}: there is no exercise {0}", number));
+    reached.push_back(*found);
+  }
+  Export result;
+  for (const Exercise& exercise : all) {
+    const fs::path place = fs::path("lab") / exercise.name();
+    if (!through.empty() && exercise.number > std::ranges::max(through)) {
+      remove_folder(bundle, place);
+      continue;
+    }
+    std::set<int> solved;
+    for (const Exercise& each : all) {
+      if (exercise.builds_on(each)) solved.insert(each.number);
+    }
+    const auto is_there = [&](const Exercise& each) {
+      return each.number == exercise.number || each.builds_on(exercise);
+    };
+    if (!solved.empty() && !through.empty() && std::ranges::none_of(reached, is_there)) {
+      remove_folder(bundle, place / "start");
+      result.withheld.insert(exercise.number);
+      continue;
+    }
+    if (auto added = add_derived_starters(bundle, exercise); !added) return tl::unexpected(added.error());
+    result.solved.merge(solved);
+  }
+  return result;
+}
+
 }  // namespace
 
-tl::expected<void, std::string> export_lab(const fs::path& lab, const fs::path& folder) {
+tl::expected<Export, std::string> export_lab(const fs::path& lab, const std::vector<int>& through,
+                                             const fs::path& folder) {
   std::error_code error;
   if (fs::exists(folder, error) && !fs::is_empty(folder, error)) {
     return tl::unexpected(fmt::format("{}: the folder is not empty", folder.string()));
   }
   Bundle bundle;
-  if (auto added = add_for_students(bundle, "lab", lab); !added) return added;
-  const auto exercises = read_exercises(lab);
-  if (!exercises) return tl::unexpected(exercises.error());
-  for (const Exercise& exercise : *exercises) {
-    if (auto added = add_derived_starters(bundle, exercise); !added) return added;
-  }
-  std::erase_if(bundle, [](const auto& file) { return file.first.starts_with("lab/program/"); });  // our own sources
+  auto result = add_for_students(bundle, "lab", lab)
+                    .and_then([&] { return read_exercises(lab); })
+                    .and_then([&](const std::vector<Exercise>& all) { return choose_exercises(bundle, all, through); });
+  if (!result) return result;
+  remove_folder(bundle, "lab/program");  // our own sources
   for (const char* manual : kManuals) {  // a teacher's own lab may come without these manuals
     (void)add_file(bundle, fs::path("docs") / manual, lab / "../docs" / manual);
   }
@@ -131,7 +172,9 @@ tl::expected<void, std::string> export_lab(const fs::path& lab, const fs::path& 
   utsname system{};
   ::uname(&system);
   bundle["README.md"] = fmt::format(fmt::runtime(kTopReadme), fmt::arg("machine", system.machine));
-  return add_this_program(bundle).and_then([&] { return write_folder(bundle, folder); });
+  return add_this_program(bundle).and_then([&] { return write_folder(bundle, folder); }).and_then([&] {
+    return result;
+  });
 }
 
 tl::expected<void, std::string> write_autograder(const Exercise& exercise, const Autograder& settings,
@@ -144,6 +187,7 @@ tl::expected<void, std::string> write_autograder(const Exercise& exercise, const
   };
   return add_for_students(bundle, fs::path("lab") / exercise.name(), exercise.folder)
       .and_then([&] { return add_derived_starters(bundle, exercise); })
+      .map([&] { add_originals(bundle, exercise); })
       .and_then([&] { return add_this_program(bundle); })
       .map([&] { bundle.erase("program/harness-bench"); })
       .and_then([&] { return write_zip(bundle, zip); });

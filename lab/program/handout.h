@@ -4,15 +4,27 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <set>
 #include <string>
 #include <tl/expected.hpp>
+#include <vector>
 
 #include "lab/program/exercise.h"
 
 namespace harness::lab {
 
+struct Export {
+  std::set<int> solved;    // the exercises of which it has a solution, as the starter of a later one
+  std::set<int> withheld;  // the exercises that it has without their starters
+};
+
 // Writes the lab without solutions and the teacher's pages, into a new or empty folder.
-tl::expected<void, std::string> export_lab(const std::filesystem::path& lab, const std::filesystem::path& folder);
+//
+// `through` has the exercises that the course has reached, or is empty for the whole lab. The export ends with the
+// highest of them. Projects can be taught in any order, so it has a starter that solves an earlier exercise only if
+// the course has reached that starter in its own project.
+tl::expected<Export, std::string> export_lab(const std::filesystem::path& lab, const std::vector<int>& through,
+                                             const std::filesystem::path& folder);
 
 struct Autograder {
   uint64_t seed = 0;

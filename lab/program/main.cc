@@ -1,5 +1,6 @@
 // harness lab: the exercises of the course, for students and for those who grade them.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
@@ -54,6 +55,7 @@ struct LabFlags {
   std::string to = ".";
   std::string work;
   std::vector<std::string> submissions;
+  std::vector<int> through;
   std::string time = to_flag(kUsualLabTime);
   std::string check_time;  // empty: that of the exercise
   int step = 0;            // 0: all
@@ -344,6 +346,11 @@ void print_twins(Terminal& terminal, const std::vector<Grade>& grades) {
   }
 }
 
+void print_warning(const std::string& warning) {
+  Terminal terminal(stderr);
+  terminal.print_line(fmt::format("  {} {}", terminal.paint(Colour::kYellow, "warning:"), wrap(warning, 11)));
+}
+
 // Prints the warnings on standard error, and returns them. Adds one more warning if `seed` is the public seed, which
 // students practise with.
 std::vector<std::string> warn(uint64_t seed, std::vector<std::string> warnings) {
@@ -351,10 +358,7 @@ std::vector<std::string> warn(uint64_t seed, std::vector<std::string> warnings) 
     warnings.push_back(fmt::format(
         "seed {} is the public seed that students practise with; for real grades, pass a secret --seed", seed));
   }
-  Terminal terminal(stderr);
-  for (const std::string& warning : warnings) {
-    terminal.print_line(fmt::format("  {} {}", terminal.paint(Colour::kYellow, "warning:"), wrap(warning, 11)));
-  }
+  for (const std::string& warning : warnings) print_warning(warning);
   return warnings;
 }
 
@@ -371,6 +375,8 @@ int grade_works(LabFlags flags) {
   const Signals signals;
   Terminal terminal(flags.json || flags.csv ? stderr : stdout);
   warn(flags.seed, lab::sandbox_warnings());
+  if (submissions->size() > 1 && !exercise->personal() && !exercise->has_solutions())
+    print_warning("this lab has no solutions, so copies of them are not noticed; pass the teacher's lab with --lab");
   size_t done = 0;
   const auto grades = lab::grade(
       *exercise, *submissions, {flags.seed, false, processors(flags), *time, this_harness()},
@@ -381,6 +387,7 @@ int grade_works(LabFlags flags) {
   if (!grades) return complain(kHarnessFailed, grades.error());
   if (Signals::interrupted()) return complain(kHarnessFailed, "interrupted");
   if (exercise->personal()) print_twins(terminal, *grades);
+  for (const Grade& grade : *grades) print_text(terminal, lab::remark_on_copy(grade));
   if (grades->size() == 1) {
     for (const StepGrade& step : grades->front().steps) {
       print_step(terminal, step);
@@ -440,12 +447,31 @@ int write_autograder(const LabFlags& flags) {
   return 0;
 }
 
+std::string exercises_named(const std::set<int>& numbers) {
+  return fmt::format("exercise{} {}", numbers.size() == 1 ? "" : "s", fmt::join(numbers, ", "));
+}
+
 int export_lab(const LabFlags& flags) {
   const auto lab = lab::find_lab(flags.lab);
   if (!lab) return complain(kBadArguments, lab.error());
-  if (auto done = lab::export_lab(*lab, flags.to); !done) return complain(kBadArguments, done.error());
-  Terminal(stdout).print_line(
-      fmt::format("  {} contains the harness and the exercises, without solutions", shown(flags.to)));
+  const auto done = lab::export_lab(*lab, flags.through, flags.to);
+  if (!done) return complain(kBadArguments, done.error());
+  const std::string range = flags.through.empty() ? "" : fmt::format(" up to {}", std::ranges::max(flags.through));
+  std::string text = fmt::format("{} contains the harness and the exercises{}, without the teacher's material.",
+                                 shown(flags.to), range);
+  if (!done->withheld.empty()) {
+    text += fmt::format(
+        "\nIt has no starter for {}, because each would solve the exercise before it. Once that is over, add the "
+        "number to --through.",
+        exercises_named(done->withheld));
+  }
+  Terminal(stdout).print_line("  " + wrap(text, 2));
+  if (!done->solved.empty()) {
+    print_warning(fmt::format("this export gives away solutions of {}, as the starters of later exercises. {}",
+                              exercises_named(done->solved),
+                              flags.through.empty() ? "For a graded course, export with --through NUMBER."
+                                                    : "Hand it out only after the deadline."));
+  }
   return 0;
 }
 
@@ -467,7 +493,7 @@ CarryOut add_lab(CLI::App& app) {
   harness lab gradescope 2 autograder.zip
       write an autograder for Gradescope
   harness lab autograde 2 /autograder/submission --seed-file seed.txt
-  harness lab export handout
+  harness lab export handout --through 15
 )");
   const auto number = [&f](CLI::App* command) {
     return command
@@ -562,9 +588,15 @@ CarryOut add_lab(CLI::App& app) {
   number(hint);
   hint->add_option("HINT", f.hint, "the number of the hint (default: 1)")->type_name("");
 
-  CLI::App* copy =
-      add("export", "write a copy of the lab for students, with the harness and without solutions", export_lab);
+  CLI::App* copy = add("export", "write a copy of the lab for students, with the harness", export_lab);
   copy->add_option("DIR", f.to, "a new folder")->required()->type_name("");
+  copy->add_option("--through", f.through,
+                   "the exercise that the course has reached, or one for each project; leaves out later exercises, and "
+                   "starters that solve one which may still be due")
+      ->type_name("NUMBER,…")
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->check(CLI::Range(1, 99));
 
   return [flags, commands] {
     const auto parsed =

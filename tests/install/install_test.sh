@@ -19,6 +19,8 @@ FillsAnEmptyFolder() {
     share/bash-completion/completions/harness share/zsh/site-functions/_harness; do
     [[ -s $installed/$file ]] || fail "not installed: $file"
   done
+  ! grep -rIl 'lab/[^ ]*/solutions/[a-z+]*/' "$installed" || fail "an installed page leads to a solution of the lab"
+  [[ -z $(find "$installed" -name solutions) ]] || fail "solutions of the lab are installed"
   # Every header that docs/inside/write-a-checker.md names must be installed.
   while read -r file; do
     [[ -e $installed/include/dynamocs/$file ]] || fail "not installed: $file"

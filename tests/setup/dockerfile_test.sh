@@ -19,6 +19,7 @@ tar -C "$tree" --anchored --exclude-from <(sed 's|^|./|' "$tree/.dockerignore") 
 find "$clone" -type l -printf '%p %l\n' | while read -r link target; do rm "$link" && printf %s "$target" >"$link"; done
 build_image "$clone/Dockerfile" "$clone" "$root"
 
+[[ -z $(find "$root/opt/dynamocs" -name solutions) && -s $root/opt/dynamocs/lab/15-elect-a-leader/checks/scenario.py ]]
 cp -a "$clone/." "$root$workdir"
 grep -q seccomp=unconfined "$tree/compose.yaml"
 grep -q seccomp=unconfined "$tree/.devcontainer/devcontainer.json"
