@@ -43,6 +43,7 @@ struct StoryFlags {
   std::optional<int64_t> operation;
   std::optional<int64_t> witness;
   std::optional<std::string> html;
+  std::optional<size_t> lines;
   bool all = false;
   bool json = false;
 };
@@ -102,7 +103,7 @@ int show_story(const Story& story, const StoryFlags& flags) {
   }
   Terminal terminal(stdout);
   if (flags.json) print_json(to_value(story));
-  if (!flags.json) print_story(terminal, story);
+  if (!flags.json) print_story(terminal, story, flags.lines.value_or(SIZE_MAX));
   return 0;
 }
 
@@ -166,6 +167,9 @@ CarryOut add_story(CLI::App& app) {
       ->type_name("NUMBER");
   app.add_option("--checker", f.checker, "explain a violation that this checker found")->type_name("NAME");
   app.add_flag("--all", f.all, "show up to 200 rows for a violation instead of 25");
+  app.add_option("--lines", f.lines, "leave out the least important rows until the text fits in this many lines")
+      ->check(CLI::Range(1, 10'000))
+      ->type_name("COUNT");
   app.add_option("--html", f.html, "also write an HTML page with a diagram")->type_name("FILE");
   app.add_flag("--json", f.json, "print the story as JSON");
   return [flags] { return story_command(*flags); };

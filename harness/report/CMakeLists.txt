@@ -30,6 +30,7 @@ cold_sources(harness_lib
   story/folding.cc
   story/follower.cc
   story/heirs.cc
+  story/item_rows.cc
   story/message_rows.cc
   story/other_reads.cc
   story/output.cc

@@ -56,7 +56,8 @@ tl::expected<void, std::string> Scenario::obey(const checkers::Value& answer) {
   for (const auto& [field, value] : answer.map()) {
     const bool fits = field == "do" || field == "send" ? value.is_list()
                       : field == "until"               ? value.is_int()
-                                                       : (field == "end" || field == "why") && value.is_string();
+                                         : (field == "end" || field == "why" || field == "key" || field == "item") &&
+                                               value.is_string();
     if (!fits)
       return tl::unexpected(
           fmt::format("an answer cannot have \"{}\":{}", field, abbreviated(checkers::to_json(value))));
@@ -70,7 +71,7 @@ tl::expected<void, std::string> Scenario::obey(const checkers::Value& answer) {
   if (answer["end"].is_null()) return {};
   const std::string& outcome = answer["end"].string();
   return check_word("end", outcome, {"happened", "missed", "failed"}).map([&] {
-    end(outcome == "happened" ? kReached : outcome == "missed" ? kUndecided : kFailed, answer["why"].string());
+    end(outcome == "happened" ? kReached : outcome == "missed" ? kUndecided : kFailed, answer["why"].string(), answer);
   });
 }
 
@@ -107,11 +108,15 @@ tl::expected<void, std::string> Scenario::send(const checkers::Value& message) {
   return {};
 }
 
-void Scenario::end(checkers::Assertion::State outcome, const std::string& why) {
+void Scenario::end(checkers::Assertion::State outcome, const std::string& why, const checkers::Value& answer) {
   if (is_over_) return;
   const checkers::Assertion assertion{"scenario", outcome, "", on_one_line(why),
                                       checkers::Assertion::Source::kScenario};
-  session_.recorder().add(nemesis_record(checkers::kAssertionRecord, assertion.to_value()));
+  checkers::Value record = assertion.to_value();
+  for (const char* subject : {"key", "item"}) {  // of its story
+    if (answer[subject].is_string()) record.set(subject, answer[subject]);
+  }
+  session_.recorder().add(nemesis_record(checkers::kAssertionRecord, std::move(record)));
   stop();
 }
 

@@ -29,7 +29,7 @@ class Scenario {
   tl::expected<void, std::string> obey(const checkers::Value& answer);
   tl::expected<void, std::string> carry_out(const std::string& line);
   tl::expected<void, std::string> send(const checkers::Value& message);
-  void end(checkers::Assertion::State outcome, const std::string& why);
+  void end(checkers::Assertion::State outcome, const std::string& why, const checkers::Value& answer = {});
 
   const Session& session_;
   const System& system_;

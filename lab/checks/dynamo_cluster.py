@@ -63,11 +63,11 @@ class Cluster(Run):
         self.requests.append(super().request(operation, via, client))
         return self.requests[-1]
 
-    def end(self, outcome: str, why: str = "") -> None:
+    def end(self, outcome: str, why: str = "", **subject: str) -> None:
         """Scenarios end with equal replicas, so the harness waits only briefly. But a write in doubt may still turn up."""
         if outcome == "happened" and any(each.outcome in (None, "info") for each in self.requests):
             self.sleep(TO_SETTLE)
-        super().end(outcome, why)
+        super().end(outcome, why, **subject)
 
     def others(self, *nodes: str) -> list[str]:
         return [node for node in self.nodes if node not in nodes]
@@ -85,6 +85,10 @@ class Cluster(Run):
         item = f"{self.random.choice(GOODS)}-{len(self.key_of) + 1}"
         self.key_of[item] = key
         return f"cart.add {key} {item} {self.random.randint(1, 3)}"
+
+    def item_of(self, key: str) -> str:
+        """The first item that was added to the cart."""
+        return next((item for item, its_key in self.key_of.items() if its_key == key), "")
 
     def note(self, operation: str, request: Request) -> None:
         """Keeps track of what the carts must hold."""
@@ -110,7 +114,7 @@ class Cluster(Run):
         requests = self.attempt(orders, clients)
         while failed := [i for i, each in enumerate(requests) if each.outcome != "ok"]:
             if began > deadline:
-                raise Failed(f"{self.describe(orders[failed[0]])} did not succeed within {TO_ANSWER} s, even when repeated.")
+                raise self.failure_of(orders[failed[0]], f"did not succeed within {TO_ANSWER} s, even when repeated")
             self.sleep(0.5)
             began = self.now
             for i, request in zip(failed, self.attempt([orders[i] for i in failed], clients)):
@@ -121,15 +125,17 @@ class Cluster(Run):
         """The operations must not succeed."""
         for order, request in zip(orders, self.attempt(orders, clients)):
             if request.outcome == "ok":
-                raise Failed(f"{self.describe(order)} succeeded, although {why}.")
+                raise self.failure_of(order, f"succeeded, although {why}")
 
-    def describe(self, order: Order) -> str:
+    def failure_of(self, order: Order, outcome: str, item: str = "") -> Failed:
+        """`item` is what a read got wrong. A write has an item of its own."""
         operation, via = order
-        key = operation.split()[1]
+        _, key, *words = operation.split()
         homes = f"The homes of {key} are {listed(self.homes[key])}. " if key in self.homes else ""
         reached = listed(node for node in self.nodes if f"{via}>{node}" not in self._cuts)
-        return (f"Quorums are {'sloppy' if self.sloppy else 'strict'}, with N={self.n}, R={self.r} and W={self.w}. "
-                f'{homes}{via} could reach {reached}. Its request "{operation}"')
+        return Failed(f"Quorums are {'sloppy' if self.sloppy else 'strict'}, with N={self.n}, R={self.r} and W={self.w}. "
+                      f'{homes}{via} could reach {reached}. Its request "{operation}" {outcome}.',
+                      key, words[0] if words else item)
 
     def add(self, key: str, via: str) -> str:
         """Returns the new item."""
@@ -148,7 +154,7 @@ class Cluster(Run):
         self.sleep(self.last_fault + TO_NOTICE - self.now)
         order = f"cart.remove {key} {item}", via
         if self.attempt([order], [client])[0].outcome != "ok":
-            raise Failed(f"{self.describe(order)} did not succeed within {TO_ANSWER} s.")
+            raise self.failure_of(order, f"did not succeed within {TO_ANSWER} s")
         self.idle_customers.append(client)
 
     def read(self, key: str, via: str) -> Cart:
@@ -157,16 +163,16 @@ class Cluster(Run):
 
     def read_fresh(self, key: str, via: str) -> None:
         if flaw := self.flaw_of(key, self.read(key, via)):
-            raise Failed(f"{self.describe((f'cart.read {key}', via))} returned a cart that {flaw}.")
+            raise self.failure_of((f"cart.read {key}", via), f"returned a cart that {flaw}", flaw.item)
 
-    def flaw_of(self, key: str, cart: Cart) -> str:
+    def flaw_of(self, key: str, cart: Cart) -> Failed | None:
         """Names an acknowledged write that the cart does not reflect."""
         for tag, item in (self.added[key] | cart).items():
             if tag in cart and tag in self.removed[key]:
-                return f"still has {item}, whose removal was acknowledged"
+                return Failed(f"still has {item}, whose removal was acknowledged", key, item)
             if tag not in cart and tag not in self.removed[key]:
-                return f"lacks {item}, whose addition was acknowledged"
-        return ""
+                return Failed(f"lacks {item}, whose addition was acknowledged", key, item)
+        return None
 
     # ---- Replicas
 
@@ -180,27 +186,28 @@ class Cluster(Run):
             raise Failed(f'{node} answered dump with {json.dumps(answer)[:200]}, but "value" must be an object with a list '
                          "of additions for each key.") from None
 
-    def settle(self, problem: Callable[[], str], when: str) -> None:
-        """Looks at growing intervals until there is no problem."""
+    def settle(self, problem: Callable[[], Failed | None], when: str) -> None:
+        """Looks at growing intervals until there is no problem. The text of a problem is a clause."""
         deadline, pause = self.now + TO_SETTLE, 0.02
         while True:
             is_last = self.now >= deadline
             if not (found := problem()):
                 return
             if is_last:
-                raise Failed(f"{TO_SETTLE} s after {when}, {found}.")
+                raise Failed(f"{TO_SETTLE} s after {when}, {found}.", found.key, found.item)
             self.sleep(max(0.001, min(pause, deadline - self.now)))
             pause = min(4 * pause, 2)
 
     def find_homes(self, keys: list[str]) -> None:
-        def problem() -> str:
+        def problem() -> Failed | None:
             dumps = {node: self.dump(node) for node in self.nodes}
             for key in keys:
                 homes = [node for node in self.nodes if dumps[node].get(key)]
                 if len(homes) != self.n:
-                    return f"{key} is stored on {listed(homes)}, but it must have exactly N={self.n} homes"
+                    return Failed(f"{key} is stored on {listed(homes)}, but it must have exactly N={self.n} homes",
+                                  key, self.item_of(key))
                 self.homes[key] = self.random.sample(homes, self.n)
-            return ""
+            return None
 
         self.settle(problem, "a write without any fault")
 
@@ -216,7 +223,7 @@ class Cluster(Run):
         key, = self.new_carts(1)
         return key, self.homes[key], self.others(*self.homes[key])
 
-    def difference(self, nodes: list[str]) -> str:
+    def difference(self, nodes: list[str]) -> Failed | None:
         """Names a copy on these nodes that is wrong, or that should not be there."""
         dumps = {node: self.dump(node) for node in nodes}
         for key, homes in self.homes.items():
@@ -224,20 +231,21 @@ class Cluster(Run):
             everything = {tag: item for cart in copies.values() for tag, item in cart.items()}
             for node, cart in copies.items():
                 if node not in homes and cart:
-                    return f"the dump of {node} has {key}, whose homes are {listed(homes)}"
+                    return Failed(f"the dump of {node} has {key}, whose homes are {listed(homes)}", key, [*cart.values()][0])
                 if node in homes and (flaw := self.flaw_of(key, cart)):
-                    return f"the copy of {key} on its home {node} {flaw}"
+                    return Failed(f"the copy of {key} on its home {node} {flaw}", key, flaw.item)
             for node, cart in copies.items():
                 if node in homes and (lacking := [item for tag, item in everything.items() if tag not in cart]):
-                    return f"the copy of {key} on its home {node} lacks {lacking[0]}, which another home has"
-        return ""
+                    return Failed(f"the copy of {key} on its home {node} lacks {lacking[0]}, which another home has",
+                                  key, lacking[0])
+        return None
 
     def converge(self, when: str = "the partition ended") -> None:
         self.connect(self.nodes)
         self.settle(lambda: self.difference(self.nodes), f"{when}, and without reads")
 
     def converge_by_reads(self) -> None:
-        def problem() -> str:
+        def problem() -> Failed | None:
             self.serve([(f"cart.read {key}", via) for key in self.homes for via in self.nodes])
             return self.difference(self.nodes)
 
@@ -269,5 +277,5 @@ class Cluster(Run):
         for message in messages:
             if items := items_in(message):
                 raise Failed(f"All replicas had been equal for {TO_SETTLE} s and no client was active, yet {message['src']} "
-                             f"still sent {items[0]} to {message['dest']}.")
+                             f"still sent {items[0]} to {message['dest']}.", self.key_of.get(items[0], ""), items[0])
         return messages

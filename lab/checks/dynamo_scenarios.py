@@ -34,10 +34,11 @@ def placement(run: Cluster) -> None:
     run.expect_quiet()
     asked = {(operation.split()[1], via) for operation, via in orders}
     for message in run.sent:
-        for key in filter(None, map(run.key_of.get, items_in(message))):
-            if message["dest"] not in run.homes[key] and (key, message["dest"]) not in asked:
+        for item in items_in(message):
+            key = run.key_of.get(item)
+            if key and message["dest"] not in run.homes[key] and (key, message["dest"]) not in asked:
                 raise Failed(f"Nothing had failed, yet {message['src']} sent an item of {key} to {message['dest']}, which no "
-                             f"client had asked about that cart. Its homes are {listed(run.homes[key])}.")
+                             f"client had asked about that cart. Its homes are {listed(run.homes[key])}.", key, item)
 
 
 def shopping(run: Cluster) -> None:
@@ -148,7 +149,7 @@ def both_sides(run: Cluster) -> None:
         run.remove(key, old, pair[1])
         for via in pair:
             if new not in run.read(key, via).values():
-                raise Failed(f"{run.describe((f'cart.read {key}', via))} did not show {new}, which both had acknowledged.")
+                raise run.failure_of((f"cart.read {key}", via), f"did not show {new}, which both had acknowledged", new)
         run.read(key, rest[0])
         run.converge()
 
@@ -172,8 +173,8 @@ def either_copy(run: Cluster) -> None:
         run.connect(outsiders, homes)
         item = run.add(key, outsiders[0])
         run.connect([holder, *homes])
-        run.settle(lambda: "" if any(item in run.dump(home).get(key, {}).values() for home in homes)
-                   else f"none of them has {item}, of which {holder} must hold one of the W copies",
+        run.settle(lambda: None if any(item in run.dump(home).get(key, {}).values() for home in homes)
+                   else Failed(f"none of them has {item}, of which {holder} must hold one of the W copies", key, item),
                    f"{holder} could reach the homes of {key} again")
     run.converge()
 
@@ -285,7 +286,7 @@ def late_answers(run: Cluster) -> None:
     request = run.call(operation := run.addition(key), via, 0.05)
     run.do("pass-messages")
     if run.wait(lambda: request.outcome, TO_ANSWER) and request.outcome == "ok":
-        raise Failed(f"{run.describe((operation, via))} succeeded, with answers to a write from before its restart.")
+        raise run.failure_of((operation, via), "succeeded, with answers to a write from before its restart")
     run.converge()
 
 
@@ -321,7 +322,8 @@ def busy_disks(run: Cluster) -> None:
             _, key, item, _ = operation.split()
             holders = [node for node in run.nodes if item in dumps[node].get(key, {}).values()]
             if request.outcome == "ok" and len(holders) < run.w:
-                raise Failed(f"{item} was acknowledged with W={run.w}, but after a restart it is stored on {listed(holders)}.")
+                raise Failed(f"{item} was acknowledged with W={run.w}, but after a restart it is stored on {listed(holders)}.",
+                             key, item)
         run.converge("all nodes restarted")
 
 

@@ -19,7 +19,11 @@ class Missed(Exception):
 
 
 class Failed(Exception):
-    """The nodes did something wrong, or exceeded a limit."""
+    """The nodes did something wrong, or exceeded a limit. The story of the failure follows the key and item, if it has any."""
+
+    def __init__(self, why: str, key: str = "", item: str = "") -> None:
+        super().__init__(why)
+        self.key, self.item = key, str(item)  # a node may dump anything as an item
 
 
 class Request:
@@ -154,9 +158,10 @@ class Run:
                 request = self.open.pop(event["client"])
                 request.outcome, request.value = event["outcome"], event["value"]
 
-    def end(self, outcome: str, why: str = "") -> None:
+    def end(self, outcome: str, why: str = "", **subject: str) -> None:
         """The harness then undoes all faults, lets the nodes settle, makes the final reads, and checks the history."""
-        print(json.dumps(self._orders | {"end": outcome, "why": why}), flush=True)
+        named = {name: text for name, text in subject.items() if text}
+        print(json.dumps(self._orders | {"end": outcome, "why": why} | named), flush=True)
 
 
 def play(scenarios: Mapping[str, Any], make: Callable[[], Run] = Run) -> None:
@@ -166,7 +171,9 @@ def play(scenarios: Mapping[str, Any], make: Callable[[], Run] = Run) -> None:
     run = make()
     try:
         scenarios[sys.argv[1]](run, *sys.argv[2:])
-    except (Missed, Failed) as problem:
-        run.end("missed" if isinstance(problem, Missed) else "failed", str(problem))
+    except Missed as miss:
+        run.end("missed", str(miss))
+    except Failed as failure:
+        run.end("failed", str(failure), key=failure.key, item=failure.item)
     else:
         run.end("happened")

@@ -14,7 +14,9 @@ add_harness(harness-lab
   handout.cc
   limited_run.cc
   main.cc
+  pages.cc
   sandbox.cc
+  screen.cc
   stages.cc
   submission.cc
   variant.cc

@@ -18,6 +18,7 @@
 #include "harness/systems/program/replaced.h"
 #include "lab/program/answers.h"
 #include "lab/program/costs.h"
+#include "lab/program/screen.h"
 
 namespace harness::lab {
 
@@ -95,13 +96,24 @@ Words with_flags(Words words, const Step& step, const Words& more) {
   return words;
 }
 
-// The story is of the same checker as the explanation that the student gets.
+// The story is of the same checker as the explanation that the student gets. Add it last, because in practice it gets
+// only the lines that the rest of the attempt leaves.
 void add_story(const StepContext& context, const fs::path& run, const std::string& checker, Attempt& attempt) {
   const fs::path picture = run / "story.html";
-  const ChildResult story = run_harness(context, {"story", run, "--checker", checker, "--html", picture});
+  ChildResult story = run_harness(context, {"story", run, "--checker", checker, "--html", picture});
   if (story.exit_code != 0) return;
   attempt.story = story.output;
   attempt.picture = text_of(picture);
+  const auto fits = [&] { return std::ssize(indented(attempt.story)) <= room_for_story(attempt, context.lines_taken); };
+  if (!context.practice || fits()) return;
+  // The story has the proof's conclusion and the schedule's main events, so those two give way before its rows do.
+  attempt.why.clear();
+  if (fits()) return;
+  attempt.omits_schedule = true;
+  if (fits()) return;
+  const int room = room_for_story(attempt, context.lines_taken);
+  story = run_harness(context, {"story", run, "--checker", checker, "--lines", std::to_string(room)});
+  if (story.exit_code == 0) attempt.story = story.output;
 }
 
 // Returns the flags that make the cluster's nodes run the student's program or plug-in.

@@ -25,21 +25,23 @@ struct StepContext {
   int jobs = 1;
   std::filesystem::path store;  // where runs are stored; the submission cannot write there
   Deadline deadline;            // when the time for this step is up
+  int lines_taken = 0;          // by the earlier steps, on the screen of `lab check`
 };
 
 struct Attempt {
-  bool kept = false;         // true if the submission passes the step
-  std::string why;           // why the step failed: the checker's explanation, or another error
-  std::string schedule;      // the smallest schedule that shows the failure
-  std::string story;         // what happened in the run of `schedule`, as text
-  std::string picture;       // what happened in the run of `schedule`, as an HTML page
-  bool unfinished = false;   // shrinking ran out of time, so a smaller schedule may exist
-  std::string cost = {};     // the measured cost as a sentence, if it is within the limit
-  std::string checker = {};  // the step's extra checker (Step::checker), if it found the failure
-  bool undecided = false;    // the step is not kept, but nothing wrong was found either
-  std::string purpose = {};  // what `schedule` tests, as a sentence, if it is one of the exercise's own
-  std::string again = {};    // the command that repeats the run, if a scenario wrote `schedule`
-  std::string note = {};     // which invariants could not be checked in a step that is kept
+  bool kept = false;            // true if the submission passes the step
+  std::string why;              // why the step failed: the checker's explanation, or another error
+  std::string schedule;         // the smallest schedule that shows the failure
+  std::string story;            // what happened in the run of `schedule`, as text
+  std::string picture;          // what happened in the run of `schedule`, as an HTML page
+  bool unfinished = false;      // shrinking ran out of time, so a smaller schedule may exist
+  std::string cost = {};        // the measured cost as a sentence, if it is within the limit
+  std::string checker = {};     // the step's extra checker (Step::checker), if it found the failure
+  bool undecided = false;       // the step is not kept, but nothing wrong was found either
+  std::string purpose = {};     // what `schedule` tests, as a sentence, if it is one of the exercise's own
+  std::string again = {};       // the command that repeats the run, if a scenario wrote `schedule`
+  std::string note = {};        // which invariants could not be checked in a step that is kept
+  bool omits_schedule = false;  // `lab check` has no room to print it
 };
 
 inline Attempt undecided(const std::string& why) {

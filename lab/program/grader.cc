@@ -24,6 +24,7 @@
 #include "lab/program/copies.h"
 #include "lab/program/limited_run.h"
 #include "lab/program/sandbox.h"
+#include "lab/program/screen.h"
 #include "lab/program/submission.h"
 
 namespace harness::lab {
@@ -41,17 +42,27 @@ constexpr uint64_t kGibibytes = 2;  // a submission's memory limit per processor
 // Encodes a step's result for a child process to send to the grader. The child sends one report per step, or one
 // with the error that stopped it.
 Value attempt_to_value(const Attempt& attempt) {
-  return Map{{"kept", attempt.kept},       {"why", attempt.why},         {"schedule", attempt.schedule},
-             {"story", attempt.story},     {"picture", attempt.picture}, {"unfinished", attempt.unfinished},
-             {"cost", attempt.cost},       {"checker", attempt.checker}, {"undecided", attempt.undecided},
-             {"purpose", attempt.purpose}, {"again", attempt.again},     {"note", attempt.note}};
+  return Map{{"kept", attempt.kept},
+             {"why", attempt.why},
+             {"schedule", attempt.schedule},
+             {"story", attempt.story},
+             {"picture", attempt.picture},
+             {"unfinished", attempt.unfinished},
+             {"cost", attempt.cost},
+             {"checker", attempt.checker},
+             {"undecided", attempt.undecided},
+             {"purpose", attempt.purpose},
+             {"again", attempt.again},
+             {"note", attempt.note},
+             {"omits_schedule", attempt.omits_schedule}};
 }
 
 Attempt attempt_from_value(const Value& value) {
-  return {value["kept"].boolean(),   value["why"].string(),     value["schedule"].string(),
-          value["story"].string(),   value["picture"].string(), value["unfinished"].boolean(),
-          value["cost"].string(),    value["checker"].string(), value["undecided"].boolean(),
-          value["purpose"].string(), value["again"].string(),   value["note"].string()};
+  return {value["kept"].boolean(),          value["why"].string(),     value["schedule"].string(),
+          value["story"].string(),          value["picture"].string(), value["unfinished"].boolean(),
+          value["cost"].string(),           value["checker"].string(), value["undecided"].boolean(),
+          value["purpose"].string(),        value["again"].string(),   value["note"].string(),
+          value["omits_schedule"].boolean()};
 }
 
 class Grader {
@@ -183,6 +194,7 @@ class Grader {
         *text = as_handed_in(*text);
       report("step", attempt_to_value(attempt));
       if (settings_.practice && !attempt.kept) return;
+      context.lines_taken += height_of_kept(attempt);
     }
   }
 

@@ -10,6 +10,7 @@
 #include "lab/program/bundle.h"
 #include "lab/program/code.h"
 #include "lab/program/copies.h"
+#include "lab/program/pages.h"
 
 namespace harness::lab {
 
@@ -17,7 +18,6 @@ namespace fs = std::filesystem;
 
 namespace {
 
-constexpr const char* kForTeachers[] = {"solutions", "teacher.md", "Containerfile"};
 // The pages of docs/ that students get. The exercises need no others.
 constexpr const char* kManuals[] = {"reference/files.md", "guides/fuzzing.md"};
 
@@ -70,36 +70,13 @@ tl::expected<void, std::string> add_for_students(Bundle& bundle, const fs::path&
   for (fs::directory_iterator entry(folder, error); !error && entry != fs::directory_iterator();
        entry.increment(error)) {
     const fs::path name = entry->path().filename();
-    if (std::find(std::begin(kForTeachers), std::end(kForTeachers), name) != std::end(kForTeachers)) continue;
-    // A teacher's .git has the solutions, and so may an editor's backup.
-    if (name.native().starts_with('.') || name.native().ends_with('~')) continue;
+    if (!is_for_students(name)) continue;
     auto added = entry->is_directory(error) ? add_for_students(bundle, place / name, *entry)
                                             : add_file(bundle, place / name, *entry);
     if (!added) return added;
   }
   if (error) return tl::unexpected(fmt::format("{}: {}", folder.string(), error.message()));
   return {};
-}
-
-bool has_file_or_folder(const Bundle& bundle, const fs::path& path) {
-  const std::string folder = path / "";
-  const auto inside = bundle.lower_bound(folder);
-  return bundle.contains(path) || (inside != bundle.end() && inside->first.starts_with(folder));
-}
-
-// Turns links to files that are not in the bundle into plain text.
-std::string without_dead_links(std::string page, const fs::path& folder, const Bundle& bundle) {
-  for (size_t middle = page.find("]("); middle != std::string::npos; middle = page.find("](", middle + 1)) {
-    const size_t begin = page.rfind('[', middle), end = page.find(')', middle);
-    if (begin == std::string::npos || end == std::string::npos) continue;
-    const std::string target = page.substr(middle + 2, page.find_first_of("#)", middle) - middle - 2);
-    if (target.empty() || target.find(':') != std::string::npos) continue;
-    if (has_file_or_folder(bundle, (folder / target).lexically_normal())) continue;
-    // What is missing from the lab itself is not meant for students, or not yet.
-    const bool is_manual = !(folder / target).lexically_normal().native().starts_with("lab/");
-    page.replace(middle, end + 1 - middle, is_manual ? " (in the repository)" : "").erase(begin, 1);
-  }
-  return page;
 }
 
 std::string packages_for(const Exercise& exercise) {

@@ -9,7 +9,6 @@
 #include <fstream>
 #include <map>
 #include <random>
-#include <sstream>
 #include <thread>
 
 #include "harness/base/duration.h"
@@ -25,6 +24,7 @@
 #include "lab/program/grade_formats.h"
 #include "lab/program/grader.h"
 #include "lab/program/handout.h"
+#include "lab/program/screen.h"
 #include "lab/program/variant.h"
 
 namespace harness {
@@ -36,9 +36,6 @@ using lab::Exercise;
 using lab::Grade;
 using lab::StepGrade;
 using lab::Work;
-
-constexpr int kLabIndent = 4;
-constexpr int kLabWidth = Terminal::kTextColumns + kLabIndent;  // wide enough for text that is wrapped already
 
 constexpr std::chrono::minutes kUsualLabTime{20};  // per submission; enough even on a busy machine
 constexpr int kCleanUpSeconds = 2;  // the part of an exercise's time for a check that is kept for the clean-up
@@ -164,17 +161,11 @@ int show_hint(const LabFlags& flags) {
   return 0;
 }
 
-// Prints the first lines of a text, indented. Comment lines, such as the header of a schedule, are left out.
-void print_text(Terminal& terminal, const std::string& text) {
-  constexpr int kMostLines = 60;
-  std::istringstream lines(defused(text));
-  int printed = 0;
-  for (std::string line; std::getline(lines, line);) {
-    if (line.starts_with("#")) continue;
-    if (++printed > kMostLines) return terminal.print_line("    …");
-    terminal.print_line(line.empty() ? "" : std::string(kLabIndent, ' ') + wrap(line, kLabIndent, kLabWidth));
-  }
+void print_lines(Terminal& terminal, const lab::Lines& lines) {
+  for (const std::string& line : lines) terminal.print_line(line);
 }
+
+void print_text(Terminal& terminal, const std::string& text) { print_lines(terminal, lab::indented(text)); }
 
 std::string points_of(const StepGrade& step) {
   return fmt::format("{}/{}", step.attempt.undecided ? "?" : std::to_string(step.earned()), step.points);
@@ -186,18 +177,6 @@ void print_step(Terminal& terminal, const StepGrade& step) {
                                                     : terminal.paint(Colour::kRed, "✗");
   terminal.print_line(fmt::format("  {} {}  {}", mark, points_of(step), step.promise));
   if (!step.attempt.cost.empty()) print_text(terminal, "     " + step.attempt.cost);
-}
-
-// Prints a failure: what the run tests, its schedule, a step-by-step account of it, and the explanation. If
-// there is no schedule, the explanation comes first.
-void print_failure(Terminal& terminal, const lab::Attempt& attempt) {
-  const bool lines = !attempt.schedule.empty();
-  const std::string why = lab::explanation_beside_story(attempt);
-  for (const std::string& text : {attempt.purpose, lines ? attempt.schedule : why, attempt.story, lines ? why : ""}) {
-    if (text.empty()) continue;
-    terminal.print_line("");
-    print_text(terminal, text);
-  }
 }
 
 // Saves the failing schedule and its picture in the work folder, and prints the commands that use them.
@@ -231,6 +210,7 @@ int keep_failure(Terminal& terminal, const Work& work, const lab::Attempt& attem
         fmt::format("  shrink   {}{} shrink {} --time 5m --out ../smaller   (the check had no time left for that)",
                     before, program_name(), schedule.filename().string()));
   }
+  if (attempt.omits_schedule) terminal.print_line(fmt::format("  schedule {}", shown(schedule)));
   if (!attempt.picture.empty()) terminal.print_line(fmt::format("  picture  {}", shown(picture)));
   return 0;
 }
@@ -292,7 +272,7 @@ int check_work(LabFlags flags) {
     return 1;
   }
   const lab::Attempt& last = grade.steps.back().attempt;
-  if (!last.kept) print_failure(terminal, last);
+  if (!last.kept) print_lines(terminal, lab::failure_lines(last, true));
   if (const auto noted =
           std::ranges::find_if(grade.steps, [](const StepGrade& step) { return !step.attempt.note.empty(); });
       noted != grade.steps.end())
@@ -391,7 +371,7 @@ int grade_works(LabFlags flags) {
   if (grades->size() == 1) {
     for (const StepGrade& step : grades->front().steps) {
       print_step(terminal, step);
-      if (!step.attempt.kept) print_failure(terminal, step.attempt);
+      if (!step.attempt.kept) print_lines(terminal, lab::failure_lines(step.attempt, false));
     }
     print_text(terminal, grades->front().problem);
   }

@@ -9,6 +9,7 @@
 #include "harness/systems/program/toml_fields.h"
 #include "lab/program/answers.h"
 #include "lab/program/limited_run.h"
+#include "lab/program/pages.h"
 
 namespace harness::lab {
 
@@ -64,8 +65,7 @@ tl::expected<fs::path, std::string> start_work(const Exercise& exercise, Bundle 
         fmt::format("{} already exists: continue there, or choose another folder with --to", to.string()));
   }
   Bundle files = std::move(code);
-  if (auto added = add_file(files, "README.md", exercise.folder / "README.md"); !added)
-    return tl::unexpected(added.error());
+  if (auto added = add_instructions(files, exercise); !added) return tl::unexpected(added.error());
   std::string& work = files[Work::kFile];
   work += fmt::format("lab = {}\nstudent = {}\n", checkers::to_json(exercise.folder.parent_path().string()),
                       checkers::to_json(student));

@@ -32,7 +32,8 @@ def languages_of(exercise):
 def derived(exercise, flags, work):
     with tempfile.TemporaryDirectory() as scratch:
         Harness(Path(scratch))(f"lab start {int(exercise.name[:2])} {flags} --student anna --lab", exercise.parent)
-        return shutil.copytree(Path(scratch, exercise.name), work, ignore=shutil.ignore_patterns("README.md", "prediction.txt"))
+        instructions = shutil.ignore_patterns("README.md", ".pages", "prediction.txt")
+        return shutil.copytree(Path(scratch, exercise.name), work, ignore=instructions)
 
 
 def starter(exercise, language, work):

@@ -26,6 +26,7 @@ class TestPages(InFolder):
         environment = os.environ | {"DYNAMOCS_LAB": LAB}
         done = subprocess.run([HARNESS, *command.split()], cwd=folder, env=environment, capture_output=True, text=True)
         expect_exit(done.returncode, (0, 1), f"{command}: exit code {done.returncode}\n{done.stdout}{done.stderr}")
+        assert command != "lab check" or len(done.stdout.splitlines()) <= 40, done.stdout
         return " ".join(done.stdout.split())
 
     def test_every_student_sees_the_cut_and_where_the_winning_cart_came_from(self) -> None:

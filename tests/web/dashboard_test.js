@@ -199,6 +199,17 @@ test("shows a student's nodes, cuts their links, and sends them requests", async
     await press(page, "n1–n2");
     await page.getByText("✓ no fault in force").waitFor();
 
+    // With both nodes stopped, nobody can refill the one that loses its disk.
+    await press(page, "Pause n1");
+    await press(page, "Kill n2");
+    await row(page, "n2").getByText("✗ killed").waitFor();
+    await page.locator("tr:has(.entry) th", { hasText: "n1" }).waitFor();
+    await press(page, "Lose disk n1");
+    await press(page, "Restart n1");
+    await page.locator("tr:has(.entry) th", { hasText: "n1" }).waitFor({ state: "detached" });
+    await press(page, "Restart n2");
+    await page.getByText("✓ no fault in force").waitFor();
+
     await page.getByLabel("Request").fill('{"type": "nonsense"}');
     await press(page, "Send to n1");
     await page.locator(".errors").getByText("nonsense").waitFor();

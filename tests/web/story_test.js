@@ -118,6 +118,25 @@ for line in sys.stdin:
   });
 });
 
+test("ties a reply to its request, and shows who held the item of a failed scenario", async () => {
+  harness("lab start 19");
+  const checks = join(process.env.SOURCES ?? "", "lab/checks");
+  writeFileSync(join(folder, "missed.sh"), `#!/bin/sh\nexec python3 -B ${checks}/dynamo_scenarios.py missed_home`, { mode: 0o755 });
+  const flags = "-w cart --storage disk --concurrency 16 --time-limit 5m --convergence-limit 2s --seed 1";
+  harness(`run --sim --bin 19-always-writable/node.py ${flags} --scenario ./missed.sh --store missed`);
+  harness("story missed/latest --checker assertions --html missed.html");
+  await open(join(folder, "missed.html"), async (page) => {
+    const [, item] = /^The story of (\w+-\d+) in cart:/.exec(await page.locator("h1").innerText()) ?? [];
+    assert.equal(await page.locator("svg .life.has").count(), 1, "one home has missed its removal");
+    await page.locator(".moment", { hasText: "receives put_ok" }).first().click();
+    const request = page.locator(".message:not(.past)", { hasText: "put_ok" }).first().locator(".request");
+    assert.match(await request.innerText(), new RegExp(`answers put sent at .*${item}`));
+    await accessible(page);
+    await request.getByRole("button").click();
+    assert.match(await page.locator(".caption").innerText(), /receives add from a client.* sends put to/);
+  });
+});
+
 test("draws what clients did where the history names no nodes", async () => {
   const line = (/** @type {number} */ process, /** @type {string} */ type, /** @type {string} */ f, /** @type {any} */ value) =>
     JSON.stringify({ process, type, f, value });

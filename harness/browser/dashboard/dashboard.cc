@@ -185,7 +185,8 @@ void Dashboard::act(const http::Request& request, const http::Server::Reply& rep
   if (!fault) return reply(http::refusal(400, fault.error()));
   Faults& faults = cluster_.phases.faults();
   faults.begin(*fault);
-  if (fault->action == FaultEvent::Action::kKill) {  // a killed node is no longer paused
+  // A killed node is no longer paused.
+  if (fault->action == FaultEvent::Action::kKill || fault->action == FaultEvent::Action::kLoseDisk) {
     FaultEvent resume = *fault;
     resume.action = FaultEvent::Action::kResume;
     std::erase_if(resume.nodes, [&faults](const std::string& node) {

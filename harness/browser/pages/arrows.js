@@ -4,7 +4,7 @@ import { h } from "dom";
 
 /**
  * @typedef {{ from: string, to: string, type: string, body: string }} Message
- * @typedef {Message & { fate: keyof typeof FATES, note?: string, past?: boolean }} Arrow
+ * @typedef {Message & { fate: keyof typeof FATES, note?: string, past?: boolean, below?: HTMLElement }} Arrow
  */
 
 const FATES = { delivered: "✓ delivered", flying: "… in flight", lost: "✗ lost", overdue: "✗ has not arrived" };
@@ -30,7 +30,7 @@ export function arrowsView(nodes, arrows) {
  * @param {string[]} nodes
  * @param {Arrow} arrow
  */
-function rowOf(nodes, { from, to, type, body, fate, note, past }) {
+function rowOf(nodes, { from, to, type, body, fate, note, past, below }) {
   const [start, end] = [from, to].map((name) => nodes.indexOf(name) + 1.5);
   const tip = fate === "delivered" ? end : end - 0.4 * Math.sign(end - start);
   const place = `--left: ${Math.min(start, tip)}; --length: ${Math.abs(tip - start)}`;
@@ -39,6 +39,6 @@ function rowOf(nodes, { from, to, type, body, fate, note, past }) {
     { class: `message ${fate} ${past ? "past" : ""}` },
     h("div", { class: "lanes", "aria-hidden": "true" }, h("span", { class: `shaft ${end < start ? "leftward" : ""}`, style: place })),
     h("span", { class: "fate" }, FATES[fate], note && ` ${note}`),
-    h("span", { class: "content" }, `${partyOf(from)} → ${partyOf(to)} `, h("b", {}, type), " ", h("code", {}, body)),
+    h("span", { class: "content" }, `${partyOf(from)} → ${partyOf(to)} `, h("b", {}, type), " ", h("code", {}, body), below),
   );
 }

@@ -50,6 +50,7 @@ function choicesFor(state, node) {
     const cut = cutOff(state).includes(name);
     choices.unshift(cut ? ["Reconnect", () => act("reconnect", [name])] : ["Cut off", () => act("cut-off", [name])]);
   }
+  if (page.programs) choices.push(["Lose disk", () => act("lose-disk", [name])]);
   if (page.members) choices.push(["Remove", () => act(killed ? "remove" : "leave", [name])]);
   return choices;
 }

@@ -9,7 +9,9 @@ import { statesView } from "node_states";
  * @typedef {{ time: number, text?: string, node?: string, cause?: string, received?: number, sent?: number[],
  *             states?: Record<string, import("node_states").Fields>, row?: number, routine?: boolean }} Step
  *   Either a text, or a turn of a node. `received` and `sent` are places in `messages`, and `row` is a row of the story.
- * @typedef {import("arrows").Message & { received: number | null, lost: boolean }} Message
+ * @typedef {{ type: string, sent: number, place?: number }} Request
+ *   The message that a reply answers. It has no place in `messages` if the page had no room for its steps.
+ * @typedef {import("arrows").Message & { received: number | null, lost: boolean, request?: Request }} Message
  * @typedef {{ nodes: string[], bands: import("bands").Band[], steps: Step[], messages: Message[],
  *             routine_left_out: number }} Steps
  *   As harness/report/story/steps.cc writes it.
@@ -43,9 +45,15 @@ export function stepper(run, moments, rows) {
     // A violated invariant is shown with the turn that broke it.
     const drawn = steps[at].text && !steps[at].states && steps[at - 1]?.time === steps[at].time ? at - 1 : at;
     states.replaceChildren(statesView(run.nodes.map((node) => nodeAt(run, node, drawn))));
-    traffic.replaceChildren(arrowsView(run.nodes, arrowsAt(run, drawn, routine.checked)));
+    const arrows = arrowsAt(run, drawn, routine.checked);
+    traffic.replaceChildren(arrowsView(run.nodes, arrows.map((each) => ({ ...each, below: requestView(run, each.request, goTo) }))));
     const reached = targets.findLastIndex((target) => target !== undefined && target <= at);
     rows.forEach((row, i) => row.classList.toggle("current", i === reached));
+  };
+  const goTo = (/** @type {number} */ step) => {
+    routine.checked ||= Boolean(steps[step].routine);
+    show(step);
+    slider.focus({ preventScroll: true }); // the button that was pressed is gone
   };
   /** @param {string} label @param {1 | -1} way @param {(step: Step) => unknown} fits */
   const button = (label, way, fits = () => true) => {
@@ -90,6 +98,19 @@ function stepOf(steps, { time, kind, node, peer }, row) {
   return [own, turn].find((i) => i >= 0);
 }
 
+/**
+ * Names the request of a reply, and leads to the first step that has it.
+ * @param {Steps} run @param {Request | undefined} request @param {(step: number) => void} goTo
+ */
+function requestView({ steps, messages }, request, goTo) {
+  if (!request) return undefined;
+  const { type, sent, place = -1 } = request;
+  const step = steps.findIndex((each) => each.received === place || each.sent?.includes(place));
+  const name = `${type} sent at ${secondsText(sent)}`;
+  const link = step < 0 ? name : h("button", { type: "button", onclick: () => goTo(step) }, name);
+  return h("span", { class: "request" }, "↳ answers ", link, " ", h("code", {}, messages[place]?.body ?? ""));
+}
+
 /** @param {Steps} run */
 function helpFor({ routine_left_out }) {
   const missing = routine_left_out > 0 && ` The page has no room for ${withCommas(routine_left_out)} of the repeats.`;
@@ -131,7 +152,7 @@ function nodeAt({ steps, bands }, name, at) {
  * @param {Steps} run
  * @param {number} at
  * @param {boolean} withRoutine
- * @returns {import("arrows").Arrow[]}
+ * @returns {(import("arrows").Arrow & Message)[]}
  */
 function arrowsAt({ steps, messages }, at, withRoutine) {
   const messagesOf = (/** @type {Step} */ { received, sent = [] }) => (received === undefined ? sent : [received, ...sent]);

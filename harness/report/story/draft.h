@@ -50,4 +50,8 @@ void add_lead(Draft& draft);                                             // sent
 void fold(Draft& draft);                                                 // folding.cc
 void add_steps(Draft& draft);                                            // steps.cc
 
+// In place of the rows above, adds those of a key that a failed scenario names, up to the end of the selection. `item`
+// may be empty. Returns false, and adds nothing, if the history has no operation on them.
+bool add_item(Draft& draft, const std::string& key, const std::string& item);  // item_rows.cc
+
 }  // namespace harness

@@ -119,6 +119,19 @@ void choose_columns(Story& story) {
 
 }  // namespace
 
+Story with_fewer_rows(Story story, size_t room) {
+  std::vector<Moment> rows = std::move(story.moments);
+  std::erase_if(rows, [](const Moment& row) { return row.kind == Moment::Kind::kRemark; });
+  const std::vector<bool> kept = rows_to_keep(rows, room, Moment::Weight::kContext);
+  story.moments.clear();
+  for (size_t i = 0; i < rows.size(); ++i) {
+    if (kept[i]) story.moments.push_back(rows[i]);
+  }
+  const std::string others = checkers::count(std::ranges::count(kept, false), "more row");
+  story.moments.push_back({.kind = Moment::Kind::kRemark, .text = "not shown: " + others + " of the picture"});
+  return story;
+}
+
 void fold(Draft& draft) {
   Story& story = draft.story;
   note_holders(story.moments);

@@ -27,6 +27,16 @@ std::string other_fields(const Value& body) {
   return fields.empty() ? "" : checkers::to_json(Value(std::move(fields)));
 }
 
+bool names_value(std::string_view json, std::string_view value) {
+  const auto in_word = [&](size_t i) {
+    return i < json.size() && (std::isalnum(static_cast<unsigned char>(json[i])) != 0 || json[i] == '-');
+  };
+  for (size_t at = json.find(value); at != std::string_view::npos; at = json.find(value, at + 1)) {
+    if (!in_word(at - 1) && !in_word(at + value.size())) return true;
+  }
+  return false;
+}
+
 namespace {
 
 bool is_service_name(const std::string& name) {
@@ -87,17 +97,6 @@ class MessageReader {
   // Maps a call to a service (calling node, msg_id) to the client request that caused it.
   std::map<std::pair<std::string, int64_t>, std::optional<size_t>> service_calls_;
 };
-
-// Returns true if `value` occurs in the JSON text as a complete token, not as part of a longer number or word.
-bool names_value(std::string_view json, std::string_view value) {
-  const auto in_word = [&](size_t i) {
-    return i < json.size() && (std::isalnum(static_cast<unsigned char>(json[i])) != 0 || json[i] == '-');
-  };
-  for (size_t at = json.find(value); at != std::string_view::npos; at = json.find(value, at + 1)) {
-    if (!in_word(at - 1) && !in_word(at + value.size())) return true;
-  }
-  return false;
-}
 
 bool is_request_for(const Message& message, const Operation& operation) {
   if (!message.from_client || !is_requested_as(operation, message.type)) return false;

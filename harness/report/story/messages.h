@@ -6,6 +6,7 @@
 #include <istream>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "checkers/operations.h"
@@ -29,6 +30,8 @@ using Messages = std::vector<Message>;
 
 bool is_client_name(const std::string& name);
 std::string other_fields(const checkers::Value& body);  // see Message::fields
+// Returns true if `value` occurs in the JSON text as a complete token, not as part of a longer number or word.
+bool names_value(std::string_view json, std::string_view value);
 
 // read_messages() reads at most kMostLogBytes, and skips lines that it does not understand.
 inline constexpr size_t kMostLogBytes = size_t{64} << 20;

@@ -1,6 +1,7 @@
 // Prints a story (the timeline that explains an anomaly), and converts it to JSON for HTML pages and for `--json`.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
 
 #include "checkers/explain.h"
@@ -29,36 +30,56 @@ Sign sign_of(Moment::Kind kind) {
   return kSigns[static_cast<size_t>(kind)];
 }
 
-}  // namespace
-
-void print_story(Terminal& terminal, const Story& story) {
+// Each text may have several lines.
+std::vector<std::string> texts_of_story(const Terminal& terminal, const Story& story) {
+  std::vector<std::string> texts;
   constexpr int kIndent = 14;
   const std::string anomaly = story.anomaly.empty() ? "" : " (" + story.anomaly + ")";
   if (!story.sentence.empty()) {
-    terminal.print_line(terminal.paint(Colour::kBold, wrap(story.sentence, 0)));
-    for (const std::string& each : story.circumstances) terminal.print_line(wrap(each, 0));
-    if (story.moments.empty()) return;
-    terminal.print_line("");
+    texts.push_back(terminal.paint(Colour::kBold, wrap(story.sentence, 0)));
+    for (const std::string& each : story.circumstances) texts.push_back(wrap(each, 0));
+    if (story.moments.empty()) return texts;
+    texts.emplace_back();
   }
-  terminal.print_line(terminal.paint(Colour::kBold, on_one_line("The story of " + story.title + anomaly)));
+  texts.push_back(terminal.paint(Colour::kBold, on_one_line("The story of " + story.title + anomaly)));
   std::vector<std::string> replicas;
   for (const Homes& homes : story.homes)
     replicas.push_back(all_of(homes.nodes) + (replicas.empty() ? "" : " from " + checkers::seconds(homes.from)));
   if (!replicas.empty() && !story.quorums.empty()) replicas.push_back(story.quorums);
-  if (!replicas.empty()) terminal.print_line(wrap("Replicas: " + checkers::join(replicas, "; "), 0));
-  terminal.print_line("");
+  if (!replicas.empty()) texts.push_back(wrap("Replicas: " + checkers::join(replicas, "; "), 0));
+  texts.emplace_back();
   for (const Moment& moment : story.moments) {
     const Sign sign = sign_of(moment.is_wrong ? Moment::Kind::kFound : moment.kind);
-    terminal.print_line(fmt::format("{:>9}  {} {}", when(story, moment), terminal.paint(sign.colour, sign.text),
-                                    terminal.paint(sign.colour, wrap(moment.text, kIndent))));
+    texts.push_back(fmt::format("{:>9}  {} {}", when(story, moment), terminal.paint(sign.colour, sign.text),
+                                terminal.paint(sign.colour, wrap(moment.text, kIndent))));
   }
   std::map<std::string, Value> last_states;
   for (const NodeState& state : story.states) last_states[state.node] = state.fields;
-  if (!last_states.empty()) terminal.print_line("");
+  if (!last_states.empty()) texts.emplace_back();
   for (const auto& [node, fields] : last_states)
-    terminal.print_line("  " + wrap(on_one_line(fmt::format("{} is now: {}", node, changes_between({}, fields))), 4));
-  if (!story.conclusions.empty()) terminal.print_line("");
-  for (const std::string& conclusion : story.conclusions) terminal.print_line("  " + wrap(conclusion, 2));
+    texts.push_back("  " + wrap(on_one_line(fmt::format("{} is now: {}", node, changes_between({}, fields))), 4));
+  if (!story.conclusions.empty()) texts.emplace_back();
+  for (const std::string& conclusion : story.conclusions) texts.push_back("  " + wrap(conclusion, 2));
+  return texts;
+}
+
+size_t height_of(const std::vector<std::string>& texts) {
+  size_t lines = texts.size();
+  for (const std::string& text : texts) lines += static_cast<size_t>(std::ranges::count(text, '\n'));
+  return lines;
+}
+
+}  // namespace
+
+void print_story(Terminal& terminal, const Story& story, size_t max_lines) {
+  constexpr size_t kRowsAboveStates = 10, kMinRows = 4;  // the last states give way to that many rows
+  std::vector<std::string> texts = texts_of_story(terminal, story);
+  for (size_t room = story.moments.size(); height_of(texts) > max_lines && room > kMinRows + 1; --room) {
+    Story shorter = with_fewer_rows(story, room - 2);  // at least one row goes, besides the remark
+    if (room <= kRowsAboveStates + 1) shorter.states.clear();
+    texts = texts_of_story(terminal, shorter);
+  }
+  for (const std::string& text : texts) terminal.print_line(text);
 }
 
 std::string_view to_string(Moment::Kind kind) {

@@ -93,12 +93,14 @@ void keep_nearest(const Draft& draft, std::vector<PageStep>& steps) {
     order.emplace_back(step.routine, step.row ? Nanos::min() : distance, &step);
   }
   std::ranges::sort(order);
+  const std::vector<Arrow>& arrows = draft.background.turns.arrows;
   size_t room = kMaxStepperBytes;
   for (const auto& [routine, distance, step] : order) {
     size_t bytes = kOverhead + step->text.size();
     if (const Turn* turn = step->turn) {
       if (turn->state != nullptr) bytes += checkers::to_json(turn->state->fields).size();
-      for (const size_t each : arrows_in(*turn)) bytes += kOverhead + draft.background.turns.arrows[each].body.size();
+      for (const size_t each : arrows_in(*turn))
+        bytes += kOverhead + arrows[each].body.size() + (arrows[each].request ? kOverhead : 0);
     }
     if (bytes > kMaxStepperBytes / 4) continue;  // one huge step must not displace all others
     if (bytes > room) return;
@@ -160,6 +162,12 @@ class StepWriter {
                             {"body", arrow.body},
                             {"received", arrow.received ? Value(as_seconds(*arrow.received)) : Value()},
                             {"lost", arrow.lost}});
+    if (arrow.request) {
+      const Arrow& request = turns_.arrows[*arrow.request];
+      Value value = Map{{"type", request.type}, {"sent", as_seconds(request.sent)}};
+      if (const auto shown = numbers_.find(*arrow.request); shown != numbers_.end()) value.set("place", shown->second);
+      messages_.back().set("request", std::move(value));
+    }
     return known->second;
   }
 

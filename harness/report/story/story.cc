@@ -108,7 +108,8 @@ const checkers::Event* record_of_assertion(const Draft& draft) {
   return nullptr;
 }
 
-// No operation proves such a violation, so its story is one of faults and states. It ends when the assertion fails.
+// No operation proves such a violation. Its story is that of the item that it names, or else one of faults and states.
+// It ends when the assertion fails.
 void tell_assertion(Draft& draft, const checkers::Event& record) {
   Story& story = draft.story;
   story.among_clients = false;
@@ -117,8 +118,10 @@ void tell_assertion(Draft& draft, const checkers::Event& record) {
   draft.selection.end = record.time;
   draft.add(Moment::Weight::kEssential, record.time, Moment::Kind::kFound,
             checkers::Assertion::in(record.value).process, checkers::failed_assertion_in(record));
-  add_faults(draft);
-  add_states(draft);
+  if (!add_item(draft, record.value["key"].string(), record.value["item"].string())) {
+    add_faults(draft);
+    add_states(draft);
+  }
   std::ranges::stable_sort(story.moments, {},
                            [](const Moment& row) { return std::pair(row.time, row.kind == Moment::Kind::kFound); });
   story.sentence = draft.subject.found->explanation;
@@ -149,6 +152,7 @@ void tell_operations(Draft& draft) {
 Background::Background(const checkers::History& all, const std::filesystem::path& run, Nanos zero,
                        const checkers::CheckOptions& how)
     : history(all),
+      folder(run),
       operations(all, how),
       quiet_round(all, {}, checkers::Operations::Part::kQuiet),
       nodes(nodes_of(all)),

@@ -3,6 +3,7 @@
 // draft.h lists the steps.
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
 #include <optional>
 #include <set>
@@ -123,6 +124,7 @@ struct Background {
   Background(const checkers::History& history, const std::filesystem::path& run, checkers::Nanos zero,
              const checkers::CheckOptions& how = {});
   const checkers::History& history;
+  const std::filesystem::path folder;  // `run`
   const checkers::Operations operations, quiet_round;
   const std::vector<std::string> nodes;
   const std::vector<FaultBand> bands;
@@ -142,7 +144,10 @@ std::set<std::string> stored_keys(const Background& background, const std::strin
 Story tell(const Background& background, const Subject& subject, const Lives* lives);
 
 class Terminal;
-void print_story(Terminal& terminal, const Story& story);
+// Leaves out the lightest rows until the text has at most `max_lines` lines, but always keeps a few.
+void print_story(Terminal& terminal, const Story& story, size_t max_lines = SIZE_MAX);
+// The story with its heaviest rows, `room` at most, and a last row that counts the others.
+Story with_fewer_rows(Story story, size_t room);
 checkers::Value to_value(const Story& story);  // without `stepper`, which only pages get
 checkers::Value to_value(const FaultBand& band);
 // Returns the time of a timeline entry as text: "1.304 s", or "event 12" in a history without times.

@@ -72,6 +72,19 @@ class TurnReader {
     }
   }
 
+  // A request counts from its arrival, because a node that restarts may use its msg_ids again.
+  void note_request(const Value& envelope, size_t arrow) {
+    const Value& id = envelope["body"]["msg_id"];
+    if (id.is_int()) requests_[{envelope["src"].string(), envelope["dest"].string(), id.integer()}] = arrow;
+  }
+
+  std::optional<size_t> request_answered_by(const Value& envelope) const {
+    const Value& id = envelope["body"]["in_reply_to"];
+    if (!id.is_int()) return std::nullopt;
+    const auto found = requests_.find({envelope["dest"].string(), envelope["src"].string(), id.integer()});
+    return found == requests_.end() ? std::nullopt : std::optional(found->second);
+  }
+
   void add_sent(const Value& envelope) {
     Arrow arrow = arrow_of(envelope, now_);
     if (!nodes_.contains(arrow.from)) arrow.from = last_receiver_;  // it is forwarded under a client's name
@@ -84,7 +97,11 @@ class TurnReader {
           fmt::format("{:.0f}", envelope["body"]["ms"].number());
       return;
     }
-    if (!nodes_.contains(arrow.to)) arrow.received = now_;  // the log has no deliveries to clients and services
+    arrow.request = request_answered_by(envelope);
+    if (!nodes_.contains(arrow.to)) {  // the log has no deliveries to clients and services
+      arrow.received = now_;
+      note_request(envelope, turns_.arrows.size());
+    }
     turn.sent.push_back(arrow_by_id_[envelope["id"].integer()] = turns_.arrows.size());
     turns_.arrows.push_back(std::move(arrow));
   }
@@ -105,6 +122,8 @@ class TurnReader {
     const auto [known, is_new] = arrow_by_id_.try_emplace(envelope["id"].integer(), turns_.arrows.size());
     if (is_new) turns_.arrows.push_back(arrow_of(envelope, now_));
     Arrow& arrow = turns_.arrows[known->second];
+    if (is_new) arrow.request = request_answered_by(envelope);
+    note_request(envelope, known->second);
     const std::string sender = arrow.from == "c0"           ? "the harness"
                                : is_client_name(arrow.from) ? "a client"
                                                             : arrow.from;
@@ -116,6 +135,7 @@ class TurnReader {
   Turns turns_;
   std::map<std::string, OfNode> nodes_;
   std::map<int64_t, size_t> arrow_by_id_;
+  std::map<std::tuple<std::string, std::string, int64_t>, size_t> requests_;  // arrows, by src, dest and msg_id
   std::string last_receiver_;
   Nanos now_{0}, last_receipt_{0};
   bool is_virtual_ = false;  // a node has reacted in no time

@@ -18,7 +18,8 @@ struct Arrow {
   size_t hash = 0;   // of the uncut body
   checkers::Nanos sent{0};
   std::optional<checkers::Nanos> received = {};
-  bool lost = false;  // it never arrived, although the log of messages goes on
+  std::optional<size_t> request = {};  // for a reply: the index in Turns::arrows of the message that it answers
+  bool lost = false;                   // it never arrived, although the log of messages goes on
 };
 inline constexpr int kMaxArrowBody = 500;
 Arrow arrow_of(const checkers::Value& envelope, checkers::Nanos sent);
