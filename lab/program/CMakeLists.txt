@@ -5,16 +5,21 @@ add_harness(harness-lab
   bundle.cc
   cgroups.cc
   code.cc
+  copies.cc
   costs.cc
   exercise.cc
+  fingerprint.cc
   grade_formats.cc
   grader.cc
   handout.cc
   limited_run.cc
   main.cc
+  pages.cc
   sandbox.cc
+  screen.cc
   stages.cc
   submission.cc
+  variant.cc
   work.cc)
 target_link_libraries(harness-lab PRIVATE PkgConfig::tomlplusplus)
 compile_as(cold harness-lab)

@@ -21,8 +21,10 @@
 #include "harness/simulation/time/supervisor.h"
 #include "harness/systems/program/replaced.h"
 #include "lab/program/cgroups.h"
+#include "lab/program/copies.h"
 #include "lab/program/limited_run.h"
 #include "lab/program/sandbox.h"
+#include "lab/program/screen.h"
 #include "lab/program/submission.h"
 
 namespace harness::lab {
@@ -36,22 +38,31 @@ namespace {
 constexpr std::chrono::milliseconds kPollInterval{100};
 constexpr std::chrono::milliseconds kTimeToAnswer{500};
 constexpr uint64_t kGibibytes = 2;  // a submission's memory limit per processor, including its files
-constexpr const char* kPartHeader = "part.h";
 
 // Encodes a step's result for a child process to send to the grader. The child sends one report per step, or one
 // with the error that stopped it.
 Value attempt_to_value(const Attempt& attempt) {
-  return Map{{"kept", attempt.kept},       {"why", attempt.why},         {"schedule", attempt.schedule},
-             {"story", attempt.story},     {"picture", attempt.picture}, {"unfinished", attempt.unfinished},
-             {"cost", attempt.cost},       {"checker", attempt.checker}, {"undecided", attempt.undecided},
-             {"purpose", attempt.purpose}, {"again", attempt.again},     {"note", attempt.note}};
+  return Map{{"kept", attempt.kept},
+             {"why", attempt.why},
+             {"schedule", attempt.schedule},
+             {"story", attempt.story},
+             {"picture", attempt.picture},
+             {"unfinished", attempt.unfinished},
+             {"cost", attempt.cost},
+             {"checker", attempt.checker},
+             {"undecided", attempt.undecided},
+             {"purpose", attempt.purpose},
+             {"again", attempt.again},
+             {"note", attempt.note},
+             {"omits_schedule", attempt.omits_schedule}};
 }
 
 Attempt attempt_from_value(const Value& value) {
-  return {value["kept"].boolean(),   value["why"].string(),     value["schedule"].string(),
-          value["story"].string(),   value["picture"].string(), value["unfinished"].boolean(),
-          value["cost"].string(),    value["checker"].string(), value["undecided"].boolean(),
-          value["purpose"].string(), value["again"].string(),   value["note"].string()};
+  return {value["kept"].boolean(),          value["why"].string(),     value["schedule"].string(),
+          value["story"].string(),          value["picture"].string(), value["unfinished"].boolean(),
+          value["cost"].string(),           value["checker"].string(), value["undecided"].boolean(),
+          value["purpose"].string(),        value["again"].string(),   value["note"].string(),
+          value["omits_schedule"].boolean()};
 }
 
 class Grader {
@@ -90,6 +101,7 @@ class Grader {
     }
     children_.kill_all();
     if (!error_.empty()) return tl::unexpected(error_);
+    if (!settings_.practice) note_copies();
     return std::move(grades_);
   }
 
@@ -101,6 +113,12 @@ class Grader {
       try_all(number, [&report](const char* what, Value value) { report(Map{{what, std::move(value)}}); });
       return 0;
     });
+  }
+
+  // This reads the solutions, so it comes last: the child processes are copies of this one, with all its memory.
+  void note_copies() {
+    const std::vector<Original> originals = originals_of(exercise_);
+    for (Grade& grade : grades_) grade.copy_of = copied_original(grade.fingerprint, originals);
   }
 
   uint64_t gibibytes() const { return kGibibytes * static_cast<uint64_t>(jobs_); }
@@ -120,7 +138,7 @@ class Grader {
     const fs::path room = fs::canonical(scratch_.path()) / std::to_string(number);
     fs::create_directory(room);
     fs::permissions(room, fs::perms::owner_all);
-    const std::string header = text_of(exercise_.folder / "start/c++" / kPartHeader);
+    const std::string header = text_of(exercise_.starters_folder() / "c++" / kPartHeader);
     const std::vector<Starter> starters = starters_of(exercise_);
     const auto checks = read_checks(exercise_);
     if (!checks) return report("error", checks.error());
@@ -136,7 +154,10 @@ class Grader {
 
     const auto work = open_submission(sandbox->copy, exercise_.number, starters);
     if (!work) return report("problem", as_handed_in(work.error()));
-    report("work", Map{{"prediction", read_answer(work->folder / Work::kPrediction)}, {"student", work->student}});
+    const Fingerprint fingerprint = settings_.practice ? Fingerprint() : fingerprint_of(*work);
+    report("work", Map{{"prediction", read_answer(work->folder / Work::kPrediction)},
+                       {"student", work->student},
+                       {"fingerprint", checkers::List(fingerprint.begin(), fingerprint.end())}});
     std::error_code ignored;  // an error is noticed later, when the work is built
     fs::current_path(work->folder, ignored);
     if (!header.empty()) {  // overwrite the student's copy of the plug-in API header with the original
@@ -173,6 +194,7 @@ class Grader {
         *text = as_handed_in(*text);
       report("step", attempt_to_value(attempt));
       if (settings_.practice && !attempt.kept) return;
+      context.lines_taken += height_of_kept(attempt);
     }
   }
 
@@ -221,6 +243,7 @@ class Grader {
     if (const Value& work = value["work"]; work.is_map()) {
       grade.prediction = work["prediction"].string();
       grade.student = work["student"].string();
+      for (const Value& hash : work["fingerprint"].list()) grade.fingerprint.push_back(hash.integer());
     }
     if (value["step"].is_map() && grade.steps.size() < steps_.size())
       add_step(grade, attempt_from_value(value["step"]));

@@ -1,5 +1,6 @@
 // harness lab: the exercises of the course, for students and for those who grade them.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
@@ -8,7 +9,6 @@
 #include <fstream>
 #include <map>
 #include <random>
-#include <sstream>
 #include <thread>
 
 #include "harness/base/duration.h"
@@ -24,6 +24,8 @@
 #include "lab/program/grade_formats.h"
 #include "lab/program/grader.h"
 #include "lab/program/handout.h"
+#include "lab/program/screen.h"
+#include "lab/program/variant.h"
 
 namespace harness {
 
@@ -34,9 +36,6 @@ using lab::Exercise;
 using lab::Grade;
 using lab::StepGrade;
 using lab::Work;
-
-constexpr int kLabIndent = 4;
-constexpr int kLabWidth = Terminal::kTextColumns + kLabIndent;  // wide enough for text that is wrapped already
 
 constexpr std::chrono::minutes kUsualLabTime{20};  // per submission; enough even on a busy machine
 constexpr int kCleanUpSeconds = 2;  // the part of an exercise's time for a check that is kept for the clean-up
@@ -49,9 +48,11 @@ struct LabFlags {
   int number = 0;
   std::string language = "python";
   std::string student;
+  std::optional<std::string> variant;
   std::string to = ".";
   std::string work;
   std::vector<std::string> submissions;
+  std::vector<int> through;
   std::string time = to_flag(kUsualLabTime);
   std::string check_time;  // empty: that of the exercise
   int step = 0;            // 0: all
@@ -131,8 +132,11 @@ int start_exercise(const LabFlags& flags) {
   const std::vector<std::string> languages = exercise->languages();
   const std::string language = languages.size() == 1 ? languages.front() : flags.language;
   const std::string student = flags.student.empty() ? usual_student() : flags.student;
-  const lab::Code code = flags.solution ? lab::Code::kSolution : lab::Code::kStarter;
-  const auto work = lab::start_work(*exercise, language, code, student, flags.to);
+  const auto code =
+      flags.variant ? lab::read_variant(*exercise, *flags.variant)
+                    : lab::read_code(*exercise, language, flags.solution ? lab::Code::kSolution : lab::Code::kStarter);
+  if (!code) return complain(kBadArguments, code.error());
+  const auto work = lab::start_work(*exercise, *code, student, flags.to);
   if (!work) return complain(kBadArguments, work.error());
   Terminal terminal(stdout);
   terminal.print_line(fmt::format("  {}  start with README.md and prediction.txt in that folder; then run",
@@ -157,17 +161,11 @@ int show_hint(const LabFlags& flags) {
   return 0;
 }
 
-// Prints the first lines of a text, indented. Comment lines, such as the header of a schedule, are left out.
-void print_text(Terminal& terminal, const std::string& text) {
-  constexpr int kMostLines = 60;
-  std::istringstream lines(defused(text));
-  int printed = 0;
-  for (std::string line; std::getline(lines, line);) {
-    if (line.starts_with("#")) continue;
-    if (++printed > kMostLines) return terminal.print_line("    …");
-    terminal.print_line(line.empty() ? "" : std::string(kLabIndent, ' ') + wrap(line, kLabIndent, kLabWidth));
-  }
+void print_lines(Terminal& terminal, const lab::Lines& lines) {
+  for (const std::string& line : lines) terminal.print_line(line);
 }
+
+void print_text(Terminal& terminal, const std::string& text) { print_lines(terminal, lab::indented(text)); }
 
 std::string points_of(const StepGrade& step) {
   return fmt::format("{}/{}", step.attempt.undecided ? "?" : std::to_string(step.earned()), step.points);
@@ -179,18 +177,6 @@ void print_step(Terminal& terminal, const StepGrade& step) {
                                                     : terminal.paint(Colour::kRed, "✗");
   terminal.print_line(fmt::format("  {} {}  {}", mark, points_of(step), step.promise));
   if (!step.attempt.cost.empty()) print_text(terminal, "     " + step.attempt.cost);
-}
-
-// Prints a failure: what the run tests, its schedule, a step-by-step account of it, and the explanation. If
-// there is no schedule, the explanation comes first.
-void print_failure(Terminal& terminal, const lab::Attempt& attempt) {
-  const bool lines = !attempt.schedule.empty();
-  const std::string why = lab::explanation_beside_story(attempt);
-  for (const std::string& text : {attempt.purpose, lines ? attempt.schedule : why, attempt.story, lines ? why : ""}) {
-    if (text.empty()) continue;
-    terminal.print_line("");
-    print_text(terminal, text);
-  }
 }
 
 // Saves the failing schedule and its picture in the work folder, and prints the commands that use them.
@@ -224,6 +210,7 @@ int keep_failure(Terminal& terminal, const Work& work, const lab::Attempt& attem
         fmt::format("  shrink   {}{} shrink {} --time 5m --out ../smaller   (the check had no time left for that)",
                     before, program_name(), schedule.filename().string()));
   }
+  if (attempt.omits_schedule) terminal.print_line(fmt::format("  schedule {}", shown(schedule)));
   if (!attempt.picture.empty()) terminal.print_line(fmt::format("  picture  {}", shown(picture)));
   return 0;
 }
@@ -285,7 +272,7 @@ int check_work(LabFlags flags) {
     return 1;
   }
   const lab::Attempt& last = grade.steps.back().attempt;
-  if (!last.kept) print_failure(terminal, last);
+  if (!last.kept) print_lines(terminal, lab::failure_lines(last, true));
   if (const auto noted =
           std::ranges::find_if(grade.steps, [](const StepGrade& step) { return !step.attempt.note.empty(); });
       noted != grade.steps.end())
@@ -339,6 +326,11 @@ void print_twins(Terminal& terminal, const std::vector<Grade>& grades) {
   }
 }
 
+void print_warning(const std::string& warning) {
+  Terminal terminal(stderr);
+  terminal.print_line(fmt::format("  {} {}", terminal.paint(Colour::kYellow, "warning:"), wrap(warning, 11)));
+}
+
 // Prints the warnings on standard error, and returns them. Adds one more warning if `seed` is the public seed, which
 // students practise with.
 std::vector<std::string> warn(uint64_t seed, std::vector<std::string> warnings) {
@@ -346,10 +338,7 @@ std::vector<std::string> warn(uint64_t seed, std::vector<std::string> warnings) 
     warnings.push_back(fmt::format(
         "seed {} is the public seed that students practise with; for real grades, pass a secret --seed", seed));
   }
-  Terminal terminal(stderr);
-  for (const std::string& warning : warnings) {
-    terminal.print_line(fmt::format("  {} {}", terminal.paint(Colour::kYellow, "warning:"), wrap(warning, 11)));
-  }
+  for (const std::string& warning : warnings) print_warning(warning);
   return warnings;
 }
 
@@ -366,6 +355,8 @@ int grade_works(LabFlags flags) {
   const Signals signals;
   Terminal terminal(flags.json || flags.csv ? stderr : stdout);
   warn(flags.seed, lab::sandbox_warnings());
+  if (submissions->size() > 1 && !exercise->personal() && !exercise->has_solutions())
+    print_warning("this lab has no solutions, so copies of them are not noticed; pass the teacher's lab with --lab");
   size_t done = 0;
   const auto grades = lab::grade(
       *exercise, *submissions, {flags.seed, false, processors(flags), *time, this_harness()},
@@ -376,10 +367,11 @@ int grade_works(LabFlags flags) {
   if (!grades) return complain(kHarnessFailed, grades.error());
   if (Signals::interrupted()) return complain(kHarnessFailed, "interrupted");
   if (exercise->personal()) print_twins(terminal, *grades);
+  for (const Grade& grade : *grades) print_text(terminal, lab::remark_on_copy(grade));
   if (grades->size() == 1) {
     for (const StepGrade& step : grades->front().steps) {
       print_step(terminal, step);
-      if (!step.attempt.kept) print_failure(terminal, step.attempt);
+      if (!step.attempt.kept) print_lines(terminal, lab::failure_lines(step.attempt, false));
     }
     print_text(terminal, grades->front().problem);
   }
@@ -435,12 +427,31 @@ int write_autograder(const LabFlags& flags) {
   return 0;
 }
 
+std::string exercises_named(const std::set<int>& numbers) {
+  return fmt::format("exercise{} {}", numbers.size() == 1 ? "" : "s", fmt::join(numbers, ", "));
+}
+
 int export_lab(const LabFlags& flags) {
   const auto lab = lab::find_lab(flags.lab);
   if (!lab) return complain(kBadArguments, lab.error());
-  if (auto done = lab::export_lab(*lab, flags.to); !done) return complain(kBadArguments, done.error());
-  Terminal(stdout).print_line(
-      fmt::format("  {} contains the harness and the exercises, without solutions", shown(flags.to)));
+  const auto done = lab::export_lab(*lab, flags.through, flags.to);
+  if (!done) return complain(kBadArguments, done.error());
+  const std::string range = flags.through.empty() ? "" : fmt::format(" up to {}", std::ranges::max(flags.through));
+  std::string text = fmt::format("{} contains the harness and the exercises{}, without the teacher's material.",
+                                 shown(flags.to), range);
+  if (!done->withheld.empty()) {
+    text += fmt::format(
+        "\nIt has no starter for {}, because each would solve the exercise before it. Once that is over, add the "
+        "number to --through.",
+        exercises_named(done->withheld));
+  }
+  Terminal(stdout).print_line("  " + wrap(text, 2));
+  if (!done->solved.empty()) {
+    print_warning(fmt::format("this export gives away solutions of {}, as the starters of later exercises. {}",
+                              exercises_named(done->solved),
+                              flags.through.empty() ? "For a graded course, export with --through NUMBER."
+                                                    : "Hand it out only after the deadline."));
+  }
   return 0;
 }
 
@@ -462,7 +473,7 @@ CarryOut add_lab(CLI::App& app) {
   harness lab gradescope 2 autograder.zip
       write an autograder for Gradescope
   harness lab autograde 2 /autograder/submission --seed-file seed.txt
-  harness lab export handout
+  harness lab export handout --through 15
 )");
   const auto number = [&f](CLI::App* command) {
     return command
@@ -504,6 +515,9 @@ CarryOut add_lab(CLI::App& app) {
   start->add_option("--student", f.student, "the student's name (default: the user's name; for root, a random one)")
       ->type_name("NAME");
   start->add_flag("--solution", f.solution, "for teachers: write the reference solution instead of the skeleton");
+  start->add_option("--variant", f.variant, "for teachers: write this wrong solution, such as lazy or nearly")
+      ->type_name("NAME")
+      ->excludes("--solution", "--language");
   start->add_option("--to", f.to, "where to create the new folder")->type_name("DIR")->capture_default_str();
 
   CLI::App* check = add("check", "test your solution, and show the first guarantee that it violates",
@@ -554,9 +568,15 @@ CarryOut add_lab(CLI::App& app) {
   number(hint);
   hint->add_option("HINT", f.hint, "the number of the hint (default: 1)")->type_name("");
 
-  CLI::App* copy =
-      add("export", "write a copy of the lab for students, with the harness and without solutions", export_lab);
+  CLI::App* copy = add("export", "write a copy of the lab for students, with the harness", export_lab);
   copy->add_option("DIR", f.to, "a new folder")->required()->type_name("");
+  copy->add_option("--through", f.through,
+                   "the exercise that the course has reached, or one for each project; leaves out later exercises, and "
+                   "starters that solve one which may still be due")
+      ->type_name("NUMBER,…")
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->check(CLI::Range(1, 99));
 
   return [flags, commands] {
     const auto parsed =

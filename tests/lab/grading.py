@@ -32,7 +32,8 @@ def languages_of(exercise):
 def derived(exercise, flags, work):
     with tempfile.TemporaryDirectory() as scratch:
         Harness(Path(scratch))(f"lab start {int(exercise.name[:2])} {flags} --student anna --lab", exercise.parent)
-        return shutil.copytree(Path(scratch, exercise.name), work, ignore=shutil.ignore_patterns("README.md", "prediction.txt"))
+        instructions = shutil.ignore_patterns("README.md", ".pages", "prediction.txt")
+        return shutil.copytree(Path(scratch, exercise.name), work, ignore=instructions)
 
 
 def starter(exercise, language, work):
@@ -43,9 +44,9 @@ def starter(exercise, language, work):
 
 
 def solution(exercise, name, work):
-    """Like starter(). `name` is a language, or another folder of the exercise's solutions/."""
-    if source_of(exercise) and name in LANGUAGES:
-        return derived(exercise, f"--language {name} --solution", work)
+    """Like starter(). `name` is a language, a variant, or another folder of the exercise's solutions/."""
+    if source_of(exercise):
+        return derived(exercise, f"--language {name} --solution" if name in LANGUAGES else f"--variant {name}", work)
     return shutil.copytree(exercise / "solutions" / name, work)
 
 
