@@ -36,8 +36,8 @@ bool is_in_range(uint64_t seed, const CampaignSettings& settings) {
 
 // The work of one worker process: every `settings.jobs`th seed from `first` on. If the strategy learns, it runs only
 // that seed, because the next one depends on what all workers have reported by then.
-int search_seeds(const CampaignSettings& settings, const SearchStrategy& strategy, uint64_t first, const Origin& origin,
-                 const Report& report) {
+int search_seeds(const CampaignSettings& settings, const SearchStrategy& strategy, uint64_t first,
+                 const SeedOrigin& origin, const Report& report) {
   std::set<FailureClass> seen;
   const auto send = [&report](const SeedReport& each) { report(to_value(each)); };
   for (uint64_t seed = first; is_in_range(seed, settings); seed += static_cast<uint64_t>(settings.jobs)) {
@@ -86,7 +86,7 @@ class SeedSearch {
     uint64_t seed = 0;  // the seed that the worker runs now, or will run next
     bool playing = false;
     std::string earlier_crash = {};  // if the worker runs `seed` again to confirm a crash: how the first one ended
-    Origin origin = {};
+    SeedOrigin origin = {};
     std::shared_ptr<SeedReport> unnamed = nullptr;  // while it finds out which faults the failures of `seed` need
   };
 
@@ -117,7 +117,9 @@ class SeedSearch {
 
   void start_job(uint64_t seed, const std::string& earlier_crash = "") {
     if (!is_in_range(seed, settings_)) return;
-    const Origin origin = seed == settings_.first_seed ? settings_.from : memory_ ? memory_->choose(seed) : Origin();
+    const SeedOrigin origin = seed == settings_.first_seed ? settings_.from
+                              : memory_                    ? memory_->choose(seed)
+                                                           : SeedOrigin();
     children_.start([&](const Report& report) { return search_seeds(settings_, strategy_, seed, origin, report); });
     jobs_.push_back({seed, false, earlier_crash, origin});
   }
@@ -141,7 +143,7 @@ class SeedSearch {
     }
   }
 
-  void seed_aborted(const SeedReport& report, const Origin& origin) {
+  void seed_aborted(const SeedReport& report, const SeedOrigin& origin) {
     count_seed(report.seed, false);
     state_.aborted_seeds.add(report.seed);
     if (state_.aborted_seeds.ranges().begin()->first != report.seed) return;
@@ -150,7 +152,7 @@ class SeedSearch {
     state_.aborted_from = to_text(origin);
   }
 
-  void seed_done(const SeedReport& report, const Origin& origin) {
+  void seed_done(const SeedReport& report, const SeedOrigin& origin) {
     const uint64_t seed = report.seed;
     count_seed(seed, !std::ranges::all_of(report.failures, std::bind_front(&KnownFindings::has, &settings_.known)));
     for (size_t rank = 0; rank < report.failures.size(); ++rank)
@@ -270,7 +272,7 @@ Smallest smallest_in(const checkers::Value& report) {
 
 tl::expected<RunSettings, std::string> first_run_of(const FoundClass& found, const CampaignSettings& settings,
                                                     const SearchStrategy& strategy) {
-  return parse_origin(found.from).and_then([&](const Origin& origin) {
+  return parse_origin(found.from).and_then([&](const SeedOrigin& origin) {
     return settings_of_seed(settings.frame, strategy, found.first_seed, origin);
   });
 }

@@ -83,7 +83,7 @@ struct CampaignSettings {
   SwarmFrame frame;
   KnownFindings known;
   uint64_t first_seed = 1;
-  Origin from;                                    // of the first seed
+  SeedOrigin from;                                // of the first seed
   bool independent = false;                       // no seed continues another, even if the strategy learns
   int64_t runs = 0;                               // how many seeds to try; 0: no limit
   std::chrono::milliseconds time{0};              // how long to search; 0: no limit

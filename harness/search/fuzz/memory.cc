@@ -39,7 +39,7 @@ SearchMemory::SearchMemory(const SwarmFrame& frame, const SearchStrategy& strate
   for (const nemesis::CrashSite& site : frame.pace.crash_sites) kinds_[goal_of(site)].turns = 1;
 }
 
-void SearchMemory::learn(uint64_t seed, const Origin& origin, const std::vector<RunMoment>& moments,
+void SearchMemory::learn(uint64_t seed, const SeedOrigin& origin, const std::vector<RunMoment>& moments,
                          const SearchCoverage& reached) {
   for (const RunMoment& moment : moments) {
     if ((moment.point ? crashes_ : faults_).empty() || (kinds_.size() >= kMaxKinds && !kinds_.contains(moment.kind)))
@@ -59,7 +59,7 @@ void SearchMemory::learn(uint64_t seed, const Origin& origin, const std::vector<
   }
 }
 
-Origin SearchMemory::choose(uint64_t seed) {
+SeedOrigin SearchMemory::choose(uint64_t seed) {
   if (seed % kContinuingOneIn != 0 || kinds_.empty() || !can_be_continued(draw_swarm(frame_, strategy_, seed)))
     return {};
   const RunMoment::Source wanted = kSourceOfTurn[seed / kContinuingOneIn % std::size(kSourceOfTurn)];
@@ -74,7 +74,7 @@ Origin SearchMemory::choose(uint64_t seed) {
   ++kept.turns;
   count_turn(kept);
   workloads::Random random(seed);
-  Origin origin = kept.origin;
+  SeedOrigin origin = kept.origin;
   origin.push_back({kept.seed, fault_at(kept.moment, random)});
   return origin;
 }

@@ -16,13 +16,14 @@ class SearchMemory {
  public:
   SearchMemory(const SwarmFrame& frame, const SearchStrategy& strategy);
 
-  void learn(uint64_t seed, const Origin& origin, const std::vector<RunMoment>& moments, const SearchCoverage& reached);
+  void learn(uint64_t seed, const SeedOrigin& origin, const std::vector<RunMoment>& moments,
+             const SearchCoverage& reached);
   // The origin for this seed, which is empty if the seed is independent. It depends only on the earlier calls.
-  Origin choose(uint64_t seed);
+  SeedOrigin choose(uint64_t seed);
 
  private:
   struct Kept {
-    Origin origin;  // of the run
+    SeedOrigin origin;  // of the run
     uint64_t seed = 0;
     RunMoment moment;
     int turns = 0;

@@ -114,14 +114,14 @@ RunSettings continued(RunSettings s, nemesis::FaultEvent fault, const RunSetting
 
 }  // namespace
 
-std::string to_text(const Origin& origin) {
+std::string to_text(const SeedOrigin& origin) {
   std::vector<std::string> parts;
   for (const auto& [seed, fault] : origin) parts.push_back(fmt::format("{} {}", seed, nemesis::to_line(fault)));
   return fmt::format("{}", fmt::join(parts, "; "));
 }
 
-tl::expected<Origin, std::string> parse_origin(const std::string& text) {
-  Origin origin;
+tl::expected<SeedOrigin, std::string> parse_origin(const std::string& text) {
+  SeedOrigin origin;
   std::istringstream parts(text);
   for (std::string part; std::getline(parts, part, ';');) {
     std::istringstream words(part);
@@ -146,7 +146,7 @@ bool can_be_continued(const RunSettings& settings) {
 }
 
 tl::expected<RunSettings, std::string> settings_of_seed(const SwarmFrame& frame, const SearchStrategy& strategy,
-                                                        uint64_t seed, const Origin& origin) {
+                                                        uint64_t seed, const SeedOrigin& origin) {
   if (origin.empty()) return draw_swarm(frame, strategy, seed);
   if (!strategy.learns()) return tl::unexpected(std::string("only the seeds of a target file can be continued"));
   const auto& [earlier, fault] = origin.back();

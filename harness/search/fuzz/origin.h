@@ -16,17 +16,17 @@ struct Branch {
   nemesis::FaultEvent fault;
 };
 // The first is an independent seed, and each further one has continued the one before. Empty for an independent seed.
-using Origin = std::vector<Branch>;
+using SeedOrigin = std::vector<Branch>;
 
 // As for the flag --from: "12 @3.250s kill n1 before rename new; 28 @5.100s pause n2".
-std::string to_text(const Origin& origin);
-tl::expected<Origin, std::string> parse_origin(const std::string& text);
+std::string to_text(const SeedOrigin& origin);
+tl::expected<SeedOrigin, std::string> parse_origin(const std::string& text);
 
 // False if the run has faults that others must keep away from, such as lost disks.
 bool can_be_continued(const RunSettings& settings);
 
 // The run of a seed. An error says why the origin does not fit this search.
 tl::expected<RunSettings, std::string> settings_of_seed(const SwarmFrame& frame, const SearchStrategy& strategy,
-                                                        uint64_t seed, const Origin& origin);
+                                                        uint64_t seed, const SeedOrigin& origin);
 
 }  // namespace harness

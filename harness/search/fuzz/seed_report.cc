@@ -71,7 +71,7 @@ constexpr std::pair<const char*, std::vector<std::string> SeedReport::*> kListsO
 
 }  // namespace
 
-SeedReport run_seed(const SwarmFrame& frame, const SearchStrategy& strategy, uint64_t seed, const Origin& origin,
+SeedReport run_seed(const SwarmFrame& frame, const SearchStrategy& strategy, uint64_t seed, const SeedOrigin& origin,
                     bool is_first, std::set<FailureClass>& seen, const std::function<void(const SeedReport&)>& so_far) {
   using enum SeedReport::Stage;
   const System& system = strategy.system();

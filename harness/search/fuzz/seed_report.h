@@ -49,7 +49,7 @@ struct SeedReport {
 // Generates and runs one seed. A user's program runs twice if it `is_first`, to warn early about a nondeterministic
 // program, and if it adds a class to the failures `seen`, because shrinking needs a repeatable failure. `so_far` gets a
 // report of the stage kNaming.
-SeedReport run_seed(const SwarmFrame& frame, const SearchStrategy& strategy, uint64_t seed, const Origin& origin,
+SeedReport run_seed(const SwarmFrame& frame, const SearchStrategy& strategy, uint64_t seed, const SeedOrigin& origin,
                     bool is_first, std::set<FailureClass>& seen, const std::function<void(const SeedReport&)>& so_far);
 
 checkers::Value to_value(const SeedReport& report);
