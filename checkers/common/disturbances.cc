@@ -53,7 +53,9 @@ std::vector<Disturbance> disturbances_in(const std::vector<const Event*>& record
         const bool ends = undoes(*record, *each.fault, each.node) ||
                           (effect_of(*each.fault) == Effect::kPaused && std::ranges::count(restarted, each.node) > 0);
         if (!record->fields["error"].is_null() || !ends) return false;
-        each.undone = record->time;
+        // The last message that a slow link has taken arrives only after its delay.
+        const int64_t delay = each.fault->f == "slow-links" ? each.fault->value["milliseconds"].integer() : 0;
+        each.undone = record->time + std::chrono::milliseconds(delay);
         return true;
       });
     } else if (record->f != "end" && can_keep_replicas_apart(effect_of(*record))) {

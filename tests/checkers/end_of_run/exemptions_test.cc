@@ -249,6 +249,18 @@ TEST(LostData, APowerCutCountsOnlyIfTheStoreDoesNotSurviveOne) {
   EXPECT_EQ(outcome("kill", false), "lost addition");
 }
 
+TEST(Lag, LastsUntilASlowLinkHasDeliveredItsLastMessage) {
+  for (const seconds rest : {seconds(0), seconds(20)}) {
+    Scenario s = store_of("cart", 3, {});
+    inject(s, "slow-links", "slow");  // by 5 s
+    inject(put_in(s, "a"), "fast-links", "fast");
+    let_all_answer(s);
+    let_all_answer(s.wait(seconds(6)));
+    s.wait(rest).invoke(1, "read", "k", {}, through("n2")).ok(1, cart_of({}));
+    EXPECT_EQ(check(s.history, "quorum-reads").verdict == Verdict::kInvalid, rest == seconds(20));
+  }
+}
+
 constexpr seconds kMayLose{2};
 
 Scenario store_that_may_lose(const std::string& workload, bool at_kill = false) {
