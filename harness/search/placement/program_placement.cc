@@ -1,6 +1,6 @@
 #include <nlohmann/json.hpp>
 
-#include "harness/reconcile/json_program.h"
+#include "harness/base/json_program.h"
 #include "harness/search/placement/placement.h"
 
 namespace harness {

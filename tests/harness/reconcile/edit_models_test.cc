@@ -3,9 +3,9 @@
 
 #include <random>
 
-#include "harness/reconcile/edit_model.h"
-#include "harness/reconcile/list_order.h"
-#include "harness/reconcile/tree_places.h"
+#include "harness/reconcile/models/edit_model.h"
+#include "harness/reconcile/models/list_order.h"
+#include "harness/reconcile/models/tree_places.h"
 
 namespace harness::reconcile {
 namespace {

@@ -4,11 +4,11 @@
 
 #include <future>
 
-#include "harness/reconcile/model.h"
-#include "harness/reconcile/replay.h"
-#include "harness/reconcile/search.h"
-#include "harness/reconcile/shrink.h"
-#include "harness/reconcile/story.h"
+#include "harness/reconcile/models/model.h"
+#include "harness/reconcile/replay/replay.h"
+#include "harness/reconcile/replay/story.h"
+#include "harness/reconcile/search/search.h"
+#include "harness/reconcile/search/shrink.h"
 
 namespace harness::reconcile {
 namespace {

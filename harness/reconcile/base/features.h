@@ -1,0 +1,29 @@
+// The optional parts of the protocol, which a program declares in its answer to "describe" (docs/guides/reconcile.md).
+#pragma once
+
+#include <string>
+
+#include "harness/reconcile/base/reconciler.h"
+
+namespace harness::reconcile {
+
+struct Features {
+  enum class TextUnit { kUndeclared, kCodePoints, kUtf16, kUtf8 };
+  enum class Runs { kNone, kForward, kBoth };
+
+  bool live = false;          // the program keeps replicas as objects, and requests name them instead of their states
+  bool sync = false;          // a live replica can fetch what it lacks directly from another
+  bool transactions = false;  // one request may hold several edits of a list or a text
+  bool collect = false;       // the program collects garbage when it is told which updates are stable
+  TextUnit text_unit = TextUnit::kUndeclared;  // what the indexes of a text count
+  Runs intact_runs = Runs::kNone;              // the directions of typing in which concurrent runs do not interleave
+
+  bool operator==(const Features&) const = default;
+};
+
+bool is_feature(const std::string& field);
+// Reads those fields of the object that are features.
+tl::expected<Features, std::string> parse_features(const Json& object);
+Json to_json(const Features& features);  // has only the fields that differ from their defaults
+
+}  // namespace harness::reconcile

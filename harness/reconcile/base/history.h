@@ -1,0 +1,101 @@
+// Describes a test case for a CRDT: a sequence of steps on the replicas of one key, and the rules for those steps.
+#pragma once
+
+#include <bitset>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/reconcile/base/features.h"
+#include "harness/reconcile/base/names.h"
+
+namespace harness::reconcile {
+
+inline constexpr int kMostReplicas = 100;
+inline constexpr size_t kMostUpdates = 1024;  // the most updates in one history
+using Updates = std::bitset<kMostUpdates>;    // a set of updates, by their numbers
+
+// The delivery guarantee for deltas. A delta is the state change that an update returns for other replicas.
+enum class Deltas {
+  kNone,
+  kCausal,  // exactly once, and in causal order
+  kAny,     // deltas may also arrive late, twice, and out of order
+};
+inline constexpr const char* kDeltasNames[] = {"none", "causal", "any"};
+std::optional<Deltas> deltas_named(const std::string& name);
+
+struct Rules {
+  std::string kind;
+  int replicas = 3;
+  // If true, an update is based on its replica's current state. If false, it is based on its client's last read, which
+  // may have been at another replica.
+  bool local = false;
+  Deltas deltas = Deltas::kNone;
+  bool merges = true;                 // false: replicas exchange deltas only
+  std::vector<int64_t> amounts = {};  // the amounts of increments; empty: a mix of small and large ones
+  // The most bytes that a state may take after all its data was removed or replaced. 0: no limit.
+  size_t state_limit = 0;
+  // If true, the time of a write is later than all that its author saw. Not saved, since saved steps name their times.
+  bool rising_times = false;
+  Limits limits = {};
+  Features features = {};
+};
+
+struct Step {
+  enum class Do {
+    kUpdate,   // an update at `replica`; unless Rules::local is set, it is based on the last read at `other`
+    kRemove,   // like kUpdate, but the operation removes something
+    kRead,     // a client reads at `replica`
+    kMerge,    // `replica` merges the state of `other`, or an earlier state of `other` that arrives late
+    kDeliver,  // `replica` applies a delta
+    kPersist,  // `replica` saves its state, which then survives its next crash
+    kCrash,    // `replica` restarts with a new actor id and the state that it last saved
+    kRestart,  // `replica` restarts with a new actor id, and keeps its state
+    kReload,   // the live `replica` is saved and loaded again, and keeps its actor id
+    kSync,     // the live `replica` fetches what it lacks from the live `other`
+    kCollect,  // `replica` is told which updates are stable, and may discard what it kept for them
+    kCatchUp,  // `replica` applies all deltas that it lacks; a replay records each delta as a step
+  };
+  Do what = Do::kUpdate;
+  int replica = 0;
+  int other = 0;
+  // A random number that selects this step's operation or delta when the step is first replayed. (The options are not
+  // known earlier.) That replay stores the selection in `operation` or `source`, so the step keeps its meaning when
+  // shrinking removes other steps.
+  uint32_t choice = 0;
+  Json operation = {};
+  // The `number` of the earlier step that produced the delta to deliver or the state to merge. If 0, `choice` selects
+  // that step.
+  int source = 0;
+  int number = 0;  // the step's position, from 1, in the replay that recorded it
+  // The number of updates that this step makes; with more than one it is a series (series.h).
+  int count = 1;
+  // Which name changes from one update of a series to the next: its position, from 1, among the keys and the item of
+  // the operation. A position beyond the last means the last. 0: the series repeats one operation.
+  int vary = 0;
+  std::shared_ptr<const Names> names = {};  // the names among which `choice` selects; null: the plain names
+  bool joined = false;                      // this edit is in one transaction with that of the step before
+  int64_t clock = 0;  // a timed update counts its ticks from here, unless its author saw a later time
+  int actor = 0;      // with 11, a restart names the new actor r11; with 0, it is named after its replica
+
+  bool updates() const { return what == Do::kUpdate || what == Do::kRemove; }
+  bool receives_state() const { return what == Do::kMerge || what == Do::kSync; }
+};
+
+struct History {
+  Rules rules;
+  std::vector<Step> steps;
+  std::string reconciler = {};  // the command under test, for information only; empty: the node's own code
+};
+
+// The format is in docs/reference/files.md. The error says what is wrong, and in which step.
+Json to_json(const Step& step);
+std::string to_file(const History& history);
+tl::expected<History, std::string> parse_history(const std::string& text);
+
+// Returns an error message if an increment in `amounts` is too large, and otherwise "".
+std::string check_amounts(const std::vector<int64_t>& amounts);
+
+}  // namespace harness::reconcile

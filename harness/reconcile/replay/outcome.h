@@ -1,0 +1,74 @@
+// The result of replaying a history.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/reconcile/base/history.h"
+
+namespace harness::reconcile {
+
+struct Failure {
+  enum class Cause {
+    kWrongValue,  // a read differs from the model
+    kLaw,         // two states that must be equal give different reads
+    kBadAnswer,   // the program exited, or its answer has the wrong form
+    kTimeout,
+    kTooLarge,    // a state is larger than Rules::state_limit
+    kImpossible,  // a saved step cannot be replayed; this is not a bug in the code under test
+  };
+  Cause cause;
+  std::string text;
+  std::string law = {};    // for kLaw: the broken law, one of those in laws.h
+  std::string state = {};  // JSON text of the state that was read, if one was
+  Json expected = {};
+  Json shown = {};
+  std::vector<int> origins = {};  // State::origins of the state that was read
+};
+
+struct TakenStep {
+  Step step;  // the step, with its number and with the operation or delta that was chosen
+  std::string text;
+  std::string state = {};  // JSON text of the replica's state afterwards; empty: unchanged, or there was no answer
+  std::string delta = {};  // of the step's last update
+  std::vector<Json> operations = {};  // of all its updates, as the model or the program listed them
+  std::string shows = {};  // the value that the replica showed afterwards, for people; empty: it was not read
+};
+
+// Counts of what happened in the histories that were tried.
+struct Coverage {
+  std::vector<int64_t> updates;  // how many updates each replica made
+  int64_t changes = 0;           // how many updates changed the value that their replica showed
+  int64_t removals = 0;
+  int64_t concurrent_pairs = 0;  // pairs of updates of which neither saw the other
+  int64_t equal_writes = 0;      // writes of a value that was written before
+  bool could_remove = false;
+  int64_t equal_times = 0;    // writes with the same time as their author's previous one
+  int64_t earlier_times = 0;  // writes with an earlier time than that
+  int64_t latest_time = 0;
+  int64_t merges = 0;
+  int64_t deltas = 0;
+  int64_t deltas_out_of_order = 0;
+  int64_t deltas_repeated = 0;
+  int64_t crashes = 0;
+  int64_t reloads = 0;
+  int64_t syncs = 0;
+  int64_t transactions = 0;
+  int64_t collections = 0;
+  int64_t most_actors = 0;   // the most actors that made updates in one history
+  int64_t most_updates = 0;  // the most updates by one actor
+  int64_t most_items = 0;    // the most different items in one history
+  int64_t most_keys = 0;
+  bool has_names = false;                              // whether any update had an item, a key or a value
+  int64_t awkward_names = 0;                           // updates with a name that is not plain
+  std::optional<std::pair<int64_t, int64_t>> amounts;  // the smallest and the largest increment
+};
+
+struct Outcome {
+  std::vector<TakenStep> steps;  // the steps up to the failure, without those that were not possible
+  std::optional<Failure> failure;
+  bool failed_at_end = false;  // every step passed, and the failure is in the checks that follow them
+};
+
+}  // namespace harness::reconcile

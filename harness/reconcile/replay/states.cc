@@ -1,0 +1,315 @@
+#include "harness/reconcile/replay/states.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cassert>
+
+#include "harness/base/json_program.h"
+#include "harness/reconcile/replay/laws.h"
+#include "harness/reconcile/replay/story.h"
+
+namespace harness::reconcile {
+
+namespace {
+
+using Cause = Failure::Cause;
+
+// The live replica, and its actor, into which a saved state is loaded for one request.
+constexpr const char* kScratch = "r0";
+
+Failure bad_answer(const Json& answer, const std::string& request, const std::string& why) {
+  return {Cause::kBadAnswer,
+          fmt::format("the program answered {} to {}: {}", abbreviated(answer.dump()), abbreviated(request), why)};
+}
+
+// Like dump(), but several times faster for states in Base64 or hexadecimal, which need no escapes.
+std::string dumped(const Json& json) {
+  const auto* text = json.get_ptr<const std::string*>();
+  const auto needs_no_escape = [](char c) { return c >= ' ' && c <= '~' && c != '"' && c != '\\'; };
+  return text != nullptr && std::all_of(text->begin(), text->end(), needs_no_escape) ? '"' + *text + '"' : json.dump();
+}
+
+}  // namespace
+
+States::States(Reconciler& reconciler, const Rules& rules)
+    : reconciler_(reconciler),
+      rules_(rules),
+      kind_(*kind_named(rules.kind).value()),
+      quoted_kind_(Json(rules.kind).dump(-1, ' ', false, Json::error_handler_t::replace)),
+      model_(make_model(rules)) {}
+
+std::vector<Known> States::known(const Updates& updates) const {
+  Updates superseded;
+  std::vector<Known> all;
+  for (size_t i = 0; i < updates_.size(); ++i) {
+    if (!updates[i]) continue;
+    superseded |= updates_[i].supersedes;
+    all.push_back({i, &updates_[i], true});
+  }
+  for (Known& each : all) each.live = !superseded[each.number];
+  return all;
+}
+
+bool States::has_gaps(const Updates& known) const {
+  if (rules_.deltas != Deltas::kAny) return false;
+  for (size_t i = 0; i < updates_.size(); ++i) {
+    if (known[i] && (causes_[i] & ~known).any()) return true;
+  }
+  return false;
+}
+
+Updates States::seen_by_all_but(const Updates& known) const {
+  Updates seen = ~Updates();
+  for (size_t i = 0; i < updates_.size(); ++i) {
+    if (!known[i]) seen &= uncertain_[i] ? Updates() : causes_[i];
+  }
+  return seen;
+}
+
+// Adds the kind, and the state or its live replica, to the JSON object `fields`.
+std::string States::request(std::string_view fields, const State& state) {
+  fields.remove_suffix(1);
+  if (!rules_.features.live) return fmt::format(R"({},"kind":{},"state":{}}})", fields, quoted_kind_, state.json);
+  const std::string object = state.object.empty() ? load(state, kScratch, kScratch).object : state.object;
+  return fmt::format(R"({},"kind":{},"replica":"{}"}})", fields, quoted_kind_, object);
+}
+
+// Sends a request that changes the state.
+States::Updated States::change(const State& state, const std::string& fields, const Updates& added, bool has_delta) {
+  const bool live = rules_.features.live;
+  const std::string text = request(fields, state);
+  const Json answer = ask(text, live ? nullptr : "state");
+  if (has_delta && !answer.contains("delta")) throw bad_answer(answer, text, "the field \"delta\" is missing");
+  State next{live ? "" : dumped(answer["state"]),
+             state.known | added,
+             state.name,
+             state.origins,
+             state.object,
+             live ? ++moments_ : 0};
+  if (live && state.object.empty()) {  // the next request may replace the scratch replica
+    next.object = kScratch;
+    read(next);
+    save(next);
+    next.object.clear();
+  }
+  return {std::move(next), has_delta ? dumped(answer["delta"]) : ""};
+}
+
+State States::save(State& state) {
+  if (state.json.empty()) state.json = dumped(ask(request(R"({"op":"save"})", state), "state")["state"]);
+  return {state.json, state.known, state.name, state.origins};
+}
+
+State States::load(State saved, const std::string& object, const std::string& actor) {
+  assert(!saved.json.empty());
+  saved.name = actor;
+  if (!rules_.features.live) return saved;
+  State loaded{"", saved.known, actor, saved.origins, object, ++moments_};
+  const std::string fields = saved.json == "null"
+                                 ? fmt::format(R"({{"op":"create","actor":"{}"}})", actor)
+                                 : fmt::format(R"({{"op":"load","actor":"{}","state":{}}})", actor, saved.json);
+  ask(request(fields, loaded), nullptr);
+  return loaded;
+}
+
+// Sends a request and returns the answer. Throws if there is no answer, or if `field` is given and the answer lacks it.
+Json States::ask(const std::string& request, const char* field) {
+  auto answer = reconciler_.ask(request);
+  if (!answer) throw Failure{answer.error().timed_out ? Cause::kTimeout : Cause::kBadAnswer, answer.error().reason};
+  if (field != nullptr && !answer->contains(field)) {
+    throw bad_answer(*answer, request, fmt::format("the field \"{}\" is missing", field));
+  }
+  return std::move(*answer);
+}
+
+void States::set_times(Update& update) {
+  update.moved_time = update.time = update.operation.value("time", int64_t{0});
+  for (const Known& each : known(update.saw)) {
+    if (update.time > 0) update.moved_time = std::max(update.moved_time, each.update->moved_time + 1);
+  }
+  // A map may have discarded a write that lost by its time, and then has nothing to show when the winner is deleted.
+  // That does not apply to a delete with a time of its own.
+  const auto may_uncover = [](const Update& a, const Update& b) {
+    return b.moved_time > b.time && a.time == 0 && a.operation["op"] == "delete" &&
+           a.operation["path"][0] == b.operation["path"][0];
+  };
+  for (const Known& each : known(~update.saw)) {
+    if (may_uncover(update, *each.update) || may_uncover(*each.update, update)) uncertain_.set(updates_.size());
+  }
+}
+
+bool States::ignores_second_write(const Json& write, const Json& other) {
+  const auto written = [&](const State& state, const Json& value) {
+    Json fields = write;
+    fields["value"] = value;
+    return change(state, fields.dump(), {}).state;
+  };
+  const auto keeps = [&](const Json& first, const Json& second) {
+    const State state = written(load({}, kScratch, write["actor"]), first);
+    const Json& before = read(state).value;
+    return read(written(state, second)).value == before;
+  };
+  return keeps(other, write["value"]) && keeps(write["value"], other);
+}
+
+size_t States::add(const Updates& known, Update update) {
+  const size_t number = updates_.size();
+  Updates causes = known;
+  for (size_t i = 0; i < number; ++i) {
+    if (known[i]) causes |= causes_[i];
+    update.supersedes[i] = update.saw[i] && model_->supersedes(update.operation, updates_[i].operation);
+  }
+  uncertain_[number] = has_gaps(known) || has_gaps(update.saw) || (update.saw & uncertain_).any();
+  if (has_times(rules_.kind)) set_times(update);
+  causes_.push_back(causes);
+  updates_.push_back(std::move(update));
+  return number;
+}
+
+States::Updated States::update(const State& state, const Json& fields, const Updates& added) {
+  return change(state, fields.dump(), added, rules_.deltas != Deltas::kNone);
+}
+
+State States::merge(const State& a, const State& b) {
+  assert(!b.json.empty());
+  State merged{.known = a.known | b.known, .origins = a.origins};
+  if (rules_.features.live) {
+    merged = change(a, fmt::format(R"({{"op":"merge","state":{}}})", b.json), b.known).state;
+  } else {
+    const std::string text = fmt::format(R"({{"op":"merge","kind":{},"a":{},"b":{}}})", quoted_kind_, a.json, b.json);
+    std::string& cached = merges_[text];
+    if (cached.empty()) cached = dumped(ask(text, "state")["state"]);
+    merged.json = cached;
+  }
+  merged.name = fmt::format("merge({}, {})", a.name, b.name);
+  merged.origins.insert(merged.origins.end(), b.origins.begin(), b.origins.end());
+  return merged;
+}
+
+State States::sync(const State& a, const State& b) {
+  return change(a, fmt::format(R"({{"op":"sync","from":"{}"}})", b.object), b.known).state;
+}
+
+State States::apply(const State& state, const Updates& updates, const std::string& delta) {
+  return change(state, fmt::format(R"({{"op":"apply","delta":{}}})", delta), updates).state;
+}
+
+State States::collect(const State& state, const Json& stable) {
+  return change(state, fmt::format(R"({{"op":"collect","stable":{}}})", stable.dump()), {}).state;
+}
+
+std::vector<Json> States::own_operations(const State& state) {
+  const std::string text = request(R"({"op":"operations"})", state);
+  const Json answer = ask(text, "operations");
+  const Json& listed = answer["operations"];
+  if (!listed.is_array() || std::find(listed.begin(), listed.end(), nullptr) != listed.end()) {
+    throw bad_answer(answer, text, "\"operations\" must be a list with no null elements");
+  }
+  return listed.get<std::vector<Json>>();
+}
+
+const Reading& States::read(const State& state) {
+  const std::string moment = state.moment > 0 ? fmt::format("#{}", state.moment) : "";
+  const std::string& key = state.moment > 0 ? moment : state.json;
+  if (const auto before = readings_.find(key); before != readings_.end()) return before->second;
+  const std::string text = request(R"({"op":"read"})", state);
+  Json answer = ask(text, nullptr);
+  const char* field = answer.contains(kind_.field) ? kind_.field : "value";
+  if (!answer.contains(field)) throw bad_answer(answer, text, "the field \"value\" is missing");
+  auto value = model_->normalise(answer[field]);
+  if (!value) throw bad_answer(answer, text, fmt::format("\"{}\" must be {}", field, model_->shape()));
+  return readings_.emplace(key, Reading{std::move(*value), std::move(answer)}).first->second;
+}
+
+// Turns "merge(merge(r1, r2), r3)" into "let m1 = merge(r1, r2)" and "then merge(m1, r3)".
+static std::string one_merge_per_line(std::string name) {
+  std::string lines;
+  for (int number = 1; name.find(')') < name.size() - 1; ++number) {
+    const size_t end = name.find(')') + 1, begin = name.rfind("merge(", end);
+    if (begin == std::string::npos) break;
+    lines += fmt::format("let m{} = {}\n", number, name.substr(begin, end - begin));
+    name.replace(begin, end - begin, fmt::format("m{}", number));
+  }
+  return lines + "then " + name;
+}
+
+std::optional<EditModel::Objection> States::objection_to(const State& state, const Json& shown) {
+  if (EditModel* model = edit_model()) {
+    const std::string when = state.origins.size() == 1 ? fmt::format(" after step {}", state.origins[0]) : "";
+    return model->check(state.known, shown, state.name + when);
+  }
+  const Json expected = model_->expected(known(state.known), shown);
+  if (expected == shown) return std::nullopt;
+  const Contrast texts = contrast_of(rules_, *model_, expected, shown);
+  return EditModel::Objection{fmt::format("must show {}, but it shows {}{}", texts.one, texts.other, texts.remark),
+                              expected};
+}
+
+void States::check_against_model(const State& state) {
+  const Reading& reading = read(state);
+  if ((state.known & uncertain_).any()) return;
+  if (const auto objection = objection_to(state, reading.value)) {
+    throw Failure{.cause = Cause::kWrongValue,
+                  .text = one_merge_per_line(state.name) + " " + objection->text,
+                  .state = state.json,
+                  .expected = objection->expected,
+                  .shown = reading.value,
+                  .origins = state.origins};
+  }
+  const auto context = reading.answer.find("context");
+  if (model_->has_causal_context() && context != reading.answer.end() && context->is_structured() &&
+      context->size() > actors_) {
+    throw Failure{.cause = Cause::kWrongValue,
+                  .text = fmt::format("then the context of {} has {} entries, but there were only {} actors",
+                                      state.name, context->size(), actors_),
+                  .state = state.json,
+                  .origins = state.origins};
+  }
+}
+
+void States::check(const State& state) {
+  read(state);  // a read must succeed even if the state lacks causally earlier deltas
+  if (has_gaps(state.known)) return;
+  check_against_model(state);
+  check_convergence(state);
+}
+
+void States::check_convergence(const State& state) {
+  const Reading& reading = read(state);
+  const Seen& first = seen_.try_emplace(state.known, Seen{&reading, state.name}).first->second;
+  if (first.reading->value == reading.value) return;
+  const Contrast texts = contrast_of(rules_, *model_, reading.value, first.reading->value);
+  throw Failure{.cause = Cause::kLaw,
+                .text = fmt::format("then {} shows {}, but {} showed {} with the same updates{}", state.name, texts.one,
+                                    first.name, texts.other, texts.remark),
+                .law = kConvergence,
+                .state = state.json,
+                .expected = first.reading->value,
+                .shown = reading.value,
+                .origins = state.origins};
+}
+
+void States::check_equal(const char* law, const State& a, const State& b) {
+  if (has_gaps(a.known)) {
+    read(a);
+    read(b);
+    return;
+  }
+  check_against_model(a);
+  check_against_model(b);
+  const Json& shown = read(a).value;
+  const Json& expected = read(b).value;
+  if (shown == expected) return check_convergence(a);
+  const Contrast texts = contrast_of(rules_, *model_, shown, expected);
+  throw Failure{
+      .cause = Cause::kLaw,
+      .text = fmt::format("then {} shows {}, but {} shows {}{}", a.name, texts.one, b.name, texts.other, texts.remark),
+      .law = law,
+      .state = a.json,
+      .expected = expected,
+      .shown = shown,
+      .origins = a.origins};
+}
+
+}  // namespace harness::reconcile

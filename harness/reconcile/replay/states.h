@@ -1,0 +1,111 @@
+// Creates and checks the CRDT states of one history. Every request to the code under test goes through this class. It
+// compares the value of each state with the model and with other states.
+//
+// Failures are thrown as exceptions, because any failure ends the history. replay() catches them.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "harness/reconcile/models/edit_model.h"
+#include "harness/reconcile/replay/outcome.h"
+
+namespace harness::reconcile {
+
+// A state is a value, which requests leave as it is, unless it has an `object`. Then it stands for what a live replica
+// holds at one moment: once a request has changed that replica, only what was read or saved before is still available.
+struct State {
+  std::string json = "null";  // empty: the live replica was not saved at this moment
+  Updates known = {};
+  std::string name = {};           // for messages: "r1", "merge(r1, r2)"
+  std::vector<int> origins = {0};  // the step that produced it, or the steps whose states were merged; 0 is the start
+  std::string object = {};         // the program's name for the live replica
+  size_t moment = 0;               // identifies a state that is read from a live replica; 0: it is read from `json`
+};
+
+struct Reading {
+  Json value;  // the value that was read, in the model's normal form
+  Json answer;
+};
+
+class States {
+ public:
+  States(Reconciler& reconciler, const Rules& rules);
+
+  const Model& model() const { return *model_; }
+  EditModel* edit_model() const { return dynamic_cast<EditModel*>(model_.get()); }  // null for other kinds
+  size_t updates() const { return updates_.size(); }
+  std::vector<Known> known(const Updates& updates) const;
+  // Returns the causal past of `update`: all updates that happened before it, directly or transitively.
+  const Updates& causes_of(size_t update) const { return causes_[update]; }
+  // Returns true if `known` contains an update but lacks part of that update's causal past. Such a state may show any
+  // value.
+  bool has_gaps(const Updates& known) const;
+  void count_actor() { ++actors_; }
+  // The updates that the authors of all updates outside `known` had seen.
+  Updates seen_by_all_but(const Updates& known) const;
+
+  struct Updated {
+    State state;
+    std::string delta;  // JSON text; empty if the rules have no deltas
+  };
+  // Records an update at a replica that knows `known`, and returns its number.
+  size_t add(const Updates& known, Update update);
+  // Sends the request for the updates that were `added`. It has all fields except the kind and the state.
+  Updated update(const State& state, const Json& request, const Updates& added);
+  State merge(const State& a, const State& b);  // `b` has its JSON
+  State sync(const State& a, const State& b);   // both are live
+  State apply(const State& state, const Updates& updates, const std::string& delta);
+  State collect(const State& state, const Json& stable);
+  // Fills in the state's JSON, and returns the state as a value.
+  State save(State& state);
+  // Makes `saved` the state of `actor`. A program with live replicas replaces `object` by a new one.
+  State load(State saved, const std::string& object, const std::string& actor);
+  std::vector<Json> own_operations(const State& state);  // those that the program lists, for the kind `laws`
+
+  const Reading& read(const State& state);
+  // Checks that the state's value matches the model, and matches every earlier state that contains the same updates.
+  void check(const State& state);
+  // Checks two states that contain the same updates. Both must pass check() and show the same value. `law` names the
+  // law that is broken if the values differ.
+  void check_equal(const char* law, const State& a, const State& b);
+  // Whether `write`, a request as for update(), has no effect after the same write of the value `other`, nor that after
+  // it. If only one of the two has none, the register breaks ties by the values.
+  bool ignores_second_write(const Json& write, const Json& other);
+
+ private:
+  struct Seen {
+    const Reading* reading;
+    std::string name;
+  };
+
+  Json ask(const std::string& request, const char* field);
+  std::string request(std::string_view fields, const State& state);
+  Updated change(const State& state, const std::string& fields, const Updates& added, bool has_delta = false);
+  void set_times(Update& update);
+  std::optional<EditModel::Objection> objection_to(const State& state, const Json& shown);
+  // Call check_against_model() and check_convergence() only for states that lack no causally earlier update (see
+  // has_gaps()).
+  void check_against_model(const State& state);
+  void check_convergence(const State& state);
+
+  Reconciler& reconciler_;
+  const Rules& rules_;
+  const KindInfo& kind_;
+  const std::string quoted_kind_;
+  const std::unique_ptr<Model> model_;
+  std::vector<Update> updates_;
+  std::vector<Updates> causes_;
+  // Updates made on a state that lacked earlier updates (has_gaps()); what they supersede is unknown.
+  Updates uncertain_;
+  size_t actors_ = 0;
+  size_t moments_ = 0;
+  // Caches the answers of the code under test, keyed by JSON text or by State::moment.
+  std::unordered_map<std::string, Reading> readings_;
+  std::unordered_map<std::string, std::string> merges_;
+  std::unordered_map<Updates, Seen> seen_;
+};
+
+}  // namespace harness::reconcile
