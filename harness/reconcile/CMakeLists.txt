@@ -4,20 +4,28 @@ target_sources(harness_reconcile PRIVATE
   base/history.cc
   base/limits.cc
   base/names.cc
+  models/counter_model.cc
   models/list_model.cc
   models/list_order.cc
   models/map_model.cc
   models/model.cc
+  models/register_models.cc
+  models/set_models.cc
   models/tree_model.cc
   models/tree_places.cc
   program/node_reconciler.cc
   program/picture.cc
   program/program_reconciler.cc
+  replay/edits.cc
+  replay/ending.cc
+  replay/exchanges.cc
   replay/laws.cc
   replay/replay.cc
+  replay/replicas.cc
   replay/series.cc
   replay/states.cc
   replay/story.cc
+  replay/updates.cc
   search/generator.cc
   search/search.cc
   search/selection.cc

@@ -2,14 +2,15 @@
 // never merges states or discards updates, so it cannot repeat the bugs of the code under test. There is one model for
 // each kind of CRDT (docs/guides/reconcile.md).
 //
-// A new kind is a class in model.cc and a row of kinds(). For example, a flag that stays on once it was enabled:
+// A new kind is a class in a file of this folder, and a row of kinds(). For example, a flag that stays on once it was
+// enabled:
 //
 //   struct LatchModel : FlagModel {
 //     LatchModel() : FlagModel(Bias::kGrowOnly) {}
 //     Json expected(const std::vector<Known>& known, const Json& /*shown*/) const override { return !known.empty(); }
 //     std::vector<Json> removals(const Json& /*shown*/, const Names& /*names*/) const override { return {}; }
 //   };
-//   {"latch", "on after any enable", "value", kNever, true, make<LatchModel>},
+//   {"latch", "on after any enable", "value", kNever, true, make_latch_model},
 #pragma once
 
 #include <memory>
@@ -108,12 +109,29 @@ inline bool has_times(const std::string& kind) {
 
 // Makes the model for `rules.kind`, which must be a kind that exists.
 std::unique_ptr<Model> make_model(const Rules& rules);
+
+// Whether the addition or the removal wins when an item is both added and removed. Also used for boolean flags, which
+// behave like a set with one item.
+enum class Bias { kGrowOnly, kAddWins, kRemoveWins, kRemovedForEver };
+
+// The models that kinds() lists.
+std::unique_ptr<Model> make_counter_model(const Rules& rules, bool grows_only);
+std::unique_ptr<Model> make_set_model(const Rules& rules, Bias bias);
+std::unique_ptr<Model> make_flag_model(const Rules& rules, Bias bias);
+std::unique_ptr<Model> make_cart_model(const Rules& rules);
+std::unique_ptr<Model> make_siblings_model(const Rules& rules);
+std::unique_ptr<Model> make_multi_value_model(const Rules& rules);
+std::unique_ptr<Model> make_one_value_model(const Rules& rules);
+std::unique_ptr<Model> make_last_write_model(const Rules& rules);
+std::unique_ptr<Model> make_last_write_map_model(const Rules& rules);
 // The model of a map whose values follow the model `values`. The map is nested in `depth` other maps.
 std::unique_ptr<Model> make_map_model(std::unique_ptr<Model> values, size_t depth);
 // The model of a map that has no deletes of its own: `values` lists them, and treats them as updates of their key.
 std::unique_ptr<Model> make_map_of_deletable(std::unique_ptr<Model> values);
 
 bool is_list_of_strings(const Json& value);
+std::optional<Json> sorted_strings(const Json& value);  // nothing unless it is a list of strings
+bool holds(const Json& list, const Json& element);
 // The elements of a list of strings, or the keys of an object, once each. Those that are in `first` come first.
 std::vector<std::string> names_shown(const Json& shown, const std::vector<std::string>& first);
 

@@ -1,0 +1,68 @@
+// The edits of lists, texts, trees and documents (edit_model.h).
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "harness/base/json_program.h"
+#include "harness/reconcile/replay/laws.h"
+#include "harness/reconcile/replay/replayer.h"
+#include "harness/reconcile/replay/series.h"
+#include "harness/reconcile/replay/story.h"
+
+namespace harness::reconcile {
+
+// Performs one step on a list, a text or a tree, or the steps of one transaction.
+void Replay::edit(std::span<const Step> steps) {
+  Replica& replica = at(steps[0].replica);
+  const Json& before = states_.read(replica.state).value;
+  Json shown = before, requests = Json::array();
+  for (const Step& step : steps) {
+    const EditModel& model = *states_.edit_model();
+    const Json operation = model.fit(step.operation.is_null() ? model.generate(step, shown) : step.operation, shown);
+    const bool admitted = admit(operation, replica.state.name);
+    require(admitted && operation == step.operation, step);
+    if (!admitted) continue;
+    const bool removes = operation["op"] == "delete" || operation["op"] == "remove";
+    record({.what = removes ? Do::kRemove : Do::kUpdate,
+            .replica = step.replica,
+            .operation = operation,
+            .joined = !requests.empty()},
+           "");
+    if (requests.empty()) begin_updates(replica);
+    add_edits(step, shown, requests);
+  }
+  if (requests.empty()) return;
+  if (outcome_.steps.back().step.joined) {
+    ++coverage_.transactions;
+    requests = Json::array({{{"op", "transaction"}, {"actor", replica.state.name}, {"updates", requests}}});
+  }
+  State state = replica.state;
+  for (const Json& request : requests) state = send(state, request);
+  change(replica, std::move(state));
+  coverage_.could_remove = true;
+  coverage_.changes += states_.read(replica.state).value != before;
+}
+
+// Adds the edit of the step that was just recorded, and the rest of its series.
+void Replay::add_edits(const Step& step, Json& shown, Json& requests) {
+  EditModel& model = *states_.edit_model();
+  TakenStep& taken = outcome_.steps.back();
+  const State& state = at(step.replica).state;
+  std::vector<std::string> sentences;
+  Json operation = taken.step.operation;
+  do {
+    const Updates saw = state.known | deltas_.back().what.updates;
+    EditModel::Edit made = model.perform(taken.operations.emplace_back(operation), state.name, saw, shown);
+    add_update(state, {operation, saw, {}});
+    requests.emplace_back(std::move(made.request))["actor"] = state.name;
+    sentences.push_back(std::move(made.sentence));
+    operation = std::ssize(sentences) < step.count ? model.fit(model.successor(operation, step.vary), shown) : Json();
+  } while (admit(operation, state.name));
+  const int count = taken.step.count = static_cast<int>(sentences.size());
+  taken.step.vary = count > 1 && step.vary > 0;
+  taken.text = count > 1 ? sentence_of_series(sentences[0], sentences.back(), count) : sentences[0];
+  if (taken.step.joined) taken.text += ", in the same transaction";
+  require(count == step.count, step);
+}
+
+}  // namespace harness::reconcile
