@@ -1,4 +1,4 @@
-# The rules of `cmake --install`, in two components: the programs with their manual, and the library of checkers. The
+# The rules of `cmake --install`, in two components: the programs with their manual, and the libraries. The
 # target `programs`, which `bin/harness version` builds, has all that is installed.
 include(GNUInstallDirs)
 include(CMakePackageConfigHelpers)
@@ -6,7 +6,7 @@ include(CMakePackageConfigHelpers)
 set(scripts ${PROJECT_SOURCE_DIR}/cmake)
 set(package_folder ${CMAKE_INSTALL_LIBDIR}/cmake/dynamocs)
 
-set(programs harness harness-agent harness-faults harness-image harness-lab harness-bench dynamo-node)
+set(programs harness harness-agent harness-faults harness-image harness-lab harness-reconcile harness-bench dynamo-node)
 add_custom_target(programs DEPENDS ${programs})
 install(TARGETS ${programs} RUNTIME COMPONENT programs)
 install(DIRECTORY docs/examples/models DESTINATION share/dynamocs USE_SOURCE_PERMISSIONS COMPONENT programs)
@@ -31,6 +31,13 @@ install(TARGETS checkers history_formats EXPORT dynamocs
   ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR}/dynamocs COMPONENT library
   INCLUDES DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/dynamocs)
 install(EXPORT dynamocs NAMESPACE dynamocs:: FILE dynamocs-targets.cmake DESTINATION ${package_folder} COMPONENT library)
+# A set of its own, so that users of the checkers do not need its dependencies.
+set_target_properties(harness_reconcile PROPERTIES EXPORT_NAME reconcile)
+target_compile_features(harness_reconcile INTERFACE cxx_std_20)
+install(TARGETS harness_reconcile EXPORT dynamocs-reconcile
+  ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR}/dynamocs COMPONENT library
+  INCLUDES DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/dynamocs)
+install(EXPORT dynamocs-reconcile NAMESPACE dynamocs:: DESTINATION ${package_folder} COMPONENT library)
 write_basic_package_version_file(${PROJECT_BINARY_DIR}/dynamocs-config-version.cmake COMPATIBILITY AnyNewerVersion)
 install(FILES ${scripts}/dynamocs-config.cmake ${PROJECT_BINARY_DIR}/dynamocs-config-version.cmake
   DESTINATION ${package_folder} COMPONENT library)

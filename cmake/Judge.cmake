@@ -1,5 +1,6 @@
-# Used when another project includes DynamoCS by FetchContent or add_subdirectory. It defines only the library
-# dynamocs::checkers, changes no setting of that project, and takes no target name that the project might use itself.
+# Used when another project includes DynamoCS by FetchContent or add_subdirectory. It defines only the libraries
+# dynamocs::checkers and dynamocs::reconcile, changes no setting of that project, and takes no target name that the project
+# might use itself.
 if(NOT TARGET fmt::fmt)
   find_package(fmt 9 REQUIRED)
 endif()
@@ -10,3 +11,23 @@ set_target_properties(dynamocs_checkers PROPERTIES UNITY_BUILD ON UNITY_BUILD_BA
 target_compile_features(dynamocs_checkers PUBLIC cxx_std_20)
 target_include_directories(dynamocs_checkers PUBLIC ${PROJECT_SOURCE_DIR})
 target_link_libraries(dynamocs_checkers PUBLIC fmt::fmt)
+
+# A project that wants only the checkers need not have these two.
+if(NOT TARGET nlohmann_json::nlohmann_json)
+  find_package(nlohmann_json 3.11 QUIET)
+endif()
+if(NOT TARGET rapidcheck)
+  find_package(rapidcheck CONFIG QUIET)
+endif()
+if(NOT TARGET nlohmann_json::nlohmann_json OR NOT TARGET rapidcheck)
+  message(STATUS "dynamocs::reconcile is left out: it needs nlohmann_json 3.11 and rapidcheck")
+  return()
+endif()
+file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/harness/reconcile/*.cc)
+list(FILTER sources EXCLUDE REGEX "/program/[^/]*$")
+add_library(dynamocs_reconcile STATIC EXCLUDE_FROM_ALL ${sources})
+add_library(dynamocs::reconcile ALIAS dynamocs_reconcile)
+set_target_properties(dynamocs_reconcile PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 70)
+target_compile_features(dynamocs_reconcile PUBLIC cxx_std_20)
+target_include_directories(dynamocs_reconcile PUBLIC ${PROJECT_SOURCE_DIR})
+target_link_libraries(dynamocs_reconcile PUBLIC nlohmann_json::nlohmann_json PRIVATE rapidcheck fmt::fmt)

@@ -1,4 +1,4 @@
-# `cpack -G DEB` in a release build makes the packages dynamocs (programs) and libdynamocs-dev (the library of checkers)
+# `cpack -G DEB` in a release build makes the packages dynamocs (programs) and libdynamocs-dev (the libraries)
 # for the Debian release on which it runs.
 set(DYNAMOCS_MAINTAINER "Local build <root@localhost>" CACHE STRING "Maintainer of the Debian packages: Name <address>")
 
@@ -27,8 +27,8 @@ work, and judges what they saw. dynamo-node is the small Dynamo that it tests.")
 
 set(CPACK_DEBIAN_LIBRARY_PACKAGE_NAME libdynamocs-dev)
 set(CPACK_DEBIAN_LIBRARY_PACKAGE_SECTION libdevel)
-set(CPACK_DEBIAN_LIBRARY_PACKAGE_DEPENDS "libfmt-dev, libexpected-dev")
+set(CPACK_DEBIAN_LIBRARY_PACKAGE_DEPENDS "libfmt-dev, libexpected-dev, nlohmann-json3-dev, librapidcheck-dev")
 set(CPACK_COMPONENT_LIBRARY_DESCRIPTION
   "The checkers of DynamoCS for programs of your own: they read a history of
-operations and say which promises it breaks.")
+operations and say which promises it breaks. A second library tests CRDTs.")
 include(CPack)

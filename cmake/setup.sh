@@ -188,7 +188,7 @@ warn_of_obstacles() {
 }
 
 # Installs, configures and builds the given targets in build/release; one caller at a time, the others wait. The first
-# target is harness, programs or all.
+# target is harness, harness-reconcile, programs or all.
 build_release() {
   local stamp
   stamp=$(stamp_of "${1/#all/programs}")
@@ -202,7 +202,7 @@ build_release() {
     if [[ $1 != all ]] && up_to_date "$1"; then exit; fi # another caller built them while we waited
     # 9>&-: a daemon that a package starts would otherwise hold the lock for ever.
     case $1 in
-      harness) install_packages run ;;
+      harness | harness-reconcile) install_packages run ;;
       programs) install_packages run lab ;;
       all) install_packages run lab test ;;
     esac 9>&-

@@ -16,17 +16,18 @@ target_link_libraries(harness_lib
 add_library(harness_search STATIC)
 target_link_libraries(harness_search PUBLIC harness_lib PRIVATE nlohmann_json::nlohmann_json fmt::fmt)
 
-add_library(harness_reconcile STATIC)
-target_link_libraries(harness_reconcile PUBLIC harness_base node_core nlohmann_json::nlohmann_json PRIVATE rapidcheck fmt::fmt)
+# The search of placements, and how to talk to a program in JSON.
+add_library(harness_placement STATIC base/json_program.cc)
+target_link_libraries(harness_placement PUBLIC harness_base nlohmann_json::nlohmann_json PRIVATE fmt::fmt)
 
 # The command line is a library, so that the lab, the benchmarks and tests can build a harness with more in it.
 add_library(harness_cli STATIC)
-target_link_libraries(harness_cli PUBLIC harness_search harness_reconcile CLI11::CLI11 fmt::fmt)
+target_link_libraries(harness_cli PUBLIC harness_search harness_placement CLI11::CLI11 fmt::fmt)
 compile_as(cold harness_cli)
 
 # The folders, in the order of their layers. Each lists its own sources.
 foreach(folder base simulation/time simulation/plugin hosts systems settings report run simulation/world simulation/linux
-               simulation/maelstrom browser session reconcile search cli)
+               simulation/maelstrom browser session search cli)
   add_subdirectory(${folder})
 endforeach()
 
@@ -40,3 +41,5 @@ endfunction()
 
 add_harness(harness main.cc)
 compile_as(cold harness)
+
+add_subdirectory(reconcile)

@@ -29,12 +29,13 @@ tl::expected<std::unique_ptr<LineProgram>, std::string> LineProgram::start(const
   const auto failed = [&argv](const std::string& why) {
     return tl::unexpected(fmt::format("cannot start {}: {}", argv[0], why));
   };
-  const Fd errors = options.quiet ? open_to_append("/dev/null") : Fd();
+  const Fd nowhere = options.quiet ? open_to_append("/dev/null") : Fd();
+  const int errors = options.quiet ? nowhere.get() : options.errors;
   // PATH is searched here and not by Subprocess, whose execvpe() would run a script without "#!" in the shell.
   std::vector<std::string> command = argv;
   if (argv[0].find('/') == std::string::npos) command[0] = find_program(argv[0]);
   auto program = start([&](int input, int output) {
-    return Subprocess::start(command, {.input = input, .output = output, .errors = errors.get()});
+    return Subprocess::start(command, {.input = input, .output = output, .errors = errors});
   });
   if (!program) return failed(program.error());
   if (const auto started = (*program)->process_.started(); !started) return failed(strerror(started.error().number));

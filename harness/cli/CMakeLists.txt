@@ -17,8 +17,6 @@ target_sources(harness_cli PRIVATE
   matrix.cc
   own_run.cc
   placement.cc
-  ../reconcile/program/command.cc
-  ../reconcile/search/report.cc
   run.cc
   run_argument.cc
   schedule_header.cc

@@ -46,8 +46,9 @@ CarryOut add_explore(CLI::App& app);
 CarryOut add_shrink(CLI::App& app);
 CarryOut add_version(CLI::App& app);
 CarryOut add_text(CLI::App& app);
-CarryOut add_reconcile(CLI::App& app);  // a subcommand of `harness fuzz`
 CarryOut add_placement(CLI::App& app);  // a subcommand of `harness fuzz`
+// Another one. It is null in a program that is linked without it, which hands that command over to harness-reconcile.
+[[gnu::weak]] CarryOut add_reconcile(CLI::App& app);
 
 // Adds the arguments that `check` and `convert` share: the history's file, and how to read that file.
 struct SourceFlags;

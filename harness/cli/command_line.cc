@@ -134,6 +134,8 @@ int harness_main(int argc, const char* const* argv, SteadyClock::time_point bega
   for (const auto& [command, carry_out] : commands) {
     if (!carry_out && command->get_name() == first) return hand_over(first, arguments);
   }
+  if (add_reconcile == nullptr && first == "fuzz" && std::ranges::count(arguments, "reconcile") > 0)
+    return hand_over("reconcile", {argv + 1, argv + argc});
   if (auto expanded = with_schedule_header(arguments)) {
     arguments = std::move(*expanded);
   } else {

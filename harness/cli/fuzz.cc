@@ -484,10 +484,11 @@ the results with harness fuzz merge.
       app.add_subcommand("placement", "test your own function that assigns keys to nodes, such as a hash ring");
   CLI::App* merge = app.add_subcommand("merge", "combine searches that ran on several machines");
   CLI::App* recheck = app.add_subcommand("recheck", "run old findings against a new build");
-  const std::vector<std::pair<const CLI::App*, CarryOut>> subcommands = {{reconcile, add_reconcile(*reconcile)},
-                                                                         {placement, add_placement(*placement)},
-                                                                         {merge, add_fuzz_merge(*merge)},
-                                                                         {recheck, add_fuzz_recheck(*recheck)}};
+  const std::vector<std::pair<const CLI::App*, CarryOut>> subcommands = {
+      {reconcile, add_reconcile != nullptr ? add_reconcile(*reconcile) : nullptr},
+      {placement, add_placement(*placement)},
+      {merge, add_fuzz_merge(*merge)},
+      {recheck, add_fuzz_recheck(*recheck)}};
   return [flags, subcommands] {
     for (const auto& [subcommand, carry_out] : subcommands) {
       if (subcommand->parsed()) return carry_out();

@@ -1,10 +1,16 @@
-target_sources(harness_reconcile PRIVATE
-  ../base/json_program.cc
+# The library dynamocs::reconcile. It uses nothing else of this repository; cmake/Judge.cmake builds it for other projects.
+add_library(harness_reconcile STATIC
+  adapter.cc
+  check.cc
   base/features.cc
-  base/history.cc
+  base/history_file.cc
   base/limits.cc
   base/names.cc
+  base/reconciler.cc
+  base/text.cc
   models/counter_model.cc
+  models/document_model.cc
+  models/edit_model.cc
   models/list_model.cc
   models/list_order.cc
   models/map_model.cc
@@ -13,9 +19,6 @@ target_sources(harness_reconcile PRIVATE
   models/set_models.cc
   models/tree_model.cc
   models/tree_places.cc
-  program/node_reconciler.cc
-  program/picture.cc
-  program/program_reconciler.cc
   replay/edits.cc
   replay/ending.cc
   replay/exchanges.cc
@@ -26,8 +29,24 @@ target_sources(harness_reconcile PRIVATE
   replay/states.cc
   replay/story.cc
   replay/updates.cc
+  search/advice.cc
   search/generator.cc
+  search/report.cc
   search/search.cc
   search/selection.cc
-  search/shrink.cc
-  search/variations.cc)
+  search/shrink.cc)
+set_target_properties(harness_reconcile PROPERTIES UNITY_BUILD_BATCH_SIZE 16)
+target_link_libraries(harness_reconcile PUBLIC nlohmann_json::nlohmann_json PRIVATE rapidcheck fmt::fmt)
+
+add_library(harness_reconcilers STATIC program/node_reconciler.cc program/program_reconciler.cc)
+target_link_libraries(harness_reconcilers PUBLIC harness_reconcile PRIVATE harness_placement node_core fmt::fmt)
+
+# A harness that links this has the command `fuzz reconcile`. Any other hands that command over to harness-reconcile.
+add_library(harness_reconcile_command OBJECT program/command.cc program/picture.cc program/terminal.cc)
+target_link_libraries(harness_reconcile_command PUBLIC harness_reconcilers harness_cli)
+compile_as(cold harness_reconcile_command)
+
+add_harness(harness-reconcile ../main.cc)
+target_link_libraries(harness-reconcile PRIVATE harness_reconcile_command)
+add_dependencies(harness-reconcile harness)
+compile_as(cold harness-reconcile)

@@ -33,6 +33,6 @@ cold_sources(harness_search
   shrink/shrink.cc
   shrink/simplify.cc
   shrink/trial.cc)
-target_sources(harness_reconcile PRIVATE
+target_sources(harness_placement PRIVATE
   placement/program_placement.cc
   placement/search.cc)

@@ -16,5 +16,5 @@ add_harness(harness-lab
   stages.cc
   submission.cc
   work.cc)
-target_link_libraries(harness-lab PRIVATE PkgConfig::tomlplusplus)
+target_link_libraries(harness-lab PRIVATE harness_reconcile_command PkgConfig::tomlplusplus)
 compile_as(cold harness-lab)

@@ -361,7 +361,7 @@ Attempt try_function(const StepContext& context, const Step& step, const Words& 
 Attempt try_merge(const StepContext& context, const Step& step) {
   return try_function(context, step,
                       {"fuzz", "reconcile", "--reconciler", shell_quoted(context.work.program), "--histories",
-                       runs_of(context, step), "--store", context.store},
+                       runs_of(context, step), "--store", context.store, "--first-only"},
                       "history");
 }
 

@@ -131,7 +131,8 @@ CarryOut add_bench(CLI::App& app) {
                  bench_virtual_time),
              "3");
 
-  add_rounds(add("reconcile", "histories a second that fuzz reconcile tries, for a program in each of four languages",
+  add_rounds(add("reconcile",
+                 "histories a second that fuzz reconcile tries, for programs in four languages and for the library",
                  bench_reconcile),
              "3");
 

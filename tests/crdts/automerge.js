@@ -21,6 +21,23 @@ function jsonEdits(value, path) {
   ]);
 }
 
+/** Before version 3, a string is no text. @type {(value: any) => unknown} */
+function withTexts(value) {
+  if (typeof value !== "object") return typeof value === "string" && A.Text ? new A.Text(value) : value;
+  return Array.isArray(value) ? value.map(withTexts) : Object.fromEntries(Object.entries(value).map(([k, v]) => [k, withTexts(v)]));
+}
+
+/** @type {(doc: any, request: any) => unknown} */
+function editDocument(doc, { op, path, index, length = 0, text = "", value, values = [] }) {
+  let target = doc.map;
+  for (const part of index === undefined ? path.slice(0, -1) : path) target = target[part];
+  if (op === "set") target[path.at(-1)] = withTexts(value);
+  else if (op === "remove") delete target[path.at(-1)];
+  else if (typeof target === "string") A.splice(doc, ["map", ...path], index, length, text);
+  else if (op === "delete") target.deleteAt(index, length);
+  else target.insertAt(index, ...text, ...values.map(withTexts));
+}
+
 // A read gets the replica, and an update the draft of its document.
 /** @type {Record<string, import("./live.js").Kind>} */
 const kinds = {
@@ -43,6 +60,7 @@ const kinds = {
       else doc.text.deleteAt(index, length);
     },
   },
+  document: { read: ({ doc }) => doc.map, update: editDocument },
   "laws:json": {
     read: ({ doc }) => doc.map,
     operations: ({ doc }) => jsonEdits(doc.map, []),

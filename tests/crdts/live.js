@@ -6,6 +6,7 @@
  * @property {(doc: any) => unknown} read
  * @property {(doc: any, request: any) => unknown} update
  * @property {(doc: any) => unknown[]} [operations]
+ * @property {(doc: any) => void} [prepare] is called for each new replica
  */
 
 /**
@@ -15,7 +16,8 @@
  * @property {Record<string, Kind>} kinds
  * @property {(actor: string, state: Uint8Array | undefined) => Replica} open
  * @property {(replica: Replica) => Uint8Array | string} save
- * @property {(replica: Replica, edit: (doc: unknown) => void) => Uint8Array | string} transact returns the delta
+ * @property {(replica: Replica, edit: (doc: unknown) => void, isUndo: boolean) => Uint8Array | string} transact
+ *   returns the delta
  * @property {(replica: Replica, state: Uint8Array) => unknown} merge
  * @property {(replica: Replica, delta: Uint8Array) => unknown} apply
  * @property {(replica: Replica, from: Replica) => unknown} sync
@@ -44,13 +46,15 @@ function serve(library) {
     if (op === "create" || op === "load") {
       if (replica) library.free(replica);
       replicas[request.replica] = library.open(request.actor, state && bytes(state));
+      kind.prepare?.(replicas[request.replica]);
     } else if (op === "merge") library.merge(replica, bytes(state));
     else if (op === "apply") library.apply(replica, bytes(request.delta));
     else if (op === "sync") library.sync(replica, replicas[request.from]);
     else {
       /** @type {unknown[]} */
       const updates = request.updates ?? [request];
-      return { delta: text(library.transact(replica, (doc) => updates.forEach((update) => kind.update(doc, update)))) };
+      const edit = (/** @type {unknown} */ doc) => updates.forEach((update) => kind.update(doc, update));
+      return { delta: text(library.transact(replica, edit, op === "undo" || op === "redo")) };
     }
     return {};
   }
@@ -100,4 +104,7 @@ const setInMap = {
   },
 };
 
-module.exports = { serve, numberOf, richEdits, richUnits, setInMap };
+// Whether documents have an undo manager. It keeps deleted content, so it hides bugs in garbage collection.
+const undoes = process.argv[3] === "undo";
+
+module.exports = { serve, undoes, numberOf, richEdits, richUnits, setInMap };

@@ -1,7 +1,7 @@
-// Wraps Loro 1 as a program for `harness fuzz reconcile`: loro.js [PACKAGE].
+// Wraps Loro 1 as a program for `harness fuzz reconcile`: loro.js [PACKAGE [undo]].
 /** @type {typeof import("loro-crdt")} */
-const { LoroDoc } = require(process.argv[2] ?? "loro-crdt");
-const { serve, numberOf, richEdits, richUnits, setInMap } = require("./live.js");
+const { LoroDoc, LoroMap, LoroMovableList, LoroText, UndoManager } = require(process.argv[2] ?? "loro-crdt");
+const { serve, undoes, numberOf, richEdits, richUnits, setInMap } = require("./live.js");
 
 /** @typedef {{id: string, meta: {name: string}, children: TreeNode[]}} TreeNode */
 
@@ -17,6 +17,37 @@ function edit(container, { op, index, length, text, values = [text] }) {
   if (op === "insert") for (const [i, value] of values.entries()) container.insert(index + i, value);
   else if (op === "delete") container.delete(index, length);
   else container[op]({ start: index, end: index + length }, "bold", true);
+}
+
+/** @type {WeakMap<object, import("loro-crdt").UndoManager>} */
+const undoManagers = new WeakMap();
+
+/** Writes JSON as containers. @type {(parent: any, how: string, at: string | number, value: any) => unknown} */
+function write(parent, how, at, value) {
+  if (typeof value === "number") return parent[how](at, value);
+  const Container = typeof value === "string" ? LoroText : Array.isArray(value) ? LoroMovableList : LoroMap;
+  const made = parent[`${how}Container`](at, new Container());
+  if (typeof value === "string") return made.insert(0, value);
+  if (Array.isArray(value)) value.forEach((inner, i) => write(made, "insert", i, inner));
+  else for (const [key, inner] of Object.entries(value)) write(made, "set", key, inner);
+}
+
+/** @type {(doc: any, request: any) => unknown} */
+function editDocument(doc, request) {
+  const { op, path, index, value, values } = request;
+  if (op === "undo" || op === "redo") return undoManagers.get(doc)?.[/** @type {"undo" | "redo"} */ (op)]();
+  let target = doc.getMap("root");
+  for (const part of "index" in request ? path : path.slice(0, -1)) target = target.get(part);
+  if (op === "set") write(target, "set", path.at(-1), value);
+  else if (op === "remove") target.delete(path.at(-1));
+  else if (values) for (const [i, inner] of values.entries()) write(target, "insert", index + i, inner);
+  else edit(target, request);
+}
+
+/** toJSON() loses the key "__proto__". @type {(value: any) => unknown} */
+function plain(value) {
+  if (value instanceof LoroMap) return Object.fromEntries(value.entries().map(([key, inner]) => [key, plain(inner)]));
+  return value instanceof LoroMovableList ? value.toArray().map(plain) : value instanceof LoroText ? value.toString() : value;
 }
 
 /** @type {Record<string, import("./live.js").Kind>} */
@@ -42,6 +73,11 @@ const kinds = {
       else tree.delete(ids[node]);
     },
   },
+  document: {
+    read: (doc) => plain(doc.getMap("root")),
+    update: editDocument,
+    prepare: (doc) => undoes && undoManagers.set(doc, new UndoManager(doc, { mergeInterval: 0, maxUndoSteps: 1000 })),
+  },
   "laws:rich-text": {
     read: (doc) => richUnits(doc.getText("text").toDelta()),
     operations: (doc) => richEdits(doc.getText("text").length, ["x", "ab"]),
@@ -50,7 +86,7 @@ const kinds = {
 };
 
 serve({
-  description: { deltas: "causal", text_unit: "utf-16", intact_runs: "both" },
+  description: { deltas: "causal", text_unit: "utf-16", intact_runs: "both", undo: undoes, redo: undoes },
   kinds,
   open(actor, state) {
     const doc = new LoroDoc();
@@ -67,5 +103,8 @@ serve({
   merge: (doc, state) => doc.import(state),
   apply: (doc, delta) => doc.import(delta),
   sync: (doc, from) => doc.import(from.export({ mode: "update", from: doc.oplogVersion() })),
-  free: (doc) => doc.free(),
+  free(doc) {
+    undoManagers.get(doc)?.free();
+    doc.free();
+  },
 });

@@ -14,7 +14,8 @@ foreach(name IN LISTS names)
   set_tests_properties(Install.${name} PROPERTIES SKIP_RETURN_CODE 77 FIXTURES_REQUIRED installed)
 endforeach()
 set_tests_properties(Install.FillsAnEmptyFolder PROPERTIES FIXTURES_REQUIRED "" FIXTURES_SETUP installed)
-set_tests_properties(Install.ACMakeProjectFindsTheCheckers PROPERTIES LABELS slow)
-# This test builds the whole library, unless ccache has it.
-set_tests_properties(Install.ACMakeProjectFetchesTheCheckers PROPERTIES LABELS "long;packages" TIMEOUT 900 COST 80)
+set_tests_properties(Install.ACMakeProjectFindsTheCheckers Install.ACMakeProjectFindsTheReconciler PROPERTIES LABELS slow)
+# These tests build a whole library, unless ccache has it.
+set_tests_properties(Install.ACMakeProjectFetchesTheCheckers Install.ACMakeProjectFetchesTheReconciler
+  PROPERTIES LABELS "long;packages" TIMEOUT 900 COST 80)
 set_tests_properties(Install.TheStepForGitHubActionsInstallsTheTarball PROPERTIES LABELS "long;packages" COST 25)

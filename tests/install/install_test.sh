@@ -14,7 +14,7 @@ FillsAnEmptyFolder() {
   rm -rf "$installed"
   cmake --install "$build" --prefix "$installed" >/dev/null
   local file
-  for file in bin/{harness,harness-agent,harness-faults,harness-image,harness-lab,harness-bench,dynamo-node} share/man/man1/{harness,dynamo-node}.1 \
+  for file in bin/{harness,harness-agent,harness-faults,harness-image,harness-lab,harness-reconcile,harness-bench,dynamo-node} share/man/man1/{harness,dynamo-node}.1 \
     share/doc/dynamocs/docs/start/install.md share/dynamocs/targets/etcd/{etcd.toml,client.py} \
     share/bash-completion/completions/harness share/zsh/site-functions/_harness; do
     [[ -s $installed/$file ]] || fail "not installed: $file"
@@ -70,6 +70,7 @@ MOCK
   "$harness" check - --json <"$histories/good/cart-add-wins.jsonl" >out || fail "a good history is rejected"
   "$harness" check - --json <"$histories/bad/cart-lost-addition.jsonl" >out || status=$?
   ((status == 1)) || fail "a bad history: exit $status"
+  "$harness" fuzz reconcile --histories 10 >out || fail "the search of CRDTs fails"
   # This machine has every library. A runner has those of C and C++, of the tarball, and of the step's packages.
   while read -r library _; do
     package=$(dpkg-query --search "*/$library" | sed -n '1s/:.*//p')
@@ -77,10 +78,10 @@ MOCK
   done < <(ldd "$harness" | grep -E '=> (/usr)?/lib' | grep -vE 'lib(c|m|pthread|dl|rt|gcc_s|stdc\+\+)\.so')
 }
 
-# code FIRST: the block of docs/start/install.md whose first line begins with FIRST.
+# code FIRST [PAGE]: the block of that page, or of docs/start/install.md, whose first line begins with FIRST.
 code() {
   awk -v first="$1" '/^```/ {inside = 0} inside == 1 {inside = index($0, first) == 1 ? 2 : 0} inside == 2
-                     /^```[a-z]/ {inside = 1}' "$tree/docs/start/install.md"
+                     /^```[a-z]/ {inside = 1}' "$tree/docs/${2:-start/install.md}"
 }
 
 # judges PROJECT CMAKE_ARGUMENT…: builds the program of docs/start/install.md, and runs it on some histories.
@@ -100,20 +101,20 @@ ACMakeProjectFindsTheCheckers() {
   judges "$scratch" -D CMAKE_PREFIX_PATH="$installed" -D CMAKE_BUILD_TYPE=Release
 }
 
-ACMakeProjectFetchesTheCheckers() {
+# fetching PROJECT: makes that folder, with a file guarded.cmake that fetches the libraries from a copy of the sources.
+# The project's path is always the same, so that ccache recognises the sources next time.
+fetching() {
   [[ $(type -P git) ]] || cannot "there is no git"
-  # The project's path is always the same, so that ccache recognises the sources next time.
-  local origin=$scratch/origin project=$build/tests/install/fetching
+  local origin=$scratch/origin project=$1
   rm -rf "$project"
   mkdir -p "$origin" "$project"
   [[ -z $(type -P ccache) ]] || export CMAKE_CXX_COMPILER_LAUNCHER=ccache
-  local -x CXX=${CXX:-$(type -P clang++-19)} # sooner done than g++
-  cp -r "$tree"/{CMakeLists.txt,cmake,checkers} "$origin/"
+  export CXX=${CXX:-$(type -P clang++-19)} # sooner done than g++
+  cp -r "$tree"/{CMakeLists.txt,cmake,checkers,harness} "$origin/"
   git -C "$origin" init --quiet --initial-branch main
   git -C "$origin" add .
   git -C "$origin" -c user.name=test -c user.email=test@localhost commit --quiet --message all
   code '# by FetchContent' | sed "s|/path/to/dynamocs|$origin|" >"$project/fetch.cmake"
-  code '# CMakeLists.txt' | sed 's/^find_package.*/include(guarded.cmake)/' >"$project/CMakeLists.txt"
   cat >"$project/guarded.cmake" <<'CMAKE'
 # Fetching the library must not change the parent project's variables, or clash with its target names.
 get_cmake_property(before VARIABLES)
@@ -135,7 +136,39 @@ foreach(target checkers harness dynamo-node)
   endif()
 endforeach()
 CMAKE
+}
+
+ACMakeProjectFetchesTheCheckers() {
+  local project=$build/tests/install/fetching
+  fetching "$project"
+  code '# CMakeLists.txt' | sed 's/^find_package.*/include(guarded.cmake)/' >"$project/CMakeLists.txt"
   judges "$project"
+}
+
+# tests_a_wrong_set PROJECT CMAKE_ARGUMENT…: builds the test of docs/guides/test-suites.md, for a set whose merge forgets
+# removals unless the variable RIGHT is set.
+tests_a_wrong_set() {
+  local project=$1
+  code '// set_test.cc' guides/test-suites.md >"$project/set_test.cc"
+  sed 's/removed_.insert(other/if (getenv("RIGHT")) &/' "$tree/docs/examples/reconcile/set.h" >"$project/set.h"
+  { cmake -G Ninja -S "$project" -B "$project/build" "${@:2}" && cmake --build "$project/build"; } >"$scratch/out" 2>&1 ||
+    fail "$(tail -n 40 "$scratch/out")"
+  export RC_PARAMS='seed=1 max_success=5'
+  RIGHT=1 "$project/build/set_test" >"$scratch/out" || fail "the correct set is rejected: $(<"$scratch/out")"
+  ! "$project/build/set_test" >"$scratch/out" || fail "the wrong set passes"
+  grep -qF 'must show {}, but it shows {milk}' "$scratch/out" || fail "$(<"$scratch/out")"
+}
+
+ACMakeProjectFindsTheReconciler() {
+  code '# CMakeLists.txt' guides/test-suites.md >"$scratch/CMakeLists.txt"
+  tests_a_wrong_set "$scratch" -D CMAKE_PREFIX_PATH="$installed"
+}
+
+ACMakeProjectFetchesTheReconciler() {
+  local project=$build/tests/install/fetching-reconciler
+  fetching "$project"
+  code '# CMakeLists.txt' guides/test-suites.md | sed 's/^find_package(dynamocs.*/include(guarded.cmake)/' >"$project/CMakeLists.txt"
+  tests_a_wrong_set "$project"
 }
 
 ManualPagesAreWellFormed() {

@@ -128,6 +128,15 @@ TheLabIsBuiltWhenItIsFirstUsed() {
   expect_call "cmake --build $tree/build/release --target programs dynamo-node"
 }
 
+TheSearchOfCrdtsIsBuiltWhenItIsFirstUsed() {
+  build_once
+  run "$tree/bin/harness" fuzz reconcile --kind cart
+  expect_call "cmake --build $tree/build/release --target harness-reconcile dynamo-node"
+  : >"$calls"
+  run "$tree/bin/harness" fuzz reconcile
+  expect_no_call "cmake"
+}
+
 ANewCommitIsBuiltAgain() {
   build_once
   mkdir -p "$tree/.git/logs"

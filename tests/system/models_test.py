@@ -20,8 +20,8 @@ Call = tuple[Any, ...]  # f, input, output, and perhaps more fields
 PUT, GET = ("put", "a", None), ("get", None, "a")
 
 
-def block(page: str, language: str) -> str:
-    return (ROOT / "docs" / page).read_text().split(f"```{language}\n")[1].split("```")[0]
+def block(page: str, language: str, number: int = 1) -> str:
+    return (ROOT / "docs" / page).read_text().split(f"```{language}\n")[number].split("```")[0]
 
 
 def at(value: str, version: int) -> dict[str, Any]:
@@ -261,3 +261,15 @@ def test_it():
             for command in ("pytest-3", "go test it_test.go", junit):
                 said = self.expect(code, "sh", "-c", command)
                 assert ("INVALID" in said) == (code == 1), f"{command}: {said}"
+
+    @pytest.mark.long("soak")
+    def test_callers_of_the_search_of_crdts(self) -> None:
+        counter = (ROOT / "docs/examples/reconcile/counter.py").read_text()
+        (self.folder / "test_it.py").write_text("import subprocess\n" + block("guides/test-suites.md", "python", 2))
+        (self.folder / "it_test.go").write_text('package it\nimport ("os/exec"; "testing")\n' + block("guides/test-suites.md", "go", 2))
+        (self.folder / "counter").write_text("#!/bin/sh\nexec python3 counter.py\n")
+        (self.folder / "counter").chmod(0o755)
+        for code, source in ((0, counter), (1, counter.replace("max(entry, state.get(actor, entry))", "entry"))):
+            (self.folder / "counter.py").write_text(source)
+            for command in ("pytest-3", "go test -count=1 it_test.go"):
+                assert ("must show" in self.expect(code, "sh", "-c", command)) == (code == 1), command

@@ -16,6 +16,8 @@ void each_feature(MaybeConstFeatures& features, const Visit& visit) {
   visit("live", features.live, flag);
   visit("sync", features.sync, flag);
   visit("transactions", features.transactions, flag);
+  visit("undo", features.undo, flag);
+  visit("redo", features.redo, flag);
   visit("collect", features.collect, flag);
   visit("text_unit", features.text_unit, Json{nullptr, "code-points", "utf-16", "utf-8"});
   visit("intact_runs", features.intact_runs, Json{"none", "forward", "both"});
@@ -40,6 +42,7 @@ tl::expected<Features, std::string> parse_features(const Json& object) {
   });
   if (!error.empty()) return tl::unexpected(error);
   if (features.sync && !features.live) return tl::unexpected<std::string>(R"("sync" needs "live": true)");
+  if (features.redo && !features.undo) return tl::unexpected<std::string>(R"("redo" needs "undo": true)");
   return features;
 }
 

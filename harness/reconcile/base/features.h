@@ -13,8 +13,10 @@ struct Features {
 
   bool live = false;          // the program keeps replicas as objects, and requests name them instead of their states
   bool sync = false;          // a live replica can fetch what it lacks directly from another
-  bool transactions = false;  // one request may hold several edits of a list or a text
-  bool collect = false;       // the program collects garbage when it is told which updates are stable
+  bool transactions = false;  // one request may hold several edits of a list, a text or a document
+  bool undo = false;          // a replica of a document can undo its own edits
+  bool redo = false;
+  bool collect = false;                        // the program collects garbage when it is told which updates are stable
   TextUnit text_unit = TextUnit::kUndeclared;  // what the indexes of a text count
   Runs intact_runs = Runs::kNone;              // the directions of typing in which concurrent runs do not interleave
 

@@ -26,6 +26,14 @@ enum class Deltas {
 inline constexpr const char* kDeltasNames[] = {"none", "causal", "any"};
 std::optional<Deltas> deltas_named(const std::string& name);
 
+inline bool is_laws(const std::string& kind) { return kind == "laws" || kind.starts_with("laws:"); }
+inline bool is_sequence(const std::string& kind) { return kind == "list" || kind == "text"; }
+inline bool has_indexes(const std::string& kind) { return is_sequence(kind) || kind == "document"; }
+inline bool has_edits(const std::string& kind) { return has_indexes(kind) || kind == "tree"; }  // see edit_model.h
+inline bool has_times(const std::string& kind) {
+  return kind == "lww-map" || (!is_laws(kind) && kind.ends_with("lww-register"));
+}
+
 struct Rules {
   std::string kind;
   int replicas = 3;
@@ -80,6 +88,8 @@ struct Step {
   int64_t clock = 0;  // a timed update counts its ticks from here, unless its author saw a later time
   int actor = 0;      // with 11, a restart names the new actor r11; with 0, it is named after its replica
 
+  bool unread = false;  // the live replica is not read after this step; if its value is needed, a copy is read
+
   bool updates() const { return what == Do::kUpdate || what == Do::kRemove; }
   bool receives_state() const { return what == Do::kMerge || what == Do::kSync; }
 };
@@ -88,6 +98,8 @@ struct History {
   Rules rules;
   std::vector<Step> steps;
   std::string reconciler = {};  // the command under test, for information only; empty: the node's own code
+  // Histories that the same process must replay first. A program with hidden state may fail only then.
+  std::vector<std::vector<Step>> earlier = {};
 };
 
 // The format is in docs/reference/files.md. The error says what is wrong, and in which step.

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "harness/base/json_program.h"
 #include "harness/reconcile/base/names.h"
+#include "harness/reconcile/base/text.h"
 
 namespace harness::reconcile {
 

@@ -1,51 +1,74 @@
 // The interface to the CRDT under test: the code that updates, merges and reads the state of one key. It answers the
-// requests of docs/guides/reconcile.md. It is implemented by the node's own code, or by any program that reads and
-// writes lines of JSON.
+// requests of docs/guides/reconcile.md. It is implemented by a C++ type (adapter.h), or by any program that reads and
+// writes lines of JSON (program/reconcilers.h).
 #pragma once
 
-#include <chrono>
-#include <functional>
-#include <memory>
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <tl/expected.hpp>
-#include <vector>
 
 namespace harness::reconcile {
 
 using Json = nlohmann::json;
 
+// States and deltas are JSON texts from earlier answers, which only the reconciler understands. The state before the
+// first write is "null".
+struct Request {
+  std::string_view op;
+  std::string_view kind;
+  const Json* fields = nullptr;    // "op" with the further fields, such as those of an update; null if there are none
+  std::string_view state = {};     // empty if the request is for a live replica
+  std::string_view replica = {};   // the name of that live replica
+  std::string_view argument = {};  // the state to merge or to load, or the delta to apply
+  std::string_view holder = {};    // the actor whose state it is; this is no part of the protocol
+};
+std::string to_text(const Request& request);  // the line that a program gets
+
+struct Answer {
+  Json fields = {};
+  std::string state = {};  // empty if the answer has none
+  std::string delta = {};
+  size_t bytes = 0;  // of the request and the answer together, if they were sent as text
+};
+
+// What a program left behind when it failed to answer.
+struct Remains {
+  std::string signal = {};  // that ended it, such as "SIGABRT"
+  std::optional<int> exit_code = {};
+  std::string errors = {};  // what it wrote to standard error after its last answer
+};
+
+struct NoAnswer {
+  std::string reason;   // names the program and the request
+  std::string symptom;  // as Failure::symptom
+  bool timed_out = false;
+  Remains remains = {};
+};
+
 class Reconciler {
  public:
-  struct NoAnswer {
-    std::string reason;  // names the program and the request
-    bool timed_out = false;
-  };
-
   virtual ~Reconciler() = default;
-  // `request` is JSON text; the answer is an object. After an error the next request goes to a new process.
-  virtual tl::expected<Json, NoAnswer> ask(const std::string& request) = 0;
+  // After an error the next request goes to a new process.
+  virtual tl::expected<Answer, NoAnswer> ask(const Request& request) = 0;
   // The answer to {"op":"describe"}, or null from a program that does not know this request.
   virtual Json describe() = 0;
   // True if describe() is null only because the answer did not come in time.
   virtual bool description_is_late() const { return false; }
-  // Call this with true while many failures are expected, as in shrinking. A program's standard error is then
-  // discarded, and the timeout is cut to a few times the slowest answer so far.
-  virtual void expect_failures(bool /*expected*/) {}
-};
 
-std::unique_ptr<Reconciler> make_node_reconciler();
+  // No state or delta from before this call is used again.
+  virtual void begin_history() {}
+  // A state or a delta of the current history as JSON text for reports, or "" if it cannot be shown.
+  virtual std::string show_state(const std::string& state) const { return state; }
+  virtual std::string show_delta(const std::string& delta) const { return delta; }
 
-struct ProgramOptions {
-  std::chrono::milliseconds timeout = std::chrono::seconds(10);  // how long to wait for the answer to one request
-  // Checks that the program keeps no hidden state: requests are spread over two processes, which are restarted now and
-  // then.
-  bool pure = false;
-  bool describes = true;                 // false: the program is not asked for its description
-  std::function<bool()> cancelled = {};  // polled while waiting for an answer
+  struct Manner {
+    bool quiet = false;      // the program's standard error is not passed on
+    bool impatient = false;  // the timeout is cut to a few times the slowest answer so far
+  };
+  // Sends the next request to a new process, if the reconciler has processes.
+  virtual void restart(Manner /*manner*/) {}
 };
-// argv[0] is searched on PATH. The error says why the program cannot be started.
-tl::expected<std::unique_ptr<Reconciler>, std::string> make_program_reconciler(const std::vector<std::string>& argv,
-                                                                               const ProgramOptions& options = {});
 
 }  // namespace harness::reconcile

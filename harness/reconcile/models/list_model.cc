@@ -9,7 +9,7 @@
 #include <random>
 #include <span>
 
-#include "harness/base/line_program.h"
+#include "harness/reconcile/base/text.h"
 #include "harness/reconcile/models/edit_model.h"
 #include "harness/reconcile/models/list_order.h"
 
@@ -71,15 +71,10 @@ class ListModel : public EditModel {
     return {{"op", step.what == Step::Do::kRemove && size > 0 ? "delete" : "insert"},
             {"index", indexes[random() % indexes.size()]},
             {"length", 1 + random() % max_length},
-            {"bytes", step.names || random() % 8 == 0 ? 1 + random() % 4 : 1}};
+            {"bytes", step.names ? 1 + random() % 4 : 1}};
   }
 
-  // With `vary`, a series types forward or presses backspace. Otherwise it stays at its index.
-  Json successor(Json operation, int vary) const override {
-    const int64_t length = vary > 0 ? operation["length"].get<int64_t>() : 0;
-    operation["index"] = operation["index"].get<int64_t>() + (is(operation, "insert") ? length : -length);
-    return operation;
-  }
+  Json successor(Json operation, int vary) const override { return moved_on(std::move(operation), vary); }
 
   Json fit(const Json& operation, const Json& shown) const override {
     const size_t size = elements_of(shown).size();
@@ -100,7 +95,7 @@ class ListModel : public EditModel {
     Elements list = elements_of(shown);
     const size_t index = operation["index"], length = operation["length"];
     const auto at = list.begin() + static_cast<std::ptrdiff_t>(index);
-    Json request = {{"op", operation["op"]}, {"index", units_in({list.begin(), at})}};
+    Json request = {{"op", operation["op"]}, {"index", length_in_request({list.begin(), at})}};
     Change change{actor, saw, is(operation, "insert")};
     if (change.inserts) {
       while (change.elements.size() < length) change.elements.push_back(new_element(clamped(operation, "bytes", 1, 4)));
@@ -111,7 +106,7 @@ class ListModel : public EditModel {
     } else {
       const auto end = at + static_cast<std::ptrdiff_t>(length);
       change.elements.assign(at, end);
-      request["length"] = units_in(change.elements);
+      request["length"] = length_in_request(change.elements);
       list.erase(at, end);
     }
     cursor_ = index + (change.inserts ? length : 0);
@@ -124,16 +119,14 @@ class ListModel : public EditModel {
 
   std::optional<Objection> check(const Updates& known, const Json& shown, const std::string& reader) override {
     const bool is_author = !changes_.empty() && known == known_after(changes_.size() - 1);
-    if (is_author && shown != latest_result_)
-      return Objection{fmt::format("must show {}, but it shows {}", brief(latest_result_), brief(shown)),
-                       latest_result_};
+    if (is_author && shown != latest_result_) return instead_of(latest_result_, shown);
     const Elements list = elements_of(shown);
-    std::string why = wrong_element(known, list);
-    if (why.empty()) why = wrong_order(list, reader);
-    if (why.empty() && features_.intact_runs != Features::Runs::kNone) why = broken_run(list, kForward);
-    if (why.empty() && features_.intact_runs == Features::Runs::kBoth) why = broken_run(list, kBackward);
-    if (why.empty()) return std::nullopt;
-    return Objection{fmt::format("shows {}, {}", brief(shown), why)};
+    std::optional<Objection> why = wrong_element(known, list);
+    if (!why) why = wrong_order(list, reader);
+    if (!why && features_.intact_runs != Features::Runs::kNone) why = broken_run(list, kForward);
+    if (!why && features_.intact_runs == Features::Runs::kBoth) why = broken_run(list, kBackward);
+    if (why) why->text = fmt::format("shows {}, {}", brief(shown), why->text);
+    return why;
   }
 
  private:
@@ -158,12 +151,8 @@ class ListModel : public EditModel {
   std::string named(const std::string& element) const { return is_text_ ? text(element) : printed_name(element); }
   Updates known_after(size_t update) const { return Updates(changes_[update].saw).set(update); }
 
-  size_t units_in(std::span<const std::string> elements) const {
-    using enum Features::TextUnit;
-    if (!is_text_ || features_.text_unit == kCodePoints) return elements.size();
-    size_t units = 0;
-    for (const std::string& each : elements) units += features_.text_unit == kUtf8 ? each.size() : 1 + each.size() / 4;
-    return units;
+  size_t length_in_request(std::span<const std::string> elements) const {
+    return is_text_ ? units_in(fmt::format("{}", fmt::join(elements, "")), features_.text_unit) : elements.size();
   }
 
   std::string new_character(size_t bytes) {
@@ -188,8 +177,8 @@ class ListModel : public EditModel {
     return continues ? previous.runs[direction] : changes_.size();
   }
 
-  // This function and the next two return the end of an objection, or "".
-  std::string wrong_element(const Updates& known, const Elements& list) const {
+  // This function and the next two return an objection whose text lacks its beginning.
+  std::optional<Objection> wrong_element(const Updates& known, const Elements& list) const {
     std::map<std::string, bool> living;
     for (size_t i = 0; i < changes_.size(); ++i) {
       if (!known[i]) continue;
@@ -197,28 +186,33 @@ class ListModel : public EditModel {
     }
     std::set<std::string> seen;
     for (const std::string& element : list) {
-      if (!living.contains(element)) return "but it has received no insert of " + named(element);
-      if (!living[element]) return "but it has received the delete of " + named(element);
-      if (!seen.insert(element).second) return fmt::format("but {} was inserted only once", named(element));
+      if (!living.contains(element))
+        return Objection{"but it has received no insert of " + named(element), "unknown element"};
+      if (!living[element]) return Objection{"but it has received the delete of " + named(element), "deleted element"};
+      if (!seen.insert(element).second)
+        return Objection{fmt::format("but {} was inserted only once", named(element)), "duplicate element"};
     }
     for (const auto& [element, lives] : living) {
       if (lives && !seen.contains(element))
-        return fmt::format("but {} is missing: it has received its insert, and no delete of it", named(element));
+        return Objection{
+            fmt::format("but {} is missing: it has received its insert, and no delete of it", named(element)),
+            "missing element"};
     }
-    return "";
+    return std::nullopt;
   }
 
-  std::string wrong_order(const Elements& list, const std::string& reader) {
+  std::optional<Objection> wrong_order(const Elements& list, const std::string& reader) {
     const std::vector<ListOrder::Fact> cycle = order_.add(list, reader);
-    if (cycle.empty()) return "";
+    if (cycle.empty()) return std::nullopt;
     std::vector<std::string> others;
     for (const ListOrder::Fact& fact : std::span(cycle).subspan(1))
       others.push_back(fmt::format("{} showed {} before {}", fact.reader, named(fact.first), named(fact.second)));
-    return fmt::format("with {} before {}, but {}; no single order agrees with these reads", named(cycle[0].first),
-                       named(cycle[0].second), fmt::join(others, ", and "));
+    return Objection{fmt::format("with {} before {}, but {}; no single order agrees with these reads",
+                                 named(cycle[0].first), named(cycle[0].second), fmt::join(others, ", and ")),
+                     "wrong order"};
   }
 
-  std::string broken_run(const Elements& list, Direction direction) const {
+  std::optional<Objection> broken_run(const Elements& list, Direction direction) const {
     std::vector<size_t> updates;
     std::map<size_t, size_t> last_index;  // by run
     for (size_t right = 0; right < list.size(); ++right) {
@@ -226,11 +220,13 @@ class ListModel : public EditModel {
       const size_t left = std::exchange(last_index.try_emplace(insert.runs[direction], right).first->second, right);
       for (size_t between = left + 1; between < right; ++between) {
         if (changes_[updates[between]].saw[std::min(updates[left], updates[right])]) continue;
-        return fmt::format("which is interleaved: {} typed {} and {} in one run, and the concurrent {} is between them",
-                           insert.actor, named(list[left]), named(list[right]), named(list[between]));
+        return Objection{
+            fmt::format("which is interleaved: {} typed {} and {} in one run, and the concurrent {} is between them",
+                        insert.actor, named(list[left]), named(list[right]), named(list[between])),
+            "interleaving"};
       }
     }
-    return "";
+    return std::nullopt;
   }
 
   const bool is_text_;

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <set>
 
+#include "harness/reconcile/base/text.h"
 #include "harness/reconcile/models/edit_model.h"
 
 namespace harness::reconcile {
@@ -24,6 +25,7 @@ class NoModel : public Model {
   std::optional<Json> normalise(const Json& value) const override { return std::optional<Json>(std::in_place, value); }
   Json expected(const std::vector<Known>& /*known*/, const Json& shown) const override { return shown; }
   std::string text(const Json& value) const override { return value.dump(); }
+  bool has_order() const override { return true; }
   std::vector<Json> updates(const Json& /*shown*/, const Names& /*names*/) const override { return {}; }
 };
 
@@ -32,6 +34,28 @@ std::unique_ptr<Model> make_no_model(const Rules& /*rules*/) { return std::make_
 template <auto kMake, auto kArgument>
 std::unique_ptr<Model> with(const Rules& rules) {
   return kMake(rules, kArgument);
+}
+
+// Removes the entries that two normalised values have in common, and returns their number.
+size_t drop_common(Json& one, Json& other) {
+  size_t common = 0;
+  if (one.is_array() && other.is_array()) {
+    const auto without = [](const Json& all, const Json& some) {
+      Json rest = Json::array();
+      std::set_difference(all.begin(), all.end(), some.begin(), some.end(), std::back_inserter(rest));
+      return rest;
+    };
+    Json rest = without(one, other);
+    common = one.size() - rest.size();
+    other = without(other, one);
+    one = std::move(rest);
+  } else if (one.is_object() && other.is_object()) {
+    for (const std::string& key : names_shown(one, {})) {
+      if (!other.contains(key)) continue;
+      common += one[key] == other[key] ? std::min(one.erase(key), other.erase(key)) : drop_common(one[key], other[key]);
+    }
+  }
+  return common;
 }
 
 size_t depth_of_maps(std::string_view kind) {
@@ -45,6 +69,27 @@ std::string Model::text(const Json& value) const {
   std::vector<std::string> names;
   for (const Json& name : value) names.push_back(printed_name(name));
   return fmt::format("{{{}}}", fmt::join(names, ", "));
+}
+
+Contrast Model::contrast(Json one, Json other) const {
+  constexpr size_t kMaxBytesInFull = 200;
+  Contrast texts{text(one), text(other)};
+  const auto is_long = [&texts] { return std::max(texts.one.size(), texts.other.size()) > kMaxBytesInFull; };
+  if (is_long() && !has_order()) {
+    const auto common = static_cast<int64_t>(drop_common(one, other));
+    texts = {text(one), text(other),
+             common == 0 ? "" : ", apart from " + counted(common, "entry", "entries") + " in both"};
+  } else if (is_long() && one.is_structured() && one.type() == other.type()) {
+    const std::string path = Json::diff(one, other).at(0)["path"];
+    texts.remark = "; they differ at " + abbreviated(path);
+  }
+  if (is_long()) cut_to_difference(texts.one, texts.other);
+  return texts;
+}
+
+std::string symptom_of(Json expected, Json shown) {
+  drop_common(expected, shown);
+  return shown.empty() ? "missing value" : expected.empty() ? "extra value" : "wrong value";
 }
 
 bool is_list_of_strings(const Json& value) {
@@ -105,6 +150,8 @@ const std::vector<KindInfo>& kinds() {
       {"text", "a list of characters, some of them outside the BMP", "value", kNever, false, make_list_model},
       {"tree", "nodes are added, moved and removed; each has one parent, and there is no cycle", "value", kNever, false,
        make_tree_model},
+      {"document", "nested maps, lists and texts; an edit acts as on plain JSON, and replicas agree", "value", kNever,
+       false, make_document_model},
       {"laws", "any type: merging is commutative, associative and idempotent", "value", kNever, false, make_no_model},
   };
   return all;

@@ -49,6 +49,13 @@ struct Author {
   int64_t clock = 0;              // see Step::clock
 };
 
+// Two different values as text. Long values are shown only where they differ, and `remark` may then say more.
+struct Contrast {
+  std::string one;
+  std::string other;
+  std::string remark = {};
+};
+
 // The reference model of one kind of CRDT. Its values are normalised JSON, so they can be compared with ==.
 class Model {
  public:
@@ -61,6 +68,9 @@ class Model {
   // The value that the replica must show. If several values are allowed and `shown` is one of them, returns `shown`.
   virtual Json expected(const std::vector<Known>& known, const Json& shown) const = 0;
   virtual std::string text(const Json& value) const;
+  Contrast contrast(Json one, Json other) const;
+  // Whether the order within the lists of a value means something. Otherwise the normal form has them sorted.
+  virtual bool has_order() const { return false; }
 
   // The operations that a client can perform after it was shown this value, simplest first. An operation that is listed
   // twice is twice as likely to be picked. Updates use only `names`. Removals cover all that is shown, `names` first.
@@ -100,12 +110,6 @@ bool updates_are_local(const KindInfo& kind, std::optional<bool> wanted);
 // Looks up a kind of CRDT by name. For "map:map:counter" it returns the kind "counter", and for "laws:text" the kind
 // "laws". The error lists the kinds that exist.
 tl::expected<const KindInfo*, std::string> kind_named(const std::string& name);
-inline bool is_laws(const std::string& kind) { return kind == "laws" || kind.starts_with("laws:"); }
-inline bool is_sequence(const std::string& kind) { return kind == "list" || kind == "text"; }
-inline bool has_edits(const std::string& kind) { return is_sequence(kind) || kind == "tree"; }  // see edit_model.h
-inline bool has_times(const std::string& kind) {
-  return kind == "lww-map" || (!is_laws(kind) && kind.ends_with("lww-register"));
-}
 
 // Makes the model for `rules.kind`, which must be a kind that exists.
 std::unique_ptr<Model> make_model(const Rules& rules);
@@ -128,6 +132,9 @@ std::unique_ptr<Model> make_last_write_map_model(const Rules& rules);
 std::unique_ptr<Model> make_map_model(std::unique_ptr<Model> values, size_t depth);
 // The model of a map that has no deletes of its own: `values` lists them, and treats them as updates of their key.
 std::unique_ptr<Model> make_map_of_deletable(std::unique_ptr<Model> values);
+
+// How a value without an order differs from the expected one: "missing value", "extra value" or "wrong value".
+std::string symptom_of(Json expected, Json shown);
 
 bool is_list_of_strings(const Json& value);
 std::optional<Json> sorted_strings(const Json& value);  // nothing unless it is a list of strings

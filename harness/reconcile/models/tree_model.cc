@@ -6,7 +6,7 @@
 
 #include <random>
 
-#include "harness/base/line_program.h"
+#include "harness/reconcile/base/text.h"
 #include "harness/reconcile/models/edit_model.h"
 #include "harness/reconcile/models/tree_places.h"
 
@@ -30,6 +30,7 @@ class TreeModel : public EditModel {
     }
     return tree;
   }
+  bool has_order() const override { return false; }
   std::string text(const Json& value) const override {
     std::vector<std::string> entries;
     for (const auto& entry : value.items()) {
@@ -77,14 +78,15 @@ class TreeModel : public EditModel {
     const std::string op = operation["op"], node = node_name(update.node), parent = node_name(update.parent);
     if (op == "remove") {
       for (const size_t below : subtree(shown, update.node)) update.removed.set(below);
-      return {{{"op", op}, {"node", node}}, fmt::format("{} removes {}", actor, node)};
+      return {{{"op", op}, {"node", node}}, fmt::format("{} removes {}", actor, node), false};
     }
     Json& siblings = shown[parent];
     update.stays = std::find(siblings.begin(), siblings.end(), Json(node)) != siblings.end();
     siblings.push_back(node);
     numbers_[node] = update.node;
     return {{{"op", op}, {"node", node}, {"parent", parent}},
-            fmt::format("{} {}s {} under {}{}", actor, op, node, parent, update.stays ? ", where it already is" : "")};
+            fmt::format("{} {}s {} under {}{}", actor, op, node, parent, update.stays ? ", where it already is" : ""),
+            false};
   }
 
   std::optional<Objection> check(const Updates& known, const Json& shown, const std::string& /*reader*/) override {
@@ -93,7 +95,8 @@ class TreeModel : public EditModel {
     const auto parents = parents_in(shown);
     const std::string why = parents ? wrong_place(*parents, places_after(updates)) : parents.error();
     if (why.empty()) return std::nullopt;
-    return Objection{fmt::format("shows {}, but {}", abbreviated(text(shown)), why)};
+    return Objection{fmt::format("shows {}, but {}", abbreviated(text(shown)), why),
+                     parents ? "misplaced node" : "malformed tree"};
   }
 
  private:

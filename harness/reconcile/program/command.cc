@@ -4,18 +4,24 @@
 #include <CLI/CLI.hpp>
 #include <fstream>
 #include <iostream>
+#include <sstream>
 
 #include "checkers/formats/syntax/text_input.h"
 #include "harness/base/duration.h"
+#include "harness/base/printable.h"
+#include "harness/base/read_file.h"
 #include "harness/base/shell.h"
 #include "harness/base/signals.h"
 #include "harness/base/system_calls.h"
 #include "harness/cli/command.h"
+#include "harness/cli/fuzz.h"
 #include "harness/cli/series.h"
+#include "harness/reconcile/base/text.h"
 #include "harness/reconcile/models/model.h"
 #include "harness/reconcile/program/picture.h"
-#include "harness/reconcile/replay/replay.h"
-#include "harness/reconcile/search/report.h"
+#include "harness/reconcile/program/reconcilers.h"
+
+#include "harness/reconcile/program/terminal.h"
 #include "harness/reconcile/search/selection.h"
 #include "harness/report/check_progress.h"
 #include "harness/session/results/store.h"
@@ -24,6 +30,8 @@
 namespace harness {
 
 namespace {
+
+using reconcile::KindReport;
 
 struct ReconcileFlags {
   reconcile::Wishes wishes;  // without `local`, `deltas` and `limits`, which come from the fields below
@@ -38,6 +46,8 @@ struct ReconcileFlags {
   bool no_crashes = false;
   bool no_describe = false;
   bool pure = false;
+  bool first_only = false;
+  std::string known;
   std::string timeout = "10s";
   std::string time_limit;
   std::string shrink_time = "10s";
@@ -54,87 +64,27 @@ tl::expected<std::chrono::milliseconds, std::string> time_above_zero(const std::
   return *time;
 }
 
-// Returns a hint that suggests a command-line flag, or "". A hint is given when the test may have failed only because
-// it demands more than the tested program guarantees.
-std::string hint_at_flag(const KindReport& report, const ReconcileFlags& flags) {
-  constexpr int64_t kLargeAmount = 1000;
-  if (report.found.passes_locally && !flags.contexts) {
-    return "This history fails only under Dynamo's rule that an update supersedes just what its client had read. If "
-           "your updates apply to the replica's current state, as in most CRDT libraries, add --local.";
+// Reads the names of known findings, as for `harness fuzz --known`.
+tl::expected<std::vector<std::string>, std::string> known_names(const std::string& file) {
+  std::vector<std::string> names;
+  if (file.empty()) return names;
+  const auto bytes = read_file(file);
+  if (!bytes) return tl::unexpected("--known: " + bytes.error());
+  std::istringstream text(checkers::as_utf8(*bytes));
+  int number = 0;
+  for (std::string line; std::getline(text, line);) {
+    ++number;
+    line = singly_spaced(line);
+    if (line.empty() || line.starts_with('#')) continue;
+    const std::string kind = line.substr(0, line.find(": "));
+    if (kind == line || (kind.find('*') == std::string::npos && !reconcile::kind_named(kind))) {
+      return tl::unexpected(fmt::format(
+          R"(--known: {}: line {}: expected the name of a finding as a search prints it, such as "list: wrong order after a merge", but got "{}")",
+          file, number, on_one_line(reconcile::abbreviated(line))));
+    }
+    names.push_back(line);
   }
-  const auto& steps = report.found.smallest.steps;
-  const auto adds_much = [](const reconcile::TakenStep& taken) {
-    const reconcile::Json& operation = taken.step.operation;
-    return operation.contains("amount") && std::abs(operation["amount"].get<int64_t>()) > kLargeAmount;
-  };
-  if (report.rules.kind.ends_with("counter") && !reconcile::is_laws(report.rules.kind) &&
-      report.rules.amounts.empty() && std::any_of(steps.begin(), steps.end(), adds_much)) {
-    return "If your counter does not support such large amounts, choose others, for example --amounts 1,2,-1.";
-  }
-  const auto is_not_later = [](const reconcile::TakenStep& taken) {
-    return taken.step.operation.contains("ticks") && taken.step.operation["ticks"] <= 0;
-  };
-  if (reconcile::has_times(report.rules.kind) && std::any_of(steps.begin(), steps.end(), is_not_later)) {
-    return "If each write's timestamp is always later than any that its replica has seen, add --rising-times.";
-  }
-  return "";
-}
-
-// The protocol allows a program to rely on the rule that only what it shows is removed.
-bool rejects_absent_deletes(const KindReport& report) {
-  const reconcile::Outcome& smallest = report.found.smallest;
-  return report.rules.kind == "lww-map" && report.rules.limits.absent_deletes && smallest.steps.size() == 1 &&
-         smallest.steps[0].step.what == reconcile::Step::Do::kRemove && smallest.failure &&
-         smallest.failure->cause == reconcile::Failure::Cause::kBadAnswer;
-}
-
-// Returns a hint if the failure needs a name or a size for which the program may not be meant, or "".
-std::string hint_at_limits(const KindReport& report) {
-  const reconcile::Outcome& smallest = report.found.smallest;
-  for (const reconcile::TakenStep& taken : smallest.steps) {
-    if (taken.step.clock > 0)
-      return R"(If your program does not support such times, declare "max_time" or "max_time_span" in its "limits".)";
-    if (taken.step.actor > 0)
-      return R"(If your program does not support such actors, declare "max_actor_number" in its "limits".)";
-    if (report.rules.kind == "text" && taken.step.operation.contains("bytes"))
-      return R"(This history needs a character outside ASCII. Check that "text_unit" says what your indexes count.)";
-  }
-  const reconcile::Names plain = reconcile::plain_names(report.rules.limits);
-  const auto is_unusual = [&](const reconcile::TakenStep& taken) {
-    return taken.step.count > 1 || (!reconcile::is_laws(report.rules.kind) &&
-                                    !other_than(plain, reconcile::names_in(taken.step.operation)).empty());
-  };
-  if (std::ranges::none_of(report.found.smallest.steps, is_unusual)) return "";
-  return "If your program does not support the item names or the number of updates in this history, declare its "
-         "\"limits\" (docs/guides/reconcile.md).";
-}
-
-// Returns a hint if the program may be correct by other rules than those of its kind, or "". Types differ in what they
-// make of two or more updates, and maps also in the requests that they expect.
-std::string hint_at_laws(const KindReport& report) {
-  using Cause = reconcile::Failure::Cause;
-  const std::string& kind = report.rules.kind;
-  const reconcile::Outcome& smallest = report.found.smallest;
-  const bool is_map = kind.starts_with("map:") || kind == "lww-map";
-  const auto updates = std::ranges::count_if(smallest.steps, [](const auto& taken) { return taken.step.updates(); });
-  const Cause cause = smallest.failure->cause;
-  if (!(cause == Cause::kWrongValue && updates > 1) &&
-      !(is_map && (cause == Cause::kWrongValue || cause == Cause::kBadAnswer)))
-    return "";
-  const bool may_be_timed = kind == "map:lww-register" || kind == "map:register";
-  return fmt::format(
-      "{}If your type has different semantics from {}, test it with --kind laws, which checks only general laws, such "
-      "as that merges commute.",
-      may_be_timed ? "If timestamps decide between a delete and a write, use --kind lww-map. " : "", kind);
-}
-
-std::string hint_for(const KindReport& report, const ReconcileFlags& flags) {
-  std::string hint = hint_at_flag(report, flags);
-  if (flags.reconciler.empty()) return hint;
-  // A failure that needs unusual input has passed the plain histories, so its kind probably fits.
-  std::string more = hint_at_limits(report);
-  if (more.empty()) more = hint_at_laws(report);
-  return hint + (hint.empty() || more.empty() ? "" : " ") + more;
+  return names;
 }
 
 // `path` itself, or all JSON files in and below that folder.
@@ -161,10 +111,12 @@ class ReconcileCommand {
       return complain(kBadArguments, why);
     auto reports = start().and_then([this] { return flags_.replay.empty() ? search_all() : replay_all(); });
     if (!reports) return complain(kBadArguments, defused(reports.error()));
+    if (flags_.replay.empty()) print_unmatched_names(*reports);
     reconcile::Json results = reconcile::Json::array();
     int exit_code = 0;
     for (const KindReport& report : *reports) {
-      results.push_back(to_json(report));
+      results.emplace_back(reconcile::to_json(report))["replayed"] =
+          report.replayed ? reconcile::Json(report.file) : reconcile::Json();
       if (exit_code != 1 && report.exit_code() != 0) exit_code = report.exit_code();
     }
     if (flags_.json) std::cout << results.dump(2, ' ', false, reconcile::Json::error_handler_t::replace) << std::endl;
@@ -179,7 +131,7 @@ class ReconcileCommand {
 
   bool stopped() const { return Signals::interrupted() || Clock::now() > deadline_; }
 
-  // Parses the flags that are durations, and starts the reconciler.
+  // Reads the durations and the known findings, and starts the reconciler.
   tl::expected<void, std::string> start() {
     const auto timeout = time_above_zero("--timeout", flags_.timeout);
     if (!timeout) return tl::unexpected(timeout.error());
@@ -188,7 +140,13 @@ class ReconcileCommand {
     if (!limit) return tl::unexpected(limit.error());
     const auto shrink_time = parse_duration(flags_.shrink_time);
     if (!shrink_time) return tl::unexpected("--shrink-time: " + shrink_time.error());
-    shrink_time_ = *shrink_time;
+    const auto known = known_names(flags_.known);
+    if (!known) return tl::unexpected(known.error());
+    options_ = {.shrinking = *shrink_time, .known = *known, .wants_contexts = flags_.contexts, .stop = [this] {
+                  return stopped();
+                }};
+    if (!flags_.time_limit.empty()) options_.max_repeats = 0;
+    if (flags_.first_only) options_.max_repeats = 1;
     end_ = deadline_ = Clock::now() + *limit;
 
     const std::vector<std::string> argv = words_of(flags_.reconciler);
@@ -233,7 +191,7 @@ class ReconcileCommand {
       // Each kind of data gets an equal share of the time that is left.
       const auto kinds_left = static_cast<int>(selection->searches.size() - reports.size());
       deadline_ = Clock::now() + (end_ - Clock::now()) / kinds_left;
-      print_search(terminal_, reports.emplace_back(search(rules)));
+      print_report(terminal_, reports.emplace_back(search(rules)));
       if (Signals::interrupted() || reconciler_->description_is_late()) break;
     }
     for (const std::string& kind : selection->lacking) {
@@ -245,63 +203,68 @@ class ReconcileCommand {
 
   KindReport search(const reconcile::Rules& rules) {
     CheckProgress progress(terminal_);
-    const auto show = [&](int histories, bool shrinking) {
+    reconcile::SearchOptions options = options_;
+    options.progress = [&](int histories, bool shrinking) {
       if (flags_.json && !terminal_.interactive()) return;
       progress.update(defused(rules.kind) + (shrinking ? ": shrinking history" : ""), static_cast<size_t>(histories),
                       shrinking ? 0 : static_cast<size_t>(flags_.histories));
     };
     const reconcile::Drawing drawing{flags_.histories, flags_.seed, !flags_.no_removals, !flags_.no_crashes};
-    KindReport report{
-        rules, reconcile::search(*reconciler_, rules, drawing, {shrink_time_, [this] { return stopped(); }, show}),
-        flags_.reconciler, flags_.histories};
+    KindReport report{reconcile::search(*reconciler_, rules, drawing, options), flags_.reconciler};
     progress.clear();
     report.stopped = Signals::interrupted() ? "interrupted" : "out of time";
-    if (reconciler_->description_is_late()) {
-      report.hint = fmt::format(
+    if (reconciler_->description_is_late() && report.findings.empty()) {
+      report.note = fmt::format(
           "The program did not answer \"describe\" within {}, so the harness does not know what to test. Raise "
           "--timeout, or describe it with flags such as --kind and add --no-describe.",
           flags_.timeout);
     }
-    if (!report.found.smallest.failure) return report;
-    if (rejects_absent_deletes(report)) {
-      terminal_.print_line("  - lww-map: deletes of absent keys are not tested, because the program fails on them");
-      report.rules.limits.absent_deletes = false;
-      return search(report.rules);
+    for (reconcile::Finding& finding : report.findings) {
+      if (finding.known) continue;
+      // If the file cannot be saved, the verdict and the exit code stay the same.
+      if (const auto saved = save(finding); !saved) complain(0, "the finding was not saved: " + saved.error());
     }
-    report.hint = hint_for(report, flags_);
-    // If the file cannot be saved, the verdict and the exit code stay the same.
-    if (const auto saved = save(report); !saved) complain(0, "the finding was not saved: " + saved.error());
     return report;
   }
 
-  tl::expected<void, std::string> save(KindReport& report) {
+  tl::expected<void, std::string> save(reconcile::Finding& finding) {
     constexpr size_t kLongestName = 100;
     if (directory_.empty()) {
       const auto made = create_other_directory(flags_.store, "reconcile");
       if (!made) return tl::unexpected(made.error());
       directory_ = *made;
     }
-    std::string name = report.rules.kind.substr(0, kLongestName);
+    finding.history.reconciler = flags_.reconciler;
+    std::string kind = finding.history.rules.kind.substr(0, kLongestName);
     std::replace_if(
-        name.begin(), name.end(), [](unsigned char c) { return std::isalnum(c) == 0; }, '-');
+        kind.begin(), kind.end(), [](unsigned char c) { return std::isalnum(c) == 0; }, '-');
+    std::filesystem::path file = directory_ / (kind + ".json");
     std::error_code ignored;
-    while (std::filesystem::exists(directory_ / (name + ".json"), ignored)) name += '-';
-    const std::filesystem::path file = directory_ / (name + ".json");
-    const reconcile::History history{report.rules, steps_of(report.found.smallest), flags_.reconciler};
-    return write_file(file, to_file(history)).and_then([&] {
-      report.file = file.string();
+    for (int number = 2; std::filesystem::exists(file, ignored); ++number)
+      file.replace_filename(fmt::format("{}-{}.json", kind, number));
+    return write_file(file, to_file(finding.history)).and_then([&] {
+      finding.file = file.string();
       std::vector<std::string> words{"fuzz", "reconcile", "--replay", shown(file)};
       if (!flags_.reconciler.empty()) words.insert(words.end(), {"--reconciler", flags_.reconciler});
       if (flags_.pure) words.emplace_back("--pure");
-      report.again = program_name() + " " + command_of(words);
-      const std::filesystem::path picture = directory_ / (name + ".svg");
-      return write_file(picture, picture_of(report.rules, report.found.smallest)).map([&] {
-        report.picture = shown(picture);
+      finding.again = program_name() + " " + command_of(words);
+      file.replace_extension(".svg");
+      return write_file(file, picture_of(finding.history.rules, finding.smallest)).map([&] {
+        finding.picture = shown(file);
       });
     });
   }
 
-  tl::expected<reconcile::History, std::string> read_file(const std::string& file) const {
+  void print_unmatched_names(const std::vector<KindReport>& reports) {
+    for (const std::string& line : options_.known) {
+      const auto fits = [&line](const reconcile::Finding& each) { return reconcile::fits_pattern(line, each.name); };
+      if (std::ranges::none_of(reports,
+                               [&fits](const KindReport& each) { return std::ranges::any_of(each.findings, fits); }))
+        terminal_.print_line("  - known, but not found: " + defused(line));
+    }
+  }
+
+  tl::expected<reconcile::History, std::string> read_history(const std::string& file) const {
     constexpr size_t kLargestFileMb = 64;
     std::ifstream in(file, std::ios::binary);
     std::string text;
@@ -311,13 +274,8 @@ class ReconcileCommand {
         return tl::unexpected(fmt::format("it is larger than {} MiB", kLargestFileMb));
     }
     if (!in.is_open() || in.bad()) return errno_error("cannot read it");
-    auto history = reconcile::parse_history(checkers::as_utf8(text));
+    auto history = reconcile::load_history(checkers::as_utf8(text));
     if (!history) return history;
-    const std::string& kind = history->rules.kind;
-    const auto known = reconcile::kind_named(kind);
-    if (!known) return tl::unexpected(fmt::format("kind \"{}\": {}", kind, known.error()));
-    history->rules.local = reconcile::updates_are_local(**known, history->rules.local);
-    if (const std::string why = check_rules(history->rules); !why.empty()) return tl::unexpected(why);
     if (flags_.pure && history->rules.features.live) return tl::unexpected<std::string>(kPureAndLive);
     // For safety, the reconciler command in the saved history is never run. The user must give it on the command line.
     if (flags_.reconciler.empty() &&
@@ -333,7 +291,7 @@ class ReconcileCommand {
     if (!files) return tl::unexpected(fmt::format("--replay {}: {}", flags_.replay, files.error()));
     std::map<std::string, reconcile::History> histories;
     for (const std::string& file : *files) {
-      auto history = read_file(file);
+      auto history = read_history(file);
       if (!history) return tl::unexpected(fmt::format("--replay {}: {}", file, history.error()));
       if (std::error_code ignored; std::filesystem::equivalent(file, flags_.junit, ignored))
         return tl::unexpected(fmt::format("--junit {}: that would overwrite a saved history", flags_.junit));
@@ -341,12 +299,8 @@ class ReconcileCommand {
     }
     std::vector<KindReport> reports;
     for (const auto& [file, history] : histories) {
-      KindReport& report = reports.emplace_back(KindReport{history.rules, {}, flags_.reconciler, 1});
-      report.replayed = file;
-      if (!stopped()) report.found.smallest = replay_exactly(*reconciler_, history);
-      report.found.histories = stopped() ? 0 : 1;
-      if (stopped()) report.found.smallest.failure.reset();
-      print_replay(terminal_, report, file != flags_.replay);
+      reports.push_back({replay_saved(*reconciler_, history, options_), flags_.reconciler, "", file});
+      print_report(terminal_, reports.back(), file != flags_.replay);
     }
     return reports;
   }
@@ -354,7 +308,7 @@ class ReconcileCommand {
   const ReconcileFlags& flags_;
   const Signals signals_;
   Terminal terminal_;
-  std::chrono::milliseconds shrink_time_{};
+  reconcile::SearchOptions options_;
   Clock::time_point end_;       // when the time for the whole command is up
   Clock::time_point deadline_;  // when the time for the current kind of data is up
   std::unique_ptr<reconcile::Reconciler> reconciler_;
@@ -375,10 +329,11 @@ std::string reconcile_footer() {
 
 This command generates random histories of updates, merges, deltas and crashes
 on several replicas of one key. After every step, each replica's value must
-match what a model computes from the updates that the replica has seen. The
-smallest failing history is printed, and saved with a picture. The program
-gets a state with each request, or keeps live replicas as an application does.
-docs/guides/reconcile.md shows how to write one in 15 to 30 lines.
+match what a model computes from the updates that the replica has seen. For
+each symptom, the smallest failing history is printed, and saved with a picture.
+The program gets a state with each request, or keeps live replicas as an
+application does. docs/guides/reconcile.md shows how to write one in 15 to 30
+lines, and how to test a C++ type without a program.
 
 Kinds
 )";
@@ -433,6 +388,7 @@ CarryOut add_reconcile(CLI::App& app) {
       app.add_flag("--no-removals", f.no_removals, "generate no removals, deletes or disables"),
       app.add_flag("--no-crashes", f.no_crashes, "generate no crashes: replicas keep their state and their ID"),
       app.add_flag("--rising-times", f.wishes.rising_times, "lww-register, lww-map: timestamps always increase"),
+      app.add_flag("--first-only", f.first_only, "stop at the first finding that is not known"),
       app.add_flag("--no-describe", f.no_describe, "do not ask the program to describe itself"),
       app.add_option("--state-limit", f.wishes.state_limit,
                      "maximum size of a state after everything has been removed or replaced")
@@ -453,10 +409,11 @@ CarryOut add_reconcile(CLI::App& app) {
       ->capture_default_str();
   app.add_option("--time-limit", f.time_limit, "total time to search and shrink (default: no limit)")
       ->type_name("TIME");
-  app.add_option("--shrink-time", f.shrink_time, "how long to shrink each failure")
+  app.add_option("--shrink-time", f.shrink_time, "how long to shrink each finding")
       ->type_name("TIME")
       ->capture_default_str();
   app.add_option("--store", f.store, "folder for failing histories")->type_name("DIR")->capture_default_str();
+  add_known_flag(app, f.known);
   add_junit_flag(app, f.junit);
   app.add_flag("--json", f.json, "print the results as JSON; other output goes to stderr");
   return [flags] { return ReconcileCommand(*flags).run(); };

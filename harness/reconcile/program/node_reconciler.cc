@@ -1,7 +1,8 @@
-// Adapts the node's own record type to the Reconciler interface. States and deltas are records, encoded in hexadecimal.
+// The adapter for the node's own record type. Deltas are records too.
 #include <algorithm>
 
-#include "harness/reconcile/base/reconciler.h"
+#include "harness/reconcile/adapter.h"
+#include "harness/reconcile/program/reconcilers.h"
 #include "node/causality/record.h"
 #include "node/replica/operations.h"
 
@@ -14,14 +15,14 @@ using node::Context;
 using node::Dot;
 using node::Record;
 
-Record record_of(const Json& state) {
-  Record record;
-  if (state.is_null()) return record;
-  (void)Record::decode(node::from_hex(state.get_ref<const std::string&>()), record);
-  return record;
-}
+std::string in_hex(const Record& record) { return node::to_hex(record.encode()); }
 
-Json state_of(const Record& record) { return node::to_hex(record.encode()); }
+// Records reach another node as bytes.
+void merge_as_sent(Record& record, const Record& other) {
+  Record received;
+  (void)Record::decode(other.encode(), received);
+  record.merge(received);
+}
 
 // Returns the causal context as a list of ranges [actor, first, last]. Unlike the opaque token that a node gives to
 // clients, this form lets the test count the context's entries.
@@ -74,9 +75,9 @@ Record delta_of(const Record& record, const Actor& self, const Json& update) {
 }
 
 Json read_record(const std::string& kind, const Record& record) {
-  if (kind == "laws") return {{"value", state_of(record)}};  // equal records have equal bytes
-  if (kind.ends_with("counter")) return {{"value", std::stoll(node::counter_text(record))}};
-  if (kind == "lww-register") return {{"value", record.linear.value ? Json(*record.linear.value) : Json()}};
+  if (kind == "laws") return in_hex(record);  // equal records have equal bytes
+  if (kind.ends_with("counter")) return std::stoll(node::counter_text(record));
+  if (kind == "lww-register") return record.linear.value ? Json(*record.linear.value) : Json();
   Json values = Json::array();
   Json cart = Json::object();
   for (const node::Sibling& sibling : record.siblings) {
@@ -85,9 +86,9 @@ Json read_record(const std::string& kind, const Record& record) {
       cart[line->item].push_back(sibling.dot.to_string());
     }
   }
-  if (kind == "cart") return {{"value", cart}};
+  if (kind == "cart") return cart;
   for (const auto& item : cart.items()) values.push_back(item.key());
-  return {{"value", values}, {"context", runs_of(record.context)}};
+  return values;
 }
 
 // Returns the operations for --kind laws, which applies updates of every data type to the same record.
@@ -99,33 +100,50 @@ Json all_operations(const Record& record) {
       {{"op", "increment"}, {"amount", -3}}};
 }
 
+// `kind` is that of the current request.
+Adapter<Record> node_adapter(const std::string& kind) {
+  return {.kind = "values",
+          .merge = merge_as_sent,
+          .read = [&kind](const Record& record) { return read_record(kind, record); },
+          // These kinds of CRDT are tested unless --kind names others.
+          .description = {{"kinds", {"values", "cart", "counter"}}, {"deltas", "any"}},
+          .update_with_delta =
+              [](Record& record, const Json& update) {
+                const Actor self = Actor::session(update.at("actor").get<std::string>());
+                Record delta = delta_of(record, self, update.contains("operation") ? update["operation"] : update);
+                record.merge(delta);
+                return delta;
+              },
+          .apply = merge_as_sent,
+          .operations = all_operations,
+          .context =
+              [&kind](const Record& record) {
+                return kind == "cart" || kind.ends_with("counter") ? Json() : runs_of(record.context);
+              },
+          .show = in_hex,
+          .show_delta = in_hex};
+}
+
+// A record holds every kind of data, so one adapter serves them all.
 class NodeReconciler : public Reconciler {
  public:
-  // These kinds of CRDT are tested unless --kind names others.
-  Json describe() override { return {{"kinds", {"values", "cart", "counter"}}, {"deltas", "any"}}; }
-
-  tl::expected<Json, NoAnswer> ask(const std::string& text) override {
-    static const std::vector<std::string> kKinds = {"values",       "cart",        "counter",      "grow-only-counter",
-                                                    "add-wins-set", "mv-register", "lww-register", "laws",
-                                                    "grow-only-set"};
-    const Json request = Json::parse(text);
-    const std::string op = request.at("op");
-    const std::string kind = request.at("kind");
-    if (std::find(kKinds.begin(), kKinds.end(), kind) == kKinds.end()) {
-      return tl::unexpected(NoAnswer{"the node has no " + kind});
-    }
-    Record record = record_of(request.at(op == "merge" ? "a" : "state"));
-    if (op == "read") return read_record(kind, record);
-    if (op == "operations") return Json{{"operations", all_operations(record)}};
-    if (op == "merge" || op == "apply") {
-      record.merge(record_of(request.at(op == "merge" ? "b" : "delta")));
-      return Json{{"state", state_of(record)}};
-    }
-    const Actor self = Actor::session(request.at("actor").get<std::string>());
-    const Record delta = delta_of(record, self, op == "update" ? request.at("operation") : request);
-    record.merge(delta);
-    return Json{{"state", state_of(record)}, {"delta", state_of(delta)}};
+  tl::expected<Answer, NoAnswer> ask(const Request& request) override {
+    constexpr std::string_view kKinds[] = {"values",       "cart",        "counter",      "grow-only-counter",
+                                           "add-wins-set", "mv-register", "lww-register", "laws",
+                                           "grow-only-set"};
+    if (std::ranges::find(kKinds, request.kind) == std::end(kKinds))
+      return tl::unexpected(NoAnswer{"the node has no " + std::string(request.kind), "unsupported kind"});
+    kind_ = request.kind;
+    return records_.ask(request);
   }
+  Json describe() override { return records_.describe(); }
+  void begin_history() override { records_.begin_history(); }
+  std::string show_state(const std::string& state) const override { return records_.show_state(state); }
+  std::string show_delta(const std::string& delta) const override { return records_.show_delta(delta); }
+
+ private:
+  std::string kind_;
+  Adapted<Record, Record> records_{node_adapter(kind_)};
 };
 
 }  // namespace

@@ -20,8 +20,9 @@ svg { --paper: #fff; --ink: #1b1f24; --faint: #59636e; --line: #d1d7de; --accent
   svg { --paper: #15181c; --ink: #e6e9ed; --faint: #a0a9b3; --line: #3b434c; --accent: #71aeff; --bad: #ff7b72 } }
 text { white-space: pre } .head { font-weight: bold } .faint { fill: var(--faint) } .bad { fill: var(--bad) }
 .lane { stroke: var(--line); stroke-width: 3 } marker { fill: var(--accent) }
-.state, .delta { fill: none; stroke: var(--accent); stroke-width: 1.5; marker-end: url(#tip) }
-.delta { stroke-dasharray: 5 3 } .other { fill: var(--paper); stroke: var(--ink) }
+.state, .delta, .final-state, .read { fill: none; stroke: var(--accent); stroke-width: 1.5; marker-end: url(#tip) }
+.delta { stroke-dasharray: 5 3 } .read { stroke: var(--bad) }
+.other, .final { fill: var(--paper); stroke: var(--ink) }
 .wrong { stroke: var(--bad); stroke-width: 3.5 }
 </style>
 <marker id="tip" refX="11" refY="3" markerWidth="7" markerHeight="6" orient="auto"><path d="M0 0L7 3L0 6z"/></marker>
@@ -33,24 +34,26 @@ std::string in_xml(std::string_view character) {
   return is_markup ? fmt::format("&#{};", int{character[0]}) : std::string(character);
 }
 
+// Each row has one mark. An arrow leaves its mark sideways, runs down between two lines, and turns into the row of its
+// target. So it passes through no other mark.
 class Picture {
  public:
   Picture(const Rules& rules, const Outcome& outcome) : steps_(steps_to_print(outcome)) {
+    const std::vector<Origin> origins = outcome.failed_at_end ? outcome.failure->origins : std::vector<Origin>();
     lanes_[0];
     for (const TakenStep& taken : steps_) lanes_[taken.step.replica] = lanes_[taken.step.other] = 0;
+    for (const Origin& origin : origins) lanes_[std::max(0, origin.replica)];
     for (auto& [replica, x] : lanes_) x = std::exchange(text_x_, text_x_ + kLaneWidth);
-    const int spare_x = text_x_;  // for a state that no replica holds, such as merge(r1, r2)
-    if (outcome.failed_at_end) text_x_ += kLaneWidth / 2;
+    const int spare_x = text_x_;  // for states that no replica holds, such as merge(r1, r2)
+    if (outcome.failed_at_end) text_x_ += kLaneWidth;
     write("head", rules.kind + ": a failing history");
     for (const TakenStep& taken : steps_) draw(taken);
+    const std::vector<Source> compared = draw_final_merges(origins, spare_x);
     y_ += kLineHeight;
     lanes_end_ = y_;
-    const Point wrong{outcome.failed_at_end || steps_.empty() ? spare_x : points_.back().x, y_};
-    for (const int step : outcome.failure->origins) {
-      if (outcome.failed_at_end && step > 0) arrow("state", point_of(step), wrong);
-    }
-    shapes_ += fmt::format("<path class=\"wrong\" d=\"M{} {}m-7 -7l14 14m0 -14l-14 14\"/>\n",
-                           steps_.empty() ? kMargin : wrong.x, wrong.y);
+    const Point wrong{outcome.failed_at_end ? spare_x : steps_.empty() ? kMargin : points_.back().x, y_};
+    for (const Source& source : compared) arrow("read", source.point, wrong);
+    shapes_ += fmt::format("<path class=\"wrong\" d=\"M{} {}m-7 -7l14 14m0 -14l-14 14\"/>\n", wrong.x, wrong.y);
     write("bad head", outcome.failure->text);
     y_ += kLineHeight;
     write("faint", "● update   ○ other step   solid arrow: state   dashed arrow: delta   ✕ failure");
@@ -73,26 +76,67 @@ class Picture {
   struct Point {
     int x, y;
   };
+  struct Source {
+    Point point;
+    std::string name;
+  };
 
   Point point_of(int step) const { return points_.at(static_cast<size_t>(step - 1)); }
 
+  Point mark(const char* style, int x) {
+    y_ += kLineHeight;
+    shapes_ += fmt::format("<circle class=\"{}\" cx=\"{}\" cy=\"{}\" r=\"5\"/>\n", style, x, y_);
+    return {x, y_};
+  }
+
   void draw(const TakenStep& taken) {
     const Step& step = taken.step;
-    y_ += kLineHeight;
-    const Point here = points_.emplace_back(Point{lanes_[step.replica], y_});
+    const Point here = points_.emplace_back(mark(step.updates() ? "update" : "other", lanes_[step.replica]));
     if (step.what == Step::Do::kDeliver) arrow("delta", point_of(step.source), here);
     if (step.receives_state())
-      arrow("state", step.source > 0 ? point_of(step.source) : Point{lanes_[step.other], y_ - kLineHeight}, here);
-    shapes_ += fmt::format("<circle class=\"{}\" cx=\"{}\" cy=\"{}\" r=\"5\"/>\n", step.updates() ? "update" : "other",
-                           here.x, here.y);
+      arrow("state", step.source > 0 ? point_of(step.source) : Point{lanes_[step.other], y_}, here);
     write("step", fmt::format("{:<3} {}", fmt::format("{}.", step.number), taken.text));
     if (!taken.shows.empty()) write("faint", "    shows " + taken.shows);
   }
 
-  // An arrow from a replica to itself is bent, or the replica's line would hide it.
+  // Returns the states that were read.
+  std::vector<Source> draw_final_merges(const std::vector<Origin>& origins, int x) {
+    std::vector<Source> stack;
+    int merges = 0;
+    for (const Origin& origin : origins) {
+      if (origin.replica != Origin::kMerged) {
+        const bool is_start = origin.step == 0;
+        stack.push_back({is_start ? Point{lanes_[origin.replica], kMargin + kLineHeight} : point_of(origin.step),
+                         fmt::format("r{} {}", origin.replica + 1,
+                                     is_start ? "at the start" : fmt::format("after step {}", origin.step))});
+        continue;
+      }
+      const Source other = stack.back(), one = stack.at(stack.size() - 2);
+      stack.resize(stack.size() - 2);
+      const Source& merged = stack.emplace_back(Source{mark("final", x), fmt::format("m{}", ++merges)});
+      arrow("final-state", one.point, merged.point);
+      arrow("final-state", other.point, merged.point);
+      write("step", fmt::format("{} = merge({}, {})", merged.name, one.name, other.name));
+    }
+    return stack;
+  }
+
+  // Returns the x at which an arrow runs down: the nearest to its source that no other arrow uses in those rows.
+  int channel_for(Point from, Point to) {
+    constexpr int kFirst = 18, kGap = 6, kChannels = 7;
+    const int direction = to.x < from.x ? -1 : 1;
+    int x = 0;
+    for (int i = 0; i < kChannels; ++i) {
+      x = from.x + direction * (kFirst + i * kGap);
+      if (used_until_[x] < from.y) break;
+    }
+    used_until_[x] = to.y;
+    return x;
+  }
+
   void arrow(const char* style, Point from, Point to) {
-    arrows_ += fmt::format("<path class=\"{}\" d=\"M{} {}Q{} {} {} {}\"/>\n", style, from.x, from.y,
-                           from.x == to.x ? to.x - kMargin : (from.x + to.x) / 2, (from.y + to.y) / 2, to.x, to.y);
+    const std::string turn = from.y == to.y ? "" : fmt::format("H{}V{}", channel_for(from, to), to.y);
+    arrows_ += fmt::format("<path class=\"{}\" d=\"M{} {}{}H{}\"/>\n", style, from.x, from.y, turn, to.x);
   }
 
   // SVG does not wrap text. A line ends at a space near the right edge, or else at the edge.
@@ -113,8 +157,9 @@ class Picture {
   }
 
   const std::span<const TakenStep> steps_;
-  std::map<int, int> lanes_;   // the x of each replica that takes part
-  std::vector<Point> points_;  // of the steps
+  std::map<int, int> lanes_;       // the x of each replica that takes part
+  std::map<int, int> used_until_;  // the last y of an arrow that runs down at this x
+  std::vector<Point> points_;      // of the steps
   int text_x_ = kMargin, y_ = kMargin, lanes_end_ = 0;
   std::string arrows_, shapes_;
 };

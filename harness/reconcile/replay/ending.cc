@@ -3,17 +3,18 @@
 
 #include <algorithm>
 
-#include "harness/base/json_program.h"
+#include "harness/reconcile/base/text.h"
 #include "harness/reconcile/replay/laws.h"
 #include "harness/reconcile/replay/replayer.h"
-#include "harness/reconcile/replay/series.h"
-#include "harness/reconcile/replay/story.h"
 
 namespace harness::reconcile {
 
 void Replay::check_final_states() {
   std::vector<State> held;
   for (Replica& replica : replicas_) {
+    occasion_ = "after steps without a read";
+    if (std::exchange(replica.unread, false)) states_.check(replica.state);
+    occasion_ = "after loading";
     State saved = save(replica);
     if (can_send(saved)) held.push_back(saved);
     if (!rules_.features.live) continue;
@@ -21,6 +22,7 @@ void Replay::check_final_states() {
     states_.check_equal(kPersistence, saved, replica.state);
   }
   if (!can_merge() || held.size() < 2) return;
+  occasion_ = "after a merge";
   check_merging(states_, held);
   const auto& [a, b] = std::tie(replicas_[0].before_update, replicas_[1].before_update);
   if (!rules_.features.live && a && b && can_send(*a) && can_send(*b))
@@ -32,6 +34,7 @@ void Replay::check_final_states() {
 void Replay::check_size_when_cleared() {
   constexpr size_t kQuoted = 60;
   const size_t length = outcome_.steps.size();
+  given_unread_ = false;
   for (int other = 1; other < rules_.replicas; ++other) take({.what = Do::kMerge, .other = other});
   catch_up({});
   take({.what = Do::kRead});
@@ -52,7 +55,8 @@ void Replay::check_size_when_cleared() {
     take({.what = Do::kCollect});
   }
   save(replicas_[0]);
-  if (left.json.size() <= rules_.state_limit) return;
+  const std::string text = states_.shown_state(left.json);
+  if (text.size() <= rules_.state_limit) return;
   outcome_.steps.resize(length);  // do not save the steps that cleared the data, because every replay adds them again
   throw Failure{
       .cause = Failure::Cause::kTooLarge,
@@ -60,7 +64,8 @@ void Replay::check_size_when_cleared() {
           "after a history of {} steps {}, the remaining state takes {} bytes; at most {} "
           "are allowed. It begins with {}",
           length, replaces ? "in which one value replaces all others" : "in which everything that was added is removed",
-          left.json.size(), rules_.state_limit, abbreviated(left.json, kQuoted)),
+          text.size(), rules_.state_limit, abbreviated(text, kQuoted)),
+      .symptom = "oversized state",
       .state = left.json};
 }
 

@@ -3,11 +3,7 @@
 
 #include <algorithm>
 
-#include "harness/base/json_program.h"
-#include "harness/reconcile/replay/laws.h"
 #include "harness/reconcile/replay/replayer.h"
-#include "harness/reconcile/replay/series.h"
-#include "harness/reconcile/replay/story.h"
 
 namespace harness::reconcile {
 

@@ -9,6 +9,14 @@
 
 namespace harness::reconcile {
 
+// Says where a state comes from. A list of these is a formula in postfix notation.
+struct Origin {
+  static constexpr int kMerged = -1;
+
+  int replica = kMerged;  // whose state it is; kMerged: the merge of the two states before it in the list
+  int step = 0;           // after which the replica held it; 0 is the start
+};
+
 struct Failure {
   enum class Cause {
     kWrongValue,  // a read differs from the model
@@ -20,12 +28,19 @@ struct Failure {
   };
   Cause cause;
   std::string text;
+  // Names the failure by what stays the same when one bug shows again: "missing element after a merge".
+  std::string symptom = {};
   std::string law = {};    // for kLaw: the broken law, one of those in laws.h
   std::string state = {};  // JSON text of the state that was read, if one was
   Json expected = {};
   Json shown = {};
-  std::vector<int> origins = {};  // State::origins of the state that was read
+  std::vector<Origin> origins = {};  // of the one or two states that were read
+  Remains remains = {};
 };
+
+inline bool is_about_a_value(const Failure& failure) {
+  return failure.cause == Failure::Cause::kWrongValue || failure.cause == Failure::Cause::kLaw;
+}
 
 struct TakenStep {
   Step step;  // the step, with its number and with the operation or delta that was chosen
@@ -56,6 +71,8 @@ struct Coverage {
   int64_t syncs = 0;
   int64_t transactions = 0;
   int64_t collections = 0;
+  int64_t undos = 0;  // and redos
+  int64_t unread_steps = 0;
   int64_t most_actors = 0;   // the most actors that made updates in one history
   int64_t most_updates = 0;  // the most updates by one actor
   int64_t most_items = 0;    // the most different items in one history
@@ -69,6 +86,8 @@ struct Outcome {
   std::vector<TakenStep> steps;  // the steps up to the failure, without those that were not possible
   std::optional<Failure> failure;
   bool failed_at_end = false;  // every step passed, and the failure is in the checks that follow them
+  // An estimate of the time that the replay took, in small requests. Unlike the time, it is the same in every run.
+  size_t work = 0;
 };
 
 }  // namespace harness::reconcile

@@ -4,19 +4,33 @@
 
 #include <algorithm>
 
-#include "harness/base/json_program.h"
-#include "harness/reconcile/replay/laws.h"
+#include "harness/reconcile/base/text.h"
+
 #include "harness/reconcile/replay/replayer.h"
-#include "harness/reconcile/replay/series.h"
-#include "harness/reconcile/replay/story.h"
 
 namespace harness::reconcile {
+
+namespace {
+
+const char* occasion_of(const Step& step) {
+  using enum Step::Do;
+  const Step::Do what = step.what;
+  if (is_undo_or_redo(step.operation)) return step.operation["op"] == "undo" ? "after an undo" : "after a redo";
+  if (what == kUpdate || what == kRemove) return "after an update";
+  if (what == kMerge) return "after a merge";
+  if (what == kDeliver) return "after a delta";
+  if (what == kSync) return "after a sync";
+  return what == kCollect ? "after garbage collection" : "after loading";
+}
+
+}  // namespace
 
 Replay::Replay(Reconciler& reconciler, const Rules& rules, bool exact, Coverage& coverage)
     : rules_(rules),
       exact_(exact),
       states_(reconciler, rules),
       replicas_(static_cast<size_t>(rules.replicas)),
+      nothing_read_{states_.model().empty(), nullptr},
       plain_(plain_names(rules.limits)),
       usage_(rules.limits),
       coverage_(coverage) {
@@ -27,7 +41,8 @@ Outcome Replay::run(std::span<const Step> steps) {
   bool at_end = false;
   try {
     for (int i = 0; i < rules_.replicas; ++i) {
-      at(i).client.reading.value = states_.model().empty();
+      at(i).client.reading = &nothing_read_;
+      at(i).disk.origins = {{i, 0}};
       at(i).state = start_actor(i, new_actor(i, 0));
       states_.check(at(i).state);
     }
@@ -38,8 +53,10 @@ Outcome Replay::run(std::span<const Step> steps) {
   } catch (const Failure& failure) {
     outcome_.failure = failure;
     outcome_.failed_at_end = at_end;
+    if (is_about_a_value(failure)) outcome_.failure->symptom += std::string(" ") + occasion_;
   }
-  if (outcome_.failure || exact_) describe_values();
+  outcome_.work = states_.work();
+  if (outcome_.failure || exact_) describe_states();
   return std::move(outcome_);
 }
 
@@ -47,15 +64,16 @@ Outcome Replay::run(std::span<const Step> steps) {
 size_t Replay::take_next(std::span<const Step> steps) {
   const Step& first = steps[0];
   const auto fits = [&](const Step& step) {
-    return rules_.features.transactions && is_sequence(rules_.kind) && step.updates() && step.count == 1 &&
-           step.replica == first.replica;
+    return rules_.features.transactions && has_indexes(rules_.kind) && step.updates() && step.count == 1 &&
+           !is_undo_or_redo(step.operation) && step.replica == first.replica;
   };
   size_t count = 1;
   while (count < steps.size() && fits(first) && fits(steps[count]) && steps[count].joined) ++count;
   given_number_ = steps[count - 1].number;
+  given_unread_ = steps[count - 1].unread && rules_.features.live;
   require(!first.joined, first);
   if (first.updates() && has_edits(rules_.kind)) {
-    edit(steps.first(count));
+    edit(steps.first(count), count < steps.size() && steps[count].updates() && steps[count].replica == first.replica);
   } else {
     require(take(first), first);
   }
@@ -80,8 +98,8 @@ bool Replay::take(const Step& step) {
     case Do::kRead:
       if (rules_.local) return false;
       record(step, "a client is shown by " + actor + ": ");
-      replica.client = {states_.read(replica.state), replica.state.known};
-      outcome_.steps.back().text += abbreviated(states_.model().text(replica.client.reading.value));
+      replica.client = {&reading_of(replica), replica.state.known};
+      outcome_.steps.back().text += abbreviated(states_.model().text(replica.client.reading->value));
       return true;
     case Do::kMerge:
       return merge(step);
@@ -111,21 +129,42 @@ bool Replay::take(const Step& step) {
 // answer comes.
 TakenStep& Replay::record(Step step, std::string text) {
   step.number = static_cast<int>(outcome_.steps.size()) + 1;
+  step.unread = false;  // until change() has left out a read
+  occasion_ = occasion_of(step);
   if (!step.receives_state() && (rules_.local || step.operation.is_null())) step.other = step.replica;
   return outcome_.steps.emplace_back(TakenStep{std::move(step), std::move(text)});
 }
 
 void Replay::change(Replica& replica, State state) {
   state.name = replica.state.name;
-  state.origins = {outcome_.steps.back().step.number};
+  state.origins = {{outcome_.steps.back().step.replica, outcome_.steps.back().step.number}};
   replica.state = std::move(state);
   outcome_.steps.back().state = replica.state.json;
   replica.past.push_back({replica.state, given_number_, outcome_.steps.back().step.number});
+  replica.predicted.reset();
+  // A copy of a state with gaps need not show the same value.
+  replica.unread = outcome_.steps.back().step.unread = given_unread_ && !states_.has_gaps(replica.state.known);
+  coverage_.unread_steps += replica.unread;
+  if (replica.unread) return;
   values_.emplace_back(outcome_.steps.size() - 1, &states_.read(replica.state).value);
   states_.check(replica.state);
 }
 
-void Replay::describe_values() {
+// A read may repair a replica's caches. So where a history has no read, the value comes from a copy.
+const Reading& Replay::reading_of(Replica& replica) {
+  if (!replica.unread) return states_.read(replica.state);
+  State copy = save(replica);
+  copy.name = fmt::format("load(save({}))", copy.name);
+  states_.check(copy);
+  return states_.read(copy);
+}
+
+void Replay::describe_states() {
+  for (TakenStep& taken : outcome_.steps) {
+    taken.state = states_.shown_state(taken.state);
+    taken.delta = states_.shown_delta(taken.delta);
+  }
+  if (outcome_.failure) outcome_.failure->state = states_.shown_state(outcome_.failure->state);
   for (const auto& [index, value] : values_) {
     if (index < outcome_.steps.size()) outcome_.steps[index].shows = abbreviated(states_.model().text(*value));
   }
@@ -138,6 +177,7 @@ Outcome replay(Reconciler& reconciler, const Rules& rules, const std::vector<Ste
 
 Outcome replay_exactly(Reconciler& reconciler, const History& history) {
   Coverage unused;
+  for (const std::vector<Step>& steps : history.earlier) Replay(reconciler, history.rules, true, unused).run(steps);
   return Replay(reconciler, history.rules, true, unused).run(history.steps);
 }
 

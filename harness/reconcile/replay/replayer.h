@@ -19,7 +19,7 @@ class Replay {
 
   // What the author of an update has seen.
   struct View {
-    Reading reading;
+    const Reading* reading = nullptr;
     Updates known;
   };
   // A state or deltas, with the step that produced it.
@@ -42,6 +42,8 @@ class Replay {
     View client;                         // what the last read at this replica returned
     std::vector<Produced<State>> past;   // every state that the replica has held; the last one is `state`
     std::optional<State> before_update;  // the state before the replica's latest update
+    bool unread = false;                 // see Step::unread
+    std::optional<Json> predicted;       // what an unread replica must show after its own edit
     int lives = 0;
     int additions = 0;  // how many additions the replica has made since its last restart
   };
@@ -61,7 +63,8 @@ class Replay {
   bool take(const Step& step);
   TakenStep& record(Step step, std::string text);
   void change(Replica& replica, State state);
-  void describe_values();
+  const Reading& reading_of(Replica& replica);
+  void describe_states();
 
   // replicas.cc
   State save(Replica& replica);
@@ -86,22 +89,23 @@ class Replay {
   // updates.cc
   std::vector<Json> options_of(Step& step, const Json& shown);
   bool choose_operation(Step& step, const std::vector<Json>& listed) const;
+  bool has_outgrown(const std::vector<Json>& listed, const State& state) const;
   Json next_own_operation(const Step& step, const State& state);
   bool admit(const Json& operation, const std::string& actor, int64_t clock = 0);
   Prepared prepare(Replica& replica, const View& view, const Json& operation, int64_t clock);
   bool carries_context() const;
   std::string remark_on(const View& view) const;
   bool update(Step step);
-  const State& begin_updates(Replica& replica);
+  void begin_updates(Replica& replica);
   void add_update(const State& state, Update update);
   State send(const State& state, const Json& request);
-  void check_effect(const Step& step, const Json& request, const State& before, const State& after);
+  void check_effect(const Step& step, const Json& request, const Json& was, Replica& replica);
   void compare_with_previous_write(const Json& write, const State& state, bool changed);
   void count(const TakenStep& taken, const Json& operation, const std::string& actor);
 
   // edits.cc
-  void edit(std::span<const Step> steps);
-  void add_edits(const Step& step, Json& shown, Json& requests);
+  void edit(std::span<const Step> steps, bool goes_on);
+  bool add_edits(const Step& step, Json& shown, Json& requests);
 
   // ending.cc
   void check_final_states();
@@ -112,11 +116,14 @@ class Replay {
   States states_;
   std::vector<Replica> replicas_;
   int given_number_ = 0;                      // the id that the current step has in the input history
+  bool given_unread_ = false;                 // and its Step::unread
+  const char* occasion_ = "at the start";     // ends the symptom of a wrong read
   std::vector<Produced<StepDeltas>> deltas_;  // of each step that updated, in their order
   std::vector<std::string> authors_;          // of each update
   Updates collected_;  // those that a replica was told are stable; no state that lacks one of them is used again
   std::set<int> actor_numbers_;                         // each Step::actor so far
   std::vector<std::pair<size_t, const Json*>> values_;  // what was read after the step with this index
+  const Reading nothing_read_;
   const Names plain_;
   Usage usage_;
   Outcome outcome_;

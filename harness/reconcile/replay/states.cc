@@ -5,9 +5,8 @@
 #include <algorithm>
 #include <cassert>
 
-#include "harness/base/json_program.h"
+#include "harness/reconcile/base/text.h"
 #include "harness/reconcile/replay/laws.h"
-#include "harness/reconcile/replay/story.h"
 
 namespace harness::reconcile {
 
@@ -18,26 +17,23 @@ using Cause = Failure::Cause;
 // The live replica, and its actor, into which a saved state is loaded for one request.
 constexpr const char* kScratch = "r0";
 
-Failure bad_answer(const Json& answer, const std::string& request, const std::string& why) {
+Failure bad_answer(const Answer& answer, const Request& request, const std::string& why) {
+  const std::string text = answer.fields.dump(-1, ' ', false, Json::error_handler_t::replace);
   return {Cause::kBadAnswer,
-          fmt::format("the program answered {} to {}: {}", abbreviated(answer.dump()), abbreviated(request), why)};
+          fmt::format("the program answered {} to {}: {}", abbreviated(text), abbreviated(to_text(request)), why),
+          fmt::format("bad answer to {}", request.op)};
 }
 
-// Like dump(), but several times faster for states in Base64 or hexadecimal, which need no escapes.
-std::string dumped(const Json& json) {
-  const auto* text = json.get_ptr<const std::string*>();
-  const auto needs_no_escape = [](char c) { return c >= ' ' && c <= '~' && c != '"' && c != '\\'; };
-  return text != nullptr && std::all_of(text->begin(), text->end(), needs_no_escape) ? '"' + *text + '"' : json.dump();
+Failure lacking(const char* field, const Answer& answer, const Request& request) {
+  return bad_answer(answer, request, fmt::format("the field \"{}\" is missing", field));
 }
 
 }  // namespace
 
 States::States(Reconciler& reconciler, const Rules& rules)
-    : reconciler_(reconciler),
-      rules_(rules),
-      kind_(*kind_named(rules.kind).value()),
-      quoted_kind_(Json(rules.kind).dump(-1, ' ', false, Json::error_handler_t::replace)),
-      model_(make_model(rules)) {}
+    : reconciler_(reconciler), rules_(rules), kind_(*kind_named(rules.kind).value()), model_(make_model(rules)) {
+  reconciler.begin_history();
+}
 
 std::vector<Known> States::known(const Updates& updates) const {
   Updates superseded;
@@ -67,21 +63,42 @@ Updates States::seen_by_all_but(const Updates& known) const {
   return seen;
 }
 
-// Adds the kind, and the state or its live replica, to the JSON object `fields`.
-std::string States::request(std::string_view fields, const State& state) {
-  fields.remove_suffix(1);
-  if (!rules_.features.live) return fmt::format(R"({},"kind":{},"state":{}}})", fields, quoted_kind_, state.json);
-  const std::string object = state.object.empty() ? load(state, kScratch, kScratch).object : state.object;
-  return fmt::format(R"({},"kind":{},"replica":"{}"}})", fields, quoted_kind_, object);
+// A saved state of a program with live replicas is loaded first.
+Request States::request(std::string_view op, const State& state, const Json* fields, std::string_view argument) {
+  Request request{.op = op, .kind = rules_.kind, .fields = fields, .argument = argument, .holder = state.name};
+  if (!rules_.features.live) {
+    request.state = state.json;
+  } else if (state.object.empty()) {
+    load(state, kScratch, kScratch);
+    request.replica = kScratch;
+  } else {
+    request.replica = state.object;
+  }
+  return request;
+}
+
+// Throws if there is no answer.
+Answer States::ask(const Request& request, const State& state) {
+  // A request takes twice as long if it carries this many bytes, or if the model must go through this many updates.
+  constexpr size_t kBytes = 512, kUpdates = 64;
+  auto answer = reconciler_.ask(request);
+  work_ +=
+      1 + (answer ? answer->bytes / kBytes : 0) + (updates_.size() < kUpdates ? 0 : state.known.count() / kUpdates);
+  if (answer) return std::move(*answer);
+  const NoAnswer& error = answer.error();
+  throw Failure{.cause = error.timed_out ? Cause::kTimeout : Cause::kBadAnswer,
+                .text = error.reason,
+                .symptom = error.symptom,
+                .remains = error.remains};
 }
 
 // Sends a request that changes the state.
-States::Updated States::change(const State& state, const std::string& fields, const Updates& added, bool has_delta) {
+States::Updated States::change(const State& state, const Request& request, const Updates& added, bool has_delta) {
   const bool live = rules_.features.live;
-  const std::string text = request(fields, state);
-  const Json answer = ask(text, live ? nullptr : "state");
-  if (has_delta && !answer.contains("delta")) throw bad_answer(answer, text, "the field \"delta\" is missing");
-  State next{live ? "" : dumped(answer["state"]),
+  Answer answer = ask(request, state);
+  if (!live && answer.state.empty()) throw lacking("state", answer, request);
+  if (has_delta && answer.delta.empty()) throw lacking("delta", answer, request);
+  State next{live ? "" : std::move(answer.state),
              state.known | added,
              state.name,
              state.origins,
@@ -93,34 +110,30 @@ States::Updated States::change(const State& state, const std::string& fields, co
     save(next);
     next.object.clear();
   }
-  return {std::move(next), has_delta ? dumped(answer["delta"]) : ""};
+  return {std::move(next), has_delta ? std::move(answer.delta) : ""};
 }
 
 State States::save(State& state) {
-  if (state.json.empty()) state.json = dumped(ask(request(R"({"op":"save"})", state), "state")["state"]);
+  if (state.json.empty()) {
+    const Request saving = request("save", state);
+    Answer answer = ask(saving, state);
+    if (answer.state.empty()) throw lacking("state", answer, saving);
+    state.json = std::move(answer.state);
+  }
   return {state.json, state.known, state.name, state.origins};
 }
 
 State States::load(State saved, const std::string& object, const std::string& actor) {
   assert(!saved.json.empty());
   saved.name = actor;
+  if (EditModel* model = edit_model()) model->reopen(actor);
   if (!rules_.features.live) return saved;
   State loaded{"", saved.known, actor, saved.origins, object, ++moments_};
-  const std::string fields = saved.json == "null"
-                                 ? fmt::format(R"({{"op":"create","actor":"{}"}})", actor)
-                                 : fmt::format(R"({{"op":"load","actor":"{}","state":{}}})", actor, saved.json);
-  ask(request(fields, loaded), nullptr);
+  const bool is_new = saved.json == "null";
+  const char* op = is_new ? "create" : "load";
+  const Json fields = {{"op", op}, {"actor", actor}};
+  ask(request(op, loaded, &fields, is_new ? std::string_view() : saved.json), loaded);
   return loaded;
-}
-
-// Sends a request and returns the answer. Throws if there is no answer, or if `field` is given and the answer lacks it.
-Json States::ask(const std::string& request, const char* field) {
-  auto answer = reconciler_.ask(request);
-  if (!answer) throw Failure{answer.error().timed_out ? Cause::kTimeout : Cause::kBadAnswer, answer.error().reason};
-  if (field != nullptr && !answer->contains(field)) {
-    throw bad_answer(*answer, request, fmt::format("the field \"{}\" is missing", field));
-  }
-  return std::move(*answer);
 }
 
 void States::set_times(Update& update) {
@@ -143,7 +156,7 @@ bool States::ignores_second_write(const Json& write, const Json& other) {
   const auto written = [&](const State& state, const Json& value) {
     Json fields = write;
     fields["value"] = value;
-    return change(state, fields.dump(), {}).state;
+    return change(state, request("write", state, &fields), {}).state;
   };
   const auto keeps = [&](const Json& first, const Json& second) {
     const State state = written(load({}, kScratch, write["actor"]), first);
@@ -168,43 +181,48 @@ size_t States::add(const Updates& known, Update update) {
 }
 
 States::Updated States::update(const State& state, const Json& fields, const Updates& added) {
-  return change(state, fields.dump(), added, rules_.deltas != Deltas::kNone);
+  const auto& op = fields["op"].get_ref<const std::string&>();
+  return change(state, request(op, state, &fields), added, rules_.deltas != Deltas::kNone);
 }
 
 State States::merge(const State& a, const State& b) {
   assert(!b.json.empty());
   State merged{.known = a.known | b.known, .origins = a.origins};
   if (rules_.features.live) {
-    merged = change(a, fmt::format(R"({{"op":"merge","state":{}}})", b.json), b.known).state;
+    merged = change(a, request("merge", a, nullptr, b.json), b.known).state;
   } else {
-    const std::string text = fmt::format(R"({{"op":"merge","kind":{},"a":{},"b":{}}})", quoted_kind_, a.json, b.json);
-    std::string& cached = merges_[text];
-    if (cached.empty()) cached = dumped(ask(text, "state")["state"]);
+    std::string& cached = merges_[a.json + '\n' + b.json];
+    if (cached.empty()) cached = change(a, request("merge", a, nullptr, b.json), b.known).state.json;
     merged.json = cached;
   }
-  merged.name = fmt::format("merge({}, {})", a.name, b.name);
+  merged.name = "merge(" + a.name + ", " + b.name + ")";
   merged.origins.insert(merged.origins.end(), b.origins.begin(), b.origins.end());
+  merged.origins.emplace_back();
   return merged;
 }
 
 State States::sync(const State& a, const State& b) {
-  return change(a, fmt::format(R"({{"op":"sync","from":"{}"}})", b.object), b.known).state;
+  const Json fields = {{"op", "sync"}, {"from", b.object}};
+  return change(a, request("sync", a, &fields), b.known).state;
 }
 
 State States::apply(const State& state, const Updates& updates, const std::string& delta) {
-  return change(state, fmt::format(R"({{"op":"apply","delta":{}}})", delta), updates).state;
+  return change(state, request("apply", state, nullptr, delta), updates).state;
 }
 
 State States::collect(const State& state, const Json& stable) {
-  return change(state, fmt::format(R"({{"op":"collect","stable":{}}})", stable.dump()), {}).state;
+  if (EditModel* model = edit_model()) model->reopen(state.name);
+  const Json fields = {{"op", "collect"}, {"stable", stable}};
+  return change(state, request("collect", state, &fields), {}).state;
 }
 
 std::vector<Json> States::own_operations(const State& state) {
-  const std::string text = request(R"({"op":"operations"})", state);
-  const Json answer = ask(text, "operations");
-  const Json& listed = answer["operations"];
+  const Request listing = request("operations", state);
+  const Answer answer = ask(listing, state);
+  if (!answer.fields.contains("operations")) throw lacking("operations", answer, listing);
+  const Json& listed = answer.fields["operations"];
   if (!listed.is_array() || std::find(listed.begin(), listed.end(), nullptr) != listed.end()) {
-    throw bad_answer(answer, text, "\"operations\" must be a list with no null elements");
+    throw bad_answer(answer, listing, "\"operations\" must be a list with no null elements");
   }
   return listed.get<std::vector<Json>>();
 }
@@ -213,13 +231,13 @@ const Reading& States::read(const State& state) {
   const std::string moment = state.moment > 0 ? fmt::format("#{}", state.moment) : "";
   const std::string& key = state.moment > 0 ? moment : state.json;
   if (const auto before = readings_.find(key); before != readings_.end()) return before->second;
-  const std::string text = request(R"({"op":"read"})", state);
-  Json answer = ask(text, nullptr);
-  const char* field = answer.contains(kind_.field) ? kind_.field : "value";
-  if (!answer.contains(field)) throw bad_answer(answer, text, "the field \"value\" is missing");
-  auto value = model_->normalise(answer[field]);
-  if (!value) throw bad_answer(answer, text, fmt::format("\"{}\" must be {}", field, model_->shape()));
-  return readings_.emplace(key, Reading{std::move(*value), std::move(answer)}).first->second;
+  const Request reading = request("read", state);
+  Answer answer = ask(reading, state);
+  const char* field = answer.fields.contains(kind_.field) ? kind_.field : "value";
+  if (!answer.fields.contains(field)) throw lacking(field, answer, reading);
+  auto value = model_->normalise(answer.fields[field]);
+  if (!value) throw bad_answer(answer, reading, fmt::format("\"{}\" must be {}", field, model_->shape()));
+  return readings_.emplace(key, Reading{std::move(*value), std::move(answer.fields)}).first->second;
 }
 
 // Turns "merge(merge(r1, r2), r3)" into "let m1 = merge(r1, r2)" and "then merge(m1, r3)".
@@ -236,14 +254,14 @@ static std::string one_merge_per_line(std::string name) {
 
 std::optional<EditModel::Objection> States::objection_to(const State& state, const Json& shown) {
   if (EditModel* model = edit_model()) {
-    const std::string when = state.origins.size() == 1 ? fmt::format(" after step {}", state.origins[0]) : "";
+    const std::string when = state.origins.size() == 1 ? fmt::format(" after step {}", state.origins[0].step) : "";
     return model->check(state.known, shown, state.name + when);
   }
   const Json expected = model_->expected(known(state.known), shown);
   if (expected == shown) return std::nullopt;
-  const Contrast texts = contrast_of(rules_, *model_, expected, shown);
+  const Contrast texts = model_->contrast(expected, shown);
   return EditModel::Objection{fmt::format("must show {}, but it shows {}{}", texts.one, texts.other, texts.remark),
-                              expected};
+                              symptom_of(expected, shown), expected};
 }
 
 void States::check_against_model(const State& state) {
@@ -252,6 +270,7 @@ void States::check_against_model(const State& state) {
   if (const auto objection = objection_to(state, reading.value)) {
     throw Failure{.cause = Cause::kWrongValue,
                   .text = one_merge_per_line(state.name) + " " + objection->text,
+                  .symptom = objection->symptom,
                   .state = state.json,
                   .expected = objection->expected,
                   .shown = reading.value,
@@ -263,6 +282,7 @@ void States::check_against_model(const State& state) {
     throw Failure{.cause = Cause::kWrongValue,
                   .text = fmt::format("then the context of {} has {} entries, but there were only {} actors",
                                       state.name, context->size(), actors_),
+                  .symptom = "oversized context",
                   .state = state.json,
                   .origins = state.origins};
   }
@@ -279,10 +299,11 @@ void States::check_convergence(const State& state) {
   const Reading& reading = read(state);
   const Seen& first = seen_.try_emplace(state.known, Seen{&reading, state.name}).first->second;
   if (first.reading->value == reading.value) return;
-  const Contrast texts = contrast_of(rules_, *model_, reading.value, first.reading->value);
+  const Contrast texts = model_->contrast(reading.value, first.reading->value);
   throw Failure{.cause = Cause::kLaw,
                 .text = fmt::format("then {} shows {}, but {} showed {} with the same updates{}", state.name, texts.one,
                                     first.name, texts.other, texts.remark),
+                .symptom = "divergence",
                 .law = kConvergence,
                 .state = state.json,
                 .expected = first.reading->value,
@@ -301,15 +322,18 @@ void States::check_equal(const char* law, const State& a, const State& b) {
   const Json& shown = read(a).value;
   const Json& expected = read(b).value;
   if (shown == expected) return check_convergence(a);
-  const Contrast texts = contrast_of(rules_, *model_, shown, expected);
+  const Contrast texts = model_->contrast(shown, expected);
+  std::vector<Origin> origins = a.origins;
+  origins.insert(origins.end(), b.origins.begin(), b.origins.end());
   throw Failure{
       .cause = Cause::kLaw,
       .text = fmt::format("then {} shows {}, but {} shows {}{}", a.name, texts.one, b.name, texts.other, texts.remark),
+      .symptom = fmt::format("violation of {}", law),
       .law = law,
       .state = a.json,
       .expected = expected,
       .shown = shown,
-      .origins = a.origins};
+      .origins = std::move(origins)};
 }
 
 }  // namespace harness::reconcile

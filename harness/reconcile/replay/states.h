@@ -19,10 +19,10 @@ namespace harness::reconcile {
 struct State {
   std::string json = "null";  // empty: the live replica was not saved at this moment
   Updates known = {};
-  std::string name = {};           // for messages: "r1", "merge(r1, r2)"
-  std::vector<int> origins = {0};  // the step that produced it, or the steps whose states were merged; 0 is the start
-  std::string object = {};         // the program's name for the live replica
-  size_t moment = 0;               // identifies a state that is read from a live replica; 0: it is read from `json`
+  std::string name = {};  // for messages: "r1", "merge(r1, r2)"
+  std::vector<Origin> origins = {};
+  std::string object = {};  // the program's name for the live replica
+  size_t moment = 0;        // identifies a state that is read from a live replica; 0: it is read from `json`
 };
 
 struct Reading {
@@ -37,6 +37,9 @@ class States {
   const Model& model() const { return *model_; }
   EditModel* edit_model() const { return dynamic_cast<EditModel*>(model_.get()); }  // null for other kinds
   size_t updates() const { return updates_.size(); }
+  size_t work() const { return work_; }  // as Outcome::work
+  std::string shown_state(const std::string& json) const { return json.empty() ? "" : reconciler_.show_state(json); }
+  std::string shown_delta(const std::string& json) const { return json.empty() ? "" : reconciler_.show_delta(json); }
   std::vector<Known> known(const Updates& updates) const;
   // Returns the causal past of `update`: all updates that happened before it, directly or transitively.
   const Updates& causes_of(size_t update) const { return causes_[update]; }
@@ -53,8 +56,8 @@ class States {
   };
   // Records an update at a replica that knows `known`, and returns its number.
   size_t add(const Updates& known, Update update);
-  // Sends the request for the updates that were `added`. It has all fields except the kind and the state.
-  Updated update(const State& state, const Json& request, const Updates& added);
+  // Sends the request for the updates that were `added`. `fields` lacks only the kind and the state.
+  Updated update(const State& state, const Json& fields, const Updates& added);
   State merge(const State& a, const State& b);  // `b` has its JSON
   State sync(const State& a, const State& b);   // both are live
   State apply(const State& state, const Updates& updates, const std::string& delta);
@@ -81,9 +84,10 @@ class States {
     std::string name;
   };
 
-  Json ask(const std::string& request, const char* field);
-  std::string request(std::string_view fields, const State& state);
-  Updated change(const State& state, const std::string& fields, const Updates& added, bool has_delta = false);
+  Request request(std::string_view op, const State& state, const Json* fields = nullptr,
+                  std::string_view argument = {});
+  Answer ask(const Request& request, const State& state);
+  Updated change(const State& state, const Request& request, const Updates& added, bool has_delta = false);
   void set_times(Update& update);
   std::optional<EditModel::Objection> objection_to(const State& state, const Json& shown);
   // Call check_against_model() and check_convergence() only for states that lack no causally earlier update (see
@@ -94,7 +98,7 @@ class States {
   Reconciler& reconciler_;
   const Rules& rules_;
   const KindInfo& kind_;
-  const std::string quoted_kind_;
+
   const std::unique_ptr<Model> model_;
   std::vector<Update> updates_;
   std::vector<Updates> causes_;
@@ -102,6 +106,7 @@ class States {
   Updates uncertain_;
   size_t actors_ = 0;
   size_t moments_ = 0;
+  size_t work_ = 0;
   // Caches the answers of the code under test, keyed by JSON text or by State::moment.
   std::unordered_map<std::string, Reading> readings_;
   std::unordered_map<std::string, std::string> merges_;

@@ -5,35 +5,9 @@
 
 #include <algorithm>
 
-#include "harness/base/json_program.h"
+#include "harness/reconcile/base/text.h"
 
 namespace harness::reconcile {
-
-namespace {
-
-// Removes the entries that two normalised values have in common, and returns their number.
-size_t drop_common(Json& one, Json& other) {
-  size_t common = 0;
-  if (one.is_array() && other.is_array()) {
-    const auto without = [](const Json& all, const Json& some) {
-      Json rest = Json::array();
-      std::set_difference(all.begin(), all.end(), some.begin(), some.end(), std::back_inserter(rest));
-      return rest;
-    };
-    Json rest = without(one, other);
-    common = one.size() - rest.size();
-    other = without(other, one);
-    one = std::move(rest);
-  } else if (one.is_object() && other.is_object()) {
-    for (const std::string& key : names_shown(one, {})) {
-      if (!other.contains(key)) continue;
-      common += one[key] == other[key] ? std::min(one.erase(key), other.erase(key)) : drop_common(one[key], other[key]);
-    }
-  }
-  return common;
-}
-
-}  // namespace
 
 std::string sentence_of(const Rules& rules, const Model& model, const Json& operation, const std::string& actor) {
   if (is_laws(rules.kind)) return fmt::format("{} is done at {}", abbreviated(operation.dump()), actor);
@@ -62,14 +36,6 @@ std::string sentence_of(const Rules& rules, const Model& model, const Json& oper
 std::string sentence_of_series(const std::string& first, const std::string& last, int count) {
   if (first == last) return fmt::format("{}, {} times", first, count);
   return fmt::format("{}, and so on until {} ({} updates)", first, last, count);
-}
-
-Contrast contrast_of(const Rules& rules, const Model& model, Json one, Json other) {
-  constexpr size_t kMaxBytesInFull = 200;
-  const bool is_long = std::max(model.text(one).size(), model.text(other).size()) > kMaxBytesInFull;
-  const size_t common = is_long && !is_laws(rules.kind) && !is_sequence(rules.kind) ? drop_common(one, other) : 0;
-  return {abbreviated(model.text(one)), abbreviated(model.text(other)),
-          common == 0 ? "" : fmt::format(", apart from {} {} in both", common, common == 1 ? "entry" : "entries")};
 }
 
 std::span<const TakenStep> steps_to_print(const Outcome& outcome) {

@@ -14,14 +14,6 @@ std::string sentence_of(const Rules& rules, const Model& model, const Json& oper
 // Describes a series of `count` updates, given the sentences for its first and its last update.
 std::string sentence_of_series(const std::string& first, const std::string& last, int count);
 
-// Two different values as text. Long values are shown without what they have in common, and `remark` then says so.
-struct Contrast {
-  std::string one;
-  std::string other;
-  std::string remark;
-};
-Contrast contrast_of(const Rules& rules, const Model& model, Json one, Json other);
-
 // The steps to print. There are none if a state was too large: such a history has hundreds of steps, and the text of
 // the failure says all that matters.
 std::span<const TakenStep> steps_to_print(const Outcome& outcome);

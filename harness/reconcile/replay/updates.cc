@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "harness/base/json_program.h"
+#include "harness/reconcile/base/text.h"
 #include "harness/reconcile/replay/laws.h"
 #include "harness/reconcile/replay/replayer.h"
 #include "harness/reconcile/replay/series.h"
@@ -11,12 +11,27 @@
 
 namespace harness::reconcile {
 
+namespace {
+
+// The harness cannot know how fast the operations of the kind `laws` make a program grow. So a series ends when the
+// state or the list of operations gets large, and a long history gets no further updates.
+constexpr size_t kMaxUpdatesOfAnySize = 40;
+constexpr size_t kMaxListed = 500;
+constexpr size_t kMaxStateBytes = 1 << 15;
+
+}  // namespace
+
+bool Replay::has_outgrown(const std::vector<Json>& listed, const State& state) const {
+  return !exact_ && (listed.size() > kMaxListed || state.json.size() > kMaxStateBytes);
+}
+
 // The operations among which the step chooses. A new removal becomes an update if nothing can be removed.
 std::vector<Json> Replay::options_of(Step& step, const Json& shown) {
   const bool own = is_laws(rules_.kind);
   const Model& model = states_.model();
-  Names names = step.names ? *step.names : plain_;
-  if (!own) names.add(names_in(step.operation));
+  std::optional<Names> more;  // a saved operation may have any names
+  if (!own && !step.operation.is_null()) more.emplace(step.names ? *step.names : plain_).add(names_in(step.operation));
+  const Names& names = more ? *more : step.names ? *step.names : plain_;
   coverage_.could_remove = coverage_.could_remove || !model.removals(shown, names).empty();
   if (step.what == Do::kRemove) {
     std::vector<Json> removals = model.removals(shown, names);
@@ -38,13 +53,10 @@ bool Replay::choose_operation(Step& step, const std::vector<Json>& listed) const
   return true;
 }
 
-// Returns the next operation of a series of the kind `laws`, or null. The harness cannot know how fast the program's
-// own operations make it grow, so a series ends when the state or the list of operations gets large.
+// Returns the next operation of a series of the kind `laws`, or null.
 Json Replay::next_own_operation(const Step& step, const State& state) {
-  constexpr size_t kMaxListed = 500;
-  constexpr size_t kMaxStateBytes = 1 << 15;
   const std::vector<Json> listed = states_.own_operations(state);
-  if (listed.empty() || (!exact_ && (listed.size() > kMaxListed || state.json.size() > kMaxStateBytes))) return nullptr;
+  if (listed.empty() || has_outgrown(listed, state)) return nullptr;
   const bool is_listed = std::find(listed.begin(), listed.end(), step.operation) != listed.end();
   return is_listed ? step.operation : listed[step.choice % listed.size()];
 }
@@ -59,11 +71,11 @@ Replay::Prepared Replay::prepare(Replica& replica, const View& view, const Json&
   const std::string& actor = replica.state.name;
   const std::vector<Known> saw = states_.known(view.known);
   Update update{operation, view.known, {}};
-  model.complete(update.operation, {actor, replica.additions, view.reading.answer, saw, states_.updates(), clock});
+  model.complete(update.operation, {actor, replica.additions, view.reading->answer, saw, states_.updates(), clock});
   Json request = is_laws(rules_.kind) ? Json{{"op", "update"}, {"operation", update.operation}} : update.operation;
   request["actor"] = actor;
   if (carries_context()) {
-    request["context"] = view.reading.answer.is_null() ? Json() : view.reading.answer.value("context", Json());
+    request["context"] = view.reading->answer.is_null() ? Json() : view.reading->answer.value("context", Json());
   }
   // A causal context covers not only the values that were read, but also the writes that they replaced. That holds
   // even if this replica never received those writes.
@@ -80,16 +92,19 @@ bool Replay::carries_context() const {
 
 std::string Replay::remark_on(const View& view) const {
   if (rules_.local || !carries_context()) return "";
-  const bool nothing = view.reading.value == states_.model().empty();
-  return "; its author had been shown " + (nothing ? "nothing" : abbreviated(states_.model().text(view.reading.value)));
+  const bool nothing = view.reading->value == states_.model().empty();
+  return "; its author had been shown " +
+         (nothing ? "nothing" : abbreviated(states_.model().text(view.reading->value)));
 }
 
 bool Replay::update(Step step) {
   Replica& replica = at(step.replica);
-  View view = rules_.local ? View{states_.read(replica.state), replica.state.known} : at(step.other).client;
-  const std::vector<Json> listed = options_of(step, view.reading.value);
+  const Reading& before = reading_of(replica);
+  View view = rules_.local ? View{&before, replica.state.known} : at(step.other).client;
+  const std::vector<Json> listed = options_of(step, view.reading->value);
   if (!choose_operation(step, listed)) return false;
   const bool own = is_laws(rules_.kind);
+  if (own && states_.updates() > kMaxUpdatesOfAnySize && has_outgrown(listed, replica.state)) return false;
   const std::vector<Json> planned =
       own ? std::vector<Json>(1, step.operation) : operations_of(step, listed, rules_.limits, usage_);
   if (!admit(planned[0], replica.state.name, step.clock)) return false;
@@ -101,7 +116,7 @@ bool Replay::update(Step step) {
                              .operation = planned[0],
                              .clock = step.clock},
                             "");
-  const State& before = begin_updates(replica);
+  begin_updates(replica);
   const std::string remark = remark_on(view);
   const Prepared first = prepare(replica, view, taken.operations.emplace_back(planned[0]), step.clock);
   taken.text = first.sentence + remark;
@@ -112,7 +127,7 @@ bool Replay::update(Step step) {
     Json operation = own ? next_own_operation(step, state) : i < planned.size() ? planned[i] : Json();
     if (!admit(operation, state.name, step.clock)) break;
     if (rules_.local) view.known = state.known;
-    if (rules_.local && carries_context()) view.reading = states_.read(state);
+    if (rules_.local && carries_context()) view.reading = &states_.read(state);
     taken.step.operation = step.operation;
     taken.step.vary = step.vary;
     Prepared next = prepare(replica, view, taken.operations.emplace_back(std::move(operation)), step.clock);
@@ -122,16 +137,15 @@ bool Replay::update(Step step) {
   }
   change(replica, std::move(state));
   if (step.names && !own) coverage_.awkward_names += !other_than(plain_, names_in(planned[0])).empty();
-  check_effect(taken.step, first.request, before, replica.state);
+  check_effect(taken.step, first.request, before.value, replica);
   return !exact_ || taken.step.count == step.count;
 }
 
-// This function and the next two work on the step that was recorded last. Returns the state before that step.
-const State& Replay::begin_updates(Replica& replica) {
+// This function and the next two work on the step that was recorded last.
+void Replay::begin_updates(Replica& replica) {
   deltas_.push_back({{states_.updates()}, given_number_, 0});
   State& before = replica.before_update.emplace(replica.state);
   before.name = fmt::format("[the state of {} before step {}]", replica.state.name, outcome_.steps.size());
-  return before;
 }
 
 void Replay::add_update(const State& state, Update update) {
@@ -151,14 +165,15 @@ State Replay::send(const State& state, const Json& request) {
   return std::move(updated.state);
 }
 
-void Replay::check_effect(const Step& step, const Json& request, const State& before, const State& after) {
-  const bool changed = states_.read(before).value != states_.read(after).value;
+void Replay::check_effect(const Step& step, const Json& request, const Json& was, Replica& replica) {
+  const bool changed = was != reading_of(replica).value;
   coverage_.changes += changed;
   if (request.contains("time") && request.contains("value") && step.count == 1)
-    compare_with_previous_write(request, after, changed);
+    compare_with_previous_write(request, replica.state, changed);
   // Check that merging the old state cannot undo the update. This is needed only for CRDTs without a reference model,
   // because a model would detect the undone update anyway. A live replica would have to be saved at every step.
-  if (is_laws(rules_.kind) && can_merge() && !rules_.features.live) check_growth(states_, before, after);
+  if (is_laws(rules_.kind) && can_merge() && !rules_.features.live)
+    check_growth(states_, *replica.before_update, replica.state);
 }
 
 // A register that always drops its author's second write within a tick still converges, and the model cannot tell it
@@ -174,6 +189,7 @@ void Replay::compare_with_previous_write(const Json& write, const State& state, 
                 .text = fmt::format("then {} has dropped {}: when two of its own writes have the same timestamp, it "
                                     "keeps the first, regardless of their values",
                                     state.name, printed_name(write["value"])),
+                .symptom = "dropped write",
                 .state = state.json,
                 .expected = write["value"],
                 .shown = states_.read(state).value};

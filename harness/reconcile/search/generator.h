@@ -1,4 +1,4 @@
-// Draws random histories, with RapidCheck.
+// Generates random histories. README.md says what they contain.
 #pragma once
 
 #include <cstdint>
@@ -8,16 +8,39 @@
 
 namespace harness::reconcile {
 
+// The first histories are short and have plain names, so that a mistake in the merge itself is the first to be
+// reported.
+inline constexpr int kPlainHistories = 50;
+
 struct Drawing {
   int histories = 1000;
   uint64_t seed = 1;
   bool removals = true;
   bool crashes = true;  // whether there are crashes and restarts
+  bool large = true;    // whether there are histories with hundreds of updates
 };
 
-// Generates the random history with the given `index` in a search. The result depends only on the arguments. Histories
-// with a low `index` are short and have plain names. Of the later ones, half have awkward names, one in 25 has series
-// of updates, and one in a hundred has hundreds of updates.
-std::vector<Step> draw_history(const Rules& rules, const Drawing& drawing, int index);
+// A seed has two endless sequences of histories: the small ones, and the large ones.
+struct HistoryId {
+  int index = 0;
+  bool large = false;
+};
+
+// The result depends only on the arguments.
+std::vector<Step> draw_history(const Rules& rules, const Drawing& drawing, HistoryId id);
+
+// Takes histories from the two sequences, so that both get the same share of the work (Outcome::work).
+class Mixture {
+ public:
+  Mixture(const Rules& rules, const Drawing& drawing) : has_large_(drawing.large && rules.state_limit == 0) {}
+
+  HistoryId next() const;
+  void finish(HistoryId id, size_t work);
+
+ private:
+  const bool has_large_;
+  int small_ = 0, large_ = 0;
+  size_t small_work_ = 0, large_work_ = 0;
+};
 
 }  // namespace harness::reconcile

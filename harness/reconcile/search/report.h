@@ -1,34 +1,34 @@
-// What `harness fuzz reconcile` prints: for people, and with --json for programs (docs/reference/files.md).
+// A report as text for people, and as JSON for programs (docs/reference/files.md).
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "harness/reconcile/search/search.h"
-#include "harness/report/terminal.h"
 
-namespace harness {
+namespace harness::reconcile {
 
-// The result of searching one kind of data for a failure, or of replaying one saved history.
-struct KindReport {
-  reconcile::Rules rules;
-  reconcile::Findings found;
-  std::string reconciler;    // the command of the program that merges versions; empty: the node's built-in merge
-  int wanted = 0;            // how many histories were asked for
-  std::string stopped = {};  // why not all histories were tried: "interrupted" or "out of time"
-  std::string file = {};     // where the smallest history was saved
-  std::string again = {};    // the command that replays the saved history
-  std::string hint = {};
-  std::string picture = {};   // where the picture of the smallest history was saved
-  std::string replayed = {};  // the saved history that was replayed; empty for a search
-
-  // 0 if the tested merge function (the reconciler) is right, 1 if it is wrong, and 2 if that is unknown.
-  int exit_code() const;
+// A paragraph of a report. Its text may hold anything that the code under test has produced.
+struct Line {
+  enum class Style {
+    kPlain,
+    kStep,    // numbered
+    kDetail,  // belongs to the line before, and may be cut
+    kFailure,
+    kRemark,
+    kVerbatim,  // must not be wrapped, so that it can be pasted
+  };
+  Style style;
+  std::string text;
 };
 
-void print_search(Terminal& terminal, const KindReport& report);
-// With `one_of_many`, it names the file, and leaves out the steps of a history that passes.
-void print_replay(Terminal& terminal, const KindReport& report, bool one_of_many);
-reconcile::Json to_json(const KindReport& report);
-std::string to_junit(const std::vector<KindReport>& reports);  // a test case for each
+// `subject` names the code under test, and `stopped` says why not all histories were tried: "out of time".
+std::string headline_of(const Report& report, const std::string& subject, const std::string& stopped);
+// What follows the headline. The list of what was covered is broken into lines of `width` bytes.
+std::vector<Line> lines_of(const Report& report, size_t width);
+std::vector<Line> lines_of(const Report& report, const Finding& finding);  // the part about one finding
+std::string plain_text(const std::vector<Line>& lines);
 
-}  // namespace harness
+Json to_json(const Report& report);
+
+}  // namespace harness::reconcile

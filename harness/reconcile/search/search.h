@@ -1,4 +1,4 @@
-// Replays random histories until one fails, and shrinks the failing history.
+// Replays random histories, groups those that fail by their symptoms, and shrinks one of each group.
 #pragma once
 
 #include <chrono>
@@ -9,23 +9,56 @@
 
 namespace harness::reconcile {
 
-struct SearchLimits {
-  std::chrono::milliseconds shrinking = std::chrono::seconds(10);
+struct SearchOptions {
+  std::chrono::milliseconds shrinking = std::chrono::seconds(10);  // for each finding
+  std::vector<std::string> known = {};                             // names of findings, in which * stands for any text
+  // The search ends when this many histories have had one finding that is not known. 0: it goes on.
+  int max_repeats = 100;
+  bool wants_contexts = false;  // the user chose contexts, and needs no advice against them
   // Called after each history; true ends the search. The history that just ran is then ignored, because its last
   // request may have been cancelled.
   std::function<bool()> stop = [] { return false; };
   std::function<void(int histories, bool shrinking)> progress = [](int, bool) {};
 };
 
-struct Findings {
-  int histories = 0;  // how many histories were tried
-  Coverage coverage;
-  Outcome smallest;  // the smallest failing history; holds no failure if the search found none
+// The failures that have one symptom.
+struct Finding {
+  // What it does in a new process.
+  enum class Repeats { kAlone, kAfterEarlierHistories, kNever, kNotTried };
+
+  std::string name;  // "list: missing element after a merge"
+  bool known = false;
+  int histories = 1;      // how many had it
+  int first_history = 0;  // from 1
+  Outcome smallest = {};
+  History history = {};  // the same, as it is saved; empty for a known finding
   size_t steps_before_shrinking = 0;
-  bool shrinking_unfinished = false;
-  bool passes_locally = false;  // true if the smallest failing history passes with Rules::local set
+  bool shrunk = false;  // to the end
+  Repeats repeats = Repeats::kNotTried;
+  std::string advice = {};
+  // Set by whoever saves it: the paths of the history and its picture, and how to replay it.
+  std::string file = {}, picture = {}, again = {};
 };
 
-Findings search(Reconciler& reconciler, const Rules& rules, const Drawing& drawing, const SearchLimits& limits = {});
+enum class Verdict { kValid, kInvalid, kUnknown };  // in the order of their exit codes
+
+// The result of searching one kind of data, or of replaying one saved history.
+struct Report {
+  Rules rules;
+  int wanted = 0;  // how many histories were asked for
+  int tried = 0;
+  int evidence = 0;  // how many of them passed although an update changed a value
+  Coverage coverage = {};
+  std::vector<Finding> findings = {};  // in the order in which they were found
+  std::string note = {};               // on what was not tested, and why
+  std::optional<Outcome> replayed = {};
+
+  std::vector<const Finding*> new_findings() const;
+  Verdict verdict() const;
+};
+
+Report search(Reconciler& reconciler, const Rules& rules, const Drawing& drawing, const SearchOptions& options = {});
+// Replays a saved history in a new process. Of the options, only `known` and `stop` apply.
+Report replay_saved(Reconciler& reconciler, const History& history, const SearchOptions& options = {});
 
 }  // namespace harness::reconcile

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "harness/base/json_program.h"
+#include "harness/reconcile/base/text.h"
 #include "harness/reconcile/replay/states.h"
 
 namespace harness::reconcile {
@@ -53,7 +53,7 @@ tl::expected<Description, std::string> parse_description(const Json& json) {
       return wrong(fmt::format(
           "\"{}\" is not a valid field. The fields are \"kinds\" (a list of names), \"local\" and \"merge\" (true or "
           "false), \"deltas\" (\"causal\" or \"any\"), \"amounts\" (a list of integers), \"limits\" (an object), "
-          "\"live\", \"sync\", \"transactions\", \"collect\", \"text_unit\" and \"intact_runs\"",
+          "\"live\", \"sync\", \"transactions\", \"undo\", \"redo\", \"collect\", \"text_unit\" and \"intact_runs\"",
           abbreviated(field)));
     }
   }
@@ -110,7 +110,7 @@ bool has_kind(Reconciler& reconciler, Rules rules) {
       return true;
     } catch (const Failure& failure) {
       // The next request gets the whole timeout, so that a slow kind is not taken for a missing one.
-      if (failure.cause == Failure::Cause::kTimeout) reconciler.expect_failures(false);
+      if (failure.cause == Failure::Cause::kTimeout) reconciler.restart({.quiet = true});
       return false;
     }
   };
@@ -141,11 +141,24 @@ std::vector<std::string> wanted_kinds(const Wishes& wishes, const std::vector<st
 }  // namespace
 
 std::string check_rules(const Rules& rules) {
-  if (rules.kind == "text" && rules.features.text_unit == Features::TextUnit::kUndeclared)
-    return R"(a program of the kind text must declare what its indexes count: "text_unit" is "code-points", "utf-16" or "utf-8")";
-  if (has_edits(rules.kind) && rules.state_limit > 0) return "--state-limit cannot be used with lists, text or trees";
+  if ((rules.kind == "text" || rules.kind == "document") && rules.features.text_unit == Features::TextUnit::kUndeclared)
+    return "a program of the kind " + rules.kind +
+           R"( must declare what its indexes count: "text_unit" is "code-points", "utf-16" or "utf-8")";
+  if (has_edits(rules.kind) && rules.state_limit > 0)
+    return "--state-limit cannot be used with lists, text, trees or documents";
   if (rules.features.sync && !rules.merges) return R"("sync" cannot be combined with "merge": false)";
   return "";
+}
+
+tl::expected<History, std::string> load_history(const std::string& text) {
+  auto history = parse_history(text);
+  if (!history) return history;
+  Rules& rules = history->rules;
+  const auto known = kind_named(rules.kind);
+  if (!known) return tl::unexpected(fmt::format("kind \"{}\": {}", rules.kind, known.error()));
+  rules.local = updates_are_local(**known, rules.local);
+  if (const std::string why = check_rules(rules); !why.empty()) return tl::unexpected(why);
+  return history;
 }
 
 tl::expected<Selection, std::string> select_searches(Reconciler& reconciler, const Wishes& wishes) {
@@ -169,7 +182,7 @@ tl::expected<Selection, std::string> select_searches(Reconciler& reconciler, con
     all.push_back(*rules);
     const bool certain = described.empty() ? !wishes.kinds.empty() || reconciler.description_is_late()
                                            : std::count(described.begin(), described.end(), kind) > 0;
-    if (!certain) reconciler.expect_failures(true);
+    if (!certain) reconciler.restart({.quiet = true, .impatient = true});
     if (certain || has_kind(reconciler, *rules)) {
       selection.searches.push_back(*rules);
     } else if (described.empty()) {
@@ -179,7 +192,7 @@ tl::expected<Selection, std::string> select_searches(Reconciler& reconciler, con
                                         fmt::join(described, ", ")));
     }
   }
-  reconciler.expect_failures(false);
+  reconciler.restart({});
   // If the program seems to support no kind of CRDT, it is broken. Search all kinds anyway, so that the user sees the
   // failures.
   return selection.searches.empty() ? Selection{all, {}} : selection;

@@ -33,6 +33,9 @@ struct Selection {
 // Returns why the rules do not fit together, or "".
 std::string check_rules(const Rules& rules);
 
+// Reads the text of a saved history, and checks its rules.
+tl::expected<History, std::string> load_history(const std::string& text);
+
 // Decides which kinds of CRDT to search. Returns an error if the command line or the program's self-description is
 // invalid.
 tl::expected<Selection, std::string> select_searches(Reconciler& reconciler, const Wishes& wishes);

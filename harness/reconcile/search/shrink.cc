@@ -18,10 +18,11 @@ constexpr size_t kMaxCutsInName = 8;  // the number of places at which cuts of o
 
 bool is_series(const Step& step) { return step.count > 1; }
 
-// The sum of the numbers in an operation of an EditModel.
+// The sum of the numbers in an operation of an EditModel, and of the length of its path.
 uint64_t sum_of_numbers(const Json& operation) {
   uint64_t sum = 0;
-  for (const Json& field : operation) sum += field.is_number() ? field.get<uint64_t>() : 0;
+  for (const Json& field : operation)
+    sum += field.is_array() ? field.size() + sum_of_numbers(field) : field.is_number() ? field.get<uint64_t>() : 0;
   return sum;
 }
 
@@ -39,9 +40,11 @@ struct Size {
 
 class Shrinker {
  public:
-  Shrinker(Reconciler& reconciler, const Rules& rules, Outcome failed, const std::function<bool()>& stop)
+  Shrinker(Reconciler& reconciler, const Rules& rules, Outcome failed,
+           const std::function<bool(const Failure&)>& accepts, const std::function<bool()>& stop)
       : reconciler_(reconciler),
         rules_(rules),
+        accepts_(accepts),
         stop_(stop),
         plain_(plain_names(rules.limits)),
         best_(std::move(failed)) {}
@@ -87,7 +90,7 @@ class Shrinker {
       size.updates += step.updates() ? step.count : 0;
       size.series += is_series(step);
       size.choices += (step.updates() ? step.choice : 0) + (step.source > 0) + static_cast<uint64_t>(step.vary);
-      size.choices += static_cast<uint64_t>(step.clock + step.actor + step.joined);
+      size.choices += static_cast<uint64_t>(step.clock + step.actor + step.joined + step.unread);
       if (has_edits(rules_.kind)) size.choices += sum_of_numbers(step.operation);
       size.replicas.insert(size.replicas.end(), {step.replica, step.other});
     }
@@ -107,7 +110,7 @@ class Shrinker {
     change(steps);
     Outcome outcome = replay(reconciler_, rules_, steps);
     stopped_ = stop_();
-    if (stopped_ || !outcome.failure || outcome.failure->cause != best_.failure->cause) return false;
+    if (stopped_ || !outcome.failure || !accepts_(*outcome.failure)) return false;
     if (!any_size && size_of(outcome) >= size_of(best_)) return false;
     best_ = std::move(outcome);
     return improved_ = true;
@@ -254,6 +257,7 @@ class Shrinker {
       if (was.what == Step::Do::kMerge && was.source > 0) attempt([&](auto& steps) { steps[i].source = 0; });
       if (was.actor > 0 && attempt([&](auto& steps) { steps[i].actor = 0; })) continue;
       if (was.joined && attempt([&](auto& steps) { steps[i].joined = false; })) continue;
+      if (was.unread && attempt([&](auto& steps) { steps[i].unread = false; })) continue;
       if (was.operation.is_null()) continue;
       if (was.replica > 0) attempt([&](auto& steps) { steps[i].replica = 0; });
       // Try to simplify the operation of step `i` alone. If that hides the failure, simplify all steps with the same
@@ -287,7 +291,8 @@ class Shrinker {
     for (size_t i = 0; i < length(); ++i) {
       if (rules_.kind == "tree" && is_series(best_.steps[i].step))
         attempt([&](auto& steps) { keep_used_nodes(steps, i); });
-      for (const char* field : {"length", "index", "bytes", "parent", "node"}) {
+      if (rules_.kind == "document") simplify_path(i);
+      for (const char* field : {"length", "index", "bytes", "shape", "parent", "node"}) {
         const auto number = [&] {
           return i < length() && best_.steps[i].step.updates() ? best_.steps[i].step.operation.value(field, 0) : 0;
         };
@@ -295,7 +300,26 @@ class Shrinker {
           if (!attempt([&](auto& steps) { lower_consistently(steps, i, field, by); }))
             attempt([&](auto& steps) { steps[i].operation[field] = number() - by; });
         }
+        for (int shape = 0; field == std::string_view("shape") && shape < number(); ++shape)  // shapes have no order
+          attempt([&](auto& steps) { steps[i].operation[field] = shape; });
       }
+    }
+  }
+
+  // Tries to move what an edit of a document works on nearer to the root: all paths that begin alike lose one part.
+  void simplify_path(size_t index) {
+    const auto path_of = [](const Step& step) {
+      return step.updates() ? step.operation.value("path", Json::array()) : Json::array();
+    };
+    for (size_t part = 0; index < length() && part + 1 < path_of(best_.steps[index].step).size(); ++part) {
+      const Json own = path_of(best_.steps[index].step);
+      const auto end = own.begin() + static_cast<std::ptrdiff_t>(part) + 1;
+      attempt([&](auto& steps) {
+        for (Step& step : steps) {
+          const Json path = path_of(step);
+          if (path.size() > part && std::equal(own.begin(), end, path.begin())) step.operation["path"].erase(part);
+        }
+      });
     }
   }
 
@@ -320,9 +344,10 @@ class Shrinker {
     for (Step& step : std::span(steps).subspan(index + 1)) {
       if (!step.updates()) continue;
       Json& later = step.operation;
-      if (field == "length" && later["index"] > was["index"])
+      const bool in_same_list = later.contains("index") && later.value("path", Json()) == was.value("path", Json());
+      if (in_same_list && field == "length" && later["index"] > was["index"])
         later["index"] = later["index"].get<int>() + (was["op"] == "insert" ? -by : by);
-      if (field == "index") later["index"] = later["index"].get<int>() - by;
+      if (in_same_list && field == "index") later["index"] = later["index"].get<int>() - by;
       for (const char* node : {"node", "parent"}) {
         if (field == "node" && later.contains(node) && later[node] == was["node"]) later[node] = lowered;
       }
@@ -332,6 +357,7 @@ class Shrinker {
 
   Reconciler& reconciler_;
   const Rules& rules_;
+  const std::function<bool(const Failure&)>& accepts_;
   const std::function<bool()>& stop_;
   const Names plain_;
   Outcome best_;
@@ -341,8 +367,9 @@ class Shrinker {
 
 }  // namespace
 
-Outcome shrink(Reconciler& reconciler, const Rules& rules, Outcome failed, const std::function<bool()>& stop) {
-  return Shrinker(reconciler, rules, std::move(failed), stop).run();
+Outcome shrink(Reconciler& reconciler, const Rules& rules, Outcome failed,
+               const std::function<bool(const Failure&)>& accepts, const std::function<bool()>& stop) {
+  return Shrinker(reconciler, rules, std::move(failed), accepts, stop).run();
 }
 
 }  // namespace harness::reconcile

@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Searches old versions of CRDT libraries for their published bugs: bugs.py [NAME…], after a build.
 
-A bug counts as found if a history fails within a minute, and the version with the fix passes that same history.
+A bug counts as found if a history fails within a minute of processor time, and the version with the fix passes that same
+history. If it does not, that finding is another bug: it is listed as known, and the search goes on with the next seed.
 """
 
 import json
@@ -20,6 +21,7 @@ class Bug(NamedTuple):
     broken: str
     fixed: str
     flags: str
+    argument: str = ""  # for the wrapper
 
 
 # A name has the library, and the number of its issue or pull request, or else the commit of its fix.
@@ -33,6 +35,8 @@ BUGS = {
     "automerge-258": Bug("0.14.0", "0.14.1", "--kind list --deltas any"),
     "automerge-579": Bug("2.0.2", "2.0.3", "--kind register"),
     "loro-635": Bug("1.3.2", "1.3.3", "--kind tree"),
+    "yjs-417": Bug("13.6.7", "13.6.8", "--kind document"),
+    "yjs-447": Bug("13.5.40", "13.5.41", "--kind document", "undo"),
     # These were chosen by the titles of their fixes, after the generator and the wrappers were finished.
     "automerge-496": Bug("2.0.1-alpha.4", "2.0.1-alpha.5", "--kind list"),
     "automerge-ac01930": Bug("2.1.13", "2.2.0", "--kind list"),
@@ -49,7 +53,7 @@ def installed(folder: str) -> Path:
 def command_for(name: str, version: str) -> str:
     library = name.split("-")[0]
     package = installed("crdts/published") / "node_modules" / f"{library}-{version}"
-    return shlex.join(["node", str(installed("crdts") / f"{library}.js"), str(package)])
+    return shlex.join(["node", str(installed("crdts") / f"{library}.js"), str(package), *BUGS[name].argument.split()])
 
 
 def reconcile(program: str, store: str, *flags: str) -> Any:
@@ -58,23 +62,39 @@ def reconcile(program: str, store: str, *flags: str) -> Any:
     return json.loads(ended.stdout or sys.exit(ended.stderr))[0]
 
 
+def processor_seconds() -> float:
+    return sum(os.times()[2:4])
+
+
 def measure(name: str, store: str) -> str:
     bug = BUGS[name]
     broken, fixed = command_for(name, bug.broken), command_for(name, bug.fixed)
-    search = [*bug.flags.split(), "--time-limit", "60s", "--histories"]
-    began = os.times()
-    found = reconcile(broken, store, *search, "1000000")
-    seconds = sum(os.times()[2:4]) - sum(began[2:4])
-    if found["failure"] is None:
-        return f"missed in {found['tried']} histories"
-    is_fixed = reconcile(fixed, store, "--replay", found["failure"]["file"])["valid"] is True
-    control = reconcile(fixed, store, *search, str(max(200, found["tried"])), "--shrink-time", "0s")
-    return (
-        f"{'found' if is_fixed else 'missed, because another failure is'} in history {found['tried']}, "
-        f"{seconds:.0f} s of processor time with shrinking; "
-        f"a search of {bug.fixed} {'fails' if control['failure'] else 'finds nothing'} in {control['tried']} histories\n"
-        + "".join(f"    {line[:200]}\n" for line in found["wrong"].splitlines())
-    )
+    known = Path(store) / "known.txt"
+    others: list[str] = []
+    seed = tried = 0
+    seconds = 0.0
+    while seconds < 60:
+        seed += 1
+        known.write_text("".join(f"{other}\n" for other in others))
+        search = [*bug.flags.split(), "--first-only", "--known", str(known), "--seed", str(seed), "--timeout", "3s"]
+        began = processor_seconds()
+        found = reconcile(broken, store, *search, "--time-limit", f"{61 - int(seconds)}s", "--histories", "1000000")
+        seconds += processor_seconds() - began
+        tried += found["tried"]
+        failure = found["failure"]
+        if failure is None:
+            continue
+        if reconcile(fixed, store, "--replay", failure["file"], "--timeout", "3s")["valid"] is not True:
+            others.append(failure["name"])
+            continue
+        control = reconcile(fixed, store, *search, "--histories", str(max(200, found["tried"])), "--shrink-time", "0s")
+        return (
+            f"found after {tried} histories, in {seconds:.0f} s of processor time with shrinking; other findings: {others}; "
+            f"a search of {bug.fixed} finds {control['failure']['name'] if control['failure'] else 'nothing else'} "
+            f"in {control['tried']} histories\n"
+            + "".join(f"    {line[:200]}\n" for line in [failure["name"], *found["wrong"].splitlines()])
+        )
+    return f"missed in {tried} histories; other findings: {others}"
 
 
 if __name__ == "__main__":

@@ -1,5 +1,5 @@
-add_executable(reconcile_test edit_models_test.cc reconcile_test.cc)
-target_link_libraries(reconcile_test PRIVATE harness_reconcile GTest::gtest_main)
+add_executable(reconcile_test edit_models_test.cc library_test.cc reconcile_test.cc)
+target_link_libraries(reconcile_test PRIVATE harness_reconcilers GTest::gmock GTest::gtest_main)
 discover_tests(reconcile_test)
 
 # For reconcile_test.py.

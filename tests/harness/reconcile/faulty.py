@@ -4,6 +4,7 @@ programs listed in DESCRIPTIONS describe themselves to the harness."""
 import itertools
 import json
 import os
+import resource
 import signal
 import sys
 from typing import Any
@@ -12,6 +13,7 @@ from protocol import Json, serve
 
 FAULT = sys.argv[1]
 MEMORY: list[Any] = []
+READS = itertools.count()
 
 
 def counter(request: Json) -> Json:
@@ -20,6 +22,12 @@ def counter(request: Json) -> Json:
     if FAULT == "keeps-states-in-memory":
         request |= {name: dict(MEMORY[request[name]]) for name in ("state", "a", "b") if request.get(name) is not None}
     state = request.get("state") or request.get("a") or {}
+    if FAULT == "two-bugs" and request.get("amount") == -100:
+        print("/src/counter.cc:17: Assertion `small' failed.", file=sys.stderr, flush=True)
+        resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
+        os.abort()
+    if FAULT == "two-bugs" and request.get("amount") == 5:
+        request["amount"] = 4
     if request["op"] == "read":
         total = sum(each for _, each in state.values())
         shown = {
@@ -29,6 +37,7 @@ def counter(request: Json) -> Json:
             "unsigned": total % 2**64,
             "32-bits": (total + 2**31) % 2**32 - 2**31,
             "escapes": "\x1b[2J",
+            "wears-out": total + (next(READS) == 300),
         }
         return {"total": shown.get(FAULT, total)}
     if request["op"] == "merge":

@@ -1,10 +1,12 @@
-// Unit tests of the reconcile search. table.py tests the whole command with real programs.
+// Unit tests of the reconcile search. reconcile_test.py tests the whole command with real programs.
 #include <gtest/gtest.h>
 #include <sched.h>
 
 #include <future>
 
+#include "harness/reconcile/base/text.h"
 #include "harness/reconcile/models/model.h"
+#include "harness/reconcile/program/reconcilers.h"
 #include "harness/reconcile/replay/replay.h"
 #include "harness/reconcile/replay/story.h"
 #include "harness/reconcile/search/search.h"
@@ -16,16 +18,17 @@ namespace {
 using Do = Step::Do;
 
 Coverage covered(const Rules& rules, const Drawing& drawing = {.histories = 200}) {
-  const Findings found = search(*make_node_reconciler(), rules, drawing);
-  EXPECT_FALSE(found.smallest.failure) << story_of(found.smallest);
-  EXPECT_EQ(found.histories, drawing.histories);
+  const Report found = search(*make_node_reconciler(), rules, drawing);
+  for (const Finding& finding : found.findings) ADD_FAILURE() << story_of(finding.smallest);
+  EXPECT_EQ(found.tried, drawing.histories);
   return found.coverage;
 }
 
 TEST(ReconcileCoverage, EveryReplicaMakesAFairShareOfTheUpdates) {
   for (const int replicas : {2, 3, 7}) {
     const Coverage coverage =
-        covered({.kind = "counter", .replicas = replicas, .local = true, .limits = {.max_updates = 10}});
+        covered({.kind = "counter", .replicas = replicas, .local = true, .limits = {.max_updates = 10}},
+                {.histories = 200, .large = false});
     ASSERT_EQ(coverage.updates.size(), replicas);
     const auto [fewest, most] = std::minmax_element(coverage.updates.begin(), coverage.updates.end());
     EXPECT_GT(*fewest, 1000 / replicas);
@@ -49,20 +52,44 @@ TEST(ReconcileCoverage, HasEqualValuesAndRemovals) {
 }
 
 TEST(ReconcileCoverage, HasHundredsOfItemsAndUpdatesAndAwkwardNames) {
-  const Coverage coverage = covered({.kind = "cart"}, {.histories = 400});
+  const Coverage coverage = covered({.kind = "cart"}, {.histories = 1000});
   EXPECT_GT(coverage.most_items, 512);
   EXPECT_GT(coverage.most_updates, 256);
   EXPECT_GT(coverage.awkward_names, 400);
 }
 
-TEST(ReconcileCoverage, MostHistoriesAreSmall) {
-  int small = 0;
-  for (int index = 0; index < 1000; ++index) {
-    int size = 0;
-    for (const Step& step : draw_history({.kind = "counter", .local = true}, {}, index)) size += step.count;
-    small += size <= 40;
+TEST(ReconcileCoverage, SmallAndLargeHistoriesGetEqualWork) {
+  Mixture mixture({.kind = "counter"}, {});
+  size_t work[2] = {};
+  for (int i = 0; i < 10'000; ++i) {
+    const HistoryId id = mixture.next();
+    const size_t cost = id.large ? 5000 : 50;
+    mixture.finish(id, cost);
+    work[id.large] += cost;
   }
-  EXPECT_GT(small, 850);
+  EXPECT_NEAR(work[0], work[1], 5000);
+}
+
+TEST(ReconcileCoverage, AReplicaReturnsAfterHundredsOfUpdates) {
+  int longest = 0;
+  for (int index = 0; index < 12; ++index) {
+    std::array<int, 3> missed = {};
+    for (const Step& step : draw_history({.kind = "counter", .local = true}, {}, {index, true})) {
+      for (int& each : missed) each += step.updates() ? step.count : 0;
+      if (step.updates()) missed.at(step.replica) -= step.count;
+      if (step.what == Do::kMerge) longest = std::max(longest, std::exchange(missed.at(step.replica), 0));
+    }
+  }
+  EXPECT_GT(longest, 400);
+}
+
+TEST(ReconcileCoverage, EveryHistoryFitsInAFile) {
+  const Rules rules{.kind = "list", .local = true, .features = {.live = true}};
+  for (int index = 0; index < 300; ++index) {
+    int updates = 0;
+    for (const Step& step : draw_history(rules, {}, {index, true})) updates += step.updates() ? step.count : 0;
+    EXPECT_LE(updates, 900);
+  }
 }
 
 TEST(ReconcileCoverage, DeltasComeInTheOrderThatTheRulesAllow) {
@@ -92,11 +119,11 @@ TEST(ReconcileCoverage, CountsConcurrentPairs) {
 class Overwriter : public Reconciler {
  public:
   Json describe() override { return nullptr; }
-  tl::expected<Json, NoAnswer> ask(const std::string& text) override {
-    const Json request = Json::parse(text);
-    if (request["op"] == "merge") return Json{{"state", request["b"]}};
-    return node_->ask(text);
+  tl::expected<Answer, NoAnswer> ask(const Request& request) override {
+    if (request.op == "merge") return Answer{.state = std::string(request.argument)};
+    return node_->ask(request);
   }
+  void begin_history() override { node_->begin_history(); }
 
  private:
   std::unique_ptr<Reconciler> node_ = make_node_reconciler();
@@ -133,7 +160,9 @@ TEST(ReconcileReplay, TellsWhatAnAuthorHadBeenShown) {
 TEST(ReconcileSearch, ShrinksToTheFirstReplicasAndTheSimplestOperation) {
   Overwriter overwriter;
   for (uint64_t seed = 1; seed <= 10; ++seed) {
-    EXPECT_EQ(story_of(search(overwriter, {.kind = "cart"}, {.histories = 1, .seed = seed}).smallest),
+    EXPECT_EQ(story_of(search(overwriter, {.kind = "cart"}, {.histories = 1, .seed = seed}, {.max_repeats = 1})
+                           .findings.at(0)
+                           .smallest),
               "milk is added at r1 with tag r1:1\n"
               "then merge(r1, r2) must show {milk (r1:1)}, but it shows {}\n");
   }
@@ -143,13 +172,26 @@ TEST(ReconcileSearch, ShrinksAwkwardNamesAndSeriesAwayIfTheFailureDoesNotNeedThe
   Overwriter overwriter;
   const Rules rules{.kind = "cart"};
   for (int index = 50; index < 130; ++index) {
-    Outcome failed = replay(overwriter, rules, draw_history(rules, {.removals = false, .crashes = false}, index));
+    Outcome failed = replay(overwriter, rules, draw_history(rules, {.removals = false, .crashes = false}, {index}));
     if (!failed.failure) continue;
-    const Outcome smallest = shrink(overwriter, rules, std::move(failed), [] { return false; });
+    const Outcome smallest = shrink(
+        overwriter, rules, std::move(failed), [](const Failure&) { return true; }, [] { return false; });
     EXPECT_TRUE(story_of(smallest).starts_with("milk is added at r")) << story_of(smallest);
     EXPECT_LE(smallest.steps.size(), 2) << story_of(smallest);
     EXPECT_EQ(smallest.steps[0].step.count, 1);
   }
+}
+
+TEST(ReconcileText, AStarStandsForAnyText) {
+  for (const char* pattern : {"abcab", "*", "ab*", "*ab", "a*c*b", "ab**ab", "*c*"})
+    EXPECT_TRUE(fits_pattern(pattern, "abcab")) << pattern;
+  for (const char* pattern : {"", "abc", "abca*cab", "*c", "b*", "*c*c*", "a?cab"})
+    EXPECT_FALSE(fits_pattern(pattern, "abcab")) << pattern;
+}
+
+TEST(ReconcileText, ASignatureLacksWhatDiffersBetweenFailures) {
+  EXPECT_EQ(stable_words("/src/set.cc:17: KeyError at 0x7f00: 'milk' isn't there."),
+            "set.cc:: KeyError at isn't there");
 }
 
 TEST(ReconcileLimits, WhatIsWrongWithThemIsSaid) {
@@ -168,7 +210,7 @@ TEST(ReconcileFile, EveryDrawnHistoryComesBackAsItWas) {
     const bool local = kind_named(kind).value()->contexts == KindInfo::Contexts::kNever;
     const Rules rules{.kind = kind, .local = local, .deltas = Deltas::kAny};
     for (int index = 0; index < 130; index += 7) {
-      const Outcome drawn = replay(*node, rules, draw_history(rules, {}, index));
+      const Outcome drawn = replay(*node, rules, draw_history(rules, {}, {index, index % 63 == 7}));
       const auto read = parse_history(to_file({rules, steps_of(drawn)}));
       ASSERT_TRUE(read) << read.error();
       EXPECT_EQ(story_of(replay_exactly(*node, *read)), story_of(drawn));
@@ -185,8 +227,8 @@ TEST(ReconcileFile, WhatIsWrongWithItIsSaid) {
   EXPECT_EQ(parse_history("[]").error(), "this is not a history saved by harness fuzz reconcile");
   EXPECT_TRUE(parse_history("{\"format\":").error().starts_with("parse error at line 1"));
   EXPECT_EQ(parse_history(std::string(100'000, '[')).error(), "the JSON is nested more than 1010 levels deep");
-  EXPECT_EQ(parse_history(R"({"format":"reconcile-history","version":4,"steps":[]})").error(),
-            "the file has format version 4, but this program supports only versions 1 to 3");
+  EXPECT_EQ(parse_history(R"({"format":"reconcile-history","version":5,"steps":[]})").error(),
+            "the file has format version 5, but this program supports only versions 1 to 4");
   EXPECT_EQ(parse_history(
                 file_with(R"({"do":"update","at":1,"operation":1,"count":900},{"do":"update","at":1,"operation":1})"))
                 .error(),
@@ -207,6 +249,9 @@ TEST(ReconcileFile, HasTheOldestVersionThatCanHoldIt) {
   EXPECT_EQ(version_of({{.kind = "cart", .limits = {.max_actors = 2}}, {}}), 3);
   EXPECT_EQ(version_of({{.kind = "cart", .features = {.live = true}}, {}}), 3);
   EXPECT_EQ(version_of({{.kind = "lww-register"}, {{.operation = 1, .clock = 5}}}), 3);
+  EXPECT_EQ(version_of({{.kind = "document"}, {}}), 4);
+  EXPECT_EQ(version_of({{.kind = "list"}, {{.operation = 1, .unread = true}}}), 4);
+  EXPECT_EQ(version_of({.rules = {.kind = "cart"}, .steps = {}, .earlier = {{{.operation = 1}}}}), 4);
 }
 
 TEST(ReconcileFile, AStepThatIsNotPossibleIsNotReplacedByAnother) {
@@ -226,7 +271,7 @@ TEST(ReconcileProgram, OneThatCannotBeStartedIsNamed) {
 TEST(ReconcileProgram, OneThatDoesNotReadTimesOut) {
   const auto program = make_program_reconciler({"sleep", "100"}, {.timeout = std::chrono::milliseconds(100)});
   ASSERT_TRUE(program);
-  EXPECT_TRUE((*program)->ask(Json{{"state", std::string(1 << 20, 'x')}}.dump()).error().timed_out);
+  EXPECT_TRUE((*program)->ask({.op = "read", .kind = "counter", .state = std::string(1 << 20, '1')}).error().timed_out);
 }
 
 // Eight programs share one processor. Each needs 0.15 s of it, so its answer takes twice the timeout.
@@ -240,7 +285,7 @@ TEST(ReconcileProgram, OneThatWaitsForAProcessorDoesNotTimeOut) {
       R"(until read -r stat </proc/$$/stat; set -- $stat; [ $((${14} + ${15})) -ge 15 ]; do :; done; echo {})"};
   const auto answers = [&argv] {
     const auto program = make_program_reconciler(argv, {.timeout = std::chrono::milliseconds(600), .describes = false});
-    return program.value()->ask("{}").has_value();
+    return program.value()->ask({.op = "read", .kind = "counter"}).has_value();
   };
   std::vector<std::future<bool>> all(8);
   for (auto& each : all) each = std::async(std::launch::async, answers);

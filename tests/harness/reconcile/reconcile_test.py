@@ -1,5 +1,6 @@
 """Runs `harness fuzz reconcile` on the programs of rows.py, and replays what it finds."""
 
+import re
 import runpy
 import shlex
 import shutil
@@ -89,7 +90,7 @@ def test_a_folder_of_older_histories_is_replayed_with_a_junit_case_for_each(harn
 
 def test_the_picture_has_each_replica_update_and_merge_and_keeps_markup_as_text(harness):
     program = command_of('documents.py own-clock-only {"limits":{"alphabet":"<&]>abc"}}', harness.folder)
-    failure = harness("fuzz reconcile --json --kind text --deltas none", *program, expect=1).json[0]["failure"]
+    failure = harness("fuzz reconcile --json --first-only --kind text --deltas none", *program, expect=1).json[0]["failure"]
     picture = ElementTree.parse(harness.folder / failure["picture"]).getroot()
     shapes, steps = [shape.get("class") for shape in picture], [step["do"] for step in failure["steps"]]
     assert shapes.count("update") == steps.count("update") + steps.count("remove") > 0
@@ -98,12 +99,63 @@ def test_the_picture_has_each_replica_update_and_merge_and_keeps_markup_as_text(
     assert "<" in failure["text"] and failure["text"] in picture.itertext()
 
 
+def test_the_picture_has_the_final_merges_and_no_arrow_through_another_mark(harness):
+    program = command_of("faulty.py associativity", harness.folder)
+    failure = harness("fuzz reconcile --json --first-only --kind laws", *program, expect=1).json[0]["failure"]
+    picture = ElementTree.parse(harness.folder / failure["picture"]).getroot()
+    marks = [(int(shape.get("cx")), int(shape.get("cy"))) for shape in picture if shape.get("cx")]
+    arrows = [shape.get("d") for shape in picture if shape.get("class") in ("state", "final-state", "read")]
+    assert [shape.get("class") for shape in picture].count("final") == 4 and len(arrows) >= 10
+    for arrow in arrows:
+        x0, y0, channel, y1, x1 = map(int, re.fullmatch(r"M(\d+) (\d+)H(\d+)V(\d+)H(\d+)", arrow).groups())
+        for x, y in set(marks) - {(x0, y0), (x1, y1)}:
+            assert min(abs(x - channel), abs(y - y0), abs(y - y1)) > 5, arrow
+
+
+def test_the_search_goes_on_and_known_findings_do_not_count(harness):
+    known, junit = harness.folder / "known.txt", harness.folder / "junit.xml"
+
+    def search(exit_code, *flags):
+        program = command_of("faulty.py two-bugs", harness.folder)
+        return harness("fuzz reconcile --json --kind counter --histories 25", *flags, *program, expect=exit_code)
+
+    findings = {each["name"]: each for each in search(1, "--junit", junit).json[0]["findings"]}
+    crash = findings.pop("counter: crash: SIGABRT: counter.cc:: Assertion `small' failed")
+    assert list(findings) == ["counter: wrong value after an update"]
+    assert (crash["signal"], crash["repeats"], len(crash["steps"])) == ("SIGABRT", "alone", 1)
+    assert "counter.cc:17" in crash["stderr"] and not any(each["hint"] for each in findings.values())
+    failures = [case[0].text for case in ElementTree.parse(junit).iter("testcase")]
+    assert [("SIGABRT" in text and "counter.cc:17" in text) for text in failures].count(True) == 1 < len(failures)
+
+    known.write_text("# Both are reported.\r\ncounter: crash: *\r\ncounter: divergence *\r\n", encoding="utf-16")
+    ended = search(1, "--known", known)
+    assert [each["name"] for each in ended.json[0]["findings"]] == list(findings)
+    assert "known, but not found: counter: divergence *" in ended.stderr
+    known.write_text("counter: crash: *\n*: wrong value after an update\n")
+    assert len(search(0, "--known", known).json[0]["known"]) == 2
+
+
+def test_a_failure_that_needs_earlier_histories_is_saved_with_them(harness):
+    program = command_of("faulty.py wears-out", harness.folder)
+    failure = harness("fuzz reconcile --json --first-only --kind counter", *program, expect=1).json[0]["failure"]
+    assert (failure["shrunk"], failure["repeats"]) == (False, "after-earlier-histories")
+    harness("fuzz reconcile --replay", failure["file"], *program, expect=1)
+    harness("fuzz reconcile --replay", failure["file"], *command_of("faulty.py none", harness.folder), expect=0)
+
+
+def test_long_values_are_shown_where_they_differ(harness):
+    program = command_of("nested.py garbles-long-values", harness.folder)
+    flags = "--json --first-only --replicas 1 --shrink-time 0s"
+    text = harness("fuzz reconcile", *flags.split(), *program, expect=1).json[0]["failure"]["text"]
+    assert "garbled" in text and "they differ at /zz" in text and len(text) < 500
+
+
 @pytest.mark.long("soak")
-@pytest.mark.parametrize("name", ["yjs-248", "yjs-297", "automerge-151", "automerge-258", "automerge-579", "loro-635"])
+@pytest.mark.parametrize("name", ["yjs-248", "yjs-297", "yjs-417", "yjs-447", "automerge-151", "automerge-258", "automerge-579", "loro-635"])
 def test_a_published_bug_is_found_and_its_fix_passes_the_same_history(harness, name):
     needs_program("npm")
     benchmark = runpy.run_path(str(TREE / "tests/crdts/published/bugs.py"))
     bug = benchmark["BUGS"][name]
     broken, fixed = (benchmark["command_for"](name, version) for version in (bug.broken, bug.fixed))
-    found = harness(f"fuzz reconcile --json --shrink-time 0s {bug.flags} --reconciler", broken, expect=1).json[0]
+    found = harness(f"fuzz reconcile --json --first-only --shrink-time 0s {bug.flags} --reconciler", broken, expect=1).json[0]
     harness("fuzz reconcile --replay", found["failure"]["file"], "--reconciler", fixed, expect=0)

@@ -31,7 +31,7 @@ def long(row: Row) -> Row:
 
 
 def wrong(program: str, flags: str, most_steps: int, *says: str, mended: str = "") -> Row:
-    return Row(program, flags, 1, list(says), most_steps, mended)
+    return Row(program, f"{flags} --first-only", 1, list(says), most_steps, mended)
 
 
 def refused(program: str, flags: str, says: str) -> Row:
@@ -49,6 +49,10 @@ def careless(mistake: str, kind: str, most_steps: int, *says: str) -> Row:
 
 def document(variant: str, kind: str, most_steps: int, *says: str) -> Row:
     return wrong(f"documents.py {variant}", f"--kind {kind} --shrink-time 10m", most_steps, *says)
+
+
+def nested(bug: str, most_steps: int, *says: str) -> Row:
+    return wrong(f"nested.py {bug}", "--shrink-time 10m", most_steps, *says, mended="nested.py")
 
 
 def tombstones(bug: str, kind: str, most_steps: int, *says: str) -> Row:
@@ -107,7 +111,7 @@ ROWS = {
     "Liar.Duplicates": wrong("faulty.py duplicates", "--kind values --local", 1, "it shows {v1, v1}"),
     "Liar.EqualValues": wrong("faulty.py values-as-tags", "--kind values --local", 3, "v0 is written"),
     "Liar.Repeated": wrong("faulty.py operations", "--deltas any", 2, "which it has already seen"),
-    "Liar.Memory": Row("faulty.py keeps-states-in-memory", "--kind counter --pure", 1),
+    "Liar.Memory": Row("faulty.py keeps-states-in-memory", "--kind counter --pure --first-only", 1),
     "Liar.Hoard": wrong("right.py", f"{SET} --state-limit 300 --deltas none", 300, "at most 300 are allowed"),
     "Clocks.ByValue": quick(Row("clocks.py by-value", FEW, says=["equal times", "earlier times", "not covered by these histories: times outside"])),
     "Clocks.ByHash": Row("clocks.py by-hash", FEW),
@@ -120,12 +124,12 @@ ROWS = {
     "LwwMap.Right": Row("clocks.py by-value", f"{FEW} --kind lww-map"),
     "LwwMap.Hybrid": Row("clocks.py counts-within-a-tick", f"{FEW} --kind lww-map"),
     "LwwMap.SameTick": wrong("clocks.py by-actor", "--kind lww-map", 2, "has dropped v2"),
-    "LwwMap.IgnoresTime": quick(wrong("right.py ignores-time", "--kind lww-map", 3, "kind laws")),
+    "LwwMap.IgnoresTime": quick(wrong("right.py ignores-time", "--kind lww-map", 3)),
     "LwwMap.NoTombstone": wrong("right.py no-tombstone", "--kind lww-map", 3, "key a is deleted at", mended="right.py"),
-    "LwwMap.OtherKind": wrong("clocks.py by-value", "--kind map:lww-register", 2, "use --kind lww-map", "kind laws"),
+    "LwwMap.OtherKind": wrong("clocks.py by-value", "--kind map:lww-register", 2, "use --kind lww-map"),
     # Programs that are only correct for a few plain names and small counts.
     "Careless.None": Row("careless.py", "--histories 200 --kind add-wins-set,map:mv-register", says=["unusual names"]),
-    "Careless.Case": careless("lower-case", "add-wins-set,map:counter,mv-register", 1, 'declare its "limits"'),
+    "Careless.Case": careless("lower-case", "add-wins-set,map:counter,mv-register", 1, 'within the limit {"alphabet"'),
     "Careless.ComparesWithoutCase": long(careless("compares-without-case", "add-wins-set,map:counter", 3)),
     "Careless.Trims": careless("trims", "add-wins-set", 1, '" " is added at r1'),
     "Careless.Splits": careless("splits", "add-wins-set", 1, '"|" is added at r1'),
@@ -155,7 +159,7 @@ ROWS = {
     "Sizes.Right": Row("tombstones.py", FEW, says=["garbage collections"]),
     "Sizes.Siblings": long(tombstones("ten-siblings", "mv-register", 32, "v11 is written")),
     "Sizes.SimilarActors": long(tombstones("no-separator", "mv-register", 3, "it is now r11", "max_actor_number")),
-    "Sizes.Gaps": tombstones("tombstones-expire", "lww-map", 3, "with time 1 ", "max_time_span"),
+    "Sizes.Gaps": tombstones("tombstones-expire", "lww-map", 3, "with time 1 ", "max_time"),
     "Sizes.Times": tombstones("time-in-32-bits", "lww-map", 2, "max_time"),
     "Sizes.AbsentKey": tombstones("ignores-absent-keys", "lww-map", 2, "key a is deleted at r2"),
     "Limits.Actors": limited("ten-siblings", "mv-register", '"max_actors":10'),
@@ -178,7 +182,7 @@ ROWS = {
     "List.Reorders": document("unstable-ties", "list,text", 6, "no single order agrees"),
     "List.Interleaves": document('fractions {"intact_runs":"forward"}', "list,text", 2, "which is interleaved"),
     "List.InterleavesBackward": document('rga {"intact_runs":"both"}', "list,text", 3, "which is interleaved"),
-    "Text.Bytes": document("code-points", "text", 3, 'Check that "text_unit"'),
+    "Text.Bytes": document("code-points", "text", 3, 'declare "text_unit": "code-points"'),
     "Text.Surrogates": document('code-points {"text_unit":"utf-16"}', "text", 3, "😀"),
     "Tree.AnyOrder": Row("documents.py skips-cycles", f"{SMALL} --kind tree --deltas any"),
     "Tree.Kleppmann": Row("documents.py kleppmann", f"{SMALL} --kind tree"),
@@ -190,6 +194,14 @@ ROWS = {
     "Tree.MoveIsUndone": document("move-renews-its-parent", "tree", 6, "must be under"),
     "Tree.MoveIsIgnored": quick(document("own-clock-only", "tree", 4, "must be under")),
     "Tree.Orphans": document("children-survive", "tree", 3, "n2 was removed"),
+    "Document.Right": quick(Row("nested.py", "--histories 40", says=["undos and redos", "steps without a read"])),
+    "Document.SkipsEmptyEdits": Row("nested.py skips-empty-edits", "--histories 200"),
+    "Document.Overwrite": quick(nested("overwrite-inserts", 2, "document: wrong value after an update")),
+    "Document.Diverges": nested("ties-go-to-the-sender", 4, "This violates"),
+    "Document.Undo": nested("undoes-one-edit", 3, "in the same transaction", "wrong value after an undo"),
+    "Document.Redo": nested("cannot-redo", 3, "wrong value after a redo"),
+    "Document.Unread": nested("stale-until-read", 4, "it is not read"),
+    "Document.Unit": wrong('nested.py none {"text_unit":"utf-16"}', "", 3, 'declare "text_unit": "code-points"'),
     "Law.Idempotence": wrong("faulty.py idempotence", "--kind laws", 1, "This violates idempotence"),
     "Law.Commutativity": quick(wrong("faulty.py commutativity", "--kind laws", 1, "This violates commutativity")),
     "Law.Associativity": wrong("faulty.py associativity", "--kind laws", 3, "This violates associativity"),
@@ -209,9 +221,9 @@ ROWS = {
     "Help.DescribesLate": Row("faulty.py describes-late", "--kind counter --timeout 1s", 2, ['did not answer "describe"']),
     "Help.NotDescribed": Row("faulty.py describes-late", f"{FEW} --kind counter --no-describe"),
     "Help.NeverDrawn": Row("", f"{FEW} --kind cart --no-removals --no-crashes", says=["not covered by these histories: removals; crashes"]),
-    "Help.Floods": Row("faulty.py floods", "--kind counter", 1, ["more than 16 MiB"]),
-    "Help.Escapes": Row("faulty.py escapes", "--kind mv-register,counter", 1),
-    "Help.NoShrinking": Row("faulty.py throws", "--kind counter --shrink-time 0s", 1, ["stopped early"]),
+    "Help.Floods": Row("faulty.py floods", "--kind counter --first-only", 1, ["more than 16 MiB"]),
+    "Help.Escapes": Row("faulty.py escapes", "--kind mv-register,counter --first-only", 1),
+    "Help.NoShrinking": Row("faulty.py throws", "--kind counter --shrink-time 0s --first-only", 1, ["stopped early"]),
     "Help.SlowerThanTheLimit": Row("faulty.py never-reads", "--kind counter --time-limit 500ms", 2, ["out of time"]),
     "Help.OutOfTime": Row("", "--histories 10000000 --time-limit 300ms", 2, ["out of time after"]),
     "Refused.Kind": quick(refused("", "--kind sets", "add-wins-set")),
@@ -226,6 +238,8 @@ ROWS = {
     "Refused.NoUnit": refused('documents.py rga {"text_unit":null}', "", "must declare what its indexes count"),
     "Refused.Feature": refused('documents.py rga {"live":"yes"}', "", '"live" must be one of [false,true]'),
     "Refused.PureAndLive": refused("documents.py rga", "--pure", "cannot be used with live replicas"),
+    "Refused.Redo": refused('nested.py none {"undo":false}', "", '"redo" needs "undo": true'),
+    "Refused.Known": refused("", f"--known {SAVED}", "line 1: expected the name of a finding"),
     "Refused.Amount": refused("", "--amounts 9000000000000000000", "is outside"),
     # github.com/basho/riak_dt, pull requests 54, 78 and 82, issue 99
     "Reported.RiakDt54": long(published("sets", "one-dot-for-an-item", SET, 6)),

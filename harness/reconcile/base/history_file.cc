@@ -5,14 +5,12 @@
 
 #include <algorithm>
 
-#include "harness/reconcile/models/model.h"
-
 namespace harness::reconcile {
 
 namespace {
 
 constexpr const char* kFormat = "reconcile-history";
-constexpr int kVersion = 3;
+constexpr int kVersion = 4;
 constexpr int kMaxActor = 9999;
 // The deepest JSON nesting allowed in a history file. An operation comes from a program's answer, so it may be nested
 // 1000 levels deep. The file adds a few levels around it.
@@ -52,11 +50,28 @@ Step parse_step(const Json& json, const Rules& rules, const std::vector<Step>& b
     if (json.contains("clock")) step.clock = integer_in(json, "clock", int64_t{0}, kMaxClock);
     step.joined = json.value("joined", false);
   }
+  step.unread = json.value("unread", false);
   if (json.contains("actor")) step.actor = integer_in(json, "actor", rules.replicas + 1, kMaxActor);
   if (step.what == Step::Do::kDeliver || json.contains("step")) {
     step.source = integer_in(json, "step", 1, step.number - 1);
   }
   return step;
+}
+
+// `place` is kept up to date, for the message of an error.
+std::vector<Step> parse_steps(const Json& json, const Rules& rules, std::string& place) {
+  if (!json.is_array()) throw std::invalid_argument("the steps must be a list");
+  const std::string history = place;
+  std::vector<Step> steps;
+  size_t updates = 0;
+  for (const Json& step : json) {
+    place = fmt::format("{}step {}: ", history, steps.size() + 1);
+    steps.push_back(parse_step(step, rules, steps));
+    if (steps.back().updates()) updates += static_cast<size_t>(steps.back().count);
+    if (updates > kMostUpdatesInFile)
+      throw std::invalid_argument(fmt::format("a history may have at most {} updates", kMostUpdatesInFile));
+  }
+  return steps;
 }
 
 Rules parse_rules(const Json& json) {
@@ -82,6 +97,9 @@ Rules parse_rules(const Json& json) {
 // The oldest version that can hold the history, so that older programs replay all that they can.
 int version_needed(const History& history) {
   const Rules& rules = history.rules;
+  if (rules.kind == "document" || rules.features.undo || !history.earlier.empty() ||
+      std::ranges::any_of(history.steps, &Step::unread))
+    return 4;
   const Limits& limits = rules.limits;
   const Limits of_version_2{limits.max_items,  limits.max_updates, limits.min_length,
                             limits.max_length, limits.alphabet,    limits.reserved};
@@ -121,6 +139,7 @@ Json to_json(const Step& step) {
   if (step.vary > 0) json["vary"] = step.vary;
   if (step.source > 0) json["step"] = step.source;
   if (step.joined) json["joined"] = true;
+  if (step.unread) json["unread"] = true;
   if (step.clock > 0) json["clock"] = step.clock;
   if (step.actor > 0) json["actor"] = step.actor;
   return json;
@@ -132,6 +151,12 @@ std::string to_file(const History& history) {
   const auto text = [](const Json& json) { return json.dump(-1, ' ', false, Json::error_handler_t::replace); };
   std::vector<std::string> steps;
   for (const Step& step : history.steps) steps.push_back("\n    " + text(to_json(step)));
+  std::vector<std::string> earlier;
+  for (const std::vector<Step>& each : history.earlier) {
+    Json list = Json::array();
+    for (const Step& step : each) list.push_back(to_json(step));
+    earlier.push_back("\n    " + text(list));
+  }
   const auto line = [&text](const char* field, const Json& object) {
     return object.empty() ? "" : fmt::format("\n  \"{}\": {},", field, text(object));
   };
@@ -145,7 +170,9 @@ std::string to_file(const History& history) {
 )",
       kFormat, version_needed(history), text(history.reconciler), text(rules.kind), rules.replicas, rules.local,
       kDeltasNames[static_cast<size_t>(rules.deltas)], rules.merges, text(rules.amounts), rules.state_limit,
-      line("limits", to_json(rules.limits)) + line("features", to_json(rules.features)), fmt::join(steps, ","));
+      line("limits", to_json(rules.limits)) + line("features", to_json(rules.features)) +
+          (earlier.empty() ? "" : fmt::format("\n  \"earlier\": [{}\n  ],", fmt::join(earlier, ","))),
+      fmt::join(steps, ","));
 }
 
 tl::expected<History, std::string> parse_history(const std::string& text) {
@@ -159,20 +186,16 @@ tl::expected<History, std::string> parse_history(const std::string& text) {
     if (!json.is_object() || json.value("format", Json()) != kFormat || !json.value("steps", Json()).is_array()) {
       return tl::unexpected<std::string>("this is not a history saved by harness fuzz reconcile");
     }
-    if (json.at("version") != 1 && json["version"] != 2 && json["version"] != kVersion) {
+    if (json.at("version") != 1 && json["version"] != 2 && json["version"] != 3 && json["version"] != kVersion) {
       return tl::unexpected(
           fmt::format("the file has format version {}, but this program supports only versions 1 to {}",
                       json["version"].dump(), kVersion));
     }
     History history{parse_rules(json), {}, json.value("reconciler", "")};
-    size_t updates = 0;
-    for (const Json& step : json["steps"]) {
-      place = fmt::format("step {}: ", history.steps.size() + 1);
-      history.steps.push_back(parse_step(step, history.rules, history.steps));
-      if (history.steps.back().updates()) updates += static_cast<size_t>(history.steps.back().count);
-      if (updates > kMostUpdatesInFile) {
-        return tl::unexpected(fmt::format("{}a history may have at most {} updates", place, kMostUpdatesInFile));
-      }
+    history.steps = parse_steps(json["steps"], history.rules, place);
+    for (const Json& steps : json.value("earlier", Json::array())) {
+      place = fmt::format("earlier history {}: ", history.earlier.size() + 1);
+      history.earlier.push_back(parse_steps(steps, history.rules, place));
     }
     return history;
   } catch (const std::invalid_argument& error) {

@@ -1,0 +1,89 @@
+#include "harness/reconcile/base/text.h"
+
+#include <algorithm>
+#include <cctype>
+#include <sstream>
+
+namespace harness::reconcile {
+
+namespace {
+
+size_t start_of_character(const std::string& text, size_t at) {
+  while (at > 0 && (text[at] & 0xC0) == 0x80) --at;
+  return at;
+}
+
+bool is_of_word(unsigned char c) { return std::isalnum(c) != 0 || c == '_' || c > 127; }
+
+std::string without_quoted_parts(std::string_view text) {
+  std::string rest;
+  for (size_t i = 0; i < text.size(); ++i) {
+    const bool opens = (text[i] == '"' || text[i] == '\'') && (i == 0 || !is_of_word(text[i - 1]));
+    const size_t end = opens ? text.find(text[i], i + 1) : std::string_view::npos;
+    if (end == std::string_view::npos) {
+      rest += text[i];
+    } else {
+      i = end;
+    }
+  }
+  return rest;
+}
+
+}  // namespace
+
+std::string abbreviated(const std::string& text, size_t bytes) {
+  return text.size() <= bytes ? text : text.substr(0, start_of_character(text, bytes)) + "…";
+}
+
+void cut_to_difference(std::string& one, std::string& other) {
+  constexpr size_t kContext = 40, kMaxBytes = 160;
+  const auto common = static_cast<size_t>(std::ranges::mismatch(one, other).in1 - one.begin());
+  const size_t begin = start_of_character(one, common - std::min(common, kContext));
+  for (std::string* text : {&one, &other}) *text = (begin > 0 ? "…" : "") + abbreviated(text->substr(begin), kMaxBytes);
+}
+
+std::string grouped(int64_t number) {
+  std::string text = std::to_string(number);
+  for (auto at = std::ssize(text) - 3; at > (number < 0 ? 1 : 0); at -= 3) text.insert(static_cast<size_t>(at), ",");
+  return text;
+}
+
+std::string counted(int64_t count, const std::string& one, const std::string& many) {
+  return grouped(count) + " " + (count == 1 ? one : many.empty() ? one + "s" : many);
+}
+
+std::string stable_words(std::string_view message) {
+  constexpr size_t kMaxBytes = 100;
+  std::istringstream tokens(without_quoted_parts(message));
+  std::string words;
+  for (std::string token; tokens >> token;) {
+    token.erase(0, token.rfind('/') + 1);
+    std::string rest;
+    for (auto at = token.begin(); at != token.end();) {
+      const auto end = std::max(at + 1, std::find_if_not(at, token.end(), is_of_word));
+      if (std::none_of(at, end, [](char c) { return (c >= 0 && c < ' ') || (c >= '0' && c <= '9'); }))
+        rest.append(at, end);
+      at = end;
+    }
+    if (std::ranges::any_of(rest, is_of_word)) words += (words.empty() ? "" : " ") + rest;
+  }
+  words.erase(words.find_last_not_of(":.,") + 1);
+  return abbreviated(words, kMaxBytes);
+}
+
+bool fits_pattern(std::string_view pattern, std::string_view name) {
+  const size_t first = pattern.find('*'), last = pattern.rfind('*');
+  if (first == std::string_view::npos) return pattern == name;
+  if (!name.starts_with(pattern.substr(0, first))) return false;
+  size_t at = first;
+  for (size_t star = first; star != last;) {
+    const size_t next = pattern.find('*', star + 1);
+    at = name.find(pattern.substr(star + 1, next - star - 1), at);
+    if (at == std::string_view::npos) return false;
+    at += next - star - 1;
+    star = next;
+  }
+  return name.substr(at).ends_with(pattern.substr(last + 1));
+}
+
+}  // namespace harness::reconcile
