@@ -27,7 +27,9 @@ tl::expected<Report, std::string> replay_for(Reconciler& reconciler, const Optio
 }
 
 tl::expected<Report, std::string> search_for(Reconciler& reconciler, const Options& options) {
-  const rc::detail::TestParams& params = rc::detail::configuration().testParams;
+  // RapidCheck prints its seed when it is first asked, which would mislead if another one is used.
+  const rc::detail::TestParams params =
+      options.seed ? rc::detail::TestParams() : rc::detail::configuration().testParams;
   const Drawing drawing{
       options.histories.value_or(kHistoriesPerCase * std::min(params.maxSuccess, INT32_MAX / kHistoriesPerCase)),
       options.seed.value_or(params.seed), options.removals, options.crashes, options.large_histories};

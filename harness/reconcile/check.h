@@ -16,7 +16,7 @@
 
 namespace harness::reconcile {
 
-// The defaults of the first three come from RapidCheck, and so from the variable RC_PARAMS.
+// The defaults of the first three come from RapidCheck, and so from the variable RC_PARAMS, unless `seed` is set.
 struct Options {
   std::optional<uint64_t> seed = {};                          // default: RapidCheck's `seed`, which is random
   std::optional<int> histories = {};                          // default: ten times `max_success`, which makes 1,000

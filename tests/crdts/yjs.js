@@ -11,6 +11,7 @@ function edit(shared, { op, index, length, text, values }) {
 
 /** @type {WeakMap<object, import("yjs").UndoManager>} */
 const undoManagers = new WeakMap();
+const NO_UPDATE = Y.encodeStateAsUpdate(new Y.Doc());
 const LOCAL = "local"; // the origin of the transactions that can be undone
 
 /** Turns JSON into shared types. @type {(value: any) => unknown} */
@@ -79,7 +80,7 @@ serve({
   },
   save: (doc) => Y.encodeStateAsUpdate(doc),
   transact(doc, change, isUndo) {
-    let delta = Y.encodeStateAsUpdate(new Y.Doc()); // an undo may change nothing
+    let delta = NO_UPDATE; // an undo may change nothing
     const keep = (/** @type {Uint8Array} */ update) => (delta = update);
     doc.on("update", keep);
     if (isUndo) change(doc);

@@ -53,18 +53,19 @@ struct Rules {
 
 struct Step {
   enum class Do {
-    kUpdate,   // an update at `replica`; unless Rules::local is set, it is based on the last read at `other`
-    kRemove,   // like kUpdate, but the operation removes something
-    kRead,     // a client reads at `replica`
-    kMerge,    // `replica` merges the state of `other`, or an earlier state of `other` that arrives late
-    kDeliver,  // `replica` applies a delta
-    kPersist,  // `replica` saves its state, which then survives its next crash
-    kCrash,    // `replica` restarts with a new actor id and the state that it last saved
-    kRestart,  // `replica` restarts with a new actor id, and keeps its state
-    kReload,   // the live `replica` is saved and loaded again, and keeps its actor id
-    kSync,     // the live `replica` fetches what it lacks from the live `other`
-    kCollect,  // `replica` is told which updates are stable, and may discard what it kept for them
-    kCatchUp,  // `replica` applies all deltas that it lacks; a replay records each delta as a step
+    kUpdate,    // an update at `replica`; unless Rules::local is set, it is based on the last read at `other`
+    kRemove,    // like kUpdate, but the operation removes something
+    kRead,      // a client reads at `replica`
+    kMerge,     // `replica` merges the state of `other`, or an earlier state of `other` that arrives late
+    kDeliver,   // `replica` applies a delta
+    kPersist,   // `replica` saves its state, which then survives its next crash
+    kCrash,     // `replica` restarts with a new actor id and the state that it last saved
+    kRestart,   // `replica` restarts with a new actor id, and keeps its state
+    kReload,    // the live `replica` is saved and loaded again, and keeps its actor id
+    kSync,      // the live `replica` fetches what it lacks from the live `other`
+    kCollect,   // `replica` is told which updates are stable, and may discard what it kept for them
+    kCatchUp,   // `replica` applies all deltas that it lacks; a replay records each delta as a step
+    kOvertake,  // the same, but only for the deltas that `other` lacks too, as when they overtake a state from there
   };
   Do what = Do::kUpdate;
   int replica = 0;
@@ -88,6 +89,9 @@ struct Step {
   int64_t clock = 0;  // a timed update counts its ticks from here, unless its author saw a later time
   int actor = 0;      // with 11, a restart names the new actor r11; with 0, it is named after its replica
 
+  // Where in a document `choice` selects an edit: anywhere, in its first list or text, or in its first nested map.
+  enum class Aim { kAnywhere, kSequence, kMap } aim = Aim::kAnywhere;
+  bool around = false;  // the edit removes or overwrites what it aims at, or something that contains it
   bool unread = false;  // the live replica is not read after this step; if its value is needed, a copy is read
 
   bool updates() const { return what == Do::kUpdate || what == Do::kRemove; }

@@ -79,6 +79,18 @@ const std::vector<Family>& short_families() {
   return families;
 }
 
+// A saved history may hold anything, so this skips what is not a string.
+template <typename MaybeConstJson, typename Visit>
+void visit_names(MaybeConstJson& operation, const Visit& visit) {
+  for (const auto& [field, role] : {std::pair("path", kRoles[0]), {"item", kRoles[1]}, {"value", kRoles[2]}}) {
+    const auto found = operation.find(field);
+    if (found == operation.end()) continue;
+    for (auto& name : *found) {  // a string is its own only element
+      if (name.is_string()) visit(role, name);
+    }
+  }
+}
+
 }  // namespace
 
 void Names::add(const Names& more) {
@@ -110,21 +122,13 @@ std::string numbered_name(Role role, size_t number, const Limits& limits) {
   return limits.allows(name) ? name : in_alphabet(number - 1, limits);
 }
 
-// A saved history may hold anything, so this skips what is not a string.
 void change_names(Json& operation, const std::function<void(Role, std::string& name)>& change) {
-  for (const auto& [field, role] : {std::pair("path", kRoles[0]), {"item", kRoles[1]}, {"value", kRoles[2]}}) {
-    const auto found = operation.find(field);
-    if (found == operation.end()) continue;
-    for (Json& name : *found) {  // a string is its own only element
-      if (name.is_string()) change(role, name.get_ref<std::string&>());
-    }
-  }
+  visit_names(operation, [&change](Role role, Json& name) { change(role, name.get_ref<std::string&>()); });
 }
 
 Names names_in(const Json& operation) {
   Names names;
-  Json copy = operation;
-  change_names(copy, [&names](Role role, std::string& name) { (names.*role).push_back(std::move(name)); });
+  visit_names(operation, [&names](Role role, const Json& name) { (names.*role).push_back(name); });
   return names;
 }
 

@@ -23,6 +23,7 @@ std::string without_quoted_parts(std::string_view text) {
     if (end == std::string_view::npos) {
       rest += text[i];
     } else {
+      rest += "_";
       i = end;
     }
   }

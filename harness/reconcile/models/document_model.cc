@@ -34,6 +34,8 @@ constexpr std::array kShapes = {"0",
                                 R"({"a":0,"b":0})",
                                 R"([{"a":0}])",
                                 R"({"a":[0]})"};
+constexpr std::array<size_t, 3> kShapesWithMaps = {4, 9, 10};
+constexpr std::array<size_t, 5> kShapesWithSequences = {5, 6, 7, 8, 11};
 constexpr size_t kMaxDepth = 4;  // only numbers are written this deep
 constexpr size_t kMaxParts = 2000;
 
@@ -116,7 +118,24 @@ class DocumentModel : public EditModel {
     Json path = Json::array();
     std::vector<Json> paths;
     list_containers(shown, path, paths);
-    path = below(3) == 0 && std::ranges::count(paths, cursor_) > 0 ? cursor_ : paths[below(paths.size())];
+    // Edits conflict most if all replicas work on the same part, while one of them removes it.
+    const bool is_aimed = step.aim != Step::Aim::kAnywhere, wants_map = step.aim == Step::Aim::kMap;
+    const auto part = std::find_if(paths.begin() + 1, paths.end(),
+                                   [&](Json& each) { return follow(each, shown)->is_object() == wants_map; });
+    if (is_aimed && part == paths.end()) {
+      const size_t shape = wants_map ? kShapesWithMaps[below(kShapesWithMaps.size())]
+                                     : kShapesWithSequences[below(kShapesWithSequences.size())];
+      return {{"op", "set"}, {"path", Json::array({keys_[below(keys_.size())]})}, {"shape", shape}};
+    }
+    path = is_aimed ? *part : paths[below(paths.size())];
+    if (step.around && !path.empty()) {
+      while (path.size() > 1 && below(3) == 0) path.erase(path.size() - 1);
+      if (below(3) == 0) return {{"op", "set"}, {"path", path}, {"shape", below(kShapes.size())}};
+      if (path.back().is_string()) return {{"op", "remove"}, {"path", path}};
+      const Json index = path.back();
+      path.erase(path.size() - 1);
+      return {{"op", "delete"}, {"path", path}, {"index", index}};
+    }
     const Json& container = *follow(path, shown);
     const size_t size = length_of(container);
     const bool removes = step.what == Step::Do::kRemove && size > 0;
@@ -132,7 +151,7 @@ class DocumentModel : public EditModel {
     }
     return {{"op", removes ? "delete" : "insert"},
             {"path", path},
-            {"index", below(4) == 0 ? size : below(size + 1)},
+            {"index", below(2) == 0 ? cursor_ : below(size + 1)},
             {"length", step.count > 1 || below(2) == 0 ? 1 : 1 + below(3)},
             {"shape", step.count > 1 ? 0 : shape},
             {"bytes", step.names ? 1 + below(4) : 1}};
@@ -249,14 +268,16 @@ class DocumentModel : public EditModel {
   // Makes the edit in plain JSON. The sentence lacks its subject.
   Edit change(const Json& operation, Json& shown) {
     const Json& path = operation["path"];
-    cursor_ = operation.contains("index") ? path : Json(path.begin(), path.end() - 1);
+    const Json outer_path = operation.contains("index") ? path : Json(path.begin(), path.end() - 1);
     const auto inside = [](Json& outer, const Json& part) -> Json& {
       return part.is_string() ? outer[part.get<std::string>()] : outer[part.get<size_t>()];
     };
     Json* container = &shown;
-    for (const Json& part : cursor_) container = &inside(*container, part);
+    for (const Json& part : outer_path) container = &inside(*container, part);
     Json request = {{"op", operation["op"]}, {"path", path}};
     const std::string place = printed_path(path);
+
+    if (is(operation, "insert")) cursor_ = operation["index"].get<size_t>() + operation["length"].get<size_t>();
     if (is(operation, "remove")) {
       container->erase(path.back().get<std::string>());
       return {std::move(request), "removes " + place};
@@ -264,6 +285,7 @@ class DocumentModel : public EditModel {
     if (is(operation, "set")) {
       const Json& value = request["value"] = inside(*container, path.back()) =
           new_value(shape_number(operation["shape"]));
+
       std::string sentence = fmt::format("sets {} to {}", place, abbreviated(value.dump()));
       return {std::move(request), std::move(sentence)};
     }
@@ -314,7 +336,7 @@ class DocumentModel : public EditModel {
   const Json nothing_ = Json::object();
   size_t room_;  // for further values and characters
   size_t updates_ = 0, numbers_ = 0, characters_ = 0;
-  Json cursor_;  // the path of the container that was edited last
+  size_t cursor_ = 0;  // the end of the last insert
   std::map<std::string, Stacks> stacks_;
   bool joins_ = false;
   Updates latest_;  // what the author of the latest update knew after it

@@ -16,6 +16,14 @@ bool is_addition(const Json& operation) {
   return op == "add" || op == "enable";
 }
 
+// A list of pairs in braces would first allocate an array for each pair.
+Json on_item(const char* op, const std::string& item) {
+  Json operation;
+  operation["op"] = op;
+  operation["item"] = item;
+  return operation;
+}
+
 bool supersedes_with(Bias bias, const Json& later) {
   return bias == Bias::kRemoveWins || (bias == Bias::kAddWins && !is_addition(later));
 }
@@ -63,14 +71,14 @@ class SetModel : public Model {
   }
   std::vector<Json> updates(const Json& /*shown*/, const Names& names) const override {
     std::vector<Json> all;
-    for (const std::string& item : names.items) all.push_back({{"op", "add"}, {"item", item}});
+    for (const std::string& item : names.items) all.push_back(on_item("add", item));
     return all;
   }
   // Only items that the replica shows are removed, because some libraries refuse to remove others.
   std::vector<Json> removals(const Json& shown, const Names& names) const override {
     std::vector<Json> all;
     if (bias_ == Bias::kGrowOnly) return all;
-    for (const std::string& item : names_shown(shown, names.items)) all.push_back({{"op", "remove"}, {"item", item}});
+    for (const std::string& item : names_shown(shown, names.items)) all.push_back(on_item("remove", item));
     return all;
   }
   void complete(Json& operation, const Author& author) const override {

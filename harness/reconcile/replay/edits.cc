@@ -58,6 +58,7 @@ bool Replay::add_edits(const Step& step, Json& shown, Json& requests) {
     add_update(state, {operation, saw, {}});
     requests.emplace_back(std::move(made.request))["actor"] = state.name;
     is_predicted &= made.is_predicted;
+    if (step.names) coverage_.awkward_names += !other_than(plain_, names_in(operation)).empty();
     coverage_.undos += is_undo_or_redo(operation);
     sentences.push_back(std::move(made.sentence));
     operation = std::ssize(sentences) < step.count && !is_undo_or_redo(operation)

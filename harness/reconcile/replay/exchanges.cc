@@ -73,8 +73,11 @@ bool Replay::deliver(const Step& step) {
   if (step.source == 0) {
     const auto options =
         deliverable(replica, rules_.deltas == Deltas::kAny && step.choice % kOneInSoManyIsRepeated == 0);
-    if (!options.empty()) apply(step.replica, deltas_[options[step.choice / kOneInSoManyIsRepeated % options.size()]]);
-    return !options.empty();
+    if (options.empty()) return false;
+    // Half of the deliveries take the newest delta, which is the most likely to be early.
+    const size_t choice = step.choice / kOneInSoManyIsRepeated;
+    apply(step.replica, deltas_[choice % 2 == 0 ? options.back() : options[choice / 2 % options.size()]]);
+    return true;
   }
   for (const bool repeated : {false, true}) {
     for (const size_t index : deliverable(replica, repeated)) {
@@ -89,7 +92,11 @@ bool Replay::deliver(const Step& step) {
 // Delivers the deltas that the replica lacks. `step.choice` decides whether the oldest or the newest deliverable
 // delta comes first.
 void Replay::catch_up(const Step& step) {
-  for (std::vector<size_t> lacking; !(lacking = deliverable(at(step.replica), false)).empty();) {
+  const Updates left_out = step.what == Do::kOvertake ? at(step.other).state.known : Updates();
+  for (;;) {
+    std::vector<size_t> lacking = deliverable(at(step.replica), false);
+    std::erase_if(lacking, [&](size_t index) { return left_out[deltas_[index].what.first_update]; });
+    if (lacking.empty()) return;
     apply(step.replica, deltas_[step.choice % 2 == 0 ? lacking.front() : lacking.back()]);
   }
 }

@@ -106,6 +106,7 @@ bool Replay::take(const Step& step) {
     case Do::kDeliver:
       return deliver(step);
     case Do::kCatchUp:
+    case Do::kOvertake:
       catch_up(step);
       return true;
     case Do::kPersist:

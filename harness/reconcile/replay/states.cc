@@ -38,6 +38,7 @@ States::States(Reconciler& reconciler, const Rules& rules)
 std::vector<Known> States::known(const Updates& updates) const {
   Updates superseded;
   std::vector<Known> all;
+  all.reserve(updates_.size());
   for (size_t i = 0; i < updates_.size(); ++i) {
     if (!updates[i]) continue;
     superseded |= updates_[i].supersedes;
@@ -48,11 +49,16 @@ std::vector<Known> States::known(const Updates& updates) const {
 }
 
 bool States::has_gaps(const Updates& known) const {
-  if (rules_.deltas != Deltas::kAny) return false;
-  for (size_t i = 0; i < updates_.size(); ++i) {
-    if (known[i] && (causes_[i] & ~known).any()) return true;
+  return rules_.deltas == Deltas::kAny && (causes_of(known) & ~known).any();
+}
+
+// The causes of an update include those of its causes, so most updates add nothing to those of the later ones.
+Updates States::causes_of(const Updates& updates) const {
+  Updates causes;
+  for (size_t i = updates_.size(); i-- > 0;) {
+    if (updates[i] && !causes[i]) causes |= causes_[i];
   }
-  return false;
+  return causes;
 }
 
 Updates States::seen_by_all_but(const Updates& known) const {
@@ -168,9 +174,8 @@ bool States::ignores_second_write(const Json& write, const Json& other) {
 
 size_t States::add(const Updates& known, Update update) {
   const size_t number = updates_.size();
-  Updates causes = known;
+  const Updates causes = known | causes_of(known);
   for (size_t i = 0; i < number; ++i) {
-    if (known[i]) causes |= causes_[i];
     update.supersedes[i] = update.saw[i] && model_->supersedes(update.operation, updates_[i].operation);
   }
   uncertain_[number] = has_gaps(known) || has_gaps(update.saw) || (update.saw & uncertain_).any();
@@ -267,7 +272,9 @@ std::optional<EditModel::Objection> States::objection_to(const State& state, con
 void States::check_against_model(const State& state) {
   const Reading& reading = read(state);
   if ((state.known & uncertain_).any()) return;
-  if (const auto objection = objection_to(state, reading.value)) {
+  const auto before = seen_.find(state.known);
+  const bool has_passed = before != seen_.end() && before->second.reading->value == reading.value;
+  if (const auto objection = has_passed ? std::nullopt : objection_to(state, reading.value)) {
     throw Failure{.cause = Cause::kWrongValue,
                   .text = one_merge_per_line(state.name) + " " + objection->text,
                   .symptom = objection->symptom,

@@ -88,6 +88,7 @@ class States {
                   std::string_view argument = {});
   Answer ask(const Request& request, const State& state);
   Updated change(const State& state, const Request& request, const Updates& added, bool has_delta = false);
+  Updates causes_of(const Updates& updates) const;
   void set_times(Update& update);
   std::optional<EditModel::Objection> objection_to(const State& state, const Json& shown);
   // Call check_against_model() and check_convergence() only for states that lack no causally earlier update (see

@@ -46,11 +46,10 @@ class Generator {
   std::vector<Step> run() {
     choose_rates();
     add_beginning();
+    has_begun_ = true;
     if (id_.large) add_growth();
     for (int left = length(); left > 0; --left) add_step();
-    if (uses_deltas_) {
-      for (int i = 0; i < 2; ++i) push(a_step(Do::kCatchUp));
-    }
+    if (uses_deltas_) add_ending();
     if (!is_plain_ && has_times(rules_.kind) && chance(50)) add_clocks();
     return std::move(steps_);
   }
@@ -82,6 +81,7 @@ class Generator {
     weight(Do::kDeliver) = uses_deltas_ ? between(1, 5) : 0;
     weight(Do::kCatchUp) = uses_deltas_ ? between(0, 2) : 0;
     weight(Do::kCrash) = weight(Do::kPersist) = new_actors_ > 0 && chance(id_.large ? 20 : 50) ? 1 : 0;
+    if (uses_deltas_ && rules_.deltas == Deltas::kAny) overtaken_ = one_of({0, 30});
     if (!is_plain_ && !id_.large) choose_unusual_input();
     // Awkward names matter most where several of them meet.
     choices_ = names_ ? one_of<uint32_t>({1, kAnyChoice, kAnyChoice, kAnyChoice, kAnyChoice})
@@ -90,6 +90,9 @@ class Generator {
       choices_ = kAnyChoice;
       bursts_ = one_of({0, 30, 70});
       transactions_ = one_of({0, 60, 90});
+      aimed_ = one_of({0, 70, 100, 100});
+      around_ = drawing_.removals ? one_of({10, 30}) : 0;
+      aim_ = one_of({Step::Aim::kSequence, Step::Aim::kSequence, Step::Aim::kMap});
       if (series_ == 0) series_ = one_of({0, 10, 40});
     }
     if (rules_.features.undo) undos_ = one_of({0, 0, 20, 50});
@@ -141,7 +144,7 @@ class Generator {
       for (int i = 1; i < std::min(rules_.replicas, 3); ++i)
         push({.what = Do::kRestart, .replica = (busiest_ + i) % rules_.replicas, .actor = (busiest_ + 1) * 10 + i % 2});
     }
-    if (has_edits(rules_.kind) && chance(50)) {  // people start from a shared document
+    if (has_edits(rules_.kind) && chance(rules_.kind == "document" ? 80 : 50)) {  // people start from a shared document
       if (rules_.kind == "document") {
         for (int left = between(1, 4); left > 0; --left) push_update({.choice = any_choice()});
       } else {
@@ -150,6 +153,16 @@ class Generator {
       exchange_all();
     } else if (rules_.features.live && chance(50)) {
       exchange_all();
+    }
+  }
+
+  // Deltas that came too early wait for the missing ones, or for a state that has those.
+  void add_ending() {
+    if (rules_.deltas == Deltas::kAny && rules_.merges && chance(50)) {
+      overtaken_ = 100;
+      for (int i = 0; i < 2; ++i) push(a_step(Do::kMerge));
+    } else {
+      for (int i = 0; i < 2; ++i) push(a_step(Do::kCatchUp));
     }
   }
 
@@ -274,6 +287,8 @@ class Generator {
     step.count = std::max(1, std::min(step.count, room_ - kReserve));
     if (room_ == 0) return;
     room_ -= step.count;
+    if (chance(aimed_)) step.aim = aim_;
+    step.around = step.replica == busiest_ && has_begun_ && step.count == 1 && chance(around_);
     added_ += step.what == Do::kUpdate ? step.count : 0;
     push(std::move(step));
   }
@@ -286,6 +301,13 @@ class Generator {
     if (may_interrupt && chance(saves_)) steps_.push_back({.what = Do::kPersist, .replica = step.replica});
     if (may_interrupt && chance(reloads_))
       steps_.push_back({.what = Do::kReload, .replica = step.replica, .unread = chance(unread_)});
+    if (step.what == Do::kMerge && chance(overtaken_)) {
+      steps_.push_back({.what = Do::kOvertake,
+                        .replica = step.replica,
+                        .other = step.other,
+                        .choice = any_choice(),
+                        .unread = chance(unread_)});
+    }
     if (step.what == Do::kMerge && chance(syncs_)) step.what = Do::kSync;
     step.unread = chance(unread_);
     steps_.push_back(std::move(step));
@@ -321,13 +343,15 @@ class Generator {
   uint32_t choices_ = kAnyChoice;  // updates use only the first so many of the possible operations
   int max_series_ = 4, vary_ = 0;
   int busiest_ = 0, away_ = -1;  // the replica that is away neither sends nor receives a state, and gets no delta
-  bool uses_deltas_ = false;
+  Step::Aim aim_ = Step::Aim::kAnywhere;
+  bool has_begun_ = false, uses_deltas_ = false;
   bool turnover_ = false, forgets_ = false;  // see add_visit()
   // Percentages of the updates: made at the busiest replica, read for by their client, being a series, followed by
-  // another edit, in a transaction with the edit before, and undone.
-  int focus_ = 0, reads_first_ = 50, series_ = 0, bursts_ = 0, transactions_ = 0, undos_ = 0;
-  // Percentages of all steps, and for `syncs_` of the merges.
-  int saves_ = 0, reloads_ = 0, unread_ = 0, collections_ = 0, syncs_ = 0;
+  // another edit, in a transaction with the edit before, undone, aimed at one part of a document, and (at the busiest
+  // replica) removing that part.
+  int focus_ = 0, reads_first_ = 50, series_ = 0, bursts_ = 0, transactions_ = 0, undos_ = 0, aimed_ = 0, around_ = 0;
+  // Percentages of all steps, and for the last two of the merges.
+  int saves_ = 0, reloads_ = 0, unread_ = 0, collections_ = 0, syncs_ = 0, overtaken_ = 0;
 };
 
 }  // namespace

@@ -47,8 +47,9 @@ TEST(ReconcileLibrary, EachSymptomIsOneShrunkFindingWithoutAdvice) {
   EXPECT_EQ(result.status, Status::kInvalid);
   EXPECT_THAT(names_of(result), testing::IsSupersetOf({"add-wins-set: exception: no room for item",
                                                        "add-wins-set: missing value after an update"}));
-  EXPECT_THAT(result.text, AllOf(HasSubstr("3.  milk is added at r1\nthen r1 must show {milk}, but it shows {}"),
-                                 HasSubstr("throws: no room for item 17"), Not(HasSubstr("passes this history"))));
+  EXPECT_THAT(result.text,
+              AllOf(HasSubstr("3.  milk is added at r1\n      shows {}\nthen r1 must show {milk}, but it shows {}"),
+                    HasSubstr("throws: no room for item 17"), Not(HasSubstr("passes this history"))));
   EXPECT_THAT(reconciles(set_with_two_bugs(), kQuick).message(), HasSubstr("must show {milk}"));
 }
 

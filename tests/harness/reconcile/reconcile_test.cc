@@ -191,7 +191,7 @@ TEST(ReconcileText, AStarStandsForAnyText) {
 
 TEST(ReconcileText, ASignatureLacksWhatDiffersBetweenFailures) {
   EXPECT_EQ(stable_words("/src/set.cc:17: KeyError at 0x7f00: 'milk' isn't there."),
-            "set.cc:: KeyError at isn't there");
+            "set.cc:: KeyError at _ isn't there");
 }
 
 TEST(ReconcileLimits, WhatIsWrongWithThemIsSaid) {
