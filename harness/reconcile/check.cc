@@ -43,7 +43,7 @@ tl::expected<Report, std::string> search_for(Reconciler& reconciler, const Optio
   if (selection->searches.size() != 1) return tl::unexpected<std::string>("the description must have exactly one kind");
   SearchOptions how{.known = options.known};
   how.shrinking = options.shrink_time.value_or(params.disableShrinking ? std::chrono::milliseconds(0) : how.shrinking);
-  if (options.first_only) how.max_repeats = 1;
+  if (options.first_only) how.max_failures = 1;
   Report report = search(reconciler, selection->searches[0], drawing, how);
   for (Finding& finding : report.findings) {
     if (!options.seed) finding.again = fmt::format("RC_PARAMS=seed={}", drawing.seed);

@@ -145,8 +145,8 @@ class ReconcileCommand {
     options_ = {.shrinking = *shrink_time, .known = *known, .wants_contexts = flags_.contexts, .stop = [this] {
                   return stopped();
                 }};
-    if (!flags_.time_limit.empty()) options_.max_repeats = 0;
-    if (flags_.first_only) options_.max_repeats = 1;
+    if (!flags_.time_limit.empty()) options_.max_failures = 0;
+    if (flags_.first_only) options_.max_failures = 1;
     end_ = deadline_ = Clock::now() + *limit;
 
     const std::vector<std::string> argv = words_of(flags_.reconciler);

@@ -62,7 +62,7 @@ class Suspicions {
     if (rules_.kind == "map:lww-register" && any([](const Json& op) { return op["op"] == "delete"; }))
       add("if timestamps decide between a delete and a write. If that is intended, use --kind lww-map.").kind =
           "lww-map";
-    if (!any([](const Json& op) { return op.contains("bytes"); })) return;
+    if (rules_.kind != "text" && rules_.kind != "document") return;
     using enum Features::TextUnit;
     for (const auto& [unit, name] : {std::pair(kCodePoints, "code-points"), {kUtf16, "utf-16"}, {kUtf8, "utf-8"}}) {
       if (unit == rules_.features.text_unit) continue;
@@ -89,6 +89,7 @@ class Suspicions {
     }
     // Shrinking has found that a tenth of the time is not enough.
     if (clock >= 10 * kLeastTime) add_limit({{"max_time", clock / 10}});
+    if (clock / 10 > INT32_MAX) add_limit({{"max_time", INT32_MAX}});
     if (std::ranges::any_of(smallest_.steps, [](const TakenStep& taken) { return taken.step.actor > 0; }))
       add_limit({{"max_actor_number", 9}});
     if (!has_series) return add_names(other_than(plain_names(rules_.limits), names));

@@ -40,10 +40,10 @@ class Search {
       if (in_process_.size() > kMaxEarlier) in_process_.pop_front();
       if (outcome.failure) examine(std::move(outcome));
     }
-    if (has_enough() && options_.max_repeats > 1 && report_.tried < report_.wanted) {
-      report_.note += fmt::format(
-          "{}The search ended early, because one finding had come {} times. To search past it, list it as known.",
-          report_.note.empty() ? "" : " ", options_.max_repeats);
+    if (has_enough() && options_.max_failures > 1 && report_.tried < report_.wanted) {
+      report_.note +=
+          fmt::format("{}The search ended early, after {} failures. To search past these findings, list them as known.",
+                      report_.note.empty() ? "" : " ", options_.max_failures);
     }
     return std::move(report_);
   }
@@ -57,9 +57,9 @@ class Search {
   const Rules& rules() const { return report_.rules; }
 
   bool has_enough() const {
-    return options_.max_repeats > 0 && std::ranges::any_of(report_.findings, [this](const Finding& each) {
-             return !each.known && each.histories >= options_.max_repeats;
-           });
+    int failures = 0;
+    for (const Finding& each : report_.findings) failures += each.known ? 0 : each.histories;
+    return options_.max_failures > 0 && failures >= options_.max_failures;
   }
 
   void restart(Reconciler::Manner manner) {

@@ -12,8 +12,8 @@ namespace harness::reconcile {
 struct SearchOptions {
   std::chrono::milliseconds shrinking = std::chrono::seconds(10);  // for each finding
   std::vector<std::string> known = {};                             // names of findings, in which * stands for any text
-  // The search ends when this many histories have had one finding that is not known. 0: it goes on.
-  int max_repeats = 100;
+  // The search ends when this many histories have had findings that are not known. 0: it goes on.
+  int max_failures = 100;
   bool wants_contexts = false;  // the user chose contexts, and needs no advice against them
   // Called after each history; true ends the search. The history that just ran is then ignored, because its last
   // request may have been cancelled.

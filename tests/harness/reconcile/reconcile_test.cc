@@ -160,7 +160,7 @@ TEST(ReconcileReplay, TellsWhatAnAuthorHadBeenShown) {
 TEST(ReconcileSearch, ShrinksToTheFirstReplicasAndTheSimplestOperation) {
   Overwriter overwriter;
   for (uint64_t seed = 1; seed <= 10; ++seed) {
-    EXPECT_EQ(story_of(search(overwriter, {.kind = "cart"}, {.histories = 1, .seed = seed}, {.max_repeats = 1})
+    EXPECT_EQ(story_of(search(overwriter, {.kind = "cart"}, {.histories = 1, .seed = seed}, {.max_failures = 1})
                            .findings.at(0)
                            .smallest),
               "milk is added at r1 with tag r1:1\n"
