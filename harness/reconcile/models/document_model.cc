@@ -209,7 +209,9 @@ class DocumentModel : public EditModel {
       step_between(undoes ? stacks.done : stacks.undone, undoes ? stacks.undone : stacks.done, shown);
       return {operation, actor + (undoes ? " undoes an edit" : " redoes an edit"), false};
     }
-    if (!std::exchange(joins_, false) && features_.undo) stacks.done.push_back(shown);
+    if (features_.undo && !joins_) stacks.done.push_back({shown});
+    if (features_.undo && joins_) stacks.done.back().is_transaction = true;
+    joins_ = took_back_transaction_ = false;
     stacks.undone.clear();
     Edit edit = change(operation, shown);
     edit.sentence.insert(0, actor + " ");
@@ -222,26 +224,33 @@ class DocumentModel : public EditModel {
   std::optional<Objection> check(const Updates& known, const Json& shown, const std::string& /*reader*/) override {
     const Json& expected = known.none() ? nothing_ : expected_;
     if ((known.any() && known != latest_) || expected.is_null() || expected == shown) return std::nullopt;
-    return instead_of(expected, shown);
+    Objection objection = instead_of(expected, shown);
+    if (took_back_transaction_) objection.symptom += " for a transaction";
+    return objection;
   }
 
  private:
   // The values to which an actor's undos and redos lead, the next one last. They hold while it receives nothing.
+  struct Target {
+    Json value;
+    bool is_transaction = false;
+  };
   struct Stacks {
     Updates known;
-    std::vector<Json> done, undone;
+    std::vector<Target> done, undone;
   };
 
   // Libraries differ on whether an edit without a visible effect counts, so nothing is expected beyond one.
-  void step_between(std::vector<Json>& from, std::vector<Json>& to, const Json& shown) {
-    expected_ = from.empty() || from.back() == shown ? Json() : from.back();
+  void step_between(std::vector<Target>& from, std::vector<Target>& to, const Json& shown) {
+    expected_ = from.empty() || from.back().value == shown ? Json() : from.back().value;
     if (expected_.is_null()) {
       from.clear();
       to.clear();
       return;
     }
+    took_back_transaction_ = from.back().is_transaction;
     from.pop_back();
-    to.push_back(shown);
+    to.push_back({shown, took_back_transaction_});
   }
 
   std::string new_text(size_t length, size_t bytes) {
@@ -338,7 +347,7 @@ class DocumentModel : public EditModel {
   size_t updates_ = 0, numbers_ = 0, characters_ = 0;
   size_t cursor_ = 0;  // the end of the last insert
   std::map<std::string, Stacks> stacks_;
-  bool joins_ = false;
+  bool joins_ = false, took_back_transaction_ = false;
   Updates latest_;  // what the author of the latest update knew after it
 
   Json expected_;  // what it must show then; null: anything

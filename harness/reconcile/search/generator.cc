@@ -74,7 +74,7 @@ class Generator {
     // Each delta of a series costs a request.
     uses_deltas_ = several && rules_.deltas != Deltas::kNone && (!id_.large || !rules_.merges || chance(33));
     busiest_ = below(rules_.replicas);
-    weight(Do::kUpdate) = between(1, 6);
+    weight(Do::kUpdate) = between(1, 6) + (rules_.state_limit > 0 ? 4 : 0);
     weight(Do::kRemove) = drawing_.removals ? between(1, 6) : 0;
     weight(Do::kRead) = rules_.local ? 0 : between(1, 3);
     weight(Do::kMerge) = several && rules_.merges ? between(uses_deltas_ ? 0 : 2, 8) : 0;
@@ -83,6 +83,9 @@ class Generator {
     weight(Do::kCrash) = weight(Do::kPersist) = new_actors_ > 0 && chance(id_.large ? 20 : 50) ? 1 : 0;
     if (uses_deltas_ && rules_.deltas == Deltas::kAny) overtaken_ = one_of({0, 30});
     if (!is_plain_ && !id_.large) choose_unusual_input();
+    // In a text, any names stand for wide characters, which are too common to wait for the later histories.
+    if (is_plain_ && rules_.kind == "text" && chance(25))
+      names_ = std::make_shared<const Names>(plain_names(rules_.limits));
     // Awkward names matter most where several of them meet.
     choices_ = names_ ? one_of<uint32_t>({1, kAnyChoice, kAnyChoice, kAnyChoice, kAnyChoice})
                       : one_of<uint32_t>({1, 1, 2, kAnyChoice, kAnyChoice});

@@ -292,7 +292,7 @@ class Shrinker {
       if (rules_.kind == "tree" && is_series(best_.steps[i].step))
         attempt([&](auto& steps) { keep_used_nodes(steps, i); });
       if (rules_.kind == "document") simplify_path(i);
-      if (rules_.kind == "text") widen_characters(i);
+
       for (const char* field : {"length", "index", "bytes", "shape", "parent", "node"}) {
         const auto number = [&] {
           return i < length() && best_.steps[i].step.updates() ? best_.steps[i].step.operation.value(field, 0) : 0;
@@ -305,16 +305,6 @@ class Shrinker {
           attempt([&](auto& steps) { steps[i].operation[field] = shape; });
       }
     }
-  }
-
-  // A long text has wide characters because the narrow ones are used up. One wide character may do as well.
-  void widen_characters(size_t index) {
-    const Step was = best_.steps[index].step;
-    if (was.what != Step::Do::kUpdate || was.count * was.operation.value("length", 0) <= kShortSeries + 1) return;
-    attempt([&](auto& steps) {
-      steps[index].count = 1;
-      steps[index].operation.update({{"length", 1}, {"bytes", 2}});
-    });
   }
 
   // Tries to move what an edit of a document works on nearer to the root: all paths that begin alike lose one part.

@@ -2,7 +2,8 @@
 """Searches old versions of CRDT libraries for their published bugs: bugs.py [NAME…], after a build.
 
 A bug counts as found if a history fails within a minute of processor time, and the version with the fix passes that same
-history. If it does not, that finding is another bug: it is listed as known, and the search goes on with the next seed.
+history. If it does not, that finding is another bug: the search goes on with the next seed. A name that has
+come three times in that way is listed as known.
 """
 
 import json
@@ -75,8 +76,9 @@ def measure(name: str, store: str) -> str:
     seconds = 0.0
     while seconds < 60:
         seed += 1
-        known.write_text("".join(f"{other}\n" for other in others))
+        known.write_text("".join(f"{other}\n" for other in others if others.count(other) >= 3))
         search = [*bug.flags.split(), "--first-only", "--known", str(known), "--seed", str(seed), "--timeout", "3s"]
+        search += ["--shrink-time", "3s"]
         began = processor_seconds()
         found = reconcile(broken, store, *search, "--time-limit", f"{61 - int(seconds)}s", "--histories", "1000000")
         seconds += processor_seconds() - began
@@ -87,14 +89,14 @@ def measure(name: str, store: str) -> str:
         if reconcile(fixed, store, "--replay", failure["file"], "--timeout", "3s")["valid"] is not True:
             others.append(failure["name"])
             continue
-        control = reconcile(fixed, store, *search, "--histories", str(max(200, found["tried"])), "--shrink-time", "0s")
+        control = reconcile(fixed, store, *search, "--histories", str(max(200, found["tried"])))
         return (
-            f"found after {tried} histories, in {seconds:.0f} s of processor time with shrinking; other findings: {others}; "
+            f"found after {tried} histories, in {seconds:.0f} s of processor time with shrinking; other findings: {sorted(set(others))}; "
             f"a search of {bug.fixed} finds {control['failure']['name'] if control['failure'] else 'nothing else'} "
             f"in {control['tried']} histories\n"
             + "".join(f"    {line[:200]}\n" for line in [failure["name"], *found["wrong"].splitlines()])
         )
-    return f"missed in {tried} histories; other findings: {others}"
+    return f"missed in {tried} histories; other findings: {sorted(set(others))}"
 
 
 if __name__ == "__main__":
