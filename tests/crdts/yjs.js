@@ -18,7 +18,11 @@ const LOCAL = "local"; // the origin of the transactions that can be undone
 function shared(value) {
   if (typeof value === "number") return value;
   if (typeof value === "string") return new Y.Text(value);
-  if (!Array.isArray(value)) return new Y.Map(Object.entries(value).map(([key, inner]) => [key, shared(inner)]));
+  if (!Array.isArray(value)) {
+    const map = new Y.Map();
+    for (const [key, inner] of Object.entries(value)) map.set(key, shared(inner));
+    return map;
+  }
   const list = new Y.Array();
   list.insert(0, value.map(shared));
   return list;

@@ -31,7 +31,7 @@ class MapModel : public Model {
     return map;
   }
 
-  // Returns the map that the replica must show. A key must be absent if all its updates are superseded. A key that
+  // Returns the map that the replica must show. A key must be absent if deletes have undone all its updates. A key that
   // still has updates but an empty value may be shown or hidden, because CRDT libraries differ on this.
   Json expected(const std::vector<Known>& known, const Json& shown) const override {
     std::map<std::string, std::vector<Known>> by_key;
@@ -40,7 +40,8 @@ class MapModel : public Model {
     }
     Json map = Json::object();
     for (const auto& [key, below] : by_key) {
-      if (std::none_of(below.begin(), below.end(), [](const Known& each) { return each.live; })) continue;
+      if (std::ranges::none_of(below, &Known::live) && !(shown.contains(key) && escaped_deletes(below, known)))
+        continue;
       Json value = values_->expected(below, shown.value(key, values_->empty()));
       if (value != values_->empty() || (own_deletes_ && shown.contains(key))) map[key] = std::move(value);
     }
@@ -87,6 +88,19 @@ class MapModel : public Model {
   }
 
  private:
+  // With contexts, a delete may have seen a removal, but not the addition that this removal undid. No delete has then
+  // undone that addition.
+  bool escaped_deletes(const std::vector<Known>& below, const std::vector<Known>& known) const {
+    Updates deleted, removed;
+    for (const Known& each : known) {
+      if (deletes_here(each.update->operation)) deleted |= each.update->supersedes;
+    }
+    for (const Known& each : below) {
+      if (deleted[each.number]) removed |= each.update->supersedes;
+    }
+    return std::ranges::any_of(below, [&](const Known& each) { return removed[each.number] && !deleted[each.number]; });
+  }
+
   static Json under(const std::string& key, Json operation) {
     Json& path = operation.emplace("path", Json::array()).first.value();
     path.insert(path.begin(), key);

@@ -36,13 +36,17 @@ BUGS = {
     "automerge-258": Bug("0.14.0", "0.14.1", "--kind list --deltas any"),
     "automerge-579": Bug("2.0.2", "2.0.3", "--kind register"),
     "loro-635": Bug("1.3.2", "1.3.3", "--kind tree"),
+    "loro-570": Bug("1.1.3", "1.1.4", "--kind document"),
     "yjs-417": Bug("13.6.7", "13.6.8", "--kind document"),
     "yjs-447": Bug("13.5.40", "13.5.41", "--kind document", "undo"),
-    # These were chosen by the titles of their fixes, after the generator and the wrappers were finished.
+    # These were chosen by the titles of their fixes, and the generator was not tuned on them.
     "automerge-496": Bug("2.0.1-alpha.4", "2.0.1-alpha.5", "--kind list"),
     "automerge-ac01930": Bug("2.1.13", "2.2.0", "--kind list"),
-    "loro-570": Bug("1.1.3", "1.1.4", "--kind text"),
     "loro-626": Bug("1.3.1", "1.3.2", "--kind counter"),
+    "yjs-241": Bug("13.3.2", "13.4.0", "--kind document --deltas causal", "undo"),
+    "loro-618": Bug("1.3.0", "1.3.1", "--kind document"),
+    "loro-740": Bug("1.5.6", "1.5.7", "--kind tree"),
+    "loro-805": Bug("1.7.1", "1.7.2", "--kind document"),
 }
 
 

@@ -66,6 +66,7 @@ def limited(bug: str, kind: str, limit: str) -> Row:
 
 SMALL = """--histories 120 --limits '{"max_items":30}'"""
 SAVED = shlex.quote(str(Path(__file__).resolve().with_name("saved-by-0.4.0.json")))
+EMPTIED = shlex.quote(str(Path(__file__).resolve().with_name("emptied-key.json")))
 FEW = "--histories 100"
 SET, SETS = "--kind add-wins-set", "--kind map:add-wins-set"
 MAPS = "map:counter,map:add-wins-set,map:remove-wins-set,map:two-phase-set,map:lww-register,map:disable-wins-flag"
@@ -158,7 +159,7 @@ ROWS = {
     "Limits.Flag": Row("careless.py inherits", f"""{FEW} --limits '{{"reserved":["__proto__","constructor"]}}'"""),
     "Sizes.Right": Row("tombstones.py", FEW, says=["garbage collections"]),
     "Sizes.Siblings": long(tombstones("ten-siblings", "mv-register", 32, "v11 is written")),
-    "Sizes.SimilarActors": long(tombstones("no-separator", "mv-register", 3, "it is now r11", "max_actor_number")),
+    "Sizes.SimilarActors": long(tombstones("no-separator", "mv-register", 3, "restarts, and loses nothing", "max_actor_number")),
     "Sizes.Gaps": tombstones("tombstones-expire", "lww-map", 3, "with time 1 ", "max_time"),
     "Sizes.Times": tombstones("time-in-32-bits", "lww-map", 2, "max_time"),
     "Sizes.AbsentKey": tombstones("ignores-absent-keys", "lww-map", 3, "key a is deleted at r2"),
@@ -210,6 +211,7 @@ ROWS = {
     "Law.NothingShown": Row("faulty.py shows-nothing", f"{FEW} --kind laws", 2, ["no update changed"]),
     "Law.NoOperations": Row("faulty.py no-operations", f"{FEW} --kind laws", 2, ["no update changed"]),
     "Saved.Version1StillFails": quick(Row("published.py sets in-both-is-kept", f"--replay {SAVED}", 1, ["must show"])),
+    "Saved.ADeleteMaySeeARemovalAlone": quick(Row("published.py sets", f"--replay {EMPTIED}")),
     "Saved.Version1StillPasses": quick(Row("published.py sets", f"--replay {SAVED}")),
     "Help.PointsToLocal": wrong("faulty.py textbook", "--kind values", 2, "add --local"),
     "Help.Throws": quick(wrong("faulty.py throws", "--kind counter", 2, "exited without answering", "RuntimeError")),
