@@ -19,8 +19,6 @@ target_sources(harness_cli PRIVATE
   old_junit.cc
   own_run.cc
   placement.cc
-  reconcile.cc
-  reconcile_report.cc
   run.cc
   run_argument.cc
   schedule_header.cc

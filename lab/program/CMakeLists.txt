@@ -21,5 +21,5 @@ add_harness(harness-lab
   submission.cc
   variant.cc
   work.cc)
-target_link_libraries(harness-lab PRIVATE PkgConfig::tomlplusplus)
+target_link_libraries(harness-lab PRIVATE harness_reconcile_command PkgConfig::tomlplusplus)
 compile_as(cold harness-lab)

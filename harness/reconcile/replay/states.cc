@@ -1,0 +1,346 @@
+#include "harness/reconcile/replay/states.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cassert>
+
+#include "harness/reconcile/base/text.h"
+#include "harness/reconcile/replay/laws.h"
+
+namespace harness::reconcile {
+
+namespace {
+
+using Cause = Failure::Cause;
+
+// The live replica, and its actor, into which a saved state is loaded for one request.
+constexpr const char* kScratch = "r0";
+
+Failure bad_answer(const Answer& answer, const Request& request, const std::string& why) {
+  const std::string text = answer.fields.dump(-1, ' ', false, Json::error_handler_t::replace);
+  return {Cause::kBadAnswer,
+          fmt::format("the program answered {} to {}: {}", abbreviated(text), abbreviated(to_text(request)), why),
+          fmt::format("bad answer to {}", request.op)};
+}
+
+Failure lacking(const char* field, const Answer& answer, const Request& request) {
+  return bad_answer(answer, request, fmt::format("the field \"{}\" is missing", field));
+}
+
+}  // namespace
+
+States::States(Reconciler& reconciler, const Rules& rules)
+    : reconciler_(reconciler), rules_(rules), kind_(*kind_named(rules.kind).value()), model_(make_model(rules)) {
+  reconciler.begin_history();
+}
+
+std::vector<Known> States::known(const Updates& updates) const {
+  Updates superseded;
+  std::vector<Known> all;
+  all.reserve(updates_.size());
+  for (size_t i = 0; i < updates_.size(); ++i) {
+    if (!updates[i]) continue;
+    superseded |= updates_[i].supersedes;
+    all.push_back({i, &updates_[i], true});
+  }
+  for (Known& each : all) each.live = !superseded[each.number];
+  return all;
+}
+
+bool States::has_gaps(const Updates& known) const {
+  return rules_.deltas == Deltas::kAny && (causes_of(known) & ~known).any();
+}
+
+// The causes of an update include those of its causes, so most updates add nothing to those of the later ones.
+Updates States::causes_of(const Updates& updates) const {
+  Updates causes;
+  for (size_t i = updates_.size(); i-- > 0;) {
+    if (updates[i] && !causes[i]) causes |= causes_[i];
+  }
+  return causes;
+}
+
+Updates States::seen_by_all_but(const Updates& known) const {
+  Updates seen = ~Updates();
+  for (size_t i = 0; i < updates_.size(); ++i) {
+    if (!known[i]) seen &= uncertain_[i] ? Updates() : causes_[i];
+  }
+  return seen;
+}
+
+// A saved state of a program with live replicas is loaded first.
+Request States::request(std::string_view op, const State& state, const Json* fields, std::string_view argument) {
+  Request request{.op = op, .kind = rules_.kind, .fields = fields, .argument = argument, .holder = state.name};
+  if (!rules_.features.live) {
+    request.state = state.json;
+  } else if (state.object.empty()) {
+    load(state, kScratch, kScratch);
+    request.replica = kScratch;
+  } else {
+    request.replica = state.object;
+  }
+  return request;
+}
+
+// Throws if there is no answer.
+Answer States::ask(const Request& request, const State& state) {
+  // A request takes twice as long if it carries this many bytes, or if the model must go through this many updates.
+  constexpr size_t kBytes = 512, kUpdates = 64;
+  auto answer = reconciler_.ask(request);
+  work_ +=
+      1 + (answer ? answer->bytes / kBytes : 0) + (updates_.size() < kUpdates ? 0 : state.known.count() / kUpdates);
+  if (answer) return std::move(*answer);
+  const NoAnswer& error = answer.error();
+  throw Failure{.cause = error.timed_out ? Cause::kTimeout : Cause::kBadAnswer,
+                .text = error.reason,
+                .symptom = error.symptom,
+                .remains = error.remains};
+}
+
+// Sends a request that changes the state.
+States::Updated States::change(const State& state, const Request& request, const Updates& added, bool has_delta) {
+  const bool live = rules_.features.live;
+  Answer answer = ask(request, state);
+  if (!live && answer.state.empty()) throw lacking("state", answer, request);
+  if (has_delta && answer.delta.empty()) throw lacking("delta", answer, request);
+  State next{live ? "" : std::move(answer.state),
+             state.known | added,
+             state.name,
+             state.origins,
+             state.object,
+             live ? ++moments_ : 0};
+  if (live && state.object.empty()) {  // the next request may replace the scratch replica
+    next.object = kScratch;
+    read(next);
+    save(next);
+    next.object.clear();
+  }
+  return {std::move(next), has_delta ? std::move(answer.delta) : ""};
+}
+
+State States::save(State& state) {
+  if (state.json.empty()) {
+    const Request saving = request("save", state);
+    Answer answer = ask(saving, state);
+    if (answer.state.empty()) throw lacking("state", answer, saving);
+    state.json = std::move(answer.state);
+  }
+  return {state.json, state.known, state.name, state.origins};
+}
+
+State States::load(State saved, const std::string& object, const std::string& actor) {
+  assert(!saved.json.empty());
+  saved.name = actor;
+  if (EditModel* model = edit_model()) model->reopen(actor);
+  if (!rules_.features.live) return saved;
+  State loaded{"", saved.known, actor, saved.origins, object, ++moments_};
+  const bool is_new = saved.json == "null";
+  const char* op = is_new ? "create" : "load";
+  const Json fields = {{"op", op}, {"actor", actor}};
+  ask(request(op, loaded, &fields, is_new ? std::string_view() : saved.json), loaded);
+  return loaded;
+}
+
+void States::set_times(Update& update) {
+  update.moved_time = update.time = update.operation.value("time", int64_t{0});
+  for (const Known& each : known(update.saw)) {
+    if (update.time > 0) update.moved_time = std::max(update.moved_time, each.update->moved_time + 1);
+  }
+  // A map may have discarded a write that lost by its time, and then has nothing to show when the winner is deleted.
+  // That does not apply to a delete with a time of its own.
+  const auto may_uncover = [](const Update& a, const Update& b) {
+    return b.moved_time > b.time && a.time == 0 && a.operation["op"] == "delete" &&
+           a.operation["path"][0] == b.operation["path"][0];
+  };
+  for (const Known& each : known(~update.saw)) {
+    if (may_uncover(update, *each.update) || may_uncover(*each.update, update)) uncertain_.set(updates_.size());
+  }
+}
+
+bool States::ignores_second_write(const Json& write, const Json& other) {
+  const auto written = [&](const State& state, const Json& value) {
+    Json fields = write;
+    fields["value"] = value;
+    return change(state, request("write", state, &fields), {}).state;
+  };
+  const auto keeps = [&](const Json& first, const Json& second) {
+    const State state = written(load({}, kScratch, write["actor"]), first);
+    const Json& before = read(state).value;
+    return read(written(state, second)).value == before;
+  };
+  return keeps(other, write["value"]) && keeps(write["value"], other);
+}
+
+size_t States::add(const Updates& known, Update update) {
+  const size_t number = updates_.size();
+  const Updates causes = known | causes_of(known);
+  for (size_t i = 0; i < number; ++i) {
+    update.supersedes[i] = update.saw[i] && model_->supersedes(update.operation, updates_[i].operation);
+  }
+  uncertain_[number] = has_gaps(known) || has_gaps(update.saw) || (update.saw & uncertain_).any();
+  if (has_times(rules_.kind)) set_times(update);
+  causes_.push_back(causes);
+  updates_.push_back(std::move(update));
+  return number;
+}
+
+States::Updated States::update(const State& state, const Json& fields, const Updates& added) {
+  const auto& op = fields["op"].get_ref<const std::string&>();
+  return change(state, request(op, state, &fields), added, rules_.deltas != Deltas::kNone);
+}
+
+State States::merge(const State& a, const State& b) {
+  assert(!b.json.empty());
+  State merged{.known = a.known | b.known, .origins = a.origins};
+  if (rules_.features.live) {
+    merged = change(a, request("merge", a, nullptr, b.json), b.known).state;
+  } else {
+    std::string& cached = merges_[a.json + '\n' + b.json];
+    if (cached.empty()) cached = change(a, request("merge", a, nullptr, b.json), b.known).state.json;
+    merged.json = cached;
+  }
+  merged.name = "merge(" + a.name + ", " + b.name + ")";
+  merged.origins.insert(merged.origins.end(), b.origins.begin(), b.origins.end());
+  merged.origins.emplace_back();
+  return merged;
+}
+
+State States::sync(const State& a, const State& b) {
+  const Json fields = {{"op", "sync"}, {"from", b.object}};
+  return change(a, request("sync", a, &fields), b.known).state;
+}
+
+State States::apply(const State& state, const Updates& updates, const std::string& delta) {
+  return change(state, request("apply", state, nullptr, delta), updates).state;
+}
+
+State States::collect(const State& state, const Json& stable) {
+  if (EditModel* model = edit_model()) model->reopen(state.name);
+  const Json fields = {{"op", "collect"}, {"stable", stable}};
+  return change(state, request("collect", state, &fields), {}).state;
+}
+
+std::vector<Json> States::own_operations(const State& state) {
+  const Request listing = request("operations", state);
+  const Answer answer = ask(listing, state);
+  if (!answer.fields.contains("operations")) throw lacking("operations", answer, listing);
+  const Json& listed = answer.fields["operations"];
+  if (!listed.is_array() || std::find(listed.begin(), listed.end(), nullptr) != listed.end()) {
+    throw bad_answer(answer, listing, "\"operations\" must be a list with no null elements");
+  }
+  return listed.get<std::vector<Json>>();
+}
+
+const Reading& States::read(const State& state) {
+  const std::string moment = state.moment > 0 ? fmt::format("#{}", state.moment) : "";
+  const std::string& key = state.moment > 0 ? moment : state.json;
+  if (const auto before = readings_.find(key); before != readings_.end()) return before->second;
+  const Request reading = request("read", state);
+  Answer answer = ask(reading, state);
+  const char* field = answer.fields.contains(kind_.field) ? kind_.field : "value";
+  if (!answer.fields.contains(field)) throw lacking(field, answer, reading);
+  auto value = model_->normalise(answer.fields[field]);
+  if (!value) throw bad_answer(answer, reading, fmt::format("\"{}\" must be {}", field, model_->shape()));
+  return readings_.emplace(key, Reading{std::move(*value), std::move(answer.fields)}).first->second;
+}
+
+// Turns "merge(merge(r1, r2), r3)" into "let m1 = merge(r1, r2)" and "then merge(m1, r3)".
+static std::string one_merge_per_line(std::string name) {
+  std::string lines;
+  for (int number = 1; name.find(')') < name.size() - 1; ++number) {
+    const size_t end = name.find(')') + 1, begin = name.rfind("merge(", end);
+    if (begin == std::string::npos) break;
+    lines += fmt::format("let m{} = {}\n", number, name.substr(begin, end - begin));
+    name.replace(begin, end - begin, fmt::format("m{}", number));
+  }
+  return lines + "then " + name;
+}
+
+std::optional<EditModel::Objection> States::objection_to(const State& state, const Json& shown) {
+  if (EditModel* model = edit_model()) {
+    const std::string when = state.origins.size() == 1 ? fmt::format(" after step {}", state.origins[0].step) : "";
+    return model->check(state.known, shown, state.name + when);
+  }
+  const Json expected = model_->expected(known(state.known), shown);
+  if (expected == shown) return std::nullopt;
+  const Contrast texts = model_->contrast(expected, shown);
+  return EditModel::Objection{fmt::format("must show {}, but it shows {}{}", texts.one, texts.other, texts.remark),
+                              symptom_of(expected, shown), expected};
+}
+
+void States::check_against_model(const State& state) {
+  const Reading& reading = read(state);
+  if ((state.known & uncertain_).any()) return;
+  const auto before = seen_.find(state.known);
+  const bool has_passed = before != seen_.end() && before->second.reading->value == reading.value;
+  if (const auto objection = has_passed ? std::nullopt : objection_to(state, reading.value)) {
+    throw Failure{.cause = Cause::kWrongValue,
+                  .text = one_merge_per_line(state.name) + " " + objection->text,
+                  .symptom = objection->symptom,
+                  .state = state.json,
+                  .expected = objection->expected,
+                  .shown = reading.value,
+                  .origins = state.origins};
+  }
+  const auto context = reading.answer.find("context");
+  if (model_->has_causal_context() && context != reading.answer.end() && context->is_structured() &&
+      context->size() > actors_) {
+    throw Failure{.cause = Cause::kWrongValue,
+                  .text = fmt::format("then the context of {} has {} entries, but there were only {} actors",
+                                      state.name, context->size(), actors_),
+                  .symptom = "oversized context",
+                  .state = state.json,
+                  .origins = state.origins};
+  }
+}
+
+void States::check(const State& state) {
+  read(state);  // a read must succeed even if the state lacks causally earlier deltas
+  if (has_gaps(state.known)) return;
+  check_against_model(state);
+  check_convergence(state);
+}
+
+void States::check_convergence(const State& state) {
+  const Reading& reading = read(state);
+  const Seen& first = seen_.try_emplace(state.known, Seen{&reading, state.name}).first->second;
+  if (first.reading->value == reading.value) return;
+  const Contrast texts = model_->contrast(reading.value, first.reading->value);
+  throw Failure{.cause = Cause::kLaw,
+                .text = fmt::format("then {} shows {}, but {} showed {} with the same updates{}", state.name, texts.one,
+                                    first.name, texts.other, texts.remark),
+                .symptom = "divergence",
+                .law = kConvergence,
+                .state = state.json,
+                .expected = first.reading->value,
+                .shown = reading.value,
+                .origins = state.origins};
+}
+
+void States::check_equal(const char* law, const State& a, const State& b) {
+  if (has_gaps(a.known)) {
+    read(a);
+    read(b);
+    return;
+  }
+  check_against_model(a);
+  check_against_model(b);
+  const Json& shown = read(a).value;
+  const Json& expected = read(b).value;
+  if (shown == expected) return check_convergence(a);
+  const Contrast texts = model_->contrast(shown, expected);
+  std::vector<Origin> origins = a.origins;
+  origins.insert(origins.end(), b.origins.begin(), b.origins.end());
+  throw Failure{
+      .cause = Cause::kLaw,
+      .text = fmt::format("then {} shows {}, but {} shows {}{}", a.name, texts.one, b.name, texts.other, texts.remark),
+      .symptom = fmt::format("violation of {}", law),
+      .law = law,
+      .state = a.json,
+      .expected = expected,
+      .shown = shown,
+      .origins = std::move(origins)};
+}
+
+}  // namespace harness::reconcile
