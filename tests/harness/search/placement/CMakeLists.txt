@@ -1,3 +1,3 @@
 add_executable(placement_test placement_test.cc)
-target_link_libraries(placement_test PRIVATE harness_placement GTest::gtest_main)
+target_link_libraries(placement_test PRIVATE harness_placement node_core GTest::gtest_main)
 discover_tests(placement_test)
