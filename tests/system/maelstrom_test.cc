@@ -349,7 +349,10 @@ TEST_F(HarnessTest, AtRateZeroTheNodesRunWithoutOperations) {
   const Ended ended = flood({"--rate", "0", "--log-stderr", "--log-net-recv"});
   EXPECT_EQ(ended.exit_code, 2) << ended.output << ended.errors;
   EXPECT_THAT(ended.output, HasSubstr("n3: I am n3"));
-  EXPECT_THAT(ended.output, Not(HasSubstr(R"("type":"broadcast")")));
+  // The only broadcast is the one that tests, at the end of each run, whether the nodes take writes.
+  EXPECT_THAT(ended.output, HasSubstr(R"("type":"broadcast","message":0,)"));
+  EXPECT_THAT(ended.output, Not(HasSubstr(R"("type":"broadcast","message":1,)")));
+  EXPECT_THAT(ended.output, HasSubstr("no operation was sent"));
 }
 
 TEST_F(HarnessTest, TheLineToRunItAgainIsTheSameCommand) {
