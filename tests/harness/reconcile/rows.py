@@ -66,6 +66,7 @@ def limited(bug: str, kind: str, limit: str) -> Row:
 
 SMALL = """--histories 120 --limits '{"max_items":30}'"""
 SAVED = shlex.quote(str(Path(__file__).resolve().with_name("saved-by-0.4.0.json")))
+SAVED_TIMES = shlex.quote(str(Path(__file__).resolve().with_name("times-saved-by-0.5.0.json")))
 EMPTIED = shlex.quote(str(Path(__file__).resolve().with_name("emptied-key.json")))
 FEW = "--histories 100"
 SET, SETS = "--kind add-wins-set", "--kind map:add-wins-set"
@@ -211,6 +212,8 @@ ROWS = {
     "Law.NothingShown": Row("faulty.py shows-nothing", f"{FEW} --kind laws", 2, ["no update changed"]),
     "Law.NoOperations": Row("faulty.py no-operations", f"{FEW} --kind laws", 2, ["no update changed"]),
     "Saved.Version1StillFails": quick(Row("published.py sets in-both-is-kept", f"--replay {SAVED}", 1, ["must show"])),
+    "Saved.Version3StillFails": quick(Row("tombstones.py time-in-32-bits", f"--replay {SAVED_TIMES}", 1, ["must show {a: v2}"])),
+    "Saved.Version3StillPasses": quick(Row("tombstones.py", f"--replay {SAVED_TIMES}")),
     "Saved.ADeleteMaySeeARemovalAlone": quick(Row("published.py sets", f"--replay {EMPTIED}")),
     "Saved.Version1StillPasses": quick(Row("published.py sets", f"--replay {SAVED}")),
     "Help.PointsToLocal": wrong("faulty.py textbook", "--kind values", 2, "add --local"),
