@@ -92,7 +92,8 @@ Result check_quorum_reads(const CheckerInput& input) {
   Value versions = quantiles(tally.versions_behind);
   Value nanos = quantiles(tally.nanos_behind);
   result.conclude({"reads that had to reflect a write", tally.judged});
-  if (input.promises.store.is_external() && tally.reads == 0) result.leave_out(Gap::kOnlyFinalReads, tally.judged);
+  if (input.promises.store.is_external() && tally.reads == 0 && tally.findings.count() == 0)
+    result.leave_out(Gap::kOnlyFinalReads, tally.judged);
   if (tally.judged > 0) {
     result.summary = fmt::format("{} checked", count(tally.judged, "read"));
   } else if (imported && tally.reads == 0) {

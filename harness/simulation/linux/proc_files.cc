@@ -166,15 +166,20 @@ std::string without_ids(std::string path) {
   return path;
 }
 
+// True if the real file must not be opened.
+bool is_hidden(const std::string& given) {
+  if (!is_within(given, "/proc") && !given.starts_with("/sys/")) return false;
+  // These are the same in every run.
+  for (const std::string_view real : {"/fd", "/exe", "/maps", "_map", "/setgroups", "/cmdline", "/osrelease"}) {
+    if (given.find(real) != std::string::npos) return false;
+  }
+  return !Sandbox::makes_up(given);
+}
+
 template <int kPath>
 Handled on_open_of_proc(Kernel& kernel, const Call& call) {
   const std::string given = call.tracee.text_at(call.tracee.argument(kPath));
-  if (!is_within(given, "/proc") && !given.starts_with("/sys/")) return {};
-  // These are the same in every run.
-  for (const std::string_view real : {"/fd", "/exe", "/maps", "_map", "/setgroups", "/cmdline", "/osrelease"}) {
-    if (given.find(real) != std::string::npos) return {};
-  }
-  if (Sandbox::makes_up(given)) return {};
+  if (!is_hidden(given)) return {};
   uint64_t flags = call.tracee.argument(kPath + 1);
   if (call.tracee.call() == SYS_openat2) flags = call.tracee.get<uint64_t>(flags);
   const std::string path = plain_path(call, given);
@@ -186,10 +191,17 @@ Handled on_open_of_proc(Kernel& kernel, const Call& call) {
   return call.answer(-ENOENT);
 }
 
+// A program that has found a file may rely on opening it.
+template <int kPath>
+Handled on_access_of_proc(Kernel& /*kernel*/, const Call& call) {
+  const std::string given = call.tracee.text_at(call.tracee.argument(kPath));
+  if (!is_hidden(given) || !files_at(call, plain_path(call, given)).empty()) return {};
+  return call.answer(-ENOENT);
+}
+
 constexpr KernelHandler kProcHandlers[] = {
-    {SYS_open, on_open_of_proc<0>},
-    {SYS_openat, on_open_of_proc<1>},
-    {SYS_openat2, on_open_of_proc<1>},
+    {SYS_access, on_access_of_proc<0>}, {SYS_faccessat, on_access_of_proc<1>}, {SYS_faccessat2, on_access_of_proc<1>},
+    {SYS_open, on_open_of_proc<0>},     {SYS_openat, on_open_of_proc<1>},      {SYS_openat2, on_open_of_proc<1>},
 };
 
 }  // namespace

@@ -261,6 +261,16 @@ TEST(Lag, LastsUntilASlowLinkHasDeliveredItsLastMessage) {
   }
 }
 
+TEST(FinalReads, LeaveFreshnessUntestedUnlessOneIsStale) {
+  for (const bool is_stale : {false, true}) {
+    Scenario s = store_of("cart", 1, {.order = kFresh});
+    put_in(s, "a").wait(seconds(4)).final_read(9, "k", "n1", is_stale ? cart_of({}) : cart_of({"a"}));
+    const Result result = check(s.history, "quorum-reads");
+    EXPECT_EQ(result.verdict == Verdict::kInvalid, is_stale);
+    EXPECT_EQ(std::ranges::count(result.gaps, Gap::kOnlyFinalReads, &Untested::gap), is_stale ? 0 : 1);
+  }
+}
+
 constexpr seconds kMayLose{2};
 
 Scenario store_that_may_lose(const std::string& workload, bool at_kill = false) {

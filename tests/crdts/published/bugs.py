@@ -38,7 +38,8 @@ BUGS = {
     "loro-635": Bug("1.3.2", "1.3.3", "--kind tree"),
     "loro-570": Bug("1.1.3", "1.1.4", "--kind document"),
     "yjs-417": Bug("13.6.7", "13.6.8", "--kind document"),
-    "yjs-447": Bug("13.5.40", "13.5.41", "--kind document", "undo"),
+    # The fix in 13.5.41 repairs only the replica that undoes; its saved state stayed wrong until Yjs 757 was fixed.
+    "yjs-447": Bug("13.5.40", "13.6.33", "--kind document", "undo"),
     # These were chosen by the titles of their fixes, and the generator was not tuned on them.
     "automerge-496": Bug("2.0.1-alpha.4", "2.0.1-alpha.5", "--kind list"),
     "automerge-ac01930": Bug("2.1.13", "2.2.0", "--kind list"),
@@ -95,7 +96,8 @@ def measure(name: str, store: str) -> str:
             continue
         control = reconcile(fixed, store, *search, "--histories", str(max(200, found["tried"])))
         return (
-            f"found after {tried} histories, in {seconds:.0f} s of processor time with shrinking; other findings: {sorted(set(others))}; "
+            f"found after {tried} histories, in {seconds:.0f} s of processor time with shrinking; "
+            f"other findings: {sorted(set(others))}; "
             f"a search of {bug.fixed} finds {control['failure']['name'] if control['failure'] else 'nothing else'} "
             f"in {control['tried']} histories\n"
             + "".join(f"    {line[:200]}\n" for line in [failure["name"], *found["wrong"].splitlines()])

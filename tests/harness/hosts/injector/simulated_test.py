@@ -428,6 +428,11 @@ int main() {
         self.expect(VALID, self.store_that("pass", f"{child}; {listed}; {stat}; {ended}; {uptime}"))
         assert "listed True\n52 (sleep) S True\nended True\nuptime True\n" in self.log("n1")
 
+    def test_a_file_in_proc_that_cannot_be_opened_is_not_found_either(self) -> None:
+        found = "print('found', [os.access(f'/proc/self/{name}', os.F_OK) for name in ('status', 'cgroup')], flush=True)"
+        self.expect(VALID, self.store_that("pass", found))
+        assert "found [True, False]" in self.log("n1")
+
     def test_seeds_vary_the_order_of_threads(self) -> None:
         self.store_that("pass", "os.system('for each in a b c d; do printf $each & done; wait; echo')")
         orders = set()
