@@ -19,6 +19,12 @@ void Monitors::before_main_phase() {
 }
 
 void Monitors::show(const maelstrom::Step& step) {
+  // A node with a fast ticker would spend a third of its run on these exchanges, and its own timers are not shown
+  // either.
+  const std::string state = step.state();
+  std::string& shown = last_states_[step.node];
+  if (step.is_tick && (state == "null" || state == shown)) return;
+  shown = state;
   std::string as_json = step.to_json(session_.recorder().now());
   if (invariants_) invariants_->check(step, as_json);
   if (!scenario_) return;

@@ -1,7 +1,9 @@
 // Connects the steps of Maelstrom's nodes to a run's invariants and its scenario (docs/guides/scenarios.md).
 #pragma once
 
+#include <map>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "harness/session/invariants.h"
@@ -28,6 +30,7 @@ class Monitors {
   const System& system_;
   maelstrom::Cluster& cluster_;
   std::vector<maelstrom::Step> early_;  // the steps before the history's time 0, which are shown at that time
+  std::map<std::string, std::string> last_states_;  // by node: that of the last step that was shown
   std::optional<Invariants> invariants_;
   std::optional<Scenario> scenario_;
 };

@@ -211,10 +211,14 @@ Effects Node::collect(Instant now) {
 
 void Node::start(Effects& effects) {
   const Cluster::Setup& setup = cluster_.setup();
-  // PYTHONHASHSEED makes Python order its sets the same way in every run. SEED is for programs that seed their own
-  // random numbers.
+  // PYTHONHASHSEED makes Python order its sets the same way in every run. Nodes that place carts each get their own,
+  // since a ring made with hash() would not work on real machines. Elsewhere it stays 0, so that seeds keep their runs.
+  // SEED is for programs that seed their own random numbers.
+  const int hash_seed = setup.dialect.has_carts() ? number_ : 0;
   NodeProcess::Options options{
-      .environment = {"PYTHONHASHSEED=0", fmt::format("SEED={}", setup.seed)}, .log = log(), .limits = setup.limits};
+      .environment = {fmt::format("PYTHONHASHSEED={}", hash_seed), fmt::format("SEED={}", setup.seed)},
+      .log = log(),
+      .limits = setup.limits};
   if (cluster_.pace().supervises()) options.supervisor_seed = cluster_.seed_of_next_life(number_);
   auto process = NodeProcess::start(command_, options);
   if (!process) {
@@ -338,10 +342,12 @@ void Node::ask(const node::ClientRequest& request, Instant now, Effects& effects
 
 void Node::tell(const std::string& from, Value body) {
   const int64_t id = cluster_.sent(from, name());
-  deliver(checkers::to_json(Map{{"id", id}, {"src", from}, {"dest", name()}, {"body", std::move(body)}}));
+  deliver(checkers::to_json(Map{{"id", id}, {"src", from}, {"dest", name()}, {"body", std::move(body)}}),
+          from == "clock");
 }
 
-void Node::deliver(const std::string& line) {
+void Node::deliver(const std::string& line, bool is_from_clock) {
+  step_.is_tick &= is_from_clock;
   cluster_.on_message("receive", line);
   if (cluster_.after_step) step_.received.push_back(line);
   process_->write(line);
@@ -402,6 +408,7 @@ void Node::route(const std::string& line, Instant now, Effects& effects) {
   const std::string sent = with_id(line, message, cluster_.sent(message["src"].string(), dest));
   cluster_.on_message("send", sent);
   if (cluster_.after_step) step_.sent.push_back(sent);
+  step_.is_tick &= dest == "clock";
   if (cluster_.is_node(dest)) {
     const auto is_dest = [&dest](const auto& each) { return each.second->name() == dest; };
     const bool has_started =

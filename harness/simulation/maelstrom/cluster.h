@@ -159,7 +159,7 @@ class Node : public sim::Program {
   void use_disk(const checkers::Value& request, node::Instant now, node::Effects& effects);
   std::string services() const;
   void tell(const std::string& from, checkers::Value body);
-  void deliver(const std::string& line);
+  void deliver(const std::string& line, bool is_from_clock = false);
   const std::string& name() const;
   std::filesystem::path log() const;
 

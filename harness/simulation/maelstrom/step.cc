@@ -10,14 +10,19 @@
 
 namespace harness::maelstrom {
 
-std::string Step::to_json(std::chrono::nanoseconds time) const {
+std::string Step::state() const {
+  if (log.empty()) return "null";
   checkers::Value state;
   std::istringstream lines(log);
   for (std::string line; std::getline(lines, line);) {
     if (line.starts_with("state {")) state = checkers::parse_json(line.substr(line.find('{'))).value_or(state);
   }
+  return checkers::to_json(state);
+}
+
+std::string Step::to_json(std::chrono::nanoseconds time) const {
   return fmt::format(R"({{"type":"step","time":{},"node":"{}","received":[{}],"sent":[{}],"state":{}}})", time.count(),
-                     node, fmt::join(received, ","), fmt::join(sent, ","), checkers::to_json(state));
+                     node, fmt::join(received, ","), fmt::join(sent, ","), state());
 }
 
 std::string Step::cause() const {

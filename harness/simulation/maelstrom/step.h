@@ -11,8 +11,10 @@ struct Step {
   std::string node;
   std::vector<std::string> received, sent;  // messages, as lines of JSON
   std::string log;                          // the whole lines that it wrote to its standard error
+  bool is_tick = true;                      // whether all those messages are from or to the service `clock`
 
-  // One line of JSON. Its `state` is the last one that `log` reports, or null.
+  std::string state() const;  // as JSON: the last one that `log` reports, or null
+  // One line of JSON.
   std::string to_json(std::chrono::nanoseconds time) const;
   // Completes "when": `n2 received {"type":"vote"} from n1`, or "a timer of n2 fired".
   std::string cause() const;
