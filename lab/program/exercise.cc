@@ -92,6 +92,7 @@ std::string read(const toml::table& table, Exercise& exercise) {
       of_step.words("schedules", step.schedules);
       of_step.text("checker", step.checker);
     }
+    if (exercise.kind == "node") of_step.words("repeats", step.repeats);
     if (exercise.kind == "plugin") {
       of_step.one_of("cost", costs, step.cost);
       of_step.number("at-most", 0, kMostCost, step.at_most);
@@ -99,12 +100,31 @@ std::string read(const toml::table& table, Exercise& exercise) {
     if (std::string error = read_scenarios(of_step, exercise.scenarios, scenario_flags, step); !error.empty())
       return error;
     if (std::string error = of_step.error(); !error.empty()) return error;
-    if (step.runs == 0 && step.schedules.empty() && step.scenarios.empty())
+    if (step.runs == 0 && step.schedules.empty() && step.scenarios.empty() && step.repeats.empty())
       return "a step with runs = 0 needs schedules or scenarios";
   }
   if (std::string error = fields.error(); !error.empty()) return error;
   if (exercise.kind.empty()) return "kind is missing";
   return exercise.steps.empty() ? "there is no [[step]]" : "";
+}
+
+// Call this for later exercises first, or they would get twice what an earlier one repeats.
+tl::expected<void, std::string> add_repeats(Exercise& exercise, const std::vector<Exercise>& all) {
+  for (Step& step : exercise.steps) {
+    for (const std::string& name : step.repeats) {
+      const auto earlier = std::ranges::find(all, name, &Exercise::name);
+      if (earlier == all.end() || earlier->number >= exercise.number) {
+        return tl::unexpected(fmt::format("{}: step.repeats names {}, which is no earlier exercise of this lab",
+                                          (exercise.folder / kDescription).string(), name));
+      }
+      for (const Step& repeated : earlier->steps) {
+        step.schedules.insert(step.schedules.end(), repeated.schedules.begin(), repeated.schedules.end());
+        for (const StepScenario& each : repeated.scenarios)
+          step.scenarios.push_back({each.flags, fmt::format("{}, as in exercise {}", each.tries, earlier->number)});
+      }
+    }
+  }
+  return {};
 }
 
 }  // namespace
@@ -177,6 +197,9 @@ tl::expected<std::vector<Exercise>, std::string> read_exercises(const fs::path& 
     all.push_back(std::move(exercise));
   }
   std::sort(all.begin(), all.end(), [](const Exercise& a, const Exercise& b) { return a.number < b.number; });
+  for (auto exercise = all.rbegin(); exercise != all.rend(); ++exercise) {
+    if (const auto added = add_repeats(*exercise, all); !added) return tl::unexpected(added.error());
+  }
   return all;
 }
 

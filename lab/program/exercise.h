@@ -27,9 +27,11 @@ struct Step {
   // exercises in which students write a node or a plug-in have them.
   std::vector<std::string> schedules;
   std::vector<StepScenario> scenarios;  // they run after the schedules
-  std::string checker;                  // an additional checker for the runs of `schedules`
-  std::string cost;  // if set, the step measures this cost of the plug-in (see all_costs()) instead of fuzzing
-  int at_most = 0;   // the highest value of `cost` that passes
+  // The NN-names of earlier exercises. read_exercises() appends their schedules and scenarios to this step's.
+  std::vector<std::string> repeats;
+  std::string checker;  // an additional checker for the runs of `schedules`
+  std::string cost;     // if set, the step measures this cost of the plug-in (see all_costs()) instead of fuzzing
+  int at_most = 0;      // the highest value of `cost` that passes
 };
 
 // The names of the plug-in roles, in the order of plugin::Role. A role says which component of the node a student's

@@ -162,6 +162,12 @@ tl::expected<void, std::string> write_autograder(const Exercise& exercise, const
                                      fmt::arg("visibility", settings.visibility))},
       {"seed", fmt::format("{}\n", settings.seed)},
   };
+  for (const Step& step : exercise.steps) {
+    for (const std::string& earlier : step.repeats) {
+      const fs::path file = fs::path(earlier) / "exercise.toml";
+      if (auto added = add_file(bundle, "lab" / file, exercise.folder.parent_path() / file); !added) return added;
+    }
+  }
   return add_for_students(bundle, fs::path("lab") / exercise.name(), exercise.folder)
       .and_then([&] { return add_derived_starters(bundle, exercise); })
       .map([&] { add_originals(bundle, exercise); })

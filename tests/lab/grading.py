@@ -70,6 +70,9 @@ def grade(harness, exercise, work, seed=1):
 def changed_copy(exercise, folder, description):
     copy = shutil.copytree(exercise, folder / "lab" / exercise.name)
     (copy / "exercise.toml").write_text(description)
+    for name in (name for step in tomllib.loads(description)["step"] for name in step.get("repeats", [])):
+        (copy.parent / name).mkdir()
+        shutil.copy(exercise.parent / name / "exercise.toml", copy.parent / name)
     if source := source_of(exercise):
         shutil.copytree(source, copy.parent / source.relative_to(exercise.parent), dirs_exist_ok=True)
     return copy
@@ -82,7 +85,8 @@ def ending_with_step(exercise, step, folder):
     return changed_copy(exercise, folder, "[[step]]".join([head, *kept]))
 
 
-def with_few_runs(exercise, folder):
-    """A copy that has all steps and their fixed schedules, but a tenth of their random runs."""
+def with_few_runs(exercise, folder, repeats=False):
+    """A copy that has all steps and their fixed schedules, but a tenth of their random runs, and by default no repeats."""
     text = (exercise / "exercise.toml").read_text()
+    text = text if repeats else re.sub(r"(?m)^repeats = .*\n", "", text)
     return changed_copy(exercise, folder, re.sub(r"(?m)^runs = ([1-9]\d+)", lambda runs: f"runs = {int(runs[1]) // 10}", text))
