@@ -18,6 +18,8 @@ TO_SETTLE = 30
 CROWD = range(10)  # the clients for most operations; the others are for Cluster.add_to_remove
 GOODS = ["bread", "eggs", "milk", "rice", "salt", "soap", "tea"]
 ITEM = re.compile(rf"(?:{'|'.join(GOODS)})-\d+")
+SCATTERED = (". Its items went to different nodes, so check that all nodes compute the same homes. Python's hash() of a string "
+             "and Go's maphash differ from process to process")
 
 Cart = dict[str, str]  # items by tag
 Order = tuple[str, str]  # an operation, and the node that gets it
@@ -25,6 +27,10 @@ Order = tuple[str, str]  # an operation, and the node that gets it
 
 def listed(names: Iterable[str]) -> str:
     return ", ".join(sorted(names)) or "no node"
+
+
+def size_of(message: Json) -> int:
+    return len(json.dumps(message.get("body"), separators=(",", ":")))
 
 
 def items_in(message: Json) -> list[str]:
@@ -43,16 +49,26 @@ class Cluster(Run):
         self.removed: dict[str, set[str]] = defaultdict(set)  # by key: the tags of acknowledged removals
         self.customer_of: dict[str, int] = {}  # by item
         self.last_fault = 0.0  # when one last began or ended
+        self.last_id = 0  # of the latest message that a node has sent
         self.requests: list[Request] = []
+        self.asked: set[tuple[str, str]] = set()  # the keys of requests, with the nodes that got them
+        # Until the first fault: by item and node, how it first got there. That is a sender, or "disk" if the node stored it.
+        self.arrivals: dict[tuple[str, str], str] = {}
         super().__init__()
         self.idle_customers = list(range(len(CROWD), self.clients))
         self.need(lambda: self.n, 1, "init")
+        self.sleep(TO_NOTICE)  # a node may take the others for dead until it has heard from them
 
     def on_step(self, step: Json) -> None:
         super().on_step(step)
         for message in step["received"]:
             if message["src"] == "c0" and message["body"]["type"] == "init":
                 self.n, self.r, self.w, self.sloppy = (message["body"][name] for name in ("n", "r", "w", "sloppy"))
+        self.last_id = max([self.last_id, *(each["id"] for each in step["sent"])])
+        for message in [] if self.last_fault else step["sent"]:
+            node, source = (step["node"], "disk") if message["dest"] == "disk" else (message["dest"], step["node"])
+            for item in items_in(message) if node in self.nodes else []:
+                self.arrivals.setdefault((item, node), source)
 
     def do(self, *words: str) -> None:
         super().do(*words)
@@ -60,14 +76,9 @@ class Cluster(Run):
             self.last_fault = self.now
 
     def request(self, operation: str, via: str, client: int | None = None) -> Request:
+        self.asked.add((operation.split()[1], via))
         self.requests.append(super().request(operation, via, client))
         return self.requests[-1]
-
-    def end(self, outcome: str, why: str = "", **subject: str) -> None:
-        """Scenarios end with equal replicas, so the harness waits only briefly. But a write in doubt may still turn up."""
-        if outcome == "happened" and any(each.outcome in (None, "info") for each in self.requests):
-            self.sleep(TO_SETTLE)
-        super().end(outcome, why, **subject)
 
     def others(self, *nodes: str) -> list[str]:
         return [node for node in self.nodes if node not in nodes]
@@ -80,9 +91,9 @@ class Cluster(Run):
 
     # ---- Clients
 
-    def addition(self, key: str) -> str:
+    def addition(self, key: str, suffix: str = "") -> str:
         """An operation that adds a new item."""
-        item = f"{self.random.choice(GOODS)}-{len(self.key_of) + 1}"
+        item = f"{self.random.choice(GOODS)}-{len(self.key_of) + 1}{suffix}"
         self.key_of[item] = key
         return f"cart.add {key} {item} {self.random.randint(1, 3)}"
 
@@ -204,8 +215,9 @@ class Cluster(Run):
             for key in keys:
                 homes = [node for node in self.nodes if dumps[node].get(key)]
                 if len(homes) != self.n:
-                    return Failed(f"{key} is stored on {listed(homes)}, but it must have exactly N={self.n} homes",
-                                  key, self.item_of(key))
+                    is_scattered = len(homes) > self.n and any(dumps[node][key] != dumps[homes[0]][key] for node in homes)
+                    return Failed(f"{key} is stored on {listed(homes)}, but it must have exactly N={self.n} homes"
+                                  + (SCATTERED if is_scattered else ""), key, self.item_of(key))
                 self.homes[key] = self.random.sample(homes, self.n)
             return None
 
@@ -244,13 +256,13 @@ class Cluster(Run):
         self.connect(self.nodes)
         self.settle(lambda: self.difference(self.nodes), f"{when}, and without reads")
 
-    def converge_by_reads(self) -> None:
+    def converge_by_reads(self, when: str = "the partition ended") -> None:
         def problem() -> Failed | None:
             self.serve([(f"cart.read {key}", via) for key in self.homes for via in self.nodes])
             return self.difference(self.nodes)
 
         self.connect(self.nodes)
-        self.settle(problem, "the partition ended, and in spite of reads through every node")
+        self.settle(problem, f"{when}, and in spite of reads through every node")
 
     # ---- Messages
 

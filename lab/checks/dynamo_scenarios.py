@@ -1,15 +1,19 @@
 """The scenarios of exercises 18 to 20. Each exercise.toml says what they test, and with which nodes and quorums.
 
-An outsider is a node that is no home of the cart in question.
+An outsider is a node that is no home of the cart in question. Each scenario goes on with dynamo_ending.py, which ends the
+partition that it leaves.
 """
 
 import json
+import string
 from itertools import combinations, product
 
-from dynamo_cluster import CROWD, TO_ANSWER, TO_NOTICE, TO_SETTLE, Cluster, items_in, listed
-from scenario import Failed, play
+from dynamo_cluster import CROWD, TO_ANSWER, TO_NOTICE, TO_SETTLE, Cluster, items_in, listed, size_of
+from dynamo_ending import age, audit_arrivals, ending
+from scenario import Condition, Failed, Json, play
 
 MAX_IDLE_BYTES = 10_000  # per node and second
+LONG_ABSENCE = 200  # for nodes that count ticks or attempts, and so do not notice that a pause has aged them
 
 
 def rotations(nodes: list[str]) -> list[list[str]]:
@@ -22,7 +26,6 @@ def rotations(nodes: list[str]) -> list[list[str]]:
 def placement(run: Cluster) -> None:
     keys = [f"cart:{number}" for number in range(1, 41)]
     orders = [(run.addition(key), via) for key in keys for via in run.random.sample(run.nodes, 2)]
-    run.sleep(TO_NOTICE)
     run.serve(orders[:2])  # most mistakes show in one cart, whose story is short
     run.find_homes(keys[:1])
     run.serve(orders[2:])
@@ -32,13 +35,27 @@ def placement(run: Cluster) -> None:
         if (count := sum(node in homes for homes in run.homes.values())) in (0, len(keys)):
             raise Failed(f"{node} is a home of {count} of {len(keys)} carts, so the ring does not spread them.")
     run.expect_quiet()
-    asked = {(operation.split()[1], via) for operation, via in orders}
-    for message in run.sent:
-        for item in items_in(message):
-            key = run.key_of.get(item)
-            if key and message["dest"] not in run.homes[key] and (key, message["dest"]) not in asked:
-                raise Failed(f"Nothing had failed, yet {message['src']} sent an item of {key} to {message['dest']}, which no "
-                             f"client had asked about that cart. Its homes are {listed(run.homes[key])}.", key, item)
+    audit_arrivals(run)
+    if run.sloppy:  # then outsiders answer with what they hold, whatever their dumps show and however it was encoded
+        strangers = {key: [node for node in run.others(*run.homes[key]) if (key, node) not in run.asked] for key in keys}
+        key = max(keys, key=lambda each: len(strangers[each]))
+        run.connect(side := strangers[key])
+        for item in run.read(key, side[0]).values() if len(side) >= run.r else []:
+            raise run.failure_of((f"cart.read {key}", side[0]), f"showed {item}, which only the homes may store", item)
+
+
+def bulky_item(run: Cluster) -> None:
+    """No encoding brings 2,000 random letters under 1,400 bytes, while a hash of them is as short as any other."""
+    key, homes, _ = run.new_cart()
+    run.sleep(TO_SETTLE)
+    longest = max(map(size_of, run.sent), default=0)
+    run.serve([(run.addition(key, "-" + "".join(run.random.choices(string.ascii_letters, k=2000))), homes[0])])
+    run.converge("a write without any fault")
+    for message in run.expect_quiet():
+        if size_of(message) >= longest + 1400:
+            raise Failed(f"All replicas had been equal for {TO_SETTLE} s and no client was active, yet {message['src']} still "
+                         f"sent the contents of {key} to {message['dest']}, in some encoding. The message had "
+                         f"{size_of(message):,} bytes, and none had over {longest:,} until an item of 2,000 letters was added.")
 
 
 def shopping(run: Cluster) -> None:
@@ -68,7 +85,6 @@ def removal_overtakes(run: Cluster) -> None:
         run.remove(key, run.add_to_remove(key, first), second)
         run.connect(run.nodes)
         run.read_fresh(key, first)
-    run.converge_by_reads()
 
 
 def late_addition(run: Cluster) -> None:
@@ -80,6 +96,15 @@ def late_addition(run: Cluster) -> None:
         run.do("pass-messages")
         run.sleep(0.1)
         run.converge("a delayed addition arrived behind its removal")
+
+
+def long_absence(run: Cluster) -> None:
+    key, (absent, via, _), _ = run.new_cart()
+    item = run.add_to_remove(key, via)
+    run.converge("a write without any fault")
+    run.connect(run.others(absent))
+    run.remove(key, item, via)
+    run.sleep(LONG_ABSENCE)
 
 
 def overlap(run: Cluster) -> None:
@@ -96,7 +121,6 @@ def overlap(run: Cluster) -> None:
         run.add(key, writer)
         run.connect([reader, *readers])
         run.read_fresh(key, reader)
-    run.converge_by_reads()
 
 
 def too_few(run: Cluster) -> None:
@@ -117,7 +141,6 @@ def too_few(run: Cluster) -> None:
             run.do("fast-links")
     run.connect(run.nodes)
     run.remove(key, run.add_to_remove(key, homes[0]), homes[0])
-    run.converge_by_reads()
 
 
 def read_repair(run: Cluster) -> None:
@@ -132,7 +155,61 @@ def read_repair(run: Cluster) -> None:
     for stale, via, *_ in rotations(homes):
         run.connect(run.others(stale))
         run.add(key, via)
-    run.converge_by_reads()
+
+
+def miss_write(run: Cluster, key: str, stale: str, via: str) -> None:
+    """Leaves a home without a new item, unless the nodes repeat a write even after it has succeeded."""
+    run.connect(run.others(stale))
+    run.add(key, via)
+    run.sleep(TO_ANSWER)
+    run.connect(run.nodes)
+
+
+def next_mention(key: str, messages: list[Json], dest: str) -> Condition:
+    """True once `sent` or `received` has a further message for this node that names the cart."""
+    known = len(messages)
+    return lambda: any(each["dest"] == dest and key in json.dumps(each.get("body")) for each in messages[known:])
+
+
+def slow_home(run: Cluster) -> None:
+    """The stale home's answers come last. It coordinates a read only if no other coordinator asks it."""
+    key, homes, _ = run.new_cart()
+    for stale, via, *_ in rotations(homes):
+        miss_write(run, key, stale, via)
+        run.do("slow-links 30", *run.links([stale], run.nodes))
+
+        def problem() -> Failed | None:
+            was_asked = next_mention(key, run.received, stale)
+            run.serve([(f"cart.read {key}", each) for each in run.others(stale)])
+            if not run.wait(was_asked, 1):
+                run.read(key, stale)
+            return run.difference(run.nodes)
+
+        run.settle(problem, f"the partition ended, and in spite of reads to which {stale} answered 30 ms after the others")
+        run.do("fast-links")
+
+
+def late_repair(run: Cluster) -> None:
+    """A repair is held back until its home has got a newer write."""
+    key, homes, _ = run.new_cart()
+    for stale, via, other in rotations(homes):
+        miss_write(run, key, stale, via)
+        run.do("slow-links 10", *run.links([stale], [via]))
+        was_asked = next_mention(key, run.received, stale)
+        read = run.request(f"cart.read {key}", via)
+        run.wait(was_asked, 1)
+        run.do("hold-messages *", *run.links([via], [stale]))
+        run.sleep(1)
+        run.wait(lambda: read.outcome, TO_ANSWER)
+        item = run.add(key, other)
+        run.sleep(0.1)
+        had_it = item in run.dump(stale).get(key, {}).values()
+        run.do("pass-messages")
+        run.do("fast-links")
+        run.sleep(0.1)
+        if had_it and item not in run.dump(stale).get(key, {}).values():
+            raise Failed(f"{stale} had {item} in its copy of {key}, and lost it when older messages from {via} arrived. "
+                         "Nobody had removed it.", key, item)
 
 
 # ---- Sloppy quorums and hints
@@ -141,6 +218,7 @@ def read_repair(run: Cluster) -> None:
 def both_sides(run: Cluster) -> None:
     key, homes, outsiders = run.new_cart()
     for pair in [*combinations(outsiders, 2), *zip(homes, outsiders)]:
+        run.converge()
         rest = run.others(*pair)
         old = run.add_to_remove(key, rest[0])
         run.connect(pair, rest)
@@ -151,7 +229,6 @@ def both_sides(run: Cluster) -> None:
             if new not in run.read(key, via).values():
                 raise run.failure_of((f"cart.read {key}", via), f"did not show {new}, which both had acknowledged", new)
         run.read(key, rest[0])
-        run.converge()
 
 
 def distinct_nodes(run: Cluster) -> None:
@@ -164,7 +241,6 @@ def distinct_nodes(run: Cluster) -> None:
         run.refuse([(f"cart.read {key}", via) for via in 2 * side], "fewer than R nodes can have answered")
         run.connect(order[:run.w])
         run.add(key, order[0])
-    run.converge()
 
 
 def either_copy(run: Cluster) -> None:
@@ -176,18 +252,17 @@ def either_copy(run: Cluster) -> None:
         run.settle(lambda: None if any(item in run.dump(home).get(key, {}).values() for home in homes)
                    else Failed(f"none of them has {item}, of which {holder} must hold one of the W copies", key, item),
                    f"{holder} could reach the homes of {key} again")
-    run.converge()
 
 
 def missed_home(run: Cluster) -> None:
     key, homes, outsiders = run.new_cart()
     for (absent, *present), is_via_home in product(rotations(homes), (True, False)):
+        run.converge()
         via = present[0] if is_via_home else outsiders[0]
         item = run.add_to_remove(key, via)
         run.connect([via, *present] if absent == homes[0] else run.others(absent))
         run.add(key, via)
         run.remove(key, item, via)
-        run.converge()
 
 
 def only_copy(run: Cluster) -> None:
@@ -200,12 +275,12 @@ def only_copy(run: Cluster) -> None:
         run.add(key, holder)
         run.remove(key, item, holder)
         run.serve([(run.addition(key), via) for via in (holder, holder, rest[0])])
-    run.sleep(2 * TO_SETTLE)
+    run.sleep(LONG_ABSENCE)
+    age(run)
     run.connect(rest, one_way=product(rest, [holder]))
     for count in range(len(rest)):
         run.sleep(TO_NOTICE)
         run.connect([holder, *rest[:count + 1]])
-    run.converge()
 
 
 def interrupted_handoff(run: Cluster) -> None:
@@ -225,7 +300,6 @@ def interrupted_handoff(run: Cluster) -> None:
     run.add(key, holder)
     run.do("pass-messages")
     run.sleep(TO_ANSWER)
-    run.converge()
 
 
 def hints_end(run: Cluster) -> None:
@@ -271,7 +345,6 @@ def stored_hints(run: Cluster) -> None:
     run.reboot(*outsiders)
     run.remove(key, item, outsiders[1])
     run.reboot(*outsiders)
-    run.converge("the stand-ins restarted and the partition ended")
 
 
 def late_answers(run: Cluster) -> None:
@@ -287,7 +360,6 @@ def late_answers(run: Cluster) -> None:
     run.do("pass-messages")
     if run.wait(lambda: request.outcome, TO_ANSWER) and request.outcome == "ok":
         raise run.failure_of((operation, via), "succeeded, with answers to a write from before its restart")
-    run.converge()
 
 
 def hanging_disks(run: Cluster) -> None:
@@ -407,7 +479,7 @@ def thrift(run: Cluster) -> None:
     run.converge("writes without any fault")
     idle = run.expect_quiet()
     for node in run.nodes:
-        size = sum(len(json.dumps(each.get("body"), separators=(",", ":"))) for each in idle if each["src"] == node)
+        size = sum(size_of(each) for each in idle if each["src"] == node)
         if size > MAX_IDLE_BYTES * TO_SETTLE:
             raise Failed(f"While idle, {node} sent {size // TO_SETTLE:,} bytes a second, and the limit is {MAX_IDLE_BYTES:,}.")
     shared = {pair: [key for key in keys if set(pair) <= set(run.homes[key])] for pair in combinations(run.nodes, 2)}
@@ -422,8 +494,7 @@ def thrift(run: Cluster) -> None:
     if 2 * len(moved) > len(shared[pair]):
         raise Failed(f"{listed(pair)} share {len(shared[pair])} carts and differed in one. To repair it they sent "
                      f"{len(moved)} carts, and the limit is half of those that they share.")
-    run.converge()
 
 
 if __name__ == "__main__":
-    play(globals(), Cluster)
+    play(globals(), Cluster, ending)

@@ -5,7 +5,7 @@ Usually one node is in focus: its clock runs, while the others' clocks almost st
 
 from __future__ import annotations
 
-from collections import Counter
+from collections import Counter, defaultdict
 from typing import Iterable
 
 from scenario import Condition, Failed, Json, Missed, Request, Run
@@ -20,6 +20,7 @@ class Cluster(Run):
 
     def __init__(self) -> None:
         self.statuses: dict[str, tuple[int, bool]] = {}  # the latest answers
+        self.leaders: dict[int, set[str]] = defaultdict(set)  # by term: the nodes that have named themselves
         self.outdated: set[str] = set()  # nodes that may have changed since then
         self.disk_answers: Counter[str] = Counter()
         self.mismatches = 0  # the answers that tell a client that its cas expected another value
@@ -35,6 +36,12 @@ class Cluster(Run):
                                and each["body"].get("code") == ANOTHER_VALUE for each in step["sent"])
         if any(each["src"] in self.nodes and each["dest"] in self.nodes for each in step["sent"] + step["received"]):
             self.outdated.add(step["node"])
+
+    def ask(self, node: str, body: Json, within: float = 1) -> Json | None:
+        answer = super().ask(node, body, within)
+        if answer and answer.get("leader") == node and isinstance(answer.get("term"), int):
+            self.leaders[answer["term"]].add(node)
+        return answer
 
     # ---- Watching
 

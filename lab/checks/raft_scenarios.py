@@ -1,9 +1,11 @@
 """The scenarios of exercises 15 to 17. Each exercise.toml says what they test, and with how many nodes.
 
 Most only bring a dangerous situation about. The invariants and the checkers of the history decide whether it did harm.
+Each goes on with raft_ending.py.
 """
 
 from raft_cluster import TIMEOUT, TO_ANSWER, TO_ELECT, Cluster
+from raft_ending import ending
 from scenario import Failed, Missed, play
 
 
@@ -26,6 +28,30 @@ def failovers(run: Cluster) -> None:
             if run.now > deadline:
                 raise Failed(f"{', '.join(majority)} did not all name a leader among them within {TO_ELECT} s.")
         majority = others(run, leader)
+
+
+def refused_requests(run: Cluster) -> None:
+    """A candidate refuses one rival after another, each before any timeout could end. They are all in its own term, because
+    many correct nodes restart their timer when they enter a higher one."""
+    candidate, *rivals = run.nodes
+    gap, rest = 1.4, 1.8
+    run.focus(candidate)
+    first_term = run.term(candidate)
+    if not run.wait(lambda: run.term(candidate) > first_term, TIMEOUT):
+        return  # with PreVote, a node that reaches nobody stays in its term
+    term = run.term(candidate)
+    for rival in rivals:
+        run.focus(candidate)
+        run.sleep(gap)
+        run.run_clocks(rival)
+        run.connect(one_way=[(rival, candidate)])
+        run.wait(lambda: run.term(rival) >= term, TIMEOUT)
+        run.let_messages_arrive()
+    run.focus(candidate)
+    if not run.wait(lambda: run.term(candidate) > term, rest):
+        raise Failed(f"The clock of the candidate {candidate} ran for {gap * len(rivals) + rest:g} s, in which it gave no vote "
+                     "and heard of no leader, but it started no new election. A request that a node refuses must not restart "
+                     "its timeout.")
 
 
 def second_candidate(run: Cluster, meanwhile: str = "") -> None:
@@ -436,4 +462,4 @@ def random_walk(run: Cluster, faults: str = "") -> None:
 
 
 if __name__ == "__main__":
-    play(globals(), Cluster)
+    play(globals(), Cluster, ending)

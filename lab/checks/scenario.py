@@ -164,13 +164,14 @@ class Run:
         print(json.dumps(self._orders | {"end": outcome, "why": why} | named), flush=True)
 
 
-def play(scenarios: Mapping[str, Any], make: Callable[[], Run] = Run) -> None:
-    """Runs the function that the command line names, with its further words as arguments."""
+def play(scenarios: Mapping[str, Any], make: Callable[[], Run] = Run, ending: Callable[[Any], None] = lambda run: None) -> None:
+    """Runs the function that the command line names, with its further words as arguments, and then `ending`."""
     if len(sys.argv) < 2 or not callable(scenarios.get(sys.argv[1])):
         sys.exit(f"{sys.argv[0]}: the first argument must be the name of one of its scenarios")
     run = make()
     try:
         scenarios[sys.argv[1]](run, *sys.argv[2:])
+        ending(run)
     except Missed as miss:
         run.end("missed", str(miss))
     except Failed as failure:

@@ -126,6 +126,15 @@ def test_a_copy_keeps_its_points_and_only_the_teacher_is_told(harness, folder):
     assert [test["visibility"] for test in results["tests"] if "every statement" in test["output"]] == ["hidden"]
 
 
+def test_an_autograder_has_the_exercises_that_it_repeats(harness, folder):
+    harness("lab gradescope 20 a.zip")
+    with zipfile.ZipFile(folder / "a.zip") as archive:
+        archive.extractall(folder / "zip", [name for name in archive.namelist() if name.startswith("lab/")])
+    harness("lab list --lab zip/lab")
+    (folder / "zip/lab" / EXERCISES[18].name / "exercise.toml").unlink()
+    assert EXERCISES[18].name in harness("lab list --lab zip/lab", expect=BAD_INPUT).stderr
+
+
 def test_grading_with_an_export_says_that_it_misses_copies(harness, folder):
     harness("lab export out --through 2")
     works = [unbuilt(solution(EXERCISES[2], "python", folder / name)) for name in ("one", "two")]

@@ -1,14 +1,20 @@
 """How steps that consist of scenarios are graded if a node reports no state, or never gets into the situation."""
 
+import json
+import re
+
 import pytest
 
 from grading import EXERCISES, ending_with_step, grade, make_work, solution, with_few_runs
+from support.programs import ANY_VERDICT
 
 pytestmark = pytest.mark.slow
 
 NO_REPORTS = 'sys.stderr.write(f"state {state}\\n")', "pass"
 VOTES_TWICE = " and self.voted_for in (None, candidate)", ""
 ONLY_N3_STANDS = "timer == self.timers", 'timer == self.timers and self.name == "n3"'
+# Its second timer does nothing, and it reports its state after every step.
+IDLE_TICKS = [("self.timers += 1", "self.timers += 1; self.sleep(100, lambda: None)"), ("reported = state", "pass")]
 
 
 def graded_step(harness, *changes, exercise=15, step=3):
@@ -36,5 +42,17 @@ def test_a_scenario_that_never_happens_earns_no_points(harness):
 
 def test_random_runs_in_which_no_leader_lasts_cost_no_points(harness, folder):
     exercise = with_few_runs(ending_with_step(EXERCISES[16], 5, folder), folder / "few")
+    description = exercise / "exercise.toml"  # a leader lasts in neither of the first two runs
+    description.write_text(re.sub(r"(?m)^runs = .*", "runs = 2", description.read_text()))
     step = grade(harness, exercise, solution(EXERCISES[16], "python", folder / "work"), seed=48611)["tests"][1]
     assert step["score"] == step["max_score"]
+
+
+def test_monitors_get_a_tick_only_if_it_changes_the_state(harness, folder):
+    (folder / "watch.sh").write_text("tee steps | while read -r line; do echo {}; done")
+    work = make_work(EXERCISES[15], {"what": "a variant", "change": IDLE_TICKS}, folder / "work")
+    harness("run --sim -w election --nodes 1 --nemesis none --storage disk --time-limit 9s --seed 1 --invariants 'sh watch.sh' "
+            "--bin", work / "node.py", expect=ANY_VERDICT)
+    steps = [json.loads(line) for line in (folder / "steps").read_text().splitlines()[1:-1]]
+    terms = [step["state"]["term"] for step in steps if [each["src"] for each in step["received"]] == ["clock"]]
+    assert terms[:2] == [1, 2]
