@@ -93,7 +93,8 @@ def test_a_node_must_survive_a_power_cut_during_its_first_start(store):
 
 
 def test_a_power_cut_may_undo_only_the_declared_time(store):
-    late = "@0.1s p0 set.add set:1 old via n1; @40s kill n1; @40.5s restart n1; @41s p0 set.add set:1 new via n1; @42s cut-power n1"
+    late = ("@0.1s p0 set.add set:1 old via n1; @40s kill n1; @40.5s restart n1; "
+            "@41s p0 set.add set:1 new via n1; @42s cut-power n1")
     for flaws, declared, code in ("", 30, VALID), ("rewrites-unsynced", 30, INVALID), ("", 0.5, INVALID), ("", 60, UNKNOWN):
         store(f"never-syncs {flaws}", f"may_lose_seconds = {declared}").replay(late, code, "--sim --time-limit 45s")
 
