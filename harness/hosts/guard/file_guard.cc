@@ -186,6 +186,20 @@ void FileGuard::close() const {
   if (saved_in_ || !changes.empty() || !copy_to_machine()) save();
 }
 
+std::vector<std::string> FileGuard::kept_files() {
+  std::vector<std::string> files;
+  for (const auto& [path, status] : kept_by_this_process) {
+    if (was_kept_earlier(path)) files.push_back(path);
+  }
+  return files;
+}
+
+void FileGuard::count_as_kept(const std::vector<std::string>& files) {
+  for (const std::string& file : files) {
+    if (const auto status = entry_status(file)) kept_by_this_process[file] = *status;
+  }
+}
+
 // If one file cannot be copied, the others are removed again.
 bool FileGuard::copy_to_machine() const {
   LayerCopy copy;

@@ -55,6 +55,11 @@ class FileGuard {
   // paths, it saves all written files instead. No program may be writing. Only the first call counts.
   void close() const;
 
+  // A later run of the same process may change what close() has copied. A search whose runs are in processes of their
+  // own passes these files from each to the next.
+  static std::vector<std::string> kept_files();
+  static void count_as_kept(const std::vector<std::string>& files);
+
  private:
   struct Overlay {
     std::filesystem::path upper, path;

@@ -75,7 +75,7 @@ SeedOrigin SearchMemory::choose(uint64_t seed) {
   count_turn(kept);
   workloads::Random random(seed);
   SeedOrigin origin = kept.origin;
-  origin.push_back({kept.seed, fault_at(kept.moment, random)});
+  origin.push_back({kept.seed, fault_at(kept.moment, rarest, random)});
   return origin;
 }
 
@@ -88,9 +88,11 @@ void SearchMemory::count_turn(const Kept& chosen) {
   for (auto& [name, kind] : kinds_) kind.turns += std::ranges::any_of(kind.kept, is_same) ? 1 : 0;
 }
 
-nemesis::FaultEvent SearchMemory::fault_at(const RunMoment& moment, workloads::Random& random) const {
-  nemesis::FaultEvent fault =
-      nemesis::event_of(moment.at, one_of(moment.point ? crashes_ : faults_, random), {moment.node});
+// A power cut undoes an unsynced removal or truncation, and so hides what a kill shows. At each call the two take
+// turns, and the kill comes first, because independent seeds prefer power cuts.
+nemesis::FaultEvent SearchMemory::fault_at(const RunMoment& moment, Kind& kind, workloads::Random& random) const {
+  const auto action = moment.point ? crashes_[kind.crashes++ % crashes_.size()] : one_of(faults_, random);
+  nemesis::FaultEvent fault = nemesis::event_of(moment.at, action, {moment.node});
   fault.point = moment.point;
   if (fault.action == nemesis::FaultEvent::Action::kPartition) {
     fault.nodes.clear();

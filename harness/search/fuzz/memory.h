@@ -29,14 +29,15 @@ class SearchMemory {
     int turns = 0;
   };
   struct Kind {
-    int64_t seeds = 0;  // that have shown it
-    int64_t turns = 0;  // seeds that have injected a fault there
+    int64_t seeds = 0;   // that have shown it
+    int64_t turns = 0;   // seeds that have injected a fault there
+    size_t crashes = 0;  // seeds that have continued from it with a crash at its call
     std::vector<Kept> kept;
 
     double commonness() const;
   };
   void count_turn(const Kept& chosen);
-  nemesis::FaultEvent fault_at(const RunMoment& moment, workloads::Random& random) const;
+  nemesis::FaultEvent fault_at(const RunMoment& moment, Kind& kind, workloads::Random& random) const;
 
   const SwarmFrame& frame_;
   const SearchStrategy& strategy_;

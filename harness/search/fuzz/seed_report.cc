@@ -67,7 +67,8 @@ constexpr std::pair<const char*, std::vector<std::string> SeedReport::*> kListsO
     {"reached", &SeedReport::reached},
     {"crashes", &SeedReport::crashes},
     {"removal", &SeedReport::protected_from_removal},
-    {"change", &SeedReport::protected_from_change}};
+    {"change", &SeedReport::protected_from_change},
+    {"kept", &SeedReport::kept_files}};
 
 }  // namespace
 

@@ -44,6 +44,7 @@ struct SeedReport {
   std::vector<std::string> not_tested = {};                                          // what the checkers left out
   std::vector<std::string> reached = {};                                             // combinations (combinations.h)
   std::vector<std::string> protected_from_removal = {}, protected_from_change = {};  // session/protection.h
+  std::vector<std::string> kept_files = {};  // FileGuard::kept_files(), if the worker ends after this seed
 };
 
 // Generates and runs one seed. A user's program runs twice if it `is_first`, to warn early about a nondeterministic
