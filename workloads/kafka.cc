@@ -169,9 +169,10 @@ bool parse_send(Words logs, Operation& send) {
 
 OperationForm form_on_logs(std::string_view f, bool writes) {
   OperationForm form = {.f = f, .operands = "KEY …", .keyed = false};
+  // NOLINTNEXTLINE(performance-unnecessary-value-param): OperationForm sets the signature
   form.parse = [](Words logs, Operation& operation) {
     operation.value = Map{};
-    for (std::string& log : logs) operation.value.set(std::move(log), 0);
+    for (const std::string& log : logs) operation.value.set(log, 0);
     return true;
   };
   form.print = [](const Operation& operation) {

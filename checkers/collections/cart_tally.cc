@@ -47,7 +47,7 @@ std::string summary_of_additions(const CartTally& tally, const CheckerInput& inp
     return "nothing was checked: no addition had to survive (each was unacknowledged, possibly removed, or on a wiped "
            "node)";
   if (tally.lost == 0) return lost_of(0, tally.judged - tally.contested, "addition");
-  const std::string losses = lost_of(tally.lost, tally.judged, "addition");
+  std::string losses = lost_of(tally.lost, tally.judged, "addition");
   if (is_promised(input.promises.lost_additions) || tally.violations.count() > 0) return losses;
   return fmt::format("{} ({}, expected with {}){}", losses, percent(tally.lost, tally.judged),
                      why_expected(Family::kLoss, input.promises),

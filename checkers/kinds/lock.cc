@@ -69,7 +69,7 @@ std::string unlike_mutex(const Samples& samples) {
 
 std::optional<Recognition> recognise_lock(const Samples& samples) {
   if (!samples.has_only({"acquire", "release", "lock", "unlock"})) return std::nullopt;
-  const Recognition found{Recognition::kNames, "mutex", unlike_mutex(samples)};
+  Recognition found{Recognition::kNames, "mutex", unlike_mutex(samples)};
   if (!found.misfit.empty() || !taken_again_by_its_owner(samples.history)) return found;
   return Recognition{Recognition::kNames, "reentrant-mutex", "",
                      ", and a process acquires a lock that it already holds"};

@@ -101,7 +101,7 @@ class Adapted : public Reconciler {
     return Json(text).dump(-1, ' ', false, Json::error_handler_t::replace);
   }
 
-  Held created(std::string actor) const {
+  Held created(const std::string& actor) const {
     if constexpr (std::is_default_constructible_v<Type>) {
       if (!adapter_.create) return {Type(), ""};
     }

@@ -329,7 +329,7 @@ class DocumentModel : public EditModel {
     const size_t index = operation["index"], length = operation["length"], begin = offset_of(index);
     request["index"] = units_in(text.substr(0, begin), features_.text_unit);
     if (is(operation, "delete")) {
-      const std::string deleted = text.substr(begin, offset_of(index + length) - begin);
+      std::string deleted = text.substr(begin, offset_of(index + length) - begin);
       request["length"] = units_in(deleted, features_.text_unit);
       text.erase(begin, deleted.size());
       return deleted;

@@ -41,7 +41,7 @@ std::vector<FailureClass> one_for_each_bug(const Played& played) {
 std::string kind_of_fault(const nemesis::FaultEvent& line) {
   if (!line.custom.empty()) return line.custom;
   if (nemesis::only_ends_a_fault(line.action)) return "";
-  const std::string name(to_string(line.action));
+  std::string name(to_string(line.action));
   if (!nemesis::is_at_start(line.action)) return name;
   return name + " " + nemesis::CrashSite{*line.point}.name();
 }
