@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <ranges>
 
 #include "checkers/formats/syntax/json.h"
 #include "harness/report/terminal.h"
@@ -122,7 +121,7 @@ Value ProgramWatch::snapshot() const {
                                     : awaited_since ? "flying"
                                                     : "delivered"}});
   }
-  for (const auto& [number, asked] : std::views::reverse(requests_)) requests.push_back(asked);
+  for (auto each = requests_.rbegin(); each != requests_.rend(); ++each) requests.push_back(each->second);
   return Map{{"states", states}, {"logs", logs}, {"messages", messages}, {"requests", requests}};
 }
 
